@@ -3,15 +3,15 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Tsdb.LoadGenerator;
 
-/// <summary>One body of a <see cref="BodyFile"/>: where it lies and how many samples it holds.</summary>
+/// <summary>The location and sample count of one request body in a <see cref="BodyFile"/>.</summary>
 /// <param name="OffsetBytes">Where the body starts in the file.</param>
 /// <param name="LengthBytes">Its length.</param>
 /// <param name="SampleCount">Samples in it.</param>
 internal readonly record struct Body(long OffsetBytes, int LengthBytes, int SampleCount);
 
 /// <summary>
-/// Request bodies one after the other, each behind its length and its number of samples (u32 LE each). A file of this program and its version only: it
-/// is made again, never kept. Safe for concurrent reads.
+/// A file of request bodies, each prefixed with its length and sample count (u32 LE each). The format is not stable across versions: regenerate the file. Safe
+/// for concurrent reads.
 /// </summary>
 internal sealed class BodyFile : IDisposable
 {
@@ -29,11 +29,10 @@ internal sealed class BodyFile : IDisposable
     /// <summary>The bodies, in order; at least one.</summary>
     public IReadOnlyList<Body> Bodies { get; }
 
-    /// <summary>Length of the longest.</summary>
     public int MaxBodyBytes { get; }
 
-    /// <summary>Opens a file and finds its bodies.</summary>
-    /// <exception cref="FormatException">It ends inside a body, or holds none.</exception>
+    /// <summary>Opens a file and indexes its bodies.</summary>
+    /// <exception cref="FormatException">The file is truncated or empty.</exception>
     public static BodyFile Open(string path)
     {
         SafeFileHandle file = File.OpenHandle(path);
@@ -47,14 +46,14 @@ internal sealed class BodyFile : IDisposable
             if (!isWhole || body.LengthBytes < 0 || body.LengthBytes > lengthBytes - body.OffsetBytes)
             {
                 file.Dispose();
-                throw new FormatException($"{path} ends inside the body at byte {offset}; prepare it again.");
+                throw new FormatException($"{path} is truncated in the body at byte {offset}; run prepare again.");
             }
 
             bodies.Add(body);
             offset = body.OffsetBytes + body.LengthBytes;
         }
 
-        return bodies.Count > 0 ? new BodyFile(file, bodies) : throw new FormatException($"{path} holds no bodies.");
+        return bodies.Count > 0 ? new BodyFile(file, bodies) : throw new FormatException($"{path} contains no bodies.");
     }
 
     /// <summary>Writes one body at the end of a stream.</summary>
@@ -75,7 +74,7 @@ internal sealed class BodyFile : IDisposable
             int read = RandomAccess.Read(_file, destination[done..body.LengthBytes], body.OffsetBytes + done);
             if (read == 0)
             {
-                throw new EndOfStreamException("The file of bodies became shorter while it was sent.");
+                throw new EndOfStreamException("The body file was truncated while it was being sent.");
             }
 
             done += read;

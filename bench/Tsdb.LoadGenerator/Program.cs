@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Net.Sockets;
 using Tsdb.LoadGenerator.Verbs;
 
-var root = new RootCommand("Prepares request bodies once, sends them to any server with as little work as possible, and asks it queries.")
+var root = new RootCommand("Prepare request bodies, send them to any server with minimal client overhead, and run queries.")
 {
     PrepareVerb.Create(),
     SendVerb.Create(),

@@ -1,11 +1,11 @@
-# The scenario "churn": series come and go in turns. How much memory does the server take, against what the series of one turn take alone?
+# Scenario "churn": each round replaces all series. Compares the server's memory with its memory after the first round.
 
-# Adds the server's resident memory, in MiB, to a file every tenth of a second until the server ends.
+# Appends the server's resident memory in MiB to file $1 every 100 ms until the server exits.
 watch_memory() {
     while awk -v now="$EPOCHREALTIME" '/^VmRSS/ { printf "%.1f %.0f\n", now, $2 / 1024 }' "/proc/$pid/status" 2>/dev/null; do sleep 0.1; done >"$1"
 }
 
-# Resident memory between two moments, in seconds from the first byte: the median, or with "max" the most.
+# Prints the median resident memory (with "max": the maximum) between two times, in seconds since the first byte.
 memory_between() {
     awk -v start="$churn_start" -v from="$1" -v to="$2" '$1 >= start + from && $1 < start + to { print $2 }' "$data.memory" | sort -n |
         awk -v which="${3:-median}" '{ v[NR] = $1 } END { print which == "max" ? v[NR] : v[int((NR + 1) / 2)] }'

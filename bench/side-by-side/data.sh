@@ -1,22 +1,22 @@
-# Makes the data of each scenario once, in $work/data; a file's name says everything it depends on.
+# Generates each scenario's data once, in $work/data. File names encode all parameters.
 
-# Lines of hosts $1 and points $2, from $3 on, to the standard output.
+# Prints lines for $1 hosts and $2 points, starting at time $3.
 generate() { dotnet "$work/tool/tsdb.dll" generate --set cpu-only --hosts "$1" --points "$2" --start "$3" --out - 2>/dev/null; }
 
-# Prepares file $1 from the standard input unless it is there; further arguments go to loadgen.
+# Prepares file $1 from stdin unless it exists. Remaining arguments go to loadgen.
 prepare() {
     local file=$1
     shift
     loadgen prepare --lines - --out "$file.part" "$@" >&2 && mv "$file.part" "$file"
 }
 
-# Gives each $1 lines names of hosts of their own: series come and go in turn.
+# Gives every $1 lines new host names, to simulate series churn.
 churn() { awk -v per="$1" '{ sub(/hostname=host_/, "hostname=host_" int((NR - 1) / per) "_"); print }'; }
 
-# Leaves of each line two tags and one field: series of one metric.
+# Keeps 2 tags and 1 field of each line, so that all series have one metric name.
 one_field() { awk '{ split($1, tag, ","); split($2, field, ","); print tag[1] "," tag[2] "," tag[3], field[1], $3 }'; }
 
-# Of lines of $1 hosts, those of every third time: each half a minute.
+# Keeps every third timestamp of $1 hosts, for a 30 s interval.
 every_third() { awk -v hosts="$1" 'int((NR - 1) / hosts) % 3 == 0'; }
 
 # Sets body_file, data_end and data_range for a scenario and format; times in Unix seconds.
@@ -28,17 +28,17 @@ make_data() {
         churn) hosts=$churn_hosts per_request=$churn_hosts points=$((churn_turns * churn_points)) ;;
         remote-write) per_request=200 points=$remote_points ;;
         otlp*) per_request=200 points=$otlp_points ;;
-        json*short) points=$((json_points / 50)) per_request=$((hosts * 10)) ;; # a body has as many points as its lines have samples
+        json*short) points=$((json_points / 50)) per_request=$((hosts * 10)) ;; # the points per body determine the samples per JSON line
         json*) hosts=20 points=$json_points per_request=$((hosts * 10000)) ;;
         late) late=0.1 ;;
         queries | first | windows) if [[ $format == line-protocol ]]; then name=load; else name=queries per_request=200; fi ;;
         histograms) hosts=10000 points=420 per_request=500 ;;
         death) name=load ;;
-        long) points=8640 ;; # a day, which is sent again for each of the others
+        long) points=8640 ;; # 1 day, resent with shifted timestamps for each further day
     esac
     start=1451606400
-    # Beside newer samples Prometheus takes only what is near now; the bodies are made again when those there are older than half an hour. Queries
-    # need the same times everywhere, and there each sample is newer than those before it.
+    # Prometheus only accepts recent samples once it has newer ones, so bodies older than 30 min are regenerated. Query scenarios
+    # need identical timestamps on all servers, and send their samples in order.
     if [[ $format == remote-write && $name != queries && $name != histograms ]]; then start=$(($(date +%s) / 1800 * 1800 - 1800)); fi
     data_end=$((start + points * 10))
     data_range=$((points * 10 + 60))

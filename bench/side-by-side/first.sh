@@ -1,16 +1,15 @@
-# The scenario "first": how long do the first answers after a start take? The server has the data of "load", is stopped and started again several times, and is
-# asked as soon as it says that it is ready, by a client that was there before: the queries of queries.txt in turn, each once; and, after a start of its own,
-# a single one over every host.
+# Scenario "first": query latency right after startup. The server has the data of "load" and is restarted several times. A client that is already
+# running queries it as soon as it is ready: either each query of queries.txt once, or a single query over all hosts.
 
 first_starts=5 first_alone=high-cpu-all
 
-# Starts the server again and asks it the queries of file $2; figures get the prefix $1.
+# Restarts the server and runs the queries of file $2. Metrics get the prefix $1.
 ask_first() {
     local line client
     stop_server
     loadgen first --queries "$2" --to "$url" --ready "$("${server}_ready_path")" --end "$data_end" >"$data.first" &
     client=$!
-    sleep 0.5 # until the client waits: starting it takes of the processors, too
+    sleep 0.5 # let the client start first, so that it does not compete for CPU
     begin_server
     wait "$client" || return
     while IFS= read -r line; do record "$1_${line%%=*}_ms" "${line#*=}"; done <"$data.first"

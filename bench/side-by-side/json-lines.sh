@@ -1,4 +1,4 @@
-# The scenarios "json-…": samples as JSON lines in, and out again; each for a processor second of the server. Lines of 10,000 samples, or "short" ones of 10.
+# Scenarios "json-*": JSON lines import and export, in samples per server CPU second. Lines have 10,000 samples, or 10 for "short".
 
 json_export() {
     curl -sf -m 900 "$url/api/v1/export" --data-urlencode 'match[]={__name__=~"cpu_.+"}' -d "max_rows_per_line=$(json_line_length)"
@@ -6,10 +6,10 @@ json_export() {
 
 json_line_length() { if [[ $scenario == *short* ]]; then echo 10; else echo 10000; fi; }
 
-# How many samples a text of JSON lines has.
+# Counts the samples in JSON lines.
 count_json() { awk -F '"timestamps":' '{ n += gsub(/,/, "", $2) + 1 } END { print n + 0 }'; }
 
-# Records as figure $3 how many of $1 samples there are for each of $2 processor seconds.
+# Records $1 samples divided by $2 CPU seconds as metric $3.
 record_rate() { record "$3" "$(awk -v samples="$1" -v seconds="$2" 'BEGIN { printf "%.0f", samples / (seconds > 0 ? seconds : 0.01) }')"; }
 
 measure_json() {

@@ -1,4 +1,4 @@
-# Helpers of run.sh and of the servers' files: processes, figures of /proc, queries, tables.
+# Helpers for run.sh and servers/*.sh: processes, /proc statistics, queries and tables.
 
 say() { printf '%s\n' "$*" >&2; }
 
@@ -14,7 +14,7 @@ find_peer() {
     return 1
 }
 
-# Unpacks a Debian package, without installing it, when --fetch was given. The package lists are our own: a fresh machine has none, and only root may change the system's.
+# With --fetch, unpacks a Debian package without installing it. Uses private package lists: the system's may be empty, and updating them needs root.
 fetch_peer() {
     ((fetch)) || return 1
     say "fetching $1"
@@ -26,13 +26,13 @@ fetch_peer() {
     (cd "$peers/deb" && "${apt[@]}" download "$1" && dpkg -x "$1"_*.deb "$peers")
 }
 
-# Begins to start $server on $data; the process is $pid.
+# Starts $server on $data in the background and sets $pid.
 begin_server() {
     ("${server}_start" >"$data.log" 2>&1) &
     pid=$!
 }
 
-# Starts $server and waits until it answers.
+# Starts $server and waits until it is ready.
 start_server() {
     begin_server
     until "${server}_is_ready"; do
@@ -48,21 +48,21 @@ kill_server() {
     pid=
 }
 
-# Asks the server to stop, and waits until it has.
+# Stops the server gracefully and waits for it to exit.
 stop_server() {
     kill "$pid" 2>/dev/null
     wait "$pid" 2>/dev/null
     pid=
 }
 
-# User and system time of the server, in seconds. The name, which may hold spaces, ends at the last parenthesis.
+# User and system CPU time of the server, in seconds. The process name may contain spaces and ends at the last parenthesis.
 cpu_seconds() { sed 's/.*) //' "/proc/$pid/stat" | awk -v hz="$(getconf CLK_TCK)" '{ printf "%.2f", ($12 + $13) / hz }'; }
 peak_rss_mib() { awk '/^VmHWM/ { printf "%.0f", $2 / 1024 }' "/proc/$pid/status"; }
 disk_bytes() { du -sb "$data" | cut -f1; }
 now() { date +%s.%N; }
 minus() { awk -v a="$1" -v b="$2" 'BEGIN { printf "%.2f", a - b }'; }
 
-# Waits until the server rests, at most five seconds: what is left of its start is no cost of samples.
+# Waits up to 5 s for the server to become idle, so that startup work is not counted as ingestion cost.
 settle_cpu() {
     local before i
     for ((i = 0; i < 10; i++)); do
@@ -72,7 +72,7 @@ settle_cpu() {
     done
 }
 
-# Waits until the folder keeps its size for ten seconds, at most five minutes.
+# Waits up to 5 min until the data directory's size has been stable for 10 s.
 settle_disk() {
     local before after same=0 i
     for ((i = 0; i < 150 && same < 5; i++)); do
@@ -83,7 +83,7 @@ settle_disk() {
     done
 }
 
-# The value of an instant query at the end of the data; 0 when there is none.
+# Prints the value of an instant query at the end of the data; 0 if the result is empty.
 promql_value() {
     local value
     value=$(curl -sf -m 900 "$url/api/v1/query" --data-urlencode "query=$1" --data-urlencode "time=$data_end" |
@@ -91,7 +91,7 @@ promql_value() {
     echo "${value:-0}"
 }
 
-# One query for each field keeps within everyone's limits.
+# Uses one query per field to stay within every server's query limits.
 promql_count() {
     local field total=0 fields="user system idle nice iowait irq softirq steal guest guest_nice"
     if [[ $scenario == otlp-histograms ]]; then fields="bucket count sum"; fi
@@ -101,11 +101,11 @@ promql_count() {
     echo "$total"
 }
 
-# Names and values of one run become a row of results.csv.
+# Appends metric $1 with value $2 for the current run to results.csv.
 record() { printf '%s,%s,%s,%s,%s\n' "$scenario" "$server" "$run" "$1" "$2" >>"$results"; }
 field_of() { sed -n "s/^$1=//p" <<<"$sent"; }
 
-# Medians of each figure, and the ratio to ours.
+# Prints each metric's median and its ratio to TsdbServer.
 print_table() {
     printf '%-14s %-12s %-34s %16s %10s\n' scenario server figure median "to ours"
     tail -n +2 "$results" | sort -t, -k1,1 -k4,4 -k2,2 -k5,5g | awk -F, '

@@ -1,4 +1,4 @@
-# The scenario "long": queries whose windows hold a day, over a month of samples every ten seconds, after compaction; of ours once more with rollups.
+# Scenario "long": 1-day windows over a month of samples at 10 s intervals, after compaction. TsdbServer is measured again with rollups.
 
 long_rollups='{__name__="cpu_usage_user"} 1h forever'
 

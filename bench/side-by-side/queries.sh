@@ -1,7 +1,7 @@
-# The scenarios "queries", "windows" and "histograms": the same queries to every server over the same data, as loaded and, for "queries", again after compaction; and whether the
-# answers are equal.
+# Scenarios "queries", "windows" and "histograms": runs the same queries over the same data on every server and compares the results.
+# "queries" is measured again after compaction.
 
-# Asks every query; figures get the prefix $1, answers go to a directory of the server's.
+# Runs every query. Metrics get the prefix $1; responses are saved in a directory per server.
 ask_queries() {
     local line
     while IFS= read -r line; do
@@ -9,7 +9,7 @@ ask_queries() {
     done < <(loadgen ask --queries "$here/$scenario.txt" --to "$url" --end "$data_end" --rounds "$rounds" --answers "$out/answers/$scenario/$server-$1")
 }
 
-# How many answers of each server equal Prometheus', or ours when there is no Prometheus; which differ, and where, goes to a file.
+# Counts each server's results that equal Prometheus' (TsdbServer's if Prometheus is absent), and saves the differences to a file.
 compare_answers() {
     local server state with answers=$out/answers/$scenario
     for state in loaded compacted rolled_up; do
@@ -42,7 +42,7 @@ measure_queries() {
     rm -rf "$data"
 }
 
-# How long one count over every series takes, the median of three.
+# Measures a count over all series; median of 3 runs.
 measure_count() {
     local i start times=
     for i in 1 2 3; do

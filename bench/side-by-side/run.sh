@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Loads TsdbServer and its peers with the same bytes from the same client, in turn, and prints medians. See bench/README.md.
+# Sends identical data from one client to TsdbServer and its peers, one at a time, and prints medians. See bench/README.md.
 set -uo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -46,7 +46,7 @@ url=http://127.0.0.1:$port
 results=$out/results.csv
 loadgen() { dotnet "$work/loadgen/loadgen.dll" "$@"; }
 
-# Sends the scenario's bodies; what the client tells goes to $sent.
+# Sends the scenario's bodies and saves the client's output in $sent.
 send() {
     local format=$1 file=$2 headers=() again=(--seconds 0) parallel=$connections
     if [[ $format == remote-write ]]; then
@@ -57,12 +57,12 @@ send() {
         small) again=(--seconds "$seconds") parallel=64 ;;
         long) again=(--times "$long_days" --advance-seconds 86400) ;;
     esac
-    # Prometheus refuses samples older than the last of their series: one connection keeps them in order.
+    # Prometheus rejects out-of-order samples; a single connection preserves the order.
     if [[ $format == remote-write ]]; then parallel=1; fi
     sent=$(loadgen send --file "$file" --to "$("${server}_write_url" "$format")" --connections "$parallel" "${again[@]}" "${headers[@]}")
 }
 
-# The figures that need a crash: what is there when the server comes back, and how long that takes.
+# Measures crash recovery: restart time and lost samples.
 measure_restart() {
     local start counted
     kill_server
@@ -73,13 +73,13 @@ measure_restart() {
     record samples_lost $(($(field_of samples) - counted))
 }
 
-# Values and their order must be those of the data: sums and resets depend on both.
+# Checksums of the data: sums and resets depend on both the values and their order.
 measure_checksum() {
     record checksum_sum "$("${server}_query" "sum(sum_over_time(cpu_usage_user[${data_range}s]))")"
     record checksum_order "$("${server}_query" "sum(resets(cpu_usage_user[${data_range}s]))")"
 }
 
-# One server, one scenario, one run: once to the end for CPU and disk, once more to be killed right after the last answer.
+# One run of one scenario on one server. Loads twice: once to measure CPU and disk, and once with SIGKILL right after the last response.
 measure() {
     local format=$1 cpu_before figure
     data=$work/run/$server
@@ -100,9 +100,9 @@ measure() {
         figure=$("${server}_syncs")
         [[ $figure == - ]] || record syncs "$figure"
     else
-        # Without a crash nothing may be missing: else it is the count that is wrong, and no samples_lost below means anything.
+        # Without a crash no sample may be missing. Otherwise the count itself is wrong, and samples_lost below is meaningless.
         record samples_uncounted $(($(field_of samples) - $("${server}_count")))
-        [[ $scenario != series || $server == influxdb ]] || measure_count # which asks in PromQL
+        [[ $scenario != series || $server == influxdb ]] || measure_count # needs PromQL
         "${server}_settle"
         record disk_bytes "$(disk_bytes)"
         [[ $server != ours || ($scenario != late && $scenario != load) ]] || measure_checksum
@@ -135,7 +135,7 @@ format_of() {
 }
 
 print_heading() {
-    echo "commit $(git -C "$root" describe --always --dirty), $(sed -n 's/^model name.*: //p' /proc/cpuinfo | head -1), $(nproc) processors, $(uname -sr), median of $runs"
+    echo "commit $(git -C "$root" describe --always --dirty), $(sed -n 's/^model name.*: //p' /proc/cpuinfo | head -1), $(nproc) CPUs, $(uname -sr), median of $runs"
     for server in $found; do echo "$server: $("${server}_version"); durability: $("${server}_policy")"; done
     echo
 }
@@ -156,7 +156,7 @@ main() {
             for server in $found; do
                 [[ ! $scenario =~ ^(late|death)$ || $server == ours ]] || continue
                 [[ ! $scenario =~ ^(queries|first|windows|long)$ || $server != influxdb ]] || continue
-                [[ $scenario != histograms || $server =~ ^(ours|prometheus)$ ]] || continue # others keep no native histograms
+                [[ $scenario != histograms || $server =~ ^(ours|prometheus)$ ]] || continue # the others do not store native histograms
                 format=$(format_of)
                 [[ -n $format ]] || continue
                 make_data "$format"

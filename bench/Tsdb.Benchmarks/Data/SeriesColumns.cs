@@ -2,7 +2,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Benchmarks.Data;
 
-/// <summary>The samples of one made-up series. The same shape and seed give the same samples.</summary>
+/// <summary>The samples of one synthetic series, deterministic for a given shape and seed.</summary>
 public sealed class SeriesColumns
 {
     private const long StartNs = 1_700_000_000 * Timestamps.NsPerSecond;
@@ -16,10 +16,10 @@ public sealed class SeriesColumns
     /// <summary>Timestamps, ascending.</summary>
     public long[] TimestampsNs { get; }
 
-    /// <summary>Values, as many.</summary>
+    /// <summary>One value per timestamp.</summary>
     public double[] Values { get; }
 
-    /// <summary>Makes <paramref name="count"/> samples of a series.</summary>
+    /// <summary>Generates a series of <paramref name="count"/> samples.</summary>
     public static SeriesColumns Create(SeriesShape shape, int count, int seed)
     {
         Random random = new(seed);
@@ -55,7 +55,7 @@ public sealed class SeriesColumns
         _ => value + (0.5 * Normal(random)),
     };
 
-    /// <summary>A normally distributed step (Box and Muller).</summary>
+    /// <summary>Returns a standard normal value (Box-Muller transform).</summary>
     private static double Normal(Random random) =>
         Math.Sqrt(-2 * Math.Log(1 - random.NextDouble())) * Math.Cos(2 * Math.PI * random.NextDouble());
 }

@@ -1,23 +1,23 @@
 namespace Tsdb.Benchmarks.Data;
 
-/// <summary>Kinds of series that benchmarks measure with; see <see cref="SeriesColumns"/> for how each is made.</summary>
+/// <summary>The series shapes used by the benchmarks. <see cref="SeriesColumns"/> generates them.</summary>
 public enum SeriesShape
 {
-    /// <summary>One value, every 10 s.</summary>
+    /// <summary>A constant value, every 10 s.</summary>
     Constant,
 
-    /// <summary>0 for long stretches, now and then one more, scraped every 15 s with a little jitter.</summary>
+    /// <summary>A counter that rarely increments, scraped every 15 s with jitter.</summary>
     Sparse,
 
-    /// <summary>A percentage that walks by a normal step and is cut to an integer, every 10 s: the columns of the TSBS cpu data set.</summary>
+    /// <summary>A random walk between 0 and 100, truncated to integers, every 10 s, as in the TSBS cpu data set.</summary>
     TsbsInteger,
 
-    /// <summary>A counter of some 10,000 per scrape, scraped every 15 s with a little jitter.</summary>
+    /// <summary>A counter that grows by about 10,000 per scrape, every 15 s with jitter.</summary>
     Counter,
 
-    /// <summary>A measurement of two decimals, scraped every 15 s with a little jitter.</summary>
+    /// <summary>A gauge with 2 decimal places, scraped every 15 s with jitter.</summary>
     Gauge,
 
-    /// <summary>A ratio of full precision, written every 10 s at whatever nanosecond it is.</summary>
+    /// <summary>Full-precision doubles, every 10 s with nanosecond jitter.</summary>
     FullPrecision,
 }

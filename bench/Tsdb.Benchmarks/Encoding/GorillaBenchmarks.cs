@@ -6,9 +6,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Benchmarks.Encoding;
 
-/// <summary>
-/// Appending to and decoding Gorilla chunks; times are per sample. The chunks are many, so that the processor cannot learn their branches by heart.
-/// </summary>
+/// <summary>Gorilla chunk append and decode; times are per sample. Uses enough chunks to defeat branch prediction.</summary>
 [MemoryDiagnoser]
 public class GorillaBenchmarks
 {
@@ -29,7 +27,7 @@ public class GorillaBenchmarks
     [ParamsAllValues]
     public SeriesShape Shape { get; set; }
 
-    /// <summary>Makes the series and encodes each once, and prints how many bytes a sample takes.</summary>
+    /// <summary>Generates and encodes the series, and prints the bytes per sample.</summary>
     [GlobalSetup]
     public void Setup()
     {
@@ -53,7 +51,7 @@ public class GorillaBenchmarks
         Console.WriteLine($"// {Shape}: {_payloads.Sum(payload => (double)payload.Length) / SampleCount:F3} bytes per sample");
     }
 
-    /// <summary>Fills one chunk after the other, as a block writer does.</summary>
+    /// <summary>Fills one chunk at a time, as a block writer does.</summary>
     [Benchmark(OperationsPerInvoke = SampleCount)]
     public void AppendSeriesBySeries()
     {
@@ -66,7 +64,7 @@ public class GorillaBenchmarks
         }
     }
 
-    /// <summary>Appends one sample to each chunk in turn, as samples arrive at a memtable.</summary>
+    /// <summary>Appends round-robin across the chunks, as a memtable does.</summary>
     [Benchmark(OperationsPerInvoke = SampleCount)]
     public void AppendInArrivalOrder()
     {

@@ -6,7 +6,7 @@ using Tsdb.Encoding.Entropy;
 
 namespace Tsdb.Benchmarks.Encoding;
 
-/// <summary>Training for, encoding (with its check) and decoding the values of sealed chunks; times are per sample.</summary>
+/// <summary>Codebook training, encoding (including verification) and decoding of sealed chunk values; times are per sample.</summary>
 [MemoryDiagnoser]
 public class SealedColumnBenchmarks
 {
@@ -27,7 +27,7 @@ public class SealedColumnBenchmarks
     [ParamsAllValues]
     public SeriesShape Shape { get; set; }
 
-    /// <summary>Makes the series and their codebooks, encodes each once, and prints how many bytes a sample takes.</summary>
+    /// <summary>Generates the series, trains the codebooks, encodes each series and prints the bytes per sample.</summary>
     [GlobalSetup]
     public void Setup()
     {

@@ -4,7 +4,7 @@ using Tsdb.Model.Writing;
 
 namespace Tsdb.Benchmarks.Ingest;
 
-/// <summary>An engine of two shards that numbers series and forgets samples.</summary>
+/// <summary>A 2-shard appender that assigns series handles and discards samples.</summary>
 internal sealed class DiscardingAppender : IAppender
 {
     private readonly Dictionary<LabelSet, SeriesHandle> _handles = [];

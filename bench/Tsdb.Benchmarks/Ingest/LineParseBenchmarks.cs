@@ -7,8 +7,8 @@ using Tsdb.Tool.Generating;
 namespace Tsdb.Benchmarks.Ingest;
 
 /// <summary>
-/// Reading line protocol of known series up to the engine's door: parsing, looking the series up and filling the batch. Times are per sample. The
-/// goal for TSBS lines is 15 ns.
+/// Line protocol ingestion for known series, without storage: parsing, series lookup and filling the batch. Times are per sample; the target for TSBS lines is
+/// 15 ns.
 /// </summary>
 [MemoryDiagnoser]
 public class LineParseBenchmarks
@@ -21,11 +21,14 @@ public class LineParseBenchmarks
     private readonly LineBuffer _text = new();
     private LineProtocolWriter _writer = null!;
 
-    /// <summary>The lines: 4,000 hosts with ten integers a line; counters and gauges, mostly one sample a line; the same as the first, escaped.</summary>
+    /// <summary>
+    /// The input: 4,000 hosts with 10 integer fields per line (tsbs); counters and gauges, mostly 1 sample per line (mixed); or tsbs with escaped tags
+    /// (escaped).
+    /// </summary>
     [Params("tsbs", "mixed", "escaped")]
     public string Lines { get; set; } = "";
 
-    /// <summary>Makes the text and writes it once, so that every series is known.</summary>
+    /// <summary>Generates the input and writes it once to register every series.</summary>
     [GlobalSetup]
     public void Setup()
     {
@@ -45,7 +48,7 @@ public class LineParseBenchmarks
         _writer.Write(_text.Text, Request);
     }
 
-    /// <summary>Reads the whole text.</summary>
+    /// <summary>Parses the whole input.</summary>
     [Benchmark(OperationsPerInvoke = SampleCount)]
     public long ParseAndLookUp() => _writer.Write(_text.Text, Request).WrittenSamples;
 

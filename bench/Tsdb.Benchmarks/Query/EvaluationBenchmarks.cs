@@ -11,7 +11,7 @@ public class EvaluationBenchmarks
     private const int Steps = 1000;
     private QueryEngine _engine = null!; // set before any benchmark runs
 
-    /// <summary>Whether series say that their timestamps are equal, as those scraped together do.</summary>
+    /// <summary>Whether the series report identical timestamps, as series from one scrape do.</summary>
     [Params(true, false)]
     public bool SharesTimestamps { get; set; }
 
@@ -19,7 +19,7 @@ public class EvaluationBenchmarks
     [Params("count(c_total)", "sum(c_total)", "sum(rate(c_total[1m]))", "sum by (job) (avg_over_time(c_total[1m]))", "count(c_total * 2 > 10)")]
     public string Query { get; set; } = "";
 
-    /// <summary>Creates the engine; samples and steps are both ten seconds apart.</summary>
+    /// <summary>Creates the engine. The sample interval and the query step are both 10 s.</summary>
     [GlobalSetup]
     public void Setup() =>
         _engine = new QueryEngine(new SyntheticSource(SeriesCount, Steps, SharesTimestamps), new QueryEngineOptions(), TimeProvider.System);

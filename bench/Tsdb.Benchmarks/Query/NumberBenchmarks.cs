@@ -3,7 +3,7 @@ using Tsdb.Query.Results;
 
 namespace Tsdb.Benchmarks.Query;
 
-/// <summary>Printing the values of an answer; times are per number.</summary>
+/// <summary>Formatting of query result values; times are per number.</summary>
 [MemoryDiagnoser]
 public class NumberBenchmarks
 {
@@ -13,7 +13,7 @@ public class NumberBenchmarks
     private readonly double[] _quotients = new double[Count];
     private readonly byte[] _text = new byte[PrometheusNumber.MaxLength];
 
-    /// <summary>Makes the numbers.</summary>
+    /// <summary>Generates the numbers.</summary>
     [GlobalSetup]
     public void Setup()
     {
@@ -26,15 +26,15 @@ public class NumberBenchmarks
         }
     }
 
-    /// <summary>Whole numbers.</summary>
+    /// <summary>Formats integers.</summary>
     [Benchmark(OperationsPerInvoke = Count)]
     public int Integers() => Print(_integers);
 
-    /// <summary>Numbers with two decimals.</summary>
+    /// <summary>Formats numbers with 2 decimal places.</summary>
     [Benchmark(OperationsPerInvoke = Count)]
     public int ShortDecimals() => Print(_shortDecimals);
 
-    /// <summary>Rates: numbers with as many digits as a double has.</summary>
+    /// <summary>Formats full-precision doubles, such as rates.</summary>
     [Benchmark(OperationsPerInvoke = Count)]
     public int Quotients() => Print(_quotients);
 

@@ -7,7 +7,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Benchmarks.Query;
 
-/// <summary>Parsing, checking and printing queries of dashboards; times are per query.</summary>
+/// <summary>Parsing, checking and printing of typical dashboard queries; times are per query.</summary>
 [MemoryDiagnoser]
 public class ParseBenchmarks
 {
@@ -26,7 +26,7 @@ public class ParseBenchmarks
     private Expression[] _trees = [];
     private ParsedQueries _remembered = new(QueryFeatures.Default);
 
-    /// <summary>Parses each query once, for the benchmarks that begin with trees.</summary>
+    /// <summary>Parses each query once, for the benchmarks that take syntax trees.</summary>
     [GlobalSetup]
     public void Setup()
     {
@@ -34,7 +34,7 @@ public class ParseBenchmarks
         _remembered = new ParsedQueries(QueryFeatures.Default);
     }
 
-    /// <summary>Text to tree.</summary>
+    /// <summary>Parses text into syntax trees.</summary>
     [Benchmark(OperationsPerInvoke = 8)]
     public void Parse()
     {
@@ -42,7 +42,7 @@ public class ParseBenchmarks
             PromQlParser.Parse(query);
     }
 
-    /// <summary>The checks of names, kinds and matching.</summary>
+    /// <summary>Checks names, types and vector matching.</summary>
     [Benchmark(OperationsPerInvoke = 8)]
     public void Check()
     {
@@ -50,7 +50,7 @@ public class ParseBenchmarks
             QueryAnalyzer.Check(Queries[i], _trees[i], QueryFeatures.Default);
     }
 
-    /// <summary>Tree to text.</summary>
+    /// <summary>Prints syntax trees as text.</summary>
     [Benchmark(OperationsPerInvoke = 8)]
     public void Print()
     {
@@ -58,7 +58,7 @@ public class ParseBenchmarks
             ExpressionPrinter.Print(tree);
     }
 
-    /// <summary>Queries that were asked before.</summary>
+    /// <summary>Looks up queries in the parse cache.</summary>
     [Benchmark(OperationsPerInvoke = 8)]
     public void Remembered()
     {

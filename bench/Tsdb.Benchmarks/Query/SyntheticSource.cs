@@ -4,7 +4,7 @@ using Tsdb.Model.Samples;
 
 namespace Tsdb.Benchmarks.Query;
 
-/// <summary>Counters of one shape whose samples are copied from memory, so that a benchmark measures the evaluation and not the storage.</summary>
+/// <summary>Identical counters served from memory, so that benchmarks measure evaluation without storage.</summary>
 public sealed class SyntheticSource : ISeriesSource, ISeriesCursor, IColumnReader
 {
     private readonly byte[][] _labels;
@@ -15,10 +15,10 @@ public sealed class SyntheticSource : ISeriesSource, ISeriesCursor, IColumnReade
     private bool _isRead;
     private ColumnRun _run;
 
-    /// <summary>Creates series with a sample every ten seconds from time 0 on.</summary>
-    /// <param name="seriesCount">How many series.</param>
-    /// <param name="sampleCount">How many samples each has.</param>
-    /// <param name="sharesTimestamps">Whether the series say that their timestamps are equal.</param>
+    /// <summary>Creates series with one sample every 10 s, starting at time 0.</summary>
+    /// <param name="seriesCount">The number of series.</param>
+    /// <param name="sampleCount">The number of samples per series.</param>
+    /// <param name="sharesTimestamps">Whether the series report identical timestamps.</param>
     public SyntheticSource(int seriesCount, int sampleCount, bool sharesTimestamps)
     {
         _labels = [.. Enumerable.Range(0, seriesCount).Select(static i =>

@@ -30,11 +30,11 @@ public class BlockReadBenchmarks
     [Params(SeriesShape.TsbsInteger, SeriesShape.Counter, SeriesShape.Gauge)]
     public SeriesShape Shape { get; set; }
 
-    /// <summary>Whether the samples lie in sealed chunks of a block, or still in Gorilla chunks.</summary>
+    /// <summary>Whether the samples are compacted into sealed chunks or still in Gorilla chunks.</summary>
     [Params(true, false)]
     public bool IsMerged { get; set; }
 
-    /// <summary>Writes the samples, and merges them into one block.</summary>
+    /// <summary>Writes the samples and, if requested, compacts them into one block.</summary>
     [GlobalSetup]
     public async Task SetupAsync()
     {
@@ -61,7 +61,7 @@ public class BlockReadBenchmarks
         }
     }
 
-    /// <summary>Deletes them.</summary>
+    /// <summary>Deletes the data directory.</summary>
     [GlobalCleanup]
     public async Task CleanupAsync()
     {

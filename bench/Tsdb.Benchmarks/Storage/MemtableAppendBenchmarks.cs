@@ -6,8 +6,7 @@ using Tsdb.Storage.Head.Memtable;
 namespace Tsdb.Benchmarks.Storage;
 
 /// <summary>
-/// Appending to a memtable of 40,000 series in the order in which samples arrive: one of each series, then the next of each. Times are per sample;
-/// each run fills a memtable of its own.
+/// Appends to a memtable of 40,000 series in arrival order: one sample per series per round. Times are per sample; each iteration fills a new memtable.
 /// </summary>
 [MemoryDiagnoser]
 public class MemtableAppendBenchmarks
@@ -15,7 +14,7 @@ public class MemtableAppendBenchmarks
     private const int SeriesCount = 40_000;
     private const int Rounds = 100;
     private const int SampleCount = SeriesCount * Rounds;
-    private const int ShapeCount = 500; // columns that series share, so that the input does not fill the caches
+    private const int ShapeCount = 500; // series share these columns, so that the input does not fill the CPU caches
 
     private readonly uint[] _slots = [.. Enumerable.Range(0, SeriesCount).Select(slot => (uint)slot)];
     private readonly long[] _timestampsNs = new long[SampleCount];
@@ -27,7 +26,7 @@ public class MemtableAppendBenchmarks
     [Params(SeriesShape.TsbsInteger, SeriesShape.Gauge, SeriesShape.FullPrecision)]
     public SeriesShape Shape { get; set; }
 
-    /// <summary>Makes the samples.</summary>
+    /// <summary>Generates the samples.</summary>
     [GlobalSetup]
     public void Setup()
     {
@@ -44,11 +43,11 @@ public class MemtableAppendBenchmarks
         }
     }
 
-    /// <summary>Begins an empty memtable.</summary>
+    /// <summary>Creates an empty memtable.</summary>
     [IterationSetup]
     public void BeginMemtable() => _memtable = new ShardMemtable();
 
-    /// <summary>Gives the memory back and prints how much of it a sample took.</summary>
+    /// <summary>Prints the bytes per sample and releases the memtable.</summary>
     [IterationCleanup]
     public void EndMemtable()
     {
@@ -81,7 +80,7 @@ public class MemtableAppendBenchmarks
         }
     }
 
-    /// <summary>Appends one sample of each series in every chunk's window, so that each sample links a node: the price of a node and its chunk.</summary>
+    /// <summary>Appends one sample per series and chunk window, to measure the cost of allocating a node and its chunk.</summary>
     [Benchmark(OperationsPerInvoke = SampleCount)]
     public void NodePerSample()
     {

@@ -5,8 +5,8 @@ using Tsdb.Storage.Wal.Writing;
 
 namespace Tsdb.Benchmarks.Storage;
 
-/// <summary>What a sample costs on its way into the log and back, per sample: encoding (under the shard's lock), sealing (in the flusher), decoding.</summary>
-/// <remarks>A record is one batch of 100 lines of 10 fields at one timestamp; batches follow each other in time.</remarks>
+/// <summary>WAL cost per sample: encoding (under the shard lock), sealing (in the flusher) and decoding.</summary>
+/// <remarks>A record is one batch of 100 lines with 10 fields at one timestamp. Batches are in time order.</remarks>
 [MemoryDiagnoser]
 public class WalAppendBenchmarks
 {
@@ -27,7 +27,7 @@ public class WalAppendBenchmarks
     [Params(SeriesShape.TsbsInteger, SeriesShape.Gauge, SeriesShape.Counter, SeriesShape.FullPrecision)]
     public SeriesShape Shape { get; set; }
 
-    /// <summary>Makes the batches, and prints how many bytes a sample takes in a segment.</summary>
+    /// <summary>Generates the batches and prints the bytes per sample in a segment.</summary>
     [GlobalSetup]
     public void Setup()
     {

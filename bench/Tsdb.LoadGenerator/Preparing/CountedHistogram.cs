@@ -1,14 +1,14 @@
 namespace Tsdb.LoadGenerator.Preparing;
 
-/// <summary>A native histogram that counts observations, as a service counts latencies: of thirty buckets, three grow with each field of a line.</summary>
+/// <summary>A native histogram that simulates a latency metric: 30 buckets, 3 of which grow with each field of a line.</summary>
 /// <remarks>
-/// Wire, message Histogram of remote write: { 1: count, 3: sum, 4: schema, 5: zero threshold, 6: zero count, 11: BucketSpan { 1: offset, 2: length },
-/// 12: packed deltas, 15: timestamp ms }.
+/// Wire format (remote write Histogram): { 1: count, 3: sum, 4: schema, 5: zero threshold, 6: zero count, 11: BucketSpan { 1: offset, 2: length }, 12: packed
+/// deltas, 15: timestamp ms }.
 /// </remarks>
 internal sealed class CountedHistogram
 {
     private const int BucketsPerField = 3;
-    private const int Schema = 3; // eight buckets for each power of two
+    private const int Schema = 3; // 8 buckets per power of 2
     private const int FirstBucket = -40;
 
     private readonly ProtobufBuffer _span = new();
@@ -16,7 +16,7 @@ internal sealed class CountedHistogram
     private long[] _counts = [];
     private double _sum;
 
-    /// <summary>Counts what a line says and writes the histogram into an empty buffer.</summary>
+    /// <summary>Adds a line's fields to the bucket counts and encodes the histogram into an empty buffer.</summary>
     public void Write(IEnumerable<double> fields, long timestampMs, ProtobufBuffer histogram)
     {
         long[] growth = [.. fields.SelectMany(value => Enumerable.Range(1, BucketsPerField).Select(share => (long)value / share))];

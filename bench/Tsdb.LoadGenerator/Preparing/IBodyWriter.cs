@@ -1,13 +1,13 @@
 namespace Tsdb.LoadGenerator.Preparing;
 
-/// <summary>Makes request bodies out of lines. Not thread-safe.</summary>
+/// <summary>Builds request bodies from lines. Not thread-safe.</summary>
 internal interface IBodyWriter
 {
     /// <summary>Adds one line, without its line feed.</summary>
-    /// <returns>How many samples it holds.</returns>
-    /// <exception cref="FormatException">It is no line of the generator's form.</exception>
+    /// <returns>The number of samples added.</returns>
+    /// <exception cref="FormatException">The line is not in the format of <c>tsdb generate</c>.</exception>
     int Add(ReadOnlySpan<byte> line);
 
-    /// <summary>The body of the lines added since the last call; valid until the next call of <see cref="Add"/>.</summary>
+    /// <summary>Returns the body for the lines added since the last call; valid until the next call to <see cref="Add"/>.</summary>
     ReadOnlySpan<byte> Finish();
 }

@@ -3,11 +3,8 @@ using System.Text;
 
 namespace Tsdb.LoadGenerator.Preparing;
 
-/// <summary>
-/// Bodies of JSON lines, as VictoriaMetrics exports them: one for each series of the lines added, with all samples that it has in them. So the lines of a body
-/// are as long as it has points.
-/// </summary>
-/// <param name="asGauges">Whether the values get a random fraction, of as many digits as a double holds.</param>
+/// <summary>Builds bodies in VictoriaMetrics' JSON line export format: one JSON line per series, with all its samples in the body.</summary>
+/// <param name="asGauges">Whether to add a random full-precision fraction to each value.</param>
 internal sealed class JsonLineBodyWriter(bool asGauges) : IBodyWriter
 {
     private readonly Dictionary<string, Series[]> _seriesOfKeys = new(StringComparer.Ordinal);

@@ -1,15 +1,15 @@
 namespace Tsdb.LoadGenerator.Preparing;
 
-/// <summary>Holds some lines back, by up to a given time of the data, so that they come late and out of order. The same for the same seed.</summary>
-/// <param name="fraction">How many lines are held back, 0 to 1.</param>
-/// <param name="maxDelayNs">By how much at most, in nanoseconds of the lines' timestamps.</param>
-/// <param name="seed">Decides which and by how much.</param>
+/// <summary>Delays a random subset of lines so that they arrive out of order. Deterministic for a given seed.</summary>
+/// <param name="fraction">The fraction of lines to delay, 0 to 1.</param>
+/// <param name="maxDelayNs">The maximum delay, in terms of the lines' timestamps.</param>
+/// <param name="seed">Seeds the choice of lines and delays.</param>
 internal sealed class LateLines(double fraction, long maxDelayNs, int seed)
 {
     private readonly Random _random = new(seed);
-    private readonly PriorityQueue<byte[], long> _held = new(); // by the time at which they come
+    private readonly PriorityQueue<byte[], long> _held = new(); // ordered by due time
 
-    /// <summary>The lines in the order in which they come: those of <paramref name="lines"/>, each once.</summary>
+    /// <summary>Returns each of <paramref name="lines"/> once, in arrival order.</summary>
     public IEnumerable<byte[]> Reorder(IEnumerable<byte[]> lines)
     {
         foreach (byte[] line in lines)

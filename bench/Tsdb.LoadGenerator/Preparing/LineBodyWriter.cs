@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Tsdb.LoadGenerator.Preparing;
 
-/// <summary>Bodies of line protocol: the lines as they are.</summary>
+/// <summary>Builds line protocol bodies from the unmodified lines.</summary>
 internal sealed class LineBodyWriter : IBodyWriter
 {
     private readonly ArrayBufferWriter<byte> _body = new();

@@ -4,14 +4,14 @@ using System.Text;
 namespace Tsdb.LoadGenerator.Preparing;
 
 /// <summary>
-/// Bodies of OpenTelemetry's metrics, as a Collector sends them on: a resource for each line, with a metric <c>measurement_field</c> of one point for each
-/// field, gauges and sums in turn; or with one histogram, in which each field is the count of a bucket. The tags are attributes of the points.
+/// Builds OTLP metrics bodies as a Collector forwards them, with one resource per line. Each field becomes a single-point metric <c>measurement_field</c>,
+/// alternating between gauges and sums. Tags become point attributes.
 /// </summary>
 /// <remarks>
-/// Wire: ExportMetricsServiceRequest { 1: ResourceMetrics { 1: Resource { 1: KeyValue }, 2: ScopeMetrics { 2: Metric } } }; Metric { 1: name, 5: Gauge,
-/// 7: Sum, 9: Histogram }, each of those { 1: point, 2: temporality }.
+/// Wire format: ExportMetricsServiceRequest { 1: ResourceMetrics { 1: Resource { 1: KeyValue }, 2: ScopeMetrics { 2: Metric } } }; Metric { 1: name, 5: Gauge,
+/// 7: Sum, 9: Histogram }, each with { 1: point, 2: temporality }.
 /// </remarks>
-/// <param name="asHistograms">Whether there are histograms.</param>
+/// <param name="asHistograms">Whether to write one histogram per line instead, with the fields as bucket counts.</param>
 internal sealed class OtlpBodyWriter(bool asHistograms) : IBodyWriter
 {
     private const int Nested1 = (1 << 3) | 2;
@@ -59,7 +59,7 @@ internal sealed class OtlpBodyWriter(bool asHistograms) : IBodyWriter
         return Nested(Nested2, [.. Text(name), .. Nested(isSum ? SumTag : GaugeTag, data)]);
     }
 
-    // Bounds of 1, 2, 3 …; the last bucket has none.
+    // Bucket bounds are 1, 2, 3 and so on; the last bucket is unbounded.
     private static byte[] Histogram(string name, (string Name, double Value)[] fields, byte[] time, byte[] attributes)
     {
         byte[] count = [(4 << 3) | 1, .. BitConverter.GetBytes((ulong)fields.Sum(field => field.Value))];

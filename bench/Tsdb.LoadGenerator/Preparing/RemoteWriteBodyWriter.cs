@@ -4,13 +4,13 @@ using Snappier;
 namespace Tsdb.LoadGenerator.Preparing;
 
 /// <summary>
-/// Bodies of Prometheus remote write 1.0: a snappy block of a protobuf <c>WriteRequest</c>, each field of a line a series <c>measurement_field</c> with
-/// one sample, its timestamp cut to milliseconds; or each line a series <c>measurement_usage</c> with one native histogram.
+/// Builds Prometheus remote write 1.0 bodies (a Snappy-compressed <c>WriteRequest</c>). Each field becomes a series <c>measurement_field</c> with one sample.
+/// Timestamps are truncated to milliseconds.
 /// </summary>
 /// <remarks>
-/// Wire: WriteRequest { 1: TimeSeries { 1: Label { 1: name, 2: value }, 2: Sample { 1: fixed64 value, 2: varint timestamp ms }, 4: Histogram } }.
+/// Wire format: WriteRequest { 1: TimeSeries { 1: Label { 1: name, 2: value }, 2: Sample { 1: fixed64 value, 2: varint timestamp ms }, 4: Histogram } }.
 /// </remarks>
-/// <param name="asHistograms">Whether there are histograms.</param>
+/// <param name="asHistograms">Whether to write each line as one native histogram of <c>measurement_usage</c> instead.</param>
 internal sealed class RemoteWriteBodyWriter(bool asHistograms) : IBodyWriter
 {
     private const int Nested1 = 0x0A; // field 1, length-delimited
@@ -93,7 +93,7 @@ internal sealed class RemoteWriteBodyWriter(bool asHistograms) : IBodyWriter
     private void BeginSeries(string name)
     {
         _series.Clear();
-        AddLabel("__name__", name); // sorts before every tag of the generator
+        AddLabel("__name__", name); // sorts before every generated tag
         foreach ((string tag, string text) in _tags)
         {
             AddLabel(tag, text);

@@ -3,24 +3,23 @@ using System.Text.Json;
 
 namespace Tsdb.LoadGenerator.Querying;
 
-/// <summary>An answer of the Prometheus query API: points by series, whatever order the server gave them in.</summary>
+/// <summary>A Prometheus query API result, keyed by series so that their order does not matter.</summary>
 internal sealed class Answer
 {
     private readonly Dictionary<string, List<(double Seconds, double Value)>> _series = [];
 
-    /// <summary>How many series there are.</summary>
     public int SeriesCount => _series.Count;
 
-    /// <summary>Reads an answer.</summary>
-    /// <param name="json">The body of a vector or matrix answer.</param>
-    /// <exception cref="FormatException">It is something else.</exception>
+    /// <summary>Parses a response.</summary>
+    /// <param name="json">The body of a vector or matrix response.</param>
+    /// <exception cref="FormatException">The result is neither a vector nor a matrix.</exception>
     public static Answer Parse(ReadOnlyMemory<byte> json)
     {
         var answer = new Answer();
         using JsonDocument document = JsonDocument.Parse(json);
         if (!document.RootElement.TryGetProperty("data", out JsonElement data) || data.GetProperty("result").ValueKind != JsonValueKind.Array)
         {
-            throw new FormatException("The answer holds no vector and no matrix.");
+            throw new FormatException("The response contains neither a vector nor a matrix.");
         }
 
         foreach (JsonElement series in data.GetProperty("result").EnumerateArray())
@@ -35,7 +34,7 @@ internal sealed class Answer
         return answer;
     }
 
-    /// <summary>Says where two answers first differ, in values by more than a relative tolerance; null when they do not.</summary>
+    /// <summary>Describes the first difference between two results, or returns null if they are equal within the relative tolerance.</summary>
     public string? FindDifference(Answer other, double tolerance)
     {
         if (_series.Count != other._series.Count)

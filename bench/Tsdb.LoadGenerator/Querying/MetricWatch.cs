@@ -2,20 +2,20 @@ using System.Globalization;
 
 namespace Tsdb.LoadGenerator.Querying;
 
-/// <summary>Reads one of a server's own metrics twice a second and remembers the most it was. Used by one thread.</summary>
-/// <param name="server">The server, whose <c>/metrics</c> is read.</param>
-/// <param name="name">The metric; the sum of its series counts.</param>
+/// <summary>Polls a server metric every 500 ms and tracks its maximum. Not thread-safe.</summary>
+/// <param name="server">The server whose <c>/metrics</c> is polled.</param>
+/// <param name="name">The metric name. Its series are summed.</param>
 internal sealed class MetricWatch(Uri server, string name)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The most it was; 0 before it was read.</summary>
+    /// <summary>The highest value seen; 0 before the first poll.</summary>
     public double Most { get; private set; }
 
-    /// <summary>Reads until the time is over.</summary>
+    /// <summary>Polls until canceled.</summary>
     /// <param name="stop">When it is.</param>
-    /// <exception cref="HttpRequestException">The server did not answer.</exception>
-    /// <exception cref="FormatException">It has no such metric.</exception>
+    /// <exception cref="HttpRequestException">The request failed.</exception>
+    /// <exception cref="FormatException">The server does not export the metric.</exception>
     public async Task RunAsync(CancellationToken stop)
     {
         using var client = new HttpClient();
@@ -26,8 +26,8 @@ internal sealed class MetricWatch(Uri server, string name)
         }
     }
 
-    /// <summary>Adds up the series of the metric in a text of metrics.</summary>
-    /// <exception cref="FormatException">There is none.</exception>
+    /// <summary>Sums the metric's series in a text exposition.</summary>
+    /// <exception cref="FormatException">The metric is missing.</exception>
     internal double Sum(string metrics)
     {
         double[] values =

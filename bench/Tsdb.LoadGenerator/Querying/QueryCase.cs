@@ -2,20 +2,20 @@ using System.Globalization;
 
 namespace Tsdb.LoadGenerator.Querying;
 
-/// <summary>One query of a file: a name, how far back it reaches from the end of the data, its step, and its text.</summary>
-/// <param name="Name">What it is called in results.</param>
-/// <param name="RangeSeconds">From start to end.</param>
-/// <param name="StepSeconds">Between steps; 0 for an instant query at the end.</param>
-/// <param name="Text">PromQL.</param>
+/// <summary>One query from a query file.</summary>
+/// <param name="Name">The name used in results.</param>
+/// <param name="RangeSeconds">The query range, which ends at the end of the data.</param>
+/// <param name="StepSeconds">The step; 0 for an instant query at the end of the data.</param>
+/// <param name="Text">The PromQL expression.</param>
 internal sealed record QueryCase(string Name, int RangeSeconds, int StepSeconds, string Text)
 {
-    /// <summary>Reads a file of lines <c>name | range | step | query</c>; empty lines and those that begin with # are passed over.</summary>
-    /// <exception cref="FormatException">A line is not of that form.</exception>
+    /// <summary>Reads a file of <c>name | range | step | query</c> lines, skipping empty lines and # comments.</summary>
+    /// <exception cref="FormatException">A line is malformed.</exception>
     public static IReadOnlyList<QueryCase> ReadFile(string path) =>
         [.. File.ReadLines(path).Where(line => line.Length > 0 && line[0] != '#').Select(Parse)];
 
-    /// <summary>Reads one line.</summary>
-    /// <exception cref="FormatException">It is not <c>name | range | step | query</c>.</exception>
+    /// <summary>Parses one line.</summary>
+    /// <exception cref="FormatException">The line is not <c>name | range | step | query</c>.</exception>
     public static QueryCase Parse(string line)
     {
         string[] parts = line.Split('|', 4, StringSplitOptions.TrimEntries);
@@ -23,10 +23,10 @@ internal sealed record QueryCase(string Name, int RangeSeconds, int StepSeconds,
             && int.TryParse(parts[1], CultureInfo.InvariantCulture, out int range)
             && int.TryParse(parts[2], CultureInfo.InvariantCulture, out int step)
             ? new QueryCase(parts[0], range, step, parts[3])
-            : throw new FormatException($"A query is written as name | range in seconds | step in seconds | PromQL, not \"{line}\".");
+            : throw new FormatException($"Expected name | range in seconds | step in seconds | PromQL, not \"{line}\".");
     }
 
-    /// <summary>The path and query of the request, which asks servers not to answer from a cache of results.</summary>
+    /// <summary>Returns the request's path and query string, with result caching disabled.</summary>
     /// <param name="endSeconds">The end of the data, Unix seconds.</param>
     public string PathAndQuery(long endSeconds)
     {

@@ -5,7 +5,7 @@ using Tsdb.LoadGenerator.Sending;
 
 namespace Tsdb.LoadGenerator.Querying;
 
-/// <summary>Asks queries over one kept connection, one at a time. Used by one thread.</summary>
+/// <summary>Runs queries sequentially over one persistent connection. Not thread-safe.</summary>
 internal sealed class QueryClient : IDisposable
 {
     private readonly Uri _server;
@@ -13,8 +13,8 @@ internal sealed class QueryClient : IDisposable
     private readonly ArrayBufferWriter<byte> _body = new(1 << 20);
     private readonly ResponseReader _responses;
 
-    /// <summary>Connects.</summary>
-    /// <param name="server">The server; a path is put before that of each query.</param>
+    /// <summary>Connects to the server.</summary>
+    /// <param name="server">The base URL. Its path is prepended to each request path.</param>
     public QueryClient(Uri server)
     {
         _server = server;
@@ -22,12 +22,12 @@ internal sealed class QueryClient : IDisposable
         _socket.Connect(server.Host, server.Port);
     }
 
-    /// <summary>The last answer's body, valid until the next query.</summary>
+    /// <summary>The last response body, valid until the next query.</summary>
     public ReadOnlyMemory<byte> Answer => _body.WrittenMemory;
 
-    /// <summary>Asks and waits for the whole answer.</summary>
-    /// <returns>How long it took, from the first byte sent to the last received.</returns>
-    /// <exception cref="IOException">The connection failed, or the server did not answer 200.</exception>
+    /// <summary>Sends a GET request and reads the whole response.</summary>
+    /// <returns>The time from the first byte sent to the last byte received.</returns>
+    /// <exception cref="IOException">The connection failed, or the status was not 200.</exception>
     public TimeSpan Ask(string pathAndQuery)
     {
         byte[] request = Encoding.ASCII.GetBytes($"GET {_server.AbsolutePath.TrimEnd('/')}{pathAndQuery} HTTP/1.1\r\nHost: {_server.Authority}\r\n\r\n");
@@ -40,7 +40,7 @@ internal sealed class QueryClient : IDisposable
 
         int status = _responses.ReadStatus();
         TimeSpan elapsed = TimeProvider.System.GetElapsedTime(start);
-        return status == 200 ? elapsed : throw new IOException($"The server answered {status}: {_responses.BodyStart}");
+        return status == 200 ? elapsed : throw new IOException($"The server returned {status}: {_responses.BodyStart}");
     }
 
     /// <inheritdoc/>

@@ -2,30 +2,30 @@ using System.Globalization;
 
 namespace Tsdb.LoadGenerator.Querying;
 
-/// <summary>A request of a file that is asked over and over: <c>endpoint | query | parameters</c>.</summary>
-/// <param name="Endpoint">Under <c>/api/v1/</c>.</param>
-/// <param name="Parameters">Of the form, the query among them.</param>
+/// <summary>A request that is sent repeatedly, parsed from <c>endpoint | query | parameters</c>.</summary>
+/// <param name="Endpoint">The path under <c>/api/v1/</c>.</param>
+/// <param name="Parameters">The form parameters, including the query.</param>
 internal sealed record RepeatedQuery(string Endpoint, IReadOnlyList<KeyValuePair<string, string>> Parameters)
 {
-    private const string End = "END";      // where the data ends, in seconds, to which a number may be added
-    private const string Nested = "NEST";  // a number in that many pairs of parentheses:
+    private const string End = "END";      // placeholder for the end of the data in Unix seconds, with an optional offset
+    private const string Nested = "NEST";  // placeholder for a number inside NestedPairs pairs of parentheses
     private const int NestedPairs = 10_000;
 
-    /// <summary>Reads a file of such lines; empty ones and those that begin with # are passed over.</summary>
+    /// <summary>Reads a query file, skipping empty lines and # comments.</summary>
     /// <param name="path">The file.</param>
     /// <param name="endSeconds">The end of the data, Unix seconds.</param>
-    /// <exception cref="FormatException">A line is not of that form.</exception>
+    /// <exception cref="FormatException">A line is malformed.</exception>
     public static IReadOnlyList<RepeatedQuery> ReadFile(string path, long endSeconds) =>
         [.. File.ReadLines(path).Where(line => line.Length > 0 && line[0] != '#').Select(line => Parse(line, endSeconds))];
 
     private static RepeatedQuery Parse(string line, long endSeconds)
     {
-        // The query may hold the separator, too: what stands first and last does not.
+        // The query may contain the separator; the endpoint and the parameters cannot.
         int first = line.IndexOf('|', StringComparison.Ordinal);
         int last = line.LastIndexOf('|');
         if (first == last)
         {
-            throw new FormatException($"A query is written as endpoint | PromQL | parameters, not \"{line}\".");
+            throw new FormatException($"Expected endpoint | PromQL | parameters, not \"{line}\".");
         }
 
         string text = line[(first + 1)..last].Trim();

@@ -2,15 +2,15 @@ using System.Text;
 
 namespace Tsdb.LoadGenerator.Querying;
 
-/// <summary>Asks one query over and over, each time a second after the last answer, over a connection of its own, whatever it is told.</summary>
+/// <summary>Repeats one query on a dedicated connection, 1 s after each response, regardless of its status.</summary>
 internal sealed class RepeatingClient(Uri server, RepeatedQuery query)
 {
     private const int ToldBytes = 200;
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>Asks until the time is over; an answer that has not come by then is not waited for.</summary>
-    /// <param name="tell">Called after each request with the status, 0 where none came, the time it took, and how the answer begins.</param>
-    /// <param name="stop">When the time is over.</param>
+    /// <summary>Runs until canceled, abandoning any request in flight.</summary>
+    /// <param name="tell">Called after each request with the status (0 if it failed), the duration and the start of the response body.</param>
+    /// <param name="stop">Ends the run.</param>
     public async Task RunAsync(Action<int, TimeSpan, string> tell, CancellationToken stop)
     {
         using var client = new HttpClient { Timeout = Timeout.InfiniteTimeSpan };

@@ -4,17 +4,17 @@ using Tsdb.LoadGenerator.Sending;
 
 namespace Tsdb.LoadGenerator.Querying;
 
-/// <summary>Waits for a server that is starting, so that it can be asked at once when it says that it is ready.</summary>
+/// <summary>Polls a starting server so that it can be queried as soon as it is ready.</summary>
 /// <param name="server">The server.</param>
-/// <param name="readyPath">The path that it answers 200 once it is ready.</param>
+/// <param name="readyPath">The path that returns 200 once the server is ready.</param>
 internal sealed class StartingServer(Uri server, string readyPath)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>Waits until it is ready.</summary>
-    /// <param name="limit">How long at most.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="IOException">It was not ready by then.</exception>
+    /// <summary>Waits until the server is ready.</summary>
+    /// <param name="limit">The maximum time to wait.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="IOException">The server was not ready in time.</exception>
     public async Task WaitAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
         ReadAnAnswer();
@@ -30,8 +30,7 @@ internal sealed class StartingServer(Uri server, string readyPath)
         }
     }
 
-    // The client's own code is compiled when it first runs. Asking whether the server is ready takes most of what queries take; an answer in pieces is the
-    // rest.
+    // Warms up the client, so that JIT compilation is not measured. The readiness probe covers the query path, except for chunked responses.
     private static void ReadAnAnswer()
     {
         using var answer = new MemoryStream([.. "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n"u8]);

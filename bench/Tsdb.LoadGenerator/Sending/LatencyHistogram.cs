@@ -3,23 +3,20 @@ using System.Numerics;
 namespace Tsdb.LoadGenerator.Sending;
 
 /// <summary>
-/// Counts durations in buckets at most 1/64 wide, relative to their value; exact below 128 microseconds. Not thread-safe: each connection has one, and
-/// they are merged at the end.
+/// A latency histogram with a relative bucket width of at most 1/64; exact below 128 µs. Not thread-safe: use one per connection and merge them.
 /// </summary>
 internal sealed class LatencyHistogram
 {
-    private const int SubBits = 6; // 64 buckets for each doubling
+    private const int SubBits = 6; // 64 buckets per power of 2
     private const int SubCount = 1 << SubBits;
 
     private readonly long[] _counts = new long[(64 - SubBits) * SubCount];
 
-    /// <summary>Durations counted.</summary>
     public long Count { get; private set; }
 
-    /// <summary>The longest, in microseconds.</summary>
     public long MaxMicros { get; private set; }
 
-    /// <summary>Counts a duration, at least 0 microseconds.</summary>
+    /// <summary>Records a non-negative duration.</summary>
     public void Add(long micros)
     {
         _counts[Bucket(micros)]++;
@@ -27,7 +24,6 @@ internal sealed class LatencyHistogram
         MaxMicros = Math.Max(MaxMicros, micros);
     }
 
-    /// <summary>Adds what another counted.</summary>
     public void Merge(LatencyHistogram other)
     {
         for (int i = 0; i < _counts.Length; i++)
@@ -39,7 +35,7 @@ internal sealed class LatencyHistogram
         MaxMicros = Math.Max(MaxMicros, other.MaxMicros);
     }
 
-    /// <summary>The duration in microseconds that a fraction (0 to 1) of all do not exceed, rounded up to its bucket's end; 0 when there are none.</summary>
+    /// <summary>Returns a quantile (0 to 1) in microseconds, rounded up to its bucket's upper bound; 0 if the histogram is empty.</summary>
     public long Quantile(double fraction)
     {
         long rank = Math.Max(1, (long)Math.Ceiling(fraction * Count));
@@ -55,7 +51,7 @@ internal sealed class LatencyHistogram
         return MaxMicros;
     }
 
-    // Values below 2 * SubCount have a bucket each; above, a bucket is the value without all but its SubBits + 1 highest bits.
+    // Values below 2 * SubCount have one bucket each. Larger values are bucketed by their SubBits + 1 most significant bits.
     private static int Bucket(long micros)
     {
         int shift = Math.Max(0, BitOperations.Log2((ulong)micros | 1) - SubBits);

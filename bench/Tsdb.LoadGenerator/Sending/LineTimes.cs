@@ -3,13 +3,13 @@ using System.Globalization;
 
 namespace Tsdb.LoadGenerator.Sending;
 
-/// <summary>Moves the timestamps of line protocol, so that what is sent again is new.</summary>
+/// <summary>Shifts line protocol timestamps, so that a resent body contains new samples.</summary>
 internal static class LineTimes
 {
-    private const int Digits = 19; // of nanoseconds since 1970, from 2001 to 2262
+    private const int Digits = 19; // digits of a Unix nanosecond timestamp between 2001 and 2262
 
     /// <summary>Adds nanoseconds to the timestamp at the end of each line.</summary>
-    /// <exception cref="FormatException">A line does not end with nanoseconds since 1970.</exception>
+    /// <exception cref="FormatException">A line does not end with a 19-digit timestamp.</exception>
     public static void Advance(Span<byte> lines, long nanoseconds)
     {
         while (lines.IndexOf((byte)'\n') is var end and >= 0)
@@ -18,7 +18,7 @@ internal static class LineTimes
             if (!Utf8Parser.TryParse(time, out long timestampNs, out int read) || read != Digits
                 || !(timestampNs + nanoseconds).TryFormat(time, out int written, default, CultureInfo.InvariantCulture) || written != Digits)
             {
-                throw new FormatException("Only bodies of line protocol with nanoseconds can be sent again with later timestamps.");
+                throw new FormatException("Advancing timestamps requires line protocol bodies with nanosecond precision.");
             }
 
             lines = lines[(end + 1)..];

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Tsdb.LoadGenerator.Sending;
 
-/// <summary>The part of each request before its body: built once, but for the length.</summary>
+/// <summary>The request line and headers, prebuilt except for the content length.</summary>
 internal sealed class RequestHead
 {
     private const int MaxLengthBytes = 16;
@@ -11,19 +11,19 @@ internal sealed class RequestHead
     private readonly byte[] _start;
 
     /// <summary>Builds the constant part.</summary>
-    /// <param name="uri">Where to; with the query.</param>
-    /// <param name="headers">Further headers, each <c>Name: value</c>.</param>
+    /// <param name="uri">The target URL, including the query string.</param>
+    /// <param name="headers">Additional headers, each <c>Name: value</c>.</param>
     public RequestHead(Uri uri, IEnumerable<string> headers)
     {
         string lines = string.Concat(headers.Select(header => $"{header}\r\n"));
         _start = Encoding.ASCII.GetBytes($"POST {uri.PathAndQuery} HTTP/1.1\r\nHost: {uri.Authority}\r\n{lines}Content-Length: ");
     }
 
-    /// <summary>Most bytes that <see cref="Write"/> fills.</summary>
+    /// <summary>The maximum number of bytes that <see cref="Write"/> writes.</summary>
     public int MaxBytes => _start.Length + MaxLengthBytes;
 
-    /// <summary>Writes the head of a request.</summary>
-    /// <returns>How many bytes.</returns>
+    /// <summary>Writes the request line and headers.</summary>
+    /// <returns>The number of bytes written.</returns>
     public int Write(int bodyBytes, Span<byte> destination)
     {
         _start.CopyTo(destination);

@@ -5,8 +5,8 @@ using System.Text;
 
 namespace Tsdb.LoadGenerator.Sending;
 
-/// <summary>Reads the answers of one kept connection: the status, and as much of the rest as is needed to find the next. Not thread-safe.</summary>
-/// <param name="read">Reads bytes into a span and says how many; 0 at the end.</param>
+/// <summary>A minimal HTTP/1.1 response parser for one persistent connection. Not thread-safe.</summary>
+/// <param name="read">Fills a span and returns the byte count; 0 at the end of the stream.</param>
 internal sealed class ResponseReader(ResponseReader.ReadBytes read)
 {
     private const int MaxHeaderBytes = 64 << 10;
@@ -17,16 +17,16 @@ internal sealed class ResponseReader(ResponseReader.ReadBytes read)
     /// <summary>Reads bytes, as <see cref="Socket.Receive(Span{byte})"/> does.</summary>
     internal delegate int ReadBytes(Span<byte> destination);
 
-    /// <summary>The start of the last answer's body, for people to read.</summary>
+    /// <summary>The start of the last response body, for diagnostics.</summary>
     public string BodyStart { get; private set; } = "";
 
-    /// <summary>Receives the body of each answer, when it is wanted whole.</summary>
+    /// <summary>If set, receives the complete body of each response.</summary>
     public IBufferWriter<byte>? Body { get; init; }
 
-    /// <summary>Reads one answer.</summary>
-    /// <returns>Its status.</returns>
-    /// <exception cref="IOException">The connection ended.</exception>
-    /// <exception cref="FormatException">It is no HTTP answer that this client understands.</exception>
+    /// <summary>Reads one response.</summary>
+    /// <returns>The status code.</returns>
+    /// <exception cref="IOException">The connection was closed.</exception>
+    /// <exception cref="FormatException">The response is malformed or unsupported.</exception>
     public int ReadStatus()
     {
         int headEnd;
@@ -38,7 +38,7 @@ internal sealed class ResponseReader(ResponseReader.ReadBytes read)
         ReadOnlySpan<byte> head = _bytes.AsSpan(0, headEnd + 2);
         if (!head.StartsWith("HTTP/1."u8) || head.Length < 12 || !Utf8Parser.TryParse(head.Slice(9, 3), out int status, out _))
         {
-            throw new FormatException("The server's answer is not HTTP/1.");
+            throw new FormatException("The response is not HTTP/1.x.");
         }
 
         bool isChunked = TryFindHeader(head, "\r\ntransfer-encoding:"u8, out _);
@@ -90,12 +90,12 @@ internal sealed class ResponseReader(ResponseReader.ReadBytes read)
 
             if (!Utf8Parser.TryParse(_bytes.AsSpan(0, lineEnd), out long chunkBytes, out _, 'x'))
             {
-                throw new FormatException("A chunk of the server's answer has no length.");
+                throw new FormatException("Invalid chunk size in the response.");
             }
 
             Drop(lineEnd + 2);
             ReadBody(chunkBytes);
-            SkipLineFeed(); // behind each chunk; it ends the answer if the chunk is empty
+            SkipLineFeed(); // CRLF follows every chunk, including the empty final one
             if (chunkBytes == 0)
             {
                 return;
@@ -138,7 +138,7 @@ internal sealed class ResponseReader(ResponseReader.ReadBytes read)
     {
         if (_count == _bytes.Length)
         {
-            throw new FormatException($"The head of the server's answer is longer than {MaxHeaderBytes} bytes.");
+            throw new FormatException($"The response headers exceed {MaxHeaderBytes} bytes.");
         }
 
         int received = read(_bytes.AsSpan(_count));

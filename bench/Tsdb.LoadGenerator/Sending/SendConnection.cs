@@ -2,7 +2,7 @@ using System.Net.Sockets;
 
 namespace Tsdb.LoadGenerator.Sending;
 
-/// <summary>One kept connection that sends one request at a time from a buffer of its own. Used by one thread.</summary>
+/// <summary>A persistent connection that sends one request at a time from its own buffer. Not thread-safe.</summary>
 internal sealed class SendConnection : IDisposable
 {
     private const int MaxAttempts = 100;
@@ -15,14 +15,14 @@ internal sealed class SendConnection : IDisposable
     private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
     private readonly ResponseReader _responses;
     private readonly byte[] _request;
-    private Body _body;        // what _request holds, so that one repeated body is read once
-    private long _repeat;      // which repetition of it
+    private Body _body;        // the body in _request, so that a repeated body is read only once
+    private long _repeat;      // the repetition in _request
     private int _requestBytes;
 
-    /// <summary>Connects.</summary>
-    /// <param name="plan">What to send where.</param>
-    /// <param name="head">What each request begins with.</param>
-    /// <param name="stop">Ends the waiting for a busy server.</param>
+    /// <summary>Connects to the server.</summary>
+    /// <param name="plan">The load to send.</param>
+    /// <param name="head">The request line and headers.</param>
+    /// <param name="stop">Cancels retries.</param>
     public SendConnection(SendPlan plan, RequestHead head, CancellationToken stop)
     {
         _plan = plan;
@@ -33,12 +33,11 @@ internal sealed class SendConnection : IDisposable
         _socket.Connect(plan.Uri.Host, plan.Uri.Port);
     }
 
-    /// <summary>What came of it so far.</summary>
     public SendResult Result { get; } = new();
 
-    /// <summary>Sends a body and waits for its answer; sends it again while the server says that it is busy.</summary>
+    /// <summary>Sends a body and reads the response, retrying on 429 and 503.</summary>
     /// <param name="body">The body.</param>
-    /// <param name="repeat">How often all bodies have been sent before.</param>
+    /// <param name="repeat">The number of completed passes over the body file.</param>
     /// <exception cref="IOException">The connection failed.</exception>
     public void Send(Body body, long repeat)
     {

@@ -1,32 +1,32 @@
 namespace Tsdb.LoadGenerator.Sending;
 
-/// <summary>What to send where.</summary>
+/// <summary>The target and parameters of a load run.</summary>
 internal sealed record SendPlan
 {
-    /// <summary>The write endpoint, http.</summary>
+    /// <summary>The write endpoint (HTTP only).</summary>
     public required Uri Uri { get; init; }
 
     /// <summary>The bodies; owned by the caller.</summary>
     public required BodyFile Bodies { get; init; }
 
-    /// <summary>Further headers, each <c>Name: value</c>.</summary>
+    /// <summary>Additional headers, each <c>Name: value</c>.</summary>
     public IReadOnlyList<string> Headers { get; init; } = [];
 
-    /// <summary>Connections, each with a thread and one request in flight. At least 1.</summary>
+    /// <summary>The number of connections, each with its own thread and one request in flight. At least 1.</summary>
     public int Connections { get; init; } = 1;
 
-    /// <summary>How often to send all bodies, unless <see cref="RepeatFor"/> is set. At least 1.</summary>
+    /// <summary>The number of passes over the bodies, unless <see cref="RepeatFor"/> is set. At least 1.</summary>
     public int Times { get; init; } = 1;
 
     /// <summary>How long to repeat the bodies; zero sends them <see cref="Times"/> times.</summary>
     public TimeSpan RepeatFor { get; init; }
 
-    /// <summary>How much later the timestamps of line protocol are each time the bodies are sent again; zero repeats them as they are.</summary>
+    /// <summary>The shift applied to line protocol timestamps on each pass; zero resends them unchanged.</summary>
     public TimeSpan AdvanceBy { get; init; }
 
-    /// <summary>Bodies sent one after the other before there is a pause; all, unless <see cref="TurnInterval"/> is set. At least 1.</summary>
+    /// <summary>The number of bodies sent per <see cref="TurnInterval"/>. At least 1.</summary>
     public int TurnBodies { get; init; } = int.MaxValue;
 
-    /// <summary>From the beginning of so many bodies to that of the next; zero for no pauses.</summary>
+    /// <summary>The interval between the starts of consecutive bursts; zero sends continuously.</summary>
     public TimeSpan TurnInterval { get; init; }
 }

@@ -1,24 +1,23 @@
 namespace Tsdb.LoadGenerator.Sending;
 
-/// <summary>What came of sending. Not thread-safe: one a connection, merged at the end.</summary>
+/// <summary>Statistics of a load run. Not thread-safe: use one per connection and merge them.</summary>
 internal sealed class SendResult
 {
-    /// <summary>How long each request took, from its first byte to the end of its answer.</summary>
+    /// <summary>Request latencies, from the first byte sent to the end of the response.</summary>
     public LatencyHistogram Latencies { get; } = new();
 
-    /// <summary>Answers by status.</summary>
+    /// <summary>Response counts by status code.</summary>
     public SortedDictionary<int, long> Statuses { get; } = [];
 
-    /// <summary>Samples of the requests that were answered 2xx.</summary>
+    /// <summary>Samples in requests that returned 2xx.</summary>
     public long AcceptedSamples { get; set; }
 
-    /// <summary>Bytes of their bodies.</summary>
+    /// <summary>Body bytes in requests that returned 2xx.</summary>
     public long AcceptedBytes { get; set; }
 
-    /// <summary>The first refusal's body, or empty.</summary>
+    /// <summary>The body of the first error response, or empty.</summary>
     public string FirstRefusal { get; set; } = "";
 
-    /// <summary>Adds what another connection saw.</summary>
     public void Merge(SendResult other)
     {
         Latencies.Merge(other.Latencies);

@@ -1,18 +1,18 @@
 namespace Tsdb.LoadGenerator.Sending;
 
-/// <summary>Sends the bodies of a plan over several connections; whichever is free takes the next.</summary>
+/// <summary>Sends a plan's bodies over several connections, which take them from a shared queue.</summary>
 /// <param name="plan">What to send where.</param>
 internal sealed class Sender(SendPlan plan) : IDisposable
 {
-    private readonly CancellationTokenSource _stop = new(); // when a connection failed
-    private long _next = -1;      // the body taken last
-    private Exception? _failure;  // the first of a connection; set once
-    private long _startTimestamp; // set before the threads start, as the next
+    private readonly CancellationTokenSource _stop = new(); // canceled when a connection fails
+    private long _next = -1;      // index of the last body claimed
+    private Exception? _failure;  // the first connection failure; set once
+    private long _startTimestamp; // set before the threads start, like _endTimestamp
     private long _endTimestamp;   // when to stop repeating
 
-    /// <summary>Connects, sends everything and waits for every answer. Call it once.</summary>
-    /// <param name="elapsed">From the first byte to the last answer; connecting is not in it.</param>
-    /// <exception cref="IOException">A connection failed; what the others had sent is not told.</exception>
+    /// <summary>Connects, sends all bodies and waits for the responses. Call only once.</summary>
+    /// <param name="elapsed">The time from the first byte sent to the last response, excluding connection setup.</param>
+    /// <exception cref="IOException">A connection failed. No partial result is returned.</exception>
     public SendResult Run(out TimeSpan elapsed)
     {
         var head = new RequestHead(plan.Uri, plan.Headers);
@@ -39,7 +39,7 @@ internal sealed class Sender(SendPlan plan) : IDisposable
         }
 
         elapsed = TimeProvider.System.GetElapsedTime(_startTimestamp);
-        return _failure is null ? result : throw new IOException($"Sending failed after {result.Latencies.Count} answers: {_failure.Message}", _failure);
+        return _failure is null ? result : throw new IOException($"Sending failed after {result.Latencies.Count} responses: {_failure.Message}", _failure);
     }
 
     /// <inheritdoc/>

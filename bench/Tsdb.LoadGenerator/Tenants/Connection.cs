@@ -3,20 +3,19 @@ using Tsdb.LoadGenerator.Sending;
 
 namespace Tsdb.LoadGenerator.Tenants;
 
-/// <summary>A kept connection over which requests of any tenant go, one at a time.</summary>
+/// <summary>A persistent connection that sends one request at a time, for any tenant.</summary>
 internal sealed class Connection : IDisposable
 {
     private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
     private readonly ResponseReader _answers;
 
-    /// <summary>Connects.</summary>
     public Connection(Uri server)
     {
         _socket.Connect(server.Host, server.Port);
         _answers = new ResponseReader(bytes => _socket.Receive(bytes));
     }
 
-    /// <summary>Makes a request; returns the status of its answer.</summary>
+    /// <summary>Sends a request and returns the response status.</summary>
     public int Send(RequestHead head, byte[] body)
     {
         byte[] start = new byte[head.MaxBytes];
@@ -24,8 +23,8 @@ internal sealed class Connection : IDisposable
         return _answers.ReadStatus();
     }
 
-    /// <summary>Makes a request; returns the start of its answer.</summary>
-    /// <exception cref="IOException">The status is another.</exception>
+    /// <summary>Sends a request and returns the start of the response body.</summary>
+    /// <exception cref="IOException">The status is not the expected one.</exception>
     public string Expect(int status, RequestHead head, byte[] body) =>
         Send(head, body) is var answered && answered == status ? _answers.BodyStart : throw new IOException($"{answered}: {_answers.BodyStart}");
 

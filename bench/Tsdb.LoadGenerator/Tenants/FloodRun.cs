@@ -4,17 +4,19 @@ using Tsdb.LoadGenerator.Sending;
 
 namespace Tsdb.LoadGenerator.Tenants;
 
-/// <summary>One tenant writes at full speed and one draws a dashboard, while a third asks for ten times its limits or is silent.</summary>
+/// <summary>
+/// Measures a tenant that writes at full speed and one that runs dashboard queries, while a third is either idle or exceeds its limits tenfold.
+/// </summary>
 internal sealed class FloodRun(OwnServer server)
 {
     private const int Excess = 10;
-    private const int Hosts = 500; // of each tenant with a history
+    private const int Hosts = 500; // per tenant with preloaded data
     private const int SamplesPerSecond = 50_000;
     private const int FloodConnections = 20;
     private const long Start = 1_700_000_000;
     private const long End = Start + 3600;
 
-    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(2); // in which the flood spends what it was allowed to save up
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(2); // lets the flooding tenant use up its burst allowance
     private static readonly TimeSpan Measured = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan BetweenPanels = TimeSpan.FromMilliseconds(10);
 
@@ -27,15 +29,14 @@ internal sealed class FloodRun(OwnServer server)
     private readonly byte[][] _floodBodies = [.. Enumerable.Range(0, Excess).Select(part => HostLines.Of(part * Hosts, Hosts))];
     private readonly ConcurrentDictionary<int, int> _floodAnswers = [];
 
-    /// <summary>Measures and prints.</summary>
     public static void Run(string program, int pairs)
     {
         using var server = new OwnServer(program);
         var run = new FloodRun(server);
         run.WriteHistory();
-        run.Measure(isFlooded: true); // to warm up
-        Pairs.Compare(pairs, ["M samples a second", "p99 of panels, ms"], run.Measure);
-        Console.WriteLine($"answers to the flood, by status: {string.Join(' ', run._floodAnswers.OrderBy(answers => answers.Key))}");
+        run.Measure(isFlooded: true); // warm-up
+        Pairs.Compare(pairs, ["M samples/s", "panel p99, ms"], run.Measure);
+        Console.WriteLine($"flooding tenant's responses by status: {string.Join(' ', run._floodAnswers.OrderBy(answers => answers.Key))}");
     }
 
     private void WriteHistory()

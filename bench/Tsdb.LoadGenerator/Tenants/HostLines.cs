@@ -2,13 +2,13 @@ using System.Text;
 
 namespace Tsdb.LoadGenerator.Tenants;
 
-/// <summary>Line protocol of hosts with five tags and ten fields.</summary>
+/// <summary>Generates line protocol for hosts with 5 tags and 10 fields.</summary>
 internal static class HostLines
 {
-    /// <summary>Samples of a line.</summary>
+    /// <summary>Samples per line.</summary>
     public const int Fields = 10;
 
-    /// <summary>A line for each of some hosts; without a time the server takes its own, so that the same body brings new samples each time.</summary>
+    /// <summary>Returns one line per host. Without a timestamp the server assigns one, so resending the body writes new samples.</summary>
     public static byte[] Of(int firstHost, int count, long? timeSeconds = null)
     {
         var random = new Random(firstHost + (int)timeSeconds.GetValueOrDefault());

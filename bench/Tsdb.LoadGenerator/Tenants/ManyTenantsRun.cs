@@ -3,24 +3,23 @@ using Tsdb.LoadGenerator.Sending;
 
 namespace Tsdb.LoadGenerator.Tenants;
 
-/// <summary>A thousand tenants with a thousand series each, against the default tenant with the same million, sent in the same requests.</summary>
+/// <summary>Compares 1,000 tenants with 1,000 series each against the default tenant with the same 1 M series, using identical requests.</summary>
 internal static class ManyTenantsRun
 {
     private const int Tenants = 1000;
-    private const int Hosts = 100; // of each
+    private const int Hosts = 100; // per tenant
     private const int Rounds = 30;
     private const int Connections = 8;
 
-    /// <summary>Measures and prints.</summary>
     public static void Run(string program, int pairs)
     {
         byte[][] bodies = [.. Enumerable.Range(0, Tenants).Select(tenant => HostLines.Of(tenant * Hosts, Hosts))];
-        Pairs.Compare(pairs, ["M samples a second", "M samples a processor second", "peak memory, MB", "restart after a kill, s"], areMany =>
+        Pairs.Compare(pairs, ["M samples/s", "M samples per CPU second", "peak memory, MB", "restart after a kill, s"], areMany =>
         {
             using var server = new OwnServer(program);
             string one = server.AddTenant("default");
             RequestHead[] heads = [.. bodies.Select((_, tenant) => server.HeadOf("/write?precision=ms", areMany ? server.AddTenant($"team-{tenant}") : one))];
-            server.Restart(); // or the one that made the tenants would have its code compiled already
+            server.Restart(); // otherwise creating the tenants would have warmed up the JIT on one side only
             (double before, var clock) = (server.ProcessorSeconds, Stopwatch.StartNew());
             server.OnConnectionsAsync(Connections, (number, connection) =>
             {

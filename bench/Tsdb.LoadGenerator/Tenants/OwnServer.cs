@@ -5,7 +5,7 @@ using Tsdb.LoadGenerator.Sending;
 
 namespace Tsdb.LoadGenerator.Tenants;
 
-/// <summary>A server that is started for a measurement, on a free port and a folder that is deleted afterwards.</summary>
+/// <summary>A server process started for a measurement, on a free port and a temporary data directory.</summary>
 internal sealed class OwnServer : IDisposable
 {
     private readonly string _program;
@@ -13,7 +13,7 @@ internal sealed class OwnServer : IDisposable
     private Process _process;
     private string? _admin;
 
-    /// <summary>Starts it, and waits until it is ready.</summary>
+    /// <summary>Starts the server and waits until it is ready.</summary>
     public OwnServer(string program)
     {
         using (var free = new TcpListener(IPAddress.Loopback, 0))
@@ -26,13 +26,11 @@ internal sealed class OwnServer : IDisposable
         _process = Start();
     }
 
-    /// <summary>Where it listens.</summary>
     public Uri Address { get; }
 
-    /// <summary>Its processor time so far.</summary>
     public double ProcessorSeconds => Fresh.TotalProcessorTime.TotalSeconds;
 
-    /// <summary>The most memory that it has had.</summary>
+    /// <summary>The peak working set.</summary>
     public double PeakMegabytes => Fresh.PeakWorkingSet64 / 1e6;
 
     private Process Fresh
@@ -44,7 +42,7 @@ internal sealed class OwnServer : IDisposable
         }
     }
 
-    /// <summary>Makes a token that reads and writes, and the tenant that it is for; returns its secret.</summary>
+    /// <summary>Creates a tenant and a read-write token for it, and returns the token's secret.</summary>
     public string AddTenant(string name, string limits = "")
     {
         using var connection = new Connection(Address);
@@ -60,10 +58,10 @@ internal sealed class OwnServer : IDisposable
             .First(text => text.StartsWith("tsdb_", StringComparison.Ordinal));
     }
 
-    /// <summary>The head of requests for a path, with a token unless that is null.</summary>
+    /// <summary>Builds the request headers for a path, with a bearer token unless <paramref name="secret"/> is null.</summary>
     public RequestHead HeadOf(string path, string? secret) => new(new Uri(Address, path), secret is null ? [] : [$"Authorization: Bearer {secret}"]);
 
-    /// <summary>Does some work on each of so many connections, with a thread each.</summary>
+    /// <summary>Runs <paramref name="work"/> on <paramref name="count"/> connections, each on its own thread.</summary>
     public Task OnConnectionsAsync(int count, Action<int, Connection> work) => Task.WhenAll(Enumerable.Range(0, count).Select(number => Task.Factory.StartNew(
         () =>
         {
@@ -72,7 +70,7 @@ internal sealed class OwnServer : IDisposable
         },
         TaskCreationOptions.LongRunning)));
 
-    /// <summary>Kills it and starts it again; returns the seconds until it is ready.</summary>
+    /// <summary>Kills and restarts the server, and returns the seconds until it is ready.</summary>
     public double Restart()
     {
         Kill();
@@ -101,10 +99,10 @@ internal sealed class OwnServer : IDisposable
         Process process = Process.Start(new ProcessStartInfo(_program, arguments) { RedirectStandardOutput = true })!;
         for (List<string> awaited = ["Ready: ", Address.Authority]; awaited.Count > 0;)
         {
-            awaited.RemoveAll((process.StandardOutput.ReadLine() ?? throw new IOException("The server ended before it was ready.")).Contains);
+            awaited.RemoveAll((process.StandardOutput.ReadLine() ?? throw new IOException("The server exited before it was ready.")).Contains);
         }
 
-        _ = process.StandardOutput.BaseStream.CopyToAsync(Stream.Null); // a full pipe would hold the server up
+        _ = process.StandardOutput.BaseStream.CopyToAsync(Stream.Null); // a full pipe would block the server
         return process;
     }
 }

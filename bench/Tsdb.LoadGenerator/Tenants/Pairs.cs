@@ -1,18 +1,18 @@
 namespace Tsdb.LoadGenerator.Tenants;
 
-/// <summary>Measures two sides by turns, and prints the medians of each figure and of the pairs' ratios.</summary>
+/// <summary>Measures a baseline and a variant alternately, and prints the median of each metric and of the pairwise ratios.</summary>
 internal static class Pairs
 {
-    /// <summary>Measures and prints.</summary>
-    /// <param name="count">How many pairs.</param>
-    /// <param name="names">Of the figures.</param>
-    /// <param name="measure">Gives the figures of a side: false is the one that the other is compared with.</param>
+    /// <summary>Runs the measurements and prints the comparison.</summary>
+    /// <param name="count">The number of pairs.</param>
+    /// <param name="names">The metric names.</param>
+    /// <param name="measure">Returns the metrics of the baseline (false) or the variant (true).</param>
     public static void Compare(int count, string[] names, Func<bool, double[]> measure)
     {
         var pairs = new List<(double[] Base, double[] Other)>();
         for (int pair = 0; pair < count; pair++)
         {
-            bool isOtherFirst = pair % 2 == 1; // whatever drifts favours neither
+            bool isOtherFirst = pair % 2 == 1; // alternate the order so that drift cancels out
             (double[] first, double[] second) = (measure(isOtherFirst), measure(!isOtherFirst));
             pairs.Add(isOtherFirst ? (second, first) : (first, second));
         }
@@ -20,7 +20,7 @@ internal static class Pairs
         Print(names, pairs);
     }
 
-    /// <summary>Prints pairs that are measured already.</summary>
+    /// <summary>Prints the comparison of existing measurements.</summary>
     public static void Print(string[] names, IReadOnlyList<(double[] Base, double[] Other)> pairs)
     {
         foreach ((int i, string name) in names.Index())

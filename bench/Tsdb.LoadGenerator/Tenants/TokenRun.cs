@@ -2,22 +2,20 @@ using Tsdb.LoadGenerator.Sending;
 
 namespace Tsdb.LoadGenerator.Tenants;
 
-/// <summary>Small writes with a token, against the same to a server that asks nobody.</summary>
+/// <summary>Compares small writes with an access token against the same writes without authentication.</summary>
 /// <remarks>
-/// The difference is smaller than that between two seconds of a machine, or between the code that two processes have compiled. So each pair has new
-/// servers, and both are written to at the same time.
+/// The difference is smaller than the noise over time and the JIT variation between processes, so each pair uses new servers and loads both concurrently.
 /// </remarks>
 internal static class TokenRun
 {
     private const int Connections = 64;
     private const int Lines = 100;
-    private const int Requests = 300; // of a connection, to warm up and again to measure
+    private const int Requests = 300; // per connection, once for warm-up and once measured
 
     private static readonly byte[][] Bodies = [.. Enumerable.Range(0, Connections).Select(number => HostLines.Of(number * Lines, Lines))];
 
-    /// <summary>Measures and prints.</summary>
     public static void Run(string program, int pairs) =>
-        Pairs.Print(["M samples a processor second"], [.. Enumerable.Range(0, pairs).Select(_ => MeasurePairAsync(program).GetAwaiter().GetResult())]);
+        Pairs.Print(["M samples per CPU second"], [.. Enumerable.Range(0, pairs).Select(_ => MeasurePairAsync(program).GetAwaiter().GetResult())]);
 
     private static async Task<(double[], double[])> MeasurePairAsync(string program)
     {
@@ -30,7 +28,7 @@ internal static class TokenRun
 
     private static async Task<double> MeasureAsync(OwnServer server, string? secret)
     {
-        await Task.Yield(); // starting the threads takes a while, and the other side is not to wait for it
+        await Task.Yield(); // starting the threads is slow and must not delay the other server's load
         RequestHead head = server.HeadOf("/write?precision=ms", secret);
         double before = server.ProcessorSeconds;
         await server.OnConnectionsAsync(Connections, (number, connection) =>

@@ -4,20 +4,19 @@ using Tsdb.LoadGenerator.Querying;
 
 namespace Tsdb.LoadGenerator.Verbs;
 
-/// <summary><c>loadgen ask</c>: asks the queries of a file in turn and tells the median time of each, <c>name=milliseconds</c> a line, for scripts.</summary>
+/// <summary><c>loadgen ask</c>: runs the queries of a file sequentially and prints each median latency as <c>name=milliseconds</c>.</summary>
 internal static class AskVerb
 {
     private const int WarmUpRounds = 2;
 
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
         var queries = new Option<string>("--queries") { Description = "File of queries: name | range | step | PromQL", Required = true };
-        var to = new Option<string>("--to") { Description = "The server, http", Required = true };
+        var to = new Option<string>("--to") { Description = "Server URL (HTTP only)", Required = true };
         var end = new Option<long>("--end") { Description = "The end of the data, Unix seconds", Required = true };
-        var rounds = new Option<int>("--rounds") { Description = "How often each query is asked", DefaultValueFactory = _ => 11 };
-        var answers = new Option<string>("--answers") { Description = "Directory that receives each query's answer", Required = true };
-        var command = new Command("ask", "Asks queries and tells the median time of each.") { queries, to, end, rounds, answers };
+        var rounds = new Option<int>("--rounds") { Description = "Runs per query", DefaultValueFactory = _ => 11 };
+        var answers = new Option<string>("--answers") { Description = "Output directory for the responses", Required = true };
+        var command = new Command("ask", "Run queries and print the median latency of each.") { queries, to, end, rounds, answers };
         command.SetAction(parsed =>
         {
             IReadOnlyList<QueryCase> cases = QueryCase.ReadFile(parsed.GetValue(queries)!);

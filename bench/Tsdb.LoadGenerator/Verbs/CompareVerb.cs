@@ -4,17 +4,16 @@ using Tsdb.LoadGenerator.Querying;
 namespace Tsdb.LoadGenerator.Verbs;
 
 /// <summary>
-/// <c>loadgen compare</c>: says which answers of <c>loadgen ask</c> to two servers are equal, a line a query; the last line is <c>equal=count</c>.
+/// <c>loadgen compare</c>: compares the responses that <c>loadgen ask</c> saved from two servers. Prints one line per query, then <c>equal=count</c>.
 /// </summary>
 internal static class CompareVerb
 {
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
-        var answers = new Option<string>("--answers") { Description = "Directory of one server's answers", Required = true };
-        var with = new Option<string>("--with") { Description = "Directory of the other's", Required = true };
-        var tolerance = new Option<double>("--tolerance") { Description = "How far values may differ, relatively", DefaultValueFactory = _ => 1e-9 };
-        var command = new Command("compare", "Says which answers of two servers are equal.") { answers, with, tolerance };
+        var answers = new Option<string>("--answers") { Description = "Directory with one server's responses", Required = true };
+        var with = new Option<string>("--with") { Description = "Directory with the other server's responses", Required = true };
+        var tolerance = new Option<double>("--tolerance") { Description = "Relative tolerance for values", DefaultValueFactory = _ => 1e-9 };
+        var command = new Command("compare", "Compare the query results of two servers.") { answers, with, tolerance };
         command.SetAction(parsed =>
         {
             int equal = 0;

@@ -4,21 +4,18 @@ using Tsdb.LoadGenerator.Querying;
 
 namespace Tsdb.LoadGenerator.Verbs;
 
-/// <summary>
-/// <c>loadgen first</c>: asks a server that is starting the queries of a file, each once, as soon as it is ready, and tells how long each took.
-/// </summary>
+/// <summary><c>loadgen first</c>: runs each query of a file once, as soon as a starting server is ready, and prints the latencies.</summary>
 internal static class FirstVerb
 {
     private static readonly TimeSpan LongestStart = TimeSpan.FromMinutes(5);
 
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
         var queries = new Option<string>("--queries") { Description = "File of queries: name | range | step | PromQL", Required = true };
-        var to = new Option<string>("--to") { Description = "The server, http", Required = true };
-        var ready = new Option<string>("--ready") { Description = "The path that is answered 200 once the server is ready", Required = true };
+        var to = new Option<string>("--to") { Description = "Server URL (HTTP only)", Required = true };
+        var ready = new Option<string>("--ready") { Description = "Path that returns 200 once the server is ready", Required = true };
         var end = new Option<long>("--end") { Description = "The end of the data, Unix seconds", Required = true };
-        var command = new Command("first", "Waits until a server is ready, and asks each query once.") { queries, to, ready, end };
+        var command = new Command("first", "Wait until a server is ready, then run each query once.") { queries, to, ready, end };
         command.SetAction(async (parsed, cancellationToken) =>
         {
             (string Name, string Request)[] requests =

@@ -3,7 +3,7 @@ using Tsdb.LoadGenerator.Preparing;
 
 namespace Tsdb.LoadGenerator.Verbs;
 
-/// <summary><c>loadgen prepare</c>: cuts lines into request bodies.</summary>
+/// <summary><c>loadgen prepare</c>: splits lines into request bodies.</summary>
 internal static class PrepareVerb
 {
     private const string LineProtocol = "line-protocol";
@@ -14,17 +14,16 @@ internal static class PrepareVerb
     private const string JsonLines = "json-lines";
     private const string JsonLinesOfGauges = "json-lines-gauges";
 
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
-        var lines = new Option<string>("--lines") { Description = "Lines of tsdb generate --set cpu-only; - is the standard input", Required = true };
+        var lines = new Option<string>("--lines") { Description = "Output of tsdb generate --set cpu-only; - for stdin", Required = true };
         var output = new Option<string>("--out") { Description = "File to write", Required = true };
-        var format = new Option<string>("--format") { Description = "What the bodies are", DefaultValueFactory = _ => LineProtocol };
+        var format = new Option<string>("--format") { Description = "Body format", DefaultValueFactory = _ => LineProtocol };
         format.AcceptOnlyFromAmong(LineProtocol, RemoteWrite, RemoteWriteHistograms, Otlp, OtlpHistograms, JsonLines, JsonLinesOfGauges);
-        var perRequest = new Option<int>("--lines-per-request") { Description = "Lines a body", DefaultValueFactory = _ => 1000 };
-        var lateFraction = new Option<double>("--late-fraction") { Description = "How many lines come late, 0 to 1" };
-        var lateSeconds = new Option<int>("--late-seconds") { Description = "By how much at most", DefaultValueFactory = _ => 3600 };
-        var command = new Command("prepare", "Cuts lines into request bodies, once, so that sending them costs nothing but sending.")
+        var perRequest = new Option<int>("--lines-per-request") { Description = "Lines per request body", DefaultValueFactory = _ => 1000 };
+        var lateFraction = new Option<double>("--late-fraction") { Description = "Fraction of lines to delay, 0 to 1" };
+        var lateSeconds = new Option<int>("--late-seconds") { Description = "Maximum delay of a late line", DefaultValueFactory = _ => 3600 };
+        var command = new Command("prepare", "Split lines into request bodies in advance, so that sending needs no encoding.")
         {
             lines, output, format, perRequest, lateFraction, lateSeconds,
         };

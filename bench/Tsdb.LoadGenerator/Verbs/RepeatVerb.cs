@@ -5,22 +5,21 @@ using Tsdb.LoadGenerator.Querying;
 namespace Tsdb.LoadGenerator.Verbs;
 
 /// <summary>
-/// <c>loadgen repeat</c>: asks each query of a file from a client of its own, over and over, and writes a line an answer:
-/// <c>query status seconds beginning</c>. It watches a metric meanwhile.
+/// <c>loadgen repeat</c>: repeats each query of a file from its own client while polling a metric. Writes one line per response: <c>query status seconds
+/// body-prefix</c>.
 /// </summary>
 internal static class RepeatVerb
 {
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
         var queries = new Option<string>("--queries") { Description = "File of queries: endpoint | PromQL | parameters", Required = true };
-        var to = new Option<string>("--to") { Description = "The server, http", Required = true };
+        var to = new Option<string>("--to") { Description = "Server URL (HTTP only)", Required = true };
         var end = new Option<long>("--end") { Description = "The end of the data, Unix seconds", Required = true };
         var delay = new Option<int>("--delay") { Description = "Seconds until the first query" };
-        var seconds = new Option<int>("--seconds") { Description = "How long they are asked", Required = true };
-        var answers = new Option<string>("--answers") { Description = "File that receives a line an answer", Required = true };
-        var watch = new Option<string>("--watch") { Description = "A metric of the server, of which the most it was is printed", Required = true };
-        var command = new Command("repeat", "Asks each query from a client of its own, over and over.") { queries, to, end, delay, seconds, answers, watch };
+        var seconds = new Option<int>("--seconds") { Description = "Duration of the run", Required = true };
+        var answers = new Option<string>("--answers") { Description = "Output file, one line per response", Required = true };
+        var watch = new Option<string>("--watch") { Description = "Server metric whose maximum is printed", Required = true };
+        var command = new Command("repeat", "Run each query repeatedly, with one client per query.") { queries, to, end, delay, seconds, answers, watch };
         command.SetAction(async (parsed, canceled) =>
         {
             IReadOnlyList<RepeatedQuery> cases = RepeatedQuery.ReadFile(parsed.GetValue(queries)!, parsed.GetValue(end));

@@ -4,29 +4,28 @@ using Tsdb.LoadGenerator.Sending;
 
 namespace Tsdb.LoadGenerator.Verbs;
 
-/// <summary><c>loadgen send</c>: sends prepared bodies and tells what came of it, one <c>name=value</c> a line, for scripts.</summary>
+/// <summary><c>loadgen send</c>: sends prepared bodies and prints statistics as <c>name=value</c> lines.</summary>
 internal static class SendVerb
 {
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
-        var file = new Option<string>("--file") { Description = "Bodies of loadgen prepare", Required = true };
-        var to = new Option<string>("--to") { Description = "Write endpoint, http", Required = true };
-        var connections = new Option<int>("--connections") { Description = "Requests in flight at once", DefaultValueFactory = _ => 2 };
-        var times = new Option<int>("--times") { Description = "How often to send all bodies", DefaultValueFactory = _ => 1 };
-        var seconds = new Option<int>("--seconds") { Description = "Repeat the bodies for so long; 0 sends them as often as --times says" };
+        var file = new Option<string>("--file") { Description = "Body file from loadgen prepare", Required = true };
+        var to = new Option<string>("--to") { Description = "Write endpoint URL (HTTP only)", Required = true };
+        var connections = new Option<int>("--connections") { Description = "Concurrent requests", DefaultValueFactory = _ => 2 };
+        var times = new Option<int>("--times") { Description = "Number of passes over the bodies", DefaultValueFactory = _ => 1 };
+        var seconds = new Option<int>("--seconds") { Description = "Repeat the bodies for this duration; 0 uses --times" };
         var advance = new Option<int>("--advance-seconds")
         {
-            Description = "How much later the timestamps of line protocol are each time the bodies are sent again",
+            Description = "Shift line protocol timestamps by this amount on each pass",
         };
         var turnBodies = new Option<int>("--turn-bodies")
         {
-            Description = "Send so many bodies at the beginning of each turn",
+            Description = "Bodies per burst",
             DefaultValueFactory = _ => int.MaxValue,
         };
-        var turnSeconds = new Option<double>("--turn-seconds") { Description = "How long a turn takes; 0 sends without pauses" };
-        var headers = new Option<string[]>("--header") { Description = "Further header, Name: value; may be repeated" };
-        var command = new Command("send", "Sends prepared bodies and tells what came of it.")
+        var turnSeconds = new Option<double>("--turn-seconds") { Description = "Interval between bursts; 0 sends continuously" };
+        var headers = new Option<string[]>("--header") { Description = "Additional header, Name: value; may be repeated" };
+        var command = new Command("send", "Send prepared bodies and print throughput and latency.")
         {
             file, to, connections, times, seconds, advance, turnBodies, turnSeconds, headers,
         };
@@ -73,7 +72,7 @@ internal static class SendVerb
         Line($"statuses={statuses}");
         if (result.FirstRefusal.Length > 0)
         {
-            Console.Error.WriteLine($"first refusal: {result.FirstRefusal.Trim()}");
+            Console.Error.WriteLine($"first error: {result.FirstRefusal.Trim()}");
         }
     }
 

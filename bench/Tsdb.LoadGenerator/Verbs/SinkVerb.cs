@@ -5,14 +5,13 @@ using Tsdb.LoadGenerator.Sending;
 
 namespace Tsdb.LoadGenerator.Verbs;
 
-/// <summary><c>loadgen sink</c>: a server that takes every request and does nothing with it, to measure the client alone.</summary>
+/// <summary><c>loadgen sink</c>: a server that discards every request, for measuring the client alone.</summary>
 internal static class SinkVerb
 {
-    /// <summary>Describes the verb.</summary>
     public static Command Create()
     {
-        var port = new Option<int>("--port") { Description = "Where to listen on loopback", Required = true };
-        var command = new Command("sink", "Answers every request 204, until it is stopped, to measure the client alone.") { port };
+        var port = new Option<int>("--port") { Description = "Loopback port to listen on", Required = true };
+        var command = new Command("sink", "Respond 204 to every request, to measure the client alone.") { port };
         command.SetAction(int (ParseResult parsed) =>
         {
             using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -41,7 +40,7 @@ internal static class SinkVerb
             }
             catch (Exception failure) when (failure is SocketException or FormatException)
             {
-                Console.Error.WriteLine($"A connection ended: {failure.Message}");
+                Console.Error.WriteLine($"Connection failed: {failure.Message}");
             }
         }
     }

@@ -4,11 +4,11 @@ using Tsdb.LoadGenerator.Sending;
 
 namespace Tsdb.LoadGenerator.Watching;
 
-/// <summary>Many watchers of live queries with a step of a second, at a server with the same clock. Used once.</summary>
+/// <summary>One run of many live query watchers with a 1 s step. The server must use the same clock as the client.</summary>
 internal sealed class WatchRun(Uri server, int watchers, int queries, int stalled) : IDisposable
 {
     private const int SeriesOfQuery = 10;
-    private const int SeriesOfStalled = 1000; // so that every buffer on their way is full within seconds
+    private const int SeriesOfStalled = 1000; // enough to fill all buffers of a stalled connection within seconds
     private const int ReportSeconds = 10;
 
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(10);
@@ -17,9 +17,9 @@ internal sealed class WatchRun(Uri server, int watchers, int queries, int stalle
     private readonly List<EventWatcher> _connections = [];
     private readonly Lock _gate = new();
     private readonly LatencyHistogram _delays = new(); // guarded by _gate
-    private (long FromMs, long ToMs) _measured; // guarded by _gate: the steps that count
+    private (long FromMs, long ToMs) _measured; // guarded by _gate: the measured range of steps
 
-    /// <summary>Connects, lets things settle, and prints the server's memory as time goes by, then delays and evaluations.</summary>
+    /// <summary>Connects, warms up, prints the server's memory periodically, and finally prints latencies and evaluation counts.</summary>
     public async Task RunAsync(int seconds, CancellationToken canceled)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(canceled);
@@ -40,7 +40,7 @@ internal sealed class WatchRun(Uri server, int watchers, int queries, int stalle
         await WriteAsync(canceled);
         await Task.Delay(Settling, canceled);
         double evaluations = await MeasureAsync(seconds, canceled);
-        await Task.Delay(TimeSpan.FromSeconds(2), canceled); // for what is under way
+        await Task.Delay(TimeSpan.FromSeconds(2), canceled); // wait for messages in flight
         await stop.CancelAsync();
         await Task.WhenAll(reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Console.WriteLine(string.Create(
@@ -57,7 +57,7 @@ internal sealed class WatchRun(Uri server, int watchers, int queries, int stalle
         _client.Dispose();
     }
 
-    // Returns how many evaluations the server made meanwhile.
+    // Returns the number of evaluations during the measurement.
     private async Task<double> MeasureAsync(int seconds, CancellationToken canceled)
     {
         double before = await ReportAsync("0 s", canceled);
@@ -109,7 +109,7 @@ internal sealed class WatchRun(Uri server, int watchers, int queries, int stalle
         response.EnsureSuccessStatusCode();
     }
 
-    // Returns the evaluations so far.
+    // Returns the total number of evaluations.
     private async Task<double> ReportAsync(string when, CancellationToken canceled)
     {
         string metrics = await _client.GetStringAsync("metrics", canceled);

@@ -2,7 +2,7 @@
 
 influxdb_find() { influxdb_binary=$(find_peer influxd) || fetch_peer influxdb && influxdb_binary=$(find_peer influxd); }
 influxdb_version() { "$influxdb_binary" version; }
-influxdb_policy() { echo "each write is acknowledged after the log of its shard is synced (wal-fsync-delay 0s)"; }
+influxdb_policy() { echo "each write is acknowledged after its shard WAL is fsynced (wal-fsync-delay 0s)"; }
 influxdb_formats() { echo "line-protocol"; }
 
 influxdb_start() {
@@ -36,7 +36,7 @@ influxdb_is_ready() {
 
 influxdb_settle() { settle_disk; }
 
-# count(*) answers one count for each field.
+# count(*) returns one count per field.
 influxdb_count() {
     curl -sf -m 900 -G "$url/query" --data-urlencode db=bench --data-urlencode 'q=SELECT count(*) FROM cpu' |
         sed -n 's/.*"values":\[\[\([^]]*\)\]\].*/\1/p' | awk -F, '{ for (i = 2; i <= NF; i++) n += $i } END { printf "%d", n }'

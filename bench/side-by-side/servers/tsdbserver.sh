@@ -1,13 +1,13 @@
-# TsdbServer. Every server's file defines the same functions, behind its own prefix; they use $data, $port and $url.
+# TsdbServer. Every file in this directory defines the same functions with its own prefix; they use $data, $port and $url.
 
-# The figures count every sample at once; the scenario "death" sets limits of its own.
+# Raised because verification counts all samples in one query. Scenario "death" sets its own limits.
 widest_limits=(--query-max-samples 1000000000 --query-max-bytes 16GiB --query-timeout 10m)
 query_limits=("${widest_limits[@]}")
-extra_settings=() # of a scenario
+extra_settings=() # set per scenario
 
 ours_find() { [[ -f $work/server/Tsdb.Server.dll ]] || dotnet publish "$root/src/Tsdb.Server" -c Release -r linux-x64 -o "$work/server" >"$work/publish.log"; }
 ours_version() { git -C "$root" describe --always --dirty; }
-ours_policy() { echo "always: each write is acknowledged after its log record is synced to disk"; }
+ours_policy() { echo "always: each write is acknowledged after its WAL record is fsynced"; }
 ours_formats() { echo "line-protocol remote-write otlp json-lines"; }
 
 ours_start() {

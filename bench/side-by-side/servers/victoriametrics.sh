@@ -2,7 +2,7 @@
 
 vm_find() { vm_binary=$(find_peer victoria-metrics victoria-metrics-prod) || fetch_peer victoria-metrics && vm_binary=$(find_peer victoria-metrics victoria-metrics-prod); }
 
-# Debian builds it without a version; the binary's hash then says which it is.
+# Debian's build has no version string, so fall back to the binary's hash.
 vm_version() {
     local version
     version=$("$vm_binary" -version 2>&1 | head -1)
@@ -38,7 +38,7 @@ vm_settle() {
 
 vm_query() { promql_value "$@"; }
 
-# What was written last becomes visible to queries only when it is flushed.
+# Recent writes become visible to queries only after a flush.
 vm_count() {
     curl -sf -o /dev/null "$url/internal/force_flush"
     promql_count
