@@ -1,0 +1,44 @@
+using System.Text.RegularExpressions;
+
+namespace Tsdb.Repository.Tests;
+
+/// <summary>Checks that the messages quoted in docs/troubleshooting.md exist in the product, so that searching for one finds its entry.</summary>
+public sealed partial class TroubleshootingPageTests
+{
+    // The code spans in the first column of each table.
+    private static IEnumerable<string> QuotedMessages =>
+        from line in File.ReadLines(Path.Combine(Repository.Root, "docs", "troubleshooting.md"))
+        where line.StartsWith("| `", StringComparison.Ordinal)
+        from match in CodeSpan().Matches(line.Split('|')[1])
+        select match.Groups["text"].Value;
+
+    // Concatenated literals are joined first, so that a wrapped message is on one line.
+    private static IEnumerable<string> LinesWithLiterals =>
+        from file in Repository.SourceFiles
+        where Repository.Relative(file).Split('/')[0] is "src" or "tools"
+        from line in Concatenation().Replace(File.ReadAllText(file), "").Split('\n')
+        where line.Contains('"', StringComparison.Ordinal) && !line.TrimStart().StartsWith("//", StringComparison.Ordinal)
+        select line;
+
+    [Test]
+    public void QuotedMessages_OccurInTheSource()
+    {
+        string[] messages = [.. QuotedMessages];
+        string[] lines = [.. LinesWithLiterals];
+
+        IEnumerable<string> missing =
+            from message in messages
+            let fragments = message.Split('…')
+            where !lines.Any(line => fragments.All(fragment => line.Contains(fragment, StringComparison.Ordinal)))
+            select message;
+
+        Assert.That(messages, Has.Length.GreaterThanOrEqualTo(40), "The tables of the page were not recognized.");
+        Assert.That(missing, Is.Empty, "Update docs/troubleshooting.md.");
+    }
+
+    [GeneratedRegex("`(?<text>[^`]+)`")]
+    private static partial Regex CodeSpan();
+
+    [GeneratedRegex(@"""\s*\+\s*\$?""")]
+    private static partial Regex Concatenation();
+}
