@@ -14,7 +14,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests;
 
-/// <summary>The whole server in the test's process, on a free port, with a data folder of its own.</summary>
+/// <summary>A complete in-process server on a free port, with its own data directory.</summary>
 internal sealed class RunningServer : IAsyncDisposable
 {
     private readonly TemporaryDirectory _folder;
@@ -28,28 +28,24 @@ internal sealed class RunningServer : IAsyncDisposable
         Client = new HttpClient { BaseAddress = new Uri(application.Urls.First()) };
     }
 
-    /// <summary>The server's data folder.</summary>
     public string DataDirectory { get; }
 
-    /// <summary>A client of the server.</summary>
     public HttpClient Client { get; }
 
-    /// <summary>Where it takes OpenTelemetry's metrics over gRPC; null for nowhere.</summary>
+    /// <summary>The OTLP/gRPC address, or null if there is no such listener.</summary>
     public string? GrpcAddress => _application.Services.GetRequiredService<OtlpListener>().GrpcAddress;
 
-    /// <summary>Where it takes nothing but OpenTelemetry's metrics over HTTP; null for nowhere.</summary>
+    /// <summary>The address of the dedicated OTLP/HTTP listener, or null if there is none.</summary>
     public string? OtlpHttpAddress => _application.Services.GetRequiredService<OtlpListener>().HttpAddress;
 
-    /// <summary>Its parts.</summary>
     public IServiceProvider Services => _application.Services;
 
-    /// <summary>Its endpoints.</summary>
     public IEnumerable<RouteEndpoint> Endpoints => _application.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>();
 
     /// <summary>Starts a server and waits until its database is open.</summary>
     public static Task<RunningServer> StartAsync(params (string Key, string Value)[] settings) => StartOnAsync(PhysicalFileSystem.Instance, settings);
 
-    /// <summary>Starts a server on a disk of the test's and waits until its database is open.</summary>
+    /// <summary>Starts a server on the given file system and waits until its database is open.</summary>
     public static async Task<RunningServer> StartOnAsync(IFileSystem files, params (string Key, string Value)[] settings)
     {
         RunningServer server = await StartAsync(services => services.AddSingleton(files), settings);
@@ -57,7 +53,7 @@ internal sealed class RunningServer : IAsyncDisposable
         return server;
     }
 
-    /// <summary>Starts a server whose log the test reads, and waits until its database is open.</summary>
+    /// <summary>Starts a server with the given logger factory and waits until its database is open.</summary>
     public static async Task<RunningServer> StartLoggedAsync(ILoggerFactory logging, params (string Key, string Value)[] settings)
     {
         RunningServer server = await StartAsync(services => services.AddSingleton(logging), settings);
@@ -78,7 +74,7 @@ internal sealed class RunningServer : IAsyncDisposable
     public async Task<Answer> WriteAsync(string path, string lines, string? encoding = null) =>
         await WriteAsync(path, System.Text.Encoding.UTF8.GetBytes(lines), encoding);
 
-    /// <summary>Posts a body that may be encoded.</summary>
+    /// <summary>Posts a body with an optional Content-Encoding.</summary>
     public async Task<Answer> WriteAsync(string path, byte[] body, string? encoding)
     {
         using var content = new ByteArrayContent(body);
@@ -91,10 +87,8 @@ internal sealed class RunningServer : IAsyncDisposable
         return await Answer.OfAsync(await Client.PostAsync(path, content));
     }
 
-    /// <summary>Gets a path.</summary>
     public async Task<Answer> GetAsync(string path) => await Answer.OfAsync(await Client.GetAsync(path));
 
-    /// <summary>Posts a form.</summary>
     public async Task<Answer> PostFormAsync(string path, params (string Name, string Value)[] fields)
     {
         using var form = new FormUrlEncodedContent(fields.Select(field => KeyValuePair.Create(field.Name, field.Value)));
@@ -110,17 +104,17 @@ internal sealed class RunningServer : IAsyncDisposable
         _folder.Dispose();
     }
 
-    /// <summary>Starts a server with other services.</summary>
+    /// <summary>Starts a server with modified service registrations.</summary>
     public static Task<RunningServer> StartAsync(Action<IServiceCollection> adjust, params (string Key, string Value)[] settings) =>
         StartAsync(adjust, _ => Task.CompletedTask, settings);
 
-    /// <summary>Starts a server with other services, after <paramref name="prepare"/> has used them.</summary>
+    /// <summary>Starts a server with modified service registrations, calling <paramref name="prepare"/> before it starts.</summary>
     public static async Task<RunningServer> StartAsync(
         Action<IServiceCollection> adjust, Func<IServiceProvider, Task> prepare, params (string Key, string Value)[] settings)
     {
         var folder = new TemporaryDirectory();
 
-        // Tests like short timestamps, a few seconds after 1970, which would be taken for dates of today.
+        // Tests use small timestamps, a few seconds after the epoch, which precision detection would read as recent dates.
         (string Key, string Value)[] defaults =
             [("DataDirectory", folder["data"]), ("Listen", "http://127.0.0.1:0"), ("Storage:MemtableBytes", "4MiB"), ("Write:DetectPrecision", "false"),
             ("Otlp:Listen", "none"), ("Query:WarmUp", "false")];
@@ -137,16 +131,16 @@ internal sealed class RunningServer : IAsyncDisposable
     }
 }
 
-/// <summary>A response, read whole.</summary>
+/// <summary>A fully buffered HTTP response.</summary>
 internal sealed record Answer(int Status, string Text, HttpResponseHeaders Headers, HttpContentHeaders ContentHeaders)
 {
     /// <summary>The body as JSON.</summary>
     public JsonElement Json => JsonDocument.Parse(Text).RootElement;
 
-    /// <summary>The member "data" of the body.</summary>
+    /// <summary>The "data" property of the body.</summary>
     public JsonElement Data => Json.GetProperty("data");
 
-    /// <summary>The body as JSON without the spaces between.</summary>
+    /// <summary>The raw JSON of "data.result".</summary>
     public string Result => Data.GetProperty("result").GetRawText();
 
     public static async Task<Answer> OfAsync(HttpResponseMessage response)

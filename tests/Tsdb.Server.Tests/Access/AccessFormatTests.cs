@@ -4,7 +4,9 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Access;
 
-/// <summary>The worked examples of TOKENS, TENANTS and USAGE in docs/formats.md: these bytes must be written, and read for ever.</summary>
+/// <summary>
+/// Golden tests for the TOKENS, TENANTS and USAGE examples in docs/formats.md: the server must write exactly these bytes, and always read them.
+/// </summary>
 public sealed class AccessFormatTests
 {
     private static readonly AccessToken Boss =

@@ -3,7 +3,7 @@ using Tsdb.Testing.Logging;
 
 namespace Tsdb.Server.Tests.Access;
 
-/// <summary>What only an administrator may do is logged, also when somebody else tries it.</summary>
+/// <summary>Admin requests are written to the audit log, including rejected ones.</summary>
 public sealed class AuditLogTests
 {
     [Test]

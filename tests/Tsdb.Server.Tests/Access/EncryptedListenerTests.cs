@@ -23,7 +23,7 @@ public sealed class EncryptedListenerTests
         handler.SslOptions.RemoteCertificateValidationCallback = (_, peer, _, errors) =>
         {
             shown = (peer as X509Certificate2)?.Thumbprint;
-            return errors == SslPolicyErrors.RemoteCertificateChainErrors; // the name is right
+            return errors == SslPolicyErrors.RemoteCertificateChainErrors; // the host name matches
         };
         using var client = new HttpClient(handler) { BaseAddress = server.Client.BaseAddress };
 

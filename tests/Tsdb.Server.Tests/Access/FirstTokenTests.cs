@@ -4,7 +4,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Access;
 
-/// <summary>Only a program on the server's own machine creates the first token.</summary>
+/// <summary>Only a local client can create the first token.</summary>
 public sealed class FirstTokenTests
 {
     private const string Create = "/api/v1/admin/tokens?name=boss&allow=read,write,admin";
@@ -32,7 +32,7 @@ public sealed class FirstTokenTests
         using var bareNginx = new HttpRequestMessage(HttpMethod.Post, Create) { Version = HttpVersion.Version10 };
         Assert.That((await Answer.OfAsync(await server.Client.SendAsync(bareNginx))).Text, Does.Contain("HTTP/1.0"));
         Assert.That((await CreateAsync(server, ("Host", "localhost"))).Status, Is.EqualTo(200));
-        Assert.That((await CreateAsync(server)).Status, Is.EqualTo(401), "a second one needs the first");
+        Assert.That((await CreateAsync(server)).Status, Is.EqualTo(401), "creating a second token requires authentication");
     }
 
     [TestCase("Oidc:Authority", "http://127.0.0.1:1", "")]

@@ -9,29 +9,27 @@ using Microsoft.IdentityModel.Tokens;
 
 namespace Tsdb.Server.Tests.Access;
 
-/// <summary>An identity provider on this machine: it tells its keys, signs Ada in without asking, and makes whatever token it is asked for.</summary>
+/// <summary>A local OIDC provider. It publishes its keys, signs in the user Ada without a prompt, and issues any token that a test requests.</summary>
 internal sealed class IdentityProvider : IAsyncDisposable
 {
-    private static readonly RSA Key = RSA.Create(2048); // one for all tests: generating it takes longer than most of them
+    private static readonly RSA Key = RSA.Create(2048); // shared, because generating a key takes longer than most tests
 
     private readonly WebApplication _server;
     private readonly ConcurrentDictionary<string, (string Challenge, string Nonce)> _codes = [];
 
     private IdentityProvider(WebApplication server) => _server = server;
 
-    /// <summary>Its address.</summary>
     public string Address => _server.Urls.Single();
 
-    /// <summary>What its tokens say of Ada beside her name.</summary>
+    /// <summary>Additional claims for the tokens that it issues.</summary>
     public Dictionary<string, object> Claims { get; } = [];
 
-    /// <summary>What it says of her only when it is asked, as JSON.</summary>
+    /// <summary>The JSON response of the UserInfo endpoint.</summary>
     public string UserInfo { get; set; } = """{"sub":"1"}""";
 
-    /// <summary>What it calls its key.</summary>
+    /// <summary>The <c>kid</c> of the signing key.</summary>
     public string KeyId { get; set; } = "one";
 
-    /// <summary>Starts one.</summary>
     public static async Task<IdentityProvider> StartAsync()
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
@@ -44,7 +42,7 @@ internal sealed class IdentityProvider : IAsyncDisposable
         return provider;
     }
 
-    /// <summary>Makes a token for somebody.</summary>
+    /// <summary>Issues a signed JWT for Ada.</summary>
     public string Issue(string audience, DateTimeOffset expires, params string[] roles) => new JsonWebTokenHandler().CreateToken(new SecurityTokenDescriptor
     {
         Issuer = Claims.GetValueOrDefault("iss") as string ?? Address,

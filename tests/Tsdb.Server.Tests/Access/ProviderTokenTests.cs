@@ -4,7 +4,7 @@ using Tsdb.Testing.Logging;
 
 namespace Tsdb.Server.Tests.Access;
 
-/// <summary>People come in with the access tokens of an identity provider.</summary>
+/// <summary>Authentication with access tokens from an OIDC provider.</summary>
 public sealed class ProviderTokenTests
 {
     private const string Query = "/api/v1/query?query=1";
@@ -82,7 +82,7 @@ public sealed class ProviderTokenTests
         _provider.Claims["tenants"] = "shop";
         string ofShop = _provider.Issue("tsdb", later, "tsdb-admin");
 
-        Assert.That(await AskAsync(HttpMethod.Get, Query, ofShop), Is.EqualTo(404), "and not the default tenant instead");
+        Assert.That(await AskAsync(HttpMethod.Get, Query, ofShop), Is.EqualTo(404), "must not fall back to the default tenant");
         Assert.That(await AskAsync(HttpMethod.Post, "/api/v1/admin/tenants?name=shop", admin), Is.EqualTo(204));
         Assert.That(await AskAsync(HttpMethod.Get, Query, ofShop), Is.EqualTo(200));
         Assert.That(await AskAsync(HttpMethod.Get, $"{Query}&tenant=default", ofShop), Is.EqualTo(403));

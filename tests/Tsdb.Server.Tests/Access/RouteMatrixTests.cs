@@ -5,7 +5,7 @@ using Tsdb.Server.Tests.Tenants;
 
 namespace Tsdb.Server.Tests.Access;
 
-/// <summary>Every route of the server, asked by everybody who could come. One tenant has the word "hidden" in all that it has.</summary>
+/// <summary>Calls every route with every kind of credential. All data of one tenant contains the word "hidden", so that leaks can be detected.</summary>
 public sealed partial class RouteMatrixTests
 {
     private const string Hidden = "hidden";
@@ -52,7 +52,7 @@ public sealed partial class RouteMatrixTests
             }
         }
 
-        // The same requests do find it for its owner, after all that the others have deleted.
+        // The same requests return the data to its owner, despite the deletions by the other tenants.
         foreach (string path in (string[])[
             "/api/v1/query", "/api/v1/query_range", "/api/v1/series", "/api/v1/labels", "/api/v1/label/{name}/values", "/api/v1/metadata",
             "/api/v1/query_exemplars", "/api/v1/export", "/api/v1/export/csv", "/api/v1/status/tsdb", "/api/v2/buckets", "/federate", "/query"])
@@ -73,7 +73,7 @@ public sealed partial class RouteMatrixTests
         return owner;
     }
 
-    // Asks for all there is, in whichever way the route is asked.
+    // Requests all data, passing the parameters of every route at once.
     private static Task<Answer> AskAsync(TenantBed bed, string? secret, string method, string path, string? tenant = null)
     {
         long now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();

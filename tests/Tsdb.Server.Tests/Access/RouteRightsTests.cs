@@ -6,7 +6,7 @@ namespace Tsdb.Server.Tests.Access;
 
 public sealed class RouteRightsTests
 {
-    /// <summary>Each method and path of a server, with the right it needs.</summary>
+    /// <summary>Lists every method and path of a server, with the permission that it requires.</summary>
     internal static IEnumerable<(string Method, string Path, string Right, RouteScope Scope)> Of(RunningServer server) =>
         from endpoint in server.Endpoints
         let path = "/" + endpoint.RoutePattern.RawText!.TrimStart('/')
@@ -95,7 +95,7 @@ public sealed class RouteRightsTests
             GET /ready
             POST /v1/metrics write
             POST /write write
-            """.ReplaceLineEndings("\n")), "a new route that asks for more, or less, than to read: say so here");
+            """.ReplaceLineEndings("\n")), "list every route whose permission is not read");
     }
 
     [Test]

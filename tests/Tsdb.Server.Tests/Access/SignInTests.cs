@@ -8,7 +8,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Access;
 
-/// <summary>A client that keeps cookies and follows links, as browsers do, signs in at an identity provider.</summary>
+/// <summary>OIDC sign-in, with a client that keeps cookies and follows redirects like a browser.</summary>
 public sealed class SignInTests
 {
     private const string Who = "/api/v1/status/access";
@@ -32,7 +32,7 @@ public sealed class SignInTests
         using var folder = new TemporaryDirectory();
         await using (RunningServer first = await StartServerAsync("right", ("DataDirectory", folder["data"])))
         {
-            Assert.That((await AskAsync(first, Who)).Status, Is.EqualTo(401), "programs are not sent anywhere");
+            Assert.That((await AskAsync(first, Who)).Status, Is.EqualTo(401), "API clients are not redirected");
             using HttpResponseMessage page = await OpenAsync(first, "/?query=up");
             Assert.That((page.StatusCode, page.RequestMessage!.RequestUri!.PathAndQuery), Is.EqualTo((HttpStatusCode.OK, "/?query=up")));
         }
@@ -47,7 +47,7 @@ public sealed class SignInTests
         Assert.That(
             () => SettingTests.Read(("DataDirectory", folder["data"]), ("Listen", "http://0.0.0.0:1")),
             Throws.TypeOf<SettingException>(),
-            "without the provider, a folder with the key and no token would be open to all");
+            "without the provider, a data directory with a session key and no token would require no authentication");
     }
 
     [Test]
@@ -91,7 +91,7 @@ public sealed class SignInTests
             status = response.StatusCode;
             Assert.That(status, Is.AnyOf(HttpStatusCode.Found, HttpStatusCode.OK));
             Assert.That(response.Headers.NonValidated.Sum(header => header.Value.Sum(value => header.Key.Length + value.Length + 4)),
-                Is.LessThan(proxyBufferBytes - 300), "with room for a provider's longer address");
+                Is.LessThan(proxyBufferBytes - 300), "leaves a margin for a longer provider URL");
             address = response.Headers.Location is { } next ? new Uri(address, next) : address;
         }
 
@@ -128,7 +128,7 @@ public sealed class SignInTests
 
         await _browser.GetStringAsync(new Uri(first.Client.BaseAddress!, "/login"));
 
-        // The second lets the write in, and passes it on to the first, which has to let it in, too.
+        // The second node authorizes the write and forwards it to the first, which must authorize it too.
         Answer? written = null;
         var write = new Uri(second.Client.BaseAddress!, "/write");
         await Eventually.HoldsAsync(

@@ -31,7 +31,7 @@ public sealed class TokenTests
     {
         Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/query?query=1", null), Is.EqualTo(401));
         Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/query?query=1", Bearer(_admin)), Is.EqualTo(200));
-        Assert.That(await AskAsync(HttpMethod.Get, "/-/ready", null), Is.EqualTo(200), "who starts the server has no token");
+        Assert.That(await AskAsync(HttpMethod.Get, "/-/ready", null), Is.EqualTo(200), "readiness probes need no token");
     }
 
     [Test]
@@ -88,7 +88,8 @@ public sealed class TokenTests
     {
         string secret = await CreateAsync("brief", "read", _admin, "&expires=2s");
 
-        await Eventually.HoldsAsync(async () => await AskAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret)) != 200, Eventually.Patience, () => "it lasts");
+        await Eventually.HoldsAsync(
+            async () => await AskAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret)) != 200, Eventually.Patience, () => "not expired");
 
         Assert.That((await SendAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret))).Text, Does.Contain("has expired"));
     }

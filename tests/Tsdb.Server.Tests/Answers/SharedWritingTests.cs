@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Tsdb.Server.Tests.Answers;
 
-/// <summary>Answers large enough to be written by several threads.</summary>
+/// <summary>Responses that are large enough to be serialized by several threads.</summary>
 public sealed class SharedWritingTests
 {
     private const int Hosts = 1_500;
@@ -57,6 +57,6 @@ public sealed class SharedWritingTests
             Is.EqualTo(Enumerable.Range(0, Hosts).Select(host => string.Create(CultureInfo.InvariantCulture, $"h{host:D4}"))));
     }
 
-    // Half of the values are whole, half need all their digits.
+    // Half of the values are integers; the others need full precision.
     private static double Value(int host, int step) => (host + step) % 2 == 0 ? host * step : (host + 1) / (step + 3.0);
 }

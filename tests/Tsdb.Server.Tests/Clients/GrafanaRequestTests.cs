@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Tsdb.Server.Tests.Clients;
 
-/// <summary>The calls Grafana's Prometheus data source makes, each as it makes it, to a server without data and to one with some.</summary>
+/// <summary>Replays the requests of Grafana's Prometheus data source against an empty server and against one with data.</summary>
 [TestFixture(false)]
 [TestFixture(true)]
 public sealed class GrafanaRequestTests(bool hasData)

@@ -2,7 +2,7 @@ using System.IO.Compression;
 
 namespace Tsdb.Server.Tests.Clients;
 
-/// <summary>The statuses that make every client do the right thing: what it retries, drops or splits depends on nothing else.</summary>
+/// <summary>Status codes for failed writes. Clients decide by the status code alone whether to retry, drop or split a batch.</summary>
 public sealed class RetryMatrixTests
 {
     private static readonly string[] WritePaths = ["/write", "/api/v2/write"];
@@ -24,7 +24,7 @@ public sealed class RetryMatrixTests
 
     [TestCase("/write", "^[1-9][0-9]*$")]
     [TestCase("/api/v1/write", "^[1-9][0-9]*$")]
-    [TestCase("/api/v2/write", null)] // its clients do better without
+    [TestCase("/api/v2/write", null)] // v2 clients retry better without Retry-After
     public async Task NotReady_Is503WithWhatKeepsTheClientsData(string path, string? retryAfter)
     {
         await using RunningServer unopened = await RunningServer.StartUnopenedAsync();

@@ -3,7 +3,7 @@ using System.Net.Http.Headers;
 
 namespace Tsdb.Server.Tests.Clients;
 
-/// <summary>Requests as Telegraf's outputs influxdb and influxdb_v2 send them.</summary>
+/// <summary>Replays the requests of Telegraf's influxdb and influxdb_v2 outputs.</summary>
 public sealed class TelegrafRequestTests
 {
     private const string Lines =
@@ -47,7 +47,7 @@ public sealed class TelegrafRequestTests
         return request;
     }
 
-    // Compressed while it is sent, so of no declared length.
+    // Telegraf compresses while it sends, so the body has no Content-Length.
     private static StreamContent GzipLines()
     {
         var compressed = new MemoryStream();
@@ -73,6 +73,6 @@ public sealed class TelegrafRequestTests
         }
 
         Answer count = await _server.GetAsync($"/api/v1/query?query=count({{host=\"{host}\"}})&time=1700000000");
-        Assert.That(count.Result, Does.Contain("\"3\""), "two fields of cpu and one of mem: the text is no sample");
+        Assert.That(count.Result, Does.Contain("\"3\""), "2 fields of cpu and 1 of mem; the string field is not stored");
     }
 }

@@ -5,7 +5,7 @@ using Tsdb.Server.Clustering.Forwarding;
 
 namespace Tsdb.Server.Tests.Clustering;
 
-/// <summary>A primary of release 0.2.0 does not mark the 503 of a failover.</summary>
+/// <summary>A 0.2.0 primary does not flag a 503 as caused by a failover.</summary>
 public sealed class ClientResponseTests
 {
     [TestCase(503, null, true, true, ExpectedResult = true)]

@@ -8,10 +8,10 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Clustering;
 
-/// <summary>A request gets the same response from every node, and is retried for a failover and for nothing else.</summary>
+/// <summary>A request gets the same response from every node, and is retried only on failover.</summary>
 public sealed class ForwardingTests
 {
-    private const string SmallBudget = "16MiB"; // replays 4 MiB
+    private const string SmallBudget = "16MiB"; // allows a 4 MiB replay buffer
 
     private static readonly string Padding = string.Concat(Enumerable.Repeat($"#{new string('x', 1022)}\n", 1024)); // 1 MiB of comments
 
@@ -204,7 +204,7 @@ public sealed class ForwardingTests
             await _replica.Server.WriteAsync("/api/v2/buckets", """{"name":"bucket"}"""),
             await _replica.Server.WriteAsync("/write?db=written", "named value=1"),
         ];
-        await _replica.Server.WriteAsync("/write?db=written", "named value=2"); // a known name needs no wait
+        await _replica.Server.WriteAsync("/write?db=written", "named value=2"); // an existing database does not wait for replication
 
         Assert.That(responses.Select(response => response.Status), Is.EqualTo([200, 200, 200, 200, 201, 204]));
         Assert.That((await DatabasesAsync(_primary), await DatabasesAsync(_replica)), Is.EqualTo(("bucket,direct,gateway,in a&form,url,written", "")));

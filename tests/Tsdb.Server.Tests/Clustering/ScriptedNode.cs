@@ -10,16 +10,15 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Clustering;
 
-/// <summary>A server in this process with a real cluster port and a <see cref="ScriptedRole"/>. Nothing is replicated.</summary>
+/// <summary>An in-process server with a real cluster port and a <see cref="ScriptedRole"/>. Nothing is replicated.</summary>
 internal sealed record ScriptedNode(RunningServer Server, ScriptedRole Role, FaultyFileSystem Disk) : IAsyncDisposable
 {
-    /// <summary>Its cluster address.</summary>
+    /// <summary>The node's cluster address.</summary>
     public Uri Address => Runtime.Node.Local.ClusterAddress!;
 
-    /// <summary>Its cluster node.</summary>
     public NodeRuntime Runtime => Server.Services.GetRequiredService<NodeRuntime>();
 
-    /// <summary>The samples that it has counted for the default tenant.</summary>
+    /// <summary>The sample count in the default tenant's usage on this node.</summary>
     public long CountedSamples => Server.Services.GetRequiredService<TenantTable>().Default.Usage.Samples;
 
     /// <summary>Starts the first node, as the primary.</summary>
@@ -40,7 +39,7 @@ internal sealed record ScriptedNode(RunningServer Server, ScriptedRole Role, Fau
         [.. (await Server.GetAsync($"/api/v1/export/csv?match[]={metric}&format=__timestamp__:unix_ms")).Text
             .Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(long.Parse)];
 
-    /// <summary>Waits until the server has looked for the primary a few more times, as it does while it retries.</summary>
+    /// <summary>Waits for several more primary lookups, which show that a request is being retried.</summary>
     public Task AwaitRetriesAsync()
     {
         int enough = Role.Lookups + 4;
@@ -59,7 +58,7 @@ internal sealed record ScriptedNode(RunningServer Server, ScriptedRole Role, Fau
         var disk = new FaultyFileSystem(PhysicalFileSystem.Instance);
         RunningServer server = await RunningServer.StartAsync(
             services => services.AddSingleton<IFileSystem>(disk)
-                .Remove(services.Single(service => service.ImplementationType == typeof(PushRepeater))), // it looks for the primary too
+                .Remove(services.Single(service => service.ImplementationType == typeof(PushRepeater))), // it also looks up the primary
             services => services.GetRequiredService<NodeRuntime>().StartAsync(_ => role),
             [("Cluster:Listen", "127.0.0.1:0"), .. settings]);
         await server.Services.GetRequiredService<DatabaseHost>().WhenReady;

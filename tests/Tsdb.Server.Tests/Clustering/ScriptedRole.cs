@@ -14,10 +14,10 @@ internal sealed class ScriptedRole(bool hasSamples) : IClusterRole
     /// <summary>Returns the primary, null for this node, or throws.</summary>
     public Func<Uri?> FindPrimary { get; set; } = () => null;
 
-    /// <summary>How often the server has looked for the primary.</summary>
+    /// <summary>The number of primary lookups.</summary>
     public int Lookups => Volatile.Read(ref _lookups);
 
-    /// <summary>How often the server has waited for the replicas.</summary>
+    /// <summary>The number of times that the server has waited for replication.</summary>
     public int Replications => Volatile.Read(ref _replications);
 
     public Task WhenRestartNeeded { get; } = new TaskCompletionSource().Task;

@@ -7,7 +7,7 @@ using Tsdb.Server.Hosting;
 
 namespace Tsdb.Server.Tests.Clustering;
 
-/// <summary>A node that may be stale says so, to clients and to systemd.</summary>
+/// <summary>A node whose data may be stale reports this to clients and to systemd.</summary>
 public sealed class StaleDataTests
 {
     private const string Reason = "This replica is out of sync.";

@@ -7,7 +7,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Clustering;
 
-/// <summary>The data directory decides membership, not the flags.</summary>
+/// <summary>The data directory, not the flags, determines cluster membership.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class StoredMembershipTests : IDisposable
 {

@@ -28,7 +28,7 @@ public sealed class EnvironmentTests
     [Test]
     public void Doubts_VariablesOfOthers_AreNone()
     {
-        // What Kubernetes gives every container beside a service called tsdb, and one called tsdb-http.
+        // Kubernetes sets these in every container when there are services named tsdb and tsdb-http.
         string[] names = ["TSDB_SERVICE_HOST", "TSDB_SERVICE_PORT", "TSDB_PORT", "TSDB_PORT_9201_TCP_ADDR", "TSDB_HTTP_PORT", "TSDB_HTTP_SERVICE_HOST", "TSDB"];
         var layer = SettingLayer.OfEnvironment(new Hashtable(names.ToDictionary(name => name, _ => "tcp://10.0.0.1:9201")));
         Assert.That(layer.Warnings, Is.Empty);

@@ -5,10 +5,10 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Tests.Configuration;
 
-/// <summary>Each setting there is, given in each way there is, reaches the server.</summary>
+/// <summary>Every setting takes effect when given as a flag, as an environment variable, or in the configuration file.</summary>
 public sealed partial class EverySettingTests
 {
-    // Only for settings whose range does not begin with a value. It must not be the default.
+    // Example values for settings whose range text does not start with a valid value. Each must differ from the default.
     private static readonly Dictionary<string, string> Examples = new()
     {
         ["Anonymous"] = "read",
@@ -44,10 +44,10 @@ public sealed partial class EverySettingTests
         ["Storage:RollupRules"] = "{env=\"prod\"} 5m 2y",
     };
 
-    // Whether it lets another setting's value pass is all it does, so that nothing of it is left in the options.
+    // These settings only relax the validation of another setting, so they do not appear in the options.
     private static readonly string[] Permissions = ["AllowAnonymous"];
 
-    // What a setting is of no use without.
+    // The flags that a setting requires.
     private static readonly Dictionary<string, string[]> Companions = new()
     {
         ["Follow"] = ["--cluster-listen", "127.0.0.1:9202"],
@@ -112,7 +112,7 @@ public sealed partial class EverySettingTests
         ServerOptions seen = await ReadAsync([.. arguments, .. companions], variables);
         ServerOptions without = await ReadAsync(companions);
         Assert.That(seen.InEffect.Single(entry => entry.Setting == setting).Values, Is.EqualTo(new[] { example }));
-        Assert.That(Permissions.Contains(setting.Key) || TextOf(seen) != TextOf(without), $"{setting.Key} is read, and changes nothing.");
+        Assert.That(Permissions.Contains(setting.Key) || TextOf(seen) != TextOf(without), $"{setting.Key} is read but has no effect.");
     }
 
     private static async Task<ServerOptions> ReadAsync(string[] arguments, params (string Name, string Value)[] variables)
@@ -125,7 +125,7 @@ public sealed partial class EverySettingTests
         return seen!;
     }
 
-    // All there is in the options but for the texts of the settings; lists by their items.
+    // Renders all options except InEffect (the raw setting values) as text, expanding lists.
     private static string TextOf(object? value) => value switch
     {
         null => "",

@@ -13,16 +13,16 @@ public sealed class SettingFileTests
         Form("byte order mark", Plain, new UTF8Encoding(true)),
         Form("two byte order marks", "\uFEFF" + Plain, new UTF8Encoding(true)),
         Form("UTF-16", Plain, new UnicodeEncoding(false, true)),
-        Form("UTF-16 without a mark", Plain, new UnicodeEncoding(false, false)),
-        Form("UTF-16, high byte first", Plain, new UnicodeEncoding(true, true)),
-        Form("UTF-16, high byte first, without a mark", Plain, new UnicodeEncoding(true, false)),
-        Form("Windows' line ends", Plain.Replace(" ", "\r\n", StringComparison.Ordinal), new UTF8Encoding(false)),
+        Form("UTF-16 without BOM", Plain, new UnicodeEncoding(false, false)),
+        Form("UTF-16 BE", Plain, new UnicodeEncoding(true, true)),
+        Form("UTF-16 BE without BOM", Plain, new UnicodeEncoding(true, false)),
+        Form("CRLF line endings", Plain.Replace(" ", "\r\n", StringComparison.Ordinal), new UTF8Encoding(false)),
         Form("comments", "// mine\n" + Plain.Replace(", ", ", /* long */ ", StringComparison.Ordinal), new UTF8Encoding(false)),
         Form("trailing commas", Plain.Replace(" }", ", }", StringComparison.Ordinal), new UTF8Encoding(false)),
         Form("without the section", """{ "Logging": { }, "DataDirectory": "Zähler", "Query": { "Timeout": "7s" } }""", new UTF8Encoding(false)),
-        Form("beside the section", """{ "Tsdb": { }, "Other": 1, "DataDirectory": "Zähler", "Query": { "Timeout": "7s" } }""", new UTF8Encoding(false)),
-        Form("names in one", """{ "Tsdb:DataDirectory": "Zähler", "tsdb:query:timeout": "7s" }""", new UTF8Encoding(false)),
-        Form("names as in other programs", """{ "tsdb": { "data-dir": "Zähler", "query": { "timeout": "7s" } } }""", new UTF8Encoding(false)),
+        Form("outside the section", """{ "Tsdb": { }, "Other": 1, "DataDirectory": "Zähler", "Query": { "Timeout": "7s" } }""", new UTF8Encoding(false)),
+        Form("flattened keys", """{ "Tsdb:DataDirectory": "Zähler", "tsdb:query:timeout": "7s" }""", new UTF8Encoding(false)),
+        Form("lowercase and kebab-case keys", """{ "tsdb": { "data-dir": "Zähler", "query": { "timeout": "7s" } } }""", new UTF8Encoding(false)),
     ];
 
     [TestCaseSource(nameof(Forms))]

@@ -1,6 +1,6 @@
 namespace Tsdb.Server.Tests.Configuration;
 
-/// <summary>A file that is deleted with this.</summary>
+/// <summary>A file that is deleted on disposal.</summary>
 internal sealed class TemporaryFile : IDisposable
 {
     public TemporaryFile(byte[] content) => File.WriteAllBytes(Path, content);

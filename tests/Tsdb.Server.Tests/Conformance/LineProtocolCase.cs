@@ -4,7 +4,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Server.Tests.Conformance;
 
-/// <summary>One case of the line-protocol conformance data, as a client of the server sees it.</summary>
+/// <summary>One case from the line protocol conformance data, as an HTTP request and its expected result.</summary>
 internal sealed class LineProtocolCase
 {
     private readonly JsonElement _case;
@@ -17,27 +17,27 @@ internal sealed class LineProtocolCase
         HasDatabaseTag = Points.Any(point => point.GetProperty("tags").EnumerateArray().Any(tag => Text(tag[0]) == "db"));
     }
 
-    /// <summary>The case's number among all; the request's database, and so the label that tells whose a sample is.</summary>
+    /// <summary>The case's unique number. It is sent as the database name, so the <c>db</c> label identifies the case that wrote a sample.</summary>
     public string Number { get; }
 
-    /// <summary>True when the text must be refused.</summary>
+    /// <summary>True if the corpus expects the text to be rejected.</summary>
     public bool IsRefused { get; }
 
     /// <summary>
-    /// True when ordinary files have what the corpus refuses, so that it is taken: tags without a value, tabs before a line, and any byte in a comment.
+    /// True if the corpus rejects the text but the server deliberately accepts it, because real files contain it: tags without a value, leading tabs, and
+    /// arbitrary bytes in comments.
     /// </summary>
     public bool IsTakenOnPurpose =>
         IsRefused && (_case.GetProperty("error").GetProperty("class").GetString() is "missing-tag-value" or "bad-comment" || Body[0] == '\t');
 
-    /// <summary>True when a line has a tag db of its own, so that the request must name no database.</summary>
+    /// <summary>True if a line has its own <c>db</c> tag, in which case the request must not specify a database.</summary>
     public bool HasDatabaseTag { get; }
 
-    /// <summary>The text to write.</summary>
     public byte[] Body => _case.TryGetProperty("text", out JsonElement text)
         ? System.Text.Encoding.UTF8.GetBytes(text.GetString()!)
         : _case.GetProperty("text_b64").GetBytesFromBase64();
 
-    /// <summary>Where to write it: the two Influx endpoints in turn.</summary>
+    /// <summary>The request path. Cases alternate between the v1 and v2 write endpoints.</summary>
     public string Path
     {
         get
@@ -50,12 +50,12 @@ internal sealed class LineProtocolCase
 
     private IEnumerable<JsonElement> Points => IsRefused ? [] : _case.GetProperty("points").EnumerateArray();
 
-    /// <summary>Every case of a file of the conformance data, numbered from a number on.</summary>
+    /// <summary>Reads all cases from a conformance data file, numbering them from <paramref name="firstNumber"/>.</summary>
     public static IEnumerable<LineProtocolCase> Read(string folder, string file, int firstNumber) => File
         .ReadLines(System.IO.Path.Combine(folder, "lineprotocol", file))
         .Select((line, i) => new LineProtocolCase(JsonDocument.Parse(line).RootElement, firstNumber + i));
 
-    /// <summary>The samples to be found afterwards: series, value, and time in milliseconds, which is null where the server's clock gives it.</summary>
+    /// <summary>Returns the samples expected after the write. The time is null if the server assigns the timestamp.</summary>
     public IEnumerable<(string Series, double Value, long? TimeMs)> Samples()
     {
         var last = new Dictionary<(string, string), (string, double, long?)>();
@@ -67,7 +67,7 @@ internal sealed class LineProtocolCase
                 if (Value(field[1].EnumerateObject().Single()) is double value)
                 {
                     string series = SeriesKey.Of(Labels(point, Text(field[0])));
-                    last[(series, time)] = (series, value, TimeMs(time)); // of a field that occurs twice the last counts
+                    last[(series, time)] = (series, value, TimeMs(time)); // for a duplicate field, the last value wins
                 }
             }
         }
@@ -90,7 +90,7 @@ internal sealed class LineProtocolCase
         }
     }
 
-    // A server has a clock where the corpus has a default time.
+    // Returns null for the corpus's default time, for which the server uses its own clock.
     private long? TimeMs(string time)
     {
         long timestampNs = long.Parse(time, CultureInfo.InvariantCulture);
@@ -112,7 +112,7 @@ internal sealed class LineProtocolCase
         "int" => long.Parse(value.Value.GetString()!, CultureInfo.InvariantCulture),
         "uint" => ulong.Parse(value.Value.GetString()!, CultureInfo.InvariantCulture),
         "bool" => value.Value.GetBoolean() ? 1 : 0,
-        _ => null, // strings are no samples
+        _ => null, // string fields are not stored
     };
 
     private static string Text(JsonElement text) =>

@@ -5,10 +5,12 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Conformance;
 
-/// <summary>The line-protocol conformance cases through the server: accepted or refused as they say, and every number there afterwards.</summary>
+/// <summary>
+/// Sends the line protocol conformance cases to the server, checks that each is accepted or rejected as expected, and reads all samples back.
+/// </summary>
 public sealed class LineProtocolConformanceTests
 {
-    // The longest window there is, twice: together they hold every timestamp, and none both.
+    // End times of 2 adjacent range queries of the maximum length. Together they cover every timestamp exactly once.
     private static readonly string[] Windows = ["9223372036.855", "0.854"];
 
     [Test]
@@ -19,7 +21,7 @@ public sealed class LineProtocolConformanceTests
         LineProtocolCase[] cases = [.. corpus.Where(written => !written.IsTakenOnPurpose), .. LineProtocolCase.Read(folder, "real-world.jsonl", corpus.Length)];
         await using RunningServer server = await RunningServer.StartAsync(
             ("Write:Durability", "os"), ("Write:AddDatabaseLabel", "true"), ("Write:MaxLabels", "1024"));
-        // What has no time gets that of its arrival, cut to the precision, at most a second.
+        // A line without a timestamp gets the arrival time truncated to the precision, which is at most 1 s.
         long startMs = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() * 1000;
         var failures = new ConcurrentBag<string>();
         await Parallel.ForEachAsync(cases, new ParallelOptions { MaxDegreeOfParallelism = 4 }, async (written, _) =>
@@ -40,7 +42,7 @@ public sealed class LineProtocolConformanceTests
             List<(double Value, long TimeMs)> left = [.. found[series.Key]];
             foreach ((_, double value, long? timeMs) in series)
             {
-                // The corpus compares floats by value: of -0 it expects 0.
+                // The corpus compares floats by value, so it expects 0 for -0.
                 (long from, long to) = timeMs is { } exact ? (exact, exact) : (startMs, endMs);
                 int index = left.FindIndex(sample => sample.Value.Equals(value) && sample.TimeMs >= from && sample.TimeMs <= to);
                 Assert.That(index, Is.Not.Negative, $"{series.Key}: {value} at {timeMs} is not among {string.Join(' ', left)}");

@@ -9,7 +9,7 @@ using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Tests.Errors;
 
-/// <summary>What goes wrong when an answer is written but not sent is told in its place, never after it.</summary>
+/// <summary>An error that occurs while a response is still buffered replaces the response; it is never appended to it.</summary>
 public sealed class LateErrorTests
 {
     private RunningServer _server = null!;

@@ -9,7 +9,7 @@ public sealed class JsonOutputTests
     [FsCheck.NUnit.Property(MaxTest = 500)]
     public async Task Text_AnyString_ReadsBack(FsCheck.NonNull<string> text)
     {
-        // JSON text is Unicode: halves of surrogate pairs have no UTF-8 form.
+        // JSON text is Unicode, and lone surrogates cannot be encoded as UTF-8.
         string expected = System.Text.Encoding.UTF8.GetString(System.Text.Encoding.UTF8.GetBytes(text.Get));
         using JsonDocument read = JsonDocument.Parse(await WriteAsync(output => output.Text(text.Get)));
         Assert.That(read.RootElement.GetString(), Is.EqualTo(expected));

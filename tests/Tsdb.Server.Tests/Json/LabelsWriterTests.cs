@@ -7,7 +7,7 @@ namespace Tsdb.Server.Tests.Json;
 
 public sealed class LabelsWriterTests
 {
-    // Bytes are copied in blocks of 32: every place of a label's end in a block, and before the end of all.
+    // Bytes are copied in 32-byte blocks. These lengths cover every offset of a label's end within a block, and from the end of the label set.
     [Test]
     public void Write_TextsOfAnyLength_ReadBack([Range(1, 70)] int length, [Values(1, 31, 32, 33)] int next, [Values("", "\"")] string quoted)
     {

@@ -8,7 +8,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Push;
 
-/// <summary>The stored format, written literally as docs/formats.md gives it: later versions must keep reading it.</summary>
+/// <summary>Golden test for the storage format in docs/formats.md, which later versions must be able to read.</summary>
 public sealed class GroupStoreTests
 {
     private const string JobA = "am9i/2H/"; // {job="a"}
@@ -26,7 +26,7 @@ public sealed class GroupStoreTests
         [
             (Up, JobA, 20, 1), ("group", JobA, 20, 1),
             (Sum, JobA, 30, 2.5), ("group", JobA, 30, 1),
-            (Up, JobA, 50, 3), // a crash came before its header
+            (Up, JobA, 50, 3), // uncommitted: crashed before its header was written
             ("group", JobB, 20, 1), ("group", JobB, 30, 0),
         ];
         Array.ForEach(samples, one => reserved.Write(LabelSet.OfMetric(one.Name, ("key", one.Key), ("tenant", "shop")), one.TimestampNs, one.Value));

@@ -5,7 +5,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Push;
 
-/// <summary>A server that can be restarted, and whose date moves only when the test moves it. Its timers are real.</summary>
+/// <summary>A restartable server whose wall clock advances only when the test advances it. Timers use real time.</summary>
 internal sealed class PushBed((string Key, string Value)[] settings) : TimeProvider, IAsyncDisposable
 {
     public const long StartSeconds = 1_700_000_000;
@@ -17,7 +17,7 @@ internal sealed class PushBed((string Key, string Value)[] settings) : TimeProvi
 
     public string DataDirectory => _directory["data"];
 
-    /// <summary>The tenant of the requests; null for the default one.</summary>
+    /// <summary>The tenant for requests, or null for the default tenant.</summary>
     public string? Tenant { get; set; }
 
     public static async Task<PushBed> StartAsync(params (string Key, string Value)[] settings)
@@ -37,14 +37,14 @@ internal sealed class PushBed((string Key, string Value)[] settings) : TimeProvi
         await OpenAsync(dataDirectory ?? DataDirectory);
     }
 
-    /// <summary>Moves beyond the lookback, so that queries see only what the round that follows appends.</summary>
+    /// <summary>Advances past the lookback window and re-appends the groups, so that queries see only the new samples.</summary>
     public Task RepeatLaterAsync()
     {
         Advance(TimeSpan.FromMinutes(11));
         return Server.Services.GetRequiredService<PushGateway>().RepeatAsync(CancellationToken.None);
     }
 
-    /// <summary>Sends a request given as its method, a space and its target.</summary>
+    /// <summary>Sends a request given as "METHOD target".</summary>
     public async Task<Answer> SendAsync(string request, string? body = null)
     {
         string[] parts = request.Split(' ', 2);
@@ -53,7 +53,7 @@ internal sealed class PushBed((string Key, string Value)[] settings) : TimeProvi
         return await Answer.OfAsync(await Server.Client.SendAsync(message));
     }
 
-    /// <summary>Sends a request that has to succeed, one second later.</summary>
+    /// <summary>Advances the clock by 1 s, sends a request, and asserts that it succeeds.</summary>
     public async Task<Answer> SucceedAsync(string request, string? body = null)
     {
         Advance(TimeSpan.FromSeconds(1));
@@ -62,7 +62,7 @@ internal sealed class PushBed((string Key, string Value)[] settings) : TimeProvi
         return response;
     }
 
-    /// <summary>The values of a query, sorted; by default those of all series but the times of pushes.</summary>
+    /// <summary>Returns the sorted values of a query. The default query selects all series except the push timestamps.</summary>
     public async Task<string> ValuesAsync(string query = "{__name__=~'.+',__name__!~'push_.+'}")
     {
         Answer response = await SendAsync($"GET /api/v1/query?query={Uri.EscapeDataString(query)}");

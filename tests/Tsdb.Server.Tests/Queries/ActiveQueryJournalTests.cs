@@ -19,7 +19,7 @@ public sealed class ActiveQueryJournalTests
         _files.CreateDirectory(Folder);
     }
 
-    // The example of docs/formats.md.
+    // The example in docs/formats.md.
     [Test]
     public void Enter_FirstQuery_WritesTheDocumentedBytes()
     {
@@ -62,7 +62,7 @@ public sealed class ActiveQueryJournalTests
         Assert.That(journal.Enter(Query("c")), Is.EqualTo(slot));
     }
 
-    // Every bit of the file: a damaged query is not told, the others are as they were.
+    // Flips each bit of the file in turn. A corrupt entry is dropped, and the others are unchanged.
     [Test]
     public void Open_AnyBitFlipped_TellsTheOtherQueries()
     {
@@ -118,7 +118,7 @@ public sealed class ActiveQueryJournalTests
         return string.Concat(lines.Select(line => line[4..])).Replace(" ", "", StringComparison.Ordinal);
     }
 
-    // Half a surrogate pair cannot be written as UTF-8.
+    // A lone surrogate cannot be encoded as UTF-8.
     private static string Valid(string? text) =>
         System.Text.Encoding.UTF8.GetString(System.Text.Encoding.UTF8.GetBytes(text ?? "")).Trim(' ');
 
@@ -126,7 +126,7 @@ public sealed class ActiveQueryJournalTests
         ActiveQueryJournal.Open(_files, Folder, slots, out abandoned);
 
     private RunningQuery Query(string text) => new(
-        1, new QueryDescription(text) { Client = "127.0.0.1" }, _time.GetUtcNow(), () => throw new InvalidOperationException("not asked for"));
+        1, new QueryDescription(text) { Client = "127.0.0.1" }, _time.GetUtcNow(), () => throw new InvalidOperationException("Unexpected call."));
 
     private byte[] ReadFile()
     {

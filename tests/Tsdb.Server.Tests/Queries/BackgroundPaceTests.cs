@@ -16,13 +16,13 @@ public sealed class BackgroundPaceTests
     [SetUp]
     public void Begin() => _pace = new LongQueryThrottle(_time, () => _used, Processors);
 
-    [TestCase(0, 96, 98, Description = "an idle server: looking whether it still is takes little")]
-    [TestCase(0.1, 94, 98, Description = "a little other work hinders nobody")]
-    [TestCase(0.4, 62, 72, Description = "other work takes two fifths of the processors")]
-    [TestCase(0.9, 1, 3, Description = "other work would take all it can get")]
+    [TestCase(0, 96, 98, Description = "idle server: probing for other load costs little")]
+    [TestCase(0.1, 94, 98, Description = "light load causes almost no throttling")]
+    [TestCase(0.4, 62, 72, Description = "other work uses 40% of the CPU")]
+    [TestCase(0.9, 1, 3, Description = "other work saturates the CPU")]
     public void TimeToRest_BesideOtherWork_LeavesItTheProcessorsItNeeds(double otherWork, int fromPercent, int toPercent)
     {
-        WorkedPercent(seconds: 3, otherWork); // until it knows
+        WorkedPercent(seconds: 3, otherWork); // let the estimate settle
 
         Assert.That(WorkedPercent(seconds: 10, otherWork), Is.InRange(fromPercent, toPercent));
     }
@@ -58,13 +58,13 @@ public sealed class BackgroundPaceTests
             _time.Advance(Step);
         }
 
-        Task rest = Task.Run(() => _pace.Throttle(stop.Token)); // for ever, as this clock stands still
+        Task rest = Task.Run(() => _pace.Throttle(stop.Token)); // blocks until canceled, because the fake clock is frozen
         Assert.That(rest.Wait(TimeSpan.FromMilliseconds(50)), Is.False);
         stop.Cancel();
         Assert.That(rest.Wait(Eventually.Patience), Is.True);
     }
 
-    // One thread asks at every step; while it may work, queries take what other work leaves.
+    // Returns the percentage of steps in which one polling query thread may run. While it runs, queries use all CPU that other work leaves free.
     private double WorkedPercent(int seconds, double otherWork)
     {
         var steps = (int)(TimeSpan.FromSeconds(seconds) / Step);

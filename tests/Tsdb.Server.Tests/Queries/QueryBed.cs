@@ -7,7 +7,7 @@ using Tsdb.Testing.Logging;
 
 namespace Tsdb.Server.Tests.Queries;
 
-/// <summary>What a gate needs around it, over a disk in memory.</summary>
+/// <summary>The dependencies of a <c>QueryGate</c>, on an in-memory file system.</summary>
 internal sealed class QueryBed(TimeProvider time) : IDisposable
 {
     private QueryLog? _log;
@@ -41,7 +41,7 @@ internal sealed class QueryBed(TimeProvider time) : IDisposable
         return new QueryGate(options, Active, new QueryRecorder(options, _metrics, _log, Warnings), time);
     }
 
-    /// <summary>Runs a query and returns what it evaluated to, once it has been answered.</summary>
+    /// <summary>Runs a query through the gate, and returns its result after the response callback has run.</summary>
     public static async Task<int> RunAsync(QueryGate gate, Func<CancellationToken, int> query, TimeSpan? timeout, CancellationToken clientLeft)
     {
         int answer = 0;

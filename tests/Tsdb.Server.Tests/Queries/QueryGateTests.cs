@@ -128,7 +128,7 @@ public sealed class QueryGateTests
             Throws.TypeOf<QueryTimeoutException>().With.Property(nameof(QueryTimeoutException.Timeout)).EqualTo(TimeSpan.Zero));
     }
 
-    // A query that has run for as long as its thread may run at full speed.
+    // Starts a query, and advances the clock until it is classified as long-running.
     private async Task<Task<int>> BeginLongAsync(QueryGate gate, ManualResetEventSlim release)
     {
         using var started = new SemaphoreSlim(0);

@@ -5,7 +5,7 @@ using Tsdb.Testing.Logging;
 
 namespace Tsdb.Server.Tests.Queries;
 
-/// <summary>A query log that has become long while a program reads the one before it, which Windows does not replace then.</summary>
+/// <summary>Query log rotation while another process has the previous file open, which prevents replacing that file on Windows.</summary>
 public sealed class QueryLogTests
 {
     private const string Current = "/queries.log";
@@ -37,7 +37,7 @@ public sealed class QueryLogTests
     private static string Text(ReadOnlySpan<byte> bytes) => System.Text.Encoding.UTF8.GetString(bytes);
 
     private static QueryEnd End(string query) => new(
-        new RunningQuery(1, new QueryDescription(query), DateTimeOffset.UnixEpoch, () => throw new InvalidOperationException("It needs no memory.")),
+        new RunningQuery(1, new QueryDescription(query), DateTimeOffset.UnixEpoch, () => throw new InvalidOperationException("Unexpected memory request.")),
         TimeSpan.Zero,
         "ok",
         null);

@@ -32,7 +32,7 @@ public sealed class QueryThreadTests
         Assert.That((isSlowAtOnce, isSlowInTheEnd), Is.EqualTo((false, true)));
     }
 
-    // Its timer fires when the test says so, whatever it was set to.
+    // A clock whose timer fires only when the test calls Fire, regardless of its due time.
     private sealed class TimeOfLateTimers : TimeProvider
     {
         private TimerCallback? _callback;

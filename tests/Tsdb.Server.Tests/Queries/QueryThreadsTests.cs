@@ -4,7 +4,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Queries;
 
-/// <summary>A process that may start no thread.</summary>
+/// <summary>Behavior when the process cannot start a thread.</summary>
 public sealed class QueryThreadsTests
 {
     [Test]
@@ -28,8 +28,8 @@ public sealed class QueryThreadsTests
         Assert.That(work.IsDone.Wait(Eventually.Patience));
     }
 
-#pragma warning disable CA2201 // the runtime's own exception is what this is about
-    // Refuses the first thing that a thread needs, in the way threads are refused.
+#pragma warning disable CA2201 // the test simulates the runtime's own exception
+    // Fails the creation of a query thread's timer with the exception that the runtime throws when it cannot start a thread.
     private sealed class ExhaustedSystem : TimeProvider
     {
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>

@@ -17,7 +17,7 @@ public sealed class ThreadClockTests
         long started = Stopwatch.GetTimestamp();
         while (clock.WorkOf(thread) <= before + TimeSpan.FromMilliseconds(20) && Stopwatch.GetElapsedTime(started) < Eventually.Patience)
         {
-            // Asking is the work. A SpinWait would sleep most of the time, while what other tests compile is taken off.
+            // Polling is the CPU work. A SpinWait would mostly sleep, while JIT time caused by other tests is subtracted.
         }
 
         Assert.That(clock.WorkOf(thread) > before, Is.True);

@@ -9,7 +9,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Telemetry;
 
-/// <summary>Takes all three signals of OpenTelemetry's protocol on a free port, and keeps them.</summary>
+/// <summary>An OTLP receiver on a free port that stores the traces, logs and metrics it receives.</summary>
 internal sealed class OtlpReceiver : IAsyncDisposable
 {
     private const int GrpcHeadBytes = 5;
@@ -19,7 +19,7 @@ internal sealed class OtlpReceiver : IAsyncDisposable
 
     public string Address => _application.Urls.Single();
 
-    /// <summary>The spans so far; ids are hexadecimal, and the text is all that a span holds.</summary>
+    /// <summary>The spans received so far. IDs are hexadecimal, and Text is the whole encoded span.</summary>
     public IEnumerable<(string Trace, string Id, string Parent, string Name, string Text)> Spans =>
         from span in ItemsOf("trace")
         select (Hex(span, 1), Hex(span, 2), Hex(span, 4), Fields(span, 5).Single().ToStringUtf8(), span.ToStringUtf8());
@@ -51,7 +51,7 @@ internal sealed class OtlpReceiver : IAsyncDisposable
     }
 
     public Task UntilAsync(Func<bool> condition) => Eventually.HoldsAsync(
-        () => Task.FromResult(condition()), Eventually.Patience, () => $"Spans that came: {string.Join(", ", Spans.Select(span => span.Name).Distinct())}");
+        () => Task.FromResult(condition()), Eventually.Patience, () => $"Spans received: {string.Join(", ", Spans.Select(span => span.Name).Distinct())}");
 
     public ValueTask DisposeAsync() => _application.DisposeAsync();
 

@@ -12,7 +12,7 @@ namespace Tsdb.Server.Tests.Telemetry;
 
 [TestFixture("http")]
 [TestFixture("grpc")]
-[NonParallelizable] // who listens to traces hears the whole process
+[NonParallelizable] // activity listeners are process-wide
 public sealed class TelemetryExportTests(string protocol)
 {
     private const string ClientSpan = "00f067aa0ba902b7";
@@ -68,7 +68,7 @@ public sealed class TelemetryExportTests(string protocol)
     public async Task Request_OfATrace_HasWhatTheEngineDidAsItsChild(string path, string? body, string name)
     {
         string trace = await PostAsync(path, body);
-        await _receiver.UntilAsync(() => _receiver.Spans.Any(span => (span.Trace, span.Parent) == (trace, ClientSpan))); // it ends last
+        await _receiver.UntilAsync(() => _receiver.Spans.Any(span => (span.Trace, span.Parent) == (trace, ClientSpan))); // the request span ends last
         string request = _receiver.Spans.First(span => (span.Trace, span.Parent) == (trace, ClientSpan)).Id;
         Assert.That(_receiver.Spans.Where(span => (span.Trace, span.Parent) == (trace, request)).Select(span => span.Name), Does.Contain(name));
     }
@@ -88,7 +88,7 @@ public sealed class TelemetryExportTests(string protocol)
         Assert.That(_receiver.Metrics, Does.Contain("dotnet.process.cpu.time"));
     }
 
-    // Returns the id of the new trace that the request is a part of.
+    // Sends a request as part of a new trace, and returns the trace ID.
     private async Task<string> PostAsync(string path, string? body, string flags = "01")
     {
         string trace = ActivityTraceId.CreateRandom().ToString();

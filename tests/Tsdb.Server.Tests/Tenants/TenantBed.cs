@@ -7,22 +7,20 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Tenants;
 
-/// <summary>A server with an administrator, which can be started again on the same folder.</summary>
+/// <summary>A server with an admin token that can be restarted on the same data directory.</summary>
 internal sealed class TenantBed : IAsyncDisposable
 {
-    /// <summary>Where tenants are administered.</summary>
+    /// <summary>The path of the tenant admin API.</summary>
     public const string Tenants = "/api/v1/admin/tenants";
 
     private readonly TemporaryDirectory _folder = new();
     private readonly HttpClient _client = new(new HttpClientHandler { AllowAutoRedirect = false });
 
-    /// <summary>The server.</summary>
     public RunningServer Server { get; private set; } = null!;
 
-    /// <summary>The secret of the token that allows everything.</summary>
+    /// <summary>The secret of the token that has all permissions.</summary>
     public string Boss { get; private set; } = null!;
 
-    /// <summary>Starts one.</summary>
     public static async Task<TenantBed> StartAsync(params (string Key, string Value)[] settings)
     {
         var bed = new TenantBed();
@@ -31,29 +29,28 @@ internal sealed class TenantBed : IAsyncDisposable
         return bed;
     }
 
-    /// <summary>Stops the server and starts it again.</summary>
     public async Task RestartAsync()
     {
         await Server.DisposeAsync();
         await OpenAsync([]);
     }
 
-    /// <summary>Makes a token, and returns its secret.</summary>
+    /// <summary>Creates a token and returns its secret.</summary>
     public async Task<string> TokenAsync(string name, string allow, string more = "") =>
         (await AdministerAsync($"POST /api/v1/admin/tokens?name={name}&allow={allow}&{more}")).Data.GetProperty("secret").GetString()!;
 
-    /// <summary>Makes a tenant, and returns the secret of a token that allows everything there.</summary>
+    /// <summary>Creates a tenant, and returns the secret of a token with all permissions for it.</summary>
     public async Task<string> TenantAsync(string name, string limits = "")
     {
         await AdministerAsync($"POST {Tenants}?name={name}&{limits}");
         return await TokenAsync(name, "read,write,admin", $"tenant={name}");
     }
 
-    /// <summary>What the list of tenants says of one.</summary>
+    /// <summary>Returns a tenant's entry in the tenant list.</summary>
     public async Task<JsonElement> ListedAsync(string name) =>
         (await AdministerAsync($"GET {Tenants}")).Data.EnumerateArray().Single(tenant => tenant.GetProperty("name").GetString() == name);
 
-    /// <summary>Makes a request as the administrator, which has to succeed.</summary>
+    /// <summary>Sends a request with the admin token and asserts that it succeeds.</summary>
     public async Task<Answer> AdministerAsync(string request)
     {
         Answer answer = await SendAsync(Boss, request);
@@ -64,7 +61,7 @@ internal sealed class TenantBed : IAsyncDisposable
     /// <summary>Writes line protocol.</summary>
     public Task<Answer> WriteAsync(string? secret, string lines, string? tenant = null) => SendAsync(secret, "POST /write", new StringContent(lines), tenant);
 
-    /// <summary>Makes a request, given as its method, a space and its target. Of an answer that never ends, only the head is read.</summary>
+    /// <summary>Sends a request given as "METHOD target". For an event stream, reads only the headers.</summary>
     public async Task<Answer> SendAsync(string? secret, string request, HttpContent? body = null, string? tenant = null)
     {
         string[] parts = request.Split(' ', 2);
@@ -87,7 +84,7 @@ internal sealed class TenantBed : IAsyncDisposable
 
     private async Task OpenAsync((string Key, string Value)[] settings)
     {
-        // Each wrong secret is long forgotten when the next comes, so that none is held up.
+        // Each clock read advances 1 h, so failed authentications expire immediately and no request is throttled.
         var hasty = new Microsoft.Extensions.Time.Testing.FakeTimeProvider { AutoAdvanceAmount = TimeSpan.FromHours(1) };
         Server = await RunningServer.StartAsync(
             services => services.AddSingleton(new FailedAuthThrottle(hasty)), [("DataDirectory", _folder["data"]), .. settings]);

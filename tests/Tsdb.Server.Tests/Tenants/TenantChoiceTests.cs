@@ -4,7 +4,7 @@ using Tsdb.Storage;
 
 namespace Tsdb.Server.Tests.Tenants;
 
-/// <summary>Whose a request is.</summary>
+/// <summary>How the tenant of a request is selected.</summary>
 public sealed class TenantChoiceTests
 {
     private const string Names = "GET /api/v1/label/__name__/values";

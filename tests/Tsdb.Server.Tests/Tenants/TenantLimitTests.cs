@@ -9,7 +9,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Tenants;
 
-/// <summary>What a tenant may use, and what it is counted to have used.</summary>
+/// <summary>Per-tenant limits and usage accounting.</summary>
 public sealed class TenantLimitTests
 {
     private static readonly string ThousandSeries = string.Join('\n', Enumerable.Range(0, 1000).Select(i => $"m,n={i} value={i} 1000000000"));
@@ -26,7 +26,7 @@ public sealed class TenantLimitTests
     public async Task SamplesPerSecond_Overdrawn_Is429InEachProtocolUntilLifted()
     {
         string secret = await _bed.TenantAsync("a", "samples_per_second=1");
-        Assert.That((await _bed.WriteAsync(secret, ThousandSeries)).Status, Is.EqualTo(204), "no request is too large ever to be taken");
+        Assert.That((await _bed.WriteAsync(secret, ThousandSeries)).Status, Is.EqualTo(204), "a request above the burst size is accepted");
 
         Answer[] refusals = await Task.WhenAll(WriteProtocols.All.Select(protocol => _bed.WriteAsync(secret, protocol, "m", 1)));
 
@@ -51,7 +51,7 @@ public sealed class TenantLimitTests
             time.Advance(TimeSpan.FromSeconds(0.1));
         }
 
-        Assert.That(written, Is.EqualTo((100 + 10) * 100).Within(100), "a hundred seconds, and the ten that can be saved");
+        Assert.That(written, Is.EqualTo((100 + 10) * 100).Within(100), "100 s plus the 10 s burst allowance");
     }
 
     [Test]
@@ -59,7 +59,7 @@ public sealed class TenantLimitTests
     {
         foreach (string protocol in WriteProtocols.All.Except(["influx2"]))
         {
-            string secret = await _bed.TenantAsync(protocol, "series=1"); // one each: two OTLP streams must not share a series
+            string secret = await _bed.TenantAsync(protocol, "series=1"); // one tenant per protocol: two OTLP streams must not share a series
             Answer known = await _bed.WriteAsync(secret, protocol, "known", 1);
             Answer fresh = await _bed.WriteAsync(secret, protocol, "fresh", 1);
 
@@ -76,7 +76,7 @@ public sealed class TenantLimitTests
         await _bed.WriteAsync(secret, ThousandSeries);
         await _bed.AdministerAsync("POST /api/v1/admin/tsdb/compact");
 
-        await Eventually.HoldsAsync(async () => (await _bed.WriteAsync(secret, "")).Status == 503, Eventually.Patience, () => "nobody measures");
+        await Eventually.HoldsAsync(async () => (await _bed.WriteAsync(secret, "")).Status == 503, Eventually.Patience, () => "limit not enforced");
         Assert.That((await _bed.WriteAsync(secret, "m value=1")).Text, Does.Contain("may store 1024 (limit bytes)"));
         await _bed.SendAsync(secret, "POST /api/v1/admin/tsdb/delete_series?match[]=m");
         await _bed.ListedAsync("a");
@@ -90,7 +90,7 @@ public sealed class TenantLimitTests
         IDisposable slot = await _bed.Server.Services.GetRequiredService<TenantTable>().Find("a")!.QueryLimiter!.AcquireAsync(default);
         Task<Answer>[] waiting = [_bed.SendAsync(secret, "GET /api/v1/query?query=1"), _bed.SendAsync(null, $"GET /api/v1/labels?p={secret}")];
         const string active = "GET /api/v1/status/active_queries";
-        await Eventually.HoldsAsync(async () => (await _bed.SendAsync(secret, active)).Data.GetArrayLength() == 2, Eventually.Patience, () => "none waits");
+        await Eventually.HoldsAsync(async () => (await _bed.SendAsync(secret, active)).Data.GetArrayLength() == 2, Eventually.Patience, () => "not queued");
         Answer listed = await _bed.SendAsync(_bed.Boss, active);
         string end = $"DELETE /api/v1/admin/queries?id={listed.Data[0].GetProperty("id")}";
 

@@ -3,16 +3,13 @@ using Tsdb.Testing.RemoteWrite;
 
 namespace Tsdb.Server.Tests.Tenants;
 
-/// <summary>One sample at <see cref="TimeSeconds"/> in each protocol that writes.</summary>
+/// <summary>Writes one sample at <see cref="TimeSeconds"/> in any of the write protocols.</summary>
 internal static class WriteProtocols
 {
-    /// <summary>The time of the samples.</summary>
     public const long TimeSeconds = 1_700_000_000;
 
-    /// <summary>The protocols.</summary>
     public static IEnumerable<string> All => ["line", "influx2", "remote1", "remote2", "otlp", "otlp-delta", "text", "json", "csv"];
 
-    /// <summary>Writes a sample.</summary>
     public static Task<Answer> WriteAsync(this TenantBed bed, string secret, string protocol, string metric, int value)
     {
         const long ms = TimeSeconds * 1000;

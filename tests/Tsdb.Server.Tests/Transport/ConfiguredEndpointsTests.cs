@@ -7,7 +7,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Transport;
 
-/// <summary>Kestrel's own configuration opens no listener past the check of AllowAnonymous.</summary>
+/// <summary>Listeners in Kestrel's own configuration cannot bypass the AllowAnonymous check.</summary>
 public sealed class ConfiguredEndpointsTests
 {
     private TemporaryDirectory _folder = null!;

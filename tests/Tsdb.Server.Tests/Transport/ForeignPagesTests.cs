@@ -3,7 +3,7 @@ using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Tests.Transport;
 
-/// <summary>Pages of other web sites can read, but change nothing; the server's own pages and programs can.</summary>
+/// <summary>CSRF protection: cross-origin pages can read but not modify data. Same-origin pages and non-browser clients can do both.</summary>
 public sealed class ForeignPagesTests
 {
     private const string Evil = "http://evil.example";
@@ -53,10 +53,10 @@ public sealed class ForeignPagesTests
     [TestCase("http://10.1.2.3:9201", "10.1.2.3:9201", "", 204)]
     [TestCase("http://[::1]:9201", "[::1]:9201", "", 204)]
     [TestCase("https://10.1.2.3", "10.1.2.3", "", 204, Description = "TLS ends at a proxy")]
-    [TestCase("https://10.1.2.3", "", "10.1.2.3", 204, Description = "a proxy that tells the address it was called by")]
-    [TestCase("https://tsdb.example", "", "tsdb.example", 403, Description = "the same with a name nobody set")]
-    [TestCase("https://app.example", "", "", 204, Description = "set")]
-    [TestCase("https://app.example:8443", "", "", 403, Description = "set with another port")]
+    [TestCase("https://10.1.2.3", "", "10.1.2.3", 204, Description = "a proxy that sets X-Forwarded-Host")]
+    [TestCase("https://tsdb.example", "", "tsdb.example", 403, Description = "the same with an untrusted host name")]
+    [TestCase("https://app.example", "", "", 204, Description = "trusted origin")]
+    [TestCase("https://app.example:8443", "", "", 403, Description = "trusted host, different port")]
     public async Task Write_ByAPage_DependsOnItsOrigin(string origin, string host, string forwardedHost, int status)
     {
         Answer answer = await SendAsync("POST /write", ("Origin", origin), ("Host", host), ("X-Forwarded-Host", forwardedHost));
@@ -72,7 +72,7 @@ public sealed class ForeignPagesTests
         Assert.That((await SendAsync("POST /write", ("Origin", $"http://{host}"), ("Host", host))).Status, Is.EqualTo(204));
     }
 
-    [TestCase("tsdb.example", "https://tsdb.example", "", ExpectedResult = 204, Description = "a proxy that tells nothing")]
+    [TestCase("tsdb.example", "https://tsdb.example", "", ExpectedResult = 204, Description = "a proxy without forwarding headers")]
     [TestCase("tsdb.example", "http://tsdb.example:9201", "tsdb.example:9201", ExpectedResult = 204)]
     [TestCase("tsdb.example", "http://tsdb.example:8000", "tsdb.example:9201", ExpectedResult = 403)]
     [TestCase("HTTPS://Tsdb.Example:443/", "https://tsdb.example", "", ExpectedResult = 204)]
@@ -125,7 +125,7 @@ public sealed class ForeignPagesTests
             .Select(endpoint => endpoint.RoutePattern.RawText!)
             .Order(StringComparer.Ordinal)];
 
-        // /query refuses by itself what creates something.
+        // /query does its own check for statements that create something.
         Assert.That(reading, Is.EqualTo(new[]
         {
             "/api/v1/alertmanagers", "/api/v1/alerts", "/api/v1/explain", "/api/v1/export", "/api/v1/export/csv", "/api/v1/export/native",

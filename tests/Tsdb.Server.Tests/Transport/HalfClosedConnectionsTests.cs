@@ -2,7 +2,7 @@ using System.Net.Sockets;
 
 namespace Tsdb.Server.Tests.Transport;
 
-/// <summary>Clients that close their side once they have sent their request, as <c>nc -N</c> does, get their answer.</summary>
+/// <summary>A client that half-closes the connection after sending its request, as <c>nc -N</c> does, still gets the response.</summary>
 public sealed class HalfClosedConnectionsTests
 {
     private RunningServer _server = null!;
@@ -19,7 +19,7 @@ public sealed class HalfClosedConnectionsTests
     [TestCase("POST /api/v1/admin/tsdb/compact HTTP/1.1\r\nHost: tsdb\r\nContent-Length: 0\r\n\r\n", "HTTP/1.1 204 ")]
     public async Task Request_WhoseClientHasClosedItsSide_IsAnswered(string request, string answer)
     {
-        for (int i = 0; i < 20; i++) // that the server sees the end before it has answered is likely, not certain
+        for (int i = 0; i < 20; i++) // repeated, because the FIN usually but not always arrives before the response is sent
         {
             using var client = new TcpClient();
             await client.ConnectAsync(_server.Client.BaseAddress!.Host, _server.Client.BaseAddress.Port);

@@ -21,7 +21,7 @@ public sealed class PoolThreadTests
     [Test]
     public async Task Read_BytesThatComeOnAnotherThread_AreHandledInThePool()
     {
-        // As the server's own pipe: whoever brings bytes runs what waited for them.
+        // As in the server's pipe, the writer runs the reader's continuation inline.
         var pipe = new Pipe(new PipeOptions(readerScheduler: PipeScheduler.Inline, useSynchronizationContext: false));
         var reader = new PoolPipeReader(pipe.Reader);
         Task<(string Text, bool IsInPool)> reading = ReadAsync(reader);

@@ -26,7 +26,7 @@ public sealed class SilentTimeoutsTests
         }
         catch (IOException)
         {
-            return 0; // reset, which is closed, too
+            return 0; // a reset also closes the connection
         }
     }
 }

@@ -1,6 +1,6 @@
 namespace Tsdb.Server.Tests.Endpoints.Admin;
 
-/// <summary>What is deleted is in no answer, whoever asks, from the next request on.</summary>
+/// <summary>Deleted data disappears from every read endpoint immediately.</summary>
 public sealed class DeleteSeriesTests
 {
     private const string Delete = "/api/v1/admin/tsdb/delete_series";

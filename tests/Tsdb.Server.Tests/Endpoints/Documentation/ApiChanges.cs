@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Tsdb.Server.Tests.Endpoints.Documentation;
 
-/// <summary>Finds all that differs between two OpenAPI documents, but for wording, examples, and additions that ask nothing new of a client.</summary>
+/// <summary>Finds breaking changes between two OpenAPI documents: all differences except wording, examples, and backward-compatible additions.</summary>
 internal sealed class ApiChanges(ApiDocument released, ApiDocument current)
 {
     private static readonly string[] Wording = ["description", "summary", "example", "examples", "tags"];
@@ -10,13 +10,13 @@ internal sealed class ApiChanges(ApiDocument released, ApiDocument current)
     private static readonly string[] Demands =
         ["required", "enum", "const", "pattern", "format", "minimum", "maximum", "minLength", "maxLength", "minItems", "maxItems", "additionalProperties"];
 
-    private readonly HashSet<(JsonNode, JsonNode, bool)> _compared = []; // schemas refer to themselves
+    private readonly HashSet<(JsonNode, JsonNode, bool)> _compared = []; // schemas can be recursive
 
     public string[] Find() => [.. Compare(released.Root["paths"]!, current.Root["paths"], "", isRequest: false)];
 
     private static bool IsRequired(JsonNode? node) => node is JsonObject && node["required"]?.GetValueKind() == System.Text.Json.JsonValueKind.True;
 
-    // Parameters are told apart by place and name, values by themselves, and the rest by position.
+    // Keys parameters by location and name, scalar values by value, and other array items by index.
     private static Dictionary<string, JsonNode> PartsOf(JsonNode node, ApiDocument document) => node is JsonArray items
         ? items.Select(item => document.Resolve(item!)).Index().ToDictionary(
             entry => entry.Item is JsonValue ? $"{entry.Item}" : entry.Item["in"] is { } place ? $"{place}:{entry.Item["name"]}" : $"{entry.Index}",
@@ -42,7 +42,7 @@ internal sealed class ApiChanges(ApiDocument released, ApiDocument current)
         [
             .. old.Where(part => !hasKeywords || !Wording.Contains(part.Key)).SelectMany(part => Compare(
                 part.Value, parts.GetValueOrDefault(part.Key), $"{place} {part.Key}", isRequest || part.Key is "parameters" or "requestBody")),
-            .. parts.Where(part => !old.ContainsKey(part.Key) && IsDemand(part.Key, part.Value)).Select(part => $"{place} {part.Key} is a new demand"),
+            .. parts.Where(part => !old.ContainsKey(part.Key) && IsDemand(part.Key, part.Value)).Select(part => $"{place} {part.Key} is a new constraint"),
         ];
 
         bool IsDemand(string name, JsonNode added) => IsRequired(added)

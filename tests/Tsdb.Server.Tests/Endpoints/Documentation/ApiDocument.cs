@@ -4,7 +4,7 @@ using Json.Schema;
 
 namespace Tsdb.Server.Tests.Endpoints.Documentation;
 
-/// <summary>An OpenAPI document, as a client reads it.</summary>
+/// <summary>A parsed OpenAPI document.</summary>
 internal sealed class ApiDocument(JsonNode root)
 {
     public JsonNode Root => root;
@@ -16,12 +16,12 @@ internal sealed class ApiDocument(JsonNode root)
 
     public static async Task<ApiDocument> OfAsync(HttpClient client) => new(JsonNode.Parse(await client.GetStringAsync("/openapi/v1.json"))!);
 
-    /// <summary>What a reference stands for; anything else as it is.</summary>
+    /// <summary>Resolves a <c>$ref</c>. Returns any other node unchanged.</summary>
     public JsonNode Resolve(JsonNode node) => node is JsonObject && (string?)node["$ref"] is { } reference
         ? reference.Split('/').Skip(1).Aggregate(root, (parent, name) => parent[name] ?? throw new KeyNotFoundException(reference))
         : node;
 
-    /// <summary>An operation's parameters; those of its form are in "form".</summary>
+    /// <summary>Returns an operation's parameters. Form fields have the location "form".</summary>
     public IEnumerable<(string Name, string In, string? Description, string? Example)> ParametersOf(JsonNode operation) =>
     [
         .. from entry in operation["parameters"]?.AsArray() ?? []
@@ -31,7 +31,7 @@ internal sealed class ApiDocument(JsonNode root)
            select (member.Key, "form", (string?)member.Value["description"], ExampleOf(member.Value)),
     ];
 
-    /// <summary>Where a value is not as a schema says. Stricter than clients are told to be: a member that is not described counts.</summary>
+    /// <summary>Returns the schema violations in a JSON value. Stricter than the published schema: an undocumented property is a violation.</summary>
     public IEnumerable<string> Violations(JsonNode schema, string json)
     {
         JsonNode whole = schema.DeepClone();
@@ -46,7 +46,7 @@ internal sealed class ApiDocument(JsonNode root)
 
     private static string? ExampleOf(JsonNode schema) => (string?)(schema["items"] is null ? schema["examples"]?[0] : schema["examples"]?[0]?[0]);
 
-    // Forbids other members than those named, and gathers the schemas that are referred to.
+    // Disallows additional properties, and collects the referenced schemas.
     private void Close(JsonNode? node, JsonObject used)
     {
         foreach (JsonNode? child in (node as JsonObject)?.Select(member => member.Value) ?? node as JsonArray ?? [])

@@ -7,7 +7,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Endpoints.Documentation;
 
-/// <summary>The OpenAPI document is whole, and keeps the word of every release.</summary>
+/// <summary>The OpenAPI document is complete, and backward compatible with every release.</summary>
 public sealed partial class ApiDocumentTests
 {
     private const string Form = "paths /api/v1/query post requestBody content application/x-www-form-urlencoded schema";
@@ -96,7 +96,7 @@ public sealed partial class ApiDocumentTests
         ];
         Assert.That(read, Does.Contain("skip_head"));
         Assert.That(read.Except(described.Select(parameter => parameter.Name)), Is.Empty);
-        Assert.That(described.Where(parameter => parameter.Description is null || parameter.Example is null), Is.Empty, "examples.json has the examples");
+        Assert.That(described.Where(parameter => parameter.Description is null || parameter.Example is null), Is.Empty, "add examples to examples.json");
     }
 
     [Test]

@@ -4,7 +4,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Endpoints.Documentation;
 
-/// <summary>Sends a real server the requests that its OpenAPI document gives as examples, and holds the answers against the document.</summary>
+/// <summary>Sends the example requests of the OpenAPI document to a real server, and validates the responses against the document.</summary>
 public sealed class ApiExampleTests
 {
     private const string Histogram = """
@@ -13,7 +13,7 @@ public sealed class ApiExampleTests
         "exemplars":[{"timeUnixNano":"1700000000000000000","asDouble":1.5,"traceId":"5b8efff798038103d269b633813fc60c"}]}]}}]}]}]}
         """;
 
-    // These need what a cluster of one has not, so that only their refusals are seen.
+    // These need a multi-node cluster, so only their error responses are checked.
     private static readonly string[] Refused =
         ["POST /api/v1/admin/cluster/promote", "POST /api/v1/admin/cluster/drain", "POST /api/v1/admin/cluster/remove", "POST /api/v1/admin/cluster/recover"];
 
@@ -37,7 +37,7 @@ public sealed class ApiExampleTests
         Client = server.Client;
         Document = await ApiDocument.OfAsync(Client);
 
-        // So that no list is empty: a histogram with an exemplar, metadata, a tenant, a token, and a query whose answer nobody reads.
+        // Make every list non-empty: add a histogram with an exemplar, metadata, a tenant, a token, and a query whose response is never read.
         await AskAsync("POST", "/v1/metrics", succeeds: true, (name, example) => name == "body" ? Histogram : example);
         await AskAsync("POST", "/api/v1/import/prometheus", succeeds: true, (_, example) => example);
         await AskAsync("POST", "/api/v1/admin/tenants", succeeds: true, (name, example) => name == "name" ? "other" : example);
@@ -59,11 +59,11 @@ public sealed class ApiExampleTests
             await AskAsync("GET", "/api/v1/parse_query", succeeds: true, (name, example) => name == "query" ? query : example);
         }
 
-        await AskAsync("POST", "/api/v1/admin/cluster/leave", succeeds: null, (_, example) => example); // last, as the server starts anew
+        await AskAsync("POST", "/api/v1/admin/cluster/leave", succeeds: null, (_, example) => example); // last, because the server restarts
         Assert.That(_faults, Is.Empty, string.Join('\n', _faults));
     }
 
-    // The function gives the value of each parameter, and of the "body", from its name and its example.
+    // valueOf maps the name and example of each parameter, and of the "body", to the value to send.
     private Task AskAsync(string method, string path, bool? succeeds, Func<string, string, string> valueOf) => Eventually.HoldsAsync(
         async () =>
         {
@@ -72,7 +72,7 @@ public sealed class ApiExampleTests
             using HttpResponseMessage response = await Client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
             if ((int)response.StatusCode == 503 && succeeds == true)
             {
-                return false; // the cluster has not chosen yet who takes writes
+                return false; // no primary has been elected yet
             }
 
             string? type = response.Content.Headers.ContentType?.MediaType;

@@ -105,7 +105,7 @@ public sealed class ExportFidelityTests
         Assert.That(exact.Header("Warning"), Does.Contain($"Timestamps truncated: {count};").And.Not.Contain("at least"));
     }
 
-    // Today, before 1970, in January 1970 where milliseconds look like seconds, and after 2100.
+    // Covers recent times, times before 1970, January 1970 (where milliseconds look like seconds), and times after 2100.
     private static void AddRandom(SampleBatch batch, Random random)
     {
         foreach (long firstNs in (long[])[StartNs, -StartNs, StartNs / 1000, 5 * StartNs])

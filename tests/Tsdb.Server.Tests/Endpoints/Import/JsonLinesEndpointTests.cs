@@ -69,9 +69,9 @@ public sealed class JsonLinesEndpointTests
             Is.EqualTo(("error", 5, 3)));
     }
 
-    [TestCase("match[]=up&match[]={job='a'}", 2, TestName = "Export_SeveralSelectors_GiveASeriesOnce")]
-    [TestCase("match[]={job='a'}&max_rows_per_line=1", 3, TestName = "Export_FewRowsPerLine_TakesSeveralLines")]
-    [TestCase("match[]={job='a'}&start=1700000001&end=1700000029&max_rows_per_line=1", 1, TestName = "Export_Range_LeavesOutTheRest")]
+    [TestCase("match[]=up&match[]={job='a'}", 2, TestName = "Export_SeveralSelectors_ReturnsEachSeriesOnce")]
+    [TestCase("match[]={job='a'}&max_rows_per_line=1", 3, TestName = "Export_MaxRowsPerLine_SplitsSeries")]
+    [TestCase("match[]={job='a'}&start=1700000001&end=1700000029&max_rows_per_line=1", 1, TestName = "Export_Range_OmitsOtherSamples")]
     [TestCase("match[]=down", 0, TestName = "Export_NoSeries_IsEmpty")]
     public async Task Export_Parameters(string query, int lines)
     {

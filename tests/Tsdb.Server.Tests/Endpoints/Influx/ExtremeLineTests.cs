@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Tsdb.Server.Tests.Endpoints.Influx;
 
-/// <summary>Lines at the edge of what there is: each is written whole and read back, or refused with its reason, and its neighbours are written.</summary>
+/// <summary>Edge-case lines: each is either stored and readable, or rejected with a reason while the other lines of the request are written.</summary>
 public sealed class ExtremeLineTests
 {
     private RunningServer _server = null!;
@@ -49,7 +49,7 @@ public sealed class ExtremeLineTests
         string value = new('v', 1_000_000);
         Answer answer = await _server.WriteAsync("/write", $"edge value=1 1\nedge,l={value} value=2 2\nedge value=3 3\n");
         RequireOneRefused(answer, "a label value is longer than the limit of 16384 bytes (setting MaxLabelValueBytes)");
-        Assert.That(answer.Text, Has.Length.LessThan(2000), "the line's text is cut");
+        Assert.That(answer.Text, Has.Length.LessThan(2000), "the quoted line is truncated");
     }
 
     [Test]
@@ -65,7 +65,7 @@ public sealed class ExtremeLineTests
     {
         await Task.WhenAll(Enumerable.Range(0, 2).Select(async writer =>
         {
-            // Each its own timestamps, interleaved with the other's, and one that both write.
+            // The writers use interleaved timestamps, and both also write timestamp 0.
             for (int i = 0; i < 200; i++)
             {
                 long second = (2 * i) + writer + 1;

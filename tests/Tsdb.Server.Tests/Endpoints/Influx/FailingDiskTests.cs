@@ -2,7 +2,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Endpoints.Influx;
 
-/// <summary>A disk in trouble, as a client sees it: 503 with Retry-After and the reason for writes, answers for queries.</summary>
+/// <summary>When the disk fails, writes get 503 with Retry-After and the cause, and queries still succeed.</summary>
 public sealed class FailingDiskTests
 {
     private const string Write = "/write?precision=s";
@@ -40,7 +40,7 @@ public sealed class FailingDiskTests
         {
             if (path.Contains("/blocks", StringComparison.Ordinal))
             {
-                throw new IOException("The disk takes no blocks.");
+                throw new IOException("Injected block write failure.");
             }
         };
 

@@ -3,7 +3,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Endpoints.Influx;
 
-/// <summary>What becomes of the database or bucket that a write names.</summary>
+/// <summary>How the database or bucket of a write is stored.</summary>
 public sealed class InfluxDatabaseTests
 {
     [Test]
@@ -35,7 +35,7 @@ public sealed class InfluxDatabaseTests
         using var folder = new TemporaryDirectory();
         if (isOld)
         {
-            // As every folder was before there was the choice.
+            // Simulates a data directory that predates Write:AddDatabaseLabel.
             await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(folder["data"]);
         }
 

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Tsdb.Server.Tests.Endpoints.Influx;
 
-/// <summary>What clients of InfluxDB see of the series there are.</summary>
+/// <summary>The schema as InfluxDB clients see it.</summary>
 public sealed class InfluxSchemaTests
 {
     private RunningServer _server = null!;

@@ -2,7 +2,7 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Tests.Endpoints.Influx;
 
-/// <summary>What an error says of a limit is true: the setting it names exists, and changes it.</summary>
+/// <summary>The setting named in a limit error exists, and controls that limit.</summary>
 public sealed class LineLimitSettingTests
 {
     private static readonly (string Key, string Small, string Line)[] Limits =

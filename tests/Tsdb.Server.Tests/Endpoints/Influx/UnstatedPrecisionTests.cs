@@ -3,7 +3,7 @@ using Tsdb.Testing.Logging;
 
 namespace Tsdb.Server.Tests.Endpoints.Influx;
 
-/// <summary>Writes that do not say what their timestamps count, and files of text editors, through both endpoints.</summary>
+/// <summary>Writes without a precision parameter, and files saved by text editors, on both write endpoints.</summary>
 public sealed class UnstatedPrecisionTests
 {
     private RunningServer _server = null!;

@@ -34,7 +34,7 @@ public sealed class OtlpGrpcTests
         await using RunningServer server = await RunningServer.StartAsync(("Otlp:Listen", OtlpSettings.Listen.DefaultText));
         if (server.GrpcAddress is null)
         {
-            throw new IgnoreException("Another program has the port.");
+            throw new IgnoreException("The default OTLP port is in use.");
         }
 
         using var meter = new Meter("unset");
@@ -43,10 +43,10 @@ public sealed class OtlpGrpcTests
             meter.CreateCounter<long>("unset.calls").Add(2);
         }
 
-        Assert.That((await server.GetAsync("/api/v1/query?query=unset_calls_total")).Result, Does.Contain("\"2\""), "It is sent when the program ends.");
+        Assert.That((await server.GetAsync("/api/v1/query?query=unset_calls_total")).Result, Does.Contain("\"2\""), "The SDK exports on shutdown.");
     }
 
-    // The exporter's own settings but for the port, as others may use the usual one on the machine that runs this.
+    // Uses the exporter's defaults except for the port, because the standard port may be in use.
     [TestCase(OtlpExportProtocol.Grpc)]
     [TestCase(OtlpExportProtocol.HttpProtobuf)]
     public async Task Export_OpenTelemetrySdk_ItsMetricsAreThere(OtlpExportProtocol protocol)
@@ -64,7 +64,7 @@ public sealed class OtlpGrpcTests
             Histogram<double> wait = meter.CreateHistogram<double>(name + ".wait", "s");
             wait.Record(0.5);
             wait.Record(7);
-            Assert.That(provider.ForceFlush(), "what was sent was taken");
+            Assert.That(provider.ForceFlush(), "the server accepted the export");
         }
 
         string family = "shop_" + protocol;
@@ -122,7 +122,7 @@ public sealed class OtlpGrpcTests
     {
         await using RunningServer server = await RunningServer.StartAsync(("Otlp:Listen", "127.0.0.1:0"), ("Anonymous", "none"));
 
-        // Whatever read this message would find it cut short.
+        // The message is truncated, so reading it would produce a different status.
         (HttpResponseMessage response, _) = await CallAsync(Method, Envelope(new byte[1000])[..10], server.GrpcAddress);
         Assert.That(response.TrailingHeaders.GetValues("grpc-status"), Is.EqualTo(new[] { "16" }));
         Assert.That(Uri.UnescapeDataString(response.TrailingHeaders.GetValues("grpc-message").Single()), Does.Contain("token"));

@@ -10,7 +10,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Endpoints.Otlp;
 
-/// <summary>The port for SDKs that speak HTTP when nobody tells them otherwise.</summary>
+/// <summary>The OTLP/HTTP port, for SDKs that use HTTP by default.</summary>
 public sealed class OtlpHttpPortTests
 {
     [Test]

@@ -19,7 +19,7 @@ public sealed class OtlpMetricsTests
     [OneTimeTearDown]
     public async Task StopAsync() => await _server.DisposeAsync();
 
-    /// <summary>A request with one gauge, in JSON.</summary>
+    /// <summary>Returns a JSON request with one gauge.</summary>
     public static string Request(string name)
     {
         const string data = """{"dataPoints":[{"timeUnixNano":"1700000000000000000","asInt":7}]}""";
@@ -102,12 +102,12 @@ public sealed class OtlpMetricsTests
         }
     }
 
-    [TestCase(Protobuf, null, "\n\u0005x", TestName = "damaged protobuf")]
-    [TestCase(Json, null, "{", TestName = "half of an object")]
-    [TestCase(Protobuf, "gzip", "plain", TestName = "no gzip, though it says so")]
-    [TestCase(Protobuf, "br", "", TestName = "an encoding that is not known")]
-    [TestCase(Json + "; charset=utf-16", null, "{}", TestName = "another character set")]
-    [TestCase("text/plain", null, "", TestName = "another type")]
+    [TestCase(Protobuf, null, "\n\u0005x", TestName = "corrupt protobuf")]
+    [TestCase(Json, null, "{", TestName = "truncated JSON")]
+    [TestCase(Protobuf, "gzip", "plain", TestName = "invalid gzip")]
+    [TestCase(Protobuf, "br", "", TestName = "unknown encoding")]
+    [TestCase(Json + "; charset=utf-16", null, "{}", TestName = "unsupported charset")]
+    [TestCase("text/plain", null, "", TestName = "unsupported content type")]
     public async Task Post_WhatCannotBeRead_Answers400WithAStatus(string type, string? encoding, string body)
     {
         Answer answer = await PostAsync(System.Text.Encoding.UTF8.GetBytes(body), type, encoding: encoding);
@@ -129,7 +129,7 @@ public sealed class OtlpMetricsTests
     [Test]
     public async Task Post_NothingToStore_Answers200() => Assert.That((await PostAsync([], Protobuf)).Status, Is.EqualTo(200));
 
-    /// <summary>A body in one of the two types.</summary>
+    /// <summary>Encodes a JSON request as JSON or protobuf.</summary>
     public static byte[] Encode(string json, string type)
     {
         byte[] utf8 = System.Text.Encoding.UTF8.GetBytes(json);

@@ -7,7 +7,7 @@ using ReadQuery = Tsdb.Testing.RemoteRead.Query;
 
 namespace Tsdb.Server.Tests.Endpoints.Read;
 
-/// <summary>Whoever asks for samples gets those that are not damaged, and is told of the others where the answer has a place for that.</summary>
+/// <summary>Reads return the intact samples, and report corrupt ones as a warning if the protocol supports it.</summary>
 public sealed class DamagedSamplesTests
 {
     private const string Missing = "samples are missing: up to 1 of kept{i=\"é2\"} from ";
@@ -74,7 +74,8 @@ public sealed class DamagedSamplesTests
     private static void RequireHeader(string? warning) =>
         Assert.That(warning, Does.StartWith("299 - \"samples are missing: up to 1 of kept{i=\\\"%C3%A92\\\"} from ").And.EndWith("is damaged\""));
 
-    // In place, as the server has the file mapped. The footer says where the chunks end, with the checksum of the last (docs/formats.md).
+    // Modifies the file in place, because the server has it memory-mapped. The footer locates the end of the chunks, which is the last chunk's checksum
+    // (docs/formats.md).
     private static void DamageLastChunk(string path)
     {
         using var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);

@@ -5,7 +5,7 @@ using Tsdb.Testing.RemoteWrite.V1;
 
 namespace Tsdb.Server.Tests.Endpoints.Read;
 
-/// <summary>Native histograms in answers, as Prometheus writes them.</summary>
+/// <summary>Native histograms in query responses, in the Prometheus format.</summary>
 public sealed class HistogramAnswerTests
 {
     private const string Latency =
@@ -22,7 +22,7 @@ public sealed class HistogramAnswerTests
     {
         _server = await RunningServer.StartAsync();
         await WriteAsync(1000);
-        await WriteAsync(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() - 10_000); // for /federate, which looks at the last minutes alone
+        await WriteAsync(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() - 10_000); // for /federate, which returns only recent samples
     }
 
     [OneTimeTearDown]
@@ -83,7 +83,7 @@ public sealed class HistogramAnswerTests
 
     private static BucketSpan Span(int offset, uint length) => new() { Offset = offset, Length = length };
 
-    // A float, a histogram of each kind and a float, a second apart; and another series that ends with a histogram.
+    // Writes a float, an exponential histogram, a custom-bucket histogram and a float, 1 s apart, and a second series that ends with a histogram.
     private async Task WriteAsync(long timeMs)
     {
         var powers = new Histogram

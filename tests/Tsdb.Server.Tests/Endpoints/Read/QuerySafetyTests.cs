@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Tsdb.Server.Tests.Endpoints.Read;
 
-/// <summary>What clients see of limits, and what the server shows of queries.</summary>
+/// <summary>Query limit errors, query metrics, and the active query list.</summary>
 public sealed class QuerySafetyTests
 {
     private RunningServer _server = null!;

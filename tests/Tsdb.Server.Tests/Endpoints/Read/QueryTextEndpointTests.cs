@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Tsdb.Server.Tests.Endpoints.Read;
 
-/// <summary>Answers are compared with ones recorded from Prometheus 3.5; of ours only the members that Prometheus got later are taken away.</summary>
+/// <summary>Compares responses with ones recorded from Prometheus 3.5, ignoring only the properties that Prometheus added in later versions.</summary>
 public sealed class QueryTextEndpointTests
 {
     private const string Up =

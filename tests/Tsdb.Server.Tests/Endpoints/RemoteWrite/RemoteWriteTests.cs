@@ -27,7 +27,7 @@ public sealed class RemoteWriteTests
     [TestCase(V1Type, "snappy", TestName = "1.0")]
     [TestCase(V1Type, null, TestName = "1.0 without encoding")]
     [TestCase(null, "snappy", TestName = "1.0 without content type")]
-    [TestCase("application/x-protobuf; proto=prometheus.WriteRequest", "Snappy", TestName = "1.0 by its name")]
+    [TestCase("application/x-protobuf; proto=prometheus.WriteRequest", "Snappy", TestName = "1.0 with proto parameter")]
     [TestCase(V1Type, "zstd", TestName = "1.0 in zstd, as vmagent sends it")]
     public async Task PostV1_GoodSeries_Answers204AndTheyAreThere(string? type, string? encoding)
     {
@@ -84,7 +84,7 @@ public sealed class RemoteWriteTests
 
         Answer answer = await PostAsync(message.Bytes, V2Type);
 
-        Assert.That((answer.Status, Written(answer, "Samples")), Is.EqualTo((204, "2")), "what was sent, no more");
+        Assert.That((answer.Status, Written(answer, "Samples")), Is.EqualTo((204, "2")), "the inserted zero sample is not counted");
         Assert.That((await _server.GetAsync("/api/v1/query?query=begun_total[5m]&time=1700000120")).Result,
             Does.Contain("""[1700000030,"0"],[1700000060,"5"],[1700000120,"7"]"""));
     }
@@ -126,10 +126,10 @@ public sealed class RemoteWriteTests
         Assert.That(answer.Text, Does.Contain("is not supported"));
     }
 
-    [TestCase("snappy", new byte[] { 5, 0 }, TestName = "a damaged Snappy block")]
+    [TestCase("snappy", new byte[] { 5, 0 }, TestName = "corrupt Snappy block")]
     [TestCase("snappy", new byte[0], TestName = "no body")]
-    [TestCase("zstd", new byte[] { 1, 2, 3, 4, 5 }, TestName = "no zstd")]
-    [TestCase("snappy", new byte[] { 1, 0, 0x0A }, TestName = "damaged protobuf")]
+    [TestCase("zstd", new byte[] { 1, 2, 3, 4, 5 }, TestName = "invalid zstd")]
+    [TestCase("snappy", new byte[] { 1, 0, 0x0A }, TestName = "corrupt protobuf")]
     public async Task Post_Damaged_Answers400(string encoding, byte[] body)
     {
         Answer answer = await SendAsync(body, V2Type, encoding);

@@ -15,7 +15,7 @@ public sealed class StorageStatusTests
 
         await server.PostFormAsync("/api/v1/admin/tsdb/compact");
         Directory.CreateDirectory(Path.Combine(server.DataDirectory, "blocks", "tmp-01ARZ3NDEKTSV4RRFFQ69G5FAV"));
-        Directory.CreateDirectory(Path.Combine(server.DataDirectory, "blocks", "01ARZ3NDEKTSV4RRFFQ69G5FAW")); // as one that is half deleted
+        Directory.CreateDirectory(Path.Combine(server.DataDirectory, "blocks", "01ARZ3NDEKTSV4RRFFQ69G5FAW")); // simulates a partially deleted block
         Assert.That(
             (await server.GetAsync("/api/v1/status/storage")).Text,
             Does.Contain("\"minTime\":1000,\"maxTime\":2500,\"series\":1,\"samples\":2,").And.Contain("\"blockCount\":1,\"blocksBeingWritten\":1,"));

@@ -7,7 +7,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Endpoints.Streaming;
 
-/// <summary>The ways to watch.</summary>
+/// <summary>The transports for live queries.</summary>
 public enum Way
 {
     Events,
@@ -15,13 +15,13 @@ public enum Way
     Poll,
 }
 
-/// <summary>Watches a query with .NET's own clients. It connects when it is first asked for a message, and reads only while it is asked.</summary>
+/// <summary>A live query client built on the standard .NET clients. It connects when the first message is requested, and reads only on demand.</summary>
 internal sealed class LiveClient(HttpClient client, Way way, string parameters, long? lastId = null) : IAsyncDisposable
 {
     private readonly CancellationTokenSource _patience = new(Eventually.Patience);
     private IAsyncEnumerator<JsonElement>? _messages;
 
-    /// <summary>What the server closed the WebSocket with.</summary>
+    /// <summary>The status with which the server closed the WebSocket.</summary>
     public WebSocketCloseStatus? CloseStatus { get; private set; }
 
     private IAsyncEnumerator<JsonElement> Messages =>

@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace Tsdb.Server.Tests.Endpoints.Streaming;
 
-[NonParallelizable] // metrics are those of the whole process
+[NonParallelizable] // metrics are process-wide
 public sealed class StreamAccessTests
 {
     private const string Tenants = "/api/v1/admin/tenants";
@@ -46,7 +46,7 @@ public sealed class StreamAccessTests
         Assert.That(await client.HasEndedAsync(), Is.True);
         Assert.That(client.CloseStatus, Is.EqualTo(way == Way.WebSocket ? WebSocketCloseStatus.PolicyViolation : null));
         bed.Advance();
-        Assert.That((await other.NextAsync()).GetProperty("status").GetString(), Is.EqualTo("success"), "who came second goes on");
+        Assert.That((await other.NextAsync()).GetProperty("status").GetString(), Is.EqualTo("success"), "the other watcher continues");
     }
 
     [Test]
@@ -54,7 +54,7 @@ public sealed class StreamAccessTests
     {
         await using StreamBed bed = await StreamBed.StartAsync(("Stream:MaxQueries", "1"));
         using HttpClient ofA = await CreateTenantAsync(bed, "a");
-        using HttpClient ofB = await CreateTenantAsync(bed, "b"); // it stays: a server without tenants passes over the name in a request
+        using HttpClient ofB = await CreateTenantAsync(bed, "b"); // not deleted, because a server without tenants ignores the tenant header
         await bed.WriteAsync("room value=1");
         await bed.WriteAsync("room value=2", "/write?tenant=a");
         await using LiveClient first = bed.Watch(way, "room");

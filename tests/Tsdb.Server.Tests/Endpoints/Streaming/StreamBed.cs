@@ -5,7 +5,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Endpoints.Streaming;
 
-/// <summary>A server whose date stands still until the test moves it, so that steps come when the test says. Its timers are real.</summary>
+/// <summary>A server whose wall clock advances only when the test advances it, so that the test controls each evaluation step. Timers use real time.</summary>
 internal sealed class StreamBed : TimeProvider, IAsyncDisposable
 {
     public const long StepMs = 10;
@@ -30,7 +30,7 @@ internal sealed class StreamBed : TimeProvider, IAsyncDisposable
 
     public void Advance(long steps = 1) => Interlocked.Add(ref _nowMs, steps * StepMs);
 
-    /// <summary>Writes lines now, and goes on to the first step that sees them.</summary>
+    /// <summary>Writes lines at the current time, and advances to the first step that includes them.</summary>
     public async Task WriteAsync(string lines, string path = "/write")
     {
         Assert.That((await Server.WriteAsync(path, lines)).Status, Is.EqualTo(204));
@@ -40,7 +40,7 @@ internal sealed class StreamBed : TimeProvider, IAsyncDisposable
     public LiveClient Watch(Way way, string query, long? lastId = null, HttpClient? client = null) =>
         new(client ?? Server.Client, way, $"step=10ms&query={Uri.EscapeDataString(query)}", lastId);
 
-    /// <summary>A further client, which sends a header with each request.</summary>
+    /// <summary>Creates another client that sends the given header with every request.</summary>
     public HttpClient ClientWith(string header, string value) =>
         new() { BaseAddress = Server.Client.BaseAddress, DefaultRequestHeaders = { { header, value } } };
 

@@ -5,12 +5,12 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Endpoints.Streaming;
 
-[NonParallelizable] // metrics are those of the whole process
+[NonParallelizable] // metrics are process-wide
 public sealed class StreamTests
 {
     private const long Step = StreamBed.StepMs;
 
-    // An answer of 2 MB, more than the buffers between server and client hold.
+    // Produces a 2 MB result, which exceeds the buffers between server and client.
     private static readonly string WideLines = string.Concat(Enumerable.Range(0, 200).Select(i => $"wide,n={i},text={new string('x', 10_000)} value=1\n"));
 
     [Test]
@@ -90,7 +90,7 @@ public sealed class StreamTests
             stale++;
         }
 
-        Assert.That(stale, Is.AtMost(5), "only what was under way");
+        Assert.That(stale, Is.AtMost(5), "only messages already in flight");
         Assert.That(await bed.MetricAsync("stream_skipped_steps_total"), Is.EqualTo(20 - stale));
     }
 
@@ -109,7 +109,7 @@ public sealed class StreamTests
                 return await bed.MetricAsync("stream_watchers") == 0;
             },
             Eventually.Patience,
-            () => "It is still served.");
+            () => "The stream is still open.");
     }
 
     [Test]

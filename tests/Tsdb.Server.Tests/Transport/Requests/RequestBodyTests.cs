@@ -40,7 +40,7 @@ public sealed class RequestBodyTests
     [TestCase("zstd")]
     public async Task Post_BodyCutOff_Answers400AndWritesNoHalfOfALine(string encoding)
     {
-        // Cut within the first line's timestamp: what remains of it is a line too, of another time.
+        // If the body is truncated within the timestamp, the remainder is a valid line with a different time.
         byte[] body = Encode(System.Text.Encoding.UTF8.GetBytes($"cut,by={encoding} value=1 1234567890123456789\n"), encoding);
         for (int kept = 1; kept < body.Length; kept++)
         {

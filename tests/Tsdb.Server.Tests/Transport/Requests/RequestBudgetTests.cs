@@ -7,7 +7,7 @@ using Tsdb.Testing.RemoteWrite;
 
 namespace Tsdb.Server.Tests.Transport.Requests;
 
-/// <summary>Every way of reading a body draws on one budget, and returns what it took.</summary>
+/// <summary>Every endpoint that reads a body reserves memory from one shared budget, and releases it afterward.</summary>
 public sealed class RequestBudgetTests
 {
     private const int PaddingBytes = 300 << 10;
