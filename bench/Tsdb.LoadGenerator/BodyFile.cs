@@ -4,9 +4,9 @@ using Microsoft.Win32.SafeHandles;
 namespace Tsdb.LoadGenerator;
 
 /// <summary>The location and sample count of one request body in a <see cref="BodyFile"/>.</summary>
-/// <param name="OffsetBytes">Where the body starts in the file.</param>
-/// <param name="LengthBytes">Its length.</param>
-/// <param name="SampleCount">Samples in it.</param>
+/// <param name="OffsetBytes">The body's offset in the file.</param>
+/// <param name="LengthBytes">The body's length.</param>
+/// <param name="SampleCount">The number of samples in the body.</param>
 internal readonly record struct Body(long OffsetBytes, int LengthBytes, int SampleCount);
 
 /// <summary>

@@ -28,7 +28,7 @@ measure_churn() {
     record rss_max_mib "$(memory_between "$churn_seconds" "$end" max)"
     record rss_at_end_mib "$(memory_between "$(minus "$end" 1)" "$end")"
     record server_cpu_seconds "$(cpu_seconds)"
-    say "churn $server run $run: statuses $(field_of statuses), memory over time in $out/churn-$server.txt"
+    log "churn $server run $run: statuses $(field_of statuses), memory over time in $out/churn-$server.txt"
     awk -v start="$churn_start" '{ printf "%.1f %d\n", $1 - start, $2 }' "$data.memory" >"$out/churn-$server.txt"
     kill_server
     wait "$watcher"

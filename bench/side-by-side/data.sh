@@ -47,7 +47,7 @@ make_data() {
     [[ -f $body_file ]] && return
     if [[ $scenario == json-gauges* ]]; then format=json-lines-gauges; fi
     if [[ $scenario == histograms ]]; then format=remote-write-histograms; fi
-    say "making $body_file"
+    log "generating $body_file"
     mkdir -p "$work/data"
     generate "$hosts" "$points" "$start" |
         case $scenario in

@@ -39,7 +39,7 @@ measure_death() {
     record ingest_during_percent $((during * 100 / before))
     record ingest_after_percent $((after * 100 / before))
     record query_memory_peak_mib $((held >> 20))
-    say "death run $run: what the clients were told is in $out/death-answers.txt"
+    log "death run $run: responses are in $out/death-answers.txt"
     query_limits=("${widest_limits[@]}")
     kill_server
     rm -rf "$data" "$data".*

@@ -22,7 +22,7 @@ measure_first() {
     rm -rf "$data" "$data".*
     start_server || return
     send "$1" "$body_file"
-    say "first $server run $run: loaded, $("${server}_count") samples"
+    log "first $server run $run: loaded, $("${server}_count") samples"
     grep "^$first_alone " "$here/queries.txt" >"$data.alone"
     for ((i = 0; i < first_starts; i++)); do
         ask_first each "$here/queries.txt" && ask_first alone "$data.alone" || break

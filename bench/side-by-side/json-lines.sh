@@ -32,7 +32,7 @@ measure_json() {
         json_export >/dev/null
         record_rate "$samples" "$(minus "$(cpu_seconds)" "$cpu_before")" out_samples_per_cpu_second
     done
-    say "$scenario $server run $run: $samples samples, statuses $(field_of statuses)"
+    log "$scenario $server run $run: $samples samples, statuses $(field_of statuses)"
     kill_server
     rm -rf "$data"
 }

@@ -1,6 +1,6 @@
 # Helpers for run.sh and servers/*.sh: processes, /proc statistics, queries and tables.
 
-say() { printf '%s\n' "$*" >&2; }
+log() { printf '%s\n' "$*" >&2; }
 
 # Prints the path of the first command that is on PATH, in TSDB_PEERS_DIR or among those fetched.
 find_peer() {
@@ -17,7 +17,7 @@ find_peer() {
 # With --fetch, unpacks a Debian package without installing it. Uses private package lists: the system's may be empty, and updating them needs root.
 fetch_peer() {
     ((fetch)) || return 1
-    say "fetching $1"
+    log "fetching $1"
     local peers=$work/peers apt
     apt=(apt-get -qq -o "APT::Sandbox::User=$(id -un)" -o "Dir::State::lists=$peers/lists" -o "Dir::Cache=$peers/cache")
     mkdir -p "$peers/deb" "$peers/lists/partial" "$peers/cache/archives/partial"
@@ -36,7 +36,7 @@ begin_server() {
 start_server() {
     begin_server
     until "${server}_is_ready"; do
-        kill -0 "$pid" 2>/dev/null || { say "$server did not start; see $data.log"; return 1; }
+        kill -0 "$pid" 2>/dev/null || { log "$server did not start; see $data.log"; return 1; }
         sleep 0.02
     done
 }

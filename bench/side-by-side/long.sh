@@ -10,7 +10,7 @@ measure_long() {
     start_server || return
     send "$1" "$body_file"
     loaded=$(field_of samples)
-    say "$scenario $server run $run: $loaded samples, $(field_of samples_per_second) a second"
+    log "$scenario $server run $run: $loaded samples, $(field_of samples_per_second) samples/s"
     record samples_per_second "$(field_of samples_per_second)"
     "${server}_settle"
     record disk_bytes "$(disk_bytes)"

@@ -29,7 +29,7 @@ measure_queries() {
     rm -rf "$data" "$data".*
     start_server || return
     send "$1" "$body_file"
-    say "$scenario $server run $run: loaded, $("${server}_count") samples"
+    log "$scenario $server run $run: loaded, $("${server}_count") samples"
     ask_queries loaded
     if [[ $scenario == queries ]]; then
         "${server}_settle"

@@ -95,7 +95,7 @@ measure() {
     for figure in requests_per_second samples_per_second p50_ms p99_ms max_ms client_cpu_seconds; do
         record $figure "$(field_of $figure)"
     done
-    say "$scenario $server run $run: $(field_of samples_per_second) samples/s, statuses $(field_of statuses)"
+    log "$scenario $server run $run: $(field_of samples_per_second) samples/s, statuses $(field_of statuses)"
     if [[ $scenario == small ]]; then
         figure=$("${server}_syncs")
         [[ $figure == - ]] || record syncs "$figure"
@@ -143,11 +143,11 @@ print_heading() {
 main() {
     local format found="" server
     mkdir -p "$out" "$work"
-    dotnet publish "$root/bench/Tsdb.LoadGenerator" -c Release -o "$work/loadgen" >"$work/publish.log" || { say "see $work/publish.log"; exit 1; }
-    dotnet publish "$root/tools/Tsdb.Tool" -c Release -o "$work/tool" >"$work/publish.log" || { say "see $work/publish.log"; exit 1; }
+    dotnet publish "$root/bench/Tsdb.LoadGenerator" -c Release -o "$work/loadgen" >"$work/publish.log" || { log "see $work/publish.log"; exit 1; }
+    dotnet publish "$root/tools/Tsdb.Tool" -c Release -o "$work/tool" >"$work/publish.log" || { log "see $work/publish.log"; exit 1; }
     rm -rf "${work:?}/server" "${out:?}/answers"
     for server in $servers; do
-        if "${server}_find"; then found+=" $server"; else say "$server: not found, skipped (PATH, TSDB_PEERS_DIR, --fetch)"; fi
+        if "${server}_find"; then found+=" $server"; else log "$server: not found, skipped (PATH, TSDB_PEERS_DIR, --fetch)"; fi
     done
     echo "scenario,server,run,figure,value" >"$results"
     trap kill_server EXIT

@@ -11,9 +11,7 @@ using Tsdb.Storage.Files;
 
 namespace Tsdb.Benchmarks.Storage;
 
-/// <summary>
-/// Reading every sample of every series through the seam queries read by, from a merged block on disk or as it was written; times are per sample.
-/// </summary>
+/// <summary>Full scan through <c>ISeriesSource</c>, before and after compaction; times are per sample.</summary>
 [MemoryDiagnoser]
 public class BlockReadBenchmarks
 {

@@ -33,7 +33,7 @@ internal readonly ref struct GeneratedLine
     public IEnumerable<(string Name, double Value)> Numbers => Encoding.UTF8.GetString(Fields).Split(',')
         .Select(text => text.Split('=', 2)).Select(parts => (parts[0], double.Parse(parts[^1].TrimEnd('i'), CultureInfo.InvariantCulture)));
 
-    /// <summary>Splits a line.</summary>
+    /// <summary>Splits a line into key, fields and timestamp.</summary>
     public static GeneratedLine Parse(ReadOnlySpan<byte> line)
     {
         int keyEnd = line.IndexOf((byte)' ');

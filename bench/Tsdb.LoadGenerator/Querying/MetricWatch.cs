@@ -13,7 +13,7 @@ internal sealed class MetricWatch(Uri server, string name)
     public double Most { get; private set; }
 
     /// <summary>Polls until canceled.</summary>
-    /// <param name="stop">When it is.</param>
+    /// <param name="stop">Ends the polling.</param>
     /// <exception cref="HttpRequestException">The request failed.</exception>
     /// <exception cref="FormatException">The server does not export the metric.</exception>
     public async Task RunAsync(CancellationToken stop)

@@ -1,7 +1,7 @@
 namespace Tsdb.LoadGenerator.Sending;
 
 /// <summary>Sends a plan's bodies over several connections, which take them from a shared queue.</summary>
-/// <param name="plan">What to send where.</param>
+/// <param name="plan">The load to send.</param>
 internal sealed class Sender(SendPlan plan) : IDisposable
 {
     private readonly CancellationTokenSource _stop = new(); // canceled when a connection fails

@@ -13,7 +13,7 @@ internal static class WatchVerb
         var queries = new Option<int>("--queries") { Description = "Distinct queries, with 10 series each", DefaultValueFactory = _ => 100 };
         var stalled = new Option<int>("--stalled") { Description = "Additional connections that never read", DefaultValueFactory = _ => 1000 };
         var seconds = new Option<int>("--seconds") { Description = "Duration of the measurement", DefaultValueFactory = _ => 60 };
-        var command = new Command("watch", "Watch live queries from many connections while writing to their series.") { to, watchers, queries, stalled, seconds };
+        var command = new Command("watch", "Watch live queries from many connections under a write load.") { to, watchers, queries, stalled, seconds };
         command.SetAction(async (parsed, canceled) =>
         {
             using var run = new WatchRun(new Uri(parsed.GetValue(to)!), parsed.GetValue(watchers), parsed.GetValue(queries), parsed.GetValue(stalled));

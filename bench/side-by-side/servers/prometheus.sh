@@ -16,7 +16,7 @@ prometheus_write_url() { echo "$url/api/v1/write"; }
 prometheus_ready_path() { echo /-/ready; }
 prometheus_is_ready() { curl -sf -o /dev/null "$url$(prometheus_ready_path)"; }
 prometheus_settle() { :; }
-prometheus_block_bytes() { curl -sf -o /dev/null -m 1800 -X POST "$url/api/v1/admin/tsdb/snapshot" && du -sb "$data/snapshots"; } # a snapshot stores the head as a block
+prometheus_block_bytes() { curl -sf -o /dev/null -m 1800 -X POST "$url/api/v1/admin/tsdb/snapshot" && du -sb "$data/snapshots"; } # includes the head
 prometheus_query() { promql_value "$@"; }
 prometheus_count() { promql_count; }
 prometheus_syncs() { curl -sf "$url/metrics" | awk '/^prometheus_tsdb_wal_fsync_duration_seconds_count/ { printf "%d", $2 }'; }
