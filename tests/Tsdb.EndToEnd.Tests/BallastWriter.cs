@@ -6,8 +6,8 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.EndToEnd.Tests;
 
 /// <summary>
-/// Writes numbered requests to a server whose disk gives trouble, and knows what was acknowledged. Each request holds one sample of its own and a hundred
-/// kilobytes of others.
+/// Writes numbered requests to a server with a faulty disk, and tracks which were acknowledged. Each request has one tracked sample and 100 KB of ballast
+/// samples.
 /// </summary>
 internal sealed class BallastWriter
 {
@@ -17,7 +17,7 @@ internal sealed class BallastWriter
     /// <summary>Requests acknowledged so far.</summary>
     public int Acknowledged { get; private set; }
 
-    /// <summary>Writes requests, each of which the server takes, now or when it can again.</summary>
+    /// <summary>Writes requests that must all be accepted, retrying while the server sends Retry-After.</summary>
     public async Task WriteAsync(ServerProcess server, int requests)
     {
         for (int i = 0; i < requests; i++)
@@ -27,7 +27,7 @@ internal sealed class BallastWriter
         }
     }
 
-    /// <summary>Writes until the server refuses, with a 503 whose text holds <paramref name="reason"/> and that says when to try again.</summary>
+    /// <summary>Writes until the server responds with a 503 that contains <paramref name="reason"/> and has a Retry-After header.</summary>
     public async Task WriteUntilRefusedAsync(ServerProcess server, string reason)
     {
         for (int i = 0; i < 1000; i++)
@@ -46,10 +46,10 @@ internal sealed class BallastWriter
             return;
         }
 
-        throw new InvalidOperationException("The server took everything.");
+        throw new InvalidOperationException("The server accepted every write.");
     }
 
-    /// <summary>Writes one request whose answer may never come, as the server is about to be killed.</summary>
+    /// <summary>Writes one request that may get no response, because the server is about to be killed.</summary>
     public async Task TryWriteAsync(ServerProcess server)
     {
         try
@@ -59,11 +59,11 @@ internal sealed class BallastWriter
         }
         catch (HttpRequestException)
         {
-            // The test killed the server while it wrote, as it meant to.
+            // Expected: the test killed the server during the write.
         }
     }
 
-    /// <summary>Requires everything acknowledged. A refused request may have left its samples, or some of them, or none.</summary>
+    /// <summary>Asserts that every acknowledged sample exists. A rejected request may have been applied fully, partly or not at all.</summary>
     public async Task CheckAsync(ServerProcess server)
     {
         const double time = FirstSecond + 1_000_000;

@@ -5,7 +5,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Tokens and tenants count at every server, wherever they were made.</summary>
+/// <summary>Access tokens and tenants are valid on every node, regardless of where they were created.</summary>
 [NonParallelizable] // Raft and the failure detector time out when a dozen servers start on two cores
 public sealed class ClusterAccessTests
 {
@@ -21,13 +21,13 @@ public sealed class ClusterAccessTests
         await using var bed = new ClusterBed();
         ServerProcess first = await bed.StartAsync(1);
         string boss = await CreateAsync(first, null, "name=boss&allow=read,write,admin");
-        first.Client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", boss); // to let the next one join
+        first.Client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", boss); // needed to create a join token
         ServerProcess second = await bed.StartAsync(2);
         ServerProcess[] both = [first, second];
-        Assert.That((await SendAsync(second, null, Names)).Status, Is.EqualTo(401), "from its first moment");
+        Assert.That((await SendAsync(second, null, Names)).Status, Is.EqualTo(401), "authentication is required immediately after joining");
 
         string[] secrets = await Task.WhenAll(Enumerable.Range(0, 8).Select(i => CreateAsync(both[i % 2], boss, $"name=t{i}&allow=read,write&tenant=t{i}")));
-        Assert.That(await StatusesAsync(both, secrets), Has.All.EqualTo(200), "changes at the same moment all count");
+        Assert.That(await StatusesAsync(both, secrets), Has.All.EqualTo(200), "no concurrent change is lost");
         await SendAsync(second, boss, $"DELETE {Tokens}?name=t7");
         Assert.That(await StatusesAsync(both, secrets[7]), Has.All.EqualTo(401));
 
@@ -69,7 +69,7 @@ public sealed class ClusterAccessTests
     private static Task FindsAsync(ServerProcess server, string secret, string request, string text) => Eventually.HoldsAsync(
         async () => (await SendAsync(server, secret, request)).Text.Contains(text, StringComparison.Ordinal),
         Eventually.Patience,
-        () => $"{request} does not find {text}: {server.Output}");
+        () => $"{request} does not return {text}: {server.Output}");
 
     private static async Task<IEnumerable<int>> StatusesAsync(ServerProcess[] servers, params string[] secrets) =>
         (await Task.WhenAll(from server in servers from secret in secrets select SendAsync(server, secret, Names))).Select(answer => answer.Status);
@@ -83,7 +83,7 @@ public sealed class ClusterAccessTests
         return JsonElement.Parse(answer.Text).GetProperty("data").GetProperty(name).GetString()!;
     }
 
-    // What is refused for a while is sent again, as clients do.
+    // Retries after a 503, as clients do.
     private static async Task<(int Status, string Text)> SendAsync(
         ServerProcess server, string? secret, string request, string? body = null, string? tenant = null)
     {

@@ -7,8 +7,8 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Servers of one cluster, each a process, that are killed and started again by their own command lines.</summary>
-/// <param name="network">Where they live; null for the machine's own network.</param>
+/// <summary>Runs the nodes of a cluster as processes, which can be killed and restarted with the same command line.</summary>
+/// <param name="network">The network to run them in; null for the host network.</param>
 internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposable
 {
     private const int DiskMebibytes = 256;
@@ -17,18 +17,18 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
     private readonly Dictionary<int, string[]> _commands = [];
     private readonly Dictionary<int, SmallDisk> _disks = [];
     private readonly ConcurrentDictionary<int, ServerProcess> _servers = [];
-    private readonly ConcurrentQueue<(int Server, string Output)> _ended = []; // of those that were killed
+    private readonly ConcurrentQueue<(int Server, string Output)> _ended = []; // output of killed processes
 
-    /// <summary>The servers that run, by their number.</summary>
+    /// <summary>The running servers, by number.</summary>
     public IReadOnlyDictionary<int, ServerProcess> Servers => _servers;
 
-    /// <summary>The servers' small disks; empty where this user may not mount one, and before <see cref="MountDisks"/>.</summary>
+    /// <summary>The size-limited disk of each server; empty before <see cref="MountDisks"/>, or without permission to mount.</summary>
     public IReadOnlyDictionary<int, SmallDisk> Disks => _disks;
 
     /// <summary>The directory of the build that servers start from; null for the build under test.</summary>
     public string? ProgramDirectory { get; set; }
 
-    /// <summary>Gives each of these servers, which have not started yet, a disk of its own.</summary>
+    /// <summary>Mounts a separate disk for each of these servers. Call before starting them.</summary>
     public void MountDisks(IEnumerable<int> numbers)
     {
         foreach (int number in numbers)
@@ -43,12 +43,12 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
     /// <summary>A server's data directory.</summary>
     public string DataDirectoryOf(int number) => Path.Combine(_folder[$"{number}"], "data");
 
-    /// <summary>A path for a copy of a data directory, on none of the small disks.</summary>
+    /// <summary>Returns a path outside the size-limited disks, for a copy of a data directory.</summary>
     public string SparePath(string name) => _folder[name];
 
-    /// <summary>Starts a server and waits until it is ready: the first begins the cluster, the others join it by way of any that runs.</summary>
-    /// <param name="number">The server.</param>
-    /// <param name="arguments">What its command line has besides; counts at its first start.</param>
+    /// <summary>Starts a server and waits until it is ready. The first server creates the cluster, and the others join it.</summary>
+    /// <param name="number">The server number.</param>
+    /// <param name="arguments">Additional arguments; used only at the first start, and reused for restarts.</param>
     public async Task<ServerProcess> StartAsync(int number, params string[] arguments)
     {
         if (!_commands.TryGetValue(number, out string[]? command))
@@ -59,9 +59,9 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
             _commands.Add(number, command = ["--cluster-listen", NewAddress(number), .. joining, .. arguments]);
         }
 
-        // A free port would be another one each time that the server starts anew to copy data.
+        // Use a Unix socket: port 0 would resolve to a different port whenever a full resync restarts the listeners.
         string socket = _folder[$"{number}.socket"];
-        File.Delete(socket); // one that was killed has left it
+        File.Delete(socket); // a killed server leaves it behind
         var place = new ServerPlace(network?.CommandOf(number) ?? [], socket) { ProgramDirectory = ProgramDirectory };
         return _servers[number] = await ServerProcess.StartAsync(place, DataDirectoryOf(number), command);
     }
@@ -71,7 +71,7 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
         network?.CommandOf(number) ?? [],
         ["--data-dir", dataDirectory, "--listen", "http://127.0.0.1:0", "--cluster-listen", NewAddress(number), .. _commands[original][2..]]);
 
-    /// <summary>Starts some servers, one after the other.</summary>
+    /// <summary>Starts servers sequentially.</summary>
     public async Task StartAsync(IEnumerable<int> numbers, params string[] arguments)
     {
         foreach (int number in numbers)
@@ -83,7 +83,7 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
     /// <summary>Drops the cluster flags from the command line of a server.</summary>
     public void DropFlags(int number) => _commands[number] = [];
 
-    /// <summary>Ends a server at once.</summary>
+    /// <summary>Kills a server with SIGKILL.</summary>
     public async Task KillAsync(int number)
     {
         _servers.TryRemove(number, out ServerProcess? server);
@@ -100,7 +100,7 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
         await KillAsync(number);
     }
 
-    /// <summary>What all servers printed, also those that were killed, but for each request that the audit log names.</summary>
+    /// <summary>Returns the output of all servers, including killed ones, without audit log lines.</summary>
     public string Describe()
     {
         IEnumerable<(int Server, string Output)> all = _ended.Concat(_servers.Select(server => (server.Key, server.Value.Output)));
@@ -115,7 +115,7 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
         await kill.WaitForExitAsync();
     }
 
-    /// <summary>What a server says of itself in the status of the cluster.</summary>
+    /// <summary>Returns a server's own entry in its cluster status.</summary>
     public async Task<JsonElement> StatusAsync(int number)
     {
         using JsonDocument answer = JsonDocument.Parse(await _servers[number].Client.GetStringAsync("/api/v1/status/cluster"));
@@ -165,7 +165,7 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
         return primary;
     }
 
-    /// <summary>Posts to a route below <c>/api/v1/admin/</c>, which has to succeed; returns the response's body.</summary>
+    /// <summary>Posts to a route below <c>/api/v1/admin/</c>, asserts success, and returns the response body.</summary>
     public async Task<string> AdminAsync(int number, string path)
     {
         using HttpResponseMessage response = await _servers[number].Client.PostAsync($"/api/v1/admin/{path}", null);

@@ -7,11 +7,11 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.EndToEnd.Tests;
 
 /// <summary>
-/// Clients of a cluster, one for each server, that write and delete until they are told to stop. What fails at one server they try at the next. Every other
-/// batch is sent to two servers concurrently, as by a client that does not know whether the first one got it.
+/// Clients of a cluster, one per server, that write and delete until canceled. A failed request is retried on the next server. Every other batch is sent to two
+/// servers concurrently, like a retry after a lost response.
 /// </summary>
 /// <param name="bed">The cluster.</param>
-/// <param name="ledger">Told what was acknowledged.</param>
+/// <param name="ledger">Records what was acknowledged.</param>
 internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
 {
     private const int ServerCount = 3;
@@ -20,7 +20,7 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
-    private readonly int[] _troubles = new int[ServerCount + 1]; // by server: odd while something is done to it
+    private readonly int[] _troubles = new int[ServerCount + 1]; // by server: odd while a fault affects it
     private readonly ConcurrentQueue<string> _errors = [];
     private readonly Lock _gate = new(); // guards _longest, _longestPause and _lastAccepted
     private TimeSpan _longest;
@@ -28,10 +28,10 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
     private long _lastAccepted = Stopwatch.GetTimestamp();
     private long _lastSample;
 
-    /// <summary>What went wrong at servers to which nothing was done.</summary>
+    /// <summary>Errors returned by servers that no fault affected.</summary>
     public IReadOnlyCollection<string> Errors => _errors;
 
-    /// <summary>Something is done to servers from now on: what clients see of them does not count.</summary>
+    /// <summary>Marks servers as affected by a fault, so that their errors and response times are ignored, and resets the time measurements.</summary>
     public void BeginTrouble(IEnumerable<int> servers)
     {
         lock (_gate)
@@ -42,13 +42,13 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
         ChangeTrouble(servers);
     }
 
-    /// <summary>Like <see cref="BeginTrouble"/>, but continues the measurement of times.</summary>
+    /// <summary>Like <see cref="BeginTrouble"/>, but does not reset the time measurements.</summary>
     public void Excuse(IEnumerable<int> servers) => ChangeTrouble(servers);
 
-    /// <summary>The servers are as they were.</summary>
+    /// <summary>Marks servers as no longer affected.</summary>
     public void EndTrouble(IEnumerable<int> servers) => ChangeTrouble(servers);
 
-    /// <summary>The longest that a server to which nothing was done took for an answer, since the last trouble began.</summary>
+    /// <summary>The longest response time of an unaffected server since the last fault started.</summary>
     public TimeSpan Longest
     {
         get
@@ -60,7 +60,7 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
         }
     }
 
-    /// <summary>The longest time in which no server accepted a write, since the last trouble began.</summary>
+    /// <summary>The longest interval in which no server accepted a write, since the last fault started.</summary>
     public TimeSpan LongestPause
     {
         get
@@ -77,10 +77,10 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
     {
         int count = ledger.SampleCount + (2 * ServerCount);
         return Eventually.HoldsAsync(
-            () => Task.FromResult(ledger.SampleCount >= count), TimeSpan.FromMinutes(2), () => $"Writes do not resume.\n{bed.Describe()}");
+            () => Task.FromResult(ledger.SampleCount >= count), TimeSpan.FromMinutes(2), () => $"Writes did not resume.\n{bed.Describe()}");
     }
 
-    /// <summary>Writes and deletes; completes once everything begun is acknowledged.</summary>
+    /// <summary>Writes and deletes until canceled; completes when the requests in flight have finished.</summary>
     public Task RunAsync(CancellationToken stop) => Task.WhenAll(
         [.. Enumerable.Range(1, ServerCount).Select(server => WriteAsync(server, stop)), DeleteAsync(stop)]);
 
@@ -100,7 +100,7 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
     {
         for (long number = 0; !stop.IsCancellationRequested; number++)
         {
-            // A write or deletion without a response may still be in flight when the next step is acknowledged, and then rightly takes effect.
+            // A write or deletion without a response may still be in flight when the next step is acknowledged, and may legitimately take effect later.
             int server = (int)(number % ServerCount) + 1;
             if (await TrySendAsync(server, WritePath, ClusterLedger.Doomed(number, 0)))
             {
@@ -160,14 +160,14 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
         return error.Length == 0;
     }
 
-    // An empty text when it was taken.
+    // Returns the error, or an empty string if the request was accepted.
     private async Task<string> PostAsync(int number, string path, string body)
     {
         try
         {
             if (!bed.Servers.TryGetValue(number, out ServerProcess? server))
             {
-                return "It does not run.";
+                return "The server is not running.";
             }
 
             using var patience = new CancellationTokenSource(Patience);

@@ -1,30 +1,30 @@
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>What can happen to servers of a cluster.</summary>
+/// <summary>The kinds of fault injected into a cluster.</summary>
 internal enum ClusterFault
 {
-    /// <summary>One server ends at once, and is started again.</summary>
+    /// <summary>One server is killed and restarted.</summary>
     Kill,
 
-    /// <summary>One server's threads stop for seconds, as on a machine that swaps.</summary>
+    /// <summary>One server is suspended (SIGSTOP) for seconds, as on a machine that swaps.</summary>
     Stop,
 
-    /// <summary>All servers end at once, and are started again.</summary>
+    /// <summary>All servers are killed and restarted.</summary>
     KillAll,
 
-    /// <summary>What one server sends to the others, and what they send to it, vanishes.</summary>
+    /// <summary>All packets between one server and the others are dropped.</summary>
     Cut,
 
-    /// <summary>What one server sends to the others vanishes; it hears them.</summary>
+    /// <summary>Packets from one server to the others are dropped; it still receives theirs.</summary>
     Mute,
 
-    /// <summary>What the others send to one server vanishes; they hear it.</summary>
+    /// <summary>Packets from the others to one server are dropped; they still receive its packets.</summary>
     Deaf,
 
-    /// <summary>Packets between servers take 50 ms.</summary>
+    /// <summary>Packets between servers are delayed by 50 ms.</summary>
     Delay,
 
-    /// <summary>One packet in a hundred between servers is lost.</summary>
+    /// <summary>1% of the packets between servers are dropped.</summary>
     Loss,
 
     /// <summary>A running server's disk is full.</summary>
@@ -42,7 +42,7 @@ internal enum ClusterFault
     /// <summary>A server is killed, and a bit flips in one of the last WAL records of a shard, where it looks like a torn write.</summary>
     WalTailFlip,
 
-    /// <summary>A server is killed, and more of a block is corrupted than its parity restores.</summary>
+    /// <summary>A server is killed, and a block is corrupted beyond what its parity can repair.</summary>
     CorruptBlock,
 
     /// <summary>A server is killed, and its data directory is replaced with an earlier copy.</summary>

@@ -2,10 +2,10 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Causes a fault in a cluster of three, and ends it. Where a quorum remains, the fault lasts until writes have resumed.</summary>
+/// <summary>Injects a fault into a 3-node cluster, and then clears it. If a quorum remains, the fault lasts until writes have resumed.</summary>
 internal sealed class ClusterFaultInjector(ClusterBed bed, PrivateNetwork? network, ClusterClients clients, ColdBlock cold, Random random)
 {
-    /// <summary>The unused server number whose address a clone gets.</summary>
+    /// <summary>The unused server number whose address is given to a clone.</summary>
     public const int CloneNumber = 4;
 
     private const int MaxBallastRequests = 200; // far more than the WAL preallocates
@@ -17,7 +17,7 @@ internal sealed class ClusterFaultInjector(ClusterBed bed, PrivateNetwork? netwo
     /// <summary>True to end one in three pauses and partitions within 3 s, possibly in the middle of a failover.</summary>
     public bool HasBriefFaults { get; init; }
 
-    /// <summary>Completes when the fault has ended and all servers run again.</summary>
+    /// <summary>Completes when the fault has been cleared and all servers are running again.</summary>
     public Task RunAsync(ClusterIncident incident) => incident.Fault switch
     {
         ClusterFault.Stop => PauseAsync(incident.Victims[0]),
@@ -119,7 +119,7 @@ internal sealed class ClusterFaultInjector(ClusterBed bed, PrivateNetwork? netwo
     private Task WaitUntilNoticedAsync(ClusterIncident incident) => Eventually.HoldsAsync(
         async () => (await Task.WhenAll(incident.Victims.Select(bed.IsReadyAsync))).Contains(false),
         TimeSpan.FromMinutes(2),
-        () => $"{incident}: the server stays ready.\n{bed.Describe()}");
+        () => $"{incident}: the server is still ready.\n{bed.Describe()}");
 
     private async Task CloneAsync(int original)
     {
@@ -128,12 +128,12 @@ internal sealed class ClusterFaultInjector(ClusterBed bed, PrivateNetwork? netwo
         await clients.WaitForWritesAsync();
         await using ServerProcess clone = bed.LaunchClone(original, CloneNumber, directory);
         await Eventually.HoldsAsync(
-            () => Task.FromResult(clone.HasExited), TimeSpan.FromMinutes(2), () => $"The clone runs.\nCLONE\n{clone.Output}\n{bed.Describe()}");
+            () => Task.FromResult(clone.HasExited), TimeSpan.FromMinutes(2), () => $"The clone is still running.\nCLONE\n{clone.Output}\n{bed.Describe()}");
         Assert.That(await clone.WaitForExitAsync(), Is.EqualTo(1), clone.Output);
         Assert.That(clone.Output, Does.Contain("This data directory is a clone of member"));
     }
 
-    // As a snapshot of the machine does: all files are of one moment.
+    // Suspends the server during the copy, so that all files are from the same instant, as in a VM snapshot.
     private async Task SnapshotAsync(int server, string target)
     {
         await bed.SignalAsync("STOP", server);
@@ -174,7 +174,8 @@ internal sealed class ClusterFaultInjector(ClusterBed bed, PrivateNetwork? netwo
         {
             await cold.FlushAsync(server);
         }
-        else if (fault == ClusterFault.Revert && (!Directory.Exists(EarlierCopyOf(server)) || random.Next(2) == 0)) // otherwise it is many faults old
+        // Otherwise reuse a copy from many faults ago.
+        else if (fault == ClusterFault.Revert && (!Directory.Exists(EarlierCopyOf(server)) || random.Next(2) == 0))
         {
             await SnapshotAsync(server, EarlierCopyOf(server));
         }

@@ -3,10 +3,12 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Three servers behave as one while anything happens to any of them, or to all: a ledger outside knows what was acknowledged.</summary>
+/// <summary>
+/// Injects faults into some or all nodes of a 3-node cluster under load, and compares the cluster with an external ledger of acknowledged writes.
+/// </summary>
 /// <remarks>
-/// By default the faults of the short form hit the primary once each. TSDB_CLUSTER_FAULTS sets a number of faults, of every kind in turn, for an otherwise
-/// idle machine: then the test also checks how long clients waited, and that no unaffected server failed a request. TSDB_CLUSTER_FAULT_KINDS selects kinds.
+/// By default, each fault of the short form hits the primary once. TSDB_CLUSTER_FAULTS sets a number of faults, cycling through all kinds, and needs an
+/// otherwise idle machine: the test then also checks client wait times, and that no unaffected server failed a request. TSDB_CLUSTER_FAULT_KINDS selects kinds.
 /// </remarks>
 [Platform("Linux")]
 [NonParallelizable] // Raft and the failure detector time out when a dozen servers start on two cores
@@ -36,7 +38,7 @@ public sealed class ClusterFaultTests
         bed.MountDisks(All);
         (ClusterFault Fault, string Missing)[] selected = [.. SelectKinds().Select(fault => (fault, FindMissing(fault, network, noNetwork)))];
         ClusterFault[] kinds = [.. selected.Where(kind => kind.Missing.Length == 0).Select(kind => kind.Fault)];
-        await bed.StartAsync(All, "--storage-wal-segment-bytes", "1MiB"); // so that a full disk is noticed soon
+        await bed.StartAsync(All, "--storage-wal-segment-bytes", "1MiB"); // so that a full disk is detected quickly
         var cold = new ColdBlock(bed);
         await cold.WriteAsync(_random);
         await bed.WaitUntilInSyncAsync();
@@ -82,12 +84,12 @@ public sealed class ClusterFaultTests
         string names => [.. names.Split(',').Select(name => Enum.Parse<ClusterFault>(name, ignoreCase: true))],
     };
 
-    // What a fault needs and this machine lacks; empty if nothing.
+    // Returns the missing prerequisite of a fault, or an empty string if the fault can be injected.
     private string FindMissing(ClusterFault fault, PrivateNetwork? network, string noNetwork) => fault switch
     {
         ClusterFault.Cut or ClusterFault.Mute or ClusterFault.Deaf => noNetwork,
         ClusterFault.Delay or ClusterFault.Loss => network?.WhyNoWeather ?? noNetwork,
-        ClusterFault.FullDisk when _bed.Disks.Count < All.Length => "this user may not mount a file system",
+        ClusterFault.FullDisk when _bed.Disks.Count < All.Length => "no permission to mount a file system",
         _ => "",
     };
 
@@ -129,7 +131,7 @@ public sealed class ClusterFaultTests
         Log($"writes paused {Seconds([incident.Pause])}; so far {_clients.Errors.Count} errors, {_readers.Violations.Count} incomplete responses");
     }
 
-    // First waits until all three are in sync, so that the next fault hits a cluster that can bear it.
+    // First waits until all 3 nodes are in sync, so that the cluster can tolerate the next fault.
     private async Task CompareAsync(bool isOver)
     {
         await _bed.WaitUntilInSyncAsync();
@@ -174,7 +176,7 @@ public sealed class ClusterFaultTests
         Assert.Multiple(() =>
         {
             Assert.That(_ledger.DeletionCount, Is.Positive);
-            Assert.That(_clients.Errors, Is.Empty, "servers to which nothing was done");
+            Assert.That(_clients.Errors, Is.Empty, "errors from unaffected servers");
             Assert.That(_incidents.SelectMany(one => one.StrayPaths), Is.Empty, "created while the data directory was away");
             Assert.That(ShareWithin(ClusterFault.Kill, 4, one => one.LongestResponse), Is.GreaterThanOrEqualTo(0.99), "kills");
             Assert.That(ShareWithin(ClusterFault.Cut, 8, one => one.LongestResponse), Is.GreaterThanOrEqualTo(0.99), "cuts");

@@ -4,7 +4,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>A request that a replica forwards is the same request at the primary.</summary>
+/// <summary>A request that a replica forwards arrives at the primary unchanged.</summary>
 public sealed class ClusterForwardingTests
 {
     [Test]

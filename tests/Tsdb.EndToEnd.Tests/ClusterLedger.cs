@@ -5,10 +5,10 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Knows, outside of a cluster, what the cluster has acknowledged. Safe for concurrent use.</summary>
+/// <summary>Records, outside the cluster, which writes and deletions the cluster has acknowledged. Thread-safe.</summary>
 /// <remarks>
-/// Samples are numbered, and their number is their value and their time in milliseconds. Deletions are numbered, too: each is of a series of its own, of which
-/// sample 0 was there before it and sample 1 was written after it.
+/// Each sample's sequence number is both its value and its time offset in milliseconds. Each deletion has its own numbered series, with sample 0 written before
+/// the deletion and sample 1 after it.
 /// </remarks>
 internal sealed class ClusterLedger
 {
@@ -20,7 +20,7 @@ internal sealed class ClusterLedger
     private readonly ConcurrentDictionary<long, byte> _deletions = [];
     private long _through; // all samples from 1 to this one are acknowledged
 
-    /// <summary>How many samples were acknowledged.</summary>
+    /// <summary>The number of acknowledged samples.</summary>
     public int SampleCount
     {
         get
@@ -30,17 +30,17 @@ internal sealed class ClusterLedger
         }
     }
 
-    /// <summary>How many deletions were acknowledged.</summary>
+    /// <summary>The number of acknowledged deletions.</summary>
     public int DeletionCount => _deletions.Count;
 
-    /// <summary>A sample as line protocol, with milliseconds.</summary>
+    /// <summary>Formats a sample as line protocol with millisecond precision.</summary>
     public static string Sample(long number) => string.Create(CultureInfo.InvariantCulture, $"ledger value={number} {BaseMs + number}");
 
-    /// <summary>A sample of a series that is deleted.</summary>
+    /// <summary>Formats a sample of the series that a deletion targets.</summary>
     public static string Doomed(long deletion, int sample) =>
         string.Create(CultureInfo.InvariantCulture, $"doomed,i={deletion} value={sample} {BaseMs + sample}");
 
-    /// <summary>Notes a sample that was acknowledged.</summary>
+    /// <summary>Records an acknowledged sample.</summary>
     public void AddSample(long number)
     {
         lock (_gate)
@@ -53,10 +53,10 @@ internal sealed class ClusterLedger
         }
     }
 
-    /// <summary>Notes a deletion that was acknowledged, and a sample after it.</summary>
+    /// <summary>Records that a deletion and the sample written after it were acknowledged.</summary>
     public void AddDeletion(long number) => _deletions.TryAdd(number, 0);
 
-    /// <summary>Returns what a server omits without a warning of the samples acknowledged before the call, or an empty text.</summary>
+    /// <summary>Describes samples that were acknowledged before the call but that a server omits without a warning; empty if there are none.</summary>
     public async Task<string> FindSilentLossAsync(ServerProcess server)
     {
         (long through, long[] later) = Snapshot();
@@ -78,9 +78,9 @@ internal sealed class ClusterLedger
         return recent.HasWarnings || lost.Length == 0 ? "" : $"{lost.Length} samples are missing: {string.Join(' ', lost.Order().Take(10))}";
     }
 
-    /// <summary>Compares what a server answers with what was acknowledged; returns what is wrong, or an empty text.</summary>
+    /// <summary>Compares a server's data with the ledger; returns a description of the mismatch, or an empty string.</summary>
     /// <param name="server">The server.</param>
-    /// <param name="isOver">Nobody writes any more: what was not acknowledged must not be there either.</param>
+    /// <param name="isOver">True if all writers have stopped, so that unacknowledged samples must not exist either.</param>
     public async Task<string> CompareAsync(ServerProcess server, bool isOver)
     {
         (long through, long[] later) = Snapshot();
@@ -100,8 +100,8 @@ internal sealed class ClusterLedger
         long[] overdone = [.. deletions.Where(number => !left.GetValueOrDefault(number, []).Contains(1))];
         return undone.Length + overdone.Length == 0
             ? ""
-            : $"has samples of {undone.Length} of {deletions.Length} deletions ({string.Join(' ', undone.Take(10))}), "
-                + $"and none of those after {overdone.Length} ({string.Join(' ', overdone.Take(10))})";
+            : $"still has the deleted samples of {undone.Length} of {deletions.Length} deletions ({string.Join(' ', undone.Take(10))}), "
+                + $"and lacks the later samples of {overdone.Length} ({string.Join(' ', overdone.Take(10))})";
     }
 
     private (long Through, long[] Later) Snapshot()
@@ -119,7 +119,7 @@ internal sealed class ClusterLedger
             long number = (long)double.Parse(sample[1].GetString()!, CultureInfo.InvariantCulture);
             if ((long)Math.Round(sample[0].GetDouble() * 1000) - BaseMs != number)
             {
-                Assert.Fail($"A sample has another's value: {sample}");
+                Assert.Fail($"The value of a sample does not match its timestamp: {sample}");
             }
 
             yield return number;

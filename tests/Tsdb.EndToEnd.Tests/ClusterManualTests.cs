@@ -5,8 +5,8 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Runs every console command of docs/cluster.md as printed, on the machine that its prompt names, and checks what the text promises.</summary>
-/// <remarks>Process starts dominate the time, so all procedures run in one pass, each on the cluster that the one before has left.</remarks>
+/// <summary>Runs every console command of docs/cluster.md verbatim, on the machine named in its prompt, and checks the documented behavior.</summary>
+/// <remarks>Process startup dominates the run time, so all procedures run in one pass, each on the cluster left by the previous one.</remarks>
 [Platform("Linux")]
 public sealed class ClusterManualTests
 {
@@ -180,7 +180,7 @@ public sealed class ClusterManualTests
         }
     }
 
-    // Runs the next commands under a heading, all by default; returns what the last one printed.
+    // Runs the next commands under a heading, all by default; returns the output of the last one.
     private async Task<string> TypeAsync(string heading, int count = int.MaxValue)
     {
         string output = "";

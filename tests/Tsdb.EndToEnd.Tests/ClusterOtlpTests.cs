@@ -9,7 +9,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>OpenTelemetry's metrics in a cluster: whichever server a program sends them to, all servers have the same, and each delta counts once.</summary>
+/// <summary>OTLP in a cluster: whichever node receives the metrics, all nodes store the same data, and each delta is applied once.</summary>
 public sealed class ClusterOtlpTests
 {
     private const int ServerCount = 3;
@@ -40,7 +40,7 @@ public sealed class ClusterOtlpTests
                 string program = $"program{++programs}";
                 byte[] batch = Request(program, end: First + 10, scans: 3);
                 await SendAsync(server, isGrpc, batch);
-                await SendAsync(Next(server), !isGrpc, batch); // as by a client that lost the answer
+                await SendAsync(Next(server), !isGrpc, batch); // a retry after a lost response
                 await SendAsync(Next(Next(server)), isGrpc, Request(program, end: First + 20, scans: 4));
             }
         }
@@ -101,7 +101,7 @@ public sealed class ClusterOtlpTests
         Assert.That(response.TrailingHeaders.GetValues("grpc-status"), Is.EqualTo(new[] { "0" }));
     }
 
-    // A gauge, a counter, deltas of another one, and a histogram of each kind.
+    // Builds a request with a gauge, a cumulative counter, a delta counter, and one histogram of each kind.
     private static byte[] Request(string program, int end, int scans)
     {
         string time = $"\"startTimeUnixNano\":\"{end - 10}000000000\",\"timeUnixNano\":\"{end}000000000\"";

@@ -4,8 +4,7 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.EndToEnd.Tests;
 
 /// <summary>
-/// Each way in and out of a cluster goes through any of its servers: what one takes all of them have, in queries, exports and lists, and what one ends or
-/// deletes is gone from all.
+/// Every protocol works through any node: data written to one node appears in queries, exports and listings on all nodes, and deletions apply to all nodes.
 /// </summary>
 public sealed class ClusterProtocolsTests
 {
@@ -61,7 +60,7 @@ public sealed class ClusterProtocolsTests
         await PushedGroupsSurviveAFailoverAsync();
     }
 
-    // Shares the cluster above, whose start costs more than this check.
+    // Not a separate test, because starting a cluster takes longer than this check.
     private async Task PushedGroupsSurviveAFailoverAsync()
     {
         await SendAsync(2, HttpMethod.Put, "/metrics/job/kept", "m_pushed 7\n", "text/plain");

@@ -18,7 +18,7 @@ internal sealed class ClusterReaders(ClusterBed bed, ClusterLedger ledger)
     /// <summary>How often a server's responses were compared with the ledger.</summary>
     public int Checks => Volatile.Read(ref _checks);
 
-    /// <summary>Reads from the servers that run now, and from their later processes, until cancelled.</summary>
+    /// <summary>Queries the currently running servers, also after they restart, until canceled.</summary>
     public Task RunAsync(CancellationToken stop) => Task.WhenAll(bed.Servers.Keys.Select(number => ReadAsync(number, stop)));
 
     private async Task ReadAsync(int number, CancellationToken stop)
@@ -34,7 +34,7 @@ internal sealed class ClusterReaders(ClusterBed bed, ClusterLedger ledger)
             }
             catch (Exception error) when (error is HttpRequestException or ObjectDisposedException or OperationCanceledException)
             {
-                // The server was killed, or responded with an error: neither passes for a complete response.
+                // The server was killed or returned an error. A client cannot mistake either for a complete response.
             }
 
             await Task.Delay(Interval, CancellationToken.None);

@@ -5,7 +5,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Settings that all servers of a cluster share, given and changed as a person does.</summary>
+/// <summary>Cluster-wide settings, set with flags and changed with the CLI.</summary>
 public sealed class ClusterSettingsTests
 {
     private const string Retention = "storage-retention";
@@ -20,7 +20,7 @@ public sealed class ClusterSettingsTests
         Assert.That(await FlagAsync(second, "storage-memtable-age"), Is.EqualTo("2h"));
         Assert.That(
             second.Output, Does.Contain("Storage:Retention (--storage-retention) is 30d on this server, but the cluster-wide value 90d takes precedence"));
-        Assert.That(first.Output, Does.Not.Contain("which takes precedence"));
+        Assert.That(first.Output, Does.Not.Contain("takes precedence"));
 
         Assert.That(
             await SetAsync(second, "retention=60d", "max-labels=50", "promote-all-resource-attributes=true"),

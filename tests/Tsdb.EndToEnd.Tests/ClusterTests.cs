@@ -6,7 +6,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Servers that are nodes of a cluster, and those that are not, as processes; <c>tsdb cluster</c> as a person runs it.</summary>
+/// <summary>Tests cluster nodes and standalone servers as processes, and the <c>tsdb cluster</c> command.</summary>
 public sealed class ClusterTests
 {
     private const string AnyPort = "127.0.0.1:0";
@@ -97,7 +97,7 @@ public sealed class ClusterTests
         await using ServerProcess node = await ServerProcess.StartAsync(_folder["node"], "--cluster-listen", AnyPort);
 
         string[] cluster = ["Tsdb.Cluster.dll", "Grpc.AspNetCore.Server.dll", "Grpc.Net.Client.dll", "Google.Protobuf.dll"];
-        Assert.That(OwnSystem.LoadedFiles(node.Id), Is.SupersetOf(cluster[..2])); // so they would be seen
+        Assert.That(OwnSystem.LoadedFiles(node.Id), Is.SupersetOf(cluster[..2])); // proves that the check below can detect them
         Assert.That(OwnSystem.LoadedFiles(alone.Id).Intersect(cluster), Is.Empty);
         Assert.That(Directory.Exists(Path.Combine(_folder["alone"], "cluster")), Is.False);
     }

@@ -57,8 +57,8 @@ public sealed class ClusterUpgradeTests
         Assert.That(await bed.AdminAsync(1, "cluster/verify"), Does.Contain("\"isConsistent\":true"), bed.Describe);
     }
 
-    // A server's errors are excused from SIGTERM until it is ready again: a drained one still has to forward writes. The manual takes an old primary out of
-    // the load balancer before the drain, so its own errors are excused from then on.
+    // A node's errors are ignored from SIGTERM until it is ready again; a drained node must still forward writes. The manual removes an old primary from the
+    // load balancer before the drain, so its errors are ignored from the drain on.
     private static async Task UpgradeAsync(ClusterBed bed, ClusterClients clients, int number, bool isPrimary)
     {
         await bed.WaitUntilInSyncAsync();

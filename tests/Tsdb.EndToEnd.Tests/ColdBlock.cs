@@ -5,13 +5,13 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Samples of a day of their own, which only this class reads: so it knows when a corrupt block is first read.</summary>
+/// <summary>Samples in a separate time range that only this class queries, so that it knows when a corrupt block is first read.</summary>
 internal sealed class ColdBlock(ClusterBed bed)
 {
     private const long FirstSecond = 1_600_000_000;
     private const int SeriesCount = 50;
     private const int SamplesPerSeries = 200;
-    private const string CountQuery = "sum(count_over_time(cold[1h]) + 0 * sum_over_time(cold[1h]))"; // the sum makes it decode every chunk
+    private const string CountQuery = "sum(count_over_time(cold[1h]) + 0 * sum_over_time(cold[1h]))"; // the sum forces every chunk to be decoded
 
     /// <summary>Writes the samples, with values that do not compress.</summary>
     public async Task WriteAsync(Random random)
@@ -25,7 +25,7 @@ internal sealed class ColdBlock(ClusterBed bed)
         Assert.That(await bed.Servers[1].WriteAsync(lines.ToString()), Is.EqualTo(204));
     }
 
-    /// <summary>Makes a running server write the samples to a block, unless it has.</summary>
+    /// <summary>Flushes the samples to a block on a running server, unless they are in one already.</summary>
     public async Task FlushAsync(int number)
     {
         if (BlocksOf(number).Length == 0)
@@ -34,7 +34,7 @@ internal sealed class ColdBlock(ClusterBed bed)
         }
     }
 
-    /// <summary>Corrupts the blocks with these samples at a server that does not run.</summary>
+    /// <summary>Corrupts the blocks that contain these samples. The server must be stopped.</summary>
     public void Corrupt(int number)
     {
         string[] blocks = BlocksOf(number);
@@ -47,7 +47,7 @@ internal sealed class ColdBlock(ClusterBed bed)
     public async Task<TimeSpan?> ReadUntilCompleteAsync(int number)
     {
         long? firstRead = null;
-        await Eventually.HoldsAsync(IsCompleteAsync, TimeSpan.FromMinutes(2), () => $"Server {number} does not repair its block.\n{bed.Describe()}");
+        await Eventually.HoldsAsync(IsCompleteAsync, TimeSpan.FromMinutes(2), () => $"Server {number} did not repair its block.\n{bed.Describe()}");
         return firstRead is { } start ? Stopwatch.GetElapsedTime(start) : null;
 
         async Task<bool> IsCompleteAsync()

@@ -6,7 +6,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Writes series, deletes them one by one, writes to some of them again, and remembers what was acknowledged.</summary>
+/// <summary>Writes series, deletes them one by one, rewrites some of them, and tracks what was acknowledged.</summary>
 internal sealed class CrashDeleter(int round)
 {
     private const int SeriesCount = 120;
@@ -16,12 +16,12 @@ internal sealed class CrashDeleter(int round)
 
     private readonly HashSet<int> _written = []; // series whose first samples were acknowledged
     private readonly HashSet<int> _rewritten = []; // series whose samples after the deletion were acknowledged
-    private int _asked; // how many deletions were begun
+    private int _asked; // number of deletions sent
 
-    /// <summary>How many deletions were acknowledged.</summary>
+    /// <summary>The number of acknowledged deletions.</summary>
     public int Deleted { get; private set; }
 
-    /// <summary>Deletes until nothing is left, or the server refuses or is gone; releases the semaphore at each acknowledgement.</summary>
+    /// <summary>Deletes until no series is left, or a request fails; releases the semaphore for each acknowledged deletion.</summary>
     public async Task RunAsync(ServerProcess server, SemaphoreSlim deleted)
     {
         try
@@ -49,7 +49,7 @@ internal sealed class CrashDeleter(int round)
         }
     }
 
-    /// <summary>Requires that nothing deleted is there, and everything else that was acknowledged.</summary>
+    /// <summary>Asserts that no deleted sample exists, and that every other acknowledged sample does.</summary>
     public async Task CheckAsync(ServerProcess server)
     {
         JsonElement result = await server.QueryAsync($"doomed{{round=\"{round}\"}}[30d]", FirstSecond + 1_000_000);
@@ -60,7 +60,7 @@ internal sealed class CrashDeleter(int round)
         {
             int[] times = found.GetValueOrDefault(series, []);
             int first = times.Count(time => time < SamplesEach);
-            string what = $"series {series} of round {round}, of which {Deleted} were deleted and {_asked} were to be";
+            string what = $"series {series} of round {round} ({Deleted} deletions acknowledged, {_asked} sent)";
             Assert.That(
                 first,
                 series < Deleted ? Is.Zero

@@ -6,28 +6,30 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>The writers of one round of a crash test, and who deletes beside them.</summary>
+/// <summary>The writers and the deleter of one crash test round.</summary>
 internal sealed class CrashLoad(int round)
 {
     private const int Connections = 6;
     private const int ExpiredSamples = 2000;
-    private const long ExpiredSecond = 1_500_000_000; // these samples are much older than all others, so they are flushed to a block of their own
+    private const long ExpiredSecond = 1_500_000_000; // much older than all other samples, so these are flushed to a separate block
 
     private readonly CrashDeleter _deleter = new(round);
 
-    /// <summary>Arguments that a server must be started with: they keep the samples that a round writes to have them expire for one hour.</summary>
+    /// <summary>Required server arguments: a 1 h retention rule for the samples that are meant to expire.</summary>
     public static IReadOnlyList<string> Arguments { get; } = ["--storage-retention-rules", "{__name__=\"expired\"} 1h"];
 
-    /// <summary>The writers, each with a connection of its own.</summary>
+    /// <summary>The writers, one per connection.</summary>
     public IReadOnlyList<CrashWriter> Writers { get; } = [.. Enumerable.Range(0, Connections).Select(connection => new CrashWriter(round, connection))];
 
-    /// <summary>How many deletions were acknowledged.</summary>
+    /// <summary>The number of acknowledged deletions.</summary>
     public int Deletions => _deleter.Deleted;
 
-    /// <summary>Says whether a request failed because its server was killed; a client that had just connected throws what its socket did.</summary>
+    /// <summary>
+    /// Returns true if a request failed because the server was killed. A client that has just connected throws the socket's exception unwrapped.
+    /// </summary>
     public static bool IsOfKilledServer(Exception error) => error is HttpRequestException or IOException or SocketException or OperationCanceledException;
 
-    /// <summary>Writes on every connection until the server is killed, which happens at the given moment.</summary>
+    /// <summary>Writes on every connection, and kills the server at the given moment.</summary>
     public async Task RunUntilKilledAsync(ServerProcess server, CrashMoment moment, Random random)
     {
         using var acknowledged = new SemaphoreSlim(0);
@@ -44,7 +46,7 @@ internal sealed class CrashLoad(int round)
         };
         if (moment is not (CrashMoment.AfterAnAcknowledgement or CrashMoment.AfterTheStart or CrashMoment.WhileDeleting))
         {
-            await Task.Delay(random.Next(0, 100)); // not a wait for something: the moment is meant to be random
+            await Task.Delay(random.Next(0, 100)); // randomizes the kill time; does not wait for a condition
         }
 
         await server.KillAsync();
@@ -52,7 +54,7 @@ internal sealed class CrashLoad(int round)
         await administration;
     }
 
-    /// <summary>Requires every acknowledged sample, no invented one, and none that was deleted or has expired; returns how many were acknowledged.</summary>
+    /// <summary>Asserts that every acknowledged sample exists, and no unsent, deleted or expired one; returns the number of acknowledged samples.</summary>
     public async Task<long> CheckAsync(ServerProcess server)
     {
         JsonElement result = await server.QueryAsync($"crash{{round=\"{round}\"}}[30d]", CrashWriter.AfterAllSeconds);
@@ -68,7 +70,7 @@ internal sealed class CrashLoad(int round)
         return Writers.Sum(writer => (long)writer.Acknowledged);
     }
 
-    // Prepares what the server works on at this moment: deletions, samples in blocks, or samples that are too old.
+    // Creates the work that the kill interrupts: deletions, samples in blocks, or expired samples.
     private static async Task PrepareAsync(ServerProcess server, CrashMoment moment, SemaphoreSlim deleted, Random random)
     {
         switch (moment)
@@ -101,7 +103,7 @@ internal sealed class CrashLoad(int round)
     {
         for (int i = 0; i < count; i++)
         {
-            Assert.That(await acknowledged.WaitAsync(Eventually.Patience), Is.True, "The server stopped answering.");
+            Assert.That(await acknowledged.WaitAsync(Eventually.Patience), Is.True, "The server stopped responding.");
         }
     }
 
@@ -113,7 +115,7 @@ internal sealed class CrashLoad(int round)
         }
         catch (Exception error) when (IsOfKilledServer(error))
         {
-            // The test killed the server while it wrote, as it meant to.
+            // Expected: the test killed the server during the request.
         }
     }
 }

@@ -6,30 +6,30 @@ internal enum CrashMoment
     /// <summary>Under load, right after an acknowledgement.</summary>
     AfterAnAcknowledgement,
 
-    /// <summary>Under load, at any moment.</summary>
+    /// <summary>Under load, at a random time.</summary>
     AtRandom,
 
-    /// <summary>Under load, while the memtables are flushed to blocks, or these are merged.</summary>
+    /// <summary>Under load, while memtables are flushed or the resulting blocks are compacted.</summary>
     WhileFlushing,
 
-    /// <summary>Under load, while a snapshot is made.</summary>
+    /// <summary>Under load, while a snapshot is created.</summary>
     WhileASnapshotIsMade,
 
-    /// <summary>As soon as it takes writes, or after the first few.</summary>
+    /// <summary>As soon as the server accepts writes, or after the first few.</summary>
     AfterTheStart,
 
-    /// <summary>Under load, and then twice more while the next start recovers.</summary>
+    /// <summary>Under load, and then twice more during recovery.</summary>
     WhileRecovering,
 
-    /// <summary>Under load, while series are deleted one after the other.</summary>
+    /// <summary>Under load, while series are deleted one by one.</summary>
     WhileDeleting,
 
-    /// <summary>Under load, while what was deleted is taken out of blocks.</summary>
+    /// <summary>Under load, while deleted samples are purged from blocks.</summary>
     WhileReclaiming,
 
-    /// <summary>Under load, while blocks that were flushed before are merged.</summary>
+    /// <summary>Under load, while previously flushed blocks are compacted.</summary>
     WhileMerging,
 
-    /// <summary>Under load, while blocks whose samples are too old are dropped.</summary>
+    /// <summary>Under load, while retention deletes expired blocks.</summary>
     WhileExpiring,
 }

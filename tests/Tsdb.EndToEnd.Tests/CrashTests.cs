@@ -6,15 +6,15 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Kills the server: every acknowledged sample must be there afterwards, and none that was never sent, or was deleted.</summary>
+/// <summary>Kills the server under load. After a restart, every acknowledged sample must exist, and no sample that was deleted or never sent.</summary>
 public sealed class CrashTests
 {
-    // Segments are small, too, so that the files they leave are large enough to be used again.
+    // WAL segments are small too, so that their files grow large enough to be recycled.
     private static readonly string[] SmallMemtables = ["--storage-memtable-bytes", "1MiB", "--storage-wal-segment-bytes", "1MiB"];
 
     private TemporaryDirectory _folder = null!;
 
-    // By default each moment comes once; tests/README.md tells how to run more.
+    // By default, one round per CrashMoment. See tests/README.md for longer runs.
     private static int Rounds => Environment.GetEnvironmentVariable("TSDB_CRASH_ROUNDS") is { Length: > 0 } text
         ? int.Parse(text, CultureInfo.InvariantCulture)
         : Enum.GetValues<CrashMoment>().Length;
@@ -71,7 +71,7 @@ public sealed class CrashTests
     {
         var writer = new BallastWriter();
         bool wasUsedAgain = false;
-        for (int round = 0; !wasUsedAgain && round < 30; round++) // the log may go on to a new file just before the kill
+        for (int round = 0; !wasUsedAgain && round < 30; round++) // the WAL may rotate to a new file just before the kill
         {
             await using ServerProcess server = await ServerProcess.StartAsync(_folder["data"], ["--storage-shard-count", "1", .. SmallMemtables]);
             if (round > 0)
@@ -91,7 +91,7 @@ public sealed class CrashTests
             await unanswered;
         }
 
-        Assert.That(wasUsedAgain, Is.True, "No kill found a file of the log in use again.");
+        Assert.That(wasUsedAgain, Is.True, "No kill hit a recycled WAL segment.");
         await using ServerProcess last = await ServerProcess.StartAsync(_folder["data"]);
         await writer.CheckAsync(last);
     }
@@ -111,15 +111,15 @@ public sealed class CrashTests
         foreach (CrashWriter writer in load.Writers)
         {
             List<int> present = writer.Find(result);
-            Assert.That(present, Is.EqualTo(Enumerable.Range(0, present.Count)), "What is left must be the oldest samples, without holes.");
+            Assert.That(present, Is.EqualTo(Enumerable.Range(0, present.Count)), "The remaining samples must be the oldest ones, without gaps.");
             Assert.That(present, Has.Count.LessThanOrEqualTo(writer.Sent));
         }
 
         Assert.That(await again.WriteAsync("after value=1 1000000000"), Is.EqualTo(204));
-        Assert.That(again.Output, Does.Contain("cut off").Or.Contain("is damaged from byte"), "What was lost must be named.");
+        Assert.That(again.Output, Does.Contain("cut off").Or.Contain("is damaged from byte"), "The loss must be logged.");
     }
 
-    // Starts the server after a kill. What the kill left is no damage, so the server must not report any.
+    // Restarts the server after a kill. A kill is not corruption, so the server must not report any.
     private async Task<ServerProcess> StartCleanAsync()
     {
         ServerProcess server = await ServerProcess.StartAsync(_folder["data"], [.. SmallMemtables, .. CrashLoad.Arguments]);
@@ -131,7 +131,7 @@ public sealed class CrashTests
         .Select(Path.GetFileName)
         .Any(name => name!.StartsWith("tmp-", StringComparison.Ordinal) || name.EndsWith(".tmp", StringComparison.Ordinal));
 
-    // Bytes 48 to 55 of a segment name the segment that its file was before: docs/formats.md#wal.
+    // Bytes 48 to 55 of a recycled segment hold the file's previous segment number (docs/formats.md#wal).
     private bool IsNewestSegmentUsedAgain()
     {
         try
@@ -148,23 +148,23 @@ public sealed class CrashTests
         }
         catch (FileNotFoundException)
         {
-            return false; // released since it was listed
+            return false; // removed since it was listed
         }
     }
 
-    // Kills the server twice while it starts: as soon as it listens, which is when it begins to open the database, and a random moment later.
+    // Kills the server twice during startup: as soon as it listens, which is when it starts to open the database, and after a random delay.
     private async Task KillWhileRecoveringAsync(Random random)
     {
         foreach (int milliseconds in new[] { 0, random.Next(1, 300) })
         {
             await using var server = ServerProcess.Launch(_folder["data"], [.. SmallMemtables, .. CrashLoad.Arguments]);
             await server.ListeningAsync();
-            await Task.Delay(milliseconds); // not a wait for something: the moment is meant to be random
+            await Task.Delay(milliseconds); // randomizes the kill time; does not wait for a condition
             await server.KillAsync();
         }
     }
 
-    // Cuts ten bytes off the written part of each shard's last segment, as a crash in the middle of a write may.
+    // Truncates the written part of each shard's last segment by 10 bytes, like a torn write.
     private void CutLastSegments()
     {
         foreach (string shard in Directory.GetDirectories(Path.Combine(_folder["data"], "wal")))
@@ -179,6 +179,6 @@ public sealed class CrashTests
         }
     }
 
-    // Segments are preallocated: zeros follow what was written.
+    // Segments are preallocated, so zeros follow the written part.
     private static int WrittenBytes(string path) => File.ReadAllBytes(path).AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
 }

@@ -5,27 +5,27 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>One connection that writes sample after sample, and remembers what was sent and what was acknowledged.</summary>
+/// <summary>Writes consecutive samples on one connection, and tracks which were sent and which were acknowledged.</summary>
 internal sealed class CrashWriter(int round, int connection)
 {
     private const int LinesPerRequest = 40;
     private const long FirstSecond = 1_700_000_000;
 
-    /// <summary>A time, in seconds, after that of every sample.</summary>
+    /// <summary>A time in seconds that is later than every sample.</summary>
     public const double AfterAllSeconds = FirstSecond + 1_000_000;
 
-    /// <summary>How many samples were sent, acknowledged or not.</summary>
+    /// <summary>The number of samples sent, acknowledged or not.</summary>
     public int Sent { get; private set; }
 
-    /// <summary>How many samples were acknowledged.</summary>
+    /// <summary>The number of acknowledged samples.</summary>
     public int Acknowledged { get; private set; }
 
-    /// <summary>Writes until the server refuses or is gone; releases the semaphore at each acknowledgement.</summary>
+    /// <summary>Writes until a request fails; releases the semaphore for each acknowledged request.</summary>
     public async Task RunAsync(ServerProcess server, SemaphoreSlim acknowledged)
     {
         while (true)
         {
-            // What was sent but not acknowledged is sent again, as a client would.
+            // Resend unacknowledged samples, as a client would.
             var lines = new StringBuilder();
             for (int i = Acknowledged; i < Acknowledged + LinesPerRequest; i++)
             {
@@ -50,7 +50,7 @@ internal sealed class CrashWriter(int round, int connection)
         }
     }
 
-    /// <summary>The indexes of the samples that are there, each of which must have the value and the time it was sent with.</summary>
+    /// <summary>Returns the indexes of the stored samples, and asserts that each has its original value and timestamp.</summary>
     /// <param name="result">The series of the round.</param>
     public List<int> Find(JsonElement result)
     {

@@ -4,10 +4,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>
-/// What a user sees of a damaged block, or of damaged deletions: a sentence in the log, a metric, warnings where samples are missing, and everything that
-/// is not damaged.
-/// </summary>
+/// <summary>A corrupt block or tombstone file produces a log message, a metric, and warnings on incomplete results. Intact data is still served.</summary>
 public sealed class DamagedBlockTests
 {
     private TemporaryDirectory _folder = null!;
@@ -35,7 +32,7 @@ public sealed class DamagedBlockTests
         answer = await GetAsync(server, "/api/v1/series?match[]=kept");
         Assert.That(answer.GetProperty("warnings").GetArrayLength(), Is.EqualTo(1));
         answer = await GetAsync(server, "/api/v1/label/i/values");
-        Assert.That(answer.GetProperty("data").GetArrayLength(), Is.EqualTo(4), "the index has them all");
+        Assert.That(answer.GetProperty("data").GetArrayLength(), Is.EqualTo(4), "the index is intact");
     }
 
     [Test]
@@ -73,7 +70,7 @@ public sealed class DamagedBlockTests
         File.WriteAllBytes(path, bytes);
     }
 
-    // Four series of five samples each, in one merged block, whose folder is returned.
+    // Writes 4 series of 5 samples each to one compacted block, and returns its directory.
     private async Task<string> WriteBlockAsync()
     {
         await using ServerProcess server = await ServerProcess.StartAsync(_folder["data"]);

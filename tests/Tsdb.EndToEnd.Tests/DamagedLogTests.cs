@@ -3,16 +3,14 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>
-/// What a user sees after the log of a killed server was damaged: a start, a sentence with file and byte, a metric, and everything that was not damaged.
-/// </summary>
+/// <summary>After the WAL of a killed server is corrupted, the server starts, logs the file and offset, updates a metric, and serves all intact data.</summary>
 public sealed class DamagedLogTests
 {
     private const int Requests = 6;
 
     private static readonly TestCaseData[] Damages =
     [
-        Damage("CutInTheLastRecord", bytes => bytes[..^10], Requests - 1, "ends in an unfinished write at byte ", "wal_torn_bytes"),
+        Damage("TruncatedLastRecord", bytes => bytes[..^10], Requests - 1, "ends in an unfinished write at byte ", "wal_torn_bytes"),
         Damage("FlippedBitInTheLastRecord", bytes => Flip(bytes, bytes.Length - 3), Requests - 1, "ends in an unfinished write at byte ", "wal_torn_bytes"),
         Damage(
             "RecordOfFourGigabytes",
@@ -68,9 +66,9 @@ public sealed class DamagedLogTests
     }
 
     private static TestCaseData Damage(string name, Func<byte[], byte[]> damage, int left, string sentence, string metric) =>
-        new TestCaseData(damage, left, sentence, metric).SetName($"Start_{name}_NamesTheDamageAndServesTheRest");
+        new TestCaseData(damage, left, sentence, metric).SetName($"Start_{name}_LogsCorruptionAndServesIntactData");
 
-    // Returns a segment without the zeros that reserve room at its end. The last record that this test writes does not end with a zero.
+    // Returns a segment without its preallocated trailing zeros. The last record that this test writes does not end in a zero byte.
     private static byte[] Written(string segment)
     {
         byte[] bytes = File.ReadAllBytes(segment);
@@ -83,7 +81,7 @@ public sealed class DamagedLogTests
         return bytes;
     }
 
-    // Each request is a series of its own: a damaged record loses that one. Returns the path of the only segment.
+    // Each request writes a separate series, so a corrupt record loses exactly one. Returns the path of the only segment.
     private async Task<string> WriteAndKillAsync()
     {
         await using ServerProcess server = await ServerProcess.StartAsync(_folder["data"], "--storage-shard-count", "1");

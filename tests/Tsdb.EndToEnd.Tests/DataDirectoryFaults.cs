@@ -3,7 +3,7 @@ using System.Diagnostics;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>What a bad disk or an operator's mistake does to the data directory of a server that does not run.</summary>
+/// <summary>Simulates disk faults and operator mistakes in the data directory of a stopped server.</summary>
 internal static class DataDirectoryFaults
 {
     // docs/formats.md, "WAL"
@@ -37,7 +37,7 @@ internal static class DataDirectoryFaults
         return false;
     }
 
-    /// <summary>Inverts the middle half of a block's chunks; its parity restores a sixty-fourth.</summary>
+    /// <summary>Inverts the middle half of a block's chunk file, far more than the 1/64 that its parity can repair.</summary>
     public static void CorruptChunks(string block)
     {
         string path = Path.Combine(block, "chunks.dat");
@@ -74,7 +74,7 @@ internal static class DataDirectoryFaults
         Assert.That(copy.ExitCode, Is.Zero, $"cp -a {source} {target}");
     }
 
-    // The offsets of the records with samples, and the end of the last record. Zeros or bytes of the file's former use follow it.
+    // Returns the offsets of the sample records, and the end of the last record. Zeros, or stale bytes in a recycled file, follow it.
     private static (List<int> Samples, int End) FindRecords(byte[] segment)
     {
         List<int> samples = [];

@@ -5,15 +5,15 @@ namespace Tsdb.EndToEnd.Tests;
 /// <summary>Runs the dotnet command line.</summary>
 internal static class DotnetCommand
 {
-    /// <summary>Runs a command in a folder; fails the test with the command's output unless it exits with 0.</summary>
-    /// <returns>What it printed.</returns>
+    /// <summary>Runs a command in a directory; fails the test with the command's output unless it exits with 0.</summary>
+    /// <returns>The command's stdout.</returns>
     public static Task<string> RunAsync(string folder, params string[] arguments) => RunAsync(folder, new Dictionary<string, string>(), arguments);
 
     /// <summary>Like the other overload, with additional environment variables.</summary>
     public static async Task<string> RunAsync(string folder, IReadOnlyDictionary<string, string> environment, params string[] arguments)
     {
         var start = new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true };
-        start.Environment["MSBUILDDISABLENODEREUSE"] = "1"; // a build node left behind would hold the test's folder
+        start.Environment["MSBUILDDISABLENODEREUSE"] = "1"; // a lingering MSBuild node would keep the test directory in use
         foreach ((string name, string value) in environment)
         {
             start.Environment[name] = value;

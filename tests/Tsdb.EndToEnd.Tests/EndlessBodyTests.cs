@@ -5,7 +5,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Bodies that never end: the server cuts them off, holds no memory for them, and serves others meanwhile.</summary>
+/// <summary>Request bodies that never end: the server aborts them, does not buffer them, and keeps serving other clients.</summary>
 public sealed class EndlessBodyTests
 {
     private const string Head = "POST /write HTTP/1.1\r\nHost: tsdb\r\nTransfer-Encoding: chunked\r\n\r\n";
@@ -27,7 +27,7 @@ public sealed class EndlessBodyTests
         _folder.Dispose();
     }
 
-    // The server answers 503 and not 408, because clients drop the batch after a 408.
+    // The server responds with 503 instead of 408, because clients drop the batch after a 408.
     [TestCase("/write", true)]
     [TestCase("/api/v2/write", false)]
     [TestCase("/api/v1/write", true)]
@@ -45,8 +45,8 @@ public sealed class EndlessBodyTests
         Assert.That(await _server.QueryNumberAsync("meanwhile", 1), Is.EqualTo(1));
     }
 
-    [TestCase("endless value=1 1000000000\n", TestName = "Post_LinesWithoutEnd_AreCutOffAtTheLimitWithoutMemory")]
-    [TestCase("one line that goes on and on", TestName = "Post_OneLineWithoutEnd_IsCutOffAtTheLimitWithoutMemory")]
+    [TestCase("endless value=1 1000000000\n", TestName = "Post_EndlessLines_AreRejectedAtLimitWithoutBuffering")]
+    [TestCase("one line that goes on and on", TestName = "Post_OneEndlessLine_IsRejectedAtLimitWithoutBuffering")]
     public async Task Post_EndlessBody_IsCutOffAtTheLimitWithoutMemory(string text)
     {
         Assert.That(await _server.WriteAsync(string.Concat(Enumerable.Repeat("warm value=1 1000000000\n", 10_000))), Is.EqualTo(204));
@@ -88,7 +88,7 @@ public sealed class EndlessBodyTests
         }
         catch (IOException)
         {
-            // The server cut the connection after its answer.
+            // The server closed the connection after its response.
         }
 
         return answer.ToString();

@@ -4,7 +4,7 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.EndToEnd.Tests;
 
 /// <summary>
-/// A disk that cannot sync: nobody knows what it holds, so writes are refused until a restart, queries go on, and nothing acknowledged is lost.
+/// After a failed fsync the state of the disk is unknown, so writes are rejected until a restart. Queries continue, and no acknowledged write is lost.
 /// </summary>
 public sealed class FailingSyncTests
 {
@@ -27,13 +27,13 @@ public sealed class FailingSyncTests
             {
                 if (fault is null)
                 {
-                    throw new IgnoreException("There is no strace, or this user may not trace the server.");
+                    throw new IgnoreException("strace is not installed, or has no permission to trace the server.");
                 }
 
                 await writer.WriteUntilRefusedAsync(server, "check the disk, then restart");
             }
 
-            // The disk is well again, but what it did with the last write is not known.
+            // The disk works again, but the outcome of the last write is still unknown.
             await writer.WriteUntilRefusedAsync(server, "could not be written or synced");
             await writer.CheckAsync(server);
             Assert.That(writer.Acknowledged, Is.EqualTo(5));

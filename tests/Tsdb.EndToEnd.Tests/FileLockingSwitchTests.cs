@@ -3,8 +3,8 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>The runtime's own file locks can be switched off, for file systems where they are slow; the server's cannot.</summary>
-[NonParallelizable] // every process that any test starts meanwhile inherits the variable
+/// <summary>The data directory is still locked when .NET's own file locking is disabled, as is done on file systems with slow locks.</summary>
+[NonParallelizable] // any process that another test starts would inherit the variable
 public sealed class FileLockingSwitchTests
 {
     private const string Switch = "DOTNET_SYSTEM_IO_DISABLEFILELOCKING";

@@ -3,9 +3,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>
-/// A disk that is really full, or takes no blocks: writes are refused and told when to come back, queries go on, and nothing acknowledged is lost.
-/// </summary>
+/// <summary>When a real disk is full or flushes fail, writes are rejected with Retry-After, queries continue, and no acknowledged write is lost.</summary>
 public sealed class FullDiskTests
 {
     private TemporaryDirectory _folder = null!;
@@ -22,7 +20,7 @@ public sealed class FullDiskTests
         using SmallDisk? disk = SmallDisk.TryMount(_folder["disk"], mebibytes: 48);
         if (disk is null)
         {
-            throw new IgnoreException("This user may not mount a file system.");
+            throw new IgnoreException("No permission to mount a file system.");
         }
 
         string data = Path.Combine(_folder["disk"], "data");
@@ -53,7 +51,7 @@ public sealed class FullDiskTests
         using SmallDisk? disk = isBtrfs ? SmallDisk.TryMountBtrfs(_folder["disk"]) : SmallDisk.TryMount(_folder["disk"], mebibytes: 48);
         if (disk is null)
         {
-            throw new IgnoreException("This user may not mount such a file system.");
+            throw new IgnoreException("Cannot mount a file system of this type.");
         }
 
         string data = Path.Combine(_folder["disk"], "data");
@@ -90,7 +88,7 @@ public sealed class FullDiskTests
         var writer = new BallastWriter();
         await using (ServerProcess server = await ServerProcess.StartAsync(data, "--storage-shard-count", "1", "--storage-memtable-bytes", "1MiB"))
         {
-            // A file lies where the folder of blocks should be. While it does, each flush fails and is tried again.
+            // Replace the blocks directory with a file, so that every flush fails and is retried.
             Directory.Delete(blocks);
             await File.WriteAllTextAsync(blocks, "");
             await writer.WriteUntilRefusedAsync(server, "Writes come faster than the disk takes them: 2 memtables of this shard wait to be flushed");

@@ -4,8 +4,8 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Somebody moves the data folder away while the server has it open.</summary>
-[Platform(Exclude = "Win", Reason = "Windows moves no folder in which a file is open")]
+/// <summary>The data directory is moved away while the server has it open.</summary>
+[Platform(Exclude = "Win", Reason = "Windows cannot move a directory that contains an open file")]
 public sealed class GoneFolderTests
 {
     [TestCase("always")]

@@ -6,7 +6,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>The short form of <c>tests/install</c>: the programs as they are built for the tests, packed as a release is.</summary>
+/// <summary>The short form of <c>tests/install</c>: packages the test build in the same way as a release.</summary>
 [Platform("Linux")]
 public sealed class InstallTests
 {

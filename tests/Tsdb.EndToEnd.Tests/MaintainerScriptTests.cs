@@ -5,8 +5,8 @@ using Tsdb.Testing.Files;
 namespace Tsdb.EndToEnd.Tests;
 
 /// <summary>
-/// The Debian package's scripts for each action of dpkg, with the system's programs replaced by ones that record their arguments.
-/// <c>tests/install/debian.sh</c> runs them under a real systemd.
+/// Runs the Debian maintainer scripts for each dpkg action, with system programs replaced by stubs that record their arguments. <c>tests/install/debian.sh</c>
+/// runs them under a real systemd.
 /// </summary>
 [Platform("Linux")]
 [SupportedOSPlatform("linux")]

@@ -5,12 +5,12 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>A machine that a prompt of the manual names: it has its own network, host name, <c>/etc/hosts</c> and working directory.</summary>
+/// <summary>A machine named in a prompt of the manual, with its own network namespace, host name, <c>/etc/hosts</c> and working directory.</summary>
 internal sealed class ManualMachine : IAsyncDisposable
 {
     private const string ServerProgram = "server/Tsdb.Server ";
 
-    private readonly string[] _enter; // runs the command that follows it on this machine, as the same process
+    private readonly string[] _enter; // command prefix that execs its arguments on this machine
     private ServerProcess? _server;
     private string _serverLine = "";
     private string _earlierOutput = "";
@@ -33,11 +33,11 @@ internal sealed class ManualMachine : IAsyncDisposable
     /// <summary>The working directory of all commands.</summary>
     public string Home { get; }
 
-    /// <summary>What the machine's servers printed so far.</summary>
+    /// <summary>The output of the machine's servers so far.</summary>
     public string Log => $"{Name.ToUpperInvariant()}\n{_earlierOutput}{_server?.Output}";
 
-    /// <summary>Runs a command line. A server is left running once it is ready; any other command has to exit with 0.</summary>
-    /// <returns>What a command other than the server printed.</returns>
+    /// <summary>Runs a command line. A server is left running once it is ready; any other command must exit with 0.</summary>
+    /// <returns>The command's output; empty for a server.</returns>
     public async Task<string> TypeAsync(string line)
     {
         if (!line.StartsWith(ServerProgram, StringComparison.Ordinal))
@@ -47,16 +47,16 @@ internal sealed class ManualMachine : IAsyncDisposable
             return output;
         }
 
-        Assert.That(_server, Is.Null, $"A server still runs at: {Name}$ {line}");
+        Assert.That(_server, Is.Null, $"A server is still running at: {Name}$ {line}");
         _server = Launch(_serverLine = line);
         await WaitUntilReadyAsync();
         return "";
     }
 
-    /// <summary>Starts a server and does not wait for anything. The caller disposes it.</summary>
+    /// <summary>Starts a server without waiting for it. The caller disposes it.</summary>
     public ServerProcess Launch(string line) => ServerProcess.LaunchUnder(_enter, line[ServerProgram.Length..].Split(' '));
 
-    /// <summary>Runs a command line in a shell that knows <c>tsdb</c>.</summary>
+    /// <summary>Runs a command line in a shell that defines <c>tsdb</c>.</summary>
     public async Task<(int ExitCode, string Output)> RunAsync(string line)
     {
         string script = $$"""tsdb() { dotnet "$0" "$@"; }; exec 2>&1; {{line}}""";
@@ -77,7 +77,7 @@ internal sealed class ManualMachine : IAsyncDisposable
         return (int.TryParse(output.AsSpan(Math.Max(0, output.Length - 3)), out int status) ? status : 0, output[..Math.Max(0, output.Length - 3)]);
     }
 
-    /// <summary>The <c>data</c> of a response, which has to be a success.</summary>
+    /// <summary>Returns the <c>data</c> member of a response, and asserts status 200.</summary>
     public async Task<JsonElement> GetDataAsync(string path)
     {
         (int status, string body) = await RequestAsync(path);
@@ -85,7 +85,7 @@ internal sealed class ManualMachine : IAsyncDisposable
         return JsonElement.Parse(body).GetProperty("data");
     }
 
-    /// <summary>Waits until a request gets a status; fails if the server exits.</summary>
+    /// <summary>Repeats a request until it returns the given status; fails if the server exits.</summary>
     public Task WaitForStatusAsync(int status, string path, string? body = null) => Eventually.HoldsAsync(
         async () => _server!.HasExited ? throw new InvalidOperationException($"The server exited.\n{Log}") : (await RequestAsync(path, body)).Status == status,
         TimeSpan.FromMinutes(2),

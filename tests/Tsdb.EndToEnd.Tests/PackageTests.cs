@@ -5,7 +5,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Packs the library and the tool, a command each, and uses them as somebody does who knows nothing of this repository.</summary>
+/// <summary>Packs the library and the CLI with one command each, and uses the packages from outside the repository.</summary>
 public sealed class PackageTests
 {
     private static readonly string[] Libraries = ["Tsdb.Model", "Tsdb.Encoding", "Tsdb.Storage", "Tsdb.Query", "Tsdb.Ingest", "Tsdb.Embedded"];

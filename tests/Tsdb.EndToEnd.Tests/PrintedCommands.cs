@@ -3,10 +3,10 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>A new user with an empty NuGet cache, who types the commands of a page in a clone.</summary>
+/// <summary>Runs the commands of a documentation page in a clone, as a new user with an empty NuGet cache.</summary>
 /// <remarks>
-/// The user's default package source is this machine's package cache instead of nuget.org, so no network is needed. <c>dotnet pack</c> is the only command
-/// that is not run as printed: it would compile everything again, so the packages of the same project, packed from the tested build, are copied instead.
+/// The default package source is the local package cache instead of nuget.org, so no network is needed. Only <c>dotnet pack</c> is not run verbatim: it would
+/// recompile everything, so the project's packages from the tested build are copied instead.
 /// </remarks>
 internal sealed partial class PrintedCommands : IDisposable
 {
@@ -14,8 +14,8 @@ internal sealed partial class PrintedCommands : IDisposable
     private readonly Dictionary<string, string> _environment;
     private readonly string _packed;
 
-    /// <summary>Creates the user.</summary>
-    /// <param name="packed">Has the output of <c>dotnet pack</c> under each project's path.</param>
+    /// <summary>Creates the user's home directory and NuGet configuration.</summary>
+    /// <param name="packed">The directory with the output of <c>dotnet pack</c>, under each project's path.</param>
     public PrintedCommands(string packed)
     {
         _packed = packed;
@@ -40,16 +40,16 @@ internal sealed partial class PrintedCommands : IDisposable
             """);
     }
 
-    /// <summary>Where the next command runs.</summary>
+    /// <summary>The working directory of the next command.</summary>
     public string WorkingDirectory { get; private set; }
 
-    /// <summary>Where the user's global tools are.</summary>
+    /// <summary>The directory of the user's global tools.</summary>
     public string ToolDirectory => Path.Combine(_root["home"], ".dotnet", "tools");
 
     private static string MachineCache => Environment.GetEnvironmentVariable("NUGET_PACKAGES")
         ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
 
-    /// <summary>The <c>dotnet</c> and <c>cd</c> commands of the console block of a page that begins with <c>dotnet pack</c>.</summary>
+    /// <summary>The <c>dotnet</c> and <c>cd</c> commands of the console block of a page that starts with <c>dotnet pack</c>.</summary>
     public static string[] InstallLinesOf(string page) =>
     [
         .. Blocks(page, "console").Single(block => block.StartsWith("$ dotnet pack", StringComparison.Ordinal)).Split('\n')
@@ -64,7 +64,7 @@ internal sealed partial class PrintedCommands : IDisposable
         .Select(block => block.Groups["code"].Value);
 
     /// <summary>Runs a command; fails the test unless it succeeds.</summary>
-    /// <returns>What it printed.</returns>
+    /// <returns>The command's stdout.</returns>
     public async Task<string> RunAsync(string line)
     {
         switch (line.Split(' ').Select(word => word.Trim('"').Replace("$PWD", WorkingDirectory, StringComparison.Ordinal)).ToArray())

@@ -5,12 +5,12 @@ using System.Globalization;
 namespace Tsdb.EndToEnd.Tests;
 
 /// <summary>
-/// A network for a few servers, numbered from 1: each has a network namespace of its own, and all are on one bridge that leads nowhere else. Nothing of the
-/// machine's own network is touched, and <see cref="Dispose"/> leaves nothing behind.
+/// An isolated network for a few servers, numbered from 1: each has its own network namespace, and all share one bridge. The host network is not modified, and
+/// <see cref="Dispose"/> removes everything.
 /// </summary>
 /// <remarks>
-/// Nobody asks who has an address: each namespace is told the others' hardware addresses. A cut replaces one of them by an address that nobody has, so packets
-/// vanish on their way without a word to either side.
+/// ARP is not used: each namespace has static neighbor entries. A partition replaces one entry with an unused MAC address, so that packets are dropped without
+/// an error on either side.
 /// </remarks>
 internal sealed class PrivateNetwork : IDisposable
 {
@@ -25,12 +25,12 @@ internal sealed class PrivateNetwork : IDisposable
 
     private PrivateNetwork(int count) => _count = count;
 
-    /// <summary>Why packets cannot be delayed and lost here; null where they can.</summary>
+    /// <summary>The reason why netem cannot delay or drop packets; null if it can.</summary>
     public string? WhyNoWeather { get; private set; }
 
     private string Bridge => $"{_prefix}-bridge";
 
-    /// <summary>Makes one; null where that is not possible, and then the reason says what is missing.</summary>
+    /// <summary>Creates a network; returns null and the reason if that is not possible.</summary>
     public static PrivateNetwork? TryCreate(int count, out string reason)
     {
         var network = new PrivateNetwork(count);
@@ -48,23 +48,23 @@ internal sealed class PrivateNetwork : IDisposable
         }
     }
 
-    /// <summary>A server's address.</summary>
+    /// <summary>Returns a server's IP address.</summary>
     public static string AddressOf(int server) => string.Create(CultureInfo.InvariantCulture, $"10.92.0.{server}");
 
-    /// <summary>What runs a command where a server lives.</summary>
+    /// <summary>Returns the prefix that runs a command in a server's namespace.</summary>
     public string[] CommandOf(int server) => ["ip", "netns", "exec", NameOf(server)];
 
-    /// <summary>Lets packets from one server to another vanish, or arrive again.</summary>
+    /// <summary>Starts or stops dropping the packets from one server to another.</summary>
     public void Cut(int from, int to, bool isCut)
     {
         string hardwareAddress = isCut ? NobodysAddress : HardwareAddressOf(to);
         Run("ip", "-n", NameOf(from), "neighbour", "replace", AddressOf(to), "lladdr", hardwareAddress, "dev", Link, "nud", "permanent");
     }
 
-    /// <summary>Delays or loses packets, as tc-netem(8) says it; calm again without arguments.</summary>
+    /// <summary>Delays or drops packets, with the arguments of tc-netem(8); no arguments restore normal delivery.</summary>
     public void SetWeather(params string[] netem)
     {
-        // On the bridge's side: where a packet is sent, the sender would be told of its loss.
+        // Apply it on the bridge side: on the sending interface, the kernel would report the drop to the sender.
         for (int server = 1; server <= _count; server++)
         {
             Run("tc", ["-n", Bridge, "qdisc", "replace", "dev", PortOf(server), "root", .. netem.Length > 0 ? ["netem", .. netem] : (string[])["pfifo"]]);
@@ -74,7 +74,7 @@ internal sealed class PrivateNetwork : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        // With a namespace go its links, and their other ends.
+        // Deleting a namespace also deletes its veth pairs.
         foreach (string name in _namespaces)
         {
             Run("ip", "netns", "delete", name);

@@ -5,14 +5,14 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Queries that would take a server down: each is refused or stopped with a clear error, writes go on, and nothing is held afterwards.</summary>
-/// <remarks>This is the short form. bench/Tsdb.LoadGenerator measures, started by hand, how fast writes go on meanwhile.</remarks>
+/// <summary>Queries that could exhaust a server: each is rejected or aborted with a clear error, writes continue, and all resources are released.</summary>
+/// <remarks>This is the short form. To measure write throughput during such queries, run bench/Tsdb.LoadGenerator.</remarks>
 public sealed class QueryOfDeathTests
 {
     private const int SecondsOfData = 10_800;
 
-    // This query reads 0.4 million samples ten thousand times, which takes minutes on any processor but little memory: large values that hardly differ
-    // are not summed up from window to window, for the sake of their digits.
+    // Reads 400,000 samples 10,000 times, which takes minutes of CPU time but little memory. To preserve precision, large values with a small variance are not
+    // aggregated incrementally across windows.
     private const string LongQuery = "stddev_over_time((1e12 + vector(time() % 7919))[5d:1s])";
 
     private static readonly (string Path, string Query, string Start, string End, string Step)[] Queries =
@@ -58,7 +58,7 @@ public sealed class QueryOfDeathTests
         Assert.That(metrics, Does.Match("query_memory_bytes\\{[^}]*\\} 0\\n"));
         Assert.That(metrics, Does.Match("query_running\\{[^}]*\\} 0\\n"));
 
-        // When queries run together, it depends on the machine's load which limit stops one first. Alone, each of these meets the limit it is made for.
+        // For concurrent queries, which limit is hit first depends on machine load. Run alone, each of these hits its intended limit.
         foreach ((int query, int status) in ((int, int)[])[(3, 400), (5, 400), (6, 422)])
         {
             (int Status, string Text) alone = await AskAsync(server, Queries[query]);
@@ -94,14 +94,14 @@ public sealed class QueryOfDeathTests
         await Assert.ThatAsync(() => query, Throws.InstanceOf<OperationCanceledException>());
 
         await Eventually.HoldsAsync(
-            async () => (await ActiveAsync(server)).Length == 0, Eventually.Patience, () => "The query went on after its client had left.");
+            async () => (await ActiveAsync(server)).Length == 0, Eventually.Patience, () => "The query is still running after its client disconnected.");
         Assert.That(await server.Client.GetStringAsync("/metrics"), Does.Match("query_ended_total\\{[^}]*outcome=\"canceled\"[^}]*\\} 1"));
     }
 
     private static Task WhenRunningAsync(ServerProcess server) => Eventually.HoldsAsync(
         async () => (await ActiveAsync(server)).Any(query => query.GetProperty("state").GetString() == "running"),
         Eventually.Patience,
-        () => "The query did not begin.");
+        () => "The query did not start.");
 
     private static async Task<JsonElement[]> ActiveAsync(ServerProcess server)
     {
@@ -109,7 +109,7 @@ public sealed class QueryOfDeathTests
         return [.. JsonDocument.Parse(text).RootElement.GetProperty("data").EnumerateArray()];
     }
 
-    // On a busy machine the timeout may strike while a large result is being sent. The status 200 is out by then, so the server aborts the connection.
+    // On a busy machine the timeout may expire while a large result is being sent. Status 200 was already sent, so the server aborts the connection.
     private static async Task<(int Status, string Text)> AskUnlessCutOffAsync(
         ServerProcess server, (string Path, string Query, string Start, string End, string Step) query)
     {

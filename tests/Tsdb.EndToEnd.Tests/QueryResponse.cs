@@ -4,7 +4,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>The result of an instant query, and whether the server warned about it.</summary>
+/// <summary>The result of an instant query, and whether the response had warnings.</summary>
 internal sealed record QueryResponse(JsonElement Result, bool HasWarnings)
 {
     /// <summary>The value of the only series; 0 if there is none.</summary>

@@ -4,7 +4,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Loads the files of data-samples over HTTP and asks for what is known of them.</summary>
+/// <summary>Writes the files in data-samples over HTTP, and checks query results against their known contents.</summary>
 public sealed class SampleDataTests
 {
     private TemporaryDirectory _folder = null!;
@@ -24,7 +24,7 @@ public sealed class SampleDataTests
         _folder.Dispose();
     }
 
-    // The expected counts and extremes come from reading the files line by line.
+    // The expected counts were obtained by reading the files line by line.
     [TestCase("co2-mauna-loa.lp", "count_over_time(atmosphere_co2[100y])", "2022-01-01", 741)]
     [TestCase(
         "seattle-weather-hourly.lp",

@@ -4,7 +4,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>A snapshot of a server that is loaded, opened by another server.</summary>
+/// <summary>Takes snapshots of a server under load, and opens each with another server.</summary>
 public sealed class SnapshotTests
 {
     [Test]
@@ -22,7 +22,7 @@ public sealed class SnapshotTests
             {
                 for (int request = 0; request < 100; request++)
                 {
-                    Assert.That(await acknowledged.WaitAsync(Eventually.Patience), "The server stopped answering.");
+                    Assert.That(await acknowledged.WaitAsync(Eventually.Patience), "The server stopped responding.");
                 }
 
                 int[] before = [.. writers.Select(writer => writer.Acknowledged)];

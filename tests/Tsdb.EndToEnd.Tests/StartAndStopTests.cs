@@ -23,7 +23,7 @@ public sealed class StartAndStopTests
         (int exitCode, string output) = await ServerProcess.RunAsync(["--data-dir", _folder["data"], .. arguments.Split(' ')]);
         Assert.That(exitCode, Is.EqualTo(1));
         Assert.That(output, Does.Contain(named));
-        Assert.That(output.Split('\n'), Has.Length.EqualTo(1), "A sentence, not a stack trace.");
+        Assert.That(output.Split('\n'), Has.Length.EqualTo(1), "Expected a one-line message, not a stack trace.");
     }
 
     [TestCase("--query-log-file", "Query:LogFile")]
@@ -41,7 +41,7 @@ public sealed class StartAndStopTests
     [Test]
     public async Task Start_AddressOfAnotherMachine_ExitsWithASentence()
     {
-        // 192.0.2.0/24 is for documentation: no machine has an address of it.
+        // 192.0.2.0/24 is reserved for documentation (RFC 5737), so no machine has this address.
         (int exitCode, string output) = await ServerProcess.RunAsync("--data-dir", _folder["data"], "--listen", "http://192.0.2.1:0", "--allow-anonymous");
         Assert.That(exitCode, Is.EqualTo(1));
         Assert.That(output, Does.Contain("cannot listen on http://192.0.2.1:0").And.Not.Contain("   at "));
@@ -63,7 +63,7 @@ public sealed class StartAndStopTests
         (int exitCode, string output) = await ServerProcess.RunAsync("--data-dir", _folder["data"], "--listen", "http://127.0.0.1:0");
         Assert.That(exitCode, Is.EqualTo(1));
         Assert.That(output, Does.Contain(_folder["data"]));
-        Assert.That(output, Does.Not.Contain("   at "), "A sentence, not a stack trace.");
+        Assert.That(output, Does.Not.Contain("   at "), "Expected a message, not a stack trace.");
         Assert.That(await first.WriteAsync("still value=1 1000000000"), Is.EqualTo(204));
     }
 
@@ -90,7 +90,7 @@ public sealed class StartAndStopTests
     {
         await using ServerProcess server = await ServerProcess.StartAsync(_folder["data"]);
 
-        // With Expect: 100-continue the body begins only when the server asks for it, so from then on the request is in flight.
+        // With Expect: 100-continue, the body is sent only once the server reads it, which proves that the request is in flight.
         using var handler = new SocketsHttpHandler { Expect100ContinueTimeout = Eventually.Patience };
         using var client = new HttpClient(handler) { BaseAddress = server.Client.BaseAddress };
         client.DefaultRequestHeaders.ExpectContinue = true;
@@ -107,7 +107,7 @@ public sealed class StartAndStopTests
         Assert.That(await again.QueryNumberAsync("count_over_time(inflight[1m])", 10), Is.EqualTo(2));
     }
 
-    /// <summary>A request body whose second part waits for the test.</summary>
+    /// <summary>A request body whose second part is held back until the test releases it.</summary>
     private sealed class HeldBody(string first, string second) : HttpContent
     {
         private readonly TaskCompletionSource _firstPartSent = new(TaskCreationOptions.RunContinuationsAsynchronously);

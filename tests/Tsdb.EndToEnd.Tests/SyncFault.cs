@@ -4,14 +4,14 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Lets every fdatasync of a server fail with EIO until it is disposed. strace injects the error; the server notices nothing else of it.</summary>
+/// <summary>Uses strace to make every fdatasync of a server fail with EIO, until disposed. Other system calls are not affected.</summary>
 internal sealed class SyncFault : IDisposable
 {
     private readonly Process _strace;
 
     private SyncFault(Process strace) => _strace = strace;
 
-    /// <summary>Begins the fault; null where there is no strace or it may not trace the server.</summary>
+    /// <summary>Starts injecting the fault; returns null if strace is not installed or may not trace the server.</summary>
     public static async Task<SyncFault?> TryBeginAsync(ServerProcess server)
     {
         string[] arguments =
@@ -41,7 +41,7 @@ internal sealed class SyncFault : IDisposable
     {
         if (!_strace.HasExited)
         {
-            // When strace is asked to end, it detaches from the server, which runs on.
+            // On SIGTERM strace detaches, and the server keeps running.
             OwnSystem.AskToEndAsync(_strace).Wait();
             _strace.WaitForExit();
         }
@@ -49,7 +49,7 @@ internal sealed class SyncFault : IDisposable
         _strace.Dispose();
     }
 
-    // strace prints a line once it traces all threads. What it prints later, about new threads, may be lost.
+    // strace prints a line once it has attached to all threads. Later output, about new threads, is not needed.
     private async Task<bool> IsAttachedAsync()
     {
         string? line = await _strace.StandardError.ReadLineAsync().WaitAsync(Eventually.Patience);

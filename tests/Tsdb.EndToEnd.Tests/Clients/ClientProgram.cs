@@ -3,7 +3,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
 
-/// <summary>Programs of other projects that do one thing and end. Servers, and what runs until it is stopped, are a <see cref="PeerProcess"/>.</summary>
+/// <summary>Runs short-lived third-party programs. For servers and other long-running programs, see <see cref="PeerProcess"/>.</summary>
 internal static class ClientProgram
 {
     /// <summary>Skips the current test unless all of these programs are found.</summary>
@@ -12,18 +12,18 @@ internal static class ClientProgram
         string[] missing = [.. names.Where(name => !PeerProcess.TryFind(name, out _))];
         if (missing.Length > 0)
         {
-            throw new IgnoreException($"{string.Join(" and ", missing)}: not found. tests/README.md says how to get them.");
+            throw new IgnoreException($"{string.Join(" and ", missing)}: not found. See tests/README.md for how to install them.");
         }
     }
 
-    /// <summary>The path of a program that is found.</summary>
+    /// <summary>Returns the path of an installed program.</summary>
     public static string PathOf(string name) => PeerProcess.TryFind(name, out string? path) ? path : throw new FileNotFoundException(name);
 
-    /// <summary>Runs a program to its end in a folder that is its home, too; returns its exit code and what it printed on either stream.</summary>
+    /// <summary>Runs a program with a directory as its working directory and home; returns its exit code, and stdout followed by stderr.</summary>
     public static async Task<(int ExitCode, string Output)> RunAsync(string folder, string path, params IEnumerable<string> arguments)
     {
         var start = new ProcessStartInfo(path, arguments) { WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true };
-        start.Environment["HOME"] = folder; // some keep a history there
+        start.Environment["HOME"] = folder; // some clients write a history file there
         using Process process = Process.Start(start)!;
         Task<string> errors = process.StandardError.ReadToEndAsync();
         string output = await process.StandardOutput.ReadToEndAsync() + await errors;

@@ -9,7 +9,9 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
 
-/// <summary>Each client writes for a tenant over TLS, with its token where its own manual puts one. The tool sets the server up, as a person would.</summary>
+/// <summary>
+/// Each client writes to a tenant over TLS, and sends its access token as its own documentation describes. The server is set up with the CLI.
+/// </summary>
 public sealed class CredentialTests
 {
     private readonly TemporaryDirectory _folder = new();
@@ -98,7 +100,7 @@ public sealed class CredentialTests
 
     [TestCase("grpc")]
     [TestCase("http/protobuf")]
-    [Platform("Linux", Reason = "Elsewhere .NET does not take the authorities from SSL_CERT_FILE.")]
+    [Platform("Linux", Reason = ".NET reads CA certificates from SSL_CERT_FILE only on Linux.")]
     public async Task OpenTelemetrySdk_Writes(string protocol)
     {
         double before = await CountAsync("shop_orders_total");

@@ -3,7 +3,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
 
-/// <summary>The command-line client of InfluxDB 1, where it is installed (Debian: influxdb-client).</summary>
+/// <summary>Tests the InfluxDB 1 command-line client, if it is installed (Debian: influxdb-client).</summary>
 public sealed class InfluxClientTests
 {
     private readonly TemporaryDirectory _folder = new();
@@ -58,7 +58,7 @@ public sealed class InfluxClientTests
         Assert.That(output.Split('\n'), Does.Contain("tsdb"));
     }
 
-    // Returns the exit code and what the client printed on either stream.
+    // Returns the exit code, and the client's stdout followed by stderr.
     private async Task<(int ExitCode, string Output)> RunAsync(params string[] arguments)
     {
         ClientProgram.Require("influx");

@@ -5,7 +5,7 @@ using InfluxDB.Client.Writes;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
 
-/// <summary>The package InfluxDB.Client, with which .NET programs write to InfluxDB 2.</summary>
+/// <summary>Tests InfluxDB.Client, the .NET client package of InfluxDB 2.</summary>
 public sealed class InfluxDbPackageTests
 {
     private const string Organization = "home";

@@ -3,13 +3,13 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
 
-/// <summary>Commands as the manual has them, so that a test runs what people copy from there.</summary>
+/// <summary>Reads commands from the manual, so that tests run exactly what users copy.</summary>
 internal static partial class ManualCommand
 {
     /// <summary>Reads the arguments of a command.</summary>
-    /// <param name="page">The page, a file in <c>docs</c>.</param>
-    /// <param name="beginning">The program and what else tells the command from others of the page.</param>
-    /// <param name="places">Addresses and paths of the manual, and what they are in the test.</param>
+    /// <param name="page">The name of a file in <c>docs</c>.</param>
+    /// <param name="beginning">The start of the command; must be unique on the page.</param>
+    /// <param name="places">Addresses and paths in the manual, with their replacements for the test.</param>
     public static IEnumerable<string> Read(string page, string beginning, params (string InManual, string Here)[] places)
     {
         string line = File.ReadLines(Path.Combine(RepositoryPaths.Root, "docs", page))

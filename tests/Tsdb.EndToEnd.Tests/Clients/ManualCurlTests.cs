@@ -3,7 +3,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
 
-/// <summary>curl, with the commands of the manual's page on import and export, in their order: what one writes into a file, another one reads.</summary>
+/// <summary>Runs the curl commands of docs/import-export.md in order, because later commands read the files that earlier ones write.</summary>
 public sealed partial class ManualCurlTests
 {
     private readonly TemporaryDirectory _folder = new();
@@ -24,11 +24,11 @@ public sealed partial class ManualCurlTests
         foreach (string command in commands)
         {
             string here = command
-                .Replace("http://localhost:9100", SharedServer.Address, StringComparison.Ordinal) // the server's own metrics will do
+                .Replace("http://localhost:9100", SharedServer.Address, StringComparison.Ordinal) // scrape the server itself instead of node_exporter
                 .Replace("http://127.0.0.1:9201", SharedServer.Address, StringComparison.Ordinal);
             string[] quietly = ["-c", $"set -o pipefail; ({here}) 2> /dev/null"];
             (int exitCode, string output) = await ClientProgram.RunAsync(_folder.Path, ClientProgram.PathOf("bash"), quietly);
-            Assert.That((exitCode, output), Is.EqualTo((0, "")), command); // what is refused is told in the answer
+            Assert.That((exitCode, output), Is.EqualTo((0, "")), command); // a rejection would print a response body
         }
 
         Assert.That(await File.ReadAllTextAsync(_folder["node.jsonl"]), Does.Contain("load_one"));
@@ -37,7 +37,7 @@ public sealed partial class ManualCurlTests
         Assert.That(await SharedServer.Server.QueryNumberAsync("backup_duration_seconds{job=\"backup\",instance=\"db1\"}", now + 60), Is.EqualTo(42));
     }
 
-    // Those of the table, which are code within a line, and those at a prompt.
+    // Matches inline code in the table, and commands after a prompt.
     [GeneratedRegex(@"`(?<command>curl [^`]+)`|^\$ (?<command>.*curl .*)$", RegexOptions.Multiline)]
     private static partial Regex Commands();
 }

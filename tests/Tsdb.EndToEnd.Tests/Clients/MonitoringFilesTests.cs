@@ -5,7 +5,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
 
-/// <summary>The dashboard and the alerts of <c>tools/monitoring</c>, over what a real server's <c>/metrics</c> says; the server itself stores it.</summary>
+/// <summary>Evaluates the dashboard and alerts of <c>tools/monitoring</c> on a real server's <c>/metrics</c>, imported into that same server.</summary>
 public sealed partial class MonitoringFilesTests
 {
     private const long ScrapedSeconds = 1_700_000_000;
@@ -29,7 +29,7 @@ public sealed partial class MonitoringFilesTests
         using var rejected = new StringContent(nameless, System.Text.Encoding.UTF8, "application/json");
         (await _server.Client.PostAsync("/v1/metrics", rejected)).EnsureSuccessStatusCode();
 
-        // The same twice, so that there are rates, and none depends on how busy the machine is.
+        // Import the same scrape twice, so that rates exist and do not depend on machine load.
         string metrics = await _server.Client.GetStringAsync("/metrics") + "\nup 1\n";
         foreach (long seconds in (long[])[ScrapedSeconds - 60, ScrapedSeconds])
         {
@@ -72,19 +72,19 @@ public sealed partial class MonitoringFilesTests
             Assert.That(await AskAsync(expression), Is.Empty, expression);
         }
 
-        // What counts failures is in /metrics only after the first.
+        // Failure counters appear in /metrics only after the first failure, so also look for them in the source.
         string instruments = Read("src/Tsdb.Storage/Telemetry/StorageMetrics.cs") + Read("src/Tsdb.Storage/Telemetry/WalMetrics.cs");
         foreach (string metric in Found(MetricName(), rules))
         {
             string declaration = metric.EndsWith("_total", StringComparison.Ordinal) ? $"Counter<long>(\"{metric[..^6]}\"" : $"Gauge(\"{metric}\"";
-            Assert.That((await AskAsync(metric)).Length > 0 || instruments.Contains(declaration, StringComparison.Ordinal), $"There is no {metric}.");
+            Assert.That((await AskAsync(metric)).Length > 0 || instruments.Contains(declaration, StringComparison.Ordinal), $"Unknown metric {metric}.");
         }
     }
 
     [Test]
     public async Task Alerts_EachTrouble_RaisesItsOwnInPrometheus()
     {
-        const string troubles = "tests/Tsdb.EndToEnd.Tests/Clients/alert-troubles.yml";
+        const string troubles = "tests/Tsdb.EndToEnd.Tests/Clients/alert-tests.yml";
         Assert.That(Found(AlertName(), Read(troubles)), Is.EqualTo(Found(AlertName(), Read("tools/monitoring/alerts.yml"))));
         ClientProgram.Require("promtool");
         (int exitCode, string output) = await ClientProgram.RunAsync(

@@ -3,10 +3,10 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
 
-/// <summary>Programs with OpenTelemetry's SDKs, and no setting anywhere, beside a server that has none either.</summary>
+/// <summary>Programs that use the OpenTelemetry SDKs with default settings export to a server on the default OTLP ports.</summary>
 /// <remarks>
-/// One server of a machine has the ports they send to, so these programs and their server have a network of their own. Where none can be made, the server asks
-/// for the machine's ports, and the test is skipped when another program has them: the programs would send to that one.
+/// Only one process can bind the default ports, so the server and the programs run in a private network namespace. If none can be created, the server binds the
+/// host's ports, and the test is skipped if they are in use: the programs would export to the other process.
 /// </remarks>
 public sealed class OpenTelemetryTests
 {
@@ -52,7 +52,7 @@ public sealed class OpenTelemetryTests
 
     private Task<double> QueryAsync(string query) => _server.QueryNumberAsync(query, TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0);
 
-    // Skips the test unless the server has the default port. Its log says whether it does.
+    // Skips the test unless the server log shows that the default port was bound.
     private async Task RequirePortAsync(string protocol)
     {
         bool hasPort = false;
@@ -62,13 +62,13 @@ public sealed class OpenTelemetryTests
             () => _server.Output);
         if (!hasPort)
         {
-            throw new IgnoreException($"Another program has OpenTelemetry's port of {protocol}.");
+            throw new IgnoreException($"The default OTLP/{protocol} port is in use by another process.");
         }
 
         bool Says(string text) => _server.Output.Contains(text, StringComparison.Ordinal);
     }
 
-    // Installs what the program of Node needs, as its lock file says; skips the test where there is no registry to get it from.
+    // Installs the Node program's dependencies from its lock file; skips the test if no registry is available.
     private async Task InstallAsync()
     {
         foreach (string file in Directory.GetFiles(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.EndToEnd.Tests", "Clients", "Node")))

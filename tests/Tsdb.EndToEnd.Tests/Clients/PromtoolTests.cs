@@ -2,7 +2,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
 
-/// <summary>promtool, with which people of Prometheus look into a server from a terminal, and push to it.</summary>
+/// <summary>Tests the query, check and push commands of promtool, the Prometheus CLI.</summary>
 public sealed class PromtoolTests
 {
     private const string Time = "1767225600"; // seconds

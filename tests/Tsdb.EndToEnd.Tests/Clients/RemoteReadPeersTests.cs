@@ -9,9 +9,7 @@ using Tsdb.Testing.RemoteWrite.V1;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
 
-/// <summary>
-/// A real Prometheus without data of its own answers queries from the server by remote read, which it asks for chunks: floats and native histograms.
-/// </summary>
+/// <summary>A real Prometheus with no local data evaluates queries over remote read (streamed chunks), for floats and native histograms.</summary>
 public sealed class RemoteReadPeersTests
 {
     private const long Start = 1_700_000_000; // seconds
@@ -35,7 +33,7 @@ public sealed class RemoteReadPeersTests
             ClientProgram.PathOf("prometheus"), port, "/-/ready",
             $"--config.file={_folder["prometheus.yml"]}", $"--storage.tsdb.path={_folder["prometheus"]}", $"--web.listen-address=127.0.0.1:{port}");
 
-        // The queries read all samples, across the edges of several chunks, use a matcher of each type, and compute something in Prometheus.
+        // The queries read all samples across several chunk boundaries, use every matcher type, and aggregate in Prometheus.
         foreach (string query in (string[])
         [
             "cpu[1d]", "{__name__=~\"c.+\",host!=\"b\"}[10m]", "cpu{host!~\"a|c\"} @ 1700000500", "sum by (host) (rate(cpu[5m]))", "absent(nothing)",
@@ -45,7 +43,7 @@ public sealed class RemoteReadPeersTests
             Assert.That((await prometheus.QueryAsync(query, Start + SampleCount)).GetRawText(), Is.EqualTo(expected.GetRawText()), query);
         }
 
-        // The server's own queries see no histograms; these numbers follow from what was written.
+        // The expected histogram values are derived from the written samples, not from a query to the server.
         Assert.That(await NumberAsync(prometheus, "histogram_count(latency)", Start + 2), Is.EqualTo("7"));
         Assert.That(await NumberAsync(prometheus, "histogram_sum(latency)", Start + 2), Is.EqualTo("12.5"));
         Assert.That(await NumberAsync(prometheus, "histogram_count(latency)", Start + 3), Is.EqualTo("3.5"));
@@ -57,7 +55,7 @@ public sealed class RemoteReadPeersTests
             Is.EqualTo("2 1 1 2 1"), whole.GetRawText());
     }
 
-    // Returns values of many lengths at irregular times, and a series that ends.
+    // Returns values of varying precision at irregular timestamps, and one series that ends early.
     private static string Lines() => string.Concat(Enumerable.Range(0, SampleCount).Select(i => string.Create(
         CultureInfo.InvariantCulture,
         $"cpu,host=a value={Math.Sqrt(i)} {Start + i}{(i * 37) % 1000:000}000000\ncpu,host=b value={i} {Start + i}000000000\n")

@@ -6,10 +6,10 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.EndToEnd.Tests.Clients;
 
 /// <summary>
-/// A real Prometheus (remote write 1.0 and 2.0) and a real vmagent (zstd) write to the server, which is killed, and Prometheus restarted, meanwhile:
-/// in the end every sample Prometheus has is here. vmagent writes to Prometheus too, so that its samples can be compared.
+/// A real Prometheus (remote write 1.0 and 2.0) and a real vmagent (zstd) write to the server while the server is killed and Prometheus is restarted.
+/// Afterwards the server must have every sample that Prometheus has. vmagent also writes to Prometheus, so that its samples can be compared.
 /// </summary>
-/// <remarks>Scrapes are a second apart. TSDB_PEERS_MINUTES makes the run longer than the half minute of every day.</remarks>
+/// <remarks>The scrape interval is 1 s. The test takes about 30 s; set TSDB_PEERS_MINUTES for a longer run.</remarks>
 public sealed class RemoteWritePeersTests
 {
     private const int ShortScrapes = 8;
@@ -72,7 +72,7 @@ public sealed class RemoteWritePeersTests
 
     private static double Now() => TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0;
 
-    // Waits until so many scrapes of every sender have arrived.
+    // Waits until the given number of scrapes has arrived from every sender.
     private static async Task ReceiveAsync(ServerProcess server, int scrapes)
     {
         foreach (string selector in (string[])["proto=\"v1\",sender=\"\"", "proto=\"v2\",sender=\"\"", "proto=\"\",sender=\"vmagent\""])
@@ -80,11 +80,11 @@ public sealed class RemoteWritePeersTests
             await Eventually.HoldsAsync(
                 async () => await server.QueryNumberAsync($"sum(count_over_time(up{{{selector},job=\"prometheus\"}}[1d]))", Now()) >= scrapes,
                 Eventually.Patience + TimeSpan.FromSeconds(2 * scrapes),
-                () => $"{scrapes} scrapes of {selector} do not arrive: {server.Output}");
+                () => $"{scrapes} scrapes of {selector} did not arrive: {server.Output}");
         }
     }
 
-    // Scrapes and requests that were under way at that time end soon after, on either side. Then both databases hold the same samples up to that time.
+    // Polls until both databases have the same samples up to the end time, because scrapes and requests may still be in flight.
     private static async Task CompareAsync(PeerProcess prometheus, ServerProcess server, string theirs, string ours, double end)
     {
         const string names = "__name__=~\"up|scrape_.+|go_.+|prometheus_(http|tsdb|remote)_.+\"";
@@ -100,14 +100,14 @@ public sealed class RemoteWritePeersTests
                 return different is null;
             },
             Eventually.Patience,
-            () => $"{different}\nexpected {expected[different!]}\nhere     {actual.GetValueOrDefault(different!)}\n{prometheus.Output}");
+            () => $"{different}\nexpected {expected[different!]}\nactual   {actual.GetValueOrDefault(different!)}\n{prometheus.Output}");
         Assert.That(expected, Has.Count.GreaterThan(100), "Prometheus has its own samples");
         Assert.That(actual, Has.Count.EqualTo(expected.Count));
         int samples = expected.Values.Sum(series => series.Split(' ').Length);
         await TestContext.Out.WriteLineAsync($"{ours}: {expected.Count} series, {samples} samples, all equal");
     }
 
-    // Returns the samples of each series, named without the label that says which way they came.
+    // Returns the samples by series, without the "proto" label that identifies the protocol version.
     private static Dictionary<string, string> Samples(JsonElement matrix) => matrix.EnumerateArray().ToDictionary(
         series => string.Join(',', series.GetProperty("metric").EnumerateObject().Where(label => label.Name != "proto")
             .Select(label => $"{label.Name}={label.Value.GetString()}").Order(StringComparer.Ordinal)),

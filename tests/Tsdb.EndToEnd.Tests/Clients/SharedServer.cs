@@ -3,17 +3,16 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
 
-/// <summary>One server for all clients that need none of their own; each test writes metrics that no other one names.</summary>
+/// <summary>One server for all client tests that need no dedicated one. Each test uses its own metric names.</summary>
 [SetUpFixture]
 public sealed class SharedServer
 {
     private static TemporaryDirectory? _folder;
     private static ServerProcess? _server;
 
-    /// <summary>The server.</summary>
     internal static ServerProcess Server => _server!;
 
-    /// <summary>Its address, without a slash at the end, as people write it.</summary>
+    /// <summary>The server's URL, without a trailing slash.</summary>
     internal static string Address => Server.Client.BaseAddress!.GetLeftPart(UriPartial.Authority);
 
     [OneTimeSetUp]

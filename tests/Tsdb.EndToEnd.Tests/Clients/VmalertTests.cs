@@ -4,7 +4,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
 
-/// <summary>vmalert evaluates its rules here, writes their results here, and knows from them which alerts were firing when it starts again.</summary>
+/// <summary>vmalert evaluates rules against the server, writes the results to it, and restores its alert state from them after a restart.</summary>
 public sealed class VmalertTests
 {
     private readonly TemporaryDirectory _folder = new();
@@ -17,7 +17,7 @@ public sealed class VmalertTests
     public async Task Restart_AlertFires_GoesOnFiring()
     {
         ClientProgram.Require("vmalert");
-        // Rules are evaluated for a moment half a minute ago, so that late samples count.
+        // vmalert evaluates rules 30 s in the past to allow for late samples, so the samples must be older than that.
         ServerProcess server = SharedServer.Server;
         double now = Now();
         Assert.That(await server.WriteAsync($"""
@@ -43,7 +43,7 @@ public sealed class VmalertTests
             fired = await FiringAsync(vmalert);
             Assert.That(fired.GetProperty("annotations").GetProperty("summary").GetString(), Is.EqualTo("30 wait at b"));
             Assert.That(fired.GetProperty("restored").GetBoolean(), Is.False);
-            await vmalert.TerminateAsync(); // sends what it has not sent yet
+            await vmalert.TerminateAsync(); // flushes its remote write queue
         }
 
         Assert.That(await server.QueryNumberAsync("last_over_time(queue:length:sum[5m])", Now()), Is.EqualTo(33));
@@ -53,7 +53,7 @@ public sealed class VmalertTests
         await using PeerProcess restarted = await StartAsync();
         JsonElement restored = await FiringAsync(restarted);
         Assert.That(restored.GetProperty("restored").GetBoolean(), Is.True);
-        Assert.That(restored.GetProperty("activeAt").GetString(), Is.EqualTo(fired.GetProperty("activeAt").GetString()), "It has been active since then.");
+        Assert.That(restored.GetProperty("activeAt").GetString(), Is.EqualTo(fired.GetProperty("activeAt").GetString()), "activeAt must be restored.");
     }
 
     private static double Now() => TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0;
@@ -76,7 +76,7 @@ public sealed class VmalertTests
                 return alert?.GetProperty("state").GetString() == "firing";
             },
             Eventually.Patience,
-            () => $"No alert fires: {alert}\n{vmalert.Output}");
+            () => $"No alert fired: {alert}\n{vmalert.Output}");
         return alert!.Value;
     }
 }

@@ -6,7 +6,7 @@ using Tsdb.Testing.RemoteWrite;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
 
-/// <summary>vmctl moves data here from other databases, by the commands of the manual.</summary>
+/// <summary>Migrates data from other databases with vmctl, using the commands in the manual.</summary>
 public sealed class VmctlTests
 {
     private const string Page = "import-export.md";
@@ -31,7 +31,7 @@ public sealed class VmctlTests
 
             """);
         (await victoria.Client.PostAsync("/api/v1/import", lines)).EnsureSuccessStatusCode();
-        (await victoria.Client.GetAsync("/internal/force_flush")).EnsureSuccessStatusCode(); // else it finds them a second later
+        (await victoria.Client.GetAsync("/internal/force_flush")).EnsureSuccessStatusCode(); // otherwise the samples become visible 1 s later
 
         await MoveAsync(
             "vm-native",
@@ -117,7 +117,7 @@ public sealed class VmctlTests
         }));
     }
 
-    // Runs a command of the manual. Without a terminal vmctl can neither ask whether it should begin nor draw how far it is.
+    // Runs a command from the manual. Without a terminal, vmctl cannot prompt for confirmation or draw a progress bar.
     private async Task MoveAsync(string mode, params (string InManual, string Here)[] places)
     {
         IEnumerable<string> arguments = ManualCommand.Read(Page, $"vmctl {mode}", places);

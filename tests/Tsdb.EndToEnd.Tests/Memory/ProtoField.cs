@@ -2,11 +2,11 @@ using System.Text;
 
 namespace Tsdb.EndToEnd.Tests.Memory;
 
-/// <summary>A field of a protobuf message, kept as a tree so that a mutation deep inside leaves the lengths around it right.</summary>
+/// <summary>A field of a protobuf message, stored as a tree so that the enclosing lengths stay valid when a nested field is mutated.</summary>
 /// <param name="Number">The field number.</param>
 /// <param name="WireType">0 varint, 1 fixed 64 bits, 2 length-delimited.</param>
-/// <param name="Value">The bytes of a field that is no message.</param>
-/// <param name="Fields">The fields of one that is.</param>
+/// <param name="Value">The encoded value, unless the field is a message.</param>
+/// <param name="Fields">The nested fields, if the field is a message.</param>
 internal sealed record ProtoField(int Number, int WireType, byte[] Value, ProtoField[] Fields)
 {
     private static readonly ulong[] Extremes = [0, 1, 105, 127, 1 << 20, int.MaxValue, uint.MaxValue, long.MaxValue, ulong.MaxValue];
@@ -26,8 +26,8 @@ internal sealed record ProtoField(int Number, int WireType, byte[] Value, ProtoF
 
     /// <summary>Encodes a message in which one field, at any depth, is repeated, grown, emptied, dropped or given an extreme value.</summary>
     /// <param name="message">The fields of the message.</param>
-    /// <param name="random">Chooses.</param>
-    /// <param name="bytes">About how large a repetition becomes.</param>
+    /// <param name="random">Chooses the field and the mutation.</param>
+    /// <param name="bytes">The approximate size of a repetition.</param>
     public static byte[] Mutate(ProtoField[] message, Random random, int bytes)
     {
         ProtoField[] all = [.. message.SelectMany(field => field.WithDescendants())];

@@ -7,7 +7,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Memory;
 
-/// <summary>Mutated writes of every format, up to 30 MiB when decoded and four at a time, against a server with a heap of 512 MiB.</summary>
+/// <summary>Sends mutated writes of every format, up to 30 MiB decoded and 4 at a time, to a server with a 512 MiB heap.</summary>
 [Platform(Exclude = "Win")]
 public sealed class ReaderFuzzTests
 {

@@ -20,7 +20,7 @@ public sealed class SeriesFloodTests
             string rejection = "";
             while (!rejection.Contains("Storage:NewSeriesHeapLimit", StringComparison.Ordinal))
             {
-                Assert.That(accepted * SeriesPerRequest, Is.LessThan(3_000_000), "so many cannot fit");
+                Assert.That(accepted * SeriesPerRequest, Is.LessThan(3_000_000), "this many series cannot fit in the heap");
                 using var lines = new StringContent(Lines(accepted));
                 using HttpResponseMessage response = await server.Client.PostAsync("/write?precision=s", lines);
                 rejection = await response.Content.ReadAsStringAsync();

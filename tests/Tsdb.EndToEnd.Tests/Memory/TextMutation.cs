@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Tsdb.EndToEnd.Tests.Memory;
 
-/// <summary>Mutations of a body that know nothing of its format.</summary>
+/// <summary>Format-independent mutations of a request body.</summary>
 internal static class TextMutation
 {
     private static readonly string[] Tokens =
@@ -11,10 +11,10 @@ internal static class TextMutation
         "\uFEFF", "ü",
     ];
 
-    /// <summary>Repeats, removes, replaces or cuts a part, or inserts a token with a meaning in some format.</summary>
-    /// <param name="body">The bytes.</param>
-    /// <param name="random">Chooses.</param>
-    /// <param name="bytes">About how large a repetition becomes.</param>
+    /// <summary>Repeats, removes or replaces a part, truncates the body, or inserts a token that is significant in some format.</summary>
+    /// <param name="body">The original body.</param>
+    /// <param name="random">Chooses the position and the mutation.</param>
+    /// <param name="bytes">The approximate size of a repetition.</param>
     public static byte[] Mutate(byte[] body, Random random, int bytes)
     {
         int start = random.Next(body.Length + 1);
@@ -33,7 +33,7 @@ internal static class TextMutation
         };
     }
 
-    /// <summary>As many whole copies as fit, and at least one.</summary>
+    /// <summary>Returns as many complete copies as fit in the given size, and at least one.</summary>
     public static byte[] Repeat(byte[] part, int bytes)
     {
         byte[] result = new byte[Math.Max(1, bytes / Math.Max(1, part.Length)) * part.Length];
@@ -46,7 +46,7 @@ internal static class TextMutation
         return result;
     }
 
-    // What lies between two commas or line feeds can often be repeated without breaking the syntax.
+    // The text between two commas or line feeds can often be repeated without breaking the syntax.
     private static byte[] RepeatElement(byte[] body, int at, int bytes)
     {
         int start = body.AsSpan(0, at).LastIndexOfAny(",[\n"u8) + 1;

@@ -3,7 +3,7 @@ using static Tsdb.EndToEnd.Tests.Memory.ProtoField;
 
 namespace Tsdb.EndToEnd.Tests.Memory;
 
-/// <summary>A write that the server accepts and that uses most of its format: what the fuzzer starts from.</summary>
+/// <summary>A fuzzer seed: a valid write request that uses most features of its format.</summary>
 internal sealed record ValidRequest(string Path, string ContentType, string Source, params ProtoField[] Fields)
 {
     private const ulong Ms = 1_700_000_000_000;

@@ -7,7 +7,9 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Released;
 
-/// <summary>Records what the server in <c>TSDB_SERVER_DIR</c> stores, as release <c>TSDB_RELEASE</c>. Part of a release, not of a test run.</summary>
+/// <summary>
+/// Records the data directory of the server in <c>TSDB_SERVER_DIR</c> as release <c>TSDB_RELEASE</c>. A release step, not part of a test run.
+/// </summary>
 [Explicit]
 public sealed partial class RecordReleasedServer
 {
@@ -42,7 +44,7 @@ public sealed partial class RecordReleasedServer
         using var folder = new TemporaryDirectory();
         var tokens = new Dictionary<string, string>();
 
-        // The first run leaves blocks, and its clean stop saves exemplars and usage.
+        // The first run writes blocks, and its clean shutdown saves exemplars and usage.
         await using (ServerProcess server = await release.StartAsync(folder["data"]))
         {
             foreach ((string name, string grant) in ((string, string)[])

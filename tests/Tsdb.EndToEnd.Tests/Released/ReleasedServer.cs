@@ -7,15 +7,15 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Released;
 
-/// <summary>The data directory that a released server left when it was killed, and a record of its access tokens and of what it responded.</summary>
+/// <summary>The data directory of a released server after a kill, with a record of its access tokens and responses.</summary>
 /// <param name="Version">The release; the name of a directory next to this file.</param>
 /// <param name="Role"><c>single</c>, or <c>member</c> for the only member of a cluster.</param>
 public sealed record ReleasedServer(string Version, string Role)
 {
-    /// <summary>The roles that each release is recorded in.</summary>
+    /// <summary>The roles in which each release is recorded.</summary>
     public static IReadOnlyList<string> Roles { get; } = ["single", "member"];
 
-    /// <summary>Everything that is recorded.</summary>
+    /// <summary>All recorded releases, in every role.</summary>
     public static IEnumerable<ReleasedServer> All =>
         from path in Directory.GetDirectories(Source) from role in Roles select new ReleasedServer(Path.GetFileName(path), role);
 
@@ -48,7 +48,7 @@ public sealed record ReleasedServer(string Version, string Role)
         TarFile.ExtractToDirectory(tar, Directory.CreateDirectory(dataDirectory).FullName, overwriteFiles: false);
     }
 
-    /// <summary>Stores a data directory.</summary>
+    /// <summary>Archives a data directory.</summary>
     internal void Pack(string dataDirectory)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(ArchivePath)!);

@@ -4,7 +4,9 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Released;
 
-/// <summary>What a released server stored opens whole: samples, histograms, exemplars, metadata, databases, tenants, usage, tokens and membership.</summary>
+/// <summary>
+/// A released server's data directory opens without loss: samples, histograms, exemplars, metadata, databases, tenants, usage, tokens and membership.
+/// </summary>
 public sealed class ReleasedServerTests
 {
     [TestCaseSource(typeof(ReleasedServer), nameof(ReleasedServer.All))]

@@ -3,19 +3,19 @@ using Tsdb.Model.Files;
 namespace Tsdb.Testing.Files;
 
 /// <summary>
-/// A disk some of whose pages cannot be read any more: reads report them, and mapped ones are zeros and counted, as on Linux. A page is whole again once
-/// all of it is written. Safe for concurrent use.
+/// A file system with unreadable pages. As on Linux, reading one fails, and a mapped one reads as zeros and is counted. Overwriting a whole page repairs it.
+/// Thread-safe.
 /// </summary>
 public sealed class BadSectorFileSystem(IFileSystem inner) : IFileSystem
 {
-    /// <summary>Bytes that are lost together.</summary>
+    /// <summary>The size of a page, which becomes unreadable as a unit.</summary>
     public const int PageBytes = 4096;
 
     private readonly Lock _gate = new();
     private readonly HashSet<(string Path, long Page)> _lost = []; // guarded by _gate
     private readonly List<BadSectorMapping> _mappings = []; // guarded by _gate
 
-    /// <summary>From now on the page at an offset of a file cannot be read, also where it is mapped already.</summary>
+    /// <summary>Makes the page at a file offset unreadable, including in existing mappings.</summary>
     public void Lose(string path, long offsetBytes)
     {
         lock (_gate)
@@ -96,7 +96,7 @@ public sealed class BadSectorFileSystem(IFileSystem inner) : IFileSystem
     /// <inheritdoc/>
     public bool IsDiskFull(IOException error) => inner.IsDiskFull(error);
 
-    /// <summary>The first page that cannot be read from an offset up to another; null when all can.</summary>
+    /// <summary>Returns the first unreadable page in a byte range, or null if there is none.</summary>
     internal long? FindLost(string path, long offsetBytes, long endBytes)
     {
         lock (_gate)

@@ -3,7 +3,7 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Testing.Files;
 
-/// <summary>A copy of a mapped file whose pages can be lost: each is counted, and then reads as zeros.</summary>
+/// <summary>A copy of a mapped file. A page that becomes unreadable is counted, and then reads as zeros.</summary>
 internal sealed unsafe class BadSectorMapping : IMappedFile
 {
     private readonly byte[] _pinned;

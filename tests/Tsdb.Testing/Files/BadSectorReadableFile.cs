@@ -2,7 +2,7 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Testing.Files;
 
-/// <summary>A file for reading, some of whose pages cannot be read.</summary>
+/// <summary>A readable file with unreadable pages.</summary>
 internal sealed class BadSectorReadableFile(BadSectorFileSystem files, IReadableFile inner) : IReadableFile
 {
     public string Path => inner.Path;

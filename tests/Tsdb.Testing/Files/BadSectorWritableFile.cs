@@ -3,8 +3,7 @@ using Tsdb.Model.Files;
 namespace Tsdb.Testing.Files;
 
 /// <summary>
-/// A file for writing, some of whose pages cannot be read. A lost page that is written whole is as good as new, but a part of it cannot be changed, as the
-/// system has to read the rest.
+/// A writable file with unreadable pages. Overwriting a whole bad page repairs it; a partial write fails, because the OS must read the rest of the page.
 /// </summary>
 internal sealed class BadSectorWritableFile(BadSectorFileSystem files, IWritableFile inner) : IWritableFile
 {

@@ -1,14 +1,14 @@
 namespace Tsdb.Testing.Files;
 
-/// <summary>What of the unsynced changes is still there after a crash.</summary>
+/// <summary>Which unsynced changes survive a crash.</summary>
 public enum CrashSurvivors
 {
-    /// <summary>Nothing: power was lost before the operating system wrote any of it.</summary>
+    /// <summary>None: power was lost before the OS wrote any of them.</summary>
     SyncedOnly,
 
-    /// <summary>All of it: only the process was killed.</summary>
+    /// <summary>All: only the process was killed.</summary>
     Everything,
 
-    /// <summary>Any of it: each unsynced sector, length and name survives or not by chance, as after a real loss of power.</summary>
+    /// <summary>A random subset: each unsynced sector, file length and directory entry may or may not survive, as after a real power loss.</summary>
     AnyMix,
 }

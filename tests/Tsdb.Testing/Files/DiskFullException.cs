@@ -1,9 +1,9 @@
 namespace Tsdb.Testing.Files;
 
-/// <summary>The error of a test disk that has no space left.</summary>
+/// <summary>Thrown by a test file system that is out of space.</summary>
 public sealed class DiskFullException : IOException
 {
-    /// <summary>Reports which file had no space.</summary>
+    /// <summary>Creates the exception for the file that could not be written.</summary>
     public DiskFullException(string path)
         : base($"{path}: no space left on the test disk.")
     {

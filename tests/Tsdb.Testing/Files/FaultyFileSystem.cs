@@ -2,9 +2,7 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Testing.Files;
 
-/// <summary>
-/// A disk that fails on demand: the n-th call of a kind, a write that stops half way, a full disk. Counts calls too. Safe for concurrent use.
-/// </summary>
+/// <summary>A file system that counts calls and injects faults: a failure of the n-th call of a kind, a partial write, or a full disk. Thread-safe.</summary>
 public sealed class FaultyFileSystem(IFileSystem inner) : IFileSystem
 {
     private readonly Lock _gate = new();
@@ -18,26 +16,26 @@ public sealed class FaultyFileSystem(IFileSystem inner) : IFileSystem
         WriteHalf,
     }
 
-    /// <summary>Called before each call, reads included, with its kind and path, outside every lock: a test may block here, or throw.</summary>
+    /// <summary>Called with the kind and path before each call, including reads. No lock is held, so a test may block or throw.</summary>
     public Action<FileCall, string>? BeforeCall { get; set; }
 
-    /// <summary>While true, whatever needs space fails with <see cref="DiskFullException"/>.</summary>
+    /// <summary>While true, calls that need disk space fail with <see cref="DiskFullException"/>.</summary>
     public bool IsFull
     {
         get => _isFull;
         set => _isFull = value;
     }
 
-    /// <summary>False for a disk whose files have one name each.</summary>
+    /// <summary>False to simulate a file system without hard links.</summary>
     public bool HasLinks { get; init; } = true;
 
-    /// <summary>False for a disk whose files cannot be locked.</summary>
+    /// <summary>False to simulate a file system without file locks.</summary>
     public bool HasLocks { get; init; } = true;
 
-    /// <summary>While true, a full disk takes writes over what files have already, as most file systems do; by default none at all.</summary>
+    /// <summary>If true, a full disk still accepts overwrites of existing bytes, as most file systems do. By default it rejects all writes.</summary>
     public bool TakesWritesInPlace { get; set; }
 
-    /// <summary>How many calls of a kind there were, failed ones included.</summary>
+    /// <summary>Returns the number of calls of a kind, including failed ones.</summary>
     public int Count(FileCall call)
     {
         lock (_gate)
@@ -46,10 +44,10 @@ public sealed class FaultyFileSystem(IFileSystem inner) : IFileSystem
         }
     }
 
-    /// <summary>Makes the <paramref name="nth"/> call of a kind from now on (1 = the next) fail, once, without doing anything.</summary>
+    /// <summary>Fails the <paramref name="nth"/> call of a kind from now (1 = the next), once and without side effects.</summary>
     public void Fail(FileCall call, int nth = 1) => Plan(call, nth, Fault.Fail);
 
-    /// <summary>Makes the <paramref name="nth"/> write from now on write the first half of its bytes and then fail.</summary>
+    /// <summary>Fails the <paramref name="nth"/> write from now after half of its bytes are written.</summary>
     public void FailHalfWritten(int nth = 1) => Plan(FileCall.Write, nth, Fault.WriteHalf);
 
     /// <inheritdoc/>
@@ -137,7 +135,7 @@ public sealed class FaultyFileSystem(IFileSystem inner) : IFileSystem
     /// <inheritdoc/>
     public bool IsDiskFull(IOException error) => error is DiskFullException || inner.IsDiskFull(error);
 
-    /// <summary>Counts a call and fails it if planned. Returns true when a write must stop half way.</summary>
+    /// <summary>Counts a call, and throws if a failure is scheduled for it. Returns true if a write must stop halfway.</summary>
     internal bool Enter(FileCall call, string path, bool needsSpace)
     {
         BeforeCall?.Invoke(call, path);

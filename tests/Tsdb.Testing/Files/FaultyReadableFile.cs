@@ -2,7 +2,7 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Testing.Files;
 
-/// <summary>A file for reading whose calls fail when its file system says so.</summary>
+/// <summary>A readable file whose calls can be failed by its <see cref="FaultyFileSystem"/>.</summary>
 internal sealed class FaultyReadableFile(FaultyFileSystem files, IReadableFile inner) : IReadableFile
 {
     public string Path => inner.Path;

@@ -2,7 +2,7 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Testing.Files;
 
-/// <summary>A file for writing whose calls fail when its file system says so.</summary>
+/// <summary>A writable file whose calls can be failed by its <see cref="FaultyFileSystem"/>.</summary>
 internal sealed class FaultyWritableFile(FaultyFileSystem files, IWritableFile inner) : IWritableFile
 {
     public string Path => inner.Path;

@@ -1,6 +1,6 @@
 namespace Tsdb.Testing.Files;
 
-/// <summary>The kinds of call a test can count, stop or fail.</summary>
+/// <summary>The kinds of file system call that a test can count, block or fail.</summary>
 public enum FileCall
 {
     /// <summary>Creating a directory that does not exist.</summary>
@@ -18,13 +18,13 @@ public enum FileCall
     /// <summary>Writing bytes.</summary>
     Write,
 
-    /// <summary>Cutting or extending a file.</summary>
+    /// <summary>Truncating or extending a file.</summary>
     SetLength,
 
     /// <summary>Syncing a file.</summary>
     Sync,
 
-    /// <summary>Giving a file a further name.</summary>
+    /// <summary>Creating a hard link.</summary>
     Link,
 
     /// <summary>Renaming.</summary>

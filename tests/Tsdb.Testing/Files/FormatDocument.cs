@@ -1,9 +1,9 @@
 namespace Tsdb.Testing.Files;
 
-/// <summary>docs/formats.md, whose examples are the bytes that must be written, and read for ever.</summary>
+/// <summary>Reads the examples in docs/formats.md. They are golden data: writers must produce these bytes, and readers must always accept them.</summary>
 public static class FormatDocument
 {
-    /// <summary>What stands in the fence that begins with a line.</summary>
+    /// <summary>Returns the content of the code block that starts with the given line.</summary>
     public static string Fenced(string opening)
     {
         string document = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "docs", "formats.md")).ReplaceLineEndings("\n");
@@ -11,6 +11,6 @@ public static class FormatDocument
         return document[start..document.IndexOf("```", start, StringComparison.Ordinal)];
     }
 
-    /// <summary>The bytes of an example that is nothing but hexadecimal digits.</summary>
+    /// <summary>Returns the bytes of an example that consists of hexadecimal digits.</summary>
     public static byte[] Bytes(string opening) => Convert.FromHexString(string.Concat(Fenced($"```{opening}\n").Where(char.IsAsciiHexDigit)));
 }

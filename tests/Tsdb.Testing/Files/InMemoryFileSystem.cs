@@ -3,11 +3,11 @@ using Tsdb.Model.Files;
 namespace Tsdb.Testing.Files;
 
 /// <summary>
-/// A disk in memory that can crash: it keeps what was synced apart from what was only written, for bytes and for names. Safe for concurrent use.
+/// An in-memory file system that simulates crashes: it tracks synced and unsynced state separately, for file contents and directory entries. Thread-safe.
 /// </summary>
 /// <remarks>
-/// A crash test runs its scenario once and takes a <see cref="Crash"/> image in <see cref="BeforeCall"/>, so before every call that changes the
-/// disk; then it opens each image and checks it. Names directly under the root count as synced: the data folder's own name is the user's business.
+/// A crash test runs its scenario once and takes a <see cref="Crash"/> image in <see cref="BeforeCall"/>, before every call that modifies the disk; it then
+/// opens and checks each image. Entries directly under the root are treated as synced, because the data directory's own entry is the user's responsibility.
 /// </remarks>
 public sealed class InMemoryFileSystem : IFileSystem
 {
@@ -15,8 +15,8 @@ public sealed class InMemoryFileSystem : IFileSystem
 
     private readonly MemoryDirectory _root;
 
-    /// <summary>Creates an empty disk.</summary>
-    /// <param name="rules">What is forbidden to do with files that are open; by default as much as anywhere, as what works then works on every system.</param>
+    /// <summary>Creates an empty file system.</summary>
+    /// <param name="rules">The restrictions on open files. The default is the strictest, so that code that passes works on every OS.</param>
     public InMemoryFileSystem(OpenFileRules rules = OpenFileRules.Windows)
         : this(
             new WindowsRules(apply: rules == OpenFileRules.Windows),
@@ -31,8 +31,8 @@ public sealed class InMemoryFileSystem : IFileSystem
     }
 
     /// <summary>
-    /// Called before each call that changes the disk (not for reads), under the disk's gate, with the kind of call and the path. It may take a
-    /// <see cref="Crash"/> image, or throw in place of the call.
+    /// Called with the kind and path before each call that modifies the disk (not before reads), under the file system's lock. It may take a
+    /// <see cref="Crash"/> image, or throw to fail the call.
     /// </summary>
     public Action<FileCall, string>? BeforeCall { get; set; }
 
@@ -40,9 +40,9 @@ public sealed class InMemoryFileSystem : IFileSystem
 
     internal WindowsRules Rules { get; }
 
-    /// <summary>The disk as a crash at this moment leaves it, without locks and hooks. This one goes on unchanged.</summary>
-    /// <param name="survivors">What of the unsynced changes survives.</param>
-    /// <param name="seed">Decides the chances of <see cref="CrashSurvivors.AnyMix"/>.</param>
+    /// <summary>Returns the state that a crash would leave now, without file locks or hooks. This instance is not affected.</summary>
+    /// <param name="survivors">Which unsynced changes survive.</param>
+    /// <param name="seed">The random seed for <see cref="CrashSurvivors.AnyMix"/>.</param>
     public InMemoryFileSystem Crash(CrashSurvivors survivors = CrashSurvivors.SyncedOnly, int seed = 0)
     {
         lock (Gate)
@@ -52,7 +52,7 @@ public sealed class InMemoryFileSystem : IFileSystem
         }
     }
 
-    /// <summary>A copy of a file's bytes as programs see them.</summary>
+    /// <summary>Returns a copy of a file's current content, including unsynced writes.</summary>
     public byte[] ReadAllBytes(string path)
     {
         lock (Gate)
@@ -61,7 +61,7 @@ public sealed class InMemoryFileSystem : IFileSystem
         }
     }
 
-    /// <summary>Replaces a file's content, or creates it, as if it had always been so: synced, and without calling <see cref="BeforeCall"/>.</summary>
+    /// <summary>Creates or replaces a file as already synced, without calling <see cref="BeforeCall"/>.</summary>
     public void WriteAllBytes(string path, ReadOnlySpan<byte> bytes)
     {
         lock (Gate)
@@ -280,7 +280,7 @@ public sealed class InMemoryFileSystem : IFileSystem
         file.NameCount--;
     }
 
-    // Deletes in the order of the base library: when the first refusal is thrown, everything that can be deleted is gone.
+    // Like Directory.Delete, deletes everything it can before it throws the first error.
     private void Delete(MemoryDirectory parent, string name, string path)
     {
         object entry = parent.Entries[name];

@@ -1,20 +1,20 @@
 namespace Tsdb.Testing.Files;
 
-/// <summary>One in-memory directory: the names programs see and the names the disk has. Guarded by its file system's gate.</summary>
-/// <param name="names">Says which names are the same.</param>
+/// <summary>An in-memory directory, with its current and its synced entries. Guarded by the file system's lock.</summary>
+/// <param name="names">Compares entry names.</param>
 internal sealed class MemoryDirectory(StringComparer names)
 {
     private Dictionary<string, object> _syncedEntries = new(names);
 
-    /// <summary>The names programs see; each a <see cref="MemoryFile"/> or a <see cref="MemoryDirectory"/>.</summary>
+    /// <summary>The current entries; each is a <see cref="MemoryFile"/> or a <see cref="MemoryDirectory"/>.</summary>
     public SortedDictionary<string, object> Entries { get; } = new(names);
 
-    /// <summary>A new directory, to be put into this one.</summary>
+    /// <summary>Creates a subdirectory with the same comparer. The caller adds the entry.</summary>
     public MemoryDirectory CreateInner() => new(names);
 
     public void Sync() => _syncedEntries = new Dictionary<string, object>(Entries, names);
 
-    /// <summary>The directory as a crash leaves it, with all in it.</summary>
+    /// <summary>Returns the directory tree that a crash would leave.</summary>
     public MemoryDirectory Survive(CrashSurvivors survivors, Random random)
     {
         var survivor = new MemoryDirectory(names);

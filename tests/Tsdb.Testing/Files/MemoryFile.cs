@@ -1,29 +1,29 @@
 namespace Tsdb.Testing.Files;
 
-/// <summary>The content of one in-memory file: the bytes programs see and the bytes the disk has. Guarded by its file system's gate.</summary>
+/// <summary>An in-memory file, with its current and its synced content. Guarded by the file system's lock.</summary>
 internal sealed class MemoryFile
 {
-    private const int SectorBytes = 512; // a disk writes so many bytes whole or not at all
+    private const int SectorBytes = 512; // the unit of atomic disk writes
 
     private readonly List<(int Start, int End)> _unsynced = [];
     private byte[] _bytes = [];
     private byte[] _syncedBytes = [];
     private int _syncedLength;
 
-    // A crash image shares arrays with the file it was taken of. Whichever of them changes one copies it first.
+    // Copy-on-write: a crash image shares its arrays with the original file.
     private bool _areBytesShared;
     private bool _areSyncedBytesShared;
 
-    /// <summary>Who has it open.</summary>
+    /// <summary>The open handles and mappings.</summary>
     public List<MemoryOpening> Openings { get; } = [];
 
-    /// <summary>How many names it has.</summary>
+    /// <summary>The number of hard links.</summary>
     public int NameCount { get; set; } = 1;
 
-    /// <summary>The length programs see.</summary>
+    /// <summary>The current length.</summary>
     public int Length { get; private set; }
 
-    /// <summary>The bytes programs see.</summary>
+    /// <summary>The current content.</summary>
     public ReadOnlySpan<byte> Bytes => _bytes.AsSpan(0, Length);
 
     public void Write(long offsetBytes, ReadOnlySpan<byte> bytes)
@@ -66,7 +66,7 @@ internal sealed class MemoryFile
         _syncedLength = Length;
     }
 
-    /// <summary>The file as a crash leaves it.</summary>
+    /// <summary>Returns the file that a crash would leave.</summary>
     public MemoryFile Survive(CrashSurvivors survivors, Random random)
     {
         if (survivors == CrashSurvivors.Everything)
@@ -98,13 +98,13 @@ internal sealed class MemoryFile
         return Sharing(bytes, length);
     }
 
-    // The array holds nothing but zeros after the length.
+    // The array must contain only zeros beyond the length.
     private static MemoryFile Sharing(byte[] bytes, int length) =>
         new() { _bytes = bytes, Length = length, _areBytesShared = true, _syncedBytes = bytes, _syncedLength = length, _areSyncedBytesShared = true };
 
     private static void CopySector(byte[] from, byte[] to, int start, int end)
     {
-        // If the file was cut since these bytes were written, they may lie beyond the end of either array.
+        // If the file was truncated after these bytes were written, they may be beyond the end of either array.
         int limit = Math.Min(end, Math.Min(from.Length, to.Length));
         if (start < limit)
         {

@@ -3,7 +3,7 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Testing.Files;
 
-/// <summary>A copy of a file's bytes that does not move. Reading after the disposal is caught, where a real mapping would crash.</summary>
+/// <summary>A pinned copy of a file's content. Access after disposal throws, where a real mapping would crash the process.</summary>
 internal sealed unsafe class MemoryMapping : IMappedFile
 {
     private readonly MemoryOpening _opening;

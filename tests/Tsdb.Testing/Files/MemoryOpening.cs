@@ -1,17 +1,15 @@
 namespace Tsdb.Testing.Files;
 
-/// <summary>
-/// One handle of an in-memory file, or one mapping: the file knows of it until it is disposed. Its state is guarded by the file system's gate.
-/// </summary>
+/// <summary>A handle or mapping of an in-memory file, registered with the file until disposed. Guarded by the file system's lock.</summary>
 internal sealed class MemoryOpening : IDisposable
 {
     private readonly InMemoryFileSystem _files;
 
-    /// <summary>Opens a file; the caller holds the gate.</summary>
+    /// <summary>Opens a file. The caller holds the file system's lock.</summary>
     /// <param name="files">The file system.</param>
     /// <param name="file">The file.</param>
-    /// <param name="directory">The directory of the name it is opened by; null when that is gone.</param>
-    /// <param name="kind">What it is opened for.</param>
+    /// <param name="directory">The directory of the entry that the file is opened through; null if the entry was deleted.</param>
+    /// <param name="kind">The access mode.</param>
     public MemoryOpening(InMemoryFileSystem files, MemoryFile file, MemoryDirectory? directory, Use kind)
     {
         _files = files;
@@ -21,29 +19,29 @@ internal sealed class MemoryOpening : IDisposable
         file.Openings.Add(this);
     }
 
-    /// <summary>What a file is opened for.</summary>
+    /// <summary>The access mode of a handle.</summary>
     public enum Use
     {
-        /// <summary>To read or write; others may do the same, and delete it.</summary>
+        /// <summary>Reading or writing; other handles may read, write and delete the file.</summary>
         Shared,
 
-        /// <summary>To be mapped into memory.</summary>
+        /// <summary>A memory mapping.</summary>
         Mapped,
 
-        /// <summary>To keep everybody else from it.</summary>
+        /// <summary>An exclusive lock.</summary>
         Exclusive,
     }
 
     /// <summary>The file.</summary>
     public MemoryFile File { get; }
 
-    /// <summary>Where the name is by which the file was opened; null once that was deleted.</summary>
+    /// <summary>The directory of the entry that the file was opened through; null once the entry is deleted.</summary>
     public MemoryDirectory? Directory { get; set; }
 
     /// <summary>What the file was opened for.</summary>
     public Use Kind { get; }
 
-    /// <summary>A mapping of the file, which outlives this.</summary>
+    /// <summary>Creates a mapping of the file, which may outlive this handle.</summary>
     public MemoryOpening Map() => new(_files, File, Directory, Use.Mapped);
 
     /// <inheritdoc/>

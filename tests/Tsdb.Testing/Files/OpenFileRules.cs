@@ -1,14 +1,14 @@
 namespace Tsdb.Testing.Files;
 
-/// <summary>What an operating system forbids to do with files that somebody has open, and whether names that differ in case are the same.</summary>
+/// <summary>An operating system's restrictions on open files, and whether its file names are case-sensitive.</summary>
 public enum OpenFileRules
 {
     /// <summary>
-    /// Those of Windows 10 and later on NTFS, for files opened as .NET does with <see cref="FileShare.ReadWrite"/> and <see cref="FileShare.Delete"/>; see
-    /// <see cref="WindowsRules"/>. What works under them works everywhere.
+    /// Windows 10 and later on NTFS, for files opened with <see cref="FileShare.ReadWrite"/> and <see cref="FileShare.Delete"/>; see
+    /// <see cref="WindowsRules"/>. Code that works under these rules works on every OS.
     /// </summary>
     Windows,
 
-    /// <summary>Those of Linux and macOS: none.</summary>
+    /// <summary>Linux and macOS: no restrictions.</summary>
     Unix,
 }

@@ -1,15 +1,15 @@
 namespace Tsdb.Testing.Files;
 
-/// <summary>Finds files of the repository, and of the folder of shared texts beside it, from wherever the tests run.</summary>
+/// <summary>Locates files in the repository, and in the shared directory next to it, regardless of the working directory.</summary>
 public static class RepositoryPaths
 {
-    /// <summary>The reason to skip a test for which <see cref="Conformance"/> is null.</summary>
+    /// <summary>The skip reason for tests that run when <see cref="Conformance"/> is null.</summary>
     public const string NoConformanceData = "The conformance data is missing: put it into ../shared/conformance or set TSDB_CONFORMANCE_DIR.";
 
-    /// <summary>The repository's root: the nearest folder above the test assembly that holds the solution.</summary>
+    /// <summary>The repository root: the nearest directory above the test assembly that contains the solution.</summary>
     public static string Root { get; } = FindRoot();
 
-    /// <summary>The folder of conformance data: TSDB_CONFORMANCE_DIR, or shared/conformance beside the repository. Null when there is none.</summary>
+    /// <summary>The conformance data directory: TSDB_CONFORMANCE_DIR, or shared/conformance next to the repository. Null if it does not exist.</summary>
     public static string? Conformance
     {
         get
@@ -21,7 +21,7 @@ public static class RepositoryPaths
     }
 
     /// <summary>
-    /// The path of a program that was built with the tests: from tests/NAME/bin/Debug/net10.0, that of src/Tsdb.Server is in src/Tsdb.Server/bin/Debug/net10.0.
+    /// Returns the path of a program built in the same configuration as the tests, such as src/Tsdb.Server/bin/Debug/net10.0 for tests/NAME/bin/Debug/net10.0.
     /// </summary>
     public static string ProgramOf(string project, string fileName)
     {
@@ -39,6 +39,6 @@ public static class RepositoryPaths
             }
         }
 
-        throw new DirectoryNotFoundException($"TsdbServer.sln is in no folder above {AppContext.BaseDirectory}.");
+        throw new DirectoryNotFoundException($"TsdbServer.sln was not found in any directory above {AppContext.BaseDirectory}.");
     }
 }

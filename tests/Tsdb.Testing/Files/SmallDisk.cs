@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Tsdb.Testing.Files;
 
-/// <summary>A file system of a few megabytes, in memory or in a file, which can be filled up. Unmounted by <see cref="Dispose"/>.</summary>
+/// <summary>A real file system of a few megabytes, backed by memory or a file, that a test can fill. Unmounted by <see cref="Dispose"/>.</summary>
 public sealed class SmallDisk : IDisposable
 {
     private readonly string _folder;
@@ -11,14 +11,14 @@ public sealed class SmallDisk : IDisposable
 
     private string FillerPath => Path.Combine(_folder, "filler");
 
-    /// <summary>Mounts one at a folder, which is created; null where this user may not.</summary>
+    /// <summary>Creates a directory and mounts a tmpfs on it; returns null without permission to mount.</summary>
     public static SmallDisk? TryMount(string folder, int mebibytes)
     {
         Directory.CreateDirectory(folder);
         return OperatingSystem.IsLinux() && Run("mount", "-t", "tmpfs", "-o", $"size={mebibytes}m", "tmpfs", folder) ? new SmallDisk(folder) : null;
     }
 
-    /// <summary>Mounts one of btrfs, which writes elsewhere what is written over; null where this user may not, or there is no btrfs.</summary>
+    /// <summary>Mounts a btrfs, on which even overwrites need free space; returns null without permission to mount, or if btrfs is unavailable.</summary>
     public static SmallDisk? TryMountBtrfs(string folder)
     {
         const int LeastBytes = 128 << 20;
@@ -37,7 +37,7 @@ public sealed class SmallDisk : IDisposable
         return Run("mkfs.btrfs", "--quiet", image) && Run("mount", "-o", "loop", image, folder) ? new SmallDisk(folder) : null;
     }
 
-    /// <summary>Takes all the space that is left.</summary>
+    /// <summary>Uses up all free space.</summary>
     public void Fill()
     {
         using FileStream filler = new(FillerPath, FileMode.Append, FileAccess.Write, FileShare.None, bufferSize: 0);
@@ -55,7 +55,7 @@ public sealed class SmallDisk : IDisposable
         }
     }
 
-    /// <summary>Gives the space back.</summary>
+    /// <summary>Frees the space used by <see cref="Fill"/>.</summary>
     public void Free() => File.Delete(FillerPath);
 
     /// <inheritdoc/>
@@ -71,7 +71,7 @@ public sealed class SmallDisk : IDisposable
         }
         catch (System.ComponentModel.Win32Exception)
         {
-            return false; // no such command
+            return false; // the command is not installed
         }
     }
 }

@@ -1,6 +1,6 @@
 namespace Tsdb.Testing.Files;
 
-/// <summary>A real directory of its own for one test, deleted with all in it on disposal.</summary>
+/// <summary>A real temporary directory for one test, deleted recursively on disposal.</summary>
 public sealed class TemporaryDirectory : IDisposable
 {
     /// <summary>Creates an empty directory.</summary>
@@ -9,7 +9,7 @@ public sealed class TemporaryDirectory : IDisposable
     /// <summary>The directory's path.</summary>
     public string Path { get; }
 
-    /// <summary>The path of a name in the directory.</summary>
+    /// <summary>Returns the path of an entry in the directory.</summary>
     public string this[string name] => System.IO.Path.Combine(Path, name);
 
     /// <inheritdoc/>

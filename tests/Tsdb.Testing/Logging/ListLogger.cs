@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Tsdb.Testing.Logging;
 
-/// <summary>A logger that keeps its messages; derived from for the loggers of a class. Safe for concurrent use.</summary>
+/// <summary>A logger that records its messages. Thread-safe.</summary>
 public class ListLogger : ILogger
 {
     private readonly Lock _gate = new();
@@ -38,5 +38,5 @@ public class ListLogger : ILogger
     }
 }
 
-/// <summary>A logger of a class that keeps its messages. Safe for concurrent use.</summary>
+/// <summary>A <see cref="ListLogger"/> for one category. Thread-safe.</summary>
 public sealed class ListLogger<T> : ListLogger, ILogger<T>;

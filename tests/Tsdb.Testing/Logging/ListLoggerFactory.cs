@@ -2,14 +2,14 @@ using Microsoft.Extensions.Logging;
 
 namespace Tsdb.Testing.Logging;
 
-/// <summary>Gives every class the same logger, which keeps its messages. Safe for concurrent use.</summary>
+/// <summary>Returns the same <see cref="ListLogger"/> for every category. Thread-safe.</summary>
 public sealed class ListLoggerFactory : ILoggerFactory
 {
-    /// <summary>The logger.</summary>
+    /// <summary>The shared logger.</summary>
     public ListLogger Logger { get; } = new();
 
     /// <inheritdoc/>
-    public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException("There is one logger for all.");
+    public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException("This factory does not support providers.");
 
     /// <inheritdoc/>
     public ILogger CreateLogger(string categoryName) => Logger;

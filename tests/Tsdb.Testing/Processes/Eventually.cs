@@ -2,16 +2,16 @@ using System.Diagnostics;
 
 namespace Tsdb.Testing.Processes;
 
-/// <summary>Waits for what happens elsewhere: for conditions, never for times.</summary>
+/// <summary>Polls for a condition, so that tests need no fixed sleeps.</summary>
 public static class Eventually
 {
-    /// <summary>How long tests wait for what is certain to happen: long enough for a busy machine, and less than the hang timeout of a test run.</summary>
+    /// <summary>The timeout for events that must happen: long enough for a busy machine, and shorter than the test run's hang timeout.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Asks again and again until a condition holds.</summary>
-    /// <exception cref="TimeoutException">It does not in time; the message is the complaint.</exception>
+    /// <summary>Polls until a condition is true.</summary>
+    /// <exception cref="TimeoutException">The timeout expired. The message comes from <paramref name="complaint"/>.</exception>
     public static async Task HoldsAsync(Func<Task<bool>> condition, TimeSpan patience, Func<string> complaint)
     {
         long start = Stopwatch.GetTimestamp();

@@ -5,23 +5,23 @@ using System.Runtime.InteropServices;
 
 namespace Tsdb.Testing.Processes;
 
-/// <summary>The tests' only code that differs between operating systems.</summary>
+/// <summary>The only OS-specific code of the tests.</summary>
 public static partial class OwnSystem
 {
     private const uint CtrlBreak = 1;
 
-    /// <summary>Makes a process that is about to be started one that <see cref="AskToEndAsync"/> can reach.</summary>
+    /// <summary>Configures a process so that <see cref="AskToEndAsync"/> can signal it.</summary>
     public static ProcessStartInfo Endable(ProcessStartInfo start)
     {
         if (OperatingSystem.IsWindows())
         {
-            start.CreateNewProcessGroup = true; // without a group of its own, Ctrl-Break would reach the tests, too
+            start.CreateNewProcessGroup = true; // without a separate group, Ctrl-Break would also reach the test process
         }
 
         return start;
     }
 
-    /// <summary>Asks a process to end, as kill does, or Ctrl-Break where there are no signals; completes when it is asked.</summary>
+    /// <summary>Sends SIGTERM, or Ctrl-Break on Windows. Does not wait for the process to exit.</summary>
     public static async Task AskToEndAsync(Process process)
     {
         if (OperatingSystem.IsWindows())
@@ -38,7 +38,7 @@ public static partial class OwnSystem
         await kill.WaitForExitAsync();
     }
 
-    /// <summary>The most memory, in bytes, a process ever had in use; on a Mac, which doesn't tell that, what it has in use.</summary>
+    /// <summary>Returns the peak resident memory of a process in bytes; on macOS, which does not report a peak, the current value.</summary>
     public static long PeakMemoryBytes(Process process)
     {
         if (!OperatingSystem.IsLinux())
@@ -51,12 +51,12 @@ public static partial class OwnSystem
         return 1024 * long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[^2], CultureInfo.InvariantCulture);
     }
 
-    /// <summary>The names of the files, assemblies among them, that a process has loaded.</summary>
+    /// <summary>Returns the names of the files that a process has loaded, including assemblies.</summary>
     public static IEnumerable<string> LoadedFiles(int processId)
     {
         if (OperatingSystem.IsLinux())
         {
-            // What is no machine code is missing in the list of modules.
+            // Process.Modules omits files without native code.
             return File.ReadLines($"/proc/{processId}/maps").Select(line => Path.GetFileName(line)).Distinct();
         }
 

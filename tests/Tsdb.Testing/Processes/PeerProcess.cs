@@ -5,7 +5,7 @@ using System.Text.Json;
 
 namespace Tsdb.Testing.Processes;
 
-/// <summary>A program of another project, such as Prometheus or vmagent, in a process of its own.</summary>
+/// <summary>Runs a third-party program, such as Prometheus or vmagent, as a child process.</summary>
 public sealed class PeerProcess : IAsyncDisposable
 {
     private readonly Process _process;
@@ -23,10 +23,10 @@ public sealed class PeerProcess : IAsyncDisposable
         Client = new HttpClient { BaseAddress = address, Timeout = Eventually.Patience };
     }
 
-    /// <summary>A client of the program's HTTP interface.</summary>
+    /// <summary>An HTTP client for the program.</summary>
     public HttpClient Client { get; }
 
-    /// <summary>Everything the program printed so far.</summary>
+    /// <summary>The program's stdout and stderr so far.</summary>
     public string Output
     {
         get
@@ -38,7 +38,7 @@ public sealed class PeerProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Looks for a program on the PATH, in the folder named by TSDB_PEERS_DIR, and where the side-by-side benchmarks unpack it.</summary>
+    /// <summary>Searches for a program on the PATH, in TSDB_PEERS_DIR, and in the directory where the comparison benchmarks unpack it.</summary>
     public static bool TryFind(string program, [NotNullWhen(true)] out string? path)
     {
         string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
@@ -52,21 +52,21 @@ public sealed class PeerProcess : IAsyncDisposable
         return path is not null;
     }
 
-    /// <summary>A free port that no other test gets.</summary>
+    /// <summary>Returns a free port that no other test is given.</summary>
     public static int FreePort() => ReservedPorts.TakePair();
 
-    /// <summary>The first of two consecutive free ports; a cluster member uses the second one for Raft.</summary>
+    /// <summary>Returns the first of two consecutive free ports; a cluster member uses the second one for Raft.</summary>
     public static int FreePortPair() => ReservedPorts.TakePair();
 
-    /// <summary>Starts a program and waits until a path of it answers 200.</summary>
+    /// <summary>Starts a program and waits until its readiness path returns a success status.</summary>
     public static async Task<PeerProcess> StartAsync(string path, int port, string readyPath, params string[] arguments)
     {
         var peer = new PeerProcess(path, new Uri($"http://127.0.0.1:{port}"), arguments);
-        await Eventually.HoldsAsync(() => peer.AnswersAsync(readyPath), Eventually.Patience, () => $"{path} does not answer: {peer.Output}");
+        await Eventually.HoldsAsync(() => peer.AnswersAsync(readyPath), Eventually.Patience, () => $"{path} did not become ready: {peer.Output}");
         return peer;
     }
 
-    /// <summary>Evaluates an expression; returns the result's JSON.</summary>
+    /// <summary>Runs an instant query; returns the <c>result</c> member of the response.</summary>
     public async Task<JsonElement> QueryAsync(string query, double timeSeconds)
     {
         string time = timeSeconds.ToString(CultureInfo.InvariantCulture);
@@ -75,13 +75,13 @@ public sealed class PeerProcess : IAsyncDisposable
         string text = await response.Content.ReadAsStringAsync();
         if (!response.IsSuccessStatusCode)
         {
-            throw new HttpRequestException($"The query is answered {response.StatusCode}: {text}");
+            throw new HttpRequestException($"The query failed with {response.StatusCode}: {text}");
         }
 
         return JsonDocument.Parse(text).RootElement.GetProperty("data").GetProperty("result");
     }
 
-    /// <summary>Asks the process to end, as kill does, and waits until it has: it sends what it has not sent yet.</summary>
+    /// <summary>Sends SIGTERM and waits for the process to exit, which lets it flush its queues.</summary>
     public async Task TerminateAsync()
     {
         await OwnSystem.AskToEndAsync(_process);

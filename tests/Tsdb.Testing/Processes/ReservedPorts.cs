@@ -3,10 +3,10 @@ using System.Net.Sockets;
 
 namespace Tsdb.Testing.Processes;
 
-/// <summary>Hands out TCP ports that stay free until their server binds them, and while it restarts. Safe for concurrent use.</summary>
+/// <summary>Allocates TCP ports that stay free until their server binds them, and while it restarts. Thread-safe.</summary>
 /// <remarks>
-/// A port found by binding port 0 may be given to any other socket once it is released. These are below every system's ephemeral range, and each test
-/// process claims its own block of them by listening on the block's first port.
+/// A port found by binding port 0 may be assigned to another socket once it is released. These ports are below the ephemeral range of every OS, and each test
+/// process claims a block of them by listening on the block's first port.
 /// </remarks>
 internal static class ReservedPorts
 {

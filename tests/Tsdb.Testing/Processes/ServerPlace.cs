@@ -2,15 +2,15 @@ using System.Net.Sockets;
 
 namespace Tsdb.Testing.Processes;
 
-/// <summary>Where a server runs, and how tests reach it there: over a Unix socket, whatever network it is in.</summary>
-/// <param name="Command">Runs the command that follows it there, as the same process; empty for the machine's own network.</param>
-/// <param name="SocketPath">The Unix socket on which the server listens to tests, too.</param>
+/// <summary>The environment that a server runs in. Tests connect over a Unix socket, which works across network namespaces.</summary>
+/// <param name="Command">A command prefix that execs the server, such as <c>ip netns exec</c> or <c>env</c>; may be empty.</param>
+/// <param name="SocketPath">The Unix socket on which the server also listens.</param>
 public sealed record ServerPlace(IReadOnlyList<string> Command, string SocketPath)
 {
     /// <summary>The directory of another build of the server; null for the build under test.</summary>
     public string? ProgramDirectory { get; init; }
 
-    /// <summary>What connects to the server there.</summary>
+    /// <summary>Creates an HTTP handler that connects to the Unix socket.</summary>
     public SocketsHttpHandler CreateHandler() => new()
     {
         ConnectCallback = async (_, cancellationToken) =>

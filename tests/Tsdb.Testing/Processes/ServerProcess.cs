@@ -6,7 +6,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Testing.Processes;
 
-/// <summary>The real server in a process of its own, on a free port.</summary>
+/// <summary>Runs the real server as a child process, on a free port.</summary>
 public sealed partial class ServerProcess : IAsyncDisposable
 {
     private readonly Process _process;
@@ -21,32 +21,32 @@ public sealed partial class ServerProcess : IAsyncDisposable
         string program = place?.ProgramDirectory is { } directory ? Path.Combine(directory, "Tsdb.Server.dll") : ServerPath;
         string[] command = [.. place?.Command ?? [], "dotnet", program, .. arguments];
         var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true, RedirectStandardError = true };
-        start.Environment.TryAdd("TSDB__Otlp__Listen", "none"); // there is one such port on a machine, and many servers under test
+        start.Environment.TryAdd("TSDB__Otlp__Listen", "none"); // the default OTLP ports cannot be shared by concurrent test servers
 
-        // Unless it is published, the server is not ReadyToRun: with the runtime's default tiering, a start takes half the CPU time.
+        // An unpublished server is not ReadyToRun, so the runtime's default tiering halves the CPU time of its startup.
         start.Environment.TryAdd("DOTNET_TC_QuickJit", "1");
         start.Environment.TryAdd("DOTNET_TC_CallCountingDelayMs", "0x64");
         if (place?.ProgramDirectory is null && Environment.GetEnvironmentVariable("TSDB_SERVER_DIR") is not { Length: > 0 })
         {
-            start.Environment.TryAdd("TSDB__Query__WarmUp", "false"); // it compiles the whole query engine, of which a test needs little
+            start.Environment.TryAdd("TSDB__Query__WarmUp", "false"); // the warm-up compiles the whole query engine, and a test needs little of it
         }
 
         _process = new Process { StartInfo = OwnSystem.Endable(start), EnableRaisingEvents = true };
         _process.OutputDataReceived += (_, line) => Observe(line.Data, _outputEnded);
         _process.ErrorDataReceived += (_, line) => Observe(line.Data, _errorsEnded);
-        _process.Exited += (_, _) => _ready.TrySetException(new InvalidOperationException("The server ended before it was ready."));
+        _process.Exited += (_, _) => _ready.TrySetException(new InvalidOperationException("The server exited before it was ready."));
         _process.Start();
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
     }
 
-    /// <summary>A client of the server; valid once it is ready.</summary>
+    /// <summary>An HTTP client for the server; set once the server is ready.</summary>
     public HttpClient Client { get; private set; } = null!;
 
-    /// <summary>The process's number.</summary>
+    /// <summary>The process ID.</summary>
     public int Id => _process.Id;
 
-    /// <summary>Everything the server printed so far.</summary>
+    /// <summary>The server's stdout and stderr so far.</summary>
     public string Output
     {
         get
@@ -58,7 +58,7 @@ public sealed partial class ServerProcess : IAsyncDisposable
         }
     }
 
-    // The one built with the tests, unless a published one is named.
+    // The server built with the tests, unless TSDB_SERVER_DIR names a published one.
     private static string ServerPath
     {
         get
@@ -75,7 +75,7 @@ public sealed partial class ServerProcess : IAsyncDisposable
     /// <summary>Starts a server and waits until it is ready.</summary>
     public static Task<ServerProcess> StartAsync(string dataDirectory, params string[] arguments) => StartAsync(null, dataDirectory, arguments);
 
-    /// <summary>Starts a server at a place, null for a free port of this machine, and waits until it is ready.</summary>
+    /// <summary>Starts a server in an environment, or on the host if that is null, and waits until it is ready.</summary>
     public static async Task<ServerProcess> StartAsync(ServerPlace? place, string dataDirectory, params string[] arguments)
     {
         string[] own = place is null ? [] : ["--listen", $"http://unix:{place.SocketPath}"];
@@ -97,21 +97,21 @@ public sealed partial class ServerProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts a server and does not wait for anything.</summary>
+    /// <summary>Starts a server without waiting for it.</summary>
     public static ServerProcess Launch(string dataDirectory, params string[] arguments) =>
         new([.. ArgumentsOf(dataDirectory), .. arguments]);
 
-    /// <summary>Starts a server with exactly these arguments, under a command such as <c>ip netns exec</c>, and does not wait for anything.</summary>
+    /// <summary>Starts a server with exactly these arguments, under a command such as <c>ip netns exec</c>, without waiting for it.</summary>
     public static ServerProcess LaunchUnder(IReadOnlyList<string> command, IEnumerable<string> arguments) => new(arguments, new ServerPlace(command, ""));
 
-    /// <summary>True once the process has ended.</summary>
+    /// <summary>True once the process has exited.</summary>
     public bool HasExited => _process.HasExited;
 
-    /// <summary>Completes when the server listens, which it does before its database is open; gives its address.</summary>
+    /// <summary>Returns the server's address once it listens, which is before its database is open.</summary>
     public Task<Uri> ListeningAsync() => _listening.Task.WaitAsync(Eventually.Patience);
 
-    /// <summary>Runs a server that is expected to end by itself.</summary>
-    /// <returns>Its exit code and all it printed.</returns>
+    /// <summary>Runs a server that is expected to exit by itself.</summary>
+    /// <returns>The exit code, and stdout and stderr.</returns>
     public static async Task<(int ExitCode, string Output)> RunAsync(params string[] arguments)
     {
         await using var server = new ServerProcess(arguments);
@@ -119,10 +119,10 @@ public sealed partial class ServerProcess : IAsyncDisposable
         return (exitCode, server.Output);
     }
 
-    /// <summary>The most memory, in bytes, the process ever had in use.</summary>
+    /// <summary>The peak resident memory of the process, in bytes.</summary>
     public long PeakMemoryBytes => OwnSystem.PeakMemoryBytes(_process);
 
-    /// <summary>Posts line protocol with timestamps in nanoseconds once; returns the status.</summary>
+    /// <summary>Posts line protocol with nanosecond timestamps, without retries; returns the status code.</summary>
     public async Task<int> WriteOnceAsync(string lines)
     {
         using var content = new StringContent(lines);
@@ -131,8 +131,7 @@ public sealed partial class ServerProcess : IAsyncDisposable
     }
 
     /// <summary>
-    /// Posts line protocol with timestamps in nanoseconds as clients do: what is refused for a while is sent again after the time the server asks for.
-    /// Returns the last status.
+    /// Posts line protocol with nanosecond timestamps, and retries after the delay in Retry-After, as clients do. Returns the last status code.
     /// </summary>
     public async Task<int> WriteAsync(string lines)
     {
@@ -150,7 +149,7 @@ public sealed partial class ServerProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Evaluates an expression; returns the result's JSON.</summary>
+    /// <summary>Runs an instant query; returns the <c>result</c> member of the response.</summary>
     public async Task<JsonElement> QueryAsync(string query, double timeSeconds)
     {
         string time = timeSeconds.ToString(CultureInfo.InvariantCulture);
@@ -159,30 +158,30 @@ public sealed partial class ServerProcess : IAsyncDisposable
         string text = await response.Content.ReadAsStringAsync();
         if (!response.IsSuccessStatusCode)
         {
-            throw new HttpRequestException($"The query is answered {response.StatusCode}: {text}");
+            throw new HttpRequestException($"The query failed with {response.StatusCode}: {text}");
         }
 
         return JsonDocument.Parse(text).RootElement.GetProperty("data").GetProperty("result");
     }
 
-    /// <summary>Evaluates an expression that gives one series or none; returns its value, NaN for none.</summary>
+    /// <summary>Runs an instant query that yields at most one series; returns its value, or NaN if there is none.</summary>
     public async Task<double> QueryNumberAsync(string query, double timeSeconds)
     {
         JsonElement result = await QueryAsync(query, timeSeconds);
         return result.GetArrayLength() == 0 ? double.NaN : double.Parse(result[0].GetProperty("value")[1].GetString()!, CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Ends the process at once, as kill -9 does.</summary>
+    /// <summary>Kills the process with SIGKILL, and waits for it to exit.</summary>
     public async Task KillAsync()
     {
         _process.Kill();
         await WaitForExitAsync();
     }
 
-    /// <summary>Asks the process to end, as kill does; completes when the signal is sent.</summary>
+    /// <summary>Sends SIGTERM; does not wait for the process to exit.</summary>
     public Task TerminateAsync() => OwnSystem.AskToEndAsync(_process);
 
-    /// <summary>Waits for the process's end, and until all it printed has been read; returns its exit code.</summary>
+    /// <summary>Waits until the process has exited and its output has been read; returns the exit code.</summary>
     public async Task<int> WaitForExitAsync()
     {
         await _process.WaitForExitAsync().WaitAsync(Eventually.Patience);

@@ -4,7 +4,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Testing.Reading;
 
-/// <summary>Walks over series, giving each one's samples in runs of a few, so that joining runs is tested too.</summary>
+/// <summary>Iterates over series, and returns their samples in short runs so that the joining of runs is tested too.</summary>
 internal sealed class InMemoryCursor(InMemorySeriesSource source, IReadOnlyList<InMemorySeries> series, TimeRange range)
     : ISeriesCursor, IColumnReader
 {
@@ -66,7 +66,7 @@ internal sealed class InMemoryCursor(InMemorySeriesSource source, IReadOnlyList<
     {
         for (int i = 0; i < _run.Count; i++)
         {
-            // Timestamps that the caller claims to have are left as they are, so that a wrong claim shows in the test's result.
+            // Leave the timestamps untouched if the caller claims to have them, so that a wrong claim fails the test.
             timestampsNs[i] = hasTimestamps ? timestampsNs[i] : _samples[_runStart + i].TimestampNs;
             values[i] = _samples[_runStart + i].Value!.Value;
         }

@@ -13,17 +13,17 @@ public sealed class InMemorySeries(LabelSet labels)
     /// <summary>Samples in time order.</summary>
     public IReadOnlyList<InMemorySample> Samples => [.. _samples.Values];
 
-    /// <summary>An id that series with equal timestamps may share; 0 for none.</summary>
+    /// <summary>An ID that series with identical timestamps may share; 0 for none.</summary>
     public ulong TimestampColumnId { get; set; }
 
     /// <summary>Adds or replaces a sample.</summary>
-    /// <param name="timestampNs">When.</param>
-    /// <param name="value">The float.</param>
-    /// <param name="startTimestampNs">When the counter began to count; 0 for unknown.</param>
+    /// <param name="timestampNs">The timestamp in nanoseconds.</param>
+    /// <param name="value">The float value.</param>
+    /// <param name="startTimestampNs">The counter's start timestamp; 0 if unknown.</param>
     public void Append(long timestampNs, double value, long startTimestampNs = 0) =>
         _samples[timestampNs] = new InMemorySample(timestampNs, value, startTimestampNs);
 
-    /// <summary>Adds or replaces a sample that is a native histogram.</summary>
+    /// <summary>Adds or replaces a native histogram sample.</summary>
     public void Append(long timestampNs, NativeHistogram histogram, long startTimestampNs = 0) =>
         _samples[timestampNs] = new InMemorySample(timestampNs, null, startTimestampNs) { Histogram = histogram };
 }

@@ -4,27 +4,25 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Testing.Reading;
 
-/// <summary>
-/// A series source that holds everything in sorted lists. Series come in label order. Cursors may be read by several threads once everything is added.
-/// </summary>
+/// <summary>An in-memory series source that returns series in label order. Once all samples are added, cursors may be read concurrently.</summary>
 public sealed class InMemorySeriesSource : ISeriesSource
 {
     private readonly SortedDictionary<LabelSet, InMemorySeries> _series = [];
     private int _openCursors;
 
-    /// <summary>Cursors opened and not yet disposed: a query must leave none.</summary>
+    /// <summary>The number of cursors not yet disposed; must be 0 after a query.</summary>
     public int OpenCursors => _openCursors;
 
-    /// <summary>Called before each series a cursor goes to.</summary>
+    /// <summary>Called each time a cursor advances to the next series.</summary>
     public Action BeforeEachSeries { get; set; } = static () => { };
 
-    /// <summary>How many series there are.</summary>
+    /// <summary>The number of series.</summary>
     public int Count => _series.Count;
 
     /// <summary>Every series, in label order.</summary>
     public IReadOnlyCollection<InMemorySeries> All => _series.Values;
 
-    /// <summary>The series with some labels, created when there is none.</summary>
+    /// <summary>Gets or creates the series with these labels.</summary>
     public InMemorySeries Series(LabelSet labels)
     {
         if (!_series.TryGetValue(labels, out InMemorySeries? series))
@@ -36,7 +34,7 @@ public sealed class InMemorySeriesSource : ISeriesSource
         return series;
     }
 
-    /// <summary>Adds samples at multiples of a step, from time 0 on.</summary>
+    /// <summary>Adds samples at multiples of a step, starting at time 0.</summary>
     public InMemorySeriesSource Add(LabelSet labels, long stepMs, params double[] values)
     {
         for (int i = 0; i < values.Length; i++)
@@ -50,10 +48,10 @@ public sealed class InMemorySeriesSource : ISeriesSource
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken) => Open([.. Matching(selection)], selection.Range);
 
     public IReadOnlyList<string> LabelNames(SeriesSelection selection, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("Queries do not ask for label names.");
+        throw new NotSupportedException("Queries do not list label names.");
 
     public IReadOnlyList<string> LabelValues(string labelName, SeriesSelection selection, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("Queries do not ask for label values.");
+        throw new NotSupportedException("Queries do not list label values.");
 
     internal ISeriesCursor Open(IReadOnlyList<InMemorySeries> series, TimeRange range)
     {

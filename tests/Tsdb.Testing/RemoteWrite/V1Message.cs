@@ -3,15 +3,15 @@ using Tsdb.Testing.RemoteWrite.V1;
 
 namespace Tsdb.Testing.RemoteWrite;
 
-/// <summary>Builds a message of remote write 1.0: series by series, each with its labels in the order given.</summary>
+/// <summary>Builds a remote write 1.0 message. Labels keep the given order.</summary>
 public sealed class V1Message
 {
     private readonly WriteRequest _request = new();
 
-    /// <summary>The message as an object, to add what the builder has no word for.</summary>
+    /// <summary>The underlying message, for fields that the builder does not cover.</summary>
     public WriteRequest Request => _request;
 
-    /// <summary>The message's bytes.</summary>
+    /// <summary>The serialized message.</summary>
     public byte[] Bytes => _request.ToByteArray();
 
     /// <summary>Adds a series with one sample.</summary>
@@ -27,7 +27,7 @@ public sealed class V1Message
         return this;
     }
 
-    /// <summary>Adds the metadata of a family.</summary>
+    /// <summary>Adds the metadata of a metric family.</summary>
     public V1Message Metadata(string family, MetricMetadata.Types.MetricType type, string help, string unit)
     {
         _request.Metadata.Add(new MetricMetadata { MetricFamilyName = family, Type = type, Help = help, Unit = unit });

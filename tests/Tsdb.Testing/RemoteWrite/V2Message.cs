@@ -3,18 +3,18 @@ using Tsdb.Testing.RemoteWrite.V2;
 
 namespace Tsdb.Testing.RemoteWrite;
 
-/// <summary>Builds a message of remote write 2.0: series by series, each with its labels in the order given; symbols are collected on the way.</summary>
+/// <summary>Builds a remote write 2.0 message and its symbol table. Labels keep the given order.</summary>
 public sealed class V2Message
 {
     private readonly Request _request = new() { Symbols = { "" } };
 
-    /// <summary>The message as an object, to add what the builder has no word for.</summary>
+    /// <summary>The underlying message, for fields that the builder does not cover.</summary>
     public Request Request => _request;
 
-    /// <summary>The message's bytes.</summary>
+    /// <summary>The serialized message.</summary>
     public byte[] Bytes => _request.ToByteArray();
 
-    /// <summary>The message with its series first, symbols behind, which protobuf allows.</summary>
+    /// <summary>The message serialized with the series before the symbols, which protobuf allows.</summary>
     public byte[] BytesWithSymbolsLast
     {
         get
@@ -45,14 +45,14 @@ public sealed class V2Message
         return this;
     }
 
-    /// <summary>Gives the series added last metadata.</summary>
+    /// <summary>Sets the metadata of the last added series.</summary>
     public V2Message Metadata(Metadata.Types.MetricType type, string help, string unit)
     {
         _request.Timeseries[^1].Metadata = new Metadata { Type = type, HelpRef = Symbol(help), UnitRef = Symbol(unit) };
         return this;
     }
 
-    /// <summary>The reference of a symbol, added if it is new.</summary>
+    /// <summary>Returns the reference of a symbol, and adds the symbol if it is new.</summary>
     public uint Symbol(string text)
     {
         int index = _request.Symbols.IndexOf(text);

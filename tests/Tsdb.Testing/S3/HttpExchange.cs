@@ -5,7 +5,7 @@ using System.Text;
 
 namespace Tsdb.Testing.S3;
 
-/// <summary>One request of HTTP/1.1, as it came over a connection, and the way back. Unlike a real server it can cut the connection at any point.</summary>
+/// <summary>One raw HTTP/1.1 request and its response. Unlike a real server, it can drop the connection at any point.</summary>
 internal sealed class HttpExchange
 {
     private readonly NetworkStream _stream;
@@ -21,10 +21,10 @@ internal sealed class HttpExchange
     /// <summary>The method.</summary>
     public string Method { get; }
 
-    /// <summary>Path and query as they came.</summary>
+    /// <summary>The path and query, not decoded.</summary>
     public string Target { get; }
 
-    /// <summary>The headers, whose names are compared without case.</summary>
+    /// <summary>The headers, with case-insensitive names.</summary>
     public IReadOnlyDictionary<string, string> Headers { get; }
 
     /// <summary>The whole body.</summary>
@@ -57,7 +57,7 @@ internal sealed class HttpExchange
         return exchange;
     }
 
-    /// <summary>Answers, or sends half of the answer and cuts the connection.</summary>
+    /// <summary>Sends the response, or half of its body and then closes the connection.</summary>
     public async Task AnswerAsync(HttpStatusCode status, byte[] body, bool isCut = false)
     {
         string length = status == HttpStatusCode.NoContent ? "" : $"Content-Length: {body.Length}\r\n";
@@ -69,7 +69,7 @@ internal sealed class HttpExchange
         }
     }
 
-    /// <summary>Cuts the connection without an answer.</summary>
+    /// <summary>Closes the connection without a response.</summary>
     public void Cut() => _stream.Socket.Close();
 
     private static async Task<string?> ReadLineAsync(NetworkStream stream)

@@ -8,19 +8,19 @@ using System.Text;
 namespace Tsdb.Testing.S3;
 
 /// <summary>
-/// S3-compatible storage in this process, with one bucket, as far as backups need it: put, get, list and delete of whole objects. It checks the signature
-/// and the payload hash of every request, requires Content-MD5 as a bucket with Object Lock does, and cuts connections on demand. It also serves the STS
-/// actions that issue temporary credentials. Safe for concurrent use.
+/// An in-process S3-compatible server with one bucket and the operations that backups need: put, get, list and delete of whole objects. It verifies the
+/// signature and payload hash of every request, requires Content-MD5 like a bucket with Object Lock, and drops connections on demand. It also serves the STS
+/// actions that issue temporary credentials. Thread-safe.
 /// </summary>
 public sealed class S3Server : IDisposable
 {
-    /// <summary>The one bucket.</summary>
+    /// <summary>The name of the bucket.</summary>
     public const string Bucket = "backups";
 
-    /// <summary>The access key that is known.</summary>
+    /// <summary>The accepted access key.</summary>
     public const string AccessKey = "AKTEST";
 
-    /// <summary>Its secret key.</summary>
+    /// <summary>The secret key of <see cref="AccessKey"/>.</summary>
     public const string SecretKey = "secret/of+tests";
 
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -43,7 +43,7 @@ public sealed class S3Server : IDisposable
     /// <summary>The objects by key.</summary>
     public ConcurrentDictionary<string, byte[]> Objects { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The requests that were carried out and answered, as method and key.</summary>
+    /// <summary>The method and key of each request that was executed and responded to.</summary>
     public ConcurrentQueue<(string Method, string Key)> Requests { get; } = new();
 
     /// <summary>The region that signatures must name; null for any.</summary>
@@ -52,18 +52,18 @@ public sealed class S3Server : IDisposable
     /// <summary>The token service at the same address.</summary>
     public SecurityTokenService Sts { get; } = new();
 
-    /// <summary>Most keys of an answer to a listing; the next ones are asked for.</summary>
+    /// <summary>The maximum number of keys in one page of a listing.</summary>
     public int PageSize { get; set; } = 1000;
 
-    /// <summary>The server's clock, by which objects say when they were written. It stands still until it is set.</summary>
+    /// <summary>The time used as LastModified of new objects. It does not advance by itself.</summary>
     public DateTimeOffset Now { get; set; } = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     /// <summary>
-    /// Says of a request, given its method and key, whether its connection is cut half way: before a put counts, or in the middle of what is got.
+    /// Given a request's method and key, returns true to drop its connection: before a PUT takes effect, or halfway through the response to a GET.
     /// </summary>
     public Func<string, string, bool> Cuts { get; set; } = (_, _) => false;
 
-    /// <summary>Says of a request, given its method and key, whether it is never answered, while its connection stays open.</summary>
+    /// <summary>Given a request's method and key, returns true to never respond while keeping the connection open.</summary>
     public Func<string, string, bool> Silences { get; set; } = (_, _) => false;
 
     /// <inheritdoc/>
@@ -86,13 +86,13 @@ public sealed class S3Server : IDisposable
             while (true)
             {
                 TcpClient connection = await _listener.AcceptTcpClientAsync();
-                connection.NoDelay = true; // an answer is written in two pieces, and the second must not wait for the client
+                connection.NoDelay = true; // a response is sent in two writes, and the second must not wait for an ACK
                 _connections[connection] = Task.Run(() => ServeAsync(connection));
             }
         }
         catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
         {
-            // The server stops.
+            // The server is stopping.
         }
     }
 
@@ -118,7 +118,7 @@ public sealed class S3Server : IDisposable
         bool isCut = Cuts(exchange.Method, key);
         if (Silences(exchange.Method, key))
         {
-            return; // the next request over this connection never comes
+            return; // the client keeps waiting on the open connection
         }
 
         S3Signature signature = exchange.Headers.GetValueOrDefault("x-amz-security-token") == SecurityTokenService.SessionToken
@@ -201,10 +201,10 @@ public sealed class S3Server : IDisposable
             + $"{next}{string.Concat(contents)}</ListBucketResult>";
     }
 
-#pragma warning disable CA5351 // S3 prescribes it
+#pragma warning disable CA5351 // required by S3
     private static string Md5Of(byte[] body) => Convert.ToBase64String(MD5.HashData(body));
 #pragma warning restore CA5351
 
     private static Task RefuseAsync(HttpExchange exchange, HttpStatusCode status, string code) =>
-        exchange.AnswerAsync(status, Encoding.UTF8.GetBytes($"<Error><Code>{code}</Code><Message>The test server says {code}.</Message></Error>"));
+        exchange.AnswerAsync(status, Encoding.UTF8.GetBytes($"<Error><Code>{code}</Code><Message>Test server error: {code}.</Message></Error>"));
 }

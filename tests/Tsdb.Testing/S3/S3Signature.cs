@@ -4,17 +4,17 @@ using System.Text;
 
 namespace Tsdb.Testing.S3;
 
-/// <summary>Checks the signature of a request to S3 (AWS Signature Version 4), made anew from what arrived.</summary>
+/// <summary>Verifies the AWS Signature Version 4 of an S3 request by recomputing it from the received request.</summary>
 /// <remarks>Source: the documentation of Amazon S3, "Authenticating Requests: Using the Authorization Header".</remarks>
-/// <param name="accessKey">Who may ask.</param>
-/// <param name="secretKey">The key both sides know.</param>
+/// <param name="accessKey">The accepted access key.</param>
+/// <param name="secretKey">Its secret key.</param>
 internal sealed class S3Signature(string accessKey, string secretKey)
 {
     private const string Algorithm = "AWS4-HMAC-SHA256";
 
     private static readonly TimeSpan MaxSkew = TimeSpan.FromMinutes(15);
 
-    /// <summary>Returns the code of what is wrong with a request, or null.</summary>
+    /// <summary>Returns the S3 error code for an invalid request, or null.</summary>
     public string? FindFault(HttpExchange request, DateTimeOffset now, string? region)
     {
         string authorization = request.Headers.GetValueOrDefault("Authorization", "").Split(Algorithm + " ", 2)[^1];

@@ -6,7 +6,7 @@ using System.Web;
 
 namespace Tsdb.Testing.S3;
 
-/// <summary>The actions AssumeRole and AssumeRoleWithWebIdentity of AWS STS, for one role. Safe for concurrent use.</summary>
+/// <summary>Implements the AWS STS actions AssumeRole and AssumeRoleWithWebIdentity for one role. Thread-safe.</summary>
 public sealed class SecurityTokenService
 {
     /// <summary>The role that can be assumed.</summary>

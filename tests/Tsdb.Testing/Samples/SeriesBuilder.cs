@@ -3,20 +3,20 @@ using Tsdb.Model.Samples;
 
 namespace Tsdb.Testing.Samples;
 
-/// <summary>Describes a series step by step; immutable, each step returns another builder.</summary>
+/// <summary>An immutable builder of a test series; each method returns a new builder.</summary>
 public sealed record SeriesBuilder(LabelSet Labels)
 {
     private long StartNs { get; init; } = 1_700_000_000_000_000_000;
 
     private TimeSpan Step { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The first sample's timestamp in nanoseconds.</summary>
+    /// <summary>Sets the timestamp of the first sample, in nanoseconds.</summary>
     public SeriesBuilder From(long startNs) => this with { StartNs = startNs };
 
-    /// <summary>The time between samples.</summary>
+    /// <summary>Sets the interval between samples.</summary>
     public SeriesBuilder Every(TimeSpan step) => this with { Step = step };
 
-    /// <summary>The series with these values, one a step.</summary>
+    /// <summary>Builds the series with these values, one per step.</summary>
     public TestSeries Values(params ReadOnlySpan<double> values)
     {
         var samples = new Sample[values.Length];

@@ -1,6 +1,6 @@
 namespace Tsdb.Testing.Samples;
 
-/// <summary>Chooses between the short form of a randomized or exhaustive test, which every run has, and the long one of <c>TSDB_LONG=1</c>.</summary>
+/// <summary>Chooses between the default short form of a randomized or exhaustive test and the long form (<c>TSDB_LONG=1</c>).</summary>
 public static class TestSize
 {
     /// <summary>Returns the number of seeds, rounds or items for this run.</summary>

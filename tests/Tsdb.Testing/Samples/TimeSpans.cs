@@ -1,6 +1,6 @@
 namespace Tsdb.Testing.Samples;
 
-/// <summary>Spans of time as tests write them: <c>10.Seconds()</c>.</summary>
+/// <summary>Shorthand for <see cref="TimeSpan"/> values: <c>10.Seconds()</c>.</summary>
 public static class TimeSpans
 {
     /// <summary>A number of milliseconds.</summary>

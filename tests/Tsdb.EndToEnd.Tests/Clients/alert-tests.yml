@@ -1,4 +1,4 @@
-# For promtool test rules: twenty minutes of each trouble raise its alert, and no other.
+# For promtool test rules: 20 minutes of each failure must fire its alert, and no other.
 rule_files: [../../../tools/monitoring/alerts.yml]
 tests:
   - input_series:
