@@ -88,7 +88,7 @@ public sealed class ClusterOtlpTests
     {
         byte[] envelope = [0, 0, 0, 0, 0, .. message];
         BinaryPrimitives.WriteInt32BigEndian(envelope.AsSpan(1), message.Length);
-        string address = Regex.Match(_bed.Servers[server].Output, "over gRPC on (http://[0-9.:]+)").Groups[1].Value;
+        string address = Regex.Match(_bed.Servers[server].Output, "OTLP/gRPC metrics on (http://[0-9.:]+)").Groups[1].Value;
         using var client = new HttpClient();
         using var request = new HttpRequestMessage(HttpMethod.Post, address + GrpcPath)
         {

@@ -79,7 +79,7 @@ public sealed class CrashTests
                 await writer.CheckAsync(server);
             }
 
-            wasUsedAgain = server.Output.Contains("of the file's former use as segment", StringComparison.Ordinal);
+            wasUsedAgain = server.Output.Contains("left by its former use as segment", StringComparison.Ordinal);
             for (int request = 0; request < 1000 && !IsNewestSegmentUsedAgain(); request++)
             {
                 await writer.WriteAsync(server, requests: 1);
@@ -116,14 +116,14 @@ public sealed class CrashTests
         }
 
         Assert.That(await again.WriteAsync("after value=1 1000000000"), Is.EqualTo(204));
-        Assert.That(again.Output, Does.Contain("cut off").Or.Contain("is damaged from byte"), "The loss must be logged.");
+        Assert.That(again.Output, Does.Contain("; truncating ").Or.Contain("is corrupt from byte"), "The loss must be logged.");
     }
 
     // Restarts the server after a kill. A kill is not corruption, so the server must not report any.
     private async Task<ServerProcess> StartCleanAsync()
     {
         ServerProcess server = await ServerProcess.StartAsync(_folder["data"], [.. SmallMemtables, .. CrashLoad.Arguments]);
-        Assert.That(server.Output, Does.Not.Contain("is damaged").And.Not.Contain("is gone"));
+        Assert.That(server.Output, Does.Not.Contain("is corrupt").And.Not.Contain("is missing"));
         return server;
     }
 

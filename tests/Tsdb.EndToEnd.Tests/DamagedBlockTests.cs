@@ -24,8 +24,9 @@ public sealed class DamagedBlockTests
         await using ServerProcess server = await ServerProcess.StartAsync(_folder["data"]);
         JsonElement answer = await GetAsync(server, "/api/v1/query?query=count_over_time(kept[1m])&time=10");
         Assert.That(answer.GetProperty("data").GetProperty("result").GetArrayLength(), Is.EqualTo(3));
-        Assert.That(answer.GetProperty("warnings")[0].GetString(), Does.Match("^samples are missing: up to 5 of kept{i=\"0\"} from .* is damaged$"));
-        Assert.That(server.Output, Does.Contain($"{Path.Combine(block, "chunks.dat")} is damaged at byte "));
+        Assert.That(
+            answer.GetProperty("warnings")[0].GetString(), Does.Match("^samples are missing: up to 5 samples of kept{i=\"0\"} from .* is corrupt$"));
+        Assert.That(server.Output, Does.Contain($"{Path.Combine(block, "chunks.dat")} is corrupt at byte "));
         Assert.That(
             await server.Client.GetStringAsync("/metrics"), Does.Match($"(?m)^storage_damaged_samples{{.*block=\"{Path.GetFileName(block)}\".*}} 5$"));
 
@@ -51,7 +52,7 @@ public sealed class DamagedBlockTests
 
         await using ServerProcess again = await ServerProcess.StartAsync(_folder["data"]);
         Assert.That(await again.QueryNumberAsync("sum(count_over_time(kept[1m]))", 10), Is.EqualTo(15));
-        Assert.That(again.Output, Does.Contain($"{tombstones} is damaged at byte 16"));
+        Assert.That(again.Output, Does.Contain($"{tombstones} is corrupt at byte 16"));
         Assert.That(await again.Client.GetStringAsync("/metrics"), Does.Match("(?m)^storage_tombstone_repairs(_total)?({.*})? 1( |$)"));
     }
 

@@ -10,16 +10,16 @@ public sealed class DamagedLogTests
 
     private static readonly TestCaseData[] Damages =
     [
-        Damage("TruncatedLastRecord", bytes => bytes[..^10], Requests - 1, "ends in an unfinished write at byte ", "wal_torn_bytes"),
-        Damage("FlippedBitInTheLastRecord", bytes => Flip(bytes, bytes.Length - 3), Requests - 1, "ends in an unfinished write at byte ", "wal_torn_bytes"),
+        Damage("TruncatedLastRecord", bytes => bytes[..^10], Requests - 1, "ends in an incomplete write at byte ", "wal_torn_bytes"),
+        Damage("FlippedBitInTheLastRecord", bytes => Flip(bytes, bytes.Length - 3), Requests - 1, "ends in an incomplete write at byte ", "wal_torn_bytes"),
         Damage(
             "RecordOfFourGigabytes",
             bytes => [.. bytes, .. Enumerable.Repeat((byte)0xFF, 64)],
             Requests,
-            "ends in an unfinished write at byte ",
+            "ends in an incomplete write at byte ",
             "wal_torn_bytes"),
-        Damage("FlippedBitInTheMiddle", bytes => Flip(bytes, bytes.Length / 2), Requests - 1, " is damaged from byte ", "wal_quarantined_ranges"),
-        Damage("FlippedBitInTheHeader", bytes => Flip(bytes, 20), Requests, " is damaged from byte 0 to 64", "wal_quarantined_ranges"),
+        Damage("FlippedBitInTheMiddle", bytes => Flip(bytes, bytes.Length / 2), Requests - 1, " is corrupt from byte ", "wal_quarantined_ranges"),
+        Damage("FlippedBitInTheHeader", bytes => Flip(bytes, 20), Requests, " is corrupt from byte 0 to 64", "wal_quarantined_ranges"),
     ];
 
     private TemporaryDirectory _folder = null!;
@@ -50,7 +50,7 @@ public sealed class DamagedLogTests
         File.WriteAllBytes(segment, [.. Written(segment), .. new byte[4096]]);
 
         await using ServerProcess server = await ServerProcess.StartAsync(_folder["data"], "--storage-shard-count", "1");
-        Assert.That(server.Output, Does.Contain($"{segment} was not closed: its records end at byte "));
+        Assert.That(server.Output, Does.Contain($"{segment} was not closed cleanly: its records end at byte "));
         Assert.That(await server.QueryNumberAsync("count(count_over_time(kept[1m]))", Requests), Is.EqualTo(Requests));
     }
 
@@ -62,7 +62,7 @@ public sealed class DamagedLogTests
 
         await using ServerProcess server = await ServerProcess.StartAsync(_folder["data"], "--storage-shard-count", "1");
         Assert.That(await server.QueryNumberAsync("count(count_over_time(kept[1m]))", Requests), Is.EqualTo(Requests));
-        Assert.That(server.Output, Does.Not.Contain("damaged"));
+        Assert.That(server.Output, Does.Not.Contain("corrupt"));
     }
 
     private static TestCaseData Damage(string name, Func<byte[], byte[]> damage, int left, string sentence, string metric) =>

@@ -22,6 +22,6 @@ public sealed class FileLockingSwitchTests
         await using ServerProcess first = await ServerProcess.StartAsync(folder["data"]);
         (int exitCode, string output) = await ServerProcess.RunAsync("--data-dir", folder["data"], "--listen", "http://127.0.0.1:0");
         Assert.That(exitCode, Is.EqualTo(1));
-        Assert.That(output, Does.EndWith($"The data folder {folder["data"]} is in use by another process."));
+        Assert.That(output, Does.EndWith($"The data directory {folder["data"]} is in use by another process."));
     }
 }

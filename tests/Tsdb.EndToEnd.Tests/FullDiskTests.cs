@@ -29,7 +29,7 @@ public sealed class FullDiskTests
         {
             await writer.WriteAsync(server, requests: 20);
             disk.Fill();
-            await writer.WriteUntilRefusedAsync(server, "is full: writes are refused until there is space");
+            await writer.WriteUntilRefusedAsync(server, "is full: writes are rejected until space is freed");
             await writer.CheckAsync(server);
 
             disk.Free();
@@ -61,7 +61,7 @@ public sealed class FullDiskTests
             await writer.WriteAsync(server, requests: 20);
             await PostAsync(server, "compact");
             disk.Fill();
-            await writer.WriteUntilRefusedAsync(server, "is full: writes are refused until there is space");
+            await writer.WriteUntilRefusedAsync(server, "is full: writes are rejected until space is freed");
 
             await PostAsync(server, "delete_series?match[]={__name__=~\".%2B\"}");
             Assert.That(await server.Client.GetStringAsync("/api/v1/labels"), Does.Contain("\"data\":[]"));
@@ -91,7 +91,7 @@ public sealed class FullDiskTests
             // Replace the blocks directory with a file, so that every flush fails and is retried.
             Directory.Delete(blocks);
             await File.WriteAllTextAsync(blocks, "");
-            await writer.WriteUntilRefusedAsync(server, "Writes come faster than the disk takes them: 2 memtables of this shard wait to be flushed");
+            await writer.WriteUntilRefusedAsync(server, "The write rate exceeds the disk's throughput: 2 memtables of this shard are waiting to be flushed");
             await writer.CheckAsync(server);
 
             File.Delete(blocks);

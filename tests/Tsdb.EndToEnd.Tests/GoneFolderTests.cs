@@ -22,12 +22,12 @@ public sealed class GoneFolderTests
         using (HttpResponseMessage ready = await server.Client.GetAsync("/-/ready"))
         {
             Assert.That(ready.StatusCode, Is.EqualTo(HttpStatusCode.ServiceUnavailable));
-            Assert.That(await ready.Content.ReadAsStringAsync(), Does.StartWith($"{folder["data"]} is not in its place any more"));
+            Assert.That(await ready.Content.ReadAsStringAsync(), Does.StartWith($"{folder["data"]} was deleted, moved, replaced or hidden by a mount"));
         }
 
         Directory.Move(folder["elsewhere"], folder["data"]);
         await Eventually.HoldsAsync(
-            async () => await server.WriteOnceAsync("up value=3 3000000000") == 204, Eventually.Patience, () => $"Writes are still refused: {server.Output}");
+            async () => await server.WriteOnceAsync("up value=3 3000000000") == 204, Eventually.Patience, () => $"Writes are still rejected: {server.Output}");
 
         Directory.Move(folder["data"], folder["elsewhere"]);
         Directory.CreateDirectory(folder["data"]);

@@ -96,7 +96,7 @@ public sealed class PackageTests
         Assert.That(await RunAsync(PrintedCommands.Blocks("README.md", "csharp").Single()), Is.EqualTo("{} 50"));
         Assert.That(await RunAsync(PrintedCommands.Blocks(LibraryPage, "csharp").Single()), Does.Contain("{host=\"a\"} 12.5").And.Not.Contain("warning"));
         string sample = await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "tools", "EmbeddedSample", "Program.cs"));
-        Assert.That(await RunAsync(sample), Does.Contain("avg(cpu_usage)  =>  {} 50").And.Contain("303 samples in all").And.Not.Contain("warning"));
+        Assert.That(await RunAsync(sample), Does.Contain("avg(cpu_usage)  =>  {} 50").And.Contain("303 samples in total").And.Not.Contain("warning"));
 
         async Task<string> RunAsync(string program)
         {

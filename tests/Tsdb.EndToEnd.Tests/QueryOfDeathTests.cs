@@ -79,7 +79,7 @@ public sealed class QueryOfDeathTests
         }
 
         await using ServerProcess server = await ServerProcess.StartAsync(folder["data"]);
-        Assert.That(server.Output, Does.Contain("this query was running").And.Contain(LongQuery));
+        Assert.That(server.Output, Does.Contain("was running when the server shut down uncleanly").And.Contain(LongQuery));
     }
 
     [Test]

@@ -27,7 +27,7 @@ public sealed class StartAndStopTests
     }
 
     [TestCase("--query-log-file", "Query:LogFile")]
-    [TestCase("--data-dir", "cannot be created")]
+    [TestCase("--data-dir", "Cannot create the data directory")]
     public async Task Start_PathThatCannotBeUsed_ExitsWithASentenceThatNamesTheOption(string option, string expected)
     {
         await File.WriteAllTextAsync(_folder["file"], "");

@@ -20,7 +20,7 @@ public sealed class TelemetryTests
         const string query = """ingest_samples_written_total{job="tsdb", instance="watched"} == 3""";
         await Eventually.HoldsAsync(
             async () => (await receiver.QueryAsync(query, DateTimeOffset.UtcNow.ToUnixTimeSeconds())).GetArrayLength() == 1
-                && sender.Output.Contains("Telemetry does not arrive", StringComparison.Ordinal), // the receiver accepts neither traces nor logs
+                && sender.Output.Contains("Telemetry export failed", StringComparison.Ordinal), // the receiver accepts neither traces nor logs
             Eventually.Patience,
             () => sender.Output);
         Assert.That(OwnSystem.LoadedFiles(sender.Id), Is.SupersetOf(Exporting)); // proves that the check below can detect them

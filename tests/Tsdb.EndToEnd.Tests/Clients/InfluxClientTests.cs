@@ -28,7 +28,7 @@ public sealed class InfluxClientTests
         (int exitCode, string output) = await RunAsync("-import", "-path", _folder["import.txt"], "-precision", "ns");
 
         Assert.That((exitCode, output), Is.EqualTo((1, output)), "The client counts a partial write as a failure.");
-        Assert.That(output, Does.Contain("partial write: 1 of 4 lines refused, 4 samples written; line 5: "));
+        Assert.That(output, Does.Contain("partial write: 1 of 4 lines rejected, 4 samples written; line 5: "));
         Assert.That(await SharedServer.Server.QueryNumberAsync("count({__name__=~\"imported.*\"})", 1_700_000_002), Is.EqualTo(4));
         Assert.That(await SharedServer.Server.QueryNumberAsync("sum(imported)", 1_700_000_002), Is.EqualTo(6.5));
     }
@@ -47,7 +47,7 @@ public sealed class InfluxClientTests
     public async Task Insert_BadLine_ShowsTheReason()
     {
         (_, string output) = await RunAsync("-database", "probe", "-execute", "INSERT inserted value=");
-        Assert.That(output, Does.Contain("unable to parse: 1 of 1 lines refused; line 1: a field value must be"));
+        Assert.That(output, Does.Contain("unable to parse: 1 of 1 lines rejected; line 1: a field value must be"));
     }
 
     [Test]

@@ -57,7 +57,7 @@ public sealed class OpenTelemetryTests
     {
         bool hasPort = false;
         await Eventually.HoldsAsync(
-            () => Task.FromResult((hasPort = Says($"metrics are taken over {protocol} ")) || Says($"metrics are not taken over {protocol}")),
+            () => Task.FromResult((hasPort = Says($"Listening for OTLP/{protocol} metrics")) || Says($"OTLP/{protocol} receiver disabled")),
             Eventually.Patience,
             () => _server.Output);
         if (!hasPort)

@@ -32,13 +32,13 @@ internal sealed class MemoryOpening : IDisposable
         Exclusive,
     }
 
-    /// <summary>The file.</summary>
+    /// <summary>The file that this handle refers to.</summary>
     public MemoryFile File { get; }
 
     /// <summary>The directory of the entry that the file was opened through; null once the entry is deleted.</summary>
     public MemoryDirectory? Directory { get; set; }
 
-    /// <summary>What the file was opened for.</summary>
+    /// <summary>The access mode that the file was opened with.</summary>
     public Use Kind { get; }
 
     /// <summary>Creates a mapping of the file, which may outlive this handle.</summary>

@@ -18,7 +18,7 @@ internal sealed class HttpExchange
         Headers = headers;
     }
 
-    /// <summary>The method.</summary>
+    /// <summary>The HTTP method, such as GET.</summary>
     public string Method { get; }
 
     /// <summary>The path and query, not decoded.</summary>
@@ -27,7 +27,7 @@ internal sealed class HttpExchange
     /// <summary>The headers, with case-insensitive names.</summary>
     public IReadOnlyDictionary<string, string> Headers { get; }
 
-    /// <summary>The whole body.</summary>
+    /// <summary>The complete request body.</summary>
     public byte[] Body { get; private set; } = [];
 
     /// <summary>Reads the next request; null when the client has closed the connection.</summary>
