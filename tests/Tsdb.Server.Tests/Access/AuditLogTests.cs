@@ -11,13 +11,13 @@ public sealed class AuditLogTests
     {
         using var log = new ListLoggerFactory();
         await using RunningServer server = await RunningServer.StartLoggedAsync(log);
-        using HttpResponseMessage first = await server.Client.PostAsync("/api/v1/admin/tokens?name=boss&allow=read,write,admin", null);
+        using HttpResponseMessage first = await server.Client.PostAsync("/api/v1/admin/tokens?name=root&allow=read,write,admin", null);
         Assert.That(first.IsSuccessStatusCode, Is.True);
 
         using HttpResponseMessage response = await server.Client.PostAsync("/api/v1/admin/tsdb/delete_series?match[]=up", null);
 
         Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.Unauthorized));
-        Assert.That(log.Logger.Messages.Select(message => message.Message), Has.Some.Contains("delete_series match[]=up: refused"));
+        Assert.That(log.Logger.Messages.Select(message => message.Message), Has.Some.Contains("delete_series match[]=up: rejected"));
     }
 
     [Test]
@@ -26,12 +26,12 @@ public sealed class AuditLogTests
         using var log = new ListLoggerFactory();
         await using RunningServer server = await RunningServer.StartLoggedAsync(log);
         await server.PostFormAsync("/api/v1/admin/tenants", ("name", "shop"));
-        string secret = (await server.PostFormAsync("/api/v1/admin/tokens", ("name", "boss"), ("allow", "admin"))).Data.GetProperty("secret").GetString()!;
+        string secret = (await server.PostFormAsync("/api/v1/admin/tokens", ("name", "root"), ("allow", "admin"))).Data.GetProperty("secret").GetString()!;
 
         await server.PostFormAsync($"/api/v1/admin/tsdb/delete_series?tenant=shop&p={secret}", ("match[]", "up"));
 
         Assert.That(
             log.Logger.Messages.Select(message => message.Message),
-            Has.Some.EqualTo("Token boss for the tenant shop at 127.0.0.1: POST /api/v1/admin/tsdb/delete_series tenant=shop match[]=up: 204"));
+            Has.Some.EqualTo("Token root for tenant shop at 127.0.0.1: POST /api/v1/admin/tsdb/delete_series tenant=shop match[]=up: 204"));
     }
 }

@@ -7,7 +7,7 @@ namespace Tsdb.Server.Tests.Access;
 /// <summary>Only a local client can create the first token.</summary>
 public sealed class FirstTokenTests
 {
-    private const string Create = "/api/v1/admin/tokens?name=boss&allow=read,write,admin";
+    private const string Create = "/api/v1/admin/tokens?name=root&allow=read,write,admin";
 
     private static readonly (string Name, string Value)[] SignsOfAProxy =
     [

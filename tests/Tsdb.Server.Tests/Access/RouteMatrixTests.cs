@@ -20,7 +20,7 @@ public sealed partial class RouteMatrixTests
         await bed.SendAsync(revoked, "GET /api/v1/labels");
         await bed.AdministerAsync("DELETE /api/v1/admin/tokens?name=revoked");
         string?[] unknown = [null, "tsdb_wrong", revoked, await bed.TokenAsync("expired", "read,write,admin", "expires=1ms")];
-        var known = new List<(string Right, string Tenant, string Secret)>();
+        var known = new List<(string Permission, string Tenant, string Secret)>();
         foreach (string right in (string[])["read", "write", "admin"])
         {
             foreach (string tenant in (string[])["other", "default", "*"])

@@ -7,7 +7,7 @@ namespace Tsdb.Server.Tests.Access;
 public sealed class RouteRightsTests
 {
     /// <summary>Lists every method and path of a server, with the permission that it requires.</summary>
-    internal static IEnumerable<(string Method, string Path, string Right, RouteScope Scope)> Of(RunningServer server) =>
+    internal static IEnumerable<(string Method, string Path, string Permission, RouteScope Scope)> Of(RunningServer server) =>
         from endpoint in server.Endpoints
         let path = "/" + endpoint.RoutePattern.RawText!.TrimStart('/')
         from method in endpoint.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? ["GET"]
@@ -41,7 +41,8 @@ public sealed class RouteRightsTests
     public async Task EveryRoute_NeedsTheRightThatIsListedHere()
     {
         await using RunningServer server = await RunningServer.StartAsync();
-        IEnumerable<string> others = from route in Of(server) where route.Right != "read" select $"{route.Method} {route.Path} {route.Right}".TrimEnd();
+        IEnumerable<string> others =
+            from route in Of(server) where route.Permission != "read" select $"{route.Method} {route.Path} {route.Permission}".TrimEnd();
         string listed = string.Join('\n', others);
         Assert.That(listed, Is.EqualTo("""
             GET /-/healthy
@@ -106,7 +107,7 @@ public sealed class RouteRightsTests
         IEnumerable<string> ofTenants =
             from route in Of(server)
             where route.Scope != RouteScope.Server
-            where route.Right == "admin" || route.Path == "/metrics" || route.Path.Contains("/status/", StringComparison.Ordinal)
+            where route.Permission == "admin" || route.Path == "/metrics" || route.Path.Contains("/status/", StringComparison.Ordinal)
             select route.Path.Split('/')[^1];
 
         Assert.That(ofTenants.Distinct(), Is.EquivalentTo(["queries", "delete_series", "delete", "access", "active_queries", "buildinfo", "tenant", "tsdb"]));

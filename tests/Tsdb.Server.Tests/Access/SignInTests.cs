@@ -143,7 +143,7 @@ public sealed class SignInTests
         await using RunningServer refused = await StartServerAsync("wrong");
         await using RunningServer alone = await StartServerAsync("right");
 
-        Assert.That((await Answer.OfAsync(await OpenAsync(refused, "/login"))).Text, Does.Contain("Signing in failed").And.Contain("invalid_client"));
+        Assert.That((await Answer.OfAsync(await OpenAsync(refused, "/login"))).Text, Does.Contain("Sign-in failed").And.Contain("invalid_client"));
         await _provider.DisposeAsync();
         Assert.That((await Answer.OfAsync(await OpenAsync(alone, "/"))).Status, Is.EqualTo(503));
     }

@@ -16,7 +16,7 @@ public sealed class TokenTests
     {
         _server = await RunningServer.StartAsync();
         _client = new HttpClient(new HttpClientHandler { AllowAutoRedirect = false }) { BaseAddress = _server.Client.BaseAddress };
-        _admin = await CreateAsync("boss", "read,write,admin", token: null);
+        _admin = await CreateAsync("root", "read,write,admin", token: null);
     }
 
     [TearDown]
@@ -44,7 +44,7 @@ public sealed class TokenTests
         Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/labels", new("Token", secret)), Is.EqualTo(200));
         Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/labels", new("Basic", basic)), Is.EqualTo(200));
         Assert.That(await AskAsync(HttpMethod.Get, $"/api/v1/labels?u=anyone&p={secret}", null), Is.EqualTo(200));
-        Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/labels", null), Is.EqualTo(401), "the same header as before");
+        Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/labels", null), Is.EqualTo(401), "the previous request also had no Authorization header");
         Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret + "x")), Is.EqualTo(401));
     }
 
@@ -56,7 +56,7 @@ public sealed class TokenTests
         Assert.That(await AskAsync(HttpMethod.Delete, $"{Tokens}?name=old", Bearer(_admin)), Is.EqualTo(204));
 
         Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret)), Is.EqualTo(401));
-        Assert.That(await AskAsync(HttpMethod.Delete, $"{Tokens}?name=boss", Bearer(_admin)), Is.EqualTo(409));
+        Assert.That(await AskAsync(HttpMethod.Delete, $"{Tokens}?name=root", Bearer(_admin)), Is.EqualTo(409));
     }
 
     [Test]
@@ -78,7 +78,7 @@ public sealed class TokenTests
         Answer query = await SendAsync(HttpMethod.Get, "/api/v1/query?query=1", null);
 
         Assert.That(write.Status, Is.EqualTo(403));
-        Assert.That(write.Json.GetProperty("message").GetString(), Is.EqualTo("The token reader does not allow this: it needs write."));
+        Assert.That(write.Json.GetProperty("message").GetString(), Is.EqualTo("Permission denied for token reader: it requires the write permission."));
         Assert.That(query.Json.GetProperty("status").GetString(), Is.EqualTo("error"));
         Assert.That(query.Headers.WwwAuthenticate.ToString(), Does.StartWith("Basic"));
     }
@@ -91,7 +91,7 @@ public sealed class TokenTests
         await Eventually.HoldsAsync(
             async () => await AskAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret)) != 200, Eventually.Patience, () => "not expired");
 
-        Assert.That((await SendAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret))).Text, Does.Contain("has expired"));
+        Assert.That((await SendAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret))).Text, Does.Contain("Token brief expired at"));
     }
 
     private static AuthenticationHeaderValue Bearer(string secret) => new("Bearer", secret);

@@ -66,7 +66,7 @@ public sealed class RetryMatrixTests
             return answer.Text;
         })];
         Assert.That(answers.Distinct().Count(), Is.EqualTo(1));
-        Assert.That(answers[0], Does.Contain("partial write: 1 of 3 lines refused, 2 samples written; line 2: "));
+        Assert.That(answers[0], Does.Contain("partial write: 1 of 3 lines rejected, 2 samples written; line 2: "));
         Answer values = await _server.GetAsync($"/api/v1/query?query={metric}[1m]&time=10");
         Assert.That(values.Result, Does.Contain("""[[1,"1"],[2,"2"]]"""));
     }

@@ -93,7 +93,7 @@ public sealed class ForwardingTests
         await Eventually.HoldsAsync(() => Task.FromResult(HasRead(_primary, 1 << 19)), Eventually.Patience, () => "The body is not streamed.");
 
         Promote(_replica);
-        await Eventually.HoldsAsync(() => Task.FromResult(!HasRead(_primary, 1)), Eventually.Patience, () => "The call is not cancelled.");
+        await Eventually.HoldsAsync(() => Task.FromResult(!HasRead(_primary, 1)), Eventually.Patience, () => "The call is not canceled.");
         await body.Writer.WriteAsync(end);
         await body.Writer.CompleteAsync();
 
@@ -115,7 +115,7 @@ public sealed class ForwardingTests
         await leaving.CancelAsync();
         await writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-        await Eventually.HoldsAsync(() => Task.FromResult(!HasRead(_primary, 1)), Eventually.Patience, () => "The call is not cancelled.");
+        await Eventually.HoldsAsync(() => Task.FromResult(!HasRead(_primary, 1)), Eventually.Patience, () => "The call is not canceled.");
         Assert.That(await _primary.TimestampsAsync("truncated"), Is.Empty);
     }
 

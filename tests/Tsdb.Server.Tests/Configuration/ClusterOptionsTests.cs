@@ -36,8 +36,8 @@ public sealed class ClusterOptionsTests
         () => SettingTests.Read([.. key == "Follow" ? [Listening] : Array.Empty<(string, string)>(), (key, text)]),
         Throws.TypeOf<SettingException>().With.Message.Contains($"\"{text}\"").And.Message.Contains("must be"));
 
-    [TestCase("Follow", "first:9202", "--follow needs --cluster-listen")]
-    [TestCase("Cluster:Token", "0123", "--cluster-token needs the node that the token is from")]
+    [TestCase("Follow", "first:9202", "--follow requires --cluster-listen")]
+    [TestCase("Cluster:Token", "0123", "--cluster-token requires the node that issued the token")]
     public void Setting_WithoutTheOneItNeeds_IsRefused(string key, string text, string expected) =>
         Assert.That(() => SettingTests.Read((key, text)), Throws.TypeOf<SettingException>().With.Message.Contains(expected));
 }

@@ -39,7 +39,7 @@ public sealed class EnvironmentTests
     public void Doubts_PartOfAName_NamesTheNearest()
     {
         var layer = SettingLayer.OfEnvironment(new Hashtable { ["TSDB_RETENTION"] = "30d" });
-        Assert.That(layer.Warnings, Has.Exactly(1).Contains("TSDB_RETENTION is no setting").And.Exactly(1).Contains("TSDB__Storage__Retention"));
+        Assert.That(layer.Warnings, Has.Exactly(1).Contains("TSDB_RETENTION is not a setting").And.Exactly(1).Contains("TSDB__Storage__Retention"));
         Assert.That(layer.Keys, Is.Empty);
     }
 

@@ -32,10 +32,10 @@ public sealed class SettingFileTests
         Assert.That((options.DataDirectory, options.Query.Timeout), Is.EqualTo(("Zähler", TimeSpan.FromSeconds(7))));
     }
 
-    [TestCase("""{ "Tsdb": { "Query": { "Timeout": "7s" """, "no JSON (line 1)")]
-    [TestCase("", "no JSON")]
-    [TestCase("[]", "in braces")]
-    [TestCase("Tsdb:\n  Query:\n", "no JSON (line 1)")]
+    [TestCase("""{ "Tsdb": { "Query": { "Timeout": "7s" """, "invalid JSON (line 1)")]
+    [TestCase("", "invalid JSON")]
+    [TestCase("[]", "must be a JSON object")]
+    [TestCase("Tsdb:\n  Query:\n", "invalid JSON (line 1)")]
     [TestCase("""{ "Tsdb": { "AllowAnonymous": true, "AllowAnonymous": false } }""", "AllowAnonymous")]
     [TestCase("""{ "Qurey": { "Timeout": "7s" } }""", "Query:Timeout")]
     [TestCase("""{ "Tsdb": { "Listen": [] } }""", "is an empty list")]
@@ -50,7 +50,7 @@ public sealed class SettingFileTests
 
     [Test]
     public void Read_AnotherCodePage_IsRefused() =>
-        Assert.That(() => Read(System.Text.Encoding.Latin1.GetBytes(Plain)), Throws.TypeOf<SettingException>().With.Message.Contains("save it as UTF-8"));
+        Assert.That(() => Read(System.Text.Encoding.Latin1.GetBytes(Plain)), Throws.TypeOf<SettingException>().With.Message.Contains("Save it as UTF-8"));
 
     [Test]
     public void Read_EmptyListOfRules_MeansNone()

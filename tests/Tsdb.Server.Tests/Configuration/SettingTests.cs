@@ -129,9 +129,9 @@ public sealed class SettingTests
     }
 
     [TestCase("{env=\"prod\"} 2y", "is not a duration such as 5m")]
-    [TestCase("{env=\"prod\"} 7m 2y", "whole part of a day")]
+    [TestCase("{env=\"prod\"} 7m 2y", "divide a day evenly")]
     [TestCase("{env=\"prod\"} 1s 2y", "10s to 1d")]
-    [TestCase("{env=~\"(\"} 5m 2y", "the group is not closed")]
+    [TestCase("{env=~\"(\"} 5m 2y", "missing closing )")]
     public void Read_WrongRollupRule_SaysWhatIsWrong(string text, string expected) => Assert.That(
         () => Read((Settings.StorageRollupRules.Key, text)),
         Throws.TypeOf<SettingException>().With.Message.Contains(expected).And.Message.Contains("Storage:RollupRules"));

@@ -29,7 +29,7 @@ public sealed class QueryGateRecordTests
 
         Assert.That(
             _bed.Warnings.Messages.Select(warning => warning.Message),
-            Has.All.Contains("Slow query: 6.000 s (0.000 s of them waiting), ok").And.All.Contains("from c to /p: q"));
+            Has.All.Contains("Slow query: 6.000 s (0.000 s queued), ok").And.All.Contains("from c to /p: q"));
         return _bed.Warnings.Messages.Count;
     }
 
@@ -58,7 +58,7 @@ public sealed class QueryGateRecordTests
             {
                 running.Memory.Take(1000);
                 Assert.That(running.HeldBytes, Is.EqualTo(1000));
-                return fails ? throw new InvalidOperationException("told") : 0;
+                return fails ? throw new InvalidOperationException("injected") : 0;
             },
             (_, _) => Task.CompletedTask,
             null,
@@ -84,7 +84,7 @@ public sealed class QueryGateRecordTests
             CancellationToken.None);
 
         TimeoutException? error = await Assert.ThrowsAsync<TimeoutException>(() => run);
-        Assert.That(error!.Message, Does.Contain("query timed out in sending its answer").And.Contain("Query:Timeout"));
+        Assert.That(error!.Message, Does.Contain("query timed out in response transmission").And.Contain("Query:Timeout"));
     }
 
     [Test]
@@ -97,7 +97,7 @@ public sealed class QueryGateRecordTests
             (_, _) => Task.CompletedTask,
             null,
             CancellationToken.None);
-        await Assert.ThatAsync(() => RunAsync(gate, _ => throw new InvalidOperationException("told")), Throws.InvalidOperationException);
+        await Assert.ThatAsync(() => RunAsync(gate, _ => throw new InvalidOperationException("injected")), Throws.InvalidOperationException);
 
         JsonElement[] lines = [.. ReadLog().Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement)];
         Assert.That(lines, Has.Length.EqualTo(2));
@@ -106,7 +106,7 @@ public sealed class QueryGateRecordTests
         Assert.That(lines[0].GetProperty("stats").GetProperty("timings").GetProperty("execTotalTime").GetDouble(), Is.EqualTo(2));
         Assert.That(lines[0].GetProperty("ts").GetString(), Is.EqualTo("2024-10-04T00:00:02.000Z"));
         Assert.That(lines[0].GetProperty("httpRequest").GetProperty("clientIP").GetString(), Is.EqualTo("127.0.0.1"));
-        Assert.That(lines[1].GetProperty("error").GetString(), Is.EqualTo("told"));
+        Assert.That(lines[1].GetProperty("error").GetString(), Is.EqualTo("injected"));
     }
 
     private int Pass(int seconds)

@@ -96,7 +96,7 @@ public sealed class QueryGateTests
     public async Task Run_QuickOnceAndThenSlow_IsBegunAnewOnAThreadOfItsOwn()
     {
         using QueryGate gate = Gate(1, 0);
-        var turns = new List<(TimeSpan? Patience, string? Thread)>();
+        var turns = new List<(TimeSpan? InlineTimeout, string? Thread)>();
         for (int time = 0; time < 2; time++)
         {
             await gate.RunAsync(
@@ -111,7 +111,7 @@ public sealed class QueryGateTests
                 CancellationToken.None);
         }
 
-        Assert.That(turns.Select(turn => turn.Patience), Is.EqualTo(new TimeSpan?[] { null, QuickQueries.InlineTimeout, null }));
+        Assert.That(turns.Select(turn => turn.InlineTimeout), Is.EqualTo(new TimeSpan?[] { null, QuickQueries.InlineTimeout, null }));
         Assert.That((turns[0].Thread, turns[2].Thread), Is.EqualTo(("query", "query")));
     }
 

@@ -24,7 +24,7 @@ public sealed class QueryLogTests
             log.Write(End("a"));
             log.Write(End("b"));
             Assert.That(files.ReadAllBytes(Former), Is.EqualTo("former"u8.ToArray()));
-            Assert.That(told.Messages.Select(message => message.Message), Has.One.Contains("grows until it can be"));
+            Assert.That(told.Messages.Select(message => message.Message), Has.One.Contains("grows until a retry succeeds"));
         }
 
         log.Write(End(new string('c', 1 << 20)));

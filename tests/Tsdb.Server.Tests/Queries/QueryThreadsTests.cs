@@ -14,7 +14,7 @@ public sealed class QueryThreadsTests
 
         UnavailableException? refusal = await Assert.ThrowsAsync<UnavailableException>(() => threads.RunAsync(() => 1, () => { }));
 
-        Assert.That(refusal, Has.Property("RetryAfter").GreaterThan(TimeSpan.Zero).And.Message.Contains("No thread can be started"));
+        Assert.That(refusal, Has.Property("RetryAfter").GreaterThan(TimeSpan.Zero).And.Message.Contains("Cannot start a query thread"));
     }
 
     [Test]

@@ -78,7 +78,8 @@ public sealed class TelemetryExportTests(string protocol)
     {
         string trace = await PostAsync("/write", "door state=\"open\"");
         await _receiver.UntilAsync(() => _receiver.Logs.Any(record => record.Trace == trace));
-        Assert.That(_receiver.Logs.Where(record => record.Trace == trace).Select(record => record.Text), Has.Some.Contain("The field state of door is text"));
+        Assert.That(
+            _receiver.Logs.Where(record => record.Trace == trace).Select(record => record.Text), Has.Some.Contain("Skipping string field state of door"));
     }
 
     [Test]

@@ -25,7 +25,7 @@ internal sealed class TenantBed : IAsyncDisposable
     {
         var bed = new TenantBed();
         await bed.OpenAsync(settings);
-        bed.Boss = await bed.TokenAsync("boss", "read,write,admin");
+        bed.Boss = await bed.TokenAsync("root", "read,write,admin");
         return bed;
     }
 

@@ -37,15 +37,15 @@ public sealed class TenantChoiceTests
         string plain = await bed.TokenAsync("plain", "read");
         await bed.TenantAsync("c");
 
-        Assert.That((await bed.WriteAsync(both, "m value=1")).Text, Does.Contain("X-Scope-OrgID: a, b"));
+        Assert.That((await bed.WriteAsync(both, "m value=1")).Text, Does.Contain("X-Scope-OrgID header: a, b"));
         Assert.That((await bed.WriteAsync(both, "of_a value=1", "a")).Status, Is.EqualTo(204));
         Assert.That((await bed.SendAsync(both, $"{Names}?tenant=a")).Text, Does.Contain("of_a"));
         Assert.That((await bed.SendAsync(both, Names, tenant: "b")).Data.GetArrayLength(), Is.Zero);
         Assert.That((await bed.SendAsync(bed.Boss, Names, tenant: "a")).Text, Does.Contain("of_a"));
-        Assert.That((await bed.SendAsync(bed.Boss, Names, tenant: "nobody")).Status, Is.EqualTo(404));
-        Assert.That((await bed.SendAsync(both, $"{Names}?tenant=a", tenant: "b")).Text, Does.Contain("two tenants"));
+        Assert.That((await bed.SendAsync(bed.Boss, Names, tenant: "other")).Status, Is.EqualTo(404));
+        Assert.That((await bed.SendAsync(both, $"{Names}?tenant=a", tenant: "b")).Text, Does.Contain("conflicting tenants"));
         Assert.That((await bed.SendAsync(plain, Names, tenant: "a")).Status, Is.EqualTo(403));
-        Assert.That((await bed.SendAsync(both, Names, tenant: "c")).Text, Is.EqualTo((await bed.SendAsync(both, Names, tenant: "nobody")).Text));
+        Assert.That((await bed.SendAsync(both, Names, tenant: "c")).Text, Is.EqualTo((await bed.SendAsync(both, Names, tenant: "other")).Text));
     }
 
     [Test]
@@ -81,7 +81,7 @@ public sealed class TenantChoiceTests
         Answer answer = await bed.SendAsync(
             bed.Boss, "POST /api/v1/admin/tsdb/delete_series", new FormUrlEncodedContent([new("match[]", "m"), new("tenant", "a")]));
 
-        Assert.That(answer.Text, Does.Contain("counts only in the URL"));
+        Assert.That(answer.Text, Does.Contain("must be in the URL, not in the body"));
         await bed.AdministerAsync("POST /api/v1/admin/tsdb/delete_series?match[]=m&tenant=a");
     }
 
@@ -92,7 +92,7 @@ public sealed class TenantChoiceTests
 
         await bed.WriteAsync(await bed.TenantAsync("a"), "of_a value=1");
 
-        Assert.That((await bed.WriteAsync("tsdb_unknown", "of_somebody value=1")).Status, Is.EqualTo(401));
+        Assert.That((await bed.WriteAsync("tsdb_unknown", "of_unknown value=1")).Status, Is.EqualTo(401));
         Assert.That((await bed.SendAsync(null, Names)).Data.GetArrayLength(), Is.Zero);
         Assert.That((await bed.SendAsync(null, Names, tenant: "a")).Text, Does.Contain("of_a"));
     }
@@ -133,13 +133,14 @@ public sealed class TenantChoiceTests
     {
         await using TenantBed bed = await TenantBed.StartAsync();
         await bed.TenantAsync("t26821");
-        (string Request, string Told)[] mistakes =
+        (string Request, string Expected)[] mistakes =
         [
-            ("POST tenants?name=t26821", "already"), ("POST tenants?name=t49091", "same number"), ("POST tenants?name=a/b", "is no name"),
-            ("POST tenants?name=a&serie=1", "no such limit"), ("POST tenants?name=a&series=-1", "a number above 0"),
-            ("POST tenants?name=a&retention=5m", "1h to 100y"), ("POST tenants?name=a&bytes=much", "a size"), ("PUT tenants?name=a&series=1", "no tenant a"),
-            ("DELETE tenants?name=default", "cannot be deleted"), ("DELETE tenants?name=a", "no tenant a"),
-            ("POST tokens?name=t&allow=admin&tenant=", "is no name"), ("DELETE tokens?name=boss", "last token"),
+            ("POST tenants?name=t26821", "already"), ("POST tenants?name=t49091", "same ID"), ("POST tenants?name=a/b", "Invalid tenant name"),
+            ("POST tenants?name=a&serie=1", "unknown limit"), ("POST tenants?name=a&series=-1", "a positive integer"),
+            ("POST tenants?name=a&retention=5m", "1h to 100y"), ("POST tenants?name=a&bytes=much", "a size"),
+            ("PUT tenants?name=a&series=1", "Unknown tenant a"),
+            ("DELETE tenants?name=default", "cannot be deleted"), ("DELETE tenants?name=a", "Unknown tenant a"),
+            ("POST tokens?name=t&allow=admin&tenant=", "Invalid tenant name"), ("DELETE tokens?name=root", "last non-expiring admin token"),
         ];
 
         foreach ((string request, string told) in mistakes)

@@ -77,7 +77,7 @@ public sealed class TenantLimitTests
         await _bed.AdministerAsync("POST /api/v1/admin/tsdb/compact");
 
         await Eventually.HoldsAsync(async () => (await _bed.WriteAsync(secret, "")).Status == 503, Eventually.Patience, () => "limit not enforced");
-        Assert.That((await _bed.WriteAsync(secret, "m value=1")).Text, Does.Contain("may store 1024 (limit bytes)"));
+        Assert.That((await _bed.WriteAsync(secret, "m value=1")).Text, Does.Contain("maximum of 1024 (limit bytes)"));
         await _bed.SendAsync(secret, "POST /api/v1/admin/tsdb/delete_series?match[]=m");
         await _bed.ListedAsync("a");
         Assert.That((await _bed.WriteAsync(secret, "m value=1")).Status, Is.EqualTo(204));
@@ -99,7 +99,7 @@ public sealed class TenantLimitTests
         Assert.That((await _bed.SendAsync(other, "GET /api/v1/query?query=1")).Status, Is.EqualTo(200));
         Assert.That((await _bed.SendAsync(other, end)).Status, Is.EqualTo(404));
         Assert.That((await _bed.SendAsync(secret, end)).Status, Is.EqualTo(204));
-        Assert.That((await await Task.WhenAny(waiting)).Text, Does.Contain("ended by an administrator"));
+        Assert.That((await await Task.WhenAny(waiting)).Text, Does.Contain("canceled by an administrator"));
         slot.Dispose();
         Assert.That((await Task.WhenAll(waiting)).Select(answer => answer.Status), Is.EquivalentTo([200, 422]));
     }

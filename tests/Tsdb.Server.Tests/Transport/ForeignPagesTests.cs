@@ -43,7 +43,7 @@ public sealed class ForeignPagesTests
         Answer answer = await SendAsync(request, ("Host", "evil.example:9201"), ("Origin", "http://evil.example:9201"), ("Sec-Fetch-Site", "same-origin"));
 
         Assert.That(answer.Status, Is.EqualTo(403));
-        Assert.That(answer.Text, Does.Contain("evil.example is no name"));
+        Assert.That(answer.Text, Does.Contain("evil.example is not a known host name"));
     }
 
     [TestCase("http://127.0.0.1:1", "", "", 403, Description = "another port of this machine")]

@@ -60,7 +60,7 @@ public sealed class DeleteSeriesTests
     }
 
     [TestCase("", "no match[] parameter provided")]
-    [TestCase("match[]=up[5m]", "no series selector")]
+    [TestCase("match[]=up[5m]", "not a series selector")]
     [TestCase("match[]={}", "non-empty matcher")]
     [TestCase("match[]=up&start=x", "start")]
     [TestCase("match[]=up&start=5&end=4", "end timestamp must not be before start")]
@@ -104,9 +104,9 @@ public sealed class DeleteSeriesTests
 
     [TestCase("from=1700000060", "unknown parameter \"from\"")]
     [TestCase("strat=1700000060", "unknown parameter \"strat\"")]
-    [TestCase("start=", "it is empty")]
-    [TestCase("end=", "it is empty")]
-    [TestCase("start=1700000000&start=1700000060", "it is given 2 times")]
+    [TestCase("start=", "must not be empty")]
+    [TestCase("end=", "must not be empty")]
+    [TestCase("start=1700000000&start=1700000060", "specified 2 times")]
     [TestCase("end=1700000060000", "beyond the year 9999")]
     [TestCase("start=tomorrow", "cannot parse")]
     [TestCase("start=1700000060&end=1700000000", "must not be before")]

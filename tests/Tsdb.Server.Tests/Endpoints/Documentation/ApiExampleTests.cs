@@ -42,7 +42,7 @@ public sealed class ApiExampleTests
         await AskAsync("POST", "/api/v1/import/prometheus", succeeds: true, (_, example) => example);
         await AskAsync("POST", "/api/v1/admin/tenants", succeeds: true, (name, example) => name == "name" ? "other" : example);
         await AskAsync(
-            "POST", "/api/v1/admin/tokens", succeeds: true, (name, example) => name switch { "name" => "boss", "tenant" => "*", "allow" => example, _ => "" });
+            "POST", "/api/v1/admin/tokens", succeeds: true, (name, example) => name switch { "name" => "root", "tenant" => "*", "allow" => example, _ => "" });
         string wide = string.Join(" or ", Enumerable.Range(0, 50).Select(i => $"label_replace(vector(time() / 7), 'n', '{i}', '', '')"));
         using HttpResponseMessage unread = await Client.GetAsync($"/api/v1/query?query=({wide})[3h:1s]", HttpCompletionOption.ResponseHeadersRead);
         string running = JsonNode.Parse(await Client.GetStringAsync("/api/v1/status/active_queries"))!["data"]![0]!["id"]!.ToString();

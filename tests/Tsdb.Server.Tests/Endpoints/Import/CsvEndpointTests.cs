@@ -67,7 +67,7 @@ public sealed class CsvEndpointTests
         Assert.That(export.Text, Is.EqualTo("1712116800\n"));
     }
 
-    [TestCase("/api/v1/import/csv?format=1:what:x", "describes no column")]
+    [TestCase("/api/v1/import/csv?format=1:what:x", "Invalid column definition")]
     [TestCase("/api/v1/import/csv?format=1:metric:x&timezone=Mars/Olympus", "The parameter timezone is")]
     [TestCase("/api/v1/import/csv?format=1:metric:x&timestamp=631152000", "within 4 months of 1970-01-01")]
     public async Task Import_WrongFormat_Is400(string path, string reason)

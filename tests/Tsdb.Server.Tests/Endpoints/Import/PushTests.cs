@@ -65,7 +65,7 @@ public sealed class PushTests
 
     [TestCase("/metrics/job/a/instance", "has no value")]
     [TestCase("/metrics/job/a/job/b", "occurs twice")]
-    [TestCase("/metrics/job@base64/***", "is no base64url")]
+    [TestCase("/metrics/job@base64/***", "is not valid base64url")]
     [TestCase("/metrics/job@base64/_w", "does not decode to UTF-8")]
     [TestCase("/metrics/job/a/__name__/b", "cannot be part of a grouping key")]
     public async Task Push_WrongPath_IsTold(string path, string reason)

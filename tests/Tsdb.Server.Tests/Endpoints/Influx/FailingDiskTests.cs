@@ -47,7 +47,7 @@ public sealed class FailingDiskTests
         Answer answer = await WriteUntilRefusedAsync(server);
 
         Assert.That(answer.Status, Is.EqualTo(503), answer.Text);
-        Assert.That(answer.Text, Does.Contain("Writes come faster than the disk takes them"));
+        Assert.That(answer.Text, Does.Contain("The write rate exceeds the disk's throughput"));
         Assert.That(answer.Headers.RetryAfter?.Delta, Is.GreaterThanOrEqualTo(TimeSpan.FromSeconds(1)));
         Assert.That((await server.GetAsync("/api/v1/query?query=count(up)&time=1700000001")).Status, Is.EqualTo(200));
         files.BeforeCall = null;

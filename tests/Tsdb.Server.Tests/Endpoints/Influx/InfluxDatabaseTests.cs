@@ -56,7 +56,7 @@ public sealed class InfluxDatabaseTests
         {
             await server.WriteAsync("/write?db=written", "m value=1");
             await server.WriteAsync("/api/v2/write?bucket=bucket", "m value=1");
-            await server.WriteAsync("/write?db=refused", "nonsense");
+            await server.WriteAsync("/write?db=rejected", "nonsense");
             await server.PostFormAsync("/query", ("q", "CREATE DATABASE \"my;\\\"own\\\"\"; CREATE DATABASE created"));
         }
 

@@ -33,10 +33,10 @@ public sealed class InfluxDeleteTests
     }
 
     [TestCase("""_measurement="cpu" """, "_field=\"")]
-    [TestCase("""host="x" OR host="y" """, "is not understood")]
-    [TestCase("host=x", "is not understood")]
-    [TestCase("""_field="idle" """, "names at most one _measurement")]
-    [TestCase("""_measurement!="cpu" """, "names at most one _measurement")]
+    [TestCase("""host="x" OR host="y" """, "Cannot parse the predicate")]
+    [TestCase("host=x", "Cannot parse the predicate")]
+    [TestCase("""_field="idle" """, "may have at most one _measurement")]
+    [TestCase("""_measurement!="cpu" """, "may have at most one _measurement")]
     public async Task Delete_WhatCouldDeleteMore_IsRefused(string predicate, string reason)
     {
         Answer answer = await DeleteAsync(predicate);

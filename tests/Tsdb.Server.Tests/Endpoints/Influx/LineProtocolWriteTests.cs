@@ -61,10 +61,10 @@ public sealed class LineProtocolWriteTests
             Assert.That((await server.WriteAsync("/api/v2/write?bucket=b&org=o&orgID=1&precision=s&buket=c", "m v=1 1")).Status, Is.EqualTo(204));
         }
 
-        string[] told = [.. logging.Logger.Messages.Select(message => message.Message).Where(message => message.Contains("does not know the parameter"))];
+        string[] told = [.. logging.Logger.Messages.Select(message => message.Message).Where(message => message.Contains("ignores the unknown parameter"))];
         Assert.That(
-            told.Select(message => message.Split(',')[0]),
-            Is.EqualTo(new[] { "/write does not know the parameter presicion", "/api/v2/write does not know the parameter buket" }));
+            told.Select(message => message.Split('.')[0]),
+            Is.EqualTo(new[] { "/write ignores the unknown parameter presicion", "/api/v2/write ignores the unknown parameter buket" }));
     }
 
     [Test]

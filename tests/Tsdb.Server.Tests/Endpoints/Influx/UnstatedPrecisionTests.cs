@@ -41,9 +41,9 @@ public sealed class UnstatedPrecisionTests
         }
 
         string[] messages = [.. logging.Logger.Messages.Select(message => message.Message)];
-        Assert.That(messages.Where(message => message.Contains("taken for")).Select(message => message.Split(' ')[11]), Is.EqualTo(
+        Assert.That(messages.Where(message => message.Contains("interpreting its timestamps as")).Select(message => message.Split(' ')[10]), Is.EqualTo(
             new[] { "seconds,", "milliseconds," }));
-        Assert.That(messages.Where(message => message.Contains("The field by of door is text")), Has.Exactly(1).Items);
+        Assert.That(messages.Where(message => message.Contains("Skipping string field by of door")), Has.Exactly(1).Items);
     }
 
     [TestCase("# comment\rm v=1 1700000000\rm v=2 1700000060\r\n")]

@@ -42,7 +42,7 @@ public sealed class OperationsTests
     {
         Answer answer = await _server.GetAsync("/write");
         Assert.That(answer.Status, Is.EqualTo(405));
-        Assert.That(answer.Text, Does.Contain("/write does not know GET, only POST."));
+        Assert.That(answer.Text, Does.Contain("Method GET is not allowed for /write; use POST."));
     }
 
     [Test]
@@ -71,7 +71,7 @@ public sealed class OperationsTests
     {
         Answer answer = await _server.PostFormAsync("/api/v1/admin/tsdb/snapshot", ("skip_head", "perhaps"));
         Assert.That(answer.Status, Is.EqualTo(400));
-        Assert.That(answer.Text, Does.Contain("skip_head").And.Contain("neither true nor false"));
+        Assert.That(answer.Text, Does.Contain("skip_head").And.Contain("expected true or false"));
     }
 
     [Test]

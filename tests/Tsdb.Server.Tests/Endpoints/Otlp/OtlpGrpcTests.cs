@@ -114,7 +114,8 @@ public sealed class OtlpGrpcTests
         Array.Resize(ref body, length);
         (HttpResponseMessage response, _) = await CallAsync(Method, body);
         Assert.That(response.TrailingHeaders.GetValues("grpc-status"), Is.EqualTo(new[] { "3" }));
-        Assert.That(Uri.UnescapeDataString(response.TrailingHeaders.GetValues("grpc-message").Single()), Does.EndWith("in gRPC's envelope."));
+        Assert.That(
+            Uri.UnescapeDataString(response.TrailingHeaders.GetValues("grpc-message").Single()), Does.EndWith("exactly one length-prefixed gRPC message."));
     }
 
     [Test]
@@ -161,7 +162,7 @@ public sealed class OtlpGrpcTests
         await using RunningServer server = await RunningServer.StartLoggedAsync(log, ("Otlp:Listen", other.LocalEndpoint.ToString()!));
         Assert.That(
             log.Logger.Messages.Where(entry => entry.Level == LogLevel.Warning).Select(entry => entry.Message),
-            Has.One.Contains("not taken over gRPC").And.One.Contains(other.LocalEndpoint.ToString()));
+            Has.One.Contains("OTLP/gRPC receiver disabled").And.One.Contains(other.LocalEndpoint.ToString()));
         Assert.That((await server.GetAsync("/-/ready")).Status, Is.EqualTo(200));
     }
 
@@ -172,7 +173,7 @@ public sealed class OtlpGrpcTests
         return envelope;
     }
 
-    private async Task<(HttpResponseMessage Response, byte[] Answer)> CallAsync(string method, byte[] envelope, string? address = null, string? encoding = null)
+    private async Task<(HttpResponseMessage Response, byte[] Body)> CallAsync(string method, byte[] envelope, string? address = null, string? encoding = null)
     {
         using var client = new HttpClient();
         using var content = new ByteArrayContent(envelope);

@@ -37,7 +37,7 @@ public sealed class OtlpHttpPortTests
     {
         await using RunningServer server = await RunningServer.StartAsync(("Otlp:Listen", "127.0.0.1:0"));
         Answer answer = await PostAsync(server, path);
-        Assert.That((answer.Status, answer.Text), Is.EqualTo((404, $"{path} is not served here, only /v1/metrics.\n")));
+        Assert.That((answer.Status, answer.Text), Is.EqualTo((404, $"Unknown path {path}; only /v1/metrics is served.\n")));
     }
 
     [Test]

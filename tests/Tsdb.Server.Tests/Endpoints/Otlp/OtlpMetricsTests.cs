@@ -95,7 +95,7 @@ public sealed class OtlpMetricsTests
     {
         Answer answer = await PostAsync(Encode(Request("..."), type), type);
         Assert.That(answer.Status, Is.EqualTo(200));
-        Assert.That(answer.Text, Does.Contain("refused data points: 1; ").And.Contain("nothing is left of the metric's name"));
+        Assert.That(answer.Text, Does.Contain("rejected data points: 1; ").And.Contain("the metric name is empty after normalization"));
         if (type == Json)
         {
             Assert.That(answer.Json.GetProperty("partialSuccess").GetProperty("rejectedDataPoints").GetString(), Is.EqualTo("1"));

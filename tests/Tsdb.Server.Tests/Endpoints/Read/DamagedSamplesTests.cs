@@ -10,7 +10,7 @@ namespace Tsdb.Server.Tests.Endpoints.Read;
 /// <summary>Reads return the intact samples, and report corrupt ones as a warning if the protocol supports it.</summary>
 public sealed class DamagedSamplesTests
 {
-    private const string Missing = "samples are missing: up to 1 of kept{i=\"é2\"} from ";
+    private const string Missing = "samples are missing: up to 1 samples of kept{i=\"é2\"} from ";
 
     private RunningServer _server = null!;
     private long _nowMs;
@@ -72,7 +72,7 @@ public sealed class DamagedSamplesTests
     }
 
     private static void RequireHeader(string? warning) =>
-        Assert.That(warning, Does.StartWith("299 - \"samples are missing: up to 1 of kept{i=\\\"%C3%A92\\\"} from ").And.EndWith("is damaged\""));
+        Assert.That(warning, Does.StartWith("299 - \"samples are missing: up to 1 samples of kept{i=\\\"%C3%A92\\\"} from ").And.EndWith("is corrupt\""));
 
     // Modifies the file in place, because the server has it memory-mapped. The footer locates the end of the chunks, which is the last chunk's checksum
     // (docs/formats.md).

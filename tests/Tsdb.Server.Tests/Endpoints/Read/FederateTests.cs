@@ -44,7 +44,7 @@ public sealed partial class FederateTests
 
     [TestCase("/federate", 200, "")]
     [TestCase("/federate?match[]=nothing", 200, "")]
-    [TestCase("/federate?match[]=up[5m]", 400, "no series selector")]
+    [TestCase("/federate?match[]=up[5m]", 400, "not a series selector")]
     [TestCase("/federate?match[]=sum(", 400, "parse error")]
     public async Task Federate_NothingOrWrongSelector_SaysSo(string path, int status, string text)
     {

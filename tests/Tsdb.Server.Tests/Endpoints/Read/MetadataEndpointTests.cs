@@ -58,11 +58,11 @@ public sealed class MetadataEndpointTests
     [TestCase("/api/v1/series", "no match[] parameter provided")]
     [TestCase("/api/v1/series?match[]={x=\"\"}", "match[] must contain at least one non-empty matcher")]
     [TestCase("/api/v1/series?match[]={", "parse error")]
-    [TestCase("/api/v1/series?match[]=1", "is no series selector")]
-    [TestCase("/api/v1/series?match[]=a[5m]", "is no series selector")]
-    [TestCase("/api/v1/series?match[]=a%20offset%205m", "is no series selector")]
-    [TestCase("/api/v1/series?match[]=a%20anchored", "is no series selector")]
-    [TestCase("/api/v1/series?match[]=a%20smoothed", "is no series selector")]
+    [TestCase("/api/v1/series?match[]=1", "is not a series selector")]
+    [TestCase("/api/v1/series?match[]=a[5m]", "is not a series selector")]
+    [TestCase("/api/v1/series?match[]=a%20offset%205m", "is not a series selector")]
+    [TestCase("/api/v1/series?match[]=a%20anchored", "is not a series selector")]
+    [TestCase("/api/v1/series?match[]=a%20smoothed", "is not a series selector")]
     [TestCase("/api/v1/labels?start=2&end=1", "end timestamp must not be before start timestamp")]
     public async Task Get_BadRequest_Answers400(string path, string reason)
     {

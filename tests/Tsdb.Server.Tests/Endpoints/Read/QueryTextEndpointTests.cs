@@ -106,7 +106,7 @@ public sealed class QueryTextEndpointTests
     [TestCase("up\n+ \"ä\" ]", "2:8: parse error: unexpected right bracket ']'")]
     [TestCase("rate(up)", "1:6: parse error: expected type range vector in call to function \"rate\", got instant vector")]
     [TestCase("((((((1))))))", "1:6: parse error: brackets are nested too deeply, more than the limit of 5 (setting Query:MaxNesting)")]
-    [TestCase("up + fill(0) up", "1:1: parse error: the modifier fill is switched off (setting Query:FillModifiers)")]
+    [TestCase("up + fill(0) up", "1:1: parse error: the fill modifier is disabled (setting Query:FillModifiers)")]
     public async Task AnyEndpoint_BadQuery_SaysWhereAndWhat(string query, string reason)
     {
         using (Assert.EnterMultipleScope())

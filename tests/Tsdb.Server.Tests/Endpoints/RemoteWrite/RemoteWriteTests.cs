@@ -111,8 +111,8 @@ public sealed class RemoteWriteTests
         Answer answer = await PostAsync(message, V2Type);
         Assert.That((answer.Status, Written(answer, "Samples")), Is.EqualTo((400, "1")));
         Assert.That(answer.Text, Is.EqualTo(
-            "partial write: 1 series refused with 1 of 2 samples, 1 samples written; {job=\"nameless\"}: the series has no label __name__, or an empty one\n" +
-            "{job=\"nameless\"}: the series has no label __name__, or an empty one\n"));
+            "partial write: 1 series rejected with 1 of 2 samples, 1 samples written; {job=\"nameless\"}: the __name__ label is missing or empty\n" +
+            "{job=\"nameless\"}: the __name__ label is missing or empty\n"));
         Assert.That((await _server.GetAsync("/api/v1/query?query=good&time=1700000001")).Result, Does.Contain("\"1\""));
     }
 

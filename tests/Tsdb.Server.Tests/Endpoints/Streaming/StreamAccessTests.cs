@@ -27,7 +27,7 @@ public sealed class StreamAccessTests
     public async Task Stream_TokenIsRevokedOrExpires_EndsWithoutAnotherAnswer([Values] Way way, [Values] bool expires)
     {
         await using StreamBed bed = await StreamBed.StartAsync();
-        bed.Server.Client.DefaultRequestHeaders.Authorization = new("Bearer", await CreateTokenAsync(bed, "name=boss&allow=read,write,admin"));
+        bed.Server.Client.DefaultRequestHeaders.Authorization = new("Bearer", await CreateTokenAsync(bed, "name=root&allow=read,write,admin"));
         using HttpClient reader = bed.ClientWith("Authorization", $"Bearer {await CreateTokenAsync(bed, "name=reader&allow=read&expires=1h")}");
         await using LiveClient client = bed.Watch(way, "1", client: reader);
         await using LiveClient other = bed.Watch(way, "1");

@@ -165,7 +165,7 @@ public sealed class StreamTests
         (string Parameters, string Named)[] mistakes =
         [
             ("", "query"), ("query=sum(", "query"), ("query=rate(1)", "query"), ("query=1&step=99ms", "100ms (setting Stream:MinStep)"),
-            ("query=1&step=-1", "step"), ("query=1&step=2d", "to 1d"), ("query=1&step=x", "step"), ("query=1&last_event_id=1.5", "last_event_id"),
+            ("query=1&step=-1", "step"), ("query=1&step=2d", "and 1d"), ("query=1&step=x", "step"), ("query=1&last_event_id=1.5", "last_event_id"),
         ];
         foreach ((string parameters, string named) in mistakes)
         {

@@ -46,7 +46,7 @@ public sealed class RequestBodyTests
         {
             Answer answer = await _server.WriteAsync("/write", body[..kept], encoding);
             Assert.That(answer.Status, Is.EqualTo(400), $"{kept} of {body.Length} bytes");
-            Assert.That(answer.Text, Does.Contain($"The {encoding} body is damaged"));
+            Assert.That(answer.Text, Does.Contain($"The {encoding} body is corrupt"));
         }
 
         Answer times = await _server.GetAsync($"/api/v1/query?query=count_over_time(cut{{by=\"{encoding}\"}}[60y])&time=1234567880");
