@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Gets the programs of other projects that tests run, as far as they are missing: current releases from Debian's archive, unpacked into a folder of the home
-# folder where tests look for them. Nothing is installed, and nobody has to be root. Needs Debian's apt; without it, tests name what they do without.
+# Downloads missing third-party programs that the tests run, and unpacks the current Debian releases under the home directory, where tests look
+# for them. Installs nothing and does not need root. Requires apt; without it, the affected tests are skipped.
 set -euo pipefail
 target=$HOME/.cache/tsdb-peers
 
@@ -15,7 +15,7 @@ trap 'rm -rf "$work"' EXIT
 mkdir -p "$work/lists/partial" "$work/cache/archives/partial" "$target"
 echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian sid main" > "$work/sources.list"
 apt=(apt-get -qq -o "APT::Sandbox::User=$(id -un)" -o "Dir::Etc::SourceList=$work/sources.list" -o Dir::Etc::SourceParts=/dev/null
-    -o Acquire::Retries=0 -o Acquire::http::Timeout=15 # no network is no reason to wait
+    -o Acquire::Retries=0 -o Acquire::http::Timeout=15 # fail fast when offline
     -o "Dir::State::Lists=$work/lists" -o "Dir::Cache=$work/cache")
 "${apt[@]}" update
 cd "$work"

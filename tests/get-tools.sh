@@ -13,5 +13,5 @@ done
 
 apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq -o Acquire::Retries=1 -o Acquire::http::Timeout=15 -o DPkg::Lock::Timeout=60)
 [ "$(id -u)" -eq 0 ] || apt=(sudo -n "${apt[@]}")
-"${apt[@]}" update || echo "Not all of apt's lists are current."
+"${apt[@]}" update || echo "Some apt package lists could not be updated."
 "${apt[@]}" install --no-install-recommends "${packages[@]}" > /dev/null

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Shows with a trace of the real server's system calls that a write is on disk before it is answered: for each of a number of requests, the
-# log is written, fdatasync returns, and only then the 204 leaves. Needs strace and curl (apt-get install strace curl).
+# Traces the server's system calls to verify that each write is durable before it is acknowledged: the WAL write and the return of fdatasync
+# must precede the 204 response. Requires strace and curl (apt-get install strace curl).
 # usage: tests/trace-durability.sh [REQUESTS]      (default 20)
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -19,18 +19,18 @@ done
 kill -TERM "$(cat "$work/pid")"
 wait || true
 
-# A call that another thread interrupts is printed in two lines; its end counts.
+# strace splits a call that another thread interrupts into two lines; use the second.
 awk -v wanted="$requests" '
     /pwrite64\([0-9]+<[^>]*\/wal\// && !/unfinished/ { written++; synced = 0 }
     /fdatasync\([0-9]+<[^>]*\/wal\// && /unfinished/ { pending[$1] = 1 }
     /fdatasync\([0-9]+<[^>]*\/wal\// && / = 0$/ { synced = 1; syncs++ }
     /<\.\.\. fdatasync resumed>/ && / = 0$/ && pending[$1] { synced = 1; syncs++; delete pending[$1] }
     /HTTP\/1\.1 204/ {
-        answers++
-        if (!synced) { print "answered before the sync: " $0; bad++ }
+        responses++
+        if (!synced) { print "responded before fdatasync: " $0; bad++ }
         synced = 0
     }
     END {
-        printf "%d answers, %d log writes, %d completed syncs, %d answered before their sync\n", answers, written, syncs, bad
-        exit bad > 0 || answers < wanted
+        printf "%d responses, %d WAL writes, %d completed syncs, %d responses before their sync\n", responses, written, syncs, bad
+        exit bad > 0 || responses < wanted
     }' "$work/trace"
