@@ -5,12 +5,12 @@ using Tsdb.Query.Results;
 
 namespace Tsdb.Comparison.Tests;
 
-/// <summary>The answer to a query in one form, whoever gave it: series by their labels, points by their time.</summary>
+/// <summary>A query result in a normalized form for comparison: series by labels, points by timestamp.</summary>
 public sealed class Answer
 {
     private readonly SortedDictionary<string, SortedDictionary<long, double>> _series = new(StringComparer.Ordinal);
 
-    /// <summary>Reads the <c>data</c> of a Prometheus HTTP answer.</summary>
+    /// <summary>Converts the <c>data</c> of a Prometheus HTTP response.</summary>
     public static Answer OfPrometheus(JsonElement data)
     {
         var answer = new Answer();
@@ -39,7 +39,7 @@ public sealed class Answer
         return answer;
     }
 
-    /// <summary>Reads an answer of our own.</summary>
+    /// <summary>Converts a result of the embedded database.</summary>
     public static Answer OfOurs(QueryResult result)
     {
         var answer = new Answer();
@@ -59,7 +59,7 @@ public sealed class Answer
         return answer;
     }
 
-    /// <summary>Says where two answers differ: a series or point one lacks, or values further apart than 10⁻⁹ of their size; empty when nowhere.</summary>
+    /// <summary>Lists missing or unexpected points, and values that differ by a relative error of more than 1e-9.</summary>
     public IEnumerable<string> DifferencesTo(Answer expected)
     {
         foreach (string labels in _series.Keys.Union(expected._series.Keys))
@@ -78,7 +78,7 @@ public sealed class Answer
         }
     }
 
-    /// <summary>How many points there are.</summary>
+    /// <summary>The total number of points.</summary>
     public int PointCount => _series.Values.Sum(points => points.Count);
 
     private static bool IsClose(double left, double right) =>

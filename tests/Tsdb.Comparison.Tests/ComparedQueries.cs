@@ -1,6 +1,6 @@
 namespace Tsdb.Comparison.Tests;
 
-/// <summary>The queries both databases are asked.</summary>
+/// <summary>The queries whose results are compared with Prometheus.</summary>
 public static class ComparedQueries
 {
     private static readonly string[] LinuxHost =
@@ -66,7 +66,7 @@ public static class ComparedQueries
         "count_over_time(weather_wind[5h])",
     ];
 
-    /// <summary>All of them.</summary>
+    /// <summary>All queries, with their data sets.</summary>
     public static IEnumerable<ComparedQuery> All =>
         LinuxHost.Select(text => new ComparedQuery(DataSet.LinuxHost, text)).Concat(Weather.Select(text => new ComparedQuery(DataSet.Weather, text)));
 }

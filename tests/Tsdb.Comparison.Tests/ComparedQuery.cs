@@ -1,8 +1,8 @@
 namespace Tsdb.Comparison.Tests;
 
-/// <summary>A query asked of both databases, at one instant and over a range, both inside the data.</summary>
-/// <param name="DataSet">The data it reads.</param>
-/// <param name="Text">PromQL.</param>
+/// <summary>A query that is compared both as an instant query and as a range query.</summary>
+/// <param name="DataSet">The data set to query.</param>
+/// <param name="Text">The PromQL expression.</param>
 public sealed record ComparedQuery(DataSet DataSet, string Text)
 {
     public override string ToString() => $"{DataSet.Name}: {Text}";

@@ -4,7 +4,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Comparison.Tests;
 
-/// <summary>Databases in memory that hold a data set.</summary>
+/// <summary>Loads a data set into an in-memory database.</summary>
 internal static class Databases
 {
     public static async Task<TimeSeriesDatabase> LoadAsync(DataSet dataSet)

@@ -7,7 +7,7 @@ using Tsdb.Query.Results;
 
 namespace Tsdb.Comparison.Tests;
 
-/// <summary>Writes a database as OpenMetrics text, the form in which promtool makes blocks of old samples.</summary>
+/// <summary>Exports a database as OpenMetrics text, which promtool can backfill into blocks.</summary>
 internal static class OpenMetricsExport
 {
     public static async Task WriteAsync(TimeSeriesDatabase database, string path)

@@ -3,8 +3,8 @@ using Tsdb.Query.Results;
 
 namespace Tsdb.Comparison.Tests;
 
-/// <summary>Asks what Prometheus 3.5 was asked over the same data and compares the answers, from memory and again from blocks.</summary>
-/// <remarks><see cref="RecordPrometheusAnswers"/> records them anew.</remarks>
+/// <summary>Compares query results, from the memtable and from blocks, with those recorded from Prometheus 3.5 over the same data.</summary>
+/// <remarks><see cref="RecordPrometheusAnswers"/> regenerates the recorded results.</remarks>
 [TestFixture(false)]
 [TestFixture(true)]
 public sealed class PrometheusAnswersTests(bool fromBlocks)
@@ -60,6 +60,6 @@ public sealed class PrometheusAnswersTests(bool fromBlocks)
     {
         int empty = ComparedQueries.All.Count(query => _answers[query.DataSet].Range(query.Text).PointCount == 0);
 
-        Assert.That(empty, Is.LessThanOrEqualTo(3), "a comparison of nothing with nothing shows nothing");
+        Assert.That(empty, Is.LessThanOrEqualTo(3), "comparing empty results proves nothing");
     }
 }

@@ -9,8 +9,8 @@ using Tsdb.Testing.Files;
 namespace Tsdb.Comparison.Tests;
 
 /// <summary>
-/// Records the answers of a real Prometheus. Not part of a test run: needs <c>promtool</c> and <c>prometheus</c> 3.5 on the PATH, and rewrites
-/// <c>Answers/*.json</c> in the source tree. <c>dotnet test tests/Tsdb.Comparison.Tests --filter Name=Record</c>
+/// Records the results of a real Prometheus into <c>Answers/*.json</c> in the source tree. Requires <c>promtool</c> and <c>prometheus</c> 3.5 on the PATH. Run
+/// explicitly: <c>dotnet test tests/Tsdb.Comparison.Tests --filter Name=Record</c>
 /// </summary>
 [Explicit]
 public sealed class RecordPrometheusAnswers
@@ -102,7 +102,7 @@ public sealed class RecordPrometheusAnswers
     }
 
     private static Process Start(string program, params string[] arguments) =>
-        Process.Start(new ProcessStartInfo(program, arguments)) ?? throw new InvalidOperationException($"{program} does not start.");
+        Process.Start(new ProcessStartInfo(program, arguments)) ?? throw new InvalidOperationException($"Failed to start {program}.");
 
     private static string FreePort()
     {

@@ -2,11 +2,11 @@ using Tsdb.Conformance.Tests.Reading;
 using Tsdb.Query.Analysis;
 using Tsdb.Query.Syntax;
 using Tsdb.Query.Syntax.Tree;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO also has a MatchType
 
 namespace Tsdb.Conformance.Tests;
 
-/// <summary>Our own scripts ask for every part of the language, so that a clone without Prometheus' scripts is well tested.</summary>
+/// <summary>Checks that this repository's scripts cover all of PromQL, so that coverage does not depend on Prometheus' scripts being present.</summary>
 public sealed class OwnScriptCoverageTests
 {
     private static readonly Expression[] Expressions =

@@ -4,7 +4,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Differential.Tests;
 
-/// <summary>The queries of the PromQL compliance suite over its data: ten minutes in steps of 10 s, and once more at one instant.</summary>
+/// <summary>Runs the PromQL compliance suite's queries over its data, as a 10 min range query with a 10 s step and as an instant query.</summary>
 public sealed class ComplianceQueriesTests
 {
     private const long StartSeconds = DataSeries.StartSeconds + (5 * 1140);

@@ -7,7 +7,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Differential.Tests;
 
-/// <summary>The server and a Prometheus 3.5 with the same data.</summary>
+/// <summary>TsdbServer and Prometheus 3.5, loaded with the same data.</summary>
 internal sealed class DatabasePair : IAsyncDisposable
 {
     private const string Version = "3.5";
@@ -26,7 +26,7 @@ internal sealed class DatabasePair : IAsyncDisposable
     /// <summary>Starts both and writes the data to both. Skips the current test if there is no Prometheus 3.5.</summary>
     public static Task<DatabasePair> StartAsync(IReadOnlyList<DataSeries> data) => StartAsync(RemoteWriteSender.MessagesOf(data));
 
-    /// <summary>Starts both and sends the messages of remote write 1.0 to both, one after the other.</summary>
+    /// <summary>Starts both servers and sends each remote write 1.0 message to both, in order.</summary>
     public static async Task<DatabasePair> StartAsync(IEnumerable<byte[]> messages)
     {
         if (!PeerProcess.TryFind("prometheus", out string? path))
@@ -53,7 +53,7 @@ internal sealed class DatabasePair : IAsyncDisposable
         return pair;
     }
 
-    /// <summary>Asks both.</summary>
+    /// <summary>Sends a query to both servers.</summary>
     public async Task<(Answer Ours, Answer Theirs)> AskAsync(Question question)
     {
         Task<Answer> theirs = question.AskAsync(_prometheus.Client);

@@ -4,8 +4,8 @@ using Tsdb.Differential.Tests.Generating;
 
 namespace Tsdb.Differential.Tests;
 
-/// <summary>Random queries over native histograms and floats mixed, answered as Prometheus answers them.</summary>
-/// <remarks>TSDB_DIFFERENTIAL_QUERIES is how many (1000), TSDB_DIFFERENTIAL_SEED the seed (1).</remarks>
+/// <summary>Compares random queries over mixed native histograms and floats with Prometheus.</summary>
+/// <remarks>TSDB_DIFFERENTIAL_QUERIES sets the query count (default 1000) and TSDB_DIFFERENTIAL_SEED the seed (default 1).</remarks>
 public sealed class HistogramQueriesTests
 {
     private const double FewestWithSamples = 0.5;

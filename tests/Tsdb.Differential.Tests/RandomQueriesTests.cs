@@ -4,14 +4,14 @@ using Tsdb.Differential.Tests.Generating;
 
 namespace Tsdb.Differential.Tests;
 
-/// <summary>Random queries over random data, answered as Prometheus answers them. A failure prints the seed, the query and both answers.</summary>
-/// <remarks>TSDB_DIFFERENTIAL_QUERIES is how many (300), TSDB_DIFFERENTIAL_SEED the seed (1).</remarks>
+/// <summary>Compares random queries over random data with Prometheus. A failure prints the seed, the query and both responses.</summary>
+/// <remarks>TSDB_DIFFERENTIAL_QUERIES sets the query count (default 300) and TSDB_DIFFERENTIAL_SEED the seed (default 1).</remarks>
 public sealed class RandomQueriesTests
 {
     private const int FewestInLongRun = 20;
     private const int LongRun = 2000;
     private const double FewestWithSamples = 0.7;
-    private const int OneMayDifferOf = 1000; // some queries magnify rounding errors, as docs/promql.md says
+    private const int OneMayDifferOf = 1000; // some queries amplify rounding errors (docs/promql.md)
 
     private static readonly int Count = RunSettings.QueriesOr(300);
 
@@ -36,7 +36,7 @@ public sealed class RandomQueriesTests
         int fewest = Count >= LongRun ? FewestInLongRun : 1;
         IEnumerable<string> rare = grammar.Usage.Counts.Where(pair => pair.Value < fewest).Select(pair => $"{pair.Key}: {pair.Value}");
         TestContext.Out.WriteLine(
-            $"Seed {RunSettings.Seed}: {Count} queries, {failures.Count} answered differently, {(double)withSamples / Count:P1} with samples.\n"
+            $"Seed {RunSettings.Seed}: {Count} queries, {failures.Count} results differ, {(double)withSamples / Count:P1} with samples.\n"
             + string.Join("\n\n", failures));
         Assert.Multiple(() =>
         {

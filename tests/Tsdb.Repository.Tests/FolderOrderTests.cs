@@ -2,14 +2,14 @@ using System.Text;
 
 namespace Tsdb.Repository.Tests;
 
-/// <summary>Dependencies between the folders of a project point one way: each folder may use only what stands below it.</summary>
+/// <summary>Enforces layering within a project: each directory may depend only on directories in lower layers.</summary>
 /// <remarks>
-/// What counts is the file that declares a type, not its namespace: public types keep theirs wherever they move.
-/// For a project without a list yet, an empty one makes the test print every use, which is what a plan begins with.
+/// A type belongs to the directory of its file, regardless of its namespace, because public types keep their namespace when they move. To plan the layers of a
+/// new project, add an empty list: the test then prints all dependencies.
 /// </remarks>
 public sealed class FolderOrderTests
 {
-    /// <summary>The folders of each project, from the ground up; <see cref="TypeUse.Root"/> stands for the project's own.</summary>
+    /// <summary>The directories of each project, lowest layer first. <see cref="TypeUse.Root"/> is the project directory itself.</summary>
     private static readonly Dictionary<string, string[]> Floors = new()
     {
         ["Tsdb.Model"] =
@@ -66,23 +66,23 @@ public sealed class FolderOrderTests
 
         Assert.Multiple(() =>
         {
-            Assert.That(floors, Is.EquivalentTo(sources.Folders), "The list names each folder once, and no others.");
+            Assert.That(floors, Is.EquivalentTo(sources.Folders), "The list must contain each directory exactly once.");
             Assert.That(wrong, Has.Length.Zero, () => Describe(uses, wrong));
         });
 
         bool IsBelow(string folder, string other) => Array.IndexOf(floors, folder) is >= 0 and int floor && floor < Array.IndexOf(floors, other);
     }
 
-    /// <summary>Says which file uses which type against the order, and what each folder uses of others.</summary>
+    /// <summary>Lists the layering violations and each directory's dependencies.</summary>
     private static string Describe(TypeUse[] uses, TypeUse[] wrong)
     {
-        StringBuilder text = new("Against the order:\n");
+        StringBuilder text = new("Layering violations:\n");
         foreach (IGrouping<(string File, string To), TypeUse> group in wrong.GroupBy(use => (use.File, use.To)).OrderBy(group => group.Key))
         {
             text.Append($"  {group.Key.File} uses {string.Join(", ", group.Select(use => use.Type).Order(StringComparer.Ordinal))} of {group.Key.To}\n");
         }
 
-        text.Append("Each folder, and how many types it uses of others:\n");
+        text.Append("Types that each directory uses from other directories:\n");
         foreach (IGrouping<string, TypeUse> folder in uses.GroupBy(use => use.From).OrderBy(folder => folder.Key, StringComparer.Ordinal))
         {
             IEnumerable<string> others =

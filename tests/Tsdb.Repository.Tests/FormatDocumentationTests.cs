@@ -3,11 +3,11 @@ using System.Text.RegularExpressions;
 
 namespace Tsdb.Repository.Tests;
 
-/// <summary>What the code writes to disk is explained in docs/formats.md: each number of a format's enumeration, and each file's magic bytes.</summary>
-/// <remarks>The sources are read, not the assemblies: so a member must also say its number, which a later insertion would otherwise shift.</remarks>
+/// <summary>Checks that docs/formats.md documents every value of the on-disk enums and every file's magic bytes.</summary>
+/// <remarks>The test reads sources instead of assemblies, so each member needs an explicit value that a later insertion cannot shift.</remarks>
 public sealed partial class FormatDocumentationTests
 {
-    // How the document words a member of each enumeration: a pattern, given its number (of flags: its bit) and its name's words.
+    // For each enum, the pattern that documents a member, given its value (for flags, its bit) and its name split into words.
     private static readonly Dictionary<string, Func<int, string, string>> Wordings = new()
     {
         ["TimeUnit"] = (number, words) => $@"\b{number} {words}\b",
@@ -50,7 +50,7 @@ public sealed partial class FormatDocumentationTests
     {
         string text = File.ReadAllText(file);
         string name = Path.GetFileNameWithoutExtension(file);
-        Assert.That(Wordings.Keys, Does.Contain(name), "How docs/formats.md words it is not listed in this test.");
+        Assert.That(Wordings.Keys, Does.Contain(name), "Add the enum's pattern in docs/formats.md to this test.");
 
         IEnumerable<string> missing =
             from member in Member().Matches(text)
@@ -69,7 +69,7 @@ public sealed partial class FormatDocumentationTests
     {
         string[] magics = [.. Magics];
 
-        Assert.That(magics, Has.Length.GreaterThanOrEqualTo(4), "log, chunks, index, MANIFEST");
+        Assert.That(magics, Has.Length.GreaterThanOrEqualTo(4), "WAL, chunks, index, MANIFEST");
         Assert.That(magics.Where(magic => !Formats.Contains($"`{magic}`", StringComparison.Ordinal)), Is.Empty);
     }
 
@@ -82,7 +82,7 @@ public sealed partial class FormatDocumentationTests
 
         if (isFlags && number == 0)
         {
-            return true; // no bit, nothing to explain
+            return true; // no flags set: nothing to document
         }
 
         string words = WordBreak().Replace(member.Groups["name"].Value, " ").ToLowerInvariant();
@@ -97,14 +97,14 @@ public sealed partial class FormatDocumentationTests
         _ => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number),
     };
 
-    // Little-endian, as the files have it.
+    // Little-endian, as on disk.
     private static string TextOf(string hexNumber)
     {
         ulong number = ulong.Parse(hexNumber.Replace("_", "", StringComparison.Ordinal), NumberStyles.HexNumber, CultureInfo.InvariantCulture);
         return string.Concat(BitConverter.GetBytes(number).Select(letter => (char)letter));
     }
 
-    // The docstring of a type of the formats says so, in one of two ways.
+    // An on-disk enum is identified by "format" or "never change meaning" in its summary.
     [GeneratedRegex(@"(format|never change meaning)[^\n]*</summary>(\r?\n///[^\n]*|\r?\n\[Flags\])*\r?\n(public|internal) enum ")]
     private static partial Regex FormatEnum();
 

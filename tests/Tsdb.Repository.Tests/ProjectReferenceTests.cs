@@ -2,7 +2,7 @@ using System.Xml.Linq;
 
 namespace Tsdb.Repository.Tests;
 
-/// <summary>Dependencies between projects point one way.</summary>
+/// <summary>Enforces the dependency order between projects.</summary>
 public sealed class ProjectReferenceTests
 {
     private static readonly Dictionary<string, string[]> Allowed = new()

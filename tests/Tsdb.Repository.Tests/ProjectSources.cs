@@ -6,10 +6,8 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Tsdb.Repository.Tests;
 
-/// <summary>
-/// The sources of a project under src, bound by the compiler without building anything: they say exactly which file uses which type of which file.
-/// </summary>
-/// <remarks>Projects it refers to are read from their sources, too; of packages only those are known that this test project has itself.</remarks>
+/// <summary>A Roslyn semantic model of a project under src, used to find type dependencies between files without building.</summary>
+/// <remarks>Referenced projects are also loaded from source. Only packages that this test project references can be resolved.</remarks>
 internal sealed class ProjectSources
 {
     private static readonly ConcurrentDictionary<string, Lazy<ProjectSources>> Known = new();
@@ -40,19 +38,21 @@ internal sealed class ProjectSources
             name, [.. trees, usings], [.. Libraries, .. projects.Distinct()], new(OutputKind.DynamicallyLinkedLibrary, allowUnsafe: true));
     }
 
-    /// <summary>Its folders with source files, as paths from the project.</summary>
+    /// <summary>The directories that contain source files, relative to the project.</summary>
     public IEnumerable<string> Folders => _compilation.SyntaxTrees
         .Where(IsMine)
         .Select(tree => TypeUse.FolderOf(Relative(tree)))
         .Distinct()
         .Order(StringComparer.Ordinal);
 
-    /// <summary>Reads a project's sources, or takes what was read before.</summary>
+    /// <summary>Loads a project's sources, or returns the cached instance.</summary>
     public static ProjectSources Of(string name) => Known.GetOrAdd(name, static name => new(() => new ProjectSources(name))).Value;
 
-    /// <summary>What its files use of each other, each file and type once. Values that are only passed on do not count.</summary>
+    /// <summary>
+    /// Finds the distinct type dependencies between the project's files. Values passed through without naming their type or its members are ignored.
+    /// </summary>
     /// <remarks>
-    /// Names with a small letter in front, which are those of locals and private fields, are passed over: asking the compiler is what takes the time.
+    /// Identifiers that do not start with an uppercase letter (locals and private fields) are skipped, because symbol lookup dominates the run time.
     /// </remarks>
     public IEnumerable<TypeUse> FindUses() => _compilation.SyntaxTrees.Where(IsMine).AsParallel().SelectMany(FindUses);
 

@@ -6,16 +6,16 @@ namespace Tsdb.Repository.Tests;
 /// <summary>The source tree these tests read.</summary>
 internal static class Repository
 {
-    /// <summary>The folder that holds the solution.</summary>
+    /// <summary>The directory that contains the solution file.</summary>
     public static string Root { get; } = FindRoot();
 
-    /// <summary>The C# files of people: everything under src, tests, tools and bench that no build wrote.</summary>
+    /// <summary>The C# files under src, tests, tools and bench, excluding build output.</summary>
     public static IEnumerable<string> SourceFiles => FilesUnder("*.cs");
 
     /// <summary>The project files.</summary>
     public static IEnumerable<string> ProjectFiles => FilesUnder("*.csproj");
 
-    /// <summary>The files git keeps, as paths from the root; none where there is no git, or the tree came without its history.</summary>
+    /// <summary>The files tracked by git, relative to the root; empty if git or the repository metadata is missing.</summary>
     public static IReadOnlyList<string> TrackedFiles
     {
         get
@@ -37,7 +37,7 @@ internal static class Repository
         }
     }
 
-    /// <summary>A path as people write it, from the root.</summary>
+    /// <summary>Returns a path relative to the root, with forward slashes.</summary>
     public static string Relative(string path) => Path.GetRelativePath(Root, path).Replace('\\', '/');
 
     private static IEnumerable<string> FilesUnder(string pattern) =>
@@ -55,6 +55,6 @@ internal static class Repository
             folder = folder.Parent;
         }
 
-        return folder?.FullName ?? throw new DirectoryNotFoundException("TsdbServer.sln lies in no folder above the tests.");
+        return folder?.FullName ?? throw new DirectoryNotFoundException("TsdbServer.sln was not found in any parent of the test directory.");
     }
 }

@@ -2,11 +2,11 @@ using System.Text.RegularExpressions;
 
 namespace Tsdb.Repository.Tests;
 
-/// <summary>House rules that the compiler cannot check.</summary>
+/// <summary>Repository conventions that the compiler cannot check.</summary>
 public sealed partial class RepositoryTidyTests
 {
     private const int MaxLines = 400;
-    private const int MaxColumns = 160; // as max_line_length in .editorconfig, which editors follow but no build checks
+    private const int MaxColumns = 160; // max_line_length in .editorconfig, which the build does not enforce
 
     private static readonly string[] TopLevel =
     [
@@ -19,7 +19,7 @@ public sealed partial class RepositoryTidyTests
     {
         Assert.That(TopLevel.Where(name => !Path.Exists(Path.Combine(Repository.Root, name))), Is.Empty, "missing");
 
-        // What running, publishing and trying things leaves behind is nobody's business.
+        // Check only tracked files: local runs and builds may leave others behind.
         Assert.That(Repository.TrackedFiles.Select(path => path.Split('/')[0]).Distinct().Except(TopLevel), Is.Empty, "added");
     }
 

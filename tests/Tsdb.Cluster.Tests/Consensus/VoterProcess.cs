@@ -5,7 +5,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.Cluster.Tests.Consensus;
 
-/// <summary>A <see cref="VoterProgram"/> in a process of its own.</summary>
+/// <summary>A <see cref="VoterProgram"/> running in a child process.</summary>
 internal sealed class VoterProcess : IAsyncDisposable
 {
     private readonly Process _process;
@@ -24,7 +24,7 @@ internal sealed class VoterProcess : IAsyncDisposable
         _reading = ReadAsync(mapLearned);
     }
 
-    /// <summary>The process's id.</summary>
+    /// <summary>The process ID.</summary>
     public string Id => _process.Id.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>Starts a voter, and completes when it is running.</summary>

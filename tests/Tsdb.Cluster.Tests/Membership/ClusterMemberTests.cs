@@ -91,7 +91,7 @@ public sealed class ClusterMemberTests
 
         await RestartAsync("c");
 
-        long lost = _members["c"].Member.Member.Map.Version; // what it recovered: its commit index can lag behind the last map that it knew
+        long lost = _members["c"].Member.Member.Map.Version; // the recovered version: the commit index can lag behind the last map the node knew
         Assert.That(lost, Is.GreaterThan(reverted + 10));
         await Eventually.HoldsAsync(
             () => Task.FromResult(_members.Values.All(one => one.Member.Member is { StaleReason: null } member && member.Map.Version >= lost)),

@@ -5,7 +5,7 @@ using Tsdb.Embedded;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Storage.Files;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO also has a MatchType
 
 namespace Tsdb.Cluster.Tests.Membership;
 

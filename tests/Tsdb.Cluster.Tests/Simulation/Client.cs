@@ -3,13 +3,13 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Time;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO also has a MatchType
 
 namespace Tsdb.Cluster.Tests.Simulation;
 
 /// <summary>
-/// Writes and deletes samples of its own series, one request after the other, and reads them back from any server. A request that fails is usually retried,
-/// and sometimes abandoned.
+/// Writes and deletes samples of its own series sequentially, and reads them back from a random server. Failed requests are usually retried and sometimes
+/// abandoned.
 /// </summary>
 internal sealed class Client(SimulatedCluster cluster, Ledger ledger, EpochLedger epochs, int number)
 {
@@ -20,7 +20,7 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, EpochLedge
     private readonly LabelSet[] _series = [.. Enumerable.Range(0, SeriesCount).Select(i => LabelSet.OfMetric("m", ("client", $"{number}"), ("i", $"{i}")))];
     private int _written;
 
-    /// <summary>Goes on until it is told to stop.</summary>
+    /// <summary>Runs until canceled.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
         while (!stopping.IsCancellationRequested)
@@ -31,7 +31,7 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, EpochLedge
         }
     }
 
-    // A server that gives no warning has every acknowledged change.
+    // A server that returns no warning must have every acknowledged change.
     private async Task CheckAsync()
     {
         SimulatedServer server = cluster.Servers[_random.Next(3)];
@@ -87,7 +87,7 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, EpochLedge
         ledger.Acknowledge(changes, $"by {by} after {cluster.Elapsed.TotalSeconds:f2} s");
     }
 
-    // Any server is asked, and passes the request on to the one that takes writes: the one that acknowledged it.
+    // Sends the request to a random server, which forwards it to the primary. Returns the address that acknowledged it, or null.
     private async Task<string?> TryChangeAsync(Func<TimeSeriesDatabase, Task> change)
     {
         SimulatedServer asked = cluster.Servers[_random.Next(cluster.Servers.Count)];
@@ -110,7 +110,7 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, EpochLedge
         }
         catch (UnavailableException)
         {
-            return null; // nobody takes writes
+            return null; // there is no primary
         }
     }
 }

@@ -2,18 +2,18 @@ using System.Collections.Concurrent;
 
 namespace Tsdb.Cluster.Tests.Simulation;
 
-/// <summary>Which servers acknowledged writes in which epoch. Safe for concurrent use.</summary>
+/// <summary>Records which servers acknowledged writes in each epoch. Safe for concurrent use.</summary>
 internal sealed class EpochLedger
 {
     private readonly ConcurrentDictionary<(uint Epoch, string Server), bool> _primaries = [];
 
-    /// <summary>Epochs in which more than one server did.</summary>
+    /// <summary>The epochs in which more than one server acknowledged writes.</summary>
     public IEnumerable<string> Shared => _primaries.Keys.GroupBy(primary => primary.Epoch, primary => primary.Server)
         .Where(epoch => epoch.Count() > 1).Select(epoch => $"epoch {epoch.Key}: {string.Join(" and ", epoch)}");
 
-    /// <summary>A server acknowledged a write.</summary>
-    /// <param name="epoch">The epoch; 0 when another began meanwhile.</param>
-    /// <param name="server">Its address.</param>
+    /// <summary>Records that a server acknowledged a write.</summary>
+    /// <param name="epoch">The epoch; 0 if it changed during the write.</param>
+    /// <param name="server">The server's address.</param>
     public void Note(uint epoch, string server)
     {
         if (epoch > 0)

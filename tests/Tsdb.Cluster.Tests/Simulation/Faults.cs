@@ -2,10 +2,10 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Cluster.Tests.Simulation;
 
-/// <summary>Does harm to a cluster, and ends it after a while. Several faults may last at once.</summary>
+/// <summary>Injects random, temporary faults into a cluster. Faults may overlap.</summary>
 internal sealed class Faults(SimulatedCluster cluster)
 {
-    private const int MostCalls = 60; // that change the disk, until a server crashes
+    private const int MostCalls = 60; // mutating file system calls before a server crashes
 
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(12);
 
@@ -13,12 +13,12 @@ internal sealed class Faults(SimulatedCluster cluster)
     private TimeSpan _busyUntil;
     private int _count;
 
-    /// <summary>Begins a fault, the first always of storage, and lets time pass until the next one is due.</summary>
+    /// <summary>Injects a fault and advances time until the next one is due. The first is always a storage fault.</summary>
     public void Next()
     {
         if (_count++ == 0 || _random.Next(3) == 0)
         {
-            AwaitEnd(); // a storage fault of two nodes needs the third
+            AwaitEnd(); // a storage fault on two nodes requires a healthy third node
             new StorageFaults(cluster, _random).Next();
             return;
         }
@@ -41,7 +41,7 @@ internal sealed class Faults(SimulatedCluster cluster)
         cluster.Run(_random.Next(3) == 0 ? TimeSpan.FromSeconds(_random.NextDouble()) : Longest * _random.NextDouble());
     }
 
-    /// <summary>Lets time pass until the crashes and network faults have ended.</summary>
+    /// <summary>Advances time until all crashes and network faults have ended.</summary>
     public void AwaitEnd() => cluster.Run(_busyUntil - cluster.Elapsed);
 
     private static IEnumerable<(SimulatedServer From, SimulatedServer To)> Both(SimulatedServer one, SimulatedServer other) => [(one, other), (other, one)];
@@ -61,7 +61,7 @@ internal sealed class Faults(SimulatedCluster cluster)
         server.CrashBefore(calls, survivors, seed);
         cluster.Network.After(duration, () =>
         {
-            server.Crash(survivors, seed); // if there were fewer calls
+            server.Crash(survivors, seed); // in case the call count was not reached
             server.Start();
         });
         return $"{server.Address} crashes before call {calls}, and its disk keeps {survivors}";
@@ -91,6 +91,6 @@ internal sealed class Faults(SimulatedCluster cluster)
     {
         cluster.Network.LossRate = 0.1;
         cluster.Network.After(duration, () => cluster.Network.LossRate = 0);
-        return "connections break";
+        return "connection resets";
     }
 }

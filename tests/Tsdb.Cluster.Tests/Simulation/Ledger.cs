@@ -2,17 +2,19 @@ using Tsdb.Model.Labels;
 
 namespace Tsdb.Cluster.Tests.Simulation;
 
-/// <summary>What clients were told: which sample each series has at each time, or which ones it may have where nobody knows. Safe for concurrent use.</summary>
+/// <summary>
+/// The test oracle: the values that each series may have at each timestamp, given acknowledged and indeterminate changes. Safe for concurrent use.
+/// </summary>
 internal sealed class Ledger
 {
-    private readonly Lock _gate = new(); // guards the dictionary
+    private readonly Lock _gate = new(); // guards the dictionaries
     private readonly Dictionary<(LabelSet Series, long TimestampNs), HashSet<double?>> _possible = []; // null: no sample
     private readonly Dictionary<(LabelSet Series, long TimestampNs), string> _history = [];
 
-    /// <summary>Changes that were acknowledged.</summary>
+    /// <summary>The number of acknowledged requests.</summary>
     public int Acknowledged { get; private set; }
 
-    /// <summary>Samples are about to be written or deleted: from now on they may be so.</summary>
+    /// <summary>Records a write or deletion before it is sent. From then on, both the old and the new values are valid.</summary>
     public void Begin(IReadOnlyCollection<Change> changes)
     {
         lock (_gate)
@@ -29,9 +31,9 @@ internal sealed class Ledger
         }
     }
 
-    /// <summary>They are.</summary>
-    /// <param name="changes">The same changes.</param>
-    /// <param name="how">Who said so, and when.</param>
+    /// <summary>Records the acknowledgement. From then on, only the new values are valid.</summary>
+    /// <param name="changes">The acknowledged changes.</param>
+    /// <param name="how">The server and time, for failure messages.</param>
     public void Acknowledge(IReadOnlyCollection<Change> changes, string how)
     {
         lock (_gate)
@@ -46,7 +48,7 @@ internal sealed class Ledger
         }
     }
 
-    /// <summary>Lists what is wrong with the samples of a server.</summary>
+    /// <summary>Checks a server's samples and returns the violations.</summary>
     /// <param name="found">The samples.</param>
     /// <param name="series">The series that were read; null for all.</param>
     public IReadOnlyList<string> Check(Dictionary<(LabelSet Series, long TimestampNs), double> found, LabelSet[]? series = null)
@@ -67,9 +69,9 @@ internal sealed class Ledger
 
     private static string Show(double? value) => value is null ? "no sample" : $"{value}";
 
-    /// <summary>A sample that is written, or deleted.</summary>
-    /// <param name="Series">Its series.</param>
-    /// <param name="TimestampNs">Its time.</param>
-    /// <param name="Value">Its value; null: it is deleted.</param>
+    /// <summary>The write or deletion of one sample.</summary>
+    /// <param name="Series">The series.</param>
+    /// <param name="TimestampNs">The timestamp.</param>
+    /// <param name="Value">The value; null for a deletion.</param>
     public readonly record struct Change(LabelSet Series, long TimestampNs, double? Value);
 }

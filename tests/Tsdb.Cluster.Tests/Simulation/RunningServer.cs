@@ -11,28 +11,25 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Cluster.Tests.Simulation;
 
-/// <summary>A server that takes requests.</summary>
-/// <param name="port">Its process.</param>
-/// <param name="member">Its part in the cluster.</param>
-/// <param name="database">Its samples; null for one that has none.</param>
+/// <summary>A simulated server that is accepting requests.</summary>
+/// <param name="port">Its network endpoint.</param>
+/// <param name="member">Its cluster member.</param>
+/// <param name="database">Its database; null if it stores no data.</param>
 internal sealed class RunningServer(Port port, ClusterMember member, TimeSeriesDatabase? database) : IAsyncDisposable
 {
     private const int MostRequests = 100;
 
-    private readonly SemaphoreSlim _requests = new(MostRequests); // never waited for by its handle
+    private readonly SemaphoreSlim _requests = new(MostRequests); // its wait handle is never used, so it needs no disposal
     private volatile bool _isClosed;
 
-    /// <summary>Its process.</summary>
     public Port Port => port;
 
-    /// <summary>Its part in the cluster.</summary>
     public ClusterMember Member => member;
 
-    /// <summary>Its samples; null for one that has none.</summary>
     public TimeSeriesDatabase? Database => database;
 
-    /// <summary>Changes samples, if this is the server that takes writes.</summary>
-    /// <returns>The epoch in which the change was acknowledged; null when it was not, and may count or not.</returns>
+    /// <summary>Applies a write or deletion if this server is the primary.</summary>
+    /// <returns>The epoch in which the change was acknowledged; null if it was not acknowledged, in which case it may still take effect.</returns>
     public async Task<uint?> TryChangeAsync(Func<TimeSeriesDatabase, Task> change)
     {
         await _requests.WaitAsync();
@@ -86,7 +83,7 @@ internal sealed class RunningServer(Port port, ClusterMember member, TimeSeriesD
         }
     }
 
-    /// <summary>Waits until the last request is answered, and closes the database.</summary>
+    /// <summary>Waits for requests in flight, then closes the database.</summary>
     public async ValueTask DisposeAsync()
     {
         for (int i = 0; i < MostRequests; i++)
@@ -103,6 +100,6 @@ internal sealed class RunningServer(Port port, ClusterMember member, TimeSeriesD
         _requests.Release(MostRequests);
     }
 
-    // As it would tell another server; null once it stops.
+    // Returns the role that the server reports to its peers; null once it is stopping.
     private RoleReply? Show() => port.Services?.Services.OfType<FollowingService>().Single().ShowRole(new ShowRoleRequest(), null!).Result;
 }

@@ -2,17 +2,17 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Tsdb.Cluster.Tests.Simulation;
 
-/// <summary>Tells whether threads of this process have work, apart from the one that asks. Used by one thread.</summary>
-/// <remarks>Linux tells that of each thread. Elsewhere those of the pool have to do.</remarks>
+/// <summary>Detects whether any other thread of this process is running. Not thread-safe.</summary>
+/// <remarks>On Linux this reads each thread's state from /proc. Elsewhere it checks only the thread pool.</remarks>
 internal sealed class RunningThreads : IDisposable
 {
     private const string Folder = "/proc/self/task";
 
-    private readonly Dictionary<string, SafeFileHandle?> _threads = []; // null for those whose work is none of the test's
+    private readonly Dictionary<string, SafeFileHandle?> _threads = []; // null for ignored threads
     private readonly byte[] _status = new byte[128];
     private string? _lastRunning;
 
-    /// <summary>Says whether any has.</summary>
+    /// <summary>Returns true if another thread is running or work items are queued.</summary>
     public bool Any()
     {
         if (ThreadPool.PendingWorkItemCount > 0)
@@ -52,7 +52,7 @@ internal sealed class RunningThreads : IDisposable
         {
             if (!_threads.TryGetValue(thread, out SafeFileHandle? file))
             {
-                // The compiler takes its time, whatever the servers do.
+                // Ignore background JIT compilation, which is independent of the servers.
                 file = File.ReadAllText($"{thread}/comm").StartsWith(".NET Tiered", StringComparison.Ordinal) ? null : File.OpenHandle($"{thread}/stat");
                 _threads.Add(thread, file);
             }

@@ -7,11 +7,11 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Time;
 using Tsdb.Testing.Files;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO also has a MatchType
 
 namespace Tsdb.Cluster.Tests.Simulation;
 
-/// <summary>Particular orders of faults, which random ones seldom hit, on three simulated nodes. The first is the primary at the start.</summary>
+/// <summary>Specific fault sequences that random simulation rarely produces, on 3 simulated nodes. The first node starts as the primary.</summary>
 [NonParallelizable]
 public sealed class ScenarioTests
 {

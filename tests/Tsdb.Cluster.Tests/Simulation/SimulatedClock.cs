@@ -3,21 +3,20 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Tsdb.Cluster.Tests.Simulation;
 
-/// <summary>The one clock of a simulation. It goes on when everybody has done what there is to do at its present time, so it runs as fast as they do.</summary>
+/// <summary>The shared fake clock of a simulation. It advances whenever all threads are idle, so the simulation runs as fast as the CPU allows.</summary>
 internal sealed class SimulatedClock : IDisposable
 {
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(25);
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(100); // for threads that never rest
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(100); // in case a thread never becomes idle
 
     private readonly RunningThreads _threads = new();
 
-    /// <summary>What tells the time.</summary>
     public FakeTimeProvider Time { get; } = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
-    /// <summary>How long it has run.</summary>
+    /// <summary>The simulated time since the start.</summary>
     public TimeSpan Elapsed => Time.GetUtcNow() - Time.Start;
 
-    /// <summary>Lets time pass until a condition holds; returns whether it does before the limit.</summary>
+    /// <summary>Advances time until a condition holds. Returns false if the limit is reached first.</summary>
     public bool RunUntil(Func<bool> condition, TimeSpan limit)
     {
         for (TimeSpan end = Elapsed + limit; Elapsed < end; Time.Advance(Step))
@@ -38,7 +37,7 @@ internal sealed class SimulatedClock : IDisposable
     private void Settle()
     {
         long begun = Stopwatch.GetTimestamp();
-        var pause = new SpinWait(); // gives the processor to the others
+        var pause = new SpinWait(); // yields the CPU to other threads
         while (_threads.Any() && Stopwatch.GetElapsedTime(begun) < Patience)
         {
             pause.SpinOnce();

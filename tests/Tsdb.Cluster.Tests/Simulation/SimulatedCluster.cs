@@ -5,15 +5,15 @@ using Tsdb.Cluster.Tests.Simulation.Voting;
 
 namespace Tsdb.Cluster.Tests.Simulation;
 
-/// <summary>Servers with disks in memory, a network between them, and one clock. A seed decides all chances.</summary>
+/// <summary>Simulated servers with in-memory disks, an in-memory network and a shared clock. Random choices are seeded.</summary>
 internal sealed class SimulatedCluster : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3); // of its own clock
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3); // in simulated time
 
     private readonly SimulatedClock _clock = new();
     private volatile Exception? _failure;
 
-    /// <summary>Makes the machines and starts the first servers, until all that hold samples are in sync.</summary>
+    /// <summary>Creates and starts the servers, and waits until all replicas are in sync.</summary>
     public SimulatedCluster(int count, int seed)
     {
         Seed = seed;
@@ -31,45 +31,40 @@ internal sealed class SimulatedCluster : IDisposable
         RunUntil(IsWhole, "not every replica is in sync");
     }
 
-    /// <summary>Decides all chances.</summary>
     public int Seed { get; }
 
-    /// <summary>The clock of all servers.</summary>
     public TimeProvider Time => _clock.Time;
 
-    /// <summary>How long it has run, by this clock.</summary>
+    /// <summary>The simulated time since the start.</summary>
     public TimeSpan Elapsed => _clock.Elapsed;
 
-    /// <summary>What is between them.</summary>
     public SimulatedNetwork Network { get; }
 
-    /// <summary>Decides maps.</summary>
+    /// <summary>The simulated Raft group that commits shard maps.</summary>
     public SimulatedVotes Votes { get; }
 
-    /// <summary>The machines.</summary>
     public IReadOnlyList<SimulatedServer> Servers { get; }
 
     /// <summary>The server that the newest map names as the primary.</summary>
     public SimulatedServer Primary => Servers.Single(server => server.Address == Votes.History[^1].Primary!.Address);
 
-    /// <summary>What happened.</summary>
     public SimulationLog Log { get; }
 
-    /// <summary>Notes what must not happen; it ends the simulation.</summary>
+    /// <summary>Records an invariant violation, which ends the simulation.</summary>
     public void Fail(Exception failure)
     {
         Log.Add(failure.ToString());
         _failure ??= failure;
     }
 
-    /// <summary>Lets time pass.</summary>
+    /// <summary>Advances time.</summary>
     public void Run(TimeSpan duration)
     {
         _clock.RunUntil(() => _failure is not null, duration);
         ThrowFailure();
     }
 
-    /// <summary>Lets time pass until something holds that has to come to hold.</summary>
+    /// <summary>Advances time until a condition holds, and fails the test on timeout.</summary>
     public void RunUntil(Func<bool> condition, string complaint)
     {
         bool holds = _clock.RunUntil(() => _failure is not null || condition(), Patience);
@@ -77,14 +72,14 @@ internal sealed class SimulatedCluster : IDisposable
         Assert.That(holds, $"After {Patience.TotalMinutes} minutes {complaint}.\n{Describe()}");
     }
 
-    /// <summary>Lets time pass until a task is done.</summary>
+    /// <summary>Advances time until a task completes.</summary>
     public T RunUntil<T>(Task<T> task, string complaint)
     {
         RunUntil(() => task.IsCompleted, complaint);
         return task.GetAwaiter().GetResult();
     }
 
-    /// <summary>Ends all faults, and waits until every server runs, knows the newest map, and has all that it should have.</summary>
+    /// <summary>Clears all faults, and waits until every server is running, has the newest map and is in sync.</summary>
     public void Heal()
     {
         Network.Heal();
@@ -101,7 +96,7 @@ internal sealed class SimulatedCluster : IDisposable
         while (!RunUntil(AreReadableAsync(), "a server cannot be read") || !IsWhole());
     }
 
-    /// <summary>Ends all servers.</summary>
+    /// <summary>Stops all servers.</summary>
     public void Dispose()
     {
         foreach (SimulatedServer server in Servers)

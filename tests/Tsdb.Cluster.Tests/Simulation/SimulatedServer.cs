@@ -13,10 +13,8 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Cluster.Tests.Simulation;
 
-/// <summary>
-/// A machine: its disk, and the server that runs on it, without its front for clients. The server can crash before any call that changes the disk.
-/// </summary>
-#pragma warning disable CA1001 // whoever runs the server disposes of it
+/// <summary>A simulated machine: a disk and a server without the client API. The server can crash before any mutating file system call.</summary>
+#pragma warning disable CA1001 // the task that runs the server disposes of it
 internal sealed class SimulatedServer
 #pragma warning restore CA1001
 {
@@ -28,15 +26,15 @@ internal sealed class SimulatedServer
     private readonly bool _isClone;
     private volatile Port _port;
     private volatile RunningServer? _running;
-    private int _isOn;           // of two crashes at once the first counts
-    private volatile bool _isOff = true; // once what is left on disk is known
+    private int _isOn;           // only the first of two concurrent crashes takes effect
+    private volatile bool _isOff = true; // set once the post-crash disk state is available
 
-    /// <summary>Makes the machine, whose server belongs to the cluster and does not run yet.</summary>
+    /// <summary>Creates a machine with a cluster identity, without starting its server.</summary>
     public SimulatedServer(SimulatedCluster cluster, int number, ClusterAuthority authority)
     {
         _cluster = cluster;
         _number = number;
-        Address = $"127.0.0.{number}:1000"; // nobody ever connects to it
+        Address = $"127.0.0.{number}:1000"; // never used for a real connection
         DateTimeOffset now = cluster.Time.GetUtcNow();
         using ECDsa key = Certificates.CreateKey();
         using X509Certificate2 certificate = authority.Sign(Certificates.Request(NodeId.Create().ToString(), key), now);
@@ -51,7 +49,7 @@ internal sealed class SimulatedServer
         Log = cluster.Log.CreateFactory(Address);
     }
 
-    /// <summary>Makes another machine with a copy of a server's disk.</summary>
+    /// <summary>Creates a clone with a copy of another server's disk.</summary>
     public SimulatedServer(SimulatedServer original, string address)
     {
         (_cluster, _number, Address, _isClone) = (original._cluster, original._number, address, true);
@@ -61,22 +59,20 @@ internal sealed class SimulatedServer
         Log = _cluster.Log.CreateFactory(Address);
     }
 
-    /// <summary>Where others find it.</summary>
     public string Address { get; }
 
-    /// <summary>Its disk, which may be replaced while the server does not run.</summary>
+    /// <summary>The disk, which may be replaced while the server is down.</summary>
     public InMemoryFileSystem Disk { get; set; } = new();
 
-    /// <summary>The server; null while it does not run, or still starts.</summary>
+    /// <summary>The running server; null while it is down or starting.</summary>
     public RunningServer? Running => _running is { Port.IsDead: false } running ? running : null;
 
-    /// <summary>Where it logs.</summary>
     public ILoggerFactory Log { get; }
 
-    /// <summary>Completes when every process that there was has let go of all it had.</summary>
+    /// <summary>Completes when all processes started on this machine have released their resources.</summary>
     public Task Ended { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Starts the server, if it does not run.</summary>
+    /// <summary>Starts the server unless it is running.</summary>
     public void Start()
     {
         if (_isOff)
@@ -89,10 +85,10 @@ internal sealed class SimulatedServer
         }
     }
 
-    /// <summary>Lets the server crash before a call that changes the disk.</summary>
-    /// <param name="calls">How many of them from now on; 1 is the next.</param>
-    /// <param name="survivors">What the disk keeps. Everything means that only the process dies, and anything less that the machine loses its power.</param>
-    /// <param name="seed">Decides the chances of what is kept.</param>
+    /// <summary>Schedules a crash before a mutating file system call.</summary>
+    /// <param name="calls">The number of the call, counted from now; 1 is the next.</param>
+    /// <param name="survivors">What remains on disk. Everything simulates a process crash; any other value simulates a power loss.</param>
+    /// <param name="seed">Seeds the choice of surviving data.</param>
     public void CrashBefore(int calls, CrashSurvivors survivors, int seed) => Disk.BeforeCall = (_, _) =>
     {
         if (Interlocked.Decrement(ref calls) == 0)
@@ -101,7 +97,7 @@ internal sealed class SimulatedServer
         }
     };
 
-    /// <summary>Lets the server crash at this moment, if it runs.</summary>
+    /// <summary>Crashes the server immediately if it is running.</summary>
     public void Crash(CrashSurvivors survivors, int seed)
     {
         if (Interlocked.Exchange(ref _isOn, 0) == 1)
@@ -125,7 +121,7 @@ internal sealed class SimulatedServer
         }
         catch (Exception failure)
         {
-            // What is left of a dead process may fail in any way.
+            // Ignore failures in the remaining tasks of a killed process.
             if (!port.IsDead)
             {
                 _cluster.Fail(new InvalidOperationException($"The server at {Address} exited unexpectedly: {failure.Message}", failure));
@@ -177,7 +173,7 @@ internal sealed class SimulatedServer
 
         if (!port.IsDead)
         {
-            await ServeAsync(port, disk); // as the server does: it opens the folder anew, to copy another's data
+            await ServeAsync(port, disk); // like the real server, reopen the data directory for a full resync
         }
     }
 

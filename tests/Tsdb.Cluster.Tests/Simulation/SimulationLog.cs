@@ -2,13 +2,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Tsdb.Cluster.Tests.Simulation;
 
-/// <summary>What happened in a simulation, in its order, with the time of its clock: faults, and what all servers log. Safe for concurrent use.</summary>
+/// <summary>An ordered log of injected faults and all server logs, with simulated timestamps. Safe for concurrent use.</summary>
 internal sealed class SimulationLog(SimulatedClock clock)
 {
     private readonly Lock _gate = new();
     private readonly List<string> _lines = [];
 
-    /// <summary>A copy of the last lines.</summary>
+    /// <summary>Returns a copy of the last lines.</summary>
     public IEnumerable<string> Last(int count)
     {
         lock (_gate)
@@ -17,7 +17,6 @@ internal sealed class SimulationLog(SimulatedClock clock)
         }
     }
 
-    /// <summary>Adds a line.</summary>
     public void Add(string line)
     {
         lock (_gate)
@@ -26,7 +25,7 @@ internal sealed class SimulationLog(SimulatedClock clock)
         }
     }
 
-    /// <summary>Where a server logs.</summary>
+    /// <summary>Creates a server's logger factory.</summary>
     public ILoggerFactory CreateFactory(string server) => new ServerLog(this, server);
 
     private sealed class ServerLog(SimulationLog log, string server) : ILoggerFactory, ILogger

@@ -7,7 +7,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Cluster.Tests.Simulation;
 
-/// <summary>Whole servers on one clock, with faults that a seed decides: nothing acknowledged is lost, and nothing deleted comes back.</summary>
+/// <summary>Runs whole servers in simulated time under seeded random faults, and checks that acknowledged writes and deletions survive.</summary>
 public sealed class SimulationTests
 {
     private const int ClientCount = 3;

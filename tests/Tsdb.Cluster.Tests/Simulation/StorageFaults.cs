@@ -39,7 +39,7 @@ internal sealed class StorageFaults(SimulatedCluster cluster, Random random)
         .Select(name => Path.Combine(directory, name))
         .SelectMany(path => disk.DirectoryExists(path) ? FilesIn(disk, path) : [path]);
 
-    // Returns what happens to the disk when the node has crashed; null for a fault of a running node.
+    // Returns the action to apply to the disk after the node crashes; null for faults that affect a running node.
     private Action<SimulatedServer>? Prepare(SimulatedServer victim)
     {
         switch (random.Next(8))
@@ -92,7 +92,7 @@ internal sealed class StorageFaults(SimulatedCluster cluster, Random random)
         int length = bytes.AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
         if (length > 0)
         {
-            // Corruption of the last records looks like a torn write, which only the other nodes can tell apart.
+            // Corruption of the last records looks like a torn write; only the other nodes can detect the loss.
             int offset = random.Next(2) == 0 ? random.Next(length) : random.Next(Math.Max(0, length - 200), length);
             bytes[offset] ^= (byte)(1 << random.Next(8));
             node.Disk.WriteAllBytes(path, bytes);

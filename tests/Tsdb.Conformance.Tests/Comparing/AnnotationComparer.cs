@@ -6,7 +6,7 @@ namespace Tsdb.Conformance.Tests.Comparing;
 /// <summary>Compares the annotations of a result with those a script expects.</summary>
 internal static class AnnotationComparer
 {
-    /// <summary>What differs; null when nothing does.</summary>
+    /// <summary>Describes the first mismatch, or returns null.</summary>
     public static string? Compare(EvalCommand eval, QueryResult result) =>
         Compare("warning", result.Warnings, Of(eval, ExpectationKind.Warn), Of(eval, ExpectationKind.NoWarn).Count > 0)
         ?? Compare("info", result.Infos, Of(eval, ExpectationKind.Info), Of(eval, ExpectationKind.NoInfo).Count > 0);

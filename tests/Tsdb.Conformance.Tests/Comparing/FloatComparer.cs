@@ -2,7 +2,7 @@ using Tsdb.Model.Samples;
 
 namespace Tsdb.Conformance.Tests.Comparing;
 
-/// <summary>The equality of floats that scripts assume: a relative difference below one in a million.</summary>
+/// <summary>Float equality as in promqltest: a relative difference below 1e-6.</summary>
 internal static class FloatComparer
 {
     private const double Tolerance = 1e-6;

@@ -2,7 +2,7 @@ using Tsdb.Conformance.Tests.Reading;
 
 namespace Tsdb.Conformance.Tests.Comparing;
 
-/// <summary>Compares a value with the one a script expects. Buckets without observations do not count.</summary>
+/// <summary>Compares an actual value with the expected one, ignoring empty buckets.</summary>
 internal static class ItemComparer
 {
     public static bool AreEqual(ScriptItem expected, ScriptItem actual) =>

@@ -5,10 +5,10 @@ using Tsdb.Query.Results;
 
 namespace Tsdb.Conformance.Tests.Comparing;
 
-/// <summary>Compares a result with what a script expects.</summary>
+/// <summary>Compares a query result with a script's expectation.</summary>
 internal static class ResultComparer
 {
-    /// <summary>What differs; null when nothing does.</summary>
+    /// <summary>Describes the first mismatch, or returns null.</summary>
     public static string? Compare(EvalCommand eval, QueryResult result)
     {
         if (eval.Text is not null)
@@ -31,7 +31,7 @@ internal static class ResultComparer
         return failure ?? (eval.IsRange || eval.IsOrdered ? CompareOrder(eval, result) : null);
     }
 
-    /// <summary>Compares the middle one of three steps with what is expected of an instant query.</summary>
+    /// <summary>Compares the middle step of a 3-step range query with an instant query's expectation.</summary>
     public static string? CompareMiddleStep(EvalCommand eval, QueryResult result)
     {
         if (eval.Scalar is { } scalar)

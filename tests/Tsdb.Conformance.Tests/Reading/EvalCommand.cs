@@ -11,7 +11,7 @@ internal sealed record EvalCommand(int LineNumber, string Query, long StartMs, l
 
     public string? Text { get; set; }
 
-    /// <summary>The times of an expected range vector; null when none is expected.</summary>
+    /// <summary>The start and step of an expected range vector; null if none is expected.</summary>
     public (long StartMs, long StepMs)? RangeVector { get; set; }
 
     public List<Expectation> Expectations { get; } = [];

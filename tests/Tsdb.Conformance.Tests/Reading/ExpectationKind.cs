@@ -1,6 +1,6 @@
 namespace Tsdb.Conformance.Tests.Reading;
 
-/// <summary>What kind of annotation or failure a line expects.</summary>
+/// <summary>The kind of annotation or failure that an <c>expect</c> line asserts.</summary>
 internal enum ExpectationKind
 {
     Fail,

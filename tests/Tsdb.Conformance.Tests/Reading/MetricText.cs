@@ -4,13 +4,13 @@ using Tsdb.Model.Labels;
 
 namespace Tsdb.Conformance.Tests.Reading;
 
-/// <summary>Reads the metric of a series line: <c>name{l="v"}</c>, <c>{"my.name","a.b"='c'}</c>, <c>{}</c>.</summary>
+/// <summary>Parses the metric of a series line: <c>name{l="v"}</c>, <c>{"my.name","a.b"='c'}</c>, <c>{}</c>.</summary>
 internal sealed class MetricText(string line)
 {
     private readonly LabelSetBuilder _labels = new();
     private int _position;
 
-    /// <summary>Splits a line into its labels and what follows them.</summary>
+    /// <summary>Splits a line into its labels and the remaining text.</summary>
     public static (LabelSet Labels, string Items) Split(string line)
     {
         var reader = new MetricText(line);

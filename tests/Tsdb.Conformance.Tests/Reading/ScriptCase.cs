@@ -1,9 +1,9 @@
 namespace Tsdb.Conformance.Tests.Reading;
 
-/// <summary>One <c>eval</c> of a script with the data it is asked of.</summary>
+/// <summary>One <c>eval</c> of a script, with its input data.</summary>
 /// <param name="Script">The script's file name.</param>
 /// <param name="Eval">The command.</param>
-/// <param name="Loads">What was loaded before it and not cleared; the same list for all evals in between.</param>
+/// <param name="Loads">The loads since the last <c>clear</c>. Evals with the same data share one list instance.</param>
 internal sealed record ScriptCase(string Script, EvalCommand Eval, IReadOnlyList<LoadCommand> Loads)
 {
     /// <summary>Reads all cases of a script, in order.</summary>

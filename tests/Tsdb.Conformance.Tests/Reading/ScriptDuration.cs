@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Tsdb.Conformance.Tests.Reading;
 
-/// <summary>Durations of scripts: <c>1h30m</c>, <c>10s53ms</c> or <c>0</c>.</summary>
+/// <summary>Parses script durations: <c>1h30m</c>, <c>10s53ms</c> or <c>0</c>.</summary>
 internal static partial class ScriptDuration
 {
     /// <summary>The duration in milliseconds.</summary>

@@ -4,7 +4,7 @@ using Tsdb.Model.Histograms;
 
 namespace Tsdb.Conformance.Tests.Reading;
 
-/// <summary>A native histogram of a script: <c>{{schema:0 count:4 sum:5 buckets:[1 2 1]}}</c>. Nothing in it is derived.</summary>
+/// <summary>A native histogram literal: <c>{{schema:0 count:4 sum:5 buckets:[1 2 1]}}</c>. Omitted fields are not derived from the others.</summary>
 internal sealed partial record ScriptHistogram
 {
     private static readonly string[] Hints = ["unknown", "reset", "not_reset", "gauge"];
@@ -21,14 +21,14 @@ internal sealed partial record ScriptHistogram
 
     public double[] Bounds { get; init; } = [];
 
-    /// <summary>Counts by bucket, those of 0 among them.</summary>
+    /// <summary>Counts by bucket index, including zero counts.</summary>
     public SortedDictionary<int, double> Positive { get; init; } = [];
 
     public SortedDictionary<int, double> Negative { get; init; } = [];
 
     public CounterResetHint Hint { get; init; }
 
-    /// <summary>True when the hint is written down, so that a result's has to be the same.</summary>
+    /// <summary>True if the literal specifies the reset hint, in which case the result's hint must match.</summary>
     public bool IsHintStated { get; init; }
 
     public static ScriptHistogram Parse(string literal)
@@ -67,7 +67,7 @@ internal sealed partial record ScriptHistogram
         Hint = histogram.ResetHint,
     };
 
-    /// <summary>Adds a histogram that is as fine or finer, or takes it away.</summary>
+    /// <summary>Adds or subtracts a histogram of equal or higher resolution.</summary>
     public ScriptHistogram Plus(ScriptHistogram other, double sign) => this with
     {
         Count = Count + (sign * other.Count),
@@ -81,7 +81,7 @@ internal sealed partial record ScriptHistogram
         IsHintStated = other.IsHintStated,
     };
 
-    /// <summary>The histogram as it is written to a database.</summary>
+    /// <summary>Converts to the model type.</summary>
     public FloatHistogram ToStored()
     {
         (HistogramSpan[] positiveSpans, double[] positive) = Spans(Positive);

@@ -52,7 +52,7 @@ internal sealed partial class ScriptReader(IReadOnlyList<string> lines)
         while (_next < lines.Count && lines[_next].Length > 0)
         {
             string text = lines[_next++];
-            bool hasStarts = StartOffsets.TryParse(text, out IReadOnlyList<long?> offsetsMs); // for the line below
+            bool hasStarts = StartOffsets.TryParse(text, out IReadOnlyList<long?> offsetsMs); // applies to the next line
             series.Add(hasStarts ? SeriesLine.Parse(lines[_next++]) with { StartOffsetsMs = offsetsMs } : SeriesLine.Parse(text));
         }
 
@@ -99,7 +99,7 @@ internal sealed partial class ScriptReader(IReadOnlyList<string> lines)
         }
     }
 
-    // False when the block ends with this line.
+    // Returns false if this line ends the eval block.
     private static bool ReadEvalLine(EvalCommand eval, string line)
     {
         Match match = RangeVector().Match(line);

@@ -8,7 +8,7 @@ namespace Tsdb.Conformance.Tests.Reading;
 /// <summary>A series line of a script: <c>name{l="v"} 1 _x3 0+10x5 stale</c>.</summary>
 internal sealed partial record SeriesLine(LabelSet Labels, IReadOnlyList<ScriptItem> Items)
 {
-    /// <summary>How far from each item's time its start timestamp lies, in milliseconds; null where unknown.</summary>
+    /// <summary>Each item's start timestamp relative to its timestamp, in milliseconds; null if unknown.</summary>
     public IReadOnlyList<long?> StartOffsetsMs { get; init; } = [];
 
     public static SeriesLine Parse(string line)
@@ -64,7 +64,7 @@ internal sealed partial record SeriesLine(LabelSet Labels, IReadOnlyList<ScriptI
         }
     }
 
-    /// <summary>Reads a number of a script.</summary>
+    /// <summary>Parses a number, including Inf and NaN.</summary>
     public static double Number(string text)
     {
         string magnitude = text.TrimStart('+', '-');

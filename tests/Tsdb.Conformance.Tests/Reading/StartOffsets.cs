@@ -3,10 +3,10 @@ using System.Text.RegularExpressions;
 
 namespace Tsdb.Conformance.Tests.Reading;
 
-/// <summary>The line above a series line that tells its start timestamps: <c>name{l="v"}@st _ -30s-1mx2 0</c>.</summary>
+/// <summary>Parses the start timestamp line that precedes a series line: <c>name{l="v"}@st _ -30s-1mx2 0</c>.</summary>
 internal static partial class StartOffsets
 {
-    /// <summary>Reads the line; false when it is none of this kind.</summary>
+    /// <summary>Returns false if the line is not a start timestamp line.</summary>
     public static bool TryParse(string line, out IReadOnlyList<long?> offsetsMs)
     {
         var offsets = new List<long?>();

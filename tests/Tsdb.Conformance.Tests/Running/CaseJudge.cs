@@ -3,7 +3,7 @@ using Tsdb.Query;
 
 namespace Tsdb.Conformance.Tests.Running;
 
-/// <summary>Judges cases one after another, keeping the data set of the last one loaded. Remembers outcomes.</summary>
+/// <summary>Evaluates cases sequentially. Caches their outcomes and the most recently loaded data set.</summary>
 internal sealed class CaseJudge : IAsyncDisposable
 {
     private static readonly QueryEngineOptions Options = new()
@@ -15,7 +15,7 @@ internal sealed class CaseJudge : IAsyncDisposable
     private IReadOnlyList<LoadCommand>? _loads;
     private ScriptStore? _store;
 
-    /// <summary>How a case went, in every form of its data.</summary>
+    /// <summary>Evaluates a case against every storage state.</summary>
     public async Task<Outcome> JudgeAsync(ScriptCase script)
     {
         (string, int) key = (script.Script, script.Eval.LineNumber);
@@ -48,7 +48,7 @@ internal sealed class CaseJudge : IAsyncDisposable
         return _store;
     }
 
-    // A case is unsupported only if start timestamps are all that it lacks: the query engine must pass it over a source that has them.
+    // A case is unsupported only if missing start timestamps are the sole cause: it must pass over a source that has them.
     private static Outcome Judge(ScriptCase script, ScriptStore store)
     {
         string? stored = store.Forms.Select(form => FailureOf(script, form)).FirstOrDefault(static failure => failure is not null);

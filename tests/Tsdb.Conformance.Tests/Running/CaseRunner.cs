@@ -6,12 +6,12 @@ using Tsdb.Query.Results;
 
 namespace Tsdb.Conformance.Tests.Running;
 
-/// <summary>Evaluates a case: as it stands, in range mode, and pinned by <c>@</c> at other times.</summary>
+/// <summary>Runs a case as written, in range mode, and pinned with <c>@</c> at other evaluation times.</summary>
 internal sealed class CaseRunner(QueryEngine engine)
 {
     private const long MinuteMs = 60_000;
 
-    /// <summary>What is wrong; null when nothing is.</summary>
+    /// <summary>Returns the failure message, or null if the case passes.</summary>
     public string? FailureOf(EvalCommand eval)
     {
         try
@@ -50,7 +50,7 @@ internal sealed class CaseRunner(QueryEngine engine)
         return eval.IsRange ? failure : failure ?? FailureAround(eval) ?? FailureOfPinned(eval);
     }
 
-    // The same in range mode, a minute to both sides, finds errors of step handling.
+    // Runs the instant query as a range query from 1 min before to 1 min after, to catch step handling errors.
     private string? FailureAround(EvalCommand eval)
     {
         if (eval.RangeVector is not null || eval.Text is not null || DependsOnBounds(eval.Query))
@@ -62,7 +62,7 @@ internal sealed class CaseRunner(QueryEngine engine)
         return eval.IsOrdered || ResultComparer.CompareMiddleStep(eval, around) is not { } failure ? null : $"in range mode: {failure}";
     }
 
-    // Pinned to its time by @, the query must give the same at other times.
+    // A query pinned with @ must return the same result at other evaluation times.
     private string? FailureOfPinned(EvalCommand eval)
     {
         if (PinnedQuery.Of(eval.Query, eval.StartMs) is not { } query)

@@ -5,7 +5,7 @@ using Tsdb.Testing.Reading;
 
 namespace Tsdb.Conformance.Tests.Running;
 
-/// <summary>What <c>load_with_nhcb</c> adds: classic histograms as native ones with custom buckets.</summary>
+/// <summary>Implements <c>load_with_nhcb</c>: converts classic histograms to native histograms with custom buckets.</summary>
 internal sealed class ConvertedHistograms
 {
     private const long NsPerMs = 1_000_000;
@@ -14,7 +14,7 @@ internal sealed class ConvertedHistograms
     private double? _count;
     private double _sum;
 
-    /// <summary>Adds the native histograms that the series of a command make.</summary>
+    /// <summary>Adds the native histograms converted from a command's series.</summary>
     public static void Load(InMemorySeriesSource source, LoadCommand load)
     {
         var histograms = new Dictionary<(LabelSet Labels, int Item), ConvertedHistograms>();

@@ -4,7 +4,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Conformance.Tests.Running;
 
-/// <summary>Pins a query to one time by <c>@</c>, after which it must give the same result at any other time.</summary>
+/// <summary>Pins a query to one time with <c>@</c>, so that its result is independent of the evaluation time.</summary>
 internal static class PinnedQuery
 {
     private static readonly HashSet<string> TimeDependent =
@@ -13,7 +13,7 @@ internal static class PinnedQuery
         "start", "end", "range", "step",
     ];
 
-    /// <summary>The query with <c>@</c> on every selector and subquery that has none; null when it depends on the time all the same.</summary>
+    /// <summary>Adds <c>@</c> to every selector and subquery that lacks it. Returns null if the query still depends on the evaluation time.</summary>
     public static string? Of(string query, long timestampMs)
     {
         bool isPinnable = true;

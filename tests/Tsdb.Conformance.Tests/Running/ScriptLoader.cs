@@ -3,7 +3,7 @@ using Tsdb.Testing.Reading;
 
 namespace Tsdb.Conformance.Tests.Running;
 
-/// <summary>Puts the samples of a <c>load</c> into a source.</summary>
+/// <summary>Appends the samples of a <c>load</c> command to a source.</summary>
 internal static class ScriptLoader
 {
     private const long NsPerMs = 1_000_000;

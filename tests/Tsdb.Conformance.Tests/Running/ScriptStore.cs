@@ -6,8 +6,8 @@ using Tsdb.Testing.Reading;
 
 namespace Tsdb.Conformance.Tests.Running;
 
-/// <summary>A data set of a script in every form it is queried in: in the memtable, in blocks, and after a restart.</summary>
-/// <remarks>Each form is the real engine, which does not store the script's start timestamps.</remarks>
+/// <summary>A script's data set in each storage state: in the memtable, in blocks, and after a restart.</summary>
+/// <remarks>Each state uses the real engine, which does not store start timestamps.</remarks>
 internal sealed class ScriptStore : IAsyncDisposable
 {
     private static readonly StorageOptions Storage = new() { ShardCount = 2, MemtableBytes = 1 << 20, WalSegmentBytes = 1 << 20 };
@@ -16,13 +16,12 @@ internal sealed class ScriptStore : IAsyncDisposable
 
     private ScriptStore(InMemorySeriesSource written) => AsWritten = written;
 
-    /// <summary>The data as the script has it, start timestamps included.</summary>
+    /// <summary>The data as defined in the script, including start timestamps.</summary>
     public InMemorySeriesSource AsWritten { get; }
 
     /// <summary>True if a sample has a start timestamp.</summary>
     public bool HasStartTimestamps => AsWritten.All.Any(static series => series.Samples.Any(static sample => sample.StartTimestampNs != 0));
 
-    /// <summary>The forms.</summary>
     public List<StoreForm> Forms { get; } = [];
 
     /// <summary>Loads a data set.</summary>

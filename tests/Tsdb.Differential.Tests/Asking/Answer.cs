@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Tsdb.Differential.Tests.Asking;
 
-/// <summary>What a server answered.</summary>
+/// <summary>A parsed query API response.</summary>
 internal sealed class Answer
 {
     private Answer(int status, string text, JsonElement root)
@@ -19,31 +19,31 @@ internal sealed class Answer
         }
     }
 
-    /// <summary>The answer as it came.</summary>
+    /// <summary>The raw response body.</summary>
     public string Text { get; }
 
     /// <summary>The HTTP status.</summary>
     public int Status { get; }
 
-    /// <summary>What kind of error it is; null when there is none.</summary>
+    /// <summary>The error type; null on success.</summary>
     public string? ErrorType { get; }
 
-    /// <summary>The kind of result: vector, matrix, scalar, string; empty for an error.</summary>
+    /// <summary>The result type: vector, matrix, scalar or string; empty for an error.</summary>
     public string Kind { get; } = "";
 
-    /// <summary>The result of a query that gives a text.</summary>
+    /// <summary>The value of a string result.</summary>
     public string? StringValue { get; private set; }
 
-    /// <summary>The series in the order they came, labels by name; a scalar is a series without labels.</summary>
+    /// <summary>The series in response order, with labels sorted by name. A scalar is one series without labels.</summary>
     public List<(string Labels, SortedDictionary<long, double> Points)> Series { get; } = [];
 
     /// <summary>Warnings and infos.</summary>
     public SortedSet<string> Annotations { get; }
 
-    /// <summary>True when there is at least one sample.</summary>
+    /// <summary>True if the result is not empty.</summary>
     public bool HasSamples => Series.Count > 0 || StringValue is not null;
 
-    /// <summary>Reads an answer in the form of Prometheus' API.</summary>
+    /// <summary>Parses a Prometheus API response.</summary>
     public static Answer Parse(int status, string text)
     {
         using JsonDocument document = JsonDocument.Parse(text);
@@ -79,7 +79,7 @@ internal sealed class Answer
         : series.TryGetProperty(several, out JsonElement values) ? values.EnumerateArray()
         : [];
 
-    // Each number of a histogram is a series of its own, named by its place.
+    // Flattens a histogram into one series each for its count, its sum and every bucket.
     private void AddHistograms(string labels, IEnumerable<JsonElement> points)
     {
         var numbers = new SortedDictionary<string, SortedDictionary<long, double>>(StringComparer.Ordinal);

@@ -2,12 +2,12 @@ using System.Text.RegularExpressions;
 
 namespace Tsdb.Differential.Tests.Asking;
 
-/// <summary>Says whether two answers are the same: values to 10⁻⁹ of their size, labels and timestamps exactly, errors by their type.</summary>
+/// <summary>Compares two responses: values within a relative error of 1e-9, labels and timestamps exactly, and errors by type.</summary>
 internal static partial class AnswerComparer
 {
     private const double Tolerance = 1e-9;
 
-    /// <summary>The first difference found; null when there is none.</summary>
+    /// <summary>Describes the first difference, or returns null.</summary>
     public static string? Difference(Question question, Answer ours, Answer theirs)
     {
         if (ours.ErrorType != theirs.ErrorType || ours.Status != theirs.Status)
@@ -23,7 +23,7 @@ internal static partial class AnswerComparer
         return DifferenceOfSeries(ours, theirs) ?? DifferenceOfOrder(question, ours, theirs) ?? DifferenceOfNotes(question, ours, theirs);
     }
 
-    /// <summary>True when two values are the same for a user: both NaN, or apart by no more than rounding.</summary>
+    /// <summary>Returns true if both values are NaN or differ only by rounding.</summary>
     public static bool IsClose(double left, double right) =>
         left.Equals(right) || Math.Abs(left - right) <= Tolerance * Math.Max(Math.Abs(left), Math.Abs(right));
 
@@ -51,7 +51,7 @@ internal static partial class AnswerComparer
         return expected.Count == 0 ? null : $"series {{{expected.Keys.First()}}} is missing";
     }
 
-    // Prometheus sorts matrices by labels, and instant vectors where the query says so: by labels in one order, by values with ties in any.
+    // Order is defined for matrices and sort_by_label (by labels), and for sort (by value, with ties in any order).
     private static string? DifferenceOfOrder(Question question, Answer ours, Answer theirs)
     {
         bool byLabels = ours.Kind == "matrix" || question.Query.StartsWith("sort_by_label", StringComparison.Ordinal);
@@ -68,8 +68,8 @@ internal static partial class AnswerComparer
         return null;
     }
 
-    // Prometheus 3.5 puts notes about subqueries at 1:1, names the metric in notes about histograms by other rules than later versions, and is silent about
-    // resets where only counts and sums are asked for (docs/promql.md).
+    // Prometheus 3.5 positions subquery annotations at 1:1, names the metric in histogram annotations differently from later versions, and omits counter reset
+    // annotations when only counts and sums are read (docs/promql.md).
     private static string? DifferenceOfNotes(Question question, Answer ours, Answer theirs)
     {
         var has = ours.Annotations.Select(MetricName).ToHashSet(StringComparer.Ordinal);

@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace Tsdb.Differential.Tests.Asking;
 
-/// <summary>A query and the times it is evaluated at.</summary>
+/// <summary>A query and its evaluation times.</summary>
 /// <param name="Query">The expression.</param>
-/// <param name="StartSeconds">The first step, or the one time of an instant query.</param>
+/// <param name="StartSeconds">The first step, or the evaluation time of an instant query.</param>
 /// <param name="EndSeconds">The end of a range query.</param>
 /// <param name="StepSeconds">The step of a range query; 0 for an instant query.</param>
 internal sealed record Question(string Query, double StartSeconds, double EndSeconds = 0, int StepSeconds = 0)
 {
-    /// <summary>Asks a server.</summary>
+    /// <summary>Sends the query to a server.</summary>
     public async Task<Answer> AskAsync(HttpClient server)
     {
         Dictionary<string, string> form = StepSeconds == 0

@@ -1,8 +1,6 @@
 namespace Tsdb.Differential.Tests.Data;
 
-/// <summary>
-/// The data the compliance queries ask about: three targets scraped every 5 s, which restart once and whose requests form a classic histogram.
-/// </summary>
+/// <summary>The data for the compliance queries: 3 targets scraped every 5 s, each with one restart and a classic histogram of requests.</summary>
 internal static class DemoTargets
 {
     private const int ScrapeSeconds = 5;

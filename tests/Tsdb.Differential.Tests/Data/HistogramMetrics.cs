@@ -4,12 +4,12 @@ using Tsdb.Testing.RemoteWrite.V1;
 namespace Tsdb.Differential.Tests.Data;
 
 /// <summary>
-/// Native histograms for random queries: counters of integers and of floats, with positive observations and with both kinds, custom buckets, gauges; and
-/// series that change between floats and histograms.
+/// Native histograms for random queries: integer and float counters, positive and negative observations, custom buckets, gauges, and series that alternate
+/// between floats and histograms.
 /// </summary>
 /// <remarks>
-/// Bounds never change, and counters that begin anew have many observations at once: elsewhere Prometheus 3.5 and later versions disagree (docs/promql.md). All
-/// buckets always have observations, as what Prometheus makes of empty ones depends on how it happened to store them.
+/// Bounds never change and counters reset to a high count, because Prometheus 3.5 and later versions disagree otherwise (docs/promql.md). No bucket is ever
+/// empty, because Prometheus' handling of empty buckets depends on its chunk layout.
 /// </remarks>
 internal sealed class HistogramMetrics(Random random)
 {
@@ -19,16 +19,16 @@ internal sealed class HistogramMetrics(Random random)
     private static readonly string[] Jobs = ["api", "web"];
     private static readonly string[] Instances = ["a:80", "b:80"];
 
-    /// <summary>The metrics whose samples are all histograms.</summary>
+    /// <summary>The metrics that contain only histograms.</summary>
     public static string[] Names { get; } = ["latency", "balance", "share", "size", GaugeName];
 
-    /// <summary>The one of them that is a gauge.</summary>
+    /// <summary>The gauge histogram among them.</summary>
     public const string GaugeName = "load";
 
-    /// <summary>The metrics that have floats, too.</summary>
+    /// <summary>The metrics that contain floats.</summary>
     public static string[] OthersNames { get; } = ["requests_total", "changing"];
 
-    /// <summary>The messages that write everything, in the order of time.</summary>
+    /// <summary>Returns the remote write messages, in time order.</summary>
     public IEnumerable<byte[]> Messages()
     {
         Source[] sources =

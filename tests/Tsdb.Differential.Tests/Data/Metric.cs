@@ -1,7 +1,7 @@
 namespace Tsdb.Differential.Tests.Data;
 
-/// <summary>A metric of the random data, as far as queries need to know it.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Kind">What it behaves like.</param>
-/// <param name="Labels">The names of the labels of its series.</param>
+/// <summary>Describes a generated metric for the query generator.</summary>
+/// <param name="Name">The metric name.</param>
+/// <param name="Kind">The kind of values.</param>
+/// <param name="Labels">The label names of its series.</param>
 internal sealed record Metric(string Name, MetricKind Kind, params string[] Labels);

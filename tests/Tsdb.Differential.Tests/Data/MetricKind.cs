@@ -1,23 +1,23 @@
 namespace Tsdb.Differential.Tests.Data;
 
-/// <summary>What a metric behaves like, which says what queries make sense.</summary>
+/// <summary>The kind of a metric's values, which determines the queries generated for it.</summary>
 internal enum MetricKind
 {
-    /// <summary>Grows, and begins anew now and then.</summary>
+    /// <summary>Increases, with occasional resets.</summary>
     Counter,
 
-    /// <summary>Any value; series never have equal ones.</summary>
+    /// <summary>Arbitrary values, distinct across series.</summary>
     Gauge,
 
     /// <summary>Small integers, often equal.</summary>
     Integer,
 
-    /// <summary>The extremes of floating point.</summary>
+    /// <summary>Extreme floating-point values.</summary>
     Extreme,
 
     /// <summary>The buckets of a classic histogram.</summary>
     Buckets,
 
-    /// <summary>Always 1; its labels are what it tells.</summary>
+    /// <summary>Always 1; the information is in the labels.</summary>
     Info,
 }

@@ -4,12 +4,12 @@ using Tsdb.Testing.RemoteWrite;
 
 namespace Tsdb.Differential.Tests.Data;
 
-/// <summary>Writes series by remote write 1.0, slice of time by slice of time: Prometheus takes samples of a series in order only.</summary>
+/// <summary>Sends series by remote write 1.0 in time slices, because Prometheus rejects out-of-order samples.</summary>
 internal static class RemoteWriteSender
 {
     private const long SliceMs = 600_000;
 
-    /// <summary>The messages that write all samples of some series.</summary>
+    /// <summary>Returns the messages that contain all samples of the series.</summary>
     public static IEnumerable<byte[]> MessagesOf(IReadOnlyList<DataSeries> series)
     {
         long endMs = series.Max(one => one.Samples[^1].TimestampMs);
@@ -19,7 +19,7 @@ internal static class RemoteWriteSender
         }
     }
 
-    /// <summary>Sends messages to some servers.</summary>
+    /// <summary>Sends each message to every server.</summary>
     public static async Task SendAsync(IEnumerable<byte[]> messages, params HttpClient[] servers)
     {
         foreach (byte[] message in messages)

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Tsdb.Differential.Tests.Data;
 
 /// <summary>
-/// The data random queries ask about: counters with resets, gauges with NaN, infinities and gaps, series that end with staleness markers and without and
-/// come again, equal values, classic histograms whole and broken, info metrics that change, names and values that need quotes.
+/// The data for random queries: counters with resets, gauges with NaN, infinities and gaps, series that disappear and reappear with and without staleness
+/// markers, ties, valid and invalid classic histograms, changing info metrics, and names and values that need quoting.
 /// </summary>
 internal sealed class VariedMetrics(Random random)
 {
@@ -14,7 +14,7 @@ internal sealed class VariedMetrics(Random random)
     private static readonly string[] Instances = ["a:80", "b:80", "c:81"];
     private static readonly string[] Bounds = ["0.1", "0.5", "1", "2.5", "+Inf"];
 
-    /// <summary>What there is to ask about.</summary>
+    /// <summary>The metrics that queries can use.</summary>
     public static Metric[] All { get; } =
     [
         new("http_requests_total", MetricKind.Counter, "job", "instance", "code"),
@@ -110,7 +110,7 @@ internal sealed class VariedMetrics(Random random)
         return [.. buckets, count, sum];
     }
 
-    // Returns three broken histograms: one without +Inf, one whose counts fall as le grows, and one with a bound that is no number.
+    // Invalid histograms: a missing +Inf bucket, non-monotonic counts, and a non-numeric bound.
     private IEnumerable<DataSeries> Broken() =>
     [
         Of("broken_bucket", Grow(1, isWhole: true), ("job", "api"), ("le", "1")), Of("broken_bucket", Grow(2, isWhole: true), ("job", "api"), ("le", "2")),

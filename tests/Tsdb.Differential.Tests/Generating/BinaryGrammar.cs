@@ -1,9 +1,9 @@
 namespace Tsdb.Differential.Tests.Generating;
 
-/// <summary>Makes binary operations.</summary>
+/// <summary>Generates binary operations.</summary>
 internal sealed class BinaryGrammar(Random random, Usage usage, SelectorGrammar selectors, VectorGrammar vectors)
 {
-    /// <summary>An operation whose series have these labels.</summary>
+    /// <summary>Generates an operation whose result has the given labels.</summary>
     public string OfLabels(string[] labels, int depth) => random.Next(8) switch
     {
         0 => $"{vectors.OfLabels(labels, depth - 1)} {Operator()} {vectors.Scalar(depth)}",

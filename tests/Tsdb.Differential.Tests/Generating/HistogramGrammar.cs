@@ -4,12 +4,12 @@ using Tsdb.Differential.Tests.Data;
 
 namespace Tsdb.Differential.Tests.Generating;
 
-/// <summary>Makes queries over native histograms and floats mixed; equal seeds make equal queries.</summary>
+/// <summary>Generates queries over mixed native histograms and floats. Deterministic for a given seed.</summary>
 internal sealed class HistogramGrammar(Random random)
 {
     private static readonly string[] Selections = ["", "", "{job=\"api\"}", "{instance=\"a:80\"}", "{job=~\"a.*|web\", instance!=\"b:80\"}"];
 
-    // Of gauges, and of what was calculated, Prometheus 3.5 and later versions extrapolate counters differently (docs/promql.md).
+    // Applied only to stored counters: for gauges and computed values, Prometheus 3.5 and later versions extrapolate differently (docs/promql.md).
     private static readonly string[] Rates = ["rate", "increase", "irate"];
     private static readonly string[] Differences = ["delta", "idelta"];
 
@@ -79,7 +79,7 @@ internal sealed class HistogramGrammar(Random random)
         _ => $"{Choose(Statistics)}({Stored()})",
     };
 
-    // Prometheus 3.5 reads only counts and sums for these, also where an operator between needs the buckets (docs/promql.md).
+    // For these functions Prometheus 3.5 reads only counts and sums, even if an intermediate operator needs the buckets (docs/promql.md).
     private string Stored() => random.Next(4) switch
     {
         0 => Selector(),

@@ -1,12 +1,12 @@
 namespace Tsdb.Differential.Tests.Generating;
 
-/// <summary>The words of PromQL as Prometheus 3.5 has it, experimental functions on, by what they are applied to.</summary>
+/// <summary>The functions, operators and modifiers of Prometheus 3.5, including experimental functions, grouped by operand type.</summary>
 internal static class Language
 {
     /// <summary>Functions that return a part of a date or time.</summary>
     public static string[] CalendarFunctions { get; } = ["days_in_month", "day_of_month", "day_of_week", "day_of_year", "hour", "minute", "month", "year"];
 
-    /// <summary>Functions that magnify rounding errors: those of large numbers, or of numbers near one.</summary>
+    /// <summary>Functions that amplify rounding errors for large arguments or arguments near 1.</summary>
     public static string[] SensitiveFunctions { get; } = ["sin", "cos", "tan", "acos", "acosh", "asin", "atanh"];
 
     /// <summary>Functions of one instant vector.</summary>
@@ -24,51 +24,51 @@ internal static class Language
         "increase", "irate", "rate", "resets", "predict_linear", "quantile_over_time", "double_exponential_smoothing",
     ];
 
-    /// <summary>Functions that magnify rounding errors in the difference between neighbouring values.</summary>
+    /// <summary>Functions that amplify rounding errors by comparing adjacent values.</summary>
     public static string[] StepFunctions { get; } = ["changes", "delta", "deriv", "idelta", "increase", "irate", "rate", "resets"];
 
-    /// <summary>Functions of a range vector that may hold NaN: Prometheus 3.5 and later versions disagree about its median distance.</summary>
+    /// <summary>Range functions that are safe for input with NaN. Prometheus 3.5 and later versions disagree on mad_over_time.</summary>
     public static string[] RangeFunctionsOfAnything { get; } = [.. RangeFunctions.Where(name => name != "mad_over_time")];
 
-    /// <summary>Functions that do not keep the labels as they are, or stand at the top of a query.</summary>
+    /// <summary>Functions that change labels, or are generated only at the top level of a query.</summary>
     public static string[] OtherFunctions { get; } =
     [
         "absent", "absent_over_time", "label_replace", "label_join", "sort", "sort_desc", "sort_by_label", "sort_by_label_desc", "histogram_quantile",
         "histogram_fraction", "histogram_avg", "histogram_count", "histogram_sum", "histogram_stddev", "histogram_stdvar", "info", "vector",
     ];
 
-    /// <summary>What gives a scalar.</summary>
+    /// <summary>Functions that return a scalar.</summary>
     public static string[] ScalarFunctions { get; } = ["time", "pi", "scalar"];
 
-    /// <summary>Aggregations that give one series a group.</summary>
+    /// <summary>Aggregations that return one series per group.</summary>
     public static string[] Folds { get; } = ["sum", "avg", "count", "min", "max", "group", "stddev", "stdvar", "quantile"];
 
-    /// <summary>Aggregations that keep some series as they are.</summary>
+    /// <summary>Aggregations that select a subset of their input series.</summary>
     public static string[] Choices { get; } = ["topk", "bottomk", "limitk", "limit_ratio"];
 
-    /// <summary>Operators between numbers.</summary>
+    /// <summary>Arithmetic operators.</summary>
     public static string[] Arithmetic { get; } = ["+", "-", "*", "/", "%", "^", "atan2"];
 
     /// <summary>The arithmetic operators that do not magnify a dividend's rounding error.</summary>
     public static string[] SmoothArithmetic { get; } = [.. Arithmetic.Where(name => name != "%")];
 
-    /// <summary>Operators that compare.</summary>
+    /// <summary>Comparison operators.</summary>
     public static string[] Comparisons { get; } = ["==", "!=", "<", "<=", ">", ">="];
 
-    /// <summary>Operators between sets of series.</summary>
+    /// <summary>Set operators.</summary>
     public static string[] SetOperators { get; } = ["and", "or", "unless"];
 
     /// <summary>Matchers.</summary>
     public static string[] Matchers { get; } = ["=", "!~", "!=", "=~"];
 
-    /// <summary>Modifiers, those of selectors first, and other forms.</summary>
+    /// <summary>Selector modifiers, followed by other modifiers and syntax forms.</summary>
     public static string[] Modifiers { get; } =
     [
         "offset", "negative offset", "@ time", "@ start()", "@ end()", "by", "without", "on", "ignoring", "group_left", "group_right", "bool", "subquery",
         "subquery without step", "unary -", "count_values", "quoted name",
     ];
 
-    /// <summary>All of it.</summary>
+    /// <summary>All language features.</summary>
     public static IEnumerable<string> All =>
     [
         .. VectorFunctions, .. RangeFunctions, .. OtherFunctions, .. ScalarFunctions, .. Folds, .. Choices, .. Arithmetic, .. Comparisons, .. SetOperators,

@@ -3,7 +3,7 @@ using Tsdb.Differential.Tests.Data;
 
 namespace Tsdb.Differential.Tests.Generating;
 
-/// <summary>Makes whole queries and the times to ask them at; equal seeds make equal queries.</summary>
+/// <summary>Generates queries and their evaluation times. Deterministic for a given seed.</summary>
 internal sealed class QueryGrammar
 {
     private const int Depth = 3;
@@ -23,7 +23,7 @@ internal sealed class QueryGrammar
         _binaries = new BinaryGrammar(random, Usage, _selectors, _vectors);
     }
 
-    /// <summary>What the queries made so far consist of.</summary>
+    /// <summary>The language features used so far.</summary>
     public Usage Usage { get; }
 
     /// <summary>The next query.</summary>
@@ -67,7 +67,7 @@ internal sealed class QueryGrammar
                 + "\"instance\", \"job\", \"absent\")",
             "sort_by_label" or "sort_by_label_desc" => $"{name}({inner}, {_selectors.Choose(["\"instance\", \"job\"", "\"job\"", "\"absent\""])})",
             "histogram_quantile" => $"histogram_quantile({_selectors.Quantile()}, {Buckets()})",
-            // Prometheus 3.5 gives no share when the lower bound is in the first bucket, so it is always above that (docs/promql.md).
+            // Prometheus 3.5 returns no fraction if the lower bound is in the first bucket, so use higher bounds (docs/promql.md).
             "histogram_fraction" => "histogram_fraction("
                 + $"{_selectors.Choose(["1.5", "2", "1.01"])}, {_selectors.Choose(["2.2", "1.7", "1", "Inf"])}, {Buckets()})",
             "info" => $"info({_selectors.Plain(_selectors.MetricOf(MetricKind.Counter, MetricKind.Integer))}"

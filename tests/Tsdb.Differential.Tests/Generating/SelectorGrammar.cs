@@ -3,16 +3,16 @@ using Tsdb.Differential.Tests.Data;
 
 namespace Tsdb.Differential.Tests.Generating;
 
-/// <summary>Makes selectors and literals.</summary>
+/// <summary>Generates selectors and literals.</summary>
 internal sealed class SelectorGrammar(Random random, Usage usage)
 {
     private static readonly string[] Ranges = ["15s", "30s", "1m", "90s", "2m", "5m", "13m", "30m", "58m20s"]; // up to 500 steps
     private static readonly string[] Offsets = ["15s", "1m", "3m20s", "10m"];
 
-    /// <summary>A metric of some kinds.</summary>
+    /// <summary>Picks a metric of one of the given kinds.</summary>
     public Metric MetricOf(params MetricKind[] kinds) => Choose([.. VariedMetrics.All.Where(metric => kinds.Contains(metric.Kind))]);
 
-    /// <summary>Any metric whose values can be worked with.</summary>
+    /// <summary>Picks any metric except histogram buckets.</summary>
     public Metric AnyMetric() => random.Next(12) == 0
         ? MetricOf(MetricKind.Extreme, MetricKind.Info)
         : MetricOf(MetricKind.Counter, MetricKind.Gauge, MetricKind.Integer);
@@ -40,10 +40,10 @@ internal sealed class SelectorGrammar(Random random, Usage usage)
     /// <summary>A plain positive number.</summary>
     public string Positive() => Choose(["1", "2", "3", "5"]);
 
-    /// <summary>A quantile, now and then one out of range.</summary>
+    /// <summary>A quantile, occasionally out of range.</summary>
     public string Quantile() => Choose(["0", "0.1", "0.25", "0.5", "0.9", "0.99", "1", "1.1", "-1"]);
 
-    /// <summary>One of several.</summary>
+    /// <summary>Picks a random element.</summary>
     public T Choose<T>(IReadOnlyList<T> options) => options[random.Next(options.Count)];
 
     private string Series(Metric metric)

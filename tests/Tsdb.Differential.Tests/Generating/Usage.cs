@@ -1,14 +1,14 @@
 namespace Tsdb.Differential.Tests.Generating;
 
-/// <summary>Chooses what queries are made of, and counts how often each was chosen. What was chosen least comes up more often.</summary>
+/// <summary>Picks language features, favoring the least used, and counts their uses.</summary>
 internal sealed class Usage(Random random)
 {
     private readonly SortedDictionary<string, int> _counts = new(StringComparer.Ordinal);
 
-    /// <summary>How often each was chosen.</summary>
+    /// <summary>The number of uses per feature.</summary>
     public IReadOnlyDictionary<string, int> Counts => _counts;
 
-    /// <summary>Names what is to be counted, so that what is never chosen is seen.</summary>
+    /// <summary>Registers features with a count of 0, so that unused ones are reported.</summary>
     public void Expect(IEnumerable<string> names)
     {
         foreach (string name in names)
@@ -17,14 +17,14 @@ internal sealed class Usage(Random random)
         }
     }
 
-    /// <summary>Chooses one: every other time the one used least.</summary>
+    /// <summary>Picks the least used feature with a probability of 50%, and otherwise a random one.</summary>
     public string Pick(IReadOnlyList<string> names)
     {
         string name = random.Next(2) == 0 ? names[random.Next(names.Count)] : names.MinBy(candidate => _counts.GetValueOrDefault(candidate))!;
         return Count(name);
     }
 
-    /// <summary>Counts one.</summary>
+    /// <summary>Records one use of a feature.</summary>
     public string Count(string name)
     {
         _counts[name] = _counts.GetValueOrDefault(name) + 1;

@@ -3,8 +3,8 @@ using Tsdb.Differential.Tests.Data;
 namespace Tsdb.Differential.Tests.Generating;
 
 /// <summary>
-/// Makes expressions whose series have exactly given labels, besides the metric name: so that operators between two of them find partners, and answers are
-/// seldom empty.
+/// Generates expressions whose series have exactly the given label names (besides the metric name), so that binary operators find matches and results are
+/// rarely empty.
 /// </summary>
 internal sealed class VectorGrammar(Random random, Usage usage, SelectorGrammar selectors)
 {
@@ -56,7 +56,7 @@ internal sealed class VectorGrammar(Random random, Usage usage, SelectorGrammar 
     {
         string name = usage.Pick(Language.VectorFunctions);
 
-        // The date of NaN, and of numbers beyond 64 bits, depends on the processor, so calendar functions get only numbers that have a date.
+        // The date of NaN or of values beyond 64 bits is CPU-dependent, so calendar functions get only valid timestamps.
         string inner = Language.CalendarFunctions.Contains(name) ? $"timestamp({Exact(labels)}) * {selectors.Positive()}"
             : name == "timestamp" || Language.SensitiveFunctions.Contains(name) ? Exact(labels)
             : OfLabels(labels, depth - 1);
@@ -69,7 +69,7 @@ internal sealed class VectorGrammar(Random random, Usage usage, SelectorGrammar 
         };
     }
 
-    /// <summary>An expression whose values are the same to the last bit whoever computes it.</summary>
+    /// <summary>An expression whose values are bit-identical in any implementation.</summary>
     public string Exact(string[] labels)
     {
         Metric[] fitting = [.. VariedMetrics.All.Where(metric =>
@@ -120,8 +120,8 @@ internal sealed class VectorGrammar(Random random, Usage usage, SelectorGrammar 
         return $"{name} by ({string.Join(", ", labels.Select(Quoted))}) ({parameter}{inner})";
     }
 
-    // Which series limitk takes, and topk of equal values, depends on the order in which series lie in storage. So what limitk takes is only counted, and topk
-    // is applied where values differ, takes all there are, or one of each label set.
+    // The series that limitk selects, and topk on ties, depend on storage order. So limitk results are only counted, and topk is used only if values are
+    // distinct, k covers all series, or each group has one series.
     private string Choice(string[] labels, int depth)
     {
         string name = usage.Pick(Language.Choices);
@@ -155,6 +155,6 @@ internal sealed class VectorGrammar(Random random, Usage usage, SelectorGrammar 
         [.. VariedMetrics.All.Where(metric => metric.Kind is MetricKind.Counter or MetricKind.Gauge or MetricKind.Integer && labels.All(metric.Labels.Contains)
             && metric.Labels.Length > labels.Length).DefaultIfEmpty(VariedMetrics.All.First(metric => labels.All(metric.Labels.Contains)))]);
 
-    /// <summary>A label name as it is written in a grouping.</summary>
+    /// <summary>Quotes a label name for a grouping clause if necessary.</summary>
     public static string Quoted(string label) => label.Contains(' ', StringComparison.Ordinal) ? $"\"{label}\"" : label;
 }

@@ -2,7 +2,6 @@ using Tsdb.LoadGenerator.Querying;
 
 namespace Tsdb.LoadGenerator.Tests.Querying;
 
-/// <summary>What is read of a server's metrics.</summary>
 public sealed class MetricWatchTests
 {
     private const string Metrics =

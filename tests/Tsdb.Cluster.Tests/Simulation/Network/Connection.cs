@@ -1,14 +1,14 @@
 namespace Tsdb.Cluster.Tests.Simulation.Network;
 
-/// <summary>What one call goes through: both ways keep their order and lose nothing, until the connection breaks. Safe for concurrent use.</summary>
+/// <summary>The connection of one call. Both directions are ordered and lossless until it breaks. Safe for concurrent use.</summary>
 internal sealed class Connection
 {
     private readonly SimulatedNetwork _network;
-    private readonly Lock _gate = new(); // guards the ends' callbacks
+    private readonly Lock _gate = new(); // guards _onBroken and _reason
     private readonly List<Action<string>> _onBroken = [];
     private string? _reason;
 
-    /// <summary>Opens it; the other process may be dead, or not there.</summary>
+    /// <summary>Opens a connection. The remote process may be dead or absent.</summary>
     public Connection(Port caller, string to)
     {
         _network = caller.Network;
@@ -22,26 +22,26 @@ internal sealed class Connection
         }
     }
 
-    /// <summary>Who calls.</summary>
+    /// <summary>The client process.</summary>
     public Port Caller { get; }
 
-    /// <summary>Who is called, once the first message is there.</summary>
+    /// <summary>The server process; null until the first message arrives.</summary>
     public Port? Called { get; private set; }
 
-    /// <summary>The way to the called process.</summary>
+    /// <summary>The direction from client to server.</summary>
     public OneWay There { get; }
 
-    /// <summary>The way back.</summary>
+    /// <summary>The direction from server to client.</summary>
     public OneWay Back { get; }
 
-    /// <summary>The call has reached a process.</summary>
+    /// <summary>Attaches the server process.</summary>
     public void Reach(Port called)
     {
         Called = called;
         called.Note(this, isOpen: true);
     }
 
-    /// <summary>Calls somebody when the connection breaks, or at once.</summary>
+    /// <summary>Registers a callback for when the connection breaks. Runs it immediately if the connection is already broken.</summary>
     public void OnBroken(Action<string> action)
     {
         lock (_gate)
@@ -56,7 +56,7 @@ internal sealed class Connection
         action(_reason);
     }
 
-    /// <summary>Breaks the connection, for both ends.</summary>
+    /// <summary>Breaks the connection at both ends.</summary>
     public void Break(string reason)
     {
         Action<string>[] actions;
@@ -75,24 +75,24 @@ internal sealed class Connection
         Array.ForEach(actions, action => action(reason));
     }
 
-    /// <summary>The call is over.</summary>
+    /// <summary>Unregisters the connection from both processes.</summary>
     public void Close()
     {
         Caller.Note(this, isOpen: false);
         Called?.Note(this, isOpen: false);
     }
 
-    /// <summary>One of its two ways.</summary>
+    /// <summary>One direction of a connection.</summary>
     internal sealed class OneWay(Connection connection, string from, string to)
     {
         private static readonly TimeSpan Repetition = TimeSpan.FromMilliseconds(200);
 
-        private readonly Queue<Action> _sent = new(); // guarded by itself
+        private readonly Queue<Action> _sent = new(); // also serves as its lock
 
-        /// <summary>Sends a message: some time later its receiver does something with it, unless the connection has broken by then.</summary>
+        /// <summary>Runs <paramref name="arrive"/> after the network delay, unless the connection breaks first.</summary>
         public void Send(Action arrive)
         {
-            // A process that is dead says nothing, even if its threads do not know of it yet.
+            // A killed process sends nothing, even if its threads are still running.
             if ((from == connection.Caller.Address ? connection.Caller : connection.Called) is { IsDead: true })
             {
                 return;
@@ -127,7 +127,7 @@ internal sealed class Connection
             }
             else
             {
-                // One that overtook an earlier one hands over that one first.
+                // Timers can fire out of order, so always deliver the oldest message.
                 lock (_sent)
                 {
                     if (connection._reason is null)

@@ -4,8 +4,8 @@ using Grpc.Core;
 
 namespace Tsdb.Cluster.Tests.Simulation.Network;
 
-/// <summary>One way of a call: what is written at one end is read at the other, as a message of its own. One writes and one reads.</summary>
-/// <param name="way">Takes the messages there.</param>
+/// <summary>One direction of a gRPC call, with a single writer and a single reader.</summary>
+/// <param name="way">The transport for the messages.</param>
 internal sealed class MessageStream<T>(Connection.OneWay way) : IAsyncStreamReader<T>, IClientStreamWriter<T>, IServerStreamWriter<T>
     where T : class
 {
@@ -42,7 +42,7 @@ internal sealed class MessageStream<T>(Connection.OneWay way) : IAsyncStreamRead
     /// <inheritdoc/>
     public Task WriteAsync(T message)
     {
-        // What it borrows may change as soon as this returns.
+        // Copy the message: it may reference buffers that the caller reuses after this returns.
         var copy = (T)((IMessage)message).Descriptor.Parser.ParseFrom(((IMessage)message).ToByteArray());
         way.Send(() => _arrived.Writer.TryWrite(copy));
         return Task.CompletedTask;
@@ -62,6 +62,6 @@ internal sealed class MessageStream<T>(Connection.OneWay way) : IAsyncStreamRead
         return Task.CompletedTask;
     }
 
-    /// <summary>Lets the reader see no more than has arrived.</summary>
+    /// <summary>Ends the stream after the messages that have already arrived.</summary>
     public void End(RpcException? failure) => _arrived.Writer.TryComplete(failure);
 }

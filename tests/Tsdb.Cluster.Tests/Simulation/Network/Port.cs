@@ -5,34 +5,32 @@ using Tsdb.Cluster.Transport;
 
 namespace Tsdb.Cluster.Tests.Simulation.Network;
 
-/// <summary>The end of the network that one process has. When the process dies nothing more goes out, and nothing comes in.</summary>
+/// <summary>The network endpoint of one process. It neither sends nor receives after the process is killed.</summary>
 /// <param name="network">The network.</param>
-/// <param name="address">Where others find it, HOST:PORT.</param>
-#pragma warning disable CA1001 // its source of cancellation has neither timer nor handle, and is asked after the process is gone
+/// <param name="address">The process's address, HOST:PORT.</param>
+#pragma warning disable CA1001 // the CancellationTokenSource has no timer or handle, and is used after the process is killed
 internal sealed class Port(SimulatedNetwork network, string address) : INodeNetwork
 #pragma warning restore CA1001
 {
-    private readonly Lock _gate = new(); // guards the calls
+    private readonly Lock _gate = new(); // guards _calls
     private readonly HashSet<Connection> _calls = [];
     private readonly CancellationTokenSource _ended = new();
     private volatile bool _isDead;
 
-    /// <summary>The network.</summary>
     public SimulatedNetwork Network => network;
 
-    /// <summary>Where others find it.</summary>
     public string Address => address;
 
-    /// <summary>True once the process is gone.</summary>
+    /// <summary>True once the process is killed.</summary>
     public bool IsDead => _isDead;
 
-    /// <summary>Cancelled when the process is gone.</summary>
+    /// <summary>Canceled when the process is killed.</summary>
     public CancellationToken Ended => _ended.Token;
 
-    /// <summary>True when the machine lost its power: nobody refuses connections there.</summary>
+    /// <summary>True after a power loss: connections time out instead of being refused.</summary>
     public bool IsSilent { get; private set; }
 
-    /// <summary>What answers others; null until the process listens.</summary>
+    /// <summary>The gRPC services; null until the process listens.</summary>
     public ServiceTable? Services { get; private set; }
 
     /// <inheritdoc/>
@@ -45,7 +43,7 @@ internal sealed class Port(SimulatedNetwork network, string address) : INodeNetw
         return new Uri($"https://{address}");
     }
 
-    /// <summary>Stops listening, and ends all calls; the process goes on.</summary>
+    /// <summary>Stops listening and breaks all calls. The process keeps running.</summary>
     public void Close()
     {
         Services = null;
@@ -55,8 +53,8 @@ internal sealed class Port(SimulatedNetwork network, string address) : INodeNetw
         }
     }
 
-    /// <summary>Ends the process, as seen from outside.</summary>
-    /// <param name="isSilent">True when the machine lost its power, so that nobody is told.</param>
+    /// <summary>Kills the process, as seen from the network.</summary>
+    /// <param name="isSilent">True to simulate a power loss, which peers detect only by timeout.</param>
     public void Kill(bool isSilent)
     {
         IsSilent = isSilent;
@@ -64,13 +62,13 @@ internal sealed class Port(SimulatedNetwork network, string address) : INodeNetw
         _ = _ended.CancelAsync();
         foreach (Connection call in Calls())
         {
-            // Its own calls end at once: what is left of the process in memory is to end soon.
+            // Outgoing calls fail immediately, so that the killed process's remaining tasks finish quickly.
             TimeSpan delay = isSilent && call.Caller != this ? SimulatedNetwork.Silence : TimeSpan.FromMilliseconds(1);
             network.After(delay, () => call.Break("the remote process exited"));
         }
     }
 
-    /// <summary>Notes a call that begins or ends here.</summary>
+    /// <summary>Registers or unregisters a call at this endpoint.</summary>
     public void Note(Connection call, bool isOpen)
     {
         lock (_gate)

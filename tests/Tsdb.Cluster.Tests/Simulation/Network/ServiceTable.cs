@@ -4,7 +4,7 @@ using Tsdb.Cluster.Transport;
 
 namespace Tsdb.Cluster.Tests.Simulation.Network;
 
-/// <summary>The methods of a node's gRPC services by their names, each in the form of two streams.</summary>
+/// <summary>A node's gRPC methods by full name, each adapted to a duplex streaming handler.</summary>
 internal sealed class ServiceTable : ServiceBinderBase
 {
     private readonly Dictionary<string, object> _methods = [];
@@ -20,10 +20,9 @@ internal sealed class ServiceTable : ServiceBinderBase
         }
     }
 
-    /// <summary>The services.</summary>
     public IReadOnlyList<object> Services { get; }
 
-    /// <summary>Finds a method; null when no service has it.</summary>
+    /// <summary>Returns a method's handler, or null if no service implements it.</summary>
     public DuplexStreamingServerMethod<TRequest, TResponse>? Find<TRequest, TResponse>(Method<TRequest, TResponse> method)
         where TRequest : class
         where TResponse : class => _methods.GetValueOrDefault(method.FullName) as DuplexStreamingServerMethod<TRequest, TResponse>;

@@ -4,7 +4,7 @@ using Tsdb.Cluster.Security;
 
 namespace Tsdb.Cluster.Tests.Simulation.Network;
 
-/// <summary>One call: a connection, what goes through it in both directions, and what answers at its other end.</summary>
+/// <summary>One gRPC call: its connection, both message streams and the server-side handler.</summary>
 internal sealed class SimulatedCall<TRequest, TResponse> : IDisposable
     where TRequest : class
     where TResponse : class
@@ -12,7 +12,7 @@ internal sealed class SimulatedCall<TRequest, TResponse> : IDisposable
     private readonly Connection _connection;
     private readonly NodeIdentity _identity;
     private readonly Method<TRequest, TResponse> _method;
-    private readonly CancellationTokenSource _ended = new(); // for who answers
+    private readonly CancellationTokenSource _ended = new(); // cancels the handler
     private readonly CancellationTokenRegistration _cancelled;
     private readonly ITimer? _deadline;
 
@@ -35,20 +35,18 @@ internal sealed class SimulatedCall<TRequest, TResponse> : IDisposable
         _cancelled = options.CancellationToken.Register(() => End(StatusCode.Cancelled, "Call canceled by the client.", null));
     }
 
-    /// <summary>What the caller says.</summary>
     public MessageStream<TRequest> Requests { get; }
 
-    /// <summary>What it is answered.</summary>
     public MessageStream<TResponse> Responses { get; }
 
-    /// <summary>Says all that there is to say.</summary>
+    /// <summary>Sends the only request and completes the request stream.</summary>
     public void Ask(TRequest request)
     {
         _ = Requests.WriteAsync(request);
         _ = Requests.CompleteAsync();
     }
 
-    /// <summary>Waits for the only answer.</summary>
+    /// <summary>Waits for the only response.</summary>
     public async Task<TResponse> AnswerAsync()
     {
         try
@@ -72,7 +70,7 @@ internal sealed class SimulatedCall<TRequest, TResponse> : IDisposable
         if (called is { IsDead: false, Services: { } services })
         {
             _connection.Reach(called);
-            _ = Task.Run(() => AnswerAsync(services));
+            _ = Task.Run(() => HandleAsync(services));
         }
         else if (called is not { IsDead: true, IsSilent: true })
         {
@@ -84,7 +82,7 @@ internal sealed class SimulatedCall<TRequest, TResponse> : IDisposable
         }
     }
 
-    private async Task AnswerAsync(ServiceTable services)
+    private async Task HandleAsync(ServiceTable services)
     {
         RpcException? failure = null;
         try
@@ -105,7 +103,7 @@ internal sealed class SimulatedCall<TRequest, TResponse> : IDisposable
         _connection.Back.Send(() => Responses.End(failure));
     }
 
-    // At both ends at once: how long the other end does not know of it makes no difference to either.
+    // Ends both sides simultaneously: a delay in notifying the peer would not change either side's behavior.
     private void End(StatusCode status, string detail, Exception? reason)
     {
         var failure = new RpcException(new Status(status, detail, reason));

@@ -3,7 +3,7 @@ using Tsdb.Cluster.Security;
 
 namespace Tsdb.Cluster.Tests.Simulation.Network;
 
-/// <summary>The calls of one process to another.</summary>
+/// <summary>A gRPC call invoker from one simulated process to another.</summary>
 internal sealed class SimulatedCalls(Port caller, NodeIdentity identity, string to) : CallInvoker
 {
     private static readonly Func<Metadata> None = static () => [];

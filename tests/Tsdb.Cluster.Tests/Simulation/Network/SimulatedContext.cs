@@ -4,7 +4,7 @@ using Tsdb.Cluster.Security;
 
 namespace Tsdb.Cluster.Tests.Simulation.Network;
 
-/// <summary>What a service knows of a call.</summary>
+/// <summary>The server-side context of a simulated call.</summary>
 internal sealed class SimulatedContext : ServerCallContext
 {
     private readonly CancellationToken _ended;

@@ -1,12 +1,11 @@
 namespace Tsdb.Cluster.Tests.Simulation.Network;
 
 /// <summary>
-/// Carries what nodes say to each other in memory. Everything takes its time; ways between two machines can be slow, lose connections, or be cut, each
-/// direction by itself. A seed decides the chances. Safe for concurrent use.
+/// An in-memory network between nodes, with latency, connection resets and one-way partitions. Random choices are seeded. Safe for concurrent use.
 /// </summary>
 internal sealed class SimulatedNetwork(TimeProvider time, int seed)
 {
-    /// <summary>How long nothing has to come through until both ends take a connection for broken, as real ones do.</summary>
+    /// <summary>How long a message can be undeliverable before the connection times out.</summary>
     public static readonly TimeSpan Silence = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan Usual = TimeSpan.FromMilliseconds(5);
@@ -16,16 +15,15 @@ internal sealed class SimulatedNetwork(TimeProvider time, int seed)
     private readonly Dictionary<string, Port> _ports = []; // the newest process at each address
     private readonly HashSet<(string From, string To)> _cuts = [];
 
-    /// <summary>The clock.</summary>
     public TimeProvider Time => time;
 
-    /// <summary>The longest that a message takes.</summary>
+    /// <summary>The maximum message latency.</summary>
     public TimeSpan Delay { get; set; } = Usual;
 
-    /// <summary>How many messages of one take their connection with them.</summary>
+    /// <summary>The probability that a message resets its connection.</summary>
     public double LossRate { get; set; }
 
-    /// <summary>Begins a process at an address, <c>HOST:PORT</c>, in the place of the one that was there.</summary>
+    /// <summary>Creates the endpoint of a new process at <c>HOST:PORT</c>, replacing any previous one.</summary>
     public Port Open(string address)
     {
         var port = new Port(this, address);
@@ -37,7 +35,7 @@ internal sealed class SimulatedNetwork(TimeProvider time, int seed)
         return port;
     }
 
-    /// <summary>The process at an address; null when there never was one.</summary>
+    /// <summary>Returns the latest process at an address, or null.</summary>
     public Port? Find(string address)
     {
         lock (_gate)
@@ -46,7 +44,7 @@ internal sealed class SimulatedNetwork(TimeProvider time, int seed)
         }
     }
 
-    /// <summary>Lets nothing come through from one address to another.</summary>
+    /// <summary>Blocks traffic from one address to another.</summary>
     public void Cut(string from, string to)
     {
         lock (_gate)
@@ -55,7 +53,7 @@ internal sealed class SimulatedNetwork(TimeProvider time, int seed)
         }
     }
 
-    /// <summary>Lets everything come through from one address to another again.</summary>
+    /// <summary>Unblocks traffic from one address to another.</summary>
     public void Mend(string from, string to)
     {
         lock (_gate)
@@ -64,7 +62,7 @@ internal sealed class SimulatedNetwork(TimeProvider time, int seed)
         }
     }
 
-    /// <summary>Ends all that is wrong.</summary>
+    /// <summary>Clears all network faults.</summary>
     public void Heal()
     {
         lock (_gate)
@@ -76,7 +74,7 @@ internal sealed class SimulatedNetwork(TimeProvider time, int seed)
         LossRate = 0;
     }
 
-    /// <summary>Says whether nothing comes through from one address to another.</summary>
+    /// <summary>Returns true if traffic from one address to another is blocked.</summary>
     public bool IsCut(string from, string to)
     {
         lock (_gate)
@@ -85,11 +83,11 @@ internal sealed class SimulatedNetwork(TimeProvider time, int seed)
         }
     }
 
-    /// <summary>Says whether two processes run and hear each other.</summary>
+    /// <summary>Returns true if both processes are running and can reach each other.</summary>
     public bool IsConnected(string one, string other) =>
         Find(one) is { IsDead: false } && Find(other) is { IsDead: false } && !IsCut(one, other) && !IsCut(other, one);
 
-    /// <summary>Does something after as long as a message takes.</summary>
+    /// <summary>Runs an action after a random message latency.</summary>
     public void Later(Action action)
     {
         TimeSpan delay;
@@ -101,7 +99,7 @@ internal sealed class SimulatedNetwork(TimeProvider time, int seed)
         After(delay, action);
     }
 
-    /// <summary>Does something after some time, unless what is returned is disposed before.</summary>
+    /// <summary>Runs an action after a delay. Disposing the returned timer cancels it.</summary>
     public ITimer After(TimeSpan delay, Action action)
     {
         ITimer timer = null!;
@@ -115,7 +113,7 @@ internal sealed class SimulatedNetwork(TimeProvider time, int seed)
         }
     }
 
-    /// <summary>Says whether a message takes its connection with it.</summary>
+    /// <summary>Decides randomly whether a message resets its connection.</summary>
     public bool IsLost()
     {
         lock (_gate)

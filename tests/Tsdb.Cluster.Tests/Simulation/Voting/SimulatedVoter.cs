@@ -4,25 +4,23 @@ using Tsdb.Cluster.Tests.Simulation.Network;
 
 namespace Tsdb.Cluster.Tests.Simulation.Voting;
 
-/// <summary>One member's part in <see cref="SimulatedVotes"/>.</summary>
+/// <summary>One member's voter in <see cref="SimulatedVotes"/>.</summary>
 internal sealed class SimulatedVoter(SimulatedVotes votes, Port port, LatestMap latest) : IVoter
 {
     private volatile CancellationTokenSource _term = Ended();
 
-    /// <summary>The process.</summary>
     public Port Port => port;
 
-    /// <summary>Where the member is reached.</summary>
     public string Address => port.Address;
 
-    /// <summary>The last time that it led, cancelled when it knows that this is over.</summary>
+    /// <summary>The voter's latest term as leader; canceled once it learns that it has lost leadership.</summary>
     public CancellationTokenSource Term
     {
         get => _term;
         set => _term = value;
     }
 
-    /// <summary>What the member knows.</summary>
+    /// <summary>The newest map that the member knows.</summary>
     public LatestMap Latest => latest;
 
     /// <inheritdoc/>
@@ -49,7 +47,7 @@ internal sealed class SimulatedVoter(SimulatedVotes votes, Port port, LatestMap 
                 return map;
             }
 
-            // It still thinks that it leads, and asks others who do not answer.
+            // A deposed leader that has not noticed yet: block until its term is canceled.
             var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             using CancellationTokenRegistration registration = leading.Register(ended.SetResult);
             await ended.Task.WaitAsync(cancellationToken);
@@ -59,7 +57,7 @@ internal sealed class SimulatedVoter(SimulatedVotes votes, Port port, LatestMap 
     }
 
     /// <inheritdoc/>
-    public bool IsVoter(string memberAddress) => false; // adding one again does no harm here
+    public bool IsVoter(string memberAddress) => false; // adding a voter is idempotent here
 
     /// <inheritdoc/>
     public Task<bool> AddAsync(string memberAddress, CancellationToken cancellationToken) => ChangeAsync(memberAddress, isVoter: true);
@@ -68,7 +66,8 @@ internal sealed class SimulatedVoter(SimulatedVotes votes, Port port, LatestMap 
     public Task<bool> RemoveAsync(string memberAddress, CancellationToken cancellationToken) => ChangeAsync(memberAddress, isVoter: false);
 
     /// <inheritdoc/>
-    public Task RemoveMovedAsync(IEnumerable<string> memberAddresses, CancellationToken cancellationToken) => Task.CompletedTask; // nobody moves
+    // Addresses never change in simulations.
+    public Task RemoveMovedAsync(IEnumerable<string> memberAddresses, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <inheritdoc/>
     public Task ResignAsync(CancellationToken cancellationToken)
@@ -80,7 +79,7 @@ internal sealed class SimulatedVoter(SimulatedVotes votes, Port port, LatestMap 
     /// <inheritdoc/>
     public ValueTask DisposeAsync()
     {
-        votes.Resign(this); // the server may begin anew in the same process
+        votes.Resign(this); // the server may restart in the same process
         _term.Cancel();
         return ValueTask.CompletedTask;
     }

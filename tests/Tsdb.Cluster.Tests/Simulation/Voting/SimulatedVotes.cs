@@ -6,8 +6,8 @@ using Tsdb.Model.Files;
 namespace Tsdb.Cluster.Tests.Simulation.Voting;
 
 /// <summary>
-/// What Raft does for the members, in memory: one history of maps; one leader at a time, which more than half of the voters hear; and a former one that does
-/// not know yet that it is none. Safe for concurrent use.
+/// An in-memory model of Raft: one history of maps, and at most one leader that reaches a quorum. A deposed leader learns of its replacement with a delay. Safe
+/// for concurrent use.
 /// </summary>
 internal sealed class SimulatedVotes : IDisposable
 {
@@ -19,7 +19,7 @@ internal sealed class SimulatedVotes : IDisposable
     private readonly ITimer _timer;
     private readonly Lock _gate = new(); // guards all fields
     private readonly HashSet<string> _voters = [];
-    private readonly Dictionary<string, ShardMap> _known = []; // what each voter has on disk
+    private readonly Dictionary<string, ShardMap> _known = []; // each voter's persisted map
     private readonly Dictionary<string, SimulatedVoter> _running = [];
     private readonly List<ShardMap> _history = [ShardMap.Empty];
     private SimulatedVoter? _leader;
@@ -32,7 +32,7 @@ internal sealed class SimulatedVotes : IDisposable
         _timer = network.Time.CreateTimer(_ => Tick(), null, Interval, Interval);
     }
 
-    /// <summary>All maps that were decided, in their order.</summary>
+    /// <summary>All committed maps, in order.</summary>
     public IReadOnlyList<ShardMap> History
     {
         get
@@ -53,10 +53,10 @@ internal sealed class SimulatedVotes : IDisposable
         }
     }
 
-    /// <summary>Begins to vote, with what the voter knew when it stopped.</summary>
+    /// <summary>Starts a voter with its persisted map.</summary>
     public IVoter Start(VoterOptions options, LatestMap latest, IFileSystem files)
     {
-        files.CreateDirectory(options.DirectoryPath); // by which a member knows that it votes
+        files.CreateDirectory(options.DirectoryPath); // marks the member as a voter
         files.SyncDirectory(Path.GetDirectoryName(options.DirectoryPath)!);
         string address = options.MemberAddress;
         var voter = new SimulatedVoter(this, _network.Find(address)!, latest);
@@ -76,7 +76,7 @@ internal sealed class SimulatedVotes : IDisposable
         return voter;
     }
 
-    /// <summary>Lets somebody vote, or vote no more.</summary>
+    /// <summary>Adds or removes a voter.</summary>
     public void Change(SimulatedVoter leader, string address, bool votes)
     {
         lock (_gate)
@@ -85,7 +85,7 @@ internal sealed class SimulatedVotes : IDisposable
         }
     }
 
-    /// <summary>Decides a map; null when the voter does not lead any more, whatever it thinks.</summary>
+    /// <summary>Commits a map; null if the voter is not the actual leader.</summary>
     public ShardMap? TryDecide(SimulatedVoter voter, Func<ShardMap, ShardMap> change)
     {
         lock (_gate)
@@ -109,7 +109,7 @@ internal sealed class SimulatedVotes : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _timer.Dispose();
 
-    /// <summary>Completes after as long as a message takes.</summary>
+    /// <summary>Completes after a random message latency.</summary>
     public Task PauseAsync()
     {
         var done = new TaskCompletionSource();
@@ -117,7 +117,7 @@ internal sealed class SimulatedVotes : IDisposable
         return done.Task;
     }
 
-    /// <summary>Leaves it to another voter to lead, if this one does.</summary>
+    /// <summary>Steps down if this voter is the leader.</summary>
     public void Resign(SimulatedVoter voter)
     {
         lock (_gate)
@@ -129,7 +129,7 @@ internal sealed class SimulatedVotes : IDisposable
         }
     }
 
-    // The others elect another one after a while; this one may find out before or after that.
+    // Ends the term. The deposed leader may notice before or after the next election.
     private void End(SimulatedVoter leader)
     {
         CancellationTokenSource term = leader.Term;
@@ -168,7 +168,7 @@ internal sealed class SimulatedVotes : IDisposable
         }
     }
 
-    // Voters that the leader reaches learn what was decided.
+    // Delivers the newest committed map to the voters that the leader can reach.
     private void Tell()
     {
         ShardMap map = _history[^1];
