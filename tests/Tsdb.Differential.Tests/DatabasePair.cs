@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
-using Tsdb.Differential.Tests.Asking;
 using Tsdb.Differential.Tests.Data;
+using Tsdb.Differential.Tests.Querying;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 

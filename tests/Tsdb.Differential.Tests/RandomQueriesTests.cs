@@ -1,6 +1,6 @@
-using Tsdb.Differential.Tests.Asking;
 using Tsdb.Differential.Tests.Data;
 using Tsdb.Differential.Tests.Generating;
+using Tsdb.Differential.Tests.Querying;
 
 namespace Tsdb.Differential.Tests;
 

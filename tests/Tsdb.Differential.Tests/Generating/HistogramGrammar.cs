@@ -1,6 +1,6 @@
 using System.Globalization;
-using Tsdb.Differential.Tests.Asking;
 using Tsdb.Differential.Tests.Data;
+using Tsdb.Differential.Tests.Querying;
 
 namespace Tsdb.Differential.Tests.Generating;
 

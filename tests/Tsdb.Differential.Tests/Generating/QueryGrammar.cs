@@ -1,5 +1,5 @@
-using Tsdb.Differential.Tests.Asking;
 using Tsdb.Differential.Tests.Data;
+using Tsdb.Differential.Tests.Querying;
 
 namespace Tsdb.Differential.Tests.Generating;
 

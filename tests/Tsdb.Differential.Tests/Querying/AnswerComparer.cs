@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Tsdb.Differential.Tests.Asking;
+namespace Tsdb.Differential.Tests.Querying;
 
 /// <summary>Compares two responses: values within a relative error of 1e-9, labels and timestamps exactly, and errors by type.</summary>
 internal static partial class AnswerComparer

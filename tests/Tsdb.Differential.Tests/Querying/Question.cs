@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Tsdb.Differential.Tests.Asking;
+namespace Tsdb.Differential.Tests.Querying;
 
 /// <summary>A query and its evaluation times.</summary>
 /// <param name="Query">The expression.</param>

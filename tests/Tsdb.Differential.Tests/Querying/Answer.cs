@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 
-namespace Tsdb.Differential.Tests.Asking;
+namespace Tsdb.Differential.Tests.Querying;
 
 /// <summary>A parsed query API response.</summary>
 internal sealed class Answer
