@@ -1,5 +1,4 @@
 using Tsdb.Ingest.Protobuf;
-using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Metadata;

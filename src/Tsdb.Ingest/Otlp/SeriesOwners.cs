@@ -1,6 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
-using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Model.Placement;
 
 namespace Tsdb.Ingest.Otlp;

@@ -4,7 +4,6 @@ using Tsdb.Query.Errors;
 using Tsdb.Server.Access;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Errors;
-using Tsdb.Server.Tenants;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Queries;

@@ -1,5 +1,6 @@
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Samples;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Wal.Replay;
 

@@ -4,7 +4,6 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Wal.Format;
-using Tsdb.Storage.Wal.Replay;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO also has a MatchType
 
 namespace Tsdb.Storage.Replication;
