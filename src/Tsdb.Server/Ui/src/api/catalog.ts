@@ -32,6 +32,8 @@ export function metricNames(search: string, limit: number, signal?: AbortSignal)
 /** The metadata of a metric or of its family. */
 export async function describeMetric(name: string, signal?: AbortSignal) {
   const families = [...new Set([name, name.replace(/_(total|sum|count|bucket)$/, "")])];
-  const responses = await Promise.all(families.map((metric) => get<Record<string, { type: string; help: string }[]>>("metadata", signal, { metric, limit: 1 })));
+  const responses = await Promise.all(
+    families.map((metric) => get<Record<string, { type: string; help: string }[]>>("metadata", signal, { metric, limit: 1 })),
+  );
   return responses.flatMap((response) => Object.values(response).flat()).at(0);
 }

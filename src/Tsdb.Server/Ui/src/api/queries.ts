@@ -1,6 +1,6 @@
 import { toLabels } from "../promql/labels";
-import type { QueryResponse, Histogram, Series } from "../series/response";
 import type { Grid } from "../series/grid";
+import type { Histogram, QueryResponse, Series } from "../series/response";
 import { formatDuration, minute, second } from "../text/duration";
 import { parseValue } from "../text/numbers";
 import { call, type Envelope, type Parameters, send, serverUnreachable } from "./client";

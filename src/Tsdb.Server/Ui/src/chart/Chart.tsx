@@ -1,7 +1,7 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { type Interval, transformed } from "../series/grid";
-import { utc } from "../state/url";
 import { isDark } from "../state/preferences";
+import { utc } from "../state/url";
 import { cursor, describe, highlightedLineId } from "./cursor";
 import { Gestures } from "./Gestures";
 import { moveCursor } from "./keys";

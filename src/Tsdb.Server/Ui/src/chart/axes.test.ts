@@ -23,4 +23,5 @@ test("ticks are round numbers in the display unit", () =>
 
 test("explicit min and max are not rounded", () => expect(valueAxis(0, 100, plain, { ...automatic, min: 3, max: 7.5 })).toMatchObject({ low: 3, high: 7.5 }));
 
-test("time ticks show the date when it changes", () => expect(timeLabels([-2 * hour, -hour, 0], hour, true)).toEqual(["22:00\nDec 31", "23:00", "00:00\nJan 1"]));
+test("time ticks show the date when it changes", () =>
+  expect(timeLabels([-2 * hour, -hour, 0], hour, true)).toEqual(["22:00\nDec 31", "23:00", "00:00\nJan 1"]));

@@ -6,8 +6,8 @@ import { navigate, view } from "../state/url";
 import { retryUntilSuccess, useRequest } from "../widgets/hooks";
 import { ErrorNotice } from "../widgets/Notice";
 import { Header } from "./Header";
-import { ShortcutHelp } from "./ShortcutHelp";
 import { routes } from "./routes";
+import { ShortcutHelp } from "./ShortcutHelp";
 
 export function App() {
   const { page, tenant, queries } = view.value;

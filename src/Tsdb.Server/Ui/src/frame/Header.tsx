@@ -1,8 +1,8 @@
 import { access, signOut } from "../api/status";
 import icon from "../icon.svg";
 import { metricsAreOpen } from "../pages/query/controls/MetricList";
-import { replaceView, navigate, view } from "../state/url";
 import { isDark, isWide, switchTheme } from "../state/preferences";
+import { navigate, replaceView, view } from "../state/url";
 import { newQueryView, pages } from "../state/view";
 import { zoneName } from "../text/time";
 import { Button, Link } from "../widgets/Button";

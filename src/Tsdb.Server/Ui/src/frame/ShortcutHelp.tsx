@@ -3,7 +3,13 @@ import { Dialog } from "../widgets/Dialog";
 
 const shortcuts = {
   Global: { "Focus the query editor": "/", "Stop the query": "Esc", "Show keyboard shortcuts": "?" },
-  "Query editor": { "Run the query": "Enter", "New line": "Shift+Enter", Autocomplete: "Ctrl+Space", "Accept suggestion": "Tab", "Browse query history": "Ctrl+↑ ↓" },
+  "Query editor": {
+    "Run the query": "Enter",
+    "New line": "Shift+Enter",
+    Autocomplete: "Ctrl+Space",
+    "Accept suggestion": "Tab",
+    "Browse query history": "Ctrl+↑ ↓",
+  },
   Graph: {
     "Move by 1 or 10 steps": "← →, with Shift",
     "First or last step": "Home, End",

@@ -129,12 +129,7 @@ export function clients(): Record<string, Client> {
       name: "Alerts and rules",
       description: "vmalert evaluates Prometheus rule files against this server, writes the results back and notifies Alertmanager. Its UI is on port 8880.",
       snippets: {
-        Shell: command(
-          "vmalert -rule=rules.yml -notifier.url=http://localhost:9093",
-          ...flags("datasource"),
-          ...flags("remoteWrite"),
-          ...flags("remoteRead"),
-        ),
+        Shell: command("vmalert -rule=rules.yml -notifier.url=http://localhost:9093", ...flags("datasource"), ...flags("remoteWrite"), ...flags("remoteRead")),
       },
       selectors: ["ALERTS"],
     },

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { grouped } from "./grouping";
 import { splitLabels, toLabels } from "./labels";
-import { metricText, errorRange, selectorsOf, withMatcher } from "./selectors";
+import { errorRange, metricText, selectorsOf, withMatcher } from "./selectors";
 import { unitOfQuery } from "./units";
 
 test.each(["up", "a:b", "sum", "inf", "°C", 'a"b\\c', "<b>"])("selects the metric %s", (name) => expect(selectorsOf(metricText(name))[0].name).toBe(name));
@@ -26,7 +26,8 @@ test.each(
 
 test("error columns are UTF-8 byte offsets", () => expect(errorRange('1 +\na{b="ü"} oops', "2:11: parse error")).toEqual({ from: 13, to: 17 }));
 
-test("grouping closes the parenthesis on a new line after a comment", () => expect(grouped("rate(a[1m]) # why", "a.b")).toBe('sum by ("a.b") (rate(a[1m]) # why\n)'));
+test("grouping closes the parenthesis on a new line after a comment", () =>
+  expect(grouped("rate(a[1m]) # why", "a.b")).toBe('sum by ("a.b") (rate(a[1m]) # why\n)'));
 
 test("a label missing from some series is a differing label", () =>
   expect(splitLabels([toLabels({ job: "a", constructor: "b" }), toLabels({ job: "a" })])).toEqual({

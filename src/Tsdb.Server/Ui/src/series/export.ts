@@ -2,7 +2,7 @@ import { countValues } from "../promql/labels";
 import { second } from "../text/duration";
 import { exactValue } from "../text/numbers";
 import { isoTime } from "../text/time";
-import { type TargetResponse, exactSamples } from "./response";
+import { exactSamples, type TargetResponse } from "./response";
 
 function field(text: string): string {
   // Spreadsheets execute text that looks like a formula, and labels are untrusted.

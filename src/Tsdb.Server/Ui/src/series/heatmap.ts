@@ -3,10 +3,10 @@ import { selectorsOf } from "../promql/selectors";
 import { unitOfName } from "../promql/units";
 import { parseValue, type Unit } from "../text/numbers";
 import { compare, hash } from "../text/strings";
-import type { TargetResponse, Series } from "./response";
 import { type Grid, indexAt, stepCount } from "./grid";
 import { groupBy } from "./groupBy";
 import { onGrid } from "./lines";
+import type { Series, TargetResponse } from "./response";
 
 /** A native histogram, or the series of a classic histogram (identical except for `le`). */
 export interface Distribution {

@@ -2,8 +2,8 @@ import { type Labels, labelsText, nameLabel, splitLabels, without } from "../pro
 import { unitOfQuery, unitOfValues } from "../promql/units";
 import { parseValue, plain, type Unit } from "../text/numbers";
 import { compareNaturally, hash } from "../text/strings";
-import type { TargetResponse, Series } from "./response";
 import { type Grid, indexAt, stepCount } from "./grid";
+import type { Series, TargetResponse } from "./response";
 
 export const maxLines = 500;
 

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { toLabels } from "../promql/labels";
-import type { TargetResponse, Series } from "./response";
 import { toCsv, toJson } from "./export";
 import { gridFor, stepFor } from "./grid";
 import { distributionsOf, heatmapOf } from "./heatmap";
 import { linesOf } from "./lines";
+import type { Series, TargetResponse } from "./response";
 import { assignStyles } from "./styles";
 
 const grid = { start: 0, end: 1000, step: 1000 };
@@ -17,7 +17,8 @@ const series = (labels: Record<string, string>, ...values: number[]): Series => 
 const response = (...series: Series[]): TargetResponse => ({ query: "q", position: 0, series, isTruncated: false, samplesRead: 0, warnings: [], infos: [] });
 const lines = (from: number, to: number) => Array.from({ length: to - from }, (_, i) => ({ id: String(from + i), mean: from + i }));
 
-test("the step limits a graph to between 120 and 1,000 points, depending on its width", () => expect([10, 900, 9000].map((width) => stepFor(1_800_000, width))).toEqual([15_000, 5000, 2000]));
+test("the step limits a graph to between 120 and 1,000 points, depending on its width", () =>
+  expect([10, 900, 9000].map((width) => stepFor(1_800_000, width))).toEqual([15_000, 5000, 2000]));
 
 test("a grid before 1970 covers its period", () => expect(gridFor({ range: 20, end: -15 }, 10)).toEqual({ start: -40, end: -10, step: 10 }));
 
@@ -56,7 +57,8 @@ test("a widened native bucket spans multiple rows", () => {
   expect(heatmapOf(distribution, grid)).toMatchObject({ bounds: [1, 2, 4], columns: [[{ from: 0, to: 1 }], [{ from: 0, to: 2 }]] });
 });
 
-test("buckets mixed with other series are not a heatmap", () => expect(distributionsOf([response(series({ le: "1" }), series({ le: "2" }), series({}))])).toEqual([]));
+test("buckets mixed with other series are not a heatmap", () =>
+  expect(distributionsOf([response(series({ le: "1" }), series({ le: "2" }), series({}))])).toEqual([]));
 
 test("CSV export quotes fields and escapes formulas", () =>
   expect([...toCsv([response(series({ a: 'x,"y"', b: "=1+1" }, -1.5))])].join("")).toBe(`a,b,time,value\r\n"x,""y""",'=1+1,1970-01-01T00:00:00Z,-1.5\r\n`));

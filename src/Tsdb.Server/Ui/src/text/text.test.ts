@@ -1,8 +1,8 @@
 import { expect, test, vi } from "vitest";
 import { day, formatDuration, hour, minute, parseDuration } from "./duration";
 import { exactValue, formatValue, parseValue, plain, type Unit } from "./numbers";
-import { formatPeriod, formatTime, parsePeriod, parseTime } from "./time";
 import { closest, compareNaturally, hash } from "./strings";
+import { formatPeriod, formatTime, parsePeriod, parseTime } from "./time";
 
 vi.stubEnv("TZ", "Europe/Berlin");
 

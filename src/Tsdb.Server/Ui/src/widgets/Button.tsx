@@ -1,6 +1,6 @@
 import type { ComponentChildren, ComponentProps } from "preact";
 import { useState } from "preact/hooks";
-import { urlOf, navigate } from "../state/url";
+import { navigate, urlOf } from "../state/url";
 import type { View } from "../state/view";
 import { Icon, type IconName } from "./Icon";
 

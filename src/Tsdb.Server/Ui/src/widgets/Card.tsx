@@ -1,7 +1,17 @@
 import type { ComponentChildren } from "preact";
 import { CopyButton } from "./Button";
 
-export function Card({ title, description, actions, children }: { title: string; description?: string; actions?: ComponentChildren; children?: ComponentChildren }) {
+export function Card({
+  title,
+  description,
+  actions,
+  children,
+}: {
+  title: string;
+  description?: string;
+  actions?: ComponentChildren;
+  children?: ComponentChildren;
+}) {
   return (
     <section class="card padded stack" aria-label={title}>
       <div class="row wrapping">

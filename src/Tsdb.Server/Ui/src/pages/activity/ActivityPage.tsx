@@ -1,6 +1,6 @@
 import { access } from "../../api/status";
-import { Load } from "./Load";
 import { ActiveQueries } from "./ActiveQueries";
+import { Load } from "./Load";
 
 export const ActivityPage = () => (
   <>

@@ -35,7 +35,8 @@ export function ConnectPage() {
         {selectors && <IngestStatus key={selected} selectors={selectors} />}
         {/^(localhost|127\.|\[::1)/.test(location.hostname) && (
           <p class="muted">
-            This address is reachable only from this machine. For remote clients, create a token and start the server with <code>--listen http://0.0.0.0:9201</code>.
+            This address is reachable only from this machine. For remote clients, create a token and start the server with{" "}
+            <code>--listen http://0.0.0.0:9201</code>.
           </p>
         )}
       </Card>

@@ -1,13 +1,13 @@
-import { view } from "../../state/url";
 import { isWide, sidebarCollapsed } from "../../state/preferences";
+import { view } from "../../state/url";
 import { Dialog } from "../../widgets/Dialog";
-import { Notices } from "./results/Notices";
-import { Results } from "./results/Results";
 import { MetricList, metricsAreOpen } from "./controls/MetricList";
 import { QueryBar } from "./controls/QueryBar";
 import { Welcome } from "./controls/Welcome";
 import { targetsOf } from "./model/evaluate";
 import { isInitialLoad } from "./model/runner";
+import { Notices } from "./results/Notices";
+import { Results } from "./results/Results";
 
 export function QueryPage() {
   return (

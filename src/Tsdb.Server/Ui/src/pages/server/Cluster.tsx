@@ -1,9 +1,9 @@
 import { get } from "../../api/client";
 import { second, timeSince } from "../../text/duration";
-import { pluralize, formatCount, formatSeconds } from "../../text/numbers";
+import { formatCount, formatSeconds, pluralize } from "../../text/numbers";
 import { Card, DescriptionList, Snippet } from "../../widgets/Card";
 import { useRequest } from "../../widgets/hooks";
-import { Notice, ErrorNotice } from "../../widgets/Notice";
+import { ErrorNotice, Notice } from "../../widgets/Notice";
 import { ClusterDiagram, hostOf, type Node } from "./ClusterDiagram";
 import { readSettings } from "./Settings";
 

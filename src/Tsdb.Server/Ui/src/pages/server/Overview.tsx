@@ -1,10 +1,10 @@
 import { get } from "../../api/client";
 import { serverMetrics } from "../../api/status";
 import { second, timeSince } from "../../text/duration";
-import { pluralize, formatBytes, formatCount, formatCompact, formatSeconds } from "../../text/numbers";
+import { formatBytes, formatCompact, formatCount, formatSeconds, pluralize } from "../../text/numbers";
 import { Card, DescriptionList, Tile } from "../../widgets/Card";
 import { useRequest } from "../../widgets/hooks";
-import { Notice, ErrorNotice } from "../../widgets/Notice";
+import { ErrorNotice, Notice } from "../../widgets/Notice";
 import { Blocks, type Disk } from "./Blocks";
 
 const warningMetrics = {

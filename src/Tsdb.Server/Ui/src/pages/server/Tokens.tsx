@@ -8,7 +8,7 @@ import { Card, Snippet } from "../../widgets/Card";
 import { Dialog } from "../../widgets/Dialog";
 import { Field, Form } from "../../widgets/Form";
 import { retryUntilSuccess, useRequest } from "../../widgets/hooks";
-import { Notice, ErrorNotice } from "../../widgets/Notice";
+import { ErrorNotice, Notice } from "../../widgets/Notice";
 import { Table } from "../../widgets/Table";
 
 interface Token {
@@ -103,7 +103,9 @@ function NewToken({ isFirst, onCreated }: { isFirst: boolean; onCreated: () => v
       <>
         <Snippet title="Token secret. Copy it now: it will not be shown again." text={newToken.secret} />
         <p class="muted">To sign in from a browser, enter it as the password with any username.</p>
-        {newToken.withoutToken.length > 0 && <Notice kind="warning">These clients connected without a token and now need one: {newToken.withoutToken.join("; ")}</Notice>}
+        {newToken.withoutToken.length > 0 && (
+          <Notice kind="warning">These clients connected without a token and now need one: {newToken.withoutToken.join("; ")}</Notice>
+        )}
       </>
     );
   }

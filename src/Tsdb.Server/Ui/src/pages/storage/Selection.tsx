@@ -1,7 +1,7 @@
 import { findSeries } from "../../api/catalog";
 import { countValues, labelTitle, nameLabel } from "../../promql/labels";
 import { withMatcher } from "../../promql/selectors";
-import { pluralize, formatCount } from "../../text/numbers";
+import { formatCount, pluralize } from "../../text/numbers";
 import { Button, Link } from "../../widgets/Button";
 import { useRequest } from "../../widgets/hooks";
 import { ErrorNotice } from "../../widgets/Notice";

@@ -38,7 +38,11 @@ async function loadExample(selector: string, signal: AbortSignal) {
   const preset = await defaultQueryFor(selector, view.value, signal);
   const grid = gridFor(preset, stepFor(preset.range, 0));
   const response = await queryRange(preset.query, grid, { limit: colorCount, timeout: "2s" }, signal).catch(() => undefined);
-  return { ...preset, newest: await newestSample(selector, signal), lines: response ? linesOf([{ ...response, query: preset.query, position: 0 }], grid).lines : [] };
+  return {
+    ...preset,
+    newest: await newestSample(selector, signal),
+    lines: response ? linesOf([{ ...response, query: preset.query, position: 0 }], grid).lines : [],
+  };
 }
 
 function Example({ selector }: { selector: string }) {

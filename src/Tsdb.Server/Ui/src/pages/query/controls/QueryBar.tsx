@@ -1,6 +1,6 @@
 import { queryLetter } from "../../../series/response";
-import { view } from "../../../state/url";
 import { isWide, sidebarCollapsed, toggled } from "../../../state/preferences";
+import { view } from "../../../state/url";
 import { maxQueries } from "../../../state/view";
 import { Button } from "../../../widgets/Button";
 import { useNow } from "../../../widgets/hooks";

@@ -2,7 +2,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Editor } from "../../../editor/Editor";
 import { errorRange } from "../../../promql/selectors";
 import { queryLetter } from "../../../series/response";
-import { currentField, drafts, setDraft, submit, fieldToFocus } from "../model/drafts";
+import { currentField, drafts, fieldToFocus, setDraft, submit } from "../model/drafts";
 import { failure, isInitialLoad } from "../model/runner";
 
 /** The editor is most of the bundle and loads lazily. A plain field is used until then. */

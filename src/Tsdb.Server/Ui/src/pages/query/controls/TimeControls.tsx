@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { navigate, view } from "../../../state/url";
-import { day, hour, minute, second, humanizeDuration, year } from "../../../text/duration";
+import { day, hour, humanizeDuration, minute, second, year } from "../../../text/duration";
 import { formatPeriod, parsePeriod, wallClock, zoneName } from "../../../text/time";
 import { Button } from "../../../widgets/Button";
 import { Form } from "../../../widgets/Form";

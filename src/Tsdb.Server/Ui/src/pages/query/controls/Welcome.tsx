@@ -6,7 +6,7 @@ import { second } from "../../../text/duration";
 import { Link } from "../../../widgets/Button";
 import { Snippet } from "../../../widgets/Card";
 import { useRequest } from "../../../widgets/hooks";
-import { Notice, ErrorNotice } from "../../../widgets/Notice";
+import { ErrorNotice, Notice } from "../../../widgets/Notice";
 import { curlLine } from "../../clients";
 import { drafts } from "../model/drafts";
 import { openMetric } from "../model/openMetric";

@@ -24,7 +24,11 @@ export async function diagnose(query: string, selector: Selector, signal: AbortS
   for (const matcher of selector.matchers) {
     const found = await findSeries({ match: braces([...passed, matcher.text]), limit: 1 }, signal);
     if (!found.length)
-      return { selector, failingMatcher: matcher, suggestion: matcher.operator === "=" ? await suggestionFor(query, selector, matcher, braces(passed), signal) : undefined };
+      return {
+        selector,
+        failingMatcher: matcher,
+        suggestion: matcher.operator === "=" ? await suggestionFor(query, selector, matcher, braces(passed), signal) : undefined,
+      };
     passed.push(matcher.text);
   }
   return { selector };

@@ -1,7 +1,7 @@
 import { computed, signal } from "@preact/signals";
 import { formatQuery } from "../../../api/queries";
-import { navigate, view } from "../../../state/url";
 import { addToHistory } from "../../../state/preferences";
+import { navigate, view } from "../../../state/url";
 import type { View } from "../../../state/view";
 import { QueryFailure } from "./evaluate";
 import { failure, requestKey, run } from "./runner";

@@ -1,8 +1,8 @@
 import { explain, lookbackOf, type PlanNode, queryInstant, queryRange } from "../../../api/queries";
-import type { TargetResponse, QueryTarget } from "../../../series/response";
 import { type Grid, stepFor } from "../../../series/grid";
 import { type Distribution, distributionsOf } from "../../../series/heatmap";
 import { type LineSet, linesOf, maxLines } from "../../../series/lines";
+import type { QueryTarget, TargetResponse } from "../../../series/response";
 import { isWide, sidebarCollapsed } from "../../../state/preferences";
 import type { View } from "../../../state/view";
 import type { Period } from "../../../text/time";
@@ -45,7 +45,9 @@ export async function evaluate(request: Request, signal: AbortSignal): Promise<R
   const { targets, display, grid, instant } = request;
   const startedAt = performance.now();
   const forEachQuery = <T>(send: (query: string) => Promise<T>) =>
-    Promise.all(targets.map(async (target) => ({ ...target, ...(await send(target.query).catch((error) => Promise.reject(new QueryFailure(target, error)))) })));
+    Promise.all(
+      targets.map(async (target) => ({ ...target, ...(await send(target.query).catch((error) => Promise.reject(new QueryFailure(target, error)))) })),
+    );
   const fetchSeries = (query: string) =>
     instant === undefined
       ? queryRange(query, grid, { limit: maxLines }, signal)

@@ -47,7 +47,8 @@ export async function defaultQueryFor(selector: string, { range, end }: Period, 
   ]);
   const isClassic = name.endsWith("_bucket") && series.some((labels) => labels.has("le"));
   const isCumulative = isClassic || sample?.histograms.length || metadata?.type === "counter" || /_(total|sum|count)$/.test(name);
-  const query = isCumulative && !metadata?.type.startsWith("gauge") ? `rate(${selector}[${await rateWindow(selector, period.range, until, signal)}])` : selector;
+  const query =
+    isCumulative && !metadata?.type.startsWith("gauge") ? `rate(${selector}[${await rateWindow(selector, period.range, until, signal)}])` : selector;
   return { ...period, query: series.length > maxGroups ? grouped(query, isClassic ? "le" : groupingLabels(series).at(0)?.label) : query };
 }
 

@@ -1,8 +1,8 @@
 import { computed } from "@preact/signals";
 import { heatScene, lineScene, type StyledLine } from "../../../chart/scene";
 import { nameLabel } from "../../../promql/labels";
-import { queryLetter } from "../../../series/response";
 import { hasObservations, heatmapOf } from "../../../series/heatmap";
+import { queryLetter } from "../../../series/response";
 import { gray } from "../../../series/styles";
 import { view } from "../../../state/url";
 import type { View } from "../../../state/view";

@@ -7,7 +7,7 @@ import { assignStyles, styleCount } from "../../../series/styles";
 import { replaceView, view } from "../../../state/url";
 import { second } from "../../../text/duration";
 import { retryDelay } from "../../../widgets/hooks";
-import { targetsOf, evaluate, QueryFailure, type Request, type Result, stepOf } from "./evaluate";
+import { evaluate, QueryFailure, type Request, type Result, stepOf, targetsOf } from "./evaluate";
 
 export const running = signal<(Request & { since: number }) | undefined>(undefined);
 export const failure = signal<{ cause: QueryFailure; retryAt?: number } | undefined>(undefined);

@@ -1,5 +1,5 @@
 import { type Interval, transformed } from "../../../series/grid";
-import { navigate, hasPreviousView, view } from "../../../state/url";
+import { hasPreviousView, navigate, view } from "../../../state/url";
 import { year } from "../../../text/duration";
 import { clamp } from "../../../text/numbers";
 import { earliest, latest } from "../../../text/time";

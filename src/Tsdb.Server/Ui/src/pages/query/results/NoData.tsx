@@ -49,11 +49,11 @@ function Reason({ selector, newest, failingMatcher, suggestion, position }: Diag
             <Button onClick={() => submitAt(position, suggestion.query)}>
               <code>{suggestion.text}</code>
             </Button>
-          ?
+            ?
           </>
-          ) : (
+        ) : (
           "."
-          )}
+        )}
       </p>
     );
   }
@@ -73,7 +73,8 @@ function Reason({ selector, newest, failingMatcher, suggestion, position }: Diag
       );
     return (
       <p>
-        <code>{selector.text}</code> has samples in this time range, but the query returns none. rate() needs at least 2 samples in its window, and binary operators need matching labels.
+        <code>{selector.text}</code> has samples in this time range, but the query returns none. rate() needs at least 2 samples in its window, and binary
+        operators need matching labels.
       </p>
     );
   }

@@ -1,8 +1,8 @@
 import { Chart } from "../../../chart/Chart";
 import { view } from "../../../state/url";
 import type { Result } from "../model/evaluate";
-import { failure, result, running, wasStopped } from "../model/runner";
 import { scene } from "../model/presentation";
+import { failure, result, running, wasStopped } from "../model/runner";
 import { zoomBack, zoomTo } from "../model/zoom";
 import { Explain } from "./Explain";
 import { HeatLegend } from "./HeatLegend";
@@ -43,7 +43,7 @@ function Body({ shown }: { shown: Result }) {
       <div class="chart empty" role="status">
         <h2>No data</h2>
         {shown.responses.map((response) => (
-          <NoData key={response.position} targets={response} />
+          <NoData key={response.position} target={response} />
         ))}
       </div>
     );

@@ -1,14 +1,14 @@
 import { useMemo, useState } from "preact/hooks";
 import { type Labels, splitLabels } from "../../../promql/labels";
-import { type TargetResponse, exactSamples } from "../../../series/response";
+import { exactSamples, type TargetResponse } from "../../../series/response";
 import { utc } from "../../../state/url";
 import { formatCount, parseValue } from "../../../text/numbers";
-import { formatTime } from "../../../text/time";
 import { matchesSearch } from "../../../text/strings";
+import { formatTime } from "../../../text/time";
 import { Button, copy } from "../../../widgets/Button";
 import { Search } from "../../../widgets/Form";
-import { type Column, VirtualTable } from "../../../widgets/VirtualTable";
 import { Menu } from "../../../widgets/Menu";
+import { type Column, VirtualTable } from "../../../widgets/VirtualTable";
 import { maxRows } from "../model/evaluate";
 import { CommonLabels, labelColumns } from "./labelCells";
 

@@ -1,14 +1,14 @@
 import { activeQueries } from "../../../api/status";
 import { navigate, utc, view } from "../../../state/url";
-import { formatDuration, parseDuration, second, humanizeDuration } from "../../../text/duration";
-import { formatCount, formatCompact, formatSeconds } from "../../../text/numbers";
+import { formatDuration, humanizeDuration, parseDuration, second } from "../../../text/duration";
+import { formatCompact, formatCount, formatSeconds } from "../../../text/numbers";
 import { zoneName } from "../../../text/time";
 import { Field, Form } from "../../../widgets/Form";
-import { useRequest, useNow } from "../../../widgets/hooks";
+import { useNow, useRequest } from "../../../widgets/hooks";
 import { Menu } from "../../../widgets/Menu";
 import type { Request, Result } from "../model/evaluate";
-import { running, wasStopped } from "../model/runner";
 import { distribution } from "../model/presentation";
+import { running, wasStopped } from "../model/runner";
 
 export function StatusLine({ shown }: { shown: Result | undefined }) {
   return (

@@ -1,14 +1,14 @@
 import { createTimeSlicer } from "../../../api/pacing";
-import type { TargetResponse } from "../../../series/response";
 import { toCsv, toJson } from "../../../series/export";
-import { urlOf, replaceView, view } from "../../../state/url";
+import type { TargetResponse } from "../../../series/response";
 import { isPhone } from "../../../state/preferences";
+import { replaceView, urlOf, view } from "../../../state/url";
 import { displays } from "../../../state/view";
 import { Button, CopyButton, Link } from "../../../widgets/Button";
 import { Field, Form } from "../../../widgets/Form";
 import { Menu } from "../../../widgets/Menu";
-import { result } from "../model/runner";
 import { asLines, distribution } from "../model/presentation";
+import { result } from "../model/runner";
 
 const titles = { chart: "Graph", table: "Table", explain: "Explain" };
 const switches = [

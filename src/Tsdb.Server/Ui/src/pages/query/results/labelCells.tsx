@@ -4,8 +4,8 @@ import { queryLetter } from "../../../series/response";
 import { isPhone } from "../../../state/preferences";
 import { clamp } from "../../../text/numbers";
 import { Button, copy } from "../../../widgets/Button";
-import type { Column } from "../../../widgets/VirtualTable";
 import { Menu } from "../../../widgets/Menu";
+import type { Column } from "../../../widgets/VirtualTable";
 import { drafts, submitAt } from "../model/drafts";
 
 const maxColumns = 40;
