@@ -67,7 +67,7 @@ function Failed({ cause: { target, error, message }, retryAt }: { cause: QueryFa
     );
   }
   const isStepTooSmall = message.includes("maximum resolution");
-  const isTooLarge = error instanceof ApiError && error.status > 400 && /Query:|tenant.*limit|timed out/.test(message);
+  const isTooLarge = error instanceof ApiError && error.status > 400 && /Query:|of the tenant\)|timed out/.test(message);
   return (
     <Notice kind="error">
       {prefix(target)}
