@@ -6,7 +6,6 @@ namespace Tsdb.Cluster.Placement;
 internal static class MemberChanges
 {
     /// <summary>The error for a removed node. Nodes compare this text with the Raft leader's response, across releases, so it must not change.</summary>
-    // Nodes of earlier releases compare this text, so it must not change.
     public const string RemovedMessage = "This server was taken out of the cluster. It can join again with an empty data folder and a new token.";
 
     /// <summary>

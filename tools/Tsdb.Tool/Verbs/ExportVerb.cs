@@ -42,7 +42,7 @@ internal static class ExportVerb
         var format = new Option<string?>("--format")
         {
             Description = "json (lossless), victoriametrics or csv [default: csv for a .csv file, otherwise json]",
-                HelpName = "format",
+            HelpName = "format",
         };
         format.AcceptOnlyFromAmong([.. Formats.Keys]);
         var command = new Command(

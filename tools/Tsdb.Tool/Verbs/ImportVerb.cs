@@ -42,7 +42,7 @@ internal static class ImportVerb
         var format = new Option<string?>("--format")
         {
             Description = "lines, json, prometheus, openmetrics or csv [default: detected per file]",
-                HelpName = "format",
+            HelpName = "format",
         };
         format.AcceptOnlyFromAmong([Lines, .. Formats.Keys]);
         var again = new Option<bool>("--again") { Description = "Start from the beginning instead of resuming an interrupted import" };
