@@ -23,7 +23,7 @@ internal static class HistogramArgument
             throw new ArgumentException("Custom bounds are allowed only with schema -53; they must be ascending, and the last must be finite.", name);
         }
 
-        if (!AreApart(histogram.PositiveSpans.Span) || !AreApart(histogram.NegativeSpans.Span))
+        if (!AreDisjoint(histogram.PositiveSpans.Span) || !AreDisjoint(histogram.NegativeSpans.Span))
         {
             throw new ArgumentException("The spans of a histogram must not overlap: only the first span may have a negative offset.", name);
         }
@@ -31,7 +31,7 @@ internal static class HistogramArgument
         HistogramCodec.MaxLengthOf(histogram); // throws if the bucket counts do not match the spans
     }
 
-    private static bool AreApart(ReadOnlySpan<HistogramSpan> spans)
+    private static bool AreDisjoint(ReadOnlySpan<HistogramSpan> spans)
     {
         for (int i = 1; i < spans.Length; i++)
         {

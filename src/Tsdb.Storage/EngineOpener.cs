@@ -31,11 +31,11 @@ using Tsdb.Storage.Wal.Writing;
 namespace Tsdb.Storage;
 
 /// <summary>Opens a data directory, replays its WAL, and wires up the engine. Single use.</summary>
-/// <param name="folder">The data directory.</param>
+/// <param name="directory">The data directory.</param>
 /// <param name="options">Validated settings.</param>
 /// <param name="services">File system, clock, random source and logging.</param>
 /// <param name="view">Serves queries during recovery.</param>
-internal sealed class EngineOpener(DataDirectory folder, StorageOptions options, StorageServices services, RecoveryView view)
+internal sealed class EngineOpener(DataDirectory directory, StorageOptions options, StorageServices services, RecoveryView view)
 {
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(2);
 
@@ -58,7 +58,7 @@ internal sealed class EngineOpener(DataDirectory folder, StorageOptions options,
         }
         catch
         {
-            view.Hide();
+            view.StopServing();
             _opened.ForEach(part => part.Dispose());
             throw;
         }
@@ -66,17 +66,17 @@ internal sealed class EngineOpener(DataDirectory folder, StorageOptions options,
 
     private StorageEngine OpenParts(long started, CancellationToken cancellationToken)
     {
-        services.Files.CreatePrivateDirectory(folder.Path);
-        LockedDirectory files = Own(DirectoryLock.TryAcquire(services.Files, folder, options.AllowUnlockedFolder, _log)
-            ?? throw new DataFolderException(folder.Path, $"The data directory {folder.Path} is in use by another process."));
+        services.Files.CreatePrivateDirectory(directory.Path);
+        LockedDirectory files = Own(DirectoryLock.TryAcquire(services.Files, directory, options.AllowUnlockedFolder, _log)
+            ?? throw new DataFolderException(directory.Path, $"The data directory {directory.Path} is in use by another process."));
         TombstoneStore tombstones = Own(OpenTombstones(files));
-        ManifestKeeper manifest = Own(new ManifestKeeper(ManifestRecovery.Open(files, folder, _log, out ManifestRebuild? rebuild), tombstones));
+        ManifestKeeper manifest = Own(new ManifestKeeper(ManifestRecovery.Open(files, directory, _log, out ManifestRebuild? rebuild), tombstones));
         DatabaseList databases = OpenDatabases(files, manifest);
         var deleted = new DeletedSamples(tombstones);
-        var retention = new RetentionPolicy(options.Retention, options.RetentionRules, new RetentionClock(services.Time, files, folder.Path, _log));
+        var retention = new RetentionPolicy(options.Retention, options.RetentionRules, new RetentionClock(services.Time, files, directory.Path, _log));
         var tenantRetention = new TenantRetention(retention.Clock);
         PublishedBlocks published = Own(OpenBlocks(files, manifest, new SampleMasks([deleted, tenantRetention])));
-        SnapshotNames.DeleteUnfinished(files, folder, _log);
+        SnapshotNames.DeleteUnfinished(files, directory, _log);
         var masks = new SampleMasks([deleted, tenantRetention, new RetentionOrigin(retention)]);
         var sequence = new SequenceCounter();
         sequence.Observe(manifest.State.LastSequence);
@@ -91,8 +91,8 @@ internal sealed class EngineOpener(DataDirectory folder, StorageOptions options,
         ExemplarStore exemplars = Own(OpenExemplars(files, retention));
 
         using ITimer progressTimer = services.Time.CreateTimer(_ => LogProgress(started), null, ProgressInterval, ProgressInterval);
-        var inBlocks = new SealedSeriesSource(published.Samples, masks, retention, published.Rollups, new WalHorizon(folder, files, manifest.State), view);
-        view.Show(new TenantSeriesSource(inBlocks, tenantRetention));
+        var inBlocks = new SealedSeriesSource(published.Samples, masks, retention, published.Rollups, new WalHorizon(directory, files, manifest.State), view);
+        view.StartServing(new TenantSeriesSource(inBlocks, tenantRetention));
         SemaphoreSlim work = Own(new SemaphoreSlim(0)); // released when a shard froze a memtable or needs a checkpoint
         (Shard[] shards, IReadOnlyList<WalReplayResult> replayed) =
             RecoverShards(published, tombstones, sequence, work, walMetrics, started, cancellationToken);
@@ -101,17 +101,17 @@ internal sealed class EngineOpener(DataDirectory folder, StorageOptions options,
         var series = new EngineSeriesSource(shards, published.Samples, masks, retention, published.Rollups);
         var deletedSeries = new DeletedSeries(shards, series, tombstones.All);
         var statistics = new StatisticsReader(shards, published, tombstones, deletedSeries, new BlockShares(published, masks, tombstones, services.Time));
-        StorageMetrics metrics = Own(new StorageMetrics(statistics.Read, statistics.ReadDamage));
+        StorageMetrics metrics = Own(new StorageMetrics(statistics.Read, statistics.ReadCorruption));
         if (rebuild is not null)
         {
             metrics.ManifestRebuilt();
         }
 
         metrics.TombstonesRepaired(tombstones.Corruptions.Count);
-        var checkpointer = new Checkpointer(folder, files, tombstones, services.Time, walMetrics, _log);
+        var checkpointer = new Checkpointer(directory, files, tombstones, services.Time, walMetrics, _log);
         var flusher = new ShardFlusher(published, tombstones, checkpointer, services.Time, metrics, _log);
         var obsolete = new ObsoleteTombstones(tombstones, deleted, shards, [.. published.Sets]);
-        var snapshots = new SnapshotWriter(folder, published, shards, sequence, services.Time, _log);
+        var snapshots = new SnapshotWriter(directory, published, shards, sequence, services.Time, _log);
         SeriesAdmission? admission = options.NewSeriesHeapLimit is { } limit ? new SeriesAdmission(limit, services.Time, _log) : null;
         var appender = new EngineAppender(shards, () => retention.OldestKeptTimestampNs, manifest.AdmitTenants) { Admission = admission };
         metrics.ObserveRejectedWrites(() => admission?.Rejections ?? 0);
@@ -131,7 +131,7 @@ internal sealed class EngineOpener(DataDirectory folder, StorageOptions options,
             compaction,
             deleter,
             snapshots,
-            new WalSource(files, folder, shards, tombstones, deleter, snapshots, exemplars) { Recovered = recovered },
+            new WalSource(files, directory, shards, tombstones, deleter, snapshots, exemplars) { Recovered = recovered },
             new RepairTools(published, shards, masks, flushing, compaction, digester),
             statistics,
             files,
@@ -149,7 +149,7 @@ internal sealed class EngineOpener(DataDirectory folder, StorageOptions options,
     {
         // Must precede the first MANIFEST commit, after which the directory no longer counts as new.
         bool isNew = manifest.State.ShardCount == 0;
-        DatabaseList databases = Own(DatabaseList.Open(files, folder.Path, isNew && options.LabelsDatabasesWhenNew, _log));
+        DatabaseList databases = Own(DatabaseList.Open(files, directory.Path, isNew && options.LabelsDatabasesWhenNew, _log));
         if (isNew)
         {
             manifest.Commit(new ManifestEdit { ShardCount = options.ShardCount });
@@ -160,8 +160,8 @@ internal sealed class EngineOpener(DataDirectory folder, StorageOptions options,
 
     private PublishedBlocks OpenBlocks(IFileSystem files, ManifestKeeper manifest, SampleMasks rollupMasks)
     {
-        var blockFiles = new BlockFiles(folder, files, services.Time, services.Random, _log);
-        BlockSet samples = BlockRecovery.Open(folder, manifest.State.Blocks, blockFiles, _log);
+        var blockFiles = new BlockFiles(directory, files, services.Time, services.Random, _log);
+        BlockSet samples = BlockRecovery.Open(directory, manifest.State.Blocks, blockFiles, _log);
         BlockSet rollups = samples.Split(block => block.RollupNs > 0);
         return new PublishedBlocks(blockFiles, manifest, samples, new RollupSet(options.RollupRules, rollups, rollupMasks));
     }
@@ -179,16 +179,16 @@ internal sealed class EngineOpener(DataDirectory folder, StorageOptions options,
         var walOptions = new WalOptions
         {
             SegmentBytes = effective.WalSegmentBytes,
-            RoomBytes = (int)(effective.WalSegmentBytes / 16),
+            PreallocationBytes = (int)(effective.WalSegmentBytes / 16),
             SyncInterval = effective.WalSyncInterval,
         };
         var shardServices = new ShardServices(
             services.Time, () => new ShardMemtable(effective.MemtableBytes), () => work.Release(), effective.MaxReplayBytes / effective.ShardCount);
-        var recovery = new WalRecovery(folder, effective.ShardCount, published, tombstones, sequence, shardServices, walOptions, walMetrics, view, _log);
+        var recovery = new WalRecovery(directory, effective.ShardCount, published, tombstones, sequence, shardServices, walOptions, walMetrics, view, _log);
         Shard[] shards = recovery.Recover(cancellationToken);
         long series = shards.Sum(shard => (long)shard.Series.Count);
-        TimeSpan took = services.Time.GetElapsedTime(started);
-        StorageLog.Opened(_log, folder.Path, published.Samples.All.Length, series, recovery.SampleCount, took.TotalMilliseconds);
+        TimeSpan elapsed = services.Time.GetElapsedTime(started);
+        StorageLog.Opened(_log, directory.Path, published.Samples.All.Length, series, recovery.SampleCount, elapsed.TotalMilliseconds);
         return (shards, recovery.Replayed);
     }
 
@@ -200,20 +200,20 @@ internal sealed class EngineOpener(DataDirectory folder, StorageOptions options,
     private void LogProgress(long started)
     {
         double bytesPerSecond = view.ReplayedBytes / services.Time.GetElapsedTime(started).TotalSeconds;
-        StorageLog.Replaying(_log, folder.Path, view, bytesPerSecond / (1 << 20));
+        StorageLog.Replaying(_log, directory.Path, view, bytesPerSecond / (1 << 20));
     }
 
     private TombstoneStore OpenTombstones(IFileSystem files)
     {
-        var tombstones = TombstoneStore.Open(files, folder.Path);
+        var tombstones = TombstoneStore.Open(files, directory.Path);
         if (tombstones.TornBytes > 0)
         {
-            StorageLog.TombstonesTorn(_log, folder.Path, tombstones.TornBytes);
+            StorageLog.TombstonesTorn(_log, directory.Path, tombstones.TornBytes);
         }
 
-        foreach (CorruptionException damage in tombstones.Corruptions)
+        foreach (CorruptionException corruption in tombstones.Corruptions)
         {
-            StorageLog.TombstonesRepaired(_log, damage.Message);
+            StorageLog.TombstonesRepaired(_log, corruption.Message);
         }
 
         return tombstones;
@@ -221,10 +221,10 @@ internal sealed class EngineOpener(DataDirectory folder, StorageOptions options,
 
     private ExemplarStore OpenExemplars(IFileSystem files, RetentionPolicy retention)
     {
-        var exemplars = ExemplarStore.Open(files, folder.Path, options.MaxExemplars, () => retention.OldestKeptTimestampNs);
-        if (exemplars.DamagedBytes > 0)
+        var exemplars = ExemplarStore.Open(files, directory.Path, options.MaxExemplars, () => retention.OldestKeptTimestampNs);
+        if (exemplars.CorruptBytes > 0)
         {
-            StorageLog.ExemplarsCorrupt(_log, folder.Path, exemplars.DamagedBytes);
+            StorageLog.ExemplarsCorrupt(_log, directory.Path, exemplars.CorruptBytes);
         }
 
         return exemplars;
@@ -232,10 +232,10 @@ internal sealed class EngineOpener(DataDirectory folder, StorageOptions options,
 
     private MetadataStore OpenMetadata(IFileSystem files)
     {
-        var metadata = MetadataStore.Open(files, folder.Path);
-        if (metadata.DamagedBytes > 0)
+        var metadata = MetadataStore.Open(files, directory.Path);
+        if (metadata.CorruptBytes > 0)
         {
-            StorageLog.MetadataCorrupt(_log, folder.Path, metadata.DamagedBytes);
+            StorageLog.MetadataCorrupt(_log, directory.Path, metadata.CorruptBytes);
         }
 
         return metadata;

@@ -73,7 +73,7 @@ public sealed class StandaloneSeries : ISeriesSource, IDisposable
         }
     }
 
-    private IReadOnlyList<string> Collect(SeriesSelection selection, LabelTaker take, CancellationToken cancellationToken)
+    private IReadOnlyList<string> Collect(SeriesSelection selection, LabelCollector take, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(selection);
         var found = new Utf8StringSet(selection.Memory);
@@ -91,5 +91,5 @@ public sealed class StandaloneSeries : ISeriesSource, IDisposable
         return found.ToSortedStrings();
     }
 
-    private delegate void LabelTaker(LabelView label, Utf8StringSet found);
+    private delegate void LabelCollector(LabelView label, Utf8StringSet found);
 }

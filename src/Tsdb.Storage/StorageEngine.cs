@@ -33,7 +33,7 @@ public sealed class StorageEngine : IAsyncDisposable
     private readonly ConcurrentDictionary<TenantId, TenantStore> _tenants = [];
     private readonly TenantStore _default;
     private readonly Shard[] _shards;
-    private readonly LockedDirectory _folder;
+    private readonly LockedDirectory _directory;
     private readonly StatisticsReader _statistics;
     private readonly SampleDeleter _deleter;
     private readonly FlushWorker _flushing;
@@ -53,7 +53,7 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <param name="log">Serves the WAL to replicas.</param>
     /// <param name="repair">Repairs blocks from peers.</param>
     /// <param name="statistics">Computes statistics.</param>
-    /// <param name="folder">The locked data directory.</param>
+    /// <param name="directory">The locked data directory.</param>
     /// <param name="opened">The components to dispose after the shards, in order.</param>
     internal StorageEngine(
         StoredData stored,
@@ -65,7 +65,7 @@ public sealed class StorageEngine : IAsyncDisposable
         WalSource log,
         RepairTools repair,
         StatisticsReader statistics,
-        LockedDirectory folder,
+        LockedDirectory directory,
         IReadOnlyList<IDisposable> opened)
     {
         Stored = stored;
@@ -78,7 +78,7 @@ public sealed class StorageEngine : IAsyncDisposable
         Log = log;
         Repair = repair;
         _statistics = statistics;
-        _folder = folder;
+        _directory = directory;
         _opened = opened;
         _default = Tenant(TenantId.Default);
         _flushing.Start();
@@ -286,7 +286,7 @@ public sealed class StorageEngine : IAsyncDisposable
     public Task<string> SnapshotAsync(bool withMemory, CancellationToken cancellationToken)
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
-        return Task.Run(async () => (await _snapshots.CreateAsync(withMemory, cancellationToken).ConfigureAwait(false)).Folder, cancellationToken);
+        return Task.Run(async () => (await _snapshots.CreateAsync(withMemory, cancellationToken).ConfigureAwait(false)).DirectoryPath, cancellationToken);
     }
 
     /// <summary>
@@ -318,7 +318,7 @@ public sealed class StorageEngine : IAsyncDisposable
         }
     }
 
-    private UnavailableException? FindOutage() => _folder.Loss is { } loss
+    private UnavailableException? FindOutage() => _directory.Loss is { } loss
         ? WalOutage.Gone(loss).ToException()
         : _shards.Select(shard => shard.WalError).FirstOrDefault(error => error is not null)?.ToException();
 

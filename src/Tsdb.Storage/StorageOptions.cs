@@ -15,7 +15,7 @@ public sealed record StorageOptions
     /// <remarks>May change between runs: the next startup then flushes the WAL to blocks and continues with the new count.</remarks>
     public int ShardCount
     {
-        get => _shardCount ?? Room.ShardCount(_memtableBytes);
+        get => _shardCount ?? Budget.ShardCount(_memtableBytes);
         init => _shardCount = value;
     }
 
@@ -26,7 +26,7 @@ public sealed record StorageOptions
     /// <remarks>May change between runs. A shard holds up to three memtables: one active, two being flushed.</remarks>
     public long MemtableBytes
     {
-        get => _memtableBytes ?? Room.MemtableBytes(ShardCount);
+        get => _memtableBytes ?? Budget.MemtableBytes(ShardCount);
         init => _memtableBytes = value;
     }
 
@@ -105,14 +105,14 @@ public sealed record StorageOptions
     public TimeSpan? LongestRetention => RetentionPolicy.LongestOf(Retention, RetentionRules);
 
     /// <summary>The resources that determine the defaults of <see cref="ShardCount"/> and <see cref="MemtableBytes"/>.</summary>
-    internal MemtableBudget Room { get; init; } = MemtableBudget.OfProcess;
+    internal MemtableBudget Budget { get; init; } = MemtableBudget.OfProcess;
 
     /// <summary>
     /// The settings for an existing data directory. If the default shard count is limited by memory and within a factor of 2 of the existing count, the
     /// existing count is kept: memory limits change more often than CPU counts, and resharding flushes the whole WAL.
     /// </summary>
     internal StorageOptions ForExistingShards(int shardCount) =>
-        _shardCount is null && ShardCount < Room.MaxShards && shardCount <= Room.MaxShards && shardCount >= ShardCount / 2 && shardCount <= ShardCount * 2
+        _shardCount is null && ShardCount < Budget.MaxShards && shardCount <= Budget.MaxShards && shardCount >= ShardCount / 2 && shardCount <= ShardCount * 2
             ? this with { ShardCount = shardCount }
             : this;
 

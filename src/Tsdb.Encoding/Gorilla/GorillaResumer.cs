@@ -39,9 +39,9 @@ public static class GorillaResumer
             }
         }
 
-        int begun = (int)position & 63;
+        int started = (int)position & 63;
         state.BitCount = (int)position;
-        state.Pending = begun == 0 ? 0 : BitReader.Read(payload, position - begun, begun) << (64 - begun);
+        state.Pending = started == 0 ? 0 : BitReader.Read(payload, position - started, started) << (64 - started);
         return true;
     }
 

@@ -24,7 +24,7 @@ internal static class CountColumn
     private const int FormBits = 2;
     private const int ParameterBits = 6;
     private const int EscapedBits = RiceReader.EscapeOnes + 64;
-    private const int DriftingMark = (1 << ParameterBits) - 1;
+    private const int DriftingMarker = (1 << ParameterBits) - 1;
 
     /// <summary>Finds the form that takes the fewest bits.</summary>
     public static CountPlan Plan(ReadOnlySpan<ulong> values)
@@ -32,14 +32,14 @@ internal static class CountColumn
         int headBits = LengthBits + BitsOf(values[0]) + FormBits;
         int count = values.Length - 1;
         int changed = 0;
-        ulong risen = 0; // excludes decreases: the rate is unchanged after a counter reset
-        bool hasFallen = false;
+        ulong increase = 0; // excludes decreases: the rate is unchanged after a counter reset
+        bool hasDecreased = false;
         for (int i = 1; i < values.Length; i++)
         {
             ulong rise = unchecked(values[i] - values[i - 1]);
             changed += rise == 0 ? 0 : 1;
-            risen += rise < MaxCounted ? rise : 0;
-            hasFallen |= rise >= MaxCounted;
+            increase += rise < MaxCounted ? rise : 0;
+            hasDecreased |= rise >= MaxCounted;
         }
 
         if (changed == 0)
@@ -54,10 +54,10 @@ internal static class CountColumn
             best = sparse.Bits < best.Bits ? sparse : best;
         }
 
-        if (risen >= (ulong)count || hasFallen)
+        if (increase >= (ulong)count || hasDecreased)
         {
-            CountPlan centred = WithParameter(new CountPlan(CountForm.Centred, 0, 0, (long)risen / count, 0), values);
-            best = centred.Bits < best.Bits ? centred : best;
+            CountPlan centered = WithParameter(new CountPlan(CountForm.Centred, 0, 0, (long)increase / count, 0), values);
+            best = centered.Bits < best.Bits ? centered : best;
             CountPlan drifting = WithParameter(WithSmoothing(values), values);
             best = drifting.Bits < best.Bits ? drifting : best;
         }
@@ -77,7 +77,7 @@ internal static class CountColumn
 
         if (plan.Form == CountForm.Drifting)
         {
-            bits.Put(DriftingMark, ParameterBits);
+            bits.Put(DriftingMarker, ParameterBits);
             bits.Put((ulong)plan.Smoothing, MovingMean.SmoothingBits);
         }
 
@@ -88,7 +88,7 @@ internal static class CountColumn
         }
         else if (plan.Form != CountForm.Plain)
         {
-            WriteNumber(ref bits, ZigZag.Encode(plan.Centre));
+            WriteNumber(ref bits, ZigZag.Encode(plan.Center));
         }
 
         ulong gap = 0;
@@ -138,11 +138,11 @@ internal static class CountColumn
             case CountForm.Sparse:
                 ReadSparse(bytes, ref position, parameter, values);
                 break;
-            case CountForm.Centred when parameter == DriftingMark:
+            case CountForm.Centred when parameter == DriftingMarker:
                 ReadDrifting(bytes, ref position, values);
                 break;
             default:
-                ReadCentred(bytes, ref position, parameter, values);
+                ReadCentered(bytes, ref position, parameter, values);
                 break;
         }
     }
@@ -172,14 +172,14 @@ internal static class CountColumn
         position = rises.Position;
     }
 
-    private static void ReadCentred(ReadOnlySpan<byte> bytes, ref long position, int parameter, Span<ulong> values)
+    private static void ReadCentered(ReadOnlySpan<byte> bytes, ref long position, int parameter, Span<ulong> values)
     {
-        ulong centre = (ulong)ZigZag.Decode(ReadNumber(bytes, ref position));
+        ulong center = (ulong)ZigZag.Decode(ReadNumber(bytes, ref position));
         ulong value = values[0];
         var residuals = new RiceReader(bytes, position);
         for (int i = 1; i < values.Length; i++)
         {
-            value = unchecked(value + centre + (ulong)ZigZag.Decode(residuals.Next(parameter)));
+            value = unchecked(value + center + (ulong)ZigZag.Decode(residuals.Next(parameter)));
             values[i] = value;
         }
 
@@ -248,8 +248,8 @@ internal static class CountColumn
         long bits = ParameterBits + plan.Form switch
         {
             CountForm.Sparse => ParameterBits,
-            CountForm.Centred => LengthBits + BitsOf(ZigZag.Encode(plan.Centre)),
-            CountForm.Drifting => ParameterBits + MovingMean.SmoothingBits + LengthBits + BitsOf(ZigZag.Encode(plan.Centre)),
+            CountForm.Centred => LengthBits + BitsOf(ZigZag.Encode(plan.Center)),
+            CountForm.Drifting => ParameterBits + MovingMean.SmoothingBits + LengthBits + BitsOf(ZigZag.Encode(plan.Center)),
             _ => 0,
         };
         ulong gap = 0;

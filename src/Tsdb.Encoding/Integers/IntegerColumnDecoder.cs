@@ -30,11 +30,11 @@ internal static class IntegerColumnDecoder
         switch (codec)
         {
             case ChunkCodec.Arithmetic when header.Transform == Transform.Delta:
-                Residuals.Fill(0, header.Centre, integers);
+                Residuals.Fill(0, header.Center, integers);
                 return true;
             case ChunkCodec.Arithmetic:
                 integers.Clear();
-                Residuals.Restore(header.Transform, header.Centre, 0, header.Centre, integers);
+                Residuals.Restore(header.Transform, header.Center, 0, header.Center, integers);
                 return true;
             case ChunkCodec.Runs:
                 return ResidualRuns.TryRead(source, ref position, codebooks, header, integers);

@@ -66,9 +66,9 @@ internal sealed class IntegerColumnEncoder
 
         long divisor = CommonDivisor.Of(integers);
         CommonDivisor.Divide(integers, divisor);
-        Transform transform = _chooser.Choose(integers, out long centre);
-        _header = new IntegerHeader(first, divisor, transform, centre);
-        Residuals.Take(transform, centre, integers, _residuals);
+        Transform transform = _chooser.Choose(integers, out long center);
+        _header = new IntegerHeader(first, divisor, transform, center);
+        Residuals.Take(transform, center, integers, _residuals);
         Classify();
     }
 

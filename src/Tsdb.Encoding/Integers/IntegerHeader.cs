@@ -11,7 +11,7 @@ namespace Tsdb.Encoding.Integers;
 /// </code>
 /// Authoritative: docs/formats.md#sealed-columns.
 /// </remarks>
-internal readonly record struct IntegerHeader(long Base, long Divisor, Transform Transform, long Centre)
+internal readonly record struct IntegerHeader(long Base, long Divisor, Transform Transform, long Center)
 {
     /// <summary>The maximum header size.</summary>
     public const int MaxLengthBytes = 1 + (3 * Varint.MaxLength);
@@ -29,7 +29,7 @@ internal readonly record struct IntegerHeader(long Base, long Divisor, Transform
         destination[0] = (byte)(callerFlags | ((int)Transform << TransformShift) | (hasDivisor ? HasDivisor : 0));
         int length = 1 + Varint.WriteZigZag(destination[1..], Base);
         length += hasDivisor ? Varint.Write(destination[length..], (ulong)Divisor) : 0;
-        return length + Varint.WriteZigZag(destination[length..], Centre);
+        return length + Varint.WriteZigZag(destination[length..], Center);
     }
 
     /// <summary>Reads a header and advances the position; returns false if it is truncated.</summary>
@@ -47,12 +47,12 @@ internal readonly record struct IntegerHeader(long Base, long Divisor, Transform
         ulong divisor = 1;
         if (!Varint.TryReadZigZag(source, ref position, out long first)
             || ((flags & HasDivisor) != 0 && !Varint.TryRead(source, ref position, out divisor))
-            || !Varint.TryReadZigZag(source, ref position, out long centre))
+            || !Varint.TryReadZigZag(source, ref position, out long center))
         {
             return false;
         }
 
-        header = new IntegerHeader(first, (long)divisor, (Transform)((flags >> TransformShift) & 3), centre);
+        header = new IntegerHeader(first, (long)divisor, (Transform)((flags >> TransformShift) & 3), center);
         return true;
     }
 }

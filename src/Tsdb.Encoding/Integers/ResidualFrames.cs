@@ -66,7 +66,7 @@ internal static class ResidualFrames
                 return false;
             }
 
-            Residuals.Restore(header.Transform, header.Centre, state.Start, state.Delta, segment);
+            Residuals.Restore(header.Transform, header.Center, state.Start, state.Delta, segment);
         }
 
         return true;

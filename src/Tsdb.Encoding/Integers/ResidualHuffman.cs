@@ -81,7 +81,7 @@ internal static class ResidualHuffman
             if (header.Transform == Transform.Delta && !ClassStream.HasRawBits(classes))
             {
                 segment[0] = state.Start;
-                SmallDeltas.Restore(classes, header.Centre, state.Start, rest);
+                SmallDeltas.Restore(classes, header.Center, state.Start, rest);
             }
             else
             {
@@ -90,7 +90,7 @@ internal static class ResidualHuffman
                     return false;
                 }
 
-                Residuals.Restore(header.Transform, header.Centre, state.Start, state.Delta, segment);
+                Residuals.Restore(header.Transform, header.Center, state.Start, state.Delta, segment);
             }
 
             position += streamBytes;

@@ -152,7 +152,7 @@ internal static class ResidualRuns
             integers[(int)index] = residuals[i];
         }
 
-        Residuals.Restore(header.Transform, header.Centre, 0, header.Centre, integers);
+        Residuals.Restore(header.Transform, header.Center, 0, header.Center, integers);
         return true;
     }
 }

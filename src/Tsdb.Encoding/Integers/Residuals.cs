@@ -11,24 +11,24 @@ internal static class Residuals
     /// <summary>
     /// Computes the residuals of <paramref name="integers"/>. The first is 0, as is the first of each segment with <see cref="Transform.Line"/>.
     /// </summary>
-    public static void Take(Transform transform, long centre, ReadOnlySpan<long> integers, Span<long> residuals)
+    public static void Take(Transform transform, long center, ReadOnlySpan<long> integers, Span<long> residuals)
     {
         residuals = residuals[..integers.Length];
         residuals[0] = 0;
         switch (transform)
         {
             case Transform.Delta:
-                TakeDeltas(centre, integers, residuals);
+                TakeDeltas(center, integers, residuals);
                 break;
             case Transform.Level:
                 for (int i = 1; i < integers.Length; i++)
                 {
-                    residuals[i] = integers[i] - centre;
+                    residuals[i] = integers[i] - center;
                 }
 
                 break;
             case Transform.DeltaOfDelta:
-                long delta = centre;
+                long delta = center;
                 for (int i = 1; i < integers.Length; i++)
                 {
                     long next = integers[i] - integers[i - 1];
@@ -43,7 +43,7 @@ internal static class Residuals
                     int end = Math.Min(start + SegmentLength, integers.Length);
                     for (int i = start; i < end; i++)
                     {
-                        residuals[i] = integers[i] - integers[start] - (centre * (i - start));
+                        residuals[i] = integers[i] - integers[start] - (center * (i - start));
                     }
                 }
 
@@ -104,28 +104,28 @@ internal static class Residuals
         }
     }
 
-    private static void TakeDeltas(long centre, ReadOnlySpan<long> integers, Span<long> residuals)
+    private static void TakeDeltas(long center, ReadOnlySpan<long> integers, Span<long> residuals)
     {
         int i = 1;
         for (; i <= integers.Length - Vector<long>.Count; i += Vector<long>.Count)
         {
             Vector<long> deltas = Vector.LoadUnsafe(in integers[i]) - Vector.LoadUnsafe(in integers[i - 1]);
-            (deltas - new Vector<long>(centre)).StoreUnsafe(ref residuals[i]);
+            (deltas - new Vector<long>(center)).StoreUnsafe(ref residuals[i]);
         }
 
         for (; i < integers.Length; i++)
         {
-            residuals[i] = integers[i] - integers[i - 1] - centre;
+            residuals[i] = integers[i] - integers[i - 1] - center;
         }
     }
 
     /// <summary>Replaces the residuals of a run by its integers.</summary>
     /// <param name="transform">The transform that produced the residuals.</param>
-    /// <param name="centre">The transform's center.</param>
+    /// <param name="center">The transform's center.</param>
     /// <param name="start">The first integer of the run; overwrites the first element.</param>
     /// <param name="delta">The difference before the run, or the center at the start of a column; only for <see cref="Transform.DeltaOfDelta"/>.</param>
     /// <param name="column">The residuals; a segment at most for <see cref="Transform.Line"/>.</param>
-    public static void Restore(Transform transform, long centre, long start, long delta, Span<long> column)
+    public static void Restore(Transform transform, long center, long start, long delta, Span<long> column)
     {
         if (column.IsEmpty)
         {
@@ -137,12 +137,12 @@ internal static class Residuals
         switch (transform)
         {
             case Transform.Delta:
-                RunningSums.Add(start, centre, column[1..]);
+                RunningSums.Add(start, center, column[1..]);
                 break;
             case Transform.Level:
                 for (int i = 1; i < column.Length; i++)
                 {
-                    column[i] += centre;
+                    column[i] += center;
                 }
 
                 break;
@@ -158,7 +158,7 @@ internal static class Residuals
             default:
                 for (int i = 1; i < column.Length; i++)
                 {
-                    current += centre;
+                    current += center;
                     column[i] += current;
                 }
 

@@ -22,7 +22,7 @@ internal struct SegmentState
     public long Delta;
 
     /// <summary>The state of a column's first segment.</summary>
-    public static SegmentState First(in IntegerHeader header) => new() { Start = 0, Delta = header.Centre };
+    public static SegmentState First(in IntegerHeader header) => new() { Start = 0, Delta = header.Center };
 
     /// <summary>The state of the segment that starts at an index.</summary>
     public static SegmentState At(in IntegerHeader header, ReadOnlySpan<long> integers, int index) =>

@@ -19,10 +19,10 @@ internal static class SmallDeltas
     /// Writes the integers that follow <paramref name="start"/>: each is the previous one plus the center plus the residual. All classes must be below
     /// <see cref="ResidualClasses.FirstLarge"/>, and the spans must have equal length.
     /// </summary>
-    public static void Restore(ReadOnlySpan<byte> classes, long centre, long start, Span<long> integers)
+    public static void Restore(ReadOnlySpan<byte> classes, long center, long start, Span<long> integers)
     {
         integers = integers[..classes.Length];
-        long step = centre - ResidualClasses.SmallBias;
+        long step = center - ResidualClasses.SmallBias;
         int done = Avx2.IsSupported ? RestoreVectors(classes, step, ref start, integers) : RestoreWords(classes, step, ref start, integers);
         for (; done < classes.Length; done++)
         {

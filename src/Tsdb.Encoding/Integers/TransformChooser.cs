@@ -20,12 +20,12 @@ internal sealed class TransformChooser
     private int _sampledCount;
 
     /// <summary>Chooses for at least two integers.</summary>
-    public Transform Choose(ReadOnlySpan<long> integers, out long centre)
+    public Transform Choose(ReadOnlySpan<long> integers, out long center)
     {
         Sample(integers);
         long step = MedianStep();
         Transform best = Transform.Delta;
-        centre = step;
+        center = step;
         double cost = CostBits(Transform.Delta, step);
         if (cost == 0)
         {
@@ -33,18 +33,18 @@ internal sealed class TransformChooser
         }
 
         cost *= Worthwhile;
-        Consider(Transform.Level, MedianLevel(), ref best, ref centre, ref cost);
-        Consider(Transform.DeltaOfDelta, integers[1] - integers[0], ref best, ref centre, ref cost);
-        Consider(Transform.Line, step, ref best, ref centre, ref cost);
+        Consider(Transform.Level, MedianLevel(), ref best, ref center, ref cost);
+        Consider(Transform.DeltaOfDelta, integers[1] - integers[0], ref best, ref center, ref cost);
+        Consider(Transform.Line, step, ref best, ref center, ref cost);
         return best;
     }
 
-    private void Consider(Transform transform, long candidateCentre, ref Transform best, ref long centre, ref double cost)
+    private void Consider(Transform transform, long candidateCenter, ref Transform best, ref long center, ref double cost)
     {
-        double candidate = CostBits(transform, candidateCentre);
+        double candidate = CostBits(transform, candidateCenter);
         if (candidate < cost)
         {
-            (best, centre, cost) = (transform, candidateCentre, candidate);
+            (best, center, cost) = (transform, candidateCenter, candidate);
         }
     }
 
@@ -129,14 +129,14 @@ internal sealed class TransformChooser
         return _sorted[wanted];
     }
 
-    private double CostBits(Transform transform, long centre)
+    private double CostBits(Transform transform, long center)
     {
         _histogram.Clear();
         for (int start = 0; start < _sampledCount; start += _windowLength)
         {
             ReadOnlySpan<long> window = _sampled.AsSpan(start, Math.Min(_windowLength, _sampledCount - start));
-            long windowCentre = transform == Transform.DeltaOfDelta ? window[1] - window[0] : centre;
-            Residuals.Take(transform, windowCentre, window, _residuals);
+            long windowCenter = transform == Transform.DeltaOfDelta ? window[1] - window[0] : center;
+            Residuals.Take(transform, windowCenter, window, _residuals);
             for (int i = 1; i < window.Length; i++)
             {
                 _histogram.Add(ResidualClasses.Of(_residuals[i]));

@@ -73,12 +73,12 @@ internal sealed class BlockFiles(DataDirectory dataDirectory, IFileSystem files,
 
     /// <summary>Opens a published block.</summary>
     public Block Open(BlockId id) => Block.Open(
-        files, PathOf(id), damage => StorageLog.ChunkCorrupt(log, damage.Message), obsolete: Obsolete, budget: _decodedBudget);
+        files, PathOf(id), corruption => StorageLog.ChunkCorrupt(log, corruption.Message), obsolete: Obsolete, budget: _decodedBudget);
 
     /// <summary>Opens a block for salvage, tolerating corruption in derived index sections. Lookup by label may then be unavailable.</summary>
     /// <param name="id">The block.</param>
-    /// <param name="damaged">Called for each corrupt section.</param>
-    public Block OpenCorrupt(BlockId id, Action<CorruptionException> damaged) => Block.Open(files, PathOf(id), onDispensable: damaged);
+    /// <param name="onCorrupt">Called for each corrupt section.</param>
+    public Block OpenCorrupt(BlockId id, Action<CorruptionException> onCorrupt) => Block.Open(files, PathOf(id), onDispensable: onCorrupt);
 
     /// <summary>Repairs a corrupt block from its parity file. The block must not be open.</summary>
     /// <param name="id">The block.</param>
@@ -88,9 +88,9 @@ internal sealed class BlockFiles(DataDirectory dataDirectory, IFileSystem files,
     public bool TryRepair(BlockId id, Action<CorruptionException> onRepaired)
     {
         IReadOnlyList<CorruptionException> restored = BlockRepairer.Repair(files, PathOf(id));
-        foreach (CorruptionException damage in restored)
+        foreach (CorruptionException corruption in restored)
         {
-            onRepaired(damage);
+            onRepaired(corruption);
         }
 
         return restored.Count > 0;

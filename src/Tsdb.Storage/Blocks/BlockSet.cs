@@ -10,11 +10,11 @@ namespace Tsdb.Storage.Blocks;
 /// <summary>
 /// The blocks visible to queries. Safe for concurrent use: the list is copy-on-write under a lock, and readers hold references to their blocks.
 /// </summary>
-/// <param name="fenced">Live blocks that cannot be opened.</param>
-internal sealed class BlockSet(params IEnumerable<ExcludedBlock> fenced) : IDisposable
+/// <param name="excluded">Live blocks that cannot be opened.</param>
+internal sealed class BlockSet(params IEnumerable<ExcludedBlock> excluded) : IDisposable
 {
     private readonly Lock _gate = new();
-    private volatile ExcludedBlock[] _excluded = [.. fenced]; // replaced whole, under _gate
+    private volatile ExcludedBlock[] _excluded = [.. excluded]; // replaced whole, under _gate
     private volatile ImmutableBlocks _blocks = new([]);
     private ImmutableArray<Block> _lost = []; // guarded by _gate: excluded from reads, but still open
 
@@ -48,12 +48,12 @@ internal sealed class BlockSet(params IEnumerable<ExcludedBlock> fenced) : IDisp
         lock (_gate)
         {
             _excluded = [.. _excluded.Except(gone)];
-            foreach (Block block in _lost.Where(block => gone.Any(fenced => fenced.Id == block.Meta.Id)))
+            foreach (Block block in _lost.Where(block => gone.Any(excluded => excluded.Id == block.Meta.Id)))
             {
                 block.Release();
             }
 
-            _lost = [.. _lost.Where(block => _excluded.Any(fenced => fenced.Id == block.Meta.Id))];
+            _lost = [.. _lost.Where(block => _excluded.Any(excluded => excluded.Id == block.Meta.Id))];
         }
     }
 
@@ -88,7 +88,7 @@ internal sealed class BlockSet(params IEnumerable<ExcludedBlock> fenced) : IDisp
         lock (_gate)
         {
             _blocks = new ImmutableBlocks([.. _blocks.Items.Where(block => !removed.Contains(block)).Concat(added).OrderBy(block => block.Meta.MaxSequence)]);
-            _excluded = [.. _excluded.Where(fenced => !removed.Any(block => block.Meta.Id == fenced.Id))];
+            _excluded = [.. _excluded.Where(excluded => !removed.Any(block => block.Meta.Id == excluded.Id))];
             _lost = _lost.RemoveRange(removed);
         }
 
@@ -139,9 +139,9 @@ internal sealed class BlockSet(params IEnumerable<ExcludedBlock> fenced) : IDisp
             }
 
             held.Add(block);
-            if (block.IndexCorruption is { } damage)
+            if (block.IndexCorruption is { } corruption)
             {
-                Exclude(block, damage);
+                Exclude(block, corruption);
                 return false;
             }
         }
@@ -150,9 +150,9 @@ internal sealed class BlockSet(params IEnumerable<ExcludedBlock> fenced) : IDisp
     }
 
     /// <summary>Excludes a block from reads because its index or metadata is corrupt. Does nothing if the set no longer has it.</summary>
-    public void Exclude(Block block, CorruptionException damage)
+    public void Exclude(Block block, CorruptionException corruption)
     {
-        var fenced = new ExcludedBlock(block.Meta.Id, block.Meta, damage);
+        var excluded = new ExcludedBlock(block.Meta.Id, block.Meta, corruption);
         lock (_gate)
         {
             if (!_blocks.Items.Contains(block))
@@ -160,12 +160,12 @@ internal sealed class BlockSet(params IEnumerable<ExcludedBlock> fenced) : IDisp
                 return; // already excluded by another reader
             }
 
-            _excluded = [.. _excluded, fenced];
+            _excluded = [.. _excluded, excluded];
             _blocks = new ImmutableBlocks(_blocks.Items.Remove(block));
             _lost = _lost.Add(block);
         }
 
-        OnExcluded?.Invoke(fenced);
+        OnExcluded?.Invoke(excluded);
     }
 
     // A reference, so that the field can be volatile.

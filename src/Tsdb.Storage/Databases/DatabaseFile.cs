@@ -11,7 +11,7 @@ internal static class DatabaseFile
     public const string Name = "DATABASES";
 
     /// <summary>The file name in any other data directory.</summary>
-    public const string UnlabelledName = "DATABASES-UNLABELLED";
+    public const string UnlabeledName = "DATABASES-UNLABELLED";
 
     private const ulong Magic = 0x45534142_42445354; // "TSDBBASE"
     private const uint Version = 1;

@@ -22,7 +22,7 @@ internal sealed class DatabaseList : IDisposable
 
     private DatabaseList(IFileSystem files, string directory, bool areLabels, ILogger log)
     {
-        _file = new RecordLog(files, directory, areLabels ? DatabaseFile.Name : DatabaseFile.UnlabelledName, MinRewriteBytes);
+        _file = new RecordLog(files, directory, areLabels ? DatabaseFile.Name : DatabaseFile.UnlabeledName, MinRewriteBytes);
         _log = log;
         AreLabels = areLabels;
     }
@@ -98,11 +98,11 @@ internal sealed class DatabaseList : IDisposable
         }
 
         var names = new List<string>();
-        int damagedBytes = DatabaseFile.Decode(bytes, _file.FilePath, names);
+        int corruptBytes = DatabaseFile.Decode(bytes, _file.FilePath, names);
         names.ForEach(AddInMemory);
-        if (damagedBytes > 0)
+        if (corruptBytes > 0)
         {
-            StorageLog.DatabasesCorrupt(_log, _file.FilePath, damagedBytes); // the next write repairs the file
+            StorageLog.DatabasesCorrupt(_log, _file.FilePath, corruptBytes); // the next write repairs the file
             return;
         }
 

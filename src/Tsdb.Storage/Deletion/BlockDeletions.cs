@@ -16,10 +16,10 @@ namespace Tsdb.Storage.Deletion;
 
 /// <summary>The samples of one block that are hidden by tombstones up to a sequence number. Immutable.</summary>
 /// <param name="Through">The last tombstone evaluated.</param>
-/// <param name="Concerned">The tombstones that hide samples of the block.</param>
+/// <param name="Matching">The tombstones that hide samples of the block.</param>
 /// <param name="Rows">The mask of tombstones with matchers or without a shard set.</param>
 /// <param name="Shards">The mask of tombstones for whole virtual shards.</param>
-internal sealed record BlockDeletions(SequenceNumber Through, ImmutableList<Tombstone> Concerned, RowMask Rows, ShardMask Shards)
+internal sealed record BlockDeletions(SequenceNumber Through, ImmutableList<Tombstone> Matching, RowMask Rows, ShardMask Shards)
 {
     /// <summary>The combined mask; null if nothing is hidden.</summary>
     public ISeriesMask? Mask => SampleMasks.Join(Rows.IsEmpty ? null : Rows, Shards.IsEmpty ? null : Shards);
@@ -33,7 +33,7 @@ internal sealed record BlockDeletions(SequenceNumber Through, ImmutableList<Tomb
     public BlockDeletions With(ImmutableArray<Tombstone> all, Block block)
     {
         var hidden = new Dictionary<uint, HiddenTimes>();
-        ImmutableList<Tombstone> concerned = Concerned;
+        ImmutableList<Tombstone> matching = Matching;
         ShardMask shards = Shards;
         foreach (Tombstone tombstone in all)
         {
@@ -44,7 +44,7 @@ internal sealed record BlockDeletions(SequenceNumber Through, ImmutableList<Tomb
                 continue;
             }
 
-            concerned = concerned.Add(tombstone);
+            matching = matching.Add(tombstone);
             if (tombstone is { Shards: not null, Matchers.Count: 0 })
             {
                 shards = shards.With(rows, block.SeriesCount, range);
@@ -56,7 +56,7 @@ internal sealed record BlockDeletions(SequenceNumber Through, ImmutableList<Tomb
         }
 
         block.ConfirmIndex();
-        return new BlockDeletions(all[^1].Sequence, concerned, Rows.With(hidden), shards);
+        return new BlockDeletions(all[^1].Sequence, matching, Rows.With(hidden), shards);
     }
 
     // A rollup is timestamped at the start of its interval, and is deleted if any sample in the interval is.

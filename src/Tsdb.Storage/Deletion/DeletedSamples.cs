@@ -23,7 +23,7 @@ internal sealed class DeletedSamples(TombstoneStore tombstones) : IMaskOrigin
     public ISeriesMask? MaskOf(SeriesTable series, TimeRange held) => null;
 
     /// <summary>Returns the tombstones that hide samples of a block. The caller must hold the block.</summary>
-    public IReadOnlyList<Tombstone> Concerning(Block block) => In(block)?.Concerned ?? [];
+    public IReadOnlyList<Tombstone> TombstonesOf(Block block) => In(block)?.Matching ?? [];
 
     private BlockDeletions? In(Block block)
     {

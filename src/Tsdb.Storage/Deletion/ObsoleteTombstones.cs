@@ -25,7 +25,7 @@ internal sealed class ObsoleteTombstones(TombstoneStore tombstones, DeletedSampl
 
         // Check the WAL before the blocks, so that data flushed concurrently is seen in at least one of them.
         SequenceNumber?[] logged = [.. shards.Select(shard => shard.OldestLogged), .. shards.Select(shard => shard.LogReaders.LastBeforeHolds)];
-        HashSet<SequenceNumber> needed = [.. sets.SelectMany(set => set.All).SelectMany(deleted.Concerning).Select(tombstone => tombstone.Sequence)];
+        HashSet<SequenceNumber> needed = [.. sets.SelectMany(set => set.All).SelectMany(deleted.TombstonesOf).Select(tombstone => tombstone.Sequence)];
         Tombstone[] obsolete = [.. all.Where(tombstone => !needed.Contains(tombstone.Sequence) && !logged.Any(oldest => oldest < tombstone.Sequence))];
         if (obsolete.Length > 0)
         {

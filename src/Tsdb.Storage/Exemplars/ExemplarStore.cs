@@ -38,8 +38,8 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
             // Bytes after the last complete record are a torn write.
             int wholeBytes = RecordFormat.ValidLength(bytes);
             int unreadBytes = ExemplarFile.Decode(bytes, _file.FilePath, _table);
-            DamagedBytes = unreadBytes == bytes.Length - wholeBytes ? 0 : unreadBytes;
-            if (DamagedBytes == 0)
+            CorruptBytes = unreadBytes == bytes.Length - wholeBytes ? 0 : unreadBytes;
+            if (CorruptBytes == 0)
             {
                 _file.OpenForAppend(wholeBytes, contentBytes: _table.All.Sum(exemplar => (long)exemplar.Series.Length + exemplar.Labels.Length));
             }
@@ -47,7 +47,7 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
     }
 
     /// <summary>The number of unreadable bytes in the file. The next write drops them.</summary>
-    public long DamagedBytes { get; }
+    public long CorruptBytes { get; }
 
     /// <summary>Opens the store. The caller must hold the data directory lock.</summary>
     /// <param name="files">The file system.</param>

@@ -40,9 +40,9 @@ internal sealed class ShardFlusher(
         long samples = frozen.Memtable.SampleCount;
         shard.CompleteFlush(frozen);
         checkpointer.DeleteObsolete(shard.Index, frozen.FirstSegmentKept);
-        TimeSpan took = time.GetElapsedTime(started);
-        metrics.Flushed(samples, blocks.Sum(block => block.Meta.SizeBytes), took);
-        StorageLog.Flushed(log, samples, shard.Index, blocks.Count, took.TotalMilliseconds);
+        TimeSpan elapsed = time.GetElapsedTime(started);
+        metrics.Flushed(samples, blocks.Sum(block => block.Meta.SizeBytes), elapsed);
+        StorageLog.Flushed(log, samples, shard.Index, blocks.Count, elapsed.TotalMilliseconds);
         return blocks.Sum(block => block.SeriesCount);
     }
 

@@ -13,7 +13,7 @@ internal sealed class MetadataLog : IDisposable
     private MetadataLog(RecordLog log) => _log = log;
 
     /// <summary>The number of unreadable bytes in the file. The next write drops them.</summary>
-    public long DamagedBytes { get; private init; }
+    public long CorruptBytes { get; private init; }
 
     /// <summary>Opens the file, if it exists, and reads it into a table. The caller must hold the data directory lock.</summary>
     /// <exception cref="Model.Errors.DataFolderException">The file has a newer format version.</exception>
@@ -25,10 +25,10 @@ internal sealed class MetadataLog : IDisposable
             return new MetadataLog(log);
         }
 
-        int damagedBytes = MetadataFile.Decode(bytes, log.FilePath, table);
-        if (damagedBytes > 0)
+        int corruptBytes = MetadataFile.Decode(bytes, log.FilePath, table);
+        if (corruptBytes > 0)
         {
-            return new MetadataLog(log) { DamagedBytes = damagedBytes }; // the next write repairs the file
+            return new MetadataLog(log) { CorruptBytes = corruptBytes }; // the next write repairs the file
         }
 
         log.OpenForAppend(bytes.Length, contentBytes: bytes.Length);

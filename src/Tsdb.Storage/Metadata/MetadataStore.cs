@@ -26,7 +26,7 @@ internal sealed class MetadataStore : IMetadataStore, IDisposable
     }
 
     /// <summary>The number of unreadable bytes in the file. The lost families return when a client sends them again.</summary>
-    public long DamagedBytes => _log.DamagedBytes;
+    public long CorruptBytes => _log.CorruptBytes;
 
     /// <summary>Grows with each change.</summary>
     public long Version => _changes.Version;

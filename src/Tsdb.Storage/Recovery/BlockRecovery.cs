@@ -15,16 +15,16 @@ internal static class BlockRecovery
 {
     /// <summary>Opens the blocks. A corrupt or missing block is excluded from reads without affecting the others.</summary>
     /// <exception cref="DataFolderException">A block has a newer format version.</exception>
-    public static BlockSet Open(DataDirectory folder, IReadOnlyCollection<BlockId> listed, BlockFiles blockFiles, ILogger log)
+    public static BlockSet Open(DataDirectory directory, IReadOnlyCollection<BlockId> listed, BlockFiles blockFiles, ILogger log)
     {
-        blockFiles.Files.CreateDirectory(folder.Blocks);
-        CleanUp(folder, listed, blockFiles, log);
+        blockFiles.Files.CreateDirectory(directory.Blocks);
+        CleanUp(directory, listed, blockFiles, log);
         BlockId[] ids = [.. listed];
         var opened = new Block?[ids.Length];
-        var fenced = new ExcludedBlock?[ids.Length];
+        var excluded = new ExcludedBlock?[ids.Length];
         try
         {
-            Parallel.For(0, ids.Length, i => fenced[i] = TryOpen(blockFiles, ids[i], log, out opened[i]));
+            Parallel.For(0, ids.Length, i => excluded[i] = TryOpen(blockFiles, ids[i], log, out opened[i]));
         }
         catch (AggregateException failures)
         {
@@ -36,19 +36,19 @@ internal static class BlockRecovery
             ExceptionDispatchInfo.Throw(failures.InnerExceptions[0]);
         }
 
-        ExcludedBlock[] unreadable = [.. fenced.OfType<ExcludedBlock>()];
+        ExcludedBlock[] unreadable = [.. excluded.OfType<ExcludedBlock>()];
         Array.ForEach(unreadable, LogExcluded);
         var set = new BlockSet(unreadable) { OnExcluded = LogExcluded };
         set.Add(opened.OfType<Block>());
         return set;
 
-        void LogExcluded(ExcludedBlock block) => StorageLog.BlockExcluded(log, block.Damage.Message, block.Loss);
+        void LogExcluded(ExcludedBlock block) => StorageLog.BlockExcluded(log, block.Error.Message, block.Loss);
     }
 
     private static ExcludedBlock? TryOpen(BlockFiles files, BlockId id, ILogger log, out Block? block)
     {
-        ExcludedBlock? fenced = TryOpen(files, id, out block);
-        return fenced is not null && TryRepair(files, id, log) ? TryOpen(files, id, out block) : fenced;
+        ExcludedBlock? excluded = TryOpen(files, id, out block);
+        return excluded is not null && TryRepair(files, id, log) ? TryOpen(files, id, out block) : excluded;
     }
 
     private static ExcludedBlock? TryOpen(BlockFiles files, BlockId id, out Block? block)
@@ -58,10 +58,10 @@ internal static class BlockRecovery
             block = files.Open(id);
             return null;
         }
-        catch (CorruptionException damage)
+        catch (CorruptionException corruption)
         {
             block = null;
-            return new ExcludedBlock(id, files.TryReadMeta(id), damage);
+            return new ExcludedBlock(id, files.TryReadMeta(id), corruption);
         }
     }
 
@@ -69,7 +69,7 @@ internal static class BlockRecovery
     {
         try
         {
-            return files.TryRepair(id, damage => StorageLog.BlockRepaired(log, damage.Message));
+            return files.TryRepair(id, corruption => StorageLog.BlockRepaired(log, corruption.Message));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -79,34 +79,34 @@ internal static class BlockRecovery
 
     // A temporary directory is either an incomplete block or marks a block pending deletion. A complete block that the MANIFEST does not list is quarantined:
     // its samples are still in the WAL or in its compaction inputs, but unexplained data is never deleted automatically.
-    private static void CleanUp(DataDirectory folder, IReadOnlyCollection<BlockId> listed, BlockFiles blockFiles, ILogger log)
+    private static void CleanUp(DataDirectory directory, IReadOnlyCollection<BlockId> listed, BlockFiles blockFiles, ILogger log)
     {
-        IReadOnlyList<string> present = blockFiles.Files.List(folder.Blocks);
+        IReadOnlyList<string> present = blockFiles.Files.List(directory.Blocks);
         HashSet<string> kept = [.. listed.Select(id => id.ToString())];
         foreach (string name in present.Where(name => name.StartsWith(BlockNames.TemporaryPrefix, StringComparison.Ordinal)))
         {
             string of = name[BlockNames.TemporaryPrefix.Length..];
             if (kept.Contains(of))
             {
-                TryOrLog(log, Path.Combine(folder.Blocks, name), blockFiles.Files.DeleteDirectory);
+                TryOrLog(log, Path.Combine(directory.Blocks, name), blockFiles.Files.DeleteDirectory);
             }
             else
             {
-                blockFiles.Obsolete.Clear(Path.Combine(folder.Blocks, of));
+                blockFiles.Obsolete.Clear(Path.Combine(directory.Blocks, of));
                 kept.Add(of);
             }
         }
 
         foreach (string name in present.Where(name => !name.StartsWith(BlockNames.TemporaryPrefix, StringComparison.Ordinal) && !kept.Contains(name)))
         {
-            TryOrLog(log, Path.Combine(folder.Blocks, name), path => Quarantine(path, folder, blockFiles.Files, log));
+            TryOrLog(log, Path.Combine(directory.Blocks, name), path => Quarantine(path, directory, blockFiles.Files, log));
         }
     }
 
-    private static void Quarantine(string path, DataDirectory folder, IFileSystem files, ILogger log)
+    private static void Quarantine(string path, DataDirectory directory, IFileSystem files, ILogger log)
     {
-        string quarantine = Path.Combine(folder.Quarantine, Path.GetFileName(path));
-        files.CreateDirectory(folder.Quarantine);
+        string quarantine = Path.Combine(directory.Quarantine, Path.GetFileName(path));
+        files.CreateDirectory(directory.Quarantine);
         files.Rename(path, quarantine);
         StorageLog.OrphanQuarantined(log, path, quarantine);
     }

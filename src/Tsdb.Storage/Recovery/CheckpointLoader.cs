@@ -46,12 +46,12 @@ internal sealed class CheckpointLoader(IFileSystem files, WalMetrics metrics, IL
             CheckpointReader.Read(files, directory, shard, firstSegment, tailSegment, replayer, cancellationToken);
             return true;
         }
-        catch (CorruptionException damage)
+        catch (CorruptionException corruption)
         {
-            metrics.CheckpointDamaged();
-            StorageLog.CheckpointCorrupt(log, damage.Message.TrimEnd('.'));
+            metrics.CheckpointCorrupt();
+            StorageLog.CheckpointCorrupt(log, corruption.Message.TrimEnd('.'));
             string path = CheckpointName.PathOf(directory, tailSegment);
-            files.Rename(path, CheckpointName.DamagedOf(path));
+            files.Rename(path, CheckpointName.QuarantinePathOf(path));
             return false;
         }
     }

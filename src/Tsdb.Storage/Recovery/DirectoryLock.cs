@@ -11,41 +11,41 @@ internal static class DirectoryLock
 {
     /// <summary>Locks an existing data directory.</summary>
     /// <param name="files">The file system.</param>
-    /// <param name="folder">The data directory.</param>
+    /// <param name="directory">The data directory.</param>
     /// <param name="allowUnlocked">Whether to continue if the file system does not support locks.</param>
     /// <param name="log">Receives a warning if the directory is opened without a lock.</param>
     /// <returns>The file system to modify the directory through; dispose it to release the lock. Null if another process holds the lock.</returns>
     /// <exception cref="DataFolderException">The directory cannot be locked.</exception>
-    public static LockedDirectory? TryAcquire(IFileSystem files, DataDirectory folder, bool allowUnlocked, ILogger log)
+    public static LockedDirectory? TryAcquire(IFileSystem files, DataDirectory directory, bool allowUnlocked, ILogger log)
     {
         IDisposable? held;
         try
         {
-            held = files.TryLock(folder.LockFile);
+            held = files.TryLock(directory.LockFile);
         }
-        catch (UnreadableException damage)
+        catch (UnreadableException corruption)
         {
             throw new DataFolderException(
-                folder.Path,
-                $"{damage.Message}. The file holds no data: make sure that no process has the directory open, delete or rename the file, and restart.",
-                damage);
+                directory.Path,
+                $"{corruption.Message}. The file holds no data: make sure that no process has the directory open, delete or rename the file, and restart.",
+                corruption);
         }
         catch (IOException failure) when (allowUnlocked)
         {
-            StorageLog.OpenedWithoutLock(log, folder.Path, failure.Message);
-            held = new Unlocked(files.FileExists(folder.LockFile) ? files.OpenForWriting(folder.LockFile) : files.CreateFile(folder.LockFile));
+            StorageLog.OpenedWithoutLock(log, directory.Path, failure.Message);
+            held = new Unlocked(files.FileExists(directory.LockFile) ? files.OpenForWriting(directory.LockFile) : files.CreateFile(directory.LockFile));
         }
         catch (IOException failure)
         {
             throw new DataFolderException(
-                folder.Path,
-                $"The data directory {folder.Path} cannot be locked, so another process could write to it concurrently and destroy data: {failure.Message} "
+                directory.Path,
+                $"The data directory {directory.Path} cannot be locked, so another process could write to it concurrently and destroy data: {failure.Message} "
                 + "Move it to a file system that supports locks, or ensure that only one process uses it and set AllowUnlockedFolder "
                 + "(--storage-allow-unlocked-folder for the server, --allow-unlocked-folder for tsdb).",
                 failure);
         }
 
-        return held is null ? null : new LockedDirectory(files, folder.Path, held);
+        return held is null ? null : new LockedDirectory(files, directory.Path, held);
     }
 
     // Keep the lock file open anyway, to detect removal of the directory.

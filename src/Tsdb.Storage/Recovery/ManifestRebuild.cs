@@ -18,8 +18,8 @@ namespace Tsdb.Storage.Recovery;
 /// the inputs are live; once one is gone, the outputs are live.
 /// </remarks>
 /// <param name="files">The file system.</param>
-/// <param name="folder">The data directory, locked by the caller.</param>
-internal sealed class ManifestRebuild(IFileSystem files, DataDirectory folder)
+/// <param name="directory">The data directory, locked by the caller.</param>
+internal sealed class ManifestRebuild(IFileSystem files, DataDirectory directory)
 {
     private const int ShardDigits = 4;
 
@@ -30,7 +30,7 @@ internal sealed class ManifestRebuild(IFileSystem files, DataDirectory folder)
     private ManifestState _state = ManifestState.Empty; // without blocks
 
     /// <summary>Returns true if a directory contains blocks or WAL segments.</summary>
-    public static bool HasData(IFileSystem files, DataDirectory folder) => BlocksOf(files, folder).Any() || LogsOf(files, folder).Any();
+    public static bool HasData(IFileSystem files, DataDirectory directory) => BlocksOf(files, directory).Any() || LogsOf(files, directory).Any();
 
     /// <summary>Blocks that an edit added but that do not exist, most likely because a lost edit removed them.</summary>
     public IReadOnlyList<BlockId> Gone { get; private set; } = [];
@@ -42,7 +42,7 @@ internal sealed class ManifestRebuild(IFileSystem files, DataDirectory folder)
     {
         ReadEdits(bytes);
         AddLogs();
-        Dictionary<BlockId, BlockMeta?> blocks = BlocksOf(files, folder).Where(id => !_removed.Contains(id)).ToDictionary(id => id, TryReadMeta);
+        Dictionary<BlockId, BlockMeta?> blocks = BlocksOf(files, directory).Where(id => !_removed.Contains(id)).ToDictionary(id => id, TryReadMeta);
         BlockMeta[] known = [.. blocks.Values.OfType<BlockMeta>()];
         BlockMeta[] unfinished = [.. known.Where(block => !IsComplete(block))];
         BlockId[] replaced = [.. known.Except(unfinished).SelectMany(block => block.Replaces)];
@@ -82,21 +82,21 @@ internal sealed class ManifestRebuild(IFileSystem files, DataDirectory folder)
     private void AddLogs()
     {
         ShardEdit[] logs =
-            [.. LogsOf(files, folder).Select(shard => new ShardEdit(shard, WalSegmentName.List(files, folder.WalOf(shard))[0], NextSlot: 0))];
+            [.. LogsOf(files, directory).Select(shard => new ShardEdit(shard, WalSegmentName.List(files, directory.WalOf(shard))[0], NextSlot: 0))];
         int shardCount = Math.Max(_state.ShardCount, logs.Length == 0 ? 0 : logs[^1].Shard + 1);
         _state = _state.With(new ManifestEdit { ShardCount = shardCount, Shards = logs });
     }
 
     private bool IsComplete(BlockMeta block) =>
-        block.Replaces.Count == 0 || _added.Contains(block.Id) || block.Replaces.Any(input => !Exists(files, folder, input));
+        block.Replaces.Count == 0 || _added.Contains(block.Id) || block.Replaces.Any(input => !Exists(files, directory, input));
 
-    private BlockMeta? TryReadMeta(BlockId id) => BlockMetaFile.TryRead(files, Path.Combine(folder.Blocks, id.ToString(), BlockNames.Meta));
+    private BlockMeta? TryReadMeta(BlockId id) => BlockMetaFile.TryRead(files, Path.Combine(directory.Blocks, id.ToString(), BlockNames.Meta));
 
-    private static IEnumerable<BlockId> BlocksOf(IFileSystem files, DataDirectory folder)
+    private static IEnumerable<BlockId> BlocksOf(IFileSystem files, DataDirectory directory)
     {
-        foreach (string name in files.DirectoryExists(folder.Blocks) ? files.List(folder.Blocks) : [])
+        foreach (string name in files.DirectoryExists(directory.Blocks) ? files.List(directory.Blocks) : [])
         {
-            if (BlockId.TryParse(name, out BlockId id) && Exists(files, folder, id))
+            if (BlockId.TryParse(name, out BlockId id) && Exists(files, directory, id))
             {
                 yield return id;
             }
@@ -104,18 +104,18 @@ internal sealed class ManifestRebuild(IFileSystem files, DataDirectory folder)
     }
 
     // A block pending deletion counts as absent, because some of its files may be gone.
-    private static bool Exists(IFileSystem files, DataDirectory folder, BlockId id)
+    private static bool Exists(IFileSystem files, DataDirectory directory, BlockId id)
     {
-        string path = Path.Combine(folder.Blocks, id.ToString());
+        string path = Path.Combine(directory.Blocks, id.ToString());
         return files.DirectoryExists(path) && !files.DirectoryExists(ObsoleteBlocks.TemporaryOf(path));
     }
 
-    private static IEnumerable<int> LogsOf(IFileSystem files, DataDirectory folder)
+    private static IEnumerable<int> LogsOf(IFileSystem files, DataDirectory directory)
     {
-        foreach (string name in files.DirectoryExists(folder.Wal) ? files.List(folder.Wal) : [])
+        foreach (string name in files.DirectoryExists(directory.Wal) ? files.List(directory.Wal) : [])
         {
             if (name.Length == ShardDigits && int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out int shard)
-                && WalSegmentName.List(files, folder.WalOf(shard)).Count > 0)
+                && WalSegmentName.List(files, directory.WalOf(shard)).Count > 0)
             {
                 yield return shard;
             }

@@ -13,54 +13,54 @@ internal static class ManifestRecovery
 {
     /// <summary>Opens the MANIFEST, or creates it in a new directory.</summary>
     /// <param name="files">The file system.</param>
-    /// <param name="folder">The data directory, locked by the caller.</param>
+    /// <param name="directory">The data directory, locked by the caller.</param>
     /// <param name="log">Logs a rebuild.</param>
     /// <param name="rebuild">The rebuild of the MANIFEST; null if it needed none.</param>
     /// <exception cref="DataFolderException">The MANIFEST has a newer format version, or the directory contains foreign data.</exception>
-    public static Manifest Open(IFileSystem files, DataDirectory folder, ILogger log, out ManifestRebuild? rebuild)
+    public static Manifest Open(IFileSystem files, DataDirectory directory, ILogger log, out ManifestRebuild? rebuild)
     {
         rebuild = null;
-        string damage;
-        if (Manifest.ReadBytes(files, folder.Path) is { } bytes)
+        string corruption;
+        if (Manifest.ReadBytes(files, directory.Path) is { } bytes)
         {
             try
             {
-                return Manifest.Open(files, folder.Path);
+                return Manifest.Open(files, directory.Path);
             }
             catch (CorruptionException found)
             {
-                damage = $"{found.Message}; the file was saved as {Quarantine(files, folder, bytes)}";
+                corruption = $"{found.Message}; the file was saved as {Quarantine(files, directory, bytes)}";
             }
         }
-        else if (ManifestRebuild.HasData(files, folder) && !files.FileExists(folder.RestoreMarker))
+        else if (ManifestRebuild.HasData(files, directory) && !files.FileExists(directory.RestoreMarker))
         {
-            (bytes, damage) = ([], $"{Path.Combine(folder.Path, ManifestFile.Name)} is missing");
+            (bytes, corruption) = ([], $"{Path.Combine(directory.Path, ManifestFile.Name)} is missing");
         }
         else
         {
-            return Manifest.Open(files, folder.Path);
+            return Manifest.Open(files, directory.Path);
         }
 
-        rebuild = new ManifestRebuild(files, folder);
+        rebuild = new ManifestRebuild(files, directory);
         ManifestEdit content = rebuild.Run(bytes);
-        Manifest.Create(files, folder.Path, content);
-        StorageLog.ManifestRebuilt(log, damage, content.Added.Count);
+        Manifest.Create(files, directory.Path, content);
+        StorageLog.ManifestRebuilt(log, corruption, content.Added.Count);
         if (rebuild.Gone.Count > 0)
         {
             StorageLog.BlocksMissing(log, string.Join(", ", rebuild.Gone));
         }
 
-        return Manifest.Open(files, folder.Path);
+        return Manifest.Open(files, directory.Path);
     }
 
-    private static string Quarantine(IFileSystem files, DataDirectory folder, byte[] bytes)
+    private static string Quarantine(IFileSystem files, DataDirectory directory, byte[] bytes)
     {
-        files.CreateDirectory(folder.Quarantine);
+        files.CreateDirectory(directory.Quarantine);
         int number = 1;
         string path;
         do
         {
-            path = Path.Combine(folder.Quarantine, string.Create(CultureInfo.InvariantCulture, $"{ManifestFile.Name}-{number++}"));
+            path = Path.Combine(directory.Quarantine, string.Create(CultureInfo.InvariantCulture, $"{ManifestFile.Name}-{number++}"));
         }
         while (files.FileExists(path));
 

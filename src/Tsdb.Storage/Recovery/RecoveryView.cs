@@ -43,10 +43,10 @@ public sealed class RecoveryView
     internal void Advance(long bytes) => Interlocked.Add(ref _replayedBytes, bytes);
 
     /// <summary>Starts serving the samples in blocks.</summary>
-    internal void Show(ISeriesSource sealedSeries) => _sealed = sealedSeries;
+    internal void StartServing(ISeriesSource sealedSeries) => _sealed = sealedSeries;
 
     /// <summary>Stops serving them: the engine has taken over, or recovery failed.</summary>
-    internal void Hide() => _sealed = null;
+    internal void StopServing() => _sealed = null;
 
     /// <summary>Creates the exception for a request that must wait for recovery.</summary>
     internal UnavailableException NotYet(string what) => new($"{what}: {this}.", RetryWhileOpening);

@@ -11,10 +11,10 @@ namespace Tsdb.Storage.Recovery;
 /// Scans the WALs once, on first use, decoding only timestamps. Checkpoints contain nothing that the WALs do not. If a record cannot be decoded, the horizon is
 /// the minimum timestamp, so that no incomplete result is returned.
 /// </remarks>
-/// <param name="folder">The data directory.</param>
+/// <param name="dataDirectory">The data directory.</param>
 /// <param name="files">The file system.</param>
 /// <param name="state">Provides the first segment of each WAL.</param>
-internal sealed class WalHorizon(DataDirectory folder, IFileSystem files, ManifestState state)
+internal sealed class WalHorizon(DataDirectory dataDirectory, IFileSystem files, ManifestState state)
 {
     private readonly Lock _gate = new();
     private long? _oldestTimeNs; // guarded by _gate
@@ -38,7 +38,7 @@ internal sealed class WalHorizon(DataDirectory folder, IFileSystem files, Manife
         var payloads = new WalPayloadReader();
         for (int shard = 0; shard < state.ShardCount; shard++)
         {
-            string directory = folder.WalOf(shard);
+            string directory = dataDirectory.WalOf(shard);
             foreach (long number in WalSegmentName.List(files, directory).Where(number => number >= state.FirstSegmentOf(shard)))
             {
                 oldestNs = Math.Min(oldestNs, OldestOf(directory, number, columns, payloads));

@@ -17,7 +17,7 @@ using Tsdb.Storage.Wal.Writing;
 namespace Tsdb.Storage.Recovery;
 
 /// <summary>Replays the WALs of a data directory in parallel and starts the shards, resharding if the shard count changed. Single use.</summary>
-/// <param name="folder">The data directory.</param>
+/// <param name="directory">The data directory.</param>
 /// <param name="shardCount">The target shard count.</param>
 /// <param name="published">The live blocks.</param>
 /// <param name="tombstones">The deletions, applied in sequence order between the WAL records.</param>
@@ -28,7 +28,7 @@ namespace Tsdb.Storage.Recovery;
 /// <param name="view">Receives replay progress.</param>
 /// <param name="log">Logs the findings.</param>
 internal sealed class WalRecovery(
-    DataDirectory folder,
+    DataDirectory directory,
     int shardCount,
     PublishedBlocks published,
     TombstoneStore tombstones,
@@ -91,7 +91,7 @@ internal sealed class WalRecovery(
         ForEachShard(state.ShardCount, shard =>
         {
             (ShardReplayer replayer, long tailSegment) = checkpoints.Load(
-                folder.WalOf(shard),
+                directory.WalOf(shard),
                 shard,
                 FirstSegmentOf(shard),
                 () => new ShardReplayer(services.NewMemtable, (full, series) => Spill(shard, full, series)) { Deletions = tombstones.All },
@@ -112,7 +112,7 @@ internal sealed class WalRecovery(
     }
 
     private WalExtent Measure(int shard, long tailSegment) =>
-        WalExtent.Measure(_files, folder.WalOf(shard), FirstSegmentOf(shard), tailSegment);
+        WalExtent.Measure(_files, directory.WalOf(shard), FirstSegmentOf(shard), tailSegment);
 
     // Rethrows the first error unwrapped, as a sequential replay would.
     private static void ForEachShard(int count, Action<int> replay, CancellationToken cancellationToken)
@@ -129,7 +129,7 @@ internal sealed class WalRecovery(
 
     private WalReplayResult ReplayLog(int shard, long firstSegment, ShardReplayer replayer, CancellationToken cancellationToken) => WalReplay.Run(
         _files,
-        folder.WalOf(shard),
+        directory.WalOf(shard),
         shard,
         firstSegment,
         replayer,
@@ -191,7 +191,7 @@ internal sealed class WalRecovery(
             ShardCount = shardCount,
             Shards = [.. Enumerable.Range(0, shardCount).Select(shard => new ShardEdit(shard, firstSegment, nextSlot))],
         });
-        _files.DeleteDirectory(folder.Wal);
+        _files.DeleteDirectory(directory.Wal);
         return StartAll(shardCount, shard =>
         {
             var empty = new ShardReplayer(services.NewMemtable, (_, _) => { });
@@ -202,8 +202,8 @@ internal sealed class WalRecovery(
 
     private Shard StartShard(int index, RecoveredShard recovered, WalReplayResult replayed)
     {
-        WalWriter wal = WalWriter.Open(_files, folder.WalOf(index), index, replayed, walOptions, services.Time, log, walMetrics);
-        if (!_files.FileExists(folder.DirectoryIdFile)) // other nodes may still need flushed segments: the next flush releases them
+        WalWriter wal = WalWriter.Open(_files, directory.WalOf(index), index, replayed, walOptions, services.Time, log, walMetrics);
+        if (!_files.FileExists(directory.DirectoryIdFile)) // other nodes may still need flushed segments: the next flush releases them
         {
             wal.Release(FirstSegmentOf(index)); // segments left by a crash between the MANIFEST commit and their deletion
         }

@@ -62,6 +62,6 @@ internal sealed class WalSource(
         Task<Snapshot>? creating = null;
         deleter.Exclusively(() => creating = snapshots.CreateAsync(withMemory: true, cancellationToken));
         Snapshot snapshot = await creating!.ConfigureAwait(false);
-        return (snapshot.Folder, [.. snapshot.EndSegments.Select(segment => new WalPosition(segment, 0))]);
+        return (snapshot.DirectoryPath, [.. snapshot.EndSegments.Select(segment => new WalPosition(segment, 0))]);
     }
 }

@@ -56,9 +56,9 @@ internal sealed class BlockExpiry(PublishedBlocks published, RetentionPolicy ret
         foreach (BlockSet set in (BlockSet[])[_samples, _rollups])
         {
             set.Replace([.. set.All.Where(block => expired.Contains(block.Meta))], []);
-            ExcludedBlock[] fenced = [.. set.Excluded.Where(block => block.Meta is { } meta && expired.Contains(meta))];
-            set.RemoveExcluded(fenced);
-            Array.ForEach(fenced, block => published.Files.Delete(block.Id));
+            ExcludedBlock[] excluded = [.. set.Excluded.Where(block => block.Meta is { } meta && expired.Contains(meta))];
+            set.RemoveExcluded(excluded);
+            Array.ForEach(excluded, block => published.Files.Delete(block.Id));
         }
     }
 }

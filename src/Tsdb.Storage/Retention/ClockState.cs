@@ -5,15 +5,15 @@ namespace Tsdb.Storage.Retention;
 
 /// <summary>The persisted state of the retention clock. It is encoded in the name of an empty file, so updates are atomic. Part of the file formats.</summary>
 /// <remarks>Authoritative: docs/formats.md#clock.</remarks>
-/// <param name="Believed">The last trusted time, in whole seconds.</param>
-/// <param name="DoubtedSince">The system time when a forward jump was detected; null while the clock is trusted.</param>
-internal readonly record struct ClockState(DateTimeOffset Believed, DateTimeOffset? DoubtedSince)
+/// <param name="Trusted">The last trusted time, in whole seconds.</param>
+/// <param name="UntrustedSince">The system time when a forward jump was detected; null while the clock is trusted.</param>
+internal readonly record struct ClockState(DateTimeOffset Trusted, DateTimeOffset? UntrustedSince)
 {
     private const string Prefix = "CLOCK-";
     private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
 
     /// <summary>The file's name in the data directory.</summary>
-    public string FileName => Prefix + Text(Believed) + (DoubtedSince is { } since ? "-" + Text(since) : "");
+    public string FileName => Prefix + Text(Trusted) + (UntrustedSince is { } since ? "-" + Text(since) : "");
 
     /// <summary>Reads the state from a data directory; null if there is none.</summary>
     public static ClockState? Find(IFileSystem files, string directory)
@@ -21,9 +21,9 @@ internal readonly record struct ClockState(DateTimeOffset Believed, DateTimeOffs
         foreach (string name in files.List(directory).Where(name => name.StartsWith(Prefix, StringComparison.Ordinal)))
         {
             string[] times = name[Prefix.Length..].Split('-');
-            if (times.Length <= 2 && TryRead(times[0], out DateTimeOffset believed) && TryRead(times[^1], out DateTimeOffset last))
+            if (times.Length <= 2 && TryRead(times[0], out DateTimeOffset trusted) && TryRead(times[^1], out DateTimeOffset last))
             {
-                return new ClockState(believed, times.Length == 2 ? last : null);
+                return new ClockState(trusted, times.Length == 2 ? last : null);
             }
         }
 

@@ -35,10 +35,10 @@ internal sealed class RetentionClock(TimeProvider clock, IFileSystem files, stri
         lock (_gate)
         {
             DateTimeOffset now = clock.GetUtcNow();
-            DateTimeOffset last = _state?.Believed ?? (newestSampleNs is { } newest ? Timestamps.ToDateTimeOffset(newest) : now);
+            DateTimeOffset last = _state?.Trusted ?? (newestSampleNs is { } newest ? Timestamps.ToDateTimeOffset(newest) : now);
             _trusted = last < now ? last : now;
             _trustedAt = clock.GetTimestamp();
-            if (now - _state?.DoubtedSince is { } ahead && ahead >= TimeSpan.Zero && ahead <= MaxDowntime)
+            if (now - _state?.UntrustedSince is { } ahead && ahead >= TimeSpan.Zero && ahead <= MaxDowntime)
             {
                 _aheadSince = _trustedAt - (long)(ahead.TotalSeconds * clock.TimestampFrequency);
             }
@@ -51,7 +51,7 @@ internal sealed class RetentionClock(TimeProvider clock, IFileSystem files, stri
     public void Save()
     {
         ClockState next = CaptureState();
-        if (_state is { } state && (next.Believed - state.Believed).Duration() < SaveInterval && next.DoubtedSince.HasValue == state.DoubtedSince.HasValue)
+        if (_state is { } state && (next.Trusted - state.Trusted).Duration() < SaveInterval && next.UntrustedSince.HasValue == state.UntrustedSince.HasValue)
         {
             return;
         }

@@ -156,7 +156,7 @@ internal sealed class RollupCursor : IRollupCursor
 
     // The sum of several counter resets depends on the order of addition, and the rounding error shows if the increase is small relative to it. Raw samples are
     // then used while they exist. For nonnegative values, the rollup alone can rule this out.
-    private static bool RoundingShows(in Rollup rollup)
+    private static bool IsRoundingVisible(in Rollup rollup)
     {
         double lost = rollup[RollupColumn.BeforeResets];
         return rollup[RollupColumn.Resets] > 1
@@ -169,7 +169,7 @@ internal sealed class RollupCursor : IRollupCursor
         foreach (ref readonly Rollup rollup in rollups)
         {
             int day = days.IndexOf(rollup.EndNs);
-            if (RoundingShows(rollup) && !days.IsExpired(day))
+            if (IsRoundingVisible(rollup) && !days.IsExpired(day))
             {
                 without ??= [.. resolutionNs];
                 without[day] = 0;
@@ -232,18 +232,18 @@ internal sealed class RollupCursor : IRollupCursor
 
         int first = _rollups.Count;
         RollUp(range, splitAtResets: false);
-        if (_readsResets && AnyRoundingShows(_rollups.Items[first..]))
+        if (_readsResets && HasRoundingError(_rollups.Items[first..]))
         {
             _rollups.Truncate(first);
             RollUp(range, splitAtResets: true);
         }
     }
 
-    private static bool AnyRoundingShows(ReadOnlySpan<Rollup> rollups)
+    private static bool HasRoundingError(ReadOnlySpan<Rollup> rollups)
     {
         foreach (ref readonly Rollup rollup in rollups)
         {
-            if (RoundingShows(rollup))
+            if (IsRoundingVisible(rollup))
             {
                 return true;
             }

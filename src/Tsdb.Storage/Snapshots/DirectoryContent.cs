@@ -22,7 +22,7 @@ internal static class DirectoryContent
 
     /// <summary>The record files next to the MANIFEST. They grow while the directory is open, and any may be missing.</summary>
     public static IReadOnlyList<string> RecordFiles { get; } = [MetadataFile.Name, ExemplarFile.Name, TombstoneFile.Name, TombstoneFile.CopyName,
-        DatabaseFile.Name, DatabaseFile.UnlabelledName, TenantsName];
+        DatabaseFile.Name, DatabaseFile.UnlabeledName, TenantsName];
 
     /// <summary>The immutable files of a block. Blocks from earlier versions have no parity file.</summary>
     public static IReadOnlyList<string> BlockFiles { get; } = [BlockNames.Chunks, BlockNames.Index, BlockNames.Meta, BlockNames.Parity];
@@ -31,24 +31,24 @@ internal static class DirectoryContent
     /// Lists the relative paths of all files of a directory that is not being modified: block files (which a corrupt block may lack), WAL files, record files,
     /// tokens, and last the MANIFEST.
     /// </summary>
-    public static IEnumerable<string> List(IFileSystem files, DataDirectory folder, ManifestState state)
+    public static IEnumerable<string> List(IFileSystem files, DataDirectory dataDirectory, ManifestState state)
     {
         IEnumerable<string> blocks =
             from id in state.Blocks
             from name in BlockFiles
-            let path = Path.Combine(folder.Blocks, id.ToString(), name)
+            let path = Path.Combine(dataDirectory.Blocks, id.ToString(), name)
             where name != BlockNames.Parity || files.FileExists(path)
             select path;
         IEnumerable<string> logs =
             from shard in Enumerable.Range(0, state.ShardCount)
-            let log = folder.WalOf(shard)
+            let log = dataDirectory.WalOf(shard)
             let firstSegment = Math.Max(1, state.FirstSegmentOf(shard))
             from path in Segments(files, log, firstSegment, long.MaxValue).Select(number => WalSegmentName.PathOf(log, number))
                 .Concat(Checkpoints(files, log, firstSegment, long.MaxValue).Select(tail => CheckpointName.PathOf(log, tail)))
             select path;
         IEnumerable<string> records =
-            RecordFiles.Append(TokensName).Append(ManifestFile.Name).Select(name => Path.Combine(folder.Path, name)).Where(files.FileExists);
-        return blocks.Concat(logs).Concat(records).Select(path => Path.GetRelativePath(folder.Path, path));
+            RecordFiles.Append(TokensName).Append(ManifestFile.Name).Select(name => Path.Combine(dataDirectory.Path, name)).Where(files.FileExists);
+        return blocks.Concat(logs).Concat(records).Select(path => Path.GetRelativePath(dataDirectory.Path, path));
     }
 
     /// <summary>The segments that one shard's WAL needs, ascending.</summary>

@@ -33,16 +33,16 @@ internal sealed class SharedFiles(IFileSystem files, CancellationToken cancellat
 
         byte[] bytes = files.ReadWhole(path);
         int wholeLength = RecordFormat.ValidLength(bytes);
-        bool isDamaged = RecordFormat.FindRecord(bytes, wholeLength + 1) is not null || bytes.AsSpan(wholeLength).Contains(DamagedFiles.Unreadable);
+        bool isCorrupt = RecordFormat.FindRecord(bytes, wholeLength + 1) is not null || bytes.AsSpan(wholeLength).Contains(DamagedFiles.Unreadable);
         using IWritableFile copy = files.CreateFile(newPath);
-        copy.Write(0, bytes.AsSpan(0, isDamaged ? bytes.Length : wholeLength));
+        copy.Write(0, bytes.AsSpan(0, isCorrupt ? bytes.Length : wholeLength));
         copy.Sync();
     }
 
     /// <summary>Copies the access tokens, if any, so that a server started on the snapshot requires them too.</summary>
-    public void CopyTokens(DataDirectory folder, DataDirectory snapshot)
+    public void CopyTokens(DataDirectory directory, DataDirectory snapshot)
     {
-        string path = Path.Combine(folder.Path, DirectoryContent.TokensName);
+        string path = Path.Combine(directory.Path, DirectoryContent.TokensName);
         if (files.FileExists(path))
         {
             Copy(path, Path.Combine(snapshot.Path, DirectoryContent.TokensName));

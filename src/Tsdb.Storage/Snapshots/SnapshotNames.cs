@@ -20,16 +20,16 @@ internal static class SnapshotNames
     public static string TemporaryOf(string name) => TemporaryPrefix + name;
 
     /// <summary>Deletes unfinished snapshots left by a crash, and logs those that cannot be deleted.</summary>
-    public static void DeleteUnfinished(IFileSystem files, DataDirectory folder, ILogger log)
+    public static void DeleteUnfinished(IFileSystem files, DataDirectory directory, ILogger log)
     {
-        if (!files.DirectoryExists(folder.Snapshots))
+        if (!files.DirectoryExists(directory.Snapshots))
         {
             return;
         }
 
-        foreach (string name in files.List(folder.Snapshots).Where(name => name.StartsWith(TemporaryPrefix, StringComparison.Ordinal)))
+        foreach (string name in files.List(directory.Snapshots).Where(name => name.StartsWith(TemporaryPrefix, StringComparison.Ordinal)))
         {
-            string path = Path.Combine(folder.Snapshots, name);
+            string path = Path.Combine(directory.Snapshots, name);
             try
             {
                 files.DeleteDirectory(path);

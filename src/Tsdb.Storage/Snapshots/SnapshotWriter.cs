@@ -23,14 +23,14 @@ namespace Tsdb.Storage.Snapshots;
 /// Nothing is flushed: head data is included as WAL segments, which are sealed first and never modified again. The set of blocks and segments is chosen while
 /// MANIFEST commits are blocked, and blocks are held until they are linked (docs/decisions/0018).
 /// </remarks>
-/// <param name="folder">The open data directory.</param>
+/// <param name="dataDirectory">The open data directory.</param>
 /// <param name="published">Its blocks.</param>
 /// <param name="shards">Its shards.</param>
 /// <param name="sequence">Provides the last sequence number.</param>
 /// <param name="time">The clock.</param>
 /// <param name="log">Logs each snapshot.</param>
 internal sealed class SnapshotWriter(
-    DataDirectory folder, PublishedBlocks published, Shard[] shards, SequenceCounter sequence, TimeProvider time, ILogger log)
+    DataDirectory dataDirectory, PublishedBlocks published, Shard[] shards, SequenceCounter sequence, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan RetryAfterFailure = TimeSpan.FromSeconds(5);
 
@@ -45,13 +45,13 @@ internal sealed class SnapshotWriter(
         long started = time.GetTimestamp();
         long[] endSegments = await Task.WhenAll(shards.Select(shard => shard.SealWalAsync(cancellationToken))).ConfigureAwait(false);
         string name = SnapshotNames.Of(published.Files.NewId(), time.GetUtcNow());
-        var unfinished = new DataDirectory(Path.Combine(folder.Snapshots, SnapshotNames.TemporaryOf(name)));
-        string finished = Path.Combine(folder.Snapshots, name);
+        var unfinished = new DataDirectory(Path.Combine(dataDirectory.Snapshots, SnapshotNames.TemporaryOf(name)));
+        string finished = Path.Combine(dataDirectory.Snapshots, name);
         try
         {
             int blocks = Write(unfinished, endSegments, withMemory, cancellationToken);
             _files.Rename(unfinished.Path, finished);
-            _files.SyncDirectory(folder.Snapshots);
+            _files.SyncDirectory(dataDirectory.Snapshots);
             StorageLog.SnapshotCreated(log, finished, blocks, time.GetElapsedTime(started).TotalMilliseconds);
             return new Snapshot(finished, endSegments);
         }
@@ -71,9 +71,9 @@ internal sealed class SnapshotWriter(
     private int Write(DataDirectory snapshot, long[] endSegments, bool withMemory, CancellationToken cancellationToken)
     {
         _files.CreateDirectory(snapshot.Blocks);
-        _files.SyncDirectory(folder.Path);
+        _files.SyncDirectory(dataDirectory.Path);
         var shared = new SharedFiles(_files, cancellationToken);
-        shared.CopyTokens(folder, snapshot); // before the tenants, which the server saves first, so that no token refers to a tenant the snapshot lacks
+        shared.CopyTokens(dataDirectory, snapshot); // before the tenants, which the server saves first, so that no token refers to a tenant the snapshot lacks
         var blocks = new List<Block>();
         try
         {
@@ -107,7 +107,7 @@ internal sealed class SnapshotWriter(
         }
     }
 
-    private IEnumerable<ExcludedBlock> Fenced => published.Sets.SelectMany(set => set.Excluded);
+    private IEnumerable<ExcludedBlock> ExcludedBlocks => published.Sets.SelectMany(set => set.Excluded);
 
     /// <summary>
     /// Links the files that the next MANIFEST edit could remove or change, and holds the blocks. Returns null if the published blocks differ from the MANIFEST.
@@ -122,7 +122,7 @@ internal sealed class SnapshotWriter(
             blocks.AddRange(held);
         }
 
-        if (!state.Blocks.SetEquals(blocks.Select(block => block.Meta.Id).Concat(Fenced.Select(block => block.Id))))
+        if (!state.Blocks.SetEquals(blocks.Select(block => block.Meta.Id).Concat(ExcludedBlocks.Select(block => block.Id))))
         {
             blocks.ForEach(block => block.Release());
             blocks.Clear();
@@ -139,7 +139,7 @@ internal sealed class SnapshotWriter(
 
         foreach (string name in DirectoryContent.RecordFiles)
         {
-            shared.CopyRecords(Path.Combine(folder.Path, name), Path.Combine(snapshot.Path, name));
+            shared.CopyRecords(Path.Combine(dataDirectory.Path, name), Path.Combine(snapshot.Path, name));
         }
 
         return state.ToEdit() with { Shards = logs, LastSequence = sequence.Last };
@@ -147,7 +147,7 @@ internal sealed class SnapshotWriter(
 
     private void ShareLog(int shard, long firstSegment, long endSegment, DataDirectory snapshot, SharedFiles shared)
     {
-        string from = folder.WalOf(shard);
+        string from = dataDirectory.WalOf(shard);
         string to = snapshot.WalOf(shard);
         _files.CreateDirectory(to);
         foreach (long number in DirectoryContent.Segments(_files, from, firstSegment, endSegment))
@@ -191,12 +191,12 @@ internal sealed class SnapshotWriter(
 
     private void ShareBlock(BlockId id, DataDirectory snapshot, SharedFiles shared)
     {
-        string from = Path.Combine(folder.Blocks, id.ToString());
+        string from = Path.Combine(dataDirectory.Blocks, id.ToString());
         string to = Path.Combine(snapshot.Blocks, id.ToString());
         _files.CreateDirectory(to);
-        bool isFenced = Fenced.Any(block => block.Id == id); // a corrupt block is included as is, and may lack a file
+        bool isExcluded = ExcludedBlocks.Any(block => block.Id == id); // a corrupt block is included as is, and may lack a file
         foreach (string name in DirectoryContent.BlockFiles.Where(
-            name => (!isFenced && name != BlockNames.Parity) || _files.FileExists(Path.Combine(from, name))))
+            name => (!isExcluded && name != BlockNames.Parity) || _files.FileExists(Path.Combine(from, name))))
         {
             shared.Share(Path.Combine(from, name), Path.Combine(to, name));
         }

@@ -72,9 +72,9 @@ internal sealed class StatisticsReader(Shard[] shards, PublishedBlocks published
     }
 
     /// <summary>The number of known corrupt samples per affected block; 0 if the count is unknown.</summary>
-    public IEnumerable<Measurement<long>> ReadDamage() => published.Samples.All
+    public IEnumerable<Measurement<long>> ReadCorruption() => published.Samples.All
         .Where(block => block.Corruption.IsFound)
         .Select(block => (block.Meta.Id, block.Corruption.SampleCount))
         .Concat(published.Samples.Excluded.Select(block => (block.Id, SampleCount: block.Meta?.SampleCount ?? 0)))
-        .Select(damage => new Measurement<long>(damage.SampleCount, new KeyValuePair<string, object?>("block", damage.Id.ToString())));
+        .Select(corruption => new Measurement<long>(corruption.SampleCount, new KeyValuePair<string, object?>("block", corruption.Id.ToString())));
 }

@@ -24,8 +24,8 @@ internal sealed class StorageMetrics : IDisposable
 
     /// <summary>Creates the instruments. Gauges are evaluated on collection.</summary>
     /// <param name="statistics">Returns the current statistics.</param>
-    /// <param name="damagedSamples">Returns the number of known corrupt samples per block, tagged with the block id.</param>
-    public StorageMetrics(Func<StorageStatistics> statistics, Func<IEnumerable<Measurement<long>>> damagedSamples)
+    /// <param name="corruptSamples">Returns the number of known corrupt samples per block, tagged with the block id.</param>
+    public StorageMetrics(Func<StorageStatistics> statistics, Func<IEnumerable<Measurement<long>>> corruptSamples)
     {
         _flushes = _meter.CreateCounter<long>("storage_flushes", description: "Memtables flushed to blocks.");
         _flushFailures = _meter.CreateCounter<long>("storage_flush_failures", description: "Flushes that failed and were retried.");
@@ -50,7 +50,7 @@ internal sealed class StorageMetrics : IDisposable
             "storage_manifest_rebuilds", description: "Rebuilds of a corrupt or incomplete MANIFEST from blocks and the WAL at startup.");
         _tombstoneRepairs = _meter.CreateCounter<long>(
             "storage_tombstone_repairs", description: "Corrupt or missing tombstone files restored from their copy at startup.");
-        _meter.CreateObservableGauge("storage_damaged_samples", damagedSamples, description: "Corrupt samples excluded from reads, by block.");
+        _meter.CreateObservableGauge("storage_damaged_samples", corruptSamples, description: "Corrupt samples excluded from reads, by block.");
         Gauge("storage_rollup_blocks", "Rollup blocks on disk.", static s => s.RollupBlocks);
         Gauge("storage_rollup_bytes", "Bytes of rollup block files.", static s => s.RollupBytes);
 
@@ -62,23 +62,23 @@ internal sealed class StorageMetrics : IDisposable
     public void ObserveRejectedWrites(Func<long> count) =>
         _meter.CreateObservableCounter("storage_new_series_rejections", count, description: "Writes rejected for lack of memory for new series.");
 
-    public void Flushed(long samples, long writtenBytes, TimeSpan took)
+    public void Flushed(long samples, long writtenBytes, TimeSpan elapsed)
     {
         _flushes.Add(1);
         _flushedSamples.Add(samples);
         _flushedBytes.Add(writtenBytes);
-        _flushSeconds.Record(took.TotalSeconds);
+        _flushSeconds.Record(elapsed.TotalSeconds);
     }
 
     public void FlushFailed() => _flushFailures.Add(1);
 
     /// <summary>Counts a compaction.</summary>
-    public void Compacted(long samples, long writtenBytes, TimeSpan took)
+    public void Compacted(long samples, long writtenBytes, TimeSpan elapsed)
     {
         _merges.Add(1);
         _mergedSamples.Add(samples);
         _mergedBytes.Add(writtenBytes);
-        _mergeSeconds.Record(took.TotalSeconds);
+        _mergeSeconds.Record(elapsed.TotalSeconds);
     }
 
     /// <summary>Counts a startup that rebuilt the MANIFEST.</summary>

@@ -19,7 +19,7 @@ internal sealed class WalMetrics : IDisposable
     private readonly Counter<long> _checkpoints;
     private readonly Counter<long> _checkpointBytes;
     private readonly Counter<long> _checkpointFailures;
-    private readonly Counter<long> _damagedCheckpoints;
+    private readonly Counter<long> _corruptCheckpoints;
 
     public WalMetrics()
     {
@@ -34,7 +34,7 @@ internal sealed class WalMetrics : IDisposable
         _checkpointBytes = _meter.CreateCounter<long>("wal_checkpoint_bytes", "By", "Bytes written to checkpoints.");
         _checkpointFailures = _meter.CreateCounter<long>(
             "wal_checkpoint_failures", null, "Failed checkpoint writes; the next startup takes longer.");
-        _damagedCheckpoints = _meter.CreateCounter<long>("wal_damaged_checkpoints", null, "Corrupt checkpoints found at startup; the WAL was used instead.");
+        _corruptCheckpoints = _meter.CreateCounter<long>("wal_damaged_checkpoints", null, "Corrupt checkpoints found at startup; the WAL was used instead.");
     }
 
     public void Written(long bytes) => _writtenBytes.Add(bytes);
@@ -68,7 +68,7 @@ internal sealed class WalMetrics : IDisposable
     public void CheckpointFailed() => _checkpointFailures.Add(1);
 
     /// <summary>Counts a corrupt checkpoint.</summary>
-    public void CheckpointDamaged() => _damagedCheckpoints.Add(1);
+    public void CheckpointCorrupt() => _corruptCheckpoints.Add(1);
 
     /// <inheritdoc/>
     public void Dispose() => _meter.Dispose();

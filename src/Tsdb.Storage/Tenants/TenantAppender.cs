@@ -23,7 +23,7 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
     private volatile SeriesLimit? _limit;
     private long _samples;
     private long _countedSamples;
-    private long _refusedSeries;
+    private long _rejectedSeries;
     private int _appending; // batches in flight
     private bool _isClosed;
 
@@ -41,7 +41,7 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
     public long CountedSamples => Interlocked.Read(ref _countedSamples);
 
     /// <summary>The number of series rejected because of <see cref="MaxSeries"/>.</summary>
-    public long RefusedSeries => Interlocked.Read(ref _refusedSeries);
+    public long RefusedSeries => Interlocked.Read(ref _rejectedSeries);
 
     /// <inheritdoc/>
     public TenantId Tenant => labels.Tenant;
@@ -95,7 +95,7 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
             }
         }
 
-        Interlocked.Increment(ref _refusedSeries);
+        Interlocked.Increment(ref _rejectedSeries);
         rejection = limit.Refusal;
         return false;
     }

@@ -36,7 +36,7 @@ internal sealed class TombstoneCopy : IDisposable
     public void Continue(ImmutableArray<Tombstone> all)
     {
         _recorded = all.IsEmpty ? 0 : all[^1].Sequence.Value;
-        if (Content is { Damage: null } content && content.Tombstones.Count == all.Length)
+        if (Content is { Error: null } content && content.Tombstones.Count == all.Length)
         {
             _version = content.Version;
             _log.OpenForAppend(content.LengthBytes, contentBytes: content.LengthBytes);

@@ -57,10 +57,10 @@ internal static class TombstoneFile
     /// <exception cref="DataFolderException">The file has a newer format version.</exception>
     public static TombstoneFileContent Decode(ReadOnlySpan<byte> bytes, string path)
     {
-        CorruptionException? damage = RecordFormat.HasHeader(bytes, Magic, ShardsVersion, path)
+        CorruptionException? corruption = RecordFormat.HasHeader(bytes, Magic, ShardsVersion, path)
             ? null
             : new CorruptionException(path, 0, "the tombstone file header is missing or invalid");
-        uint version = damage is null ? RecordFormat.VersionOf(bytes) : 0;
+        uint version = corruption is null ? RecordFormat.VersionOf(bytes) : 0;
         var tombstones = new List<Tombstone>();
         var gaps = new List<TombstoneGap>();
         int end = RecordFormat.HeaderBytes; // of the last record that was read
@@ -76,7 +76,7 @@ internal static class TombstoneFile
 
             if (offset > end)
             {
-                damage ??= new CorruptionException(path, end, $"this record is invalid; the next intact record is at byte {offset}");
+                corruption ??= new CorruptionException(path, end, $"this record is invalid; the next intact record is at byte {offset}");
                 gaps.Add(new TombstoneGap(last, tombstone.Sequence.Value));
             }
 
@@ -85,7 +85,7 @@ internal static class TombstoneFile
         }
 
         bool hasUnreadEnd = bytes.Length < end || bytes[end..].ContainsAnyExcept((byte)0); // zeros are preallocated space
-        return new TombstoneFileContent(path, tombstones, gaps, damage) { Version = version, LengthBytes = end, HasUnreadEnd = hasUnreadEnd };
+        return new TombstoneFileContent(path, tombstones, gaps, corruption) { Version = version, LengthBytes = end, HasUnreadEnd = hasUnreadEnd };
     }
 
     private static ReadOnlySpan<byte> PayloadOf(Tombstone tombstone)

@@ -6,9 +6,9 @@ namespace Tsdb.Storage.Tombstones;
 /// <param name="Path">The file.</param>
 /// <param name="Tombstones">The tombstones in sequence order.</param>
 /// <param name="Gaps">The corrupt ranges between them.</param>
-/// <param name="Damage">The first corruption before the end of the file; null if none.</param>
+/// <param name="Error">The first corruption before the end of the file; null if none.</param>
 internal sealed record TombstoneFileContent(
-    string Path, IReadOnlyList<Tombstone> Tombstones, IReadOnlyList<TombstoneGap> Gaps, CorruptionException? Damage)
+    string Path, IReadOnlyList<Tombstone> Tombstones, IReadOnlyList<TombstoneGap> Gaps, CorruptionException? Error)
 {
     /// <summary>The format version; 0 if the header is corrupt.</summary>
     public uint Version { get; init; }
@@ -23,7 +23,7 @@ internal sealed record TombstoneFileContent(
     public ulong Last => Tombstones.Count > 0 ? Tombstones[^1].Sequence.Value : 0;
 
     /// <summary>Returns this file's corruption, or null. An unreadable end counts as a torn write unless the other file has later tombstones.</summary>
-    public CorruptionException? CorruptionGiven(TombstoneFileContent? other) => Damage ?? (HasUnreadEnd && other?.Last > Last
+    public CorruptionException? CorruptionGiven(TombstoneFileContent? other) => Error ?? (HasUnreadEnd && other?.Last > Last
         ? new CorruptionException(Path, LengthBytes, "its last record is invalid")
         : null);
 

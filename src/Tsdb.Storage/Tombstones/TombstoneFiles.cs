@@ -76,13 +76,13 @@ internal sealed class TombstoneFiles : IDisposable
         IEnumerable<TombstoneGap> second = _second.Content?.AllGaps ?? _first.Content?.Gaps ?? [];
         if (first.Any(gap => second.Any(gap.Overlaps)))
         {
-            CorruptionException damage = Corruptions.Count > 0
+            CorruptionException corruption = Corruptions.Count > 0
                 ? Corruptions[0]
                 : new CorruptionException(_first.FilePath, _first.Content!.LengthBytes, "its last record is invalid");
             throw new CorruptionException(
-                damage.Path,
-                damage.OffsetBytes,
-                $"{damage.Detail}, and {TombstoneFile.CopyName} lacks the lost records, so deleted samples could reappear. Restore either file "
+                corruption.Path,
+                corruption.OffsetBytes,
+                $"{corruption.Detail}, and {TombstoneFile.CopyName} lacks the lost records, so deleted samples could reappear. Restore either file "
                 + "from a backup, or move both away to start without the deletions that still apply to blocks or the WAL");
         }
     }

@@ -63,7 +63,7 @@ public sealed class CountColumnTests
     public void Write_TheDocumentedDrift_GivesTheDocumentedBytes()
     {
         ulong[] values = [5, 105, 215, 335, 465, 605, 755, 915, 1085];
-        var plan = new CountPlan(CountForm.Drifting, Parameter: 4, GapParameter: 0, Centre: 100, Bits: 88);
+        var plan = new CountPlan(CountForm.Drifting, Parameter: 4, GapParameter: 0, Center: 100, Bits: 88);
         ulong[] read = new ulong[values.Length];
         long position = 0;
 

@@ -136,7 +136,7 @@ public sealed class ExemplarStoreTests
         _disk.WriteAllBytes(FilePath, bytes);
         using ExemplarStore reopened = Open();
 
-        Assert.That(reopened.DamagedBytes, isTorn ? Is.Zero : Is.Positive);
+        Assert.That(reopened.CorruptBytes, isTorn ? Is.Zero : Is.Positive);
         Assert.That(Values(reopened), isTorn ? Is.EqualTo(new double[] { 0, 1 }) : Is.EqualTo(new double[] { 0, 2 }));
     }
 

@@ -30,7 +30,7 @@ public sealed class MetadataStoreTests
 
         using var reopened = MetadataStore.Open(files.Crash(), Folder);
         Assert.That(reopened.List(), Is.EqualTo(new[] { Requests, Up }));
-        Assert.That(reopened.DamagedBytes, Is.Zero);
+        Assert.That(reopened.CorruptBytes, Is.Zero);
     }
 
     [Test]
@@ -201,11 +201,11 @@ public sealed class MetadataStoreTests
         files.WriteAllBytes(FilePath, bytes);
         using var store = MetadataStore.Open(files, Folder);
         Assert.That(store.List(), Is.SubsetOf(new[] { Up, Requests }));
-        Assert.That(store.DamagedBytes, isDamaged ? Is.Positive : Is.Not.Negative);
+        Assert.That(store.CorruptBytes, isDamaged ? Is.Positive : Is.Not.Negative);
         Set(store, Up with { Help = "Again." });
         await store.SaveAsync(CancellationToken.None);
         using var healed = MetadataStore.Open(files, Folder);
-        Assert.That((healed.DamagedBytes, healed.List().Count), Is.EqualTo((0L, store.List().Count)));
+        Assert.That((healed.CorruptBytes, healed.List().Count), Is.EqualTo((0L, store.List().Count)));
     }
 
     private static InMemoryFileSystem NewDisk()

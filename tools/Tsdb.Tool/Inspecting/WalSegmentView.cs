@@ -48,7 +48,7 @@ internal sealed class WalSegmentView(InspectionReport report)
             else
             {
                 long nextBytes = reader.FindNext(offsetBytes);
-                string reason = reader.DescribeDamage(offsetBytes, nextBytes);
+                string reason = reader.DescribeCorruption(offsetBytes, nextBytes);
                 string length = FieldText.Number(nextBytes - offsetBytes);
                 if (reader.FormerNumber != 0 && nextBytes == reader.WrittenBytes)
                 {

@@ -25,7 +25,7 @@ internal sealed class RecordVerifier(IFileSystem files, DataDirectory folder, In
         Check(MetadataFile.Name, (bytes, path) => MetadataFile.Check(bytes, path));
         Check(ExemplarFile.Name, (bytes, path) => ExemplarFile.Check(bytes, path));
         Check(DatabaseFile.Name, (bytes, path) => DatabaseFile.Check(bytes, path));
-        Check(DatabaseFile.UnlabelledName, (bytes, path) => DatabaseFile.Check(bytes, path));
+        Check(DatabaseFile.UnlabeledName, (bytes, path) => DatabaseFile.Check(bytes, path));
         Check(TombstoneFile.Name, (bytes, path) => CheckTombstones(bytes, path, TombstoneFile.CopyName));
         Check(TombstoneFile.CopyName, (bytes, path) => CheckTombstones(bytes, path, TombstoneFile.Name));
         Check(TokenFile.Name, (bytes, path) => TokenFile.Decode(bytes, path));

@@ -17,12 +17,12 @@ internal sealed unsafe class StoredChunks
     private readonly BlockFile _chunks;
     private readonly ChunkIndex _index;
     private readonly SealedColumns? _sealed; // null in blocks without sealed chunks
-    private readonly BlockCorruption _damage;
+    private readonly BlockCorruption _corruption;
     private readonly CheckedParts _checked; // chunks whose data and timestamp checksums matched
 
     public StoredChunks(BlockFile index, BlockFile chunks, BlockCorruption corruption, DecodeCacheBudget budget)
     {
-        _damage = corruption;
+        _corruption = corruption;
         _chunks = chunks;
         _chunks.EntryOf(SectionType.Chunks);
         var columns = new TimestampColumns(index.SectionOf(SectionType.TimestampColumns), index.EntryOf(SectionType.TimestampColumns).Version);
@@ -179,13 +179,13 @@ internal sealed unsafe class StoredChunks
             return true;
         }
 
-        _damage.Add(entry, corruption);
+        _corruption.Add(entry, corruption);
         if (missing is null)
         {
             throw corruption;
         }
 
-        missing.Add(_damage.Block, entry, rank);
+        missing.Add(_corruption.Block, entry, rank);
         return false;
     }
 }

@@ -111,10 +111,10 @@ internal sealed unsafe class BlockFile : IDisposable
     public byte* PointerTo(long offsetBytes, long lengthBytes) => _frame.PointerTo(offsetBytes, lengthBytes);
 
     /// <summary>Starts rereading the whole file to verify it. The caller disposes the scan.</summary>
-    /// <param name="damaged">Called for each unreadable range.</param>
-    public FileScan StartScan(Action<CorruptionException>? damaged = null) => new(
-        _file, damaged is null ? null : (offsetBytes, endBytes) =>
-            damaged(new CorruptionException(Path, offsetBytes, $"disk read error up to byte {endBytes}")));
+    /// <param name="onCorrupt">Called for each unreadable range.</param>
+    public FileScan StartScan(Action<CorruptionException>? onCorrupt = null) => new(
+        _file, onCorrupt is null ? null : (offsetBytes, endBytes) =>
+            onCorrupt(new CorruptionException(Path, offsetBytes, $"disk read error up to byte {endBytes}")));
 
     /// <inheritdoc cref="IMappedFile.ReleasePages"/>
     public void ReleasePages() => _map.ReleasePages();

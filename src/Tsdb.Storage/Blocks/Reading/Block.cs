@@ -71,9 +71,9 @@ internal sealed class Block : ILabelIndex
                 ConfirmIndex();
                 return null;
             }
-            catch (CorruptionException damage)
+            catch (CorruptionException corruption)
             {
-                return damage;
+                return corruption;
             }
         }
     }

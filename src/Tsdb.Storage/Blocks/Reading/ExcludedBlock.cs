@@ -8,8 +8,8 @@ namespace Tsdb.Storage.Blocks.Reading;
 /// <summary>A live block that is excluded from reads because its index or metadata is corrupt. All of its samples are missing. Immutable.</summary>
 /// <param name="Id">The block.</param>
 /// <param name="Meta">Its metadata; null if that is unreadable too.</param>
-/// <param name="Damage">The error.</param>
-internal sealed record ExcludedBlock(BlockId Id, BlockMeta? Meta, CorruptionException Damage)
+/// <param name="Error">The error.</param>
+internal sealed record ExcludedBlock(BlockId Id, BlockMeta? Meta, CorruptionException Error)
 {
     /// <summary>The block's time range; unbounded if unknown.</summary>
     public TimeRange Range => Meta?.Range ?? TimeRange.All;
@@ -27,7 +27,7 @@ internal sealed record ExcludedBlock(BlockId Id, BlockMeta? Meta, CorruptionExce
     {
         if (notes is null)
         {
-            throw new CorruptionException(Damage.Path, Damage.OffsetBytes, Damage.Detail);
+            throw new CorruptionException(Error.Path, Error.OffsetBytes, Error.Detail);
         }
 
         notes.Warn($"samples may be missing: {Loss} is corrupt");

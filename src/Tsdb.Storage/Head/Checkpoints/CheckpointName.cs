@@ -11,7 +11,7 @@ internal static class CheckpointName
 {
     private const string Extension = ".checkpoint";
     private const string TemporaryExtension = ".tmp";
-    private const string DamagedExtension = ".damaged";
+    private const string CorruptExtension = ".damaged";
     private const int Digits = 10;
 
     public static string PathOf(string directory, long tailSegment) =>
@@ -21,7 +21,7 @@ internal static class CheckpointName
     public static string TemporaryOf(string path) => path + TemporaryExtension;
 
     /// <summary>The path where a corrupt checkpoint is quarantined until it is obsolete.</summary>
-    public static string DamagedOf(string path) => path + DamagedExtension;
+    public static string QuarantinePathOf(string path) => path + CorruptExtension;
 
     /// <summary>The tail segments of the checkpoints in a directory, ascending; none when there is no directory.</summary>
     public static List<long> List(IFileSystem files, string directory) => List(files, directory, Extension);
@@ -34,9 +34,9 @@ internal static class CheckpointName
             files.DeleteFile(TemporaryOf(PathOf(directory, number)));
         }
 
-        foreach (long number in List(files, directory, Extension + DamagedExtension).Where(number => number <= tailSegment))
+        foreach (long number in List(files, directory, Extension + CorruptExtension).Where(number => number <= tailSegment))
         {
-            files.DeleteFile(DamagedOf(PathOf(directory, number)));
+            files.DeleteFile(QuarantinePathOf(PathOf(directory, number)));
         }
 
         foreach (long number in List(files, directory).Where(number => number <= tailSegment))

@@ -15,14 +15,14 @@ using Tsdb.Storage.Tombstones;
 namespace Tsdb.Storage.Head.Checkpoints;
 
 /// <summary>Writes the checkpoints of all shards and deletes obsolete ones. Calls for the same shard must not be concurrent.</summary>
-/// <param name="folder">The data directory.</param>
+/// <param name="dataDirectory">The data directory.</param>
 /// <param name="files">The file system.</param>
 /// <param name="tombstones">Persisted before a checkpoint is published, because the checkpoint may omit deleted samples.</param>
 /// <param name="time">The clock.</param>
 /// <param name="metrics">Counts checkpoints and failures.</param>
 /// <param name="log">Logs each checkpoint.</param>
 internal sealed class Checkpointer(
-    DataDirectory folder, IFileSystem files, TombstoneStore tombstones, TimeProvider time, WalMetrics metrics, ILogger log)
+    DataDirectory dataDirectory, IFileSystem files, TombstoneStore tombstones, TimeProvider time, WalMetrics metrics, ILogger log)
 {
     private readonly LogThrottle _notDeleted = new(time);
 
@@ -36,7 +36,7 @@ internal sealed class Checkpointer(
 
         try
         {
-            if (source.LogPosition == 0 && files.FileExists(CheckpointName.PathOf(folder.WalOf(shard.Index), source.TailSegment)))
+            if (source.LogPosition == 0 && files.FileExists(CheckpointName.PathOf(dataDirectory.WalOf(shard.Index), source.TailSegment)))
             {
                 return; // nothing was written since this checkpoint was loaded
             }
@@ -45,7 +45,7 @@ internal sealed class Checkpointer(
 
             // The covered segments must be durable: if the checkpoint is lost, they are replayed as non-final segments.
             await shard.WaitAsync(source.LogPosition, Durability.Always, cancellationToken).ConfigureAwait(false);
-            string path = CheckpointName.PathOf(folder.WalOf(shard.Index), source.TailSegment);
+            string path = CheckpointName.PathOf(dataDirectory.WalOf(shard.Index), source.TailSegment);
             long lengthBytes = await DedicatedThread.RunAsync(() => Write(path, shard.Index, source, cancellationToken)).ConfigureAwait(false);
 
             // The checkpoint may include series created meanwhile, which later WAL records do not define again. Make their series records durable before
@@ -81,7 +81,7 @@ internal sealed class Checkpointer(
     {
         try
         {
-            CheckpointName.DeleteUpTo(files, folder.WalOf(shard), firstSegmentKept);
+            CheckpointName.DeleteUpTo(files, dataDirectory.WalOf(shard), firstSegmentKept);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

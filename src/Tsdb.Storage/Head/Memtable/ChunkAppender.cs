@@ -54,13 +54,13 @@ internal sealed unsafe class ChunkAppender(NativeArena arena, SkipList list, Pie
     {
         if (!TryContinue(hot, timestampNs, value))
         {
-            AppendSlowly(hot, slot, timestampNs, value);
+            AppendSlow(hot, slot, timestampNs, value);
         }
     }
 
     // The sample does not fit the open chunk: grow the chunk, or open the next.
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private void AppendSlowly(SeriesHot* hot, uint slot, long timestampNs, double value)
+    private void AppendSlow(SeriesHot* hot, uint slot, long timestampNs, double value)
     {
         var published = new PublishedCount(hot->Published);
         if (timestampNs <= hot->WindowEndNs && published.Count < MaxSamples)

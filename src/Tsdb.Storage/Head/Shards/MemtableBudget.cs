@@ -2,8 +2,8 @@ namespace Tsdb.Storage.Head.Shards;
 
 /// <summary>Derives the default shard count and memtable size, so that all memtables together use at most 25% of the memory.</summary>
 /// <param name="MemoryBytes">The memory the process may use.</param>
-/// <param name="Processors">The number of CPUs it may use.</param>
-internal readonly record struct MemtableBudget(long MemoryBytes, int Processors)
+/// <param name="CpuCount">The number of CPUs it may use.</param>
+internal readonly record struct MemtableBudget(long MemoryBytes, int CpuCount)
 {
     /// <summary>The memtable size when memory is plentiful: enough for 500,000 new series plus late samples.</summary>
     public const long FullBytes = 96L << 20;
@@ -16,7 +16,7 @@ internal readonly record struct MemtableBudget(long MemoryBytes, int Processors)
     public static MemtableBudget OfProcess { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, Environment.ProcessorCount);
 
     /// <summary>The maximum useful shard count.</summary>
-    public int MaxShards => Math.Clamp(Processors, 1, 64);
+    public int MaxShards => Math.Clamp(CpuCount, 1, 64);
 
     /// <summary>The default shard count: one per CPU, limited by memory.</summary>
     /// <param name="memtableBytes">The configured memtable size, if any.</param>

@@ -12,7 +12,7 @@ namespace Tsdb.Storage.Wal.Format;
 internal static class WalHistogramsPayload
 {
     private const int MaxExtraBytes = Varint.MaxLength32 + WalTimestampColumn.MaxExtraBytes;
-    private const int MaxBytesBesideHistogram = WalSlotColumn.MaxBytesPerSample + WalTimestampColumn.MaxBytesPerSample + Varint.MaxLength32;
+    private const int MaxSampleOverheadBytes = WalSlotColumn.MaxBytesPerSample + WalTimestampColumn.MaxBytesPerSample + Varint.MaxLength32;
     private const int TargetBytes = 1 << 20; // limits the histograms lost with one corrupt record
 
     /// <summary>Returns how many samples from <paramref name="first"/> fit in one record, and the maximum payload size.</summary>
@@ -22,12 +22,12 @@ internal static class WalHistogramsPayload
         int end = first;
         do
         {
-            maxBytes += MaxBytesBesideHistogram + histograms.EncodedAt(end).Length;
+            maxBytes += MaxSampleOverheadBytes + histograms.EncodedAt(end).Length;
             end++;
         }
         while (end < histograms.Count
             && end - first < WalFormat.MaxSamplesPerRecord
-            && maxBytes + MaxBytesBesideHistogram + histograms.EncodedAt(end).Length <= TargetBytes);
+            && maxBytes + MaxSampleOverheadBytes + histograms.EncodedAt(end).Length <= TargetBytes);
 
         return end - first;
     }

@@ -8,9 +8,9 @@ namespace Tsdb.Storage.Wal.Format;
 internal static class WalSeriesPayload
 {
     /// <summary>The maximum size of one series' labels.</summary>
-    public const int MaxLabelBytes = WalFormat.MaxPayloadBytes - MaxBytesBesideLabels - Varint.MaxLength32;
+    public const int MaxLabelBytes = WalFormat.MaxPayloadBytes - MaxSeriesOverheadBytes - Varint.MaxLength32;
 
-    private const int MaxBytesBesideLabels = 2 * Varint.MaxLength32;
+    private const int MaxSeriesOverheadBytes = 2 * Varint.MaxLength32;
     private const int TargetBytes = 1 << 20; // limits the series lost with one corrupt record
 
     /// <summary>Returns how many series from <paramref name="first"/> fit in one record, and the maximum payload size.</summary>
@@ -20,10 +20,10 @@ internal static class WalSeriesPayload
         int end = first;
         do
         {
-            maxBytes += MaxBytesBesideLabels + batch.LabelsAt(end).Length;
+            maxBytes += MaxSeriesOverheadBytes + batch.LabelsAt(end).Length;
             end++;
         }
-        while (end < batch.Count && maxBytes + MaxBytesBesideLabels + batch.LabelsAt(end).Length <= TargetBytes);
+        while (end < batch.Count && maxBytes + MaxSeriesOverheadBytes + batch.LabelsAt(end).Length <= TargetBytes);
 
         return end - first;
     }

@@ -249,11 +249,11 @@ internal sealed class WalReplay
         {
             cancellationToken.ThrowIfCancellationRequested();
             long nextBytes;
-            string? damage;
+            string? corruption;
             if (reader.TryReadRecord(offsetBytes, out WalRecordHeader header, out ReadOnlySpan<byte> record))
             {
                 nextBytes = offsetBytes + header.TotalBytes;
-                damage = _records.Apply(header, record, reader.Path, offsetBytes);
+                corruption = _records.Apply(header, record, reader.Path, offsetBytes);
             }
             else
             {
@@ -263,13 +263,13 @@ internal sealed class WalReplay
                     break;
                 }
 
-                damage = reader.DescribeDamage(offsetBytes, nextBytes);
+                corruption = reader.DescribeCorruption(offsetBytes, nextBytes);
                 PreloadSeries(reader.Number, nextBytes, cancellationToken);
             }
 
-            if (damage is not null)
+            if (corruption is not null)
             {
-                Quarantine(reader.Path, offsetBytes, nextBytes, damage);
+                Quarantine(reader.Path, offsetBytes, nextBytes, corruption);
             }
 
             _onReplayed?.Invoke(nextBytes - offsetBytes);

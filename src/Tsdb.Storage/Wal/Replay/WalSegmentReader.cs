@@ -69,16 +69,16 @@ internal sealed class WalSegmentReader : IDisposable
     }
 
     /// <summary>The offset of the next intact record after a corrupt one; <see cref="WrittenBytes"/> if there is none.</summary>
-    public long FindNext(long damagedOffsetBytes)
+    public long FindNext(long corruptOffsetBytes)
     {
         // Usually a payload bit flipped and the length is still valid. Trying it first also avoids mistaking bytes inside the corrupt record for records.
-        if (TryReadHeader(damagedOffsetBytes, out WalRecordHeader damaged)
-            && TryReadRecord(damagedOffsetBytes + damaged.TotalBytes, out _, out _))
+        if (TryReadHeader(corruptOffsetBytes, out WalRecordHeader corrupt)
+            && TryReadRecord(corruptOffsetBytes + corrupt.TotalBytes, out _, out _))
         {
-            return damagedOffsetBytes + damaged.TotalBytes;
+            return corruptOffsetBytes + corrupt.TotalBytes;
         }
 
-        long offsetBytes = damagedOffsetBytes + 1;
+        long offsetBytes = corruptOffsetBytes + 1;
         while (offsetBytes < WrittenBytes)
         {
             long stepBytes = 1;
@@ -100,7 +100,7 @@ internal sealed class WalSegmentReader : IDisposable
     }
 
     /// <summary>Returns true if a later record shows that a corrupt offset was durable, which means data loss rather than a torn write.</summary>
-    public bool IsDurable(long damagedOffsetBytes, long nextOffsetBytes)
+    public bool IsDurable(long corruptOffsetBytes, long nextOffsetBytes)
     {
         long offsetBytes = nextOffsetBytes;
         while (offsetBytes < WrittenBytes)
@@ -111,7 +111,7 @@ internal sealed class WalSegmentReader : IDisposable
                 continue;
             }
 
-            if (header.SyncedUpToBytes > damagedOffsetBytes)
+            if (header.SyncedUpToBytes > corruptOffsetBytes)
             {
                 return true;
             }
@@ -126,7 +126,7 @@ internal sealed class WalSegmentReader : IDisposable
     public bool IsUnreadable(long offsetBytes, long endBytes) => _unreadable.Exists(page => page.OffsetBytes < endBytes && page.EndBytes > offsetBytes);
 
     /// <summary>Describes why there is no intact record between two offsets.</summary>
-    public string DescribeDamage(long offsetBytes, long nextOffsetBytes)
+    public string DescribeCorruption(long offsetBytes, long nextOffsetBytes)
     {
         if (IsUnreadable(offsetBytes, nextOffsetBytes))
         {

@@ -7,7 +7,7 @@ internal sealed record WalOptions
     public long SegmentBytes { get; init; } = 64L << 20;
 
     /// <summary>The preallocation step in bytes; preallocation makes fsync cheaper. 0 (none) to 64 MiB. Default 4 MiB.</summary>
-    public int RoomBytes { get; init; } = 4 << 20;
+    public int PreallocationBytes { get; init; } = 4 << 20;
 
     /// <summary>The uncompressed size of unwritten records at which appenders block. At least 64 KiB. Default 8 MiB.</summary>
     public int MaxPendingBytes { get; init; } = 8 << 20;
@@ -22,8 +22,8 @@ internal sealed record WalOptions
     public void Validate()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(SegmentBytes, 64 << 10);
-        ArgumentOutOfRangeException.ThrowIfNegative(RoomBytes);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(RoomBytes, 64 << 20);
+        ArgumentOutOfRangeException.ThrowIfNegative(PreallocationBytes);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(PreallocationBytes, 64 << 20);
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxPendingBytes, 64 << 10);
         ArgumentOutOfRangeException.ThrowIfLessThan(SyncInterval, TimeSpan.FromMilliseconds(1));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(SyncInterval, TimeSpan.FromMinutes(1));

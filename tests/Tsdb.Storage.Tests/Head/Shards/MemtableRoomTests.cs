@@ -53,5 +53,5 @@ public sealed class MemtableRoomTests
         Assert.That((On(GiB, 48) with { ShardCount = 6 }).ForExistingShards(5).ShardCount, Is.EqualTo(6));
     }
 
-    private static StorageOptions On(long memoryBytes, int processors) => new() { Room = new MemtableBudget(memoryBytes, processors) };
+    private static StorageOptions On(long memoryBytes, int processors) => new() { Budget = new MemtableBudget(memoryBytes, processors) };
 }

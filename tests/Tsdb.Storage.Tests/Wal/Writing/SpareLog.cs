@@ -12,7 +12,7 @@ internal static class SpareLog
     public const long FirstSegment = 2;
 
     /// <summary>A small preallocation step, so that small files are recycled.</summary>
-    public static WalOptions Options { get; } = new() { RoomBytes = 512 };
+    public static WalOptions Options { get; } = new() { PreallocationBytes = 512 };
 
     /// <summary>Opens such a WAL, with no live records.</summary>
     public static async Task<TestLog> OpenAsync(IFileSystem files, int formerRecords = 60)

@@ -55,7 +55,7 @@ internal sealed class SpareSegmentsTests
         Assert.That(visitor.Sequences, Is.EqualTo(new ulong[] { 1, 2 }));
         using var segment = new WalSegmentReader(_disk, TestLog.Directory, 2);
         Assert.That(segment.FindNext(WalFormat.SegmentHeaderBytes - 1), Is.EqualTo(WalFormat.SegmentHeaderBytes));
-        Assert.That(segment.LengthBytes, Is.LessThan(SpareLog.Options.RoomBytes));
+        Assert.That(segment.LengthBytes, Is.LessThan(SpareLog.Options.PreallocationBytes));
     }
 
     [Test]

@@ -15,7 +15,7 @@ internal sealed class WalRoomTests
     private const int RoomBytes = 16 << 10;
     private const string FirstSegment = TestLog.Directory + "/0000000001.log";
 
-    private static readonly WalOptions WithRoom = new() { SegmentBytes = 64 << 10, RoomBytes = RoomBytes };
+    private static readonly WalOptions WithRoom = new() { SegmentBytes = 64 << 10, PreallocationBytes = RoomBytes };
 
     private readonly InMemoryFileSystem _disk = new();
 

@@ -15,7 +15,7 @@ namespace Tsdb.Storage.Tests.Wal.Writing;
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 internal sealed class WalWriterTests
 {
-    private static readonly WalOptions SmallSegments = new() { SegmentBytes = 64 << 10, RoomBytes = 0 };
+    private static readonly WalOptions SmallSegments = new() { SegmentBytes = 64 << 10, PreallocationBytes = 0 };
 
     private readonly InMemoryFileSystem _files = new();
 
