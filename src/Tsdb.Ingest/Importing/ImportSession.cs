@@ -66,7 +66,7 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, LineRes
     {
         WrittenSamples = sink.Tally.SamplesWritten + sink.Tally.HistogramsWritten,
         WrittenLines = sink.Tally.LinesAccepted,
-        RefusedLines = sink.Tally.LinesRefused,
+        RefusedLines = sink.Tally.LinesRejected,
         DetectedPrecision = reader.Unit.Detected,
         Errors = results.Errors,
     };

@@ -55,7 +55,7 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
                 ReadOnlySpan<byte> key = text.Slice(field.KeyStart, field.KeyLength);
                 if (!appender.TryResolve(mapper.LabelsOf(key), out SeriesHandle handle, out string? rejection))
                 {
-                    (fault, RejectionReason) = (LineFault.RefusedByEngine, rejection);
+                    (fault, RejectionReason) = (LineFault.RejectedByEngine, rejection);
                     continue; // the engine counts its own rejections
                 }
 

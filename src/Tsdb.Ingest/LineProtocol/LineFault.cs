@@ -31,7 +31,7 @@ internal enum LineFault : byte
     LabelValueTooLong,
     ReservedName,
     BeyondRetention,
-    RefusedByEngine, // the engine supplies the message
+    RejectedByEngine, // the engine supplies the message
 
     // Faults of the whole body.
     Gzip,

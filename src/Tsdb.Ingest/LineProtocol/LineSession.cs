@@ -125,7 +125,7 @@ internal sealed class LineSession
         {
             WrittenSamples = _tally.SamplesWritten,
             WrittenLines = _tally.LinesAccepted,
-            RefusedLines = _tally.LinesRefused,
+            RefusedLines = _tally.LinesRejected,
             SkippedStringFields = _tally.StringsSkipped,
             DetectedPrecision = _scale.Detected,
             RoundedIntegers = _tally.IntegersRounded,
@@ -285,12 +285,12 @@ internal sealed class LineSession
 
     private void Reject(LineFault fault, ReadOnlySpan<byte> text, int at)
     {
-        if (_tally is { LinesRefused: 0, LinesAccepted: 0 } && fault != LineFault.RefusedByEngine)
+        if (_tally is { LinesRejected: 0, LinesAccepted: 0 } && fault != LineFault.RejectedByEngine)
         {
             _bodyFault = WrongFormatDetector.Recognize(text, fault, at);
         }
 
-        _tally.LinesRefused++;
-        _errors.Add(fault, text, at, _line, fault == LineFault.RefusedByEngine ? _resolver.RejectionReason : null);
+        _tally.LinesRejected++;
+        _errors.Add(fault, text, at, _line, fault == LineFault.RejectedByEngine ? _resolver.RejectionReason : null);
     }
 }

@@ -42,10 +42,10 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
     {
         ulong hash = XxHash3.HashToUInt64(prefix, scope.HashSeed);
         CacheGeneration young = Young;
-        if (young.TryFindGroup(hash, prefix, scope, out group, out uint place))
+        if (young.TryFindGroup(hash, prefix, scope, out group, out uint position))
         {
             cursor.Generation = young;
-            cursor.Position = place;
+            cursor.Position = position;
             return true;
         }
 

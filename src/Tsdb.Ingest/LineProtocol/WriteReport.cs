@@ -53,10 +53,10 @@ public sealed record WriteReport
             }
 
             string first = Errors.Count == 0 ? "" : $"; line {Errors[0].Line}: {Errors[0].Reason}";
-            string refused = $"{RefusedLines} of {RefusedLines + WrittenLines} lines rejected";
+            string summary = $"{RefusedLines} of {RefusedLines + WrittenLines} lines rejected";
             return WrittenSamples > 0
-                ? $"partial write: {refused}, {WrittenSamples} samples written{first}"
-                : $"unable to parse: {refused}{first}";
+                ? $"partial write: {summary}, {WrittenSamples} samples written{first}"
+                : $"unable to parse: {summary}{first}";
         }
     }
 }

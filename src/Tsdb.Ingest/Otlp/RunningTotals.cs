@@ -13,7 +13,7 @@ namespace Tsdb.Ingest.Otlp;
 /// <param name="writer">Accepts the new totals.</param>
 internal sealed class RunningTotals<T>(ITotalKind<T> kind, SeriesHandle series, LabelSet labels, DeltaLedger ledger, TotalsWriter writer)
 {
-    private const long MinPauseMs = 30_000; // after a shorter gap, a 1-minute range still contains the previous sample
+    private const long MinGapMs = 30_000; // after a shorter gap, a 1-minute range still contains the previous sample
     private const long LookbackMs = 5 * 60_000;
     private const long AssumedIntervalMs = 60_000; // the default export interval of the SDKs
     private const double RoundingError = 1e-14; // relative; each late delta rounds the totals after it once more
@@ -153,7 +153,7 @@ internal sealed class RunningTotals<T>(ITotalKind<T> kind, SeriesHandle series, 
         }
         else if (delta.StartMs > 0 && timeMs < delta.TimeMs && delta.TimeMs - delta.StartMs < LookbackMs)
         {
-            isNeeded = delta.StartMs - last.TimeMs > MinPauseMs;
+            isNeeded = delta.StartMs - last.TimeMs > MinGapMs;
         }
         else
         {

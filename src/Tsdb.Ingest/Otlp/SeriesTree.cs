@@ -74,9 +74,9 @@ internal sealed class SeriesTree(CacheGenerations<KeyTable> shared) : TwoGenerat
         }
 
         ulong hash = Hash(bytes, parent);
-        if (young.TryFind(hash, bytes, tail, out payload, out uint place))
+        if (young.TryFind(hash, bytes, tail, out payload, out uint position))
         {
-            cursor.MoveTo(young, place);
+            cursor.MoveTo(young, position);
             return true;
         }
 

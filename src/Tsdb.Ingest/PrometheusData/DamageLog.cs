@@ -20,15 +20,15 @@ public sealed class DamageLog(bool isStrict, Action<string> tell)
     /// <exception cref="CorruptionException">Strict mode is enabled.</exception>
     internal void Add(string path, long offsetBytes, string detail)
     {
-        var damage = new CorruptionException(path, offsetBytes, detail);
+        var corruption = new CorruptionException(path, offsetBytes, detail);
         if (isStrict)
         {
-            throw damage;
+            throw corruption;
         }
 
         Count++;
         string part = PartOf(path);
-        _parts[part] = _parts.TryGetValue(part, out (long Count, string First) known) ? (known.Count + 1, known.First) : (1, damage.Message);
+        _parts[part] = _parts.TryGetValue(part, out (long Count, string First) known) ? (known.Count + 1, known.First) : (1, corruption.Message);
     }
 
     /// <summary>Reports all unreported corruption.</summary>

@@ -23,13 +23,13 @@ internal static class PrometheusTombstones
         if (file.Length < HeaderBytes + sizeof(uint)
             || BinaryPrimitives.ReadUInt32BigEndian(file) != Magic
             || file[4] != 1
-            || !WholeFile.TryChecked(file[HeaderBytes..], (ulong)(file.Length - HeaderBytes - sizeof(uint)), out ReadOnlySpan<byte> stones))
+            || !WholeFile.TryChecked(file[HeaderBytes..], (ulong)(file.Length - HeaderBytes - sizeof(uint)), out ReadOnlySpan<byte> entries))
         {
             damages.Add(path, 0, "invalid header or checksum mismatch; ignoring the tombstones, so deleted samples of this block are imported");
             return intervals;
         }
 
-        var reader = new FieldReader(stones);
+        var reader = new FieldReader(entries);
         while (reader.Left > 0)
         {
             ulong series = reader.Uvarint();

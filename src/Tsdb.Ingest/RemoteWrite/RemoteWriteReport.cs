@@ -41,8 +41,8 @@ public sealed record RemoteWriteReport
 
             long written = WrittenSamples + WrittenHistograms;
             string first = Errors.Count == 0 ? "" : $"; {Errors[0].Series}: {Errors[0].Reason}";
-            string refused = $"{RefusedSeries} series rejected with {RefusedSamples} of {RefusedSamples + written} samples";
-            return written > 0 ? $"partial write: {refused}, {written} samples written{first}" : $"unable to parse: {refused}{first}";
+            string summary = $"{RefusedSeries} series rejected with {RefusedSamples} of {RefusedSamples + written} samples";
+            return written > 0 ? $"partial write: {summary}, {written} samples written{first}" : $"unable to parse: {summary}{first}";
         }
     }
 }

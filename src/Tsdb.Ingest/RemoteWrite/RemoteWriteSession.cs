@@ -43,7 +43,7 @@ internal sealed class RemoteWriteSession
     {
         WrittenSamples = Sink.Tally.SamplesWritten,
         WrittenHistograms = Sink.Tally.HistogramsWritten,
-        RefusedSamples = Sink.Tally.SamplesRefused,
+        RefusedSamples = Sink.Tally.SamplesRejected,
         RefusedSeries = Sink.RefusedSeries,
         WrittenExemplars = Sink.Tally.ExemplarsWritten,
         DroppedExemplars = Sink.Tally.ExemplarsDropped,

@@ -14,23 +14,23 @@ namespace Tsdb.Ingest.SeriesKeys;
 internal abstract class TwoGenerationCache<TGeneration>(CacheGenerations<TGeneration> shared)
     where TGeneration : class, ICacheGeneration, new()
 {
-    private CacheGenerations<TGeneration>.Pair _own = shared.Of(TenantId.Default);
+    private CacheGenerations<TGeneration>.Pair _tenantEntries = shared.Of(TenantId.Default);
 
     /// <summary>The entries of all tenants.</summary>
     public CacheGenerations<TGeneration> Shared => shared;
 
     /// <summary>Searched first.</summary>
-    protected TGeneration Young => _own.Young;
+    protected TGeneration Young => _tenantEntries.Young;
 
     /// <summary>Idle entries, which must be validated against the engine before use.</summary>
-    protected TGeneration Old => _own.Old;
+    protected TGeneration Old => _tenantEntries.Old;
 
     /// <summary>Switches to a tenant's entries. Call before each request.</summary>
-    public void SelectTenant(TenantId tenant) => _own = shared.Of(tenant);
+    public void SelectTenant(TenantId tenant) => _tenantEntries = shared.Of(tenant);
 
     /// <summary>Checks whether the engine has evicted series. Call before each batch.</summary>
     public void CheckEvictions() => shared.CheckEvictions();
 
     /// <summary>Returns the generation for a new entry. The caller must hold the lock.</summary>
-    protected TGeneration EnsureCapacity() => shared.EnsureCapacity(_own);
+    protected TGeneration EnsureCapacity() => shared.EnsureCapacity(_tenantEntries);
 }

@@ -8,12 +8,12 @@ public sealed class IngestMetrics
 {
     private readonly Meter _meter;
     private readonly Counter<long> _samplesWritten;
-    private readonly Counter<long> _linesRefused;
+    private readonly Counter<long> _linesRejected;
     private readonly Counter<long> _stringsSkipped;
     private readonly Counter<long> _integersRounded;
     private readonly Counter<long> _seriesLookups;
     private readonly Counter<long> _bytesRead;
-    private readonly Counter<long> _samplesRefused;
+    private readonly Counter<long> _samplesRejected;
     private readonly Counter<long> _exemplarsDropped;
     private readonly Counter<long> _exemplarsWritten;
     private readonly Counter<long> _histogramsWritten;
@@ -24,14 +24,14 @@ public sealed class IngestMetrics
         ArgumentNullException.ThrowIfNull(meter);
         _meter = meter;
         _samplesWritten = meter.CreateCounter<long>("ingest_samples_written", "{sample}", "Samples written to the storage engine.");
-        _linesRefused = meter.CreateCounter<long>("ingest_lines_refused", "{line}", "Lines rejected and reported to the client.");
+        _linesRejected = meter.CreateCounter<long>("ingest_lines_refused", "{line}", "Lines rejected and reported to the client.");
         _stringsSkipped = meter.CreateCounter<long>("ingest_string_fields_skipped", "{field}", "String fields skipped because they are not numeric.");
         _integersRounded = meter.CreateCounter<long>(
             "ingest_integers_rounded", "{sample}", "Integers with a magnitude above 2^53, which may lose precision as float64.");
         _seriesLookups = meter.CreateCounter<long>(
             "ingest_series_lookups", "{series}", "Series lookups by label set after a series cache miss.");
         _bytesRead = meter.CreateCounter<long>("ingest_bytes_read", "By", "Bytes read, after decompression.");
-        _samplesRefused = meter.CreateCounter<long>(
+        _samplesRejected = meter.CreateCounter<long>(
             "ingest_samples_refused", "{sample}", "Samples rejected and reported to the client.");
         _exemplarsDropped = meter.CreateCounter<long>(
             "ingest_exemplars_dropped", "{exemplar}", "Exemplars dropped because exemplar storage is disabled or their labels are too long.");
@@ -51,12 +51,12 @@ public sealed class IngestMetrics
     {
         var tag = new KeyValuePair<string, object?>("protocol", protocol);
         Add(_samplesWritten, tally.SamplesWritten, tag);
-        Add(_linesRefused, tally.LinesRefused, tag);
+        Add(_linesRejected, tally.LinesRejected, tag);
         Add(_stringsSkipped, tally.StringsSkipped, tag);
         Add(_integersRounded, tally.IntegersRounded, tag);
         Add(_seriesLookups, tally.SeriesLookups, tag);
         Add(_bytesRead, tally.BytesRead, tag);
-        Add(_samplesRefused, tally.SamplesRefused, tag);
+        Add(_samplesRejected, tally.SamplesRejected, tag);
         Add(_exemplarsDropped, tally.ExemplarsDropped, tag);
         Add(_exemplarsWritten, tally.ExemplarsWritten, tag);
         Add(_histogramsWritten, tally.HistogramsWritten, tag);

@@ -5,12 +5,12 @@ internal struct IngestTally
 {
     public long BytesRead;
     public long LinesAccepted;
-    public long LinesRefused;
+    public long LinesRejected;
     public long SamplesWritten;
     public long StringsSkipped;
     public long IntegersRounded;
     public long SeriesLookups;
-    public long SamplesRefused;
+    public long SamplesRejected;
     public long ExemplarsDropped;
     public long ExemplarsWritten;
     public long HistogramsWritten;

@@ -88,11 +88,11 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         }
 
         _rejection = rejection;
-        return SeriesFault.RefusedByEngine;
+        return SeriesFault.RejectedByEngine;
     }
 
     /// <summary>Formats the message for a fault of the current series.</summary>
-    public string Reason(SeriesFault fault) => fault == SeriesFault.RefusedByEngine ? _rejection! : SeriesFaultText.Reason(fault, limits);
+    public string Reason(SeriesFault fault) => fault == SeriesFault.RejectedByEngine ? _rejection! : SeriesFaultText.Reason(fault, limits);
 
     /// <summary>Adds a float sample.</summary>
     public SeriesFault Add(SeriesHandle series, long timestampMs, double value)
@@ -231,7 +231,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         where TLabels : struct, ISeriesLabels, allows ref struct
     {
         RefusedSeries++;
-        _tally.SamplesRefused += samples;
+        _tally.SamplesRejected += samples;
         if (_errors.Count < limits.MaxReportedErrors)
         {
             labels.AddTo(_text);

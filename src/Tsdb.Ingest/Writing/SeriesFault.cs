@@ -11,7 +11,7 @@ internal enum SeriesFault : byte
     TooManyLabels,
     LabelNameTooLong,
     LabelValueTooLong,
-    RefusedByEngine, // the engine supplies the message
+    RejectedByEngine, // the engine supplies the message
     OddReferences,
     UnknownSymbol,
     NoSamples,

@@ -106,7 +106,7 @@ public struct Rollup(long startNs, long lengthNs)
 
         if (columns.Has(RollupColumn.Resets) || columns.Has(RollupColumn.BeforeResets))
         {
-            AddFalls(values);
+            AddResets(values);
         }
 
         if (columns.Has(RollupColumn.Sum) || columns.Has(RollupColumn.SumRest))
@@ -134,20 +134,20 @@ public struct Rollup(long startNs, long lengthNs)
         this[RollupColumn.Max] = max;
     }
 
-    private void AddFalls(ReadOnlySpan<double> values)
+    private void AddResets(ReadOnlySpan<double> values)
     {
         double last = this[RollupColumn.Last];
         double lost = this[RollupColumn.BeforeResets];
-        int falls = 0;
+        int decreases = 0;
         foreach (double value in values)
         {
             bool isFall = value < last;
-            falls += isFall ? 1 : 0;
+            decreases += isFall ? 1 : 0;
             lost += isFall ? last : 0;
             last = value;
         }
 
-        this[RollupColumn.Resets] += falls;
+        this[RollupColumn.Resets] += decreases;
         this[RollupColumn.BeforeResets] = lost;
     }
 

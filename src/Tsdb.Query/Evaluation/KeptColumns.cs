@@ -10,7 +10,7 @@ namespace Tsdb.Query.Evaluation;
 internal sealed class KeptColumns(QueryBudget budget) : IDisposable
 {
     private const int FirstLength = 64;
-    private const int UsualLength = 1 << 14;
+    private const int StandardLength = 1 << 14;
 
     private readonly List<double[]> _arrays = [];
     private int _used; // of the last array
@@ -44,8 +44,8 @@ internal sealed class KeptColumns(QueryBudget budget) : IDisposable
 
     private void Grow(int atLeast)
     {
-        int usual = _arrays.Count == 0 ? FirstLength : Math.Min(2 * _arrays[^1].Length, UsualLength);
-        int length = Math.Max(usual, atLeast);
+        int standard = _arrays.Count == 0 ? FirstLength : Math.Min(2 * _arrays[^1].Length, StandardLength);
+        int length = Math.Max(standard, atLeast);
         budget.Take(0, (long)length * sizeof(double));
         _arrays.Add(LargeArrays.Rent<double>(length));
         _used = 0;

@@ -111,7 +111,7 @@ public static class PrometheusNumber
         int digitCount = double.IsNormal(value) ? FindDigits(magnitude, digits, out int exponent) : FindSubnormalDigits(magnitude, digits, out exponent);
         return magnitude is < 1e-6 or >= 1e21
             ? LayOutScientific(digits[..digitCount], exponent, value < 0, text)
-            : LayOutWhole(digits[..digitCount], exponent, value < 0, text);
+            : LayOutInteger(digits[..digitCount], exponent, value < 0, text);
     }
 
     // The significant digits of a normal number, and the decimal exponent of the first of them.
@@ -205,7 +205,7 @@ public static class PrometheusNumber
         return position + exponentLength;
     }
 
-    private static int LayOutWhole(ReadOnlySpan<byte> digits, int exponent, bool isNegative, Span<byte> text)
+    private static int LayOutInteger(ReadOnlySpan<byte> digits, int exponent, bool isNegative, Span<byte> text)
     {
         int position = 0;
         if (isNegative)

@@ -64,8 +64,8 @@ internal readonly record struct BucketPart(double Share, double Middle, bool IsC
     private static BucketPart OfUnbounded(double lower, double upper, double cut, bool keepsLower)
     {
         bool isWhole = keepsLower ? upper <= cut : lower >= cut;
-        bool isGone = !isWhole && (keepsLower ? lower >= cut : upper <= cut);
-        if (isGone || (!isWhole && double.IsInfinity(lower) && double.IsInfinity(upper)))
+        bool isRemoved = !isWhole && (keepsLower ? lower >= cut : upper <= cut);
+        if (isRemoved || (!isWhole && double.IsInfinity(lower) && double.IsInfinity(upper)))
         {
             return Nothing;
         }

@@ -4,9 +4,9 @@ namespace Tsdb.Query.Histograms;
 /// <param name="Lower">Its lower bound.</param>
 /// <param name="Upper">Its upper bound.</param>
 /// <param name="Count">Its observations.</param>
-/// <param name="HoldsLower">True if the lower bound is inclusive.</param>
-/// <param name="HoldsUpper">True if the upper bound is inclusive.</param>
-internal readonly record struct BucketSpan(double Lower, double Upper, double Count, bool HoldsLower, bool HoldsUpper)
+/// <param name="IncludesLower">True if the lower bound is inclusive.</param>
+/// <param name="IncludesUpper">True if the upper bound is inclusive.</param>
+internal readonly record struct BucketSpan(double Lower, double Upper, double Count, bool IncludesLower, bool IncludesUpper)
 {
     /// <summary>True if the bucket contains or borders zero.</summary>
     public bool TouchesZero => Lower <= 0 && Upper >= 0;
@@ -44,8 +44,8 @@ internal readonly record struct BucketSpan(double Lower, double Upper, double Co
                     histogram.HasCustomBounds ? lower : Math.Max(lower, threshold),
                     BucketBounds.UpperOf(histogram, index),
                     positive.Counts[i],
-                    HoldsLower: histogram.HasCustomBounds && index == 0,
-                    HoldsUpper: true));
+                    IncludesLower: histogram.HasCustomBounds && index == 0,
+                    IncludesUpper: true));
             }
         }
     }

@@ -41,7 +41,7 @@ internal readonly record struct Buckets(int[] Indexes, double[] Counts)
     }
 
     /// <summary>Returns true if any bucket's count has decreased.</summary>
-    public bool FallsFrom(Buckets before)
+    public bool HasDecreasedSince(Buckets before)
     {
         if (HasIndexesOf(before))
         {

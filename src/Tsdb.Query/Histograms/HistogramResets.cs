@@ -43,6 +43,6 @@ internal static class HistogramResets
             }
         }
 
-        return current.ZeroCount < previous.ZeroCount || current.Positive.FallsFrom(previous.Positive) || current.Negative.FallsFrom(previous.Negative);
+        return current.ZeroCount < previous.ZeroCount || current.Positive.HasDecreasedSince(previous.Positive) || current.Negative.HasDecreasedSince(previous.Negative);
     }
 }

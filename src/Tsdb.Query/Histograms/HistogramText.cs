@@ -15,8 +15,8 @@ internal static class HistogramText
         BucketSpan.List(histogram, buckets);
         foreach (BucketSpan bucket in buckets)
         {
-            text.Append(", ").Append(bucket.HoldsLower ? '[' : '(').Append(Of(bucket.Lower)).Append(',').Append(Of(bucket.Upper))
-                .Append(bucket.HoldsUpper ? ']' : ')').Append(':').Append(Of(bucket.Count));
+            text.Append(", ").Append(bucket.IncludesLower ? '[' : '(').Append(Of(bucket.Lower)).Append(',').Append(Of(bucket.Upper))
+                .Append(bucket.IncludesUpper ? ']' : ')').Append(':').Append(Of(bucket.Count));
         }
 
         return text.Append('}').ToString();

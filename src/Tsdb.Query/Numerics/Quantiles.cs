@@ -11,7 +11,7 @@ internal static class Quantiles
     {
         if (values.IsEmpty || IsOutOfRange(q))
         {
-            return values.IsEmpty ? double.NaN : Beyond(q);
+            return values.IsEmpty ? double.NaN : OutOfRangeResult(q);
         }
 
         (int lower, double weight) = RankOf(q, values.Length);
@@ -28,7 +28,7 @@ internal static class Quantiles
     }
 
     /// <summary>The result for an out-of-range <paramref name="q"/>, which does not depend on the values.</summary>
-    public static double Beyond(double q) => double.IsNaN(q) ? q : q < 0 ? double.NegativeInfinity : double.PositiveInfinity;
+    public static double OutOfRangeResult(double q) => double.IsNaN(q) ? q : q < 0 ? double.NegativeInfinity : double.PositiveInfinity;
 
     /// <summary>Returns true if <paramref name="q"/> is NaN or outside [0, 1].</summary>
     public static bool IsOutOfRange(double q) => double.IsNaN(q) || q is < 0 or > 1;

@@ -17,7 +17,7 @@ internal sealed class BatchExchange : IThreadPoolWorkItem, IDisposable
     private readonly object _gate = new(); // guards the fields below; pulsed when a batch is ready or a worker exits
     private readonly Stack<SeriesPipeline> _idle = new();
     private readonly PieceRing<SeriesBatch> _ring; // guarded by _gate
-    private readonly SeriesPipeline _own;
+    private readonly SeriesPipeline _queryPipeline;
     private readonly Action<IThreadPoolWorkItem> _scheduleWorker;
     private readonly int _seriesCount;
     private readonly int _batchSize;
@@ -35,7 +35,7 @@ internal sealed class BatchExchange : IThreadPoolWorkItem, IDisposable
         IReadOnlyList<SeriesPipeline> pipelines, Action<IThreadPoolWorkItem> scheduleWorker, QueryBudget budget, int steps, int seriesCount, int batchSize)
     {
         _scheduleWorker = scheduleWorker;
-        _own = pipelines[0];
+        _queryPipeline = pipelines[0];
         for (int i = 1; i < pipelines.Count; i++)
         {
             _idle.Push(pipelines[i]);
@@ -85,7 +85,7 @@ internal sealed class BatchExchange : IThreadPoolWorkItem, IDisposable
                 _ring[mine].Assign(mine);
             }
 
-            Evaluate(_own, _ring[mine]);
+            Evaluate(_queryPipeline, _ring[mine]);
         }
     }
 
@@ -120,7 +120,7 @@ internal sealed class BatchExchange : IThreadPoolWorkItem, IDisposable
             }
         }
 
-        _own.Dispose();
+        _queryPipeline.Dispose();
         foreach (SeriesPipeline pipeline in _idle)
         {
             pipeline.Dispose();

@@ -10,16 +10,16 @@ namespace Tsdb.Query.Parallel;
 internal sealed class ParallelOperator : VectorOperator
 {
     private const int MaxSeriesPerBatch = 128;
-    private const long UsualSampleDistanceNs = 15_000_000_000;
+    private const long TypicalSampleIntervalNs = 15_000_000_000;
     private const int PointsToFindSeries = 256; // fixed cost of locating a series' labels and chunks
     private const int PointsPerHistogram = 16; // relative CPU and memory cost of a histogram
 
     private readonly SeriesSelection _selection;
     private readonly Func<QueryContext, VectorOperator> _build;
-    private LabelProjection? _wanted; // null for all labels
+    private LabelProjection? _projection; // null for all labels
     private BatchExchange? _exchange;
     private SeriesBatch? _batch;
-    private VectorOperator? _alone;
+    private VectorOperator? _sequential;
     private ISeriesCursor? _cursor; // null once a pipeline owns it
 
     /// <summary>Creates the operator.</summary>
@@ -35,19 +35,19 @@ internal sealed class ParallelOperator : VectorOperator
     }
 
     /// <inheritdoc/>
-    public override void NarrowLabels(LabelProjection wanted) => _wanted = wanted;
+    public override void NarrowLabels(LabelProjection wanted) => _projection = wanted;
 
     /// <inheritdoc/>
     public override bool MoveNext(EvaluatedSeries series)
     {
-        if (_alone is null && _exchange is null)
+        if (_sequential is null && _exchange is null)
         {
             Open();
         }
 
-        if (_alone is not null)
+        if (_sequential is not null)
         {
-            return _alone.MoveNext(series);
+            return _sequential.MoveNext(series);
         }
 
         while (_batch is null || !_batch.TryTake(series))
@@ -74,7 +74,7 @@ internal sealed class ParallelOperator : VectorOperator
     /// <inheritdoc/>
     public override void Dispose()
     {
-        _alone?.Dispose();
+        _sequential?.Dispose();
         _cursor?.Dispose();
         _exchange?.Dispose();
     }
@@ -86,7 +86,7 @@ internal sealed class ParallelOperator : VectorOperator
         int count = cursor.CountEstimate;
         (long minPoints, int pointsPerBatch) = Context.Thresholds;
         double rangeNs = Math.Max(0, (double)_selection.Range.MaxTimeNs - _selection.Range.MinTimeNs); // the range may be empty
-        double samplesPerSeries = rangeNs / UsualSampleDistanceNs;
+        double samplesPerSeries = rangeNs / TypicalSampleIntervalNs;
         double points = Grid.Count + samplesPerSeries;
         points *= points * count * PointsPerHistogram >= minPoints && StartsWithHistograms(cursor) ? PointsPerHistogram : 1;
         int pointsPerSeries = (int)Math.Min(pointsPerBatch, points);
@@ -96,7 +96,7 @@ internal sealed class ParallelOperator : VectorOperator
         {
             var windowed = new WindowedCursor(cursor);
             _cursor = windowed;
-            _alone = Build(Context with { Source = new OpenedSource(windowed, Context.Source), Parallelism = 1 });
+            _sequential = Build(Context with { Source = new OpenedSource(windowed, Context.Source), Parallelism = 1 });
             return;
         }
 
@@ -113,9 +113,9 @@ internal sealed class ParallelOperator : VectorOperator
     private VectorOperator Build(QueryContext context)
     {
         VectorOperator operators = _build(context);
-        if (_wanted is not null)
+        if (_projection is not null)
         {
-            operators.NarrowLabels(_wanted);
+            operators.NarrowLabels(_projection);
         }
 
         return operators;
@@ -131,19 +131,19 @@ internal sealed class ParallelOperator : VectorOperator
             return false;
         }
 
-        var made = new List<SeriesPipeline>(threads);
+        var created = new List<SeriesPipeline>(threads);
         try
         {
             _cursor = null;
-            made.Add(new SeriesPipeline(Context, cursor, Build));
+            created.Add(new SeriesPipeline(Context, cursor, Build));
             while (true)
             {
                 ISeriesCursor taken = next;
                 next = null;
-                made.Add(new SeriesPipeline(Context, taken, Build));
-                if (made.Count == threads)
+                created.Add(new SeriesPipeline(Context, taken, Build));
+                if (created.Count == threads)
                 {
-                    pipelines = made;
+                    pipelines = created;
                     return true;
                 }
 
@@ -153,7 +153,7 @@ internal sealed class ParallelOperator : VectorOperator
         catch
         {
             next?.Dispose();
-            made.ForEach(static pipeline => pipeline.Dispose());
+            created.ForEach(static pipeline => pipeline.Dispose());
             throw;
         }
     }

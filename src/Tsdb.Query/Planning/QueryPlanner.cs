@@ -54,7 +54,7 @@ internal sealed class QueryPlanner : IPlanner
 
     private VectorOperator Plan(Expression expression, StepGrid grid)
     {
-        if (grid.Count > 1 && StepInvariance.Holds(expression))
+        if (grid.Count > 1 && StepInvariance.IsInvariant(expression))
         {
             return new StepInvariantOperator(Context, Vector(expression, StepGrid.Single(grid.Start)), grid);
         }
@@ -93,7 +93,7 @@ internal sealed class QueryPlanner : IPlanner
 
     private ScalarOperator PlanScalar(Expression expression, StepGrid grid)
     {
-        if (grid.Count > 1 && expression is not NumberLiteral && StepInvariance.Holds(expression))
+        if (grid.Count > 1 && expression is not NumberLiteral && StepInvariance.IsInvariant(expression))
         {
             ScalarOperator once = Scalar(expression, StepGrid.Single(grid.Start));
             return once is ConstantScalar constant ? new ConstantScalar(grid, constant.Value) : new StepInvariantScalar(once, grid);

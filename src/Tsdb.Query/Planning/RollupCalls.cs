@@ -31,7 +31,7 @@ internal static class RollupCalls
         WindowGrid windows = planner.WindowsOf(matrix, grid);
         if (planner.Recorder is { } recorder)
         {
-            using IRollupCursor? cursor = source.Select(selection, rollup.WishFor(windows), context.CancellationToken);
+            using IRollupCursor? cursor = source.Select(selection, rollup.RequirementsFor(windows), context.CancellationToken);
             recorder.ReadsRollups(cursor?.Resolutions);
         }
 

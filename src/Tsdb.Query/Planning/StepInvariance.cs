@@ -7,17 +7,17 @@ namespace Tsdb.Query.Planning;
 internal static class StepInvariance
 {
     /// <summary>Returns true if an expression has the same value at every step.</summary>
-    public static bool Holds(Expression expression) => expression switch
+    public static bool IsInvariant(Expression expression) => expression switch
     {
         NumberLiteral or StringLiteral => true,
         VectorSelector selector => selector.At is not null,
         MatrixSelector matrix => matrix.Selector.At is not null,
         Subquery subquery => subquery.At is not null,
-        Paren paren => Holds(paren.Inner),
-        Unary unary => Holds(unary.Operand),
-        Aggregate aggregate => Holds(aggregate.Inner) && (aggregate.Parameter is null || Holds(aggregate.Parameter)),
-        Binary binary => Holds(binary.Left) && Holds(binary.Right),
-        Call call => !FunctionTable.Of(call).DependsOnTime && call.Arguments.All(Holds),
+        Paren paren => IsInvariant(paren.Inner),
+        Unary unary => IsInvariant(unary.Operand),
+        Aggregate aggregate => IsInvariant(aggregate.Inner) && (aggregate.Parameter is null || IsInvariant(aggregate.Parameter)),
+        Binary binary => IsInvariant(binary.Left) && IsInvariant(binary.Right),
+        Call call => !FunctionTable.Of(call).DependsOnTime && call.Arguments.All(IsInvariant),
         _ => false,
     };
 }

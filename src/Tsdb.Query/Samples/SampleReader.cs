@@ -27,24 +27,24 @@ internal sealed class SampleReader : IDisposable
     }
 
     /// <summary>The labels that consumers need; null for all.</summary>
-    public LabelProjection? Wanted { get; set; }
+    public LabelProjection? Projection { get; set; }
 
     /// <summary>Replaces <paramref name="destination"/> with the current series' projected labels.</summary>
     /// <param name="destination">Receives the labels.</param>
     /// <param name="copiesAll">True to copy all labels, because histogram annotations include the metric name.</param>
     public void CopyLabels(LabelBuffer destination, bool copiesAll = false)
     {
-        if (Wanted is null || copiesAll)
+        if (Projection is null || copiesAll)
         {
             destination.Set(_cursor!.Labels);
         }
-        else if (Wanted.KeepsNothing)
+        else if (Projection.KeepsNothing)
         {
             destination.Clear(); // avoids the source's lazy label lookup
         }
         else
         {
-            Wanted.Project(Wanted.KeptNames is { } names ? _cursor!.LabelsWith(names) : _cursor!.Labels, destination);
+            Projection.Project(Projection.KeptNames is { } names ? _cursor!.LabelsWith(names) : _cursor!.Labels, destination);
         }
     }
 

@@ -36,7 +36,7 @@ internal sealed class InstantSelectorOperator : VectorOperator
     }
 
     /// <inheritdoc/>
-    public override void NarrowLabels(LabelProjection wanted) => _reader.Wanted = wanted;
+    public override void NarrowLabels(LabelProjection wanted) => _reader.Projection = wanted;
 
     /// <inheritdoc/>
     public override bool MoveNext(EvaluatedSeries series)

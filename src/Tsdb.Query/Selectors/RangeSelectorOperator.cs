@@ -15,7 +15,7 @@ internal sealed class RangeSelectorOperator : RangeOperator
         : base(windows) => _reader = new SampleReader(context, matchers, windows.SampleRange);
 
     /// <inheritdoc/>
-    public override void NarrowLabels(LabelProjection wanted) => _reader.Wanted = wanted;
+    public override void NarrowLabels(LabelProjection wanted) => _reader.Projection = wanted;
 
     /// <inheritdoc/>
     public override bool MoveNext(RangeSeries series)

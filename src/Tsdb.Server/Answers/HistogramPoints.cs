@@ -79,7 +79,7 @@ internal static class HistogramPoints
         {
             BucketSpan bucket = buckets[i];
             output.Raw(i == 0 ? ",\"buckets\":[["u8 : ",["u8);
-            output.Integer(bucket.HoldsLower ? (bucket.HoldsUpper ? 3 : 1) : bucket.HoldsUpper ? 0 : 2); // which bounds are inclusive
+            output.Integer(bucket.IncludesLower ? (bucket.IncludesUpper ? 3 : 1) : bucket.IncludesUpper ? 0 : 2); // which bounds are inclusive
             output.Raw(","u8);
             WriteNumber(output, bucket.Lower);
             output.Raw(","u8);

@@ -18,7 +18,7 @@ internal static class CsvLayoutDetector
     {
         var columns = CsvColumns.Parse(request.Columns);
         ReadOnlySpan<byte> text = sample.Lines;
-        if (sample.IsWhole && !text.ContainsAnyExcept(" \t\r\n"u8))
+        if (sample.IsComplete && !text.ContainsAnyExcept(" \t\r\n"u8))
         {
             return null;
         }
@@ -127,9 +127,9 @@ internal static class CsvLayoutDetector
             candidates.Add((table, rows));
         }
 
-        int most = candidates.Max(candidate => candidate.Rows);
-        CsvTable[] best = [.. candidates.Where(candidate => candidate.Rows == most).Select(candidate => candidate.Table)];
-        return best.Length == 1 || most == 0 ? SkipHeader(best[0], text, ref start) : throw new MalformedMessageException(
+        int maxRows = candidates.Max(candidate => candidate.Rows);
+        CsvTable[] best = [.. candidates.Where(candidate => candidate.Rows == maxRows).Select(candidate => candidate.Table)];
+        return best.Length == 1 || maxRows == 0 ? SkipHeader(best[0], text, ref start) : throw new MalformedMessageException(
             $"The delimiter is ambiguous: the rows fit the columns with '{(char)best[0].Delimiter}' and with '{(char)best[1].Delimiter}'. " +
             "Specify delimiter=comma, semicolon, tab or pipe (tsdb import: --delimiter).");
     }

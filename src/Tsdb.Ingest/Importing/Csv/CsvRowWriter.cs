@@ -57,12 +57,12 @@ internal sealed class CsvRowWriter(CsvTable table, CsvTimeReader times, Imported
             }
             else if (!CsvNumbers.IsMissing(cell))
             {
-                sink.Tally.SamplesRefused++;
+                sink.Tally.SamplesRejected++;
                 fault ??= $"\"{LineResults.Excerpt(cell)}\" in column {metric.Index + 1} {problem}";
             }
         }
 
-        return fault is not null ? Reject(fault) : hasValue ? ImportStatus.Taken : ImportStatus.Blank;
+        return fault is not null ? Reject(fault) : hasValue ? ImportStatus.Accepted : ImportStatus.Blank;
     }
 
     private string? ReadValue(ReadOnlySpan<byte> cell, out double value)
@@ -92,7 +92,7 @@ internal sealed class CsvRowWriter(CsvTable table, CsvTimeReader times, Imported
             return null;
         }
 
-        sink.Tally.SamplesRefused++;
+        sink.Tally.SamplesRejected++;
         return series.Reason(fault);
     }
 
@@ -145,6 +145,6 @@ internal sealed class CsvRowWriter(CsvTable table, CsvTimeReader times, Imported
     private ImportStatus Reject(string fault)
     {
         Fault = fault;
-        return ImportStatus.Refused;
+        return ImportStatus.Rejected;
     }
 }

@@ -127,7 +127,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
             }
         }
 
-        return TryTakeNumbers(line, length, out double value, out long timestampNs) ? Add(line[..length], handle, timestampNs, value) : ImportStatus.Refused;
+        return TryTakeNumbers(line, length, out double value, out long timestampNs) ? Add(line[..length], handle, timestampNs, value) : ImportStatus.Rejected;
     }
 
     // A series is created only for a sample that is kept.
@@ -141,7 +141,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
 
         if (!TryTakeNumbers(line, length, out double value, out long timestampNs))
         {
-            return ImportStatus.Refused;
+            return ImportStatus.Rejected;
         }
 
         SeriesFault fault = series.Resolve(text, out SeriesHandle handle);
@@ -162,10 +162,10 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
                 AddExemplar(text, exemplar.Value, exemplar.TimestampMs ?? Timestamps.ToMilliseconds(timestampNs));
             }
 
-            return ImportStatus.Taken;
+            return ImportStatus.Accepted;
         }
 
-        sink.Tally.SamplesRefused++;
+        sink.Tally.SamplesRejected++;
         return Reject(series.Reason(fault));
     }
 
@@ -319,6 +319,6 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
     private ImportStatus Reject(string fault)
     {
         Fault = fault;
-        return ImportStatus.Refused;
+        return ImportStatus.Rejected;
     }
 }

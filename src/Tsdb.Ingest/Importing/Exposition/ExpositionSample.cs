@@ -11,7 +11,7 @@ internal static class ExpositionSample
     public static bool IsOpenMetrics(TextSample sample)
     {
         ReadOnlySpan<byte> text = sample.Lines.TrimEnd(" \t\r\n"u8);
-        return text.EndsWith("\n# EOF"u8) || text.StartsWith("# UNIT "u8) || text.IndexOf("\n# UNIT "u8) >= 0 || (!sample.IsWhole && HasCreationTime(text));
+        return text.EndsWith("\n# EOF"u8) || text.StartsWith("# UNIT "u8) || text.IndexOf("\n# UNIT "u8) >= 0 || (!sample.IsComplete && HasCreationTime(text));
     }
 
     /// <summary>Returns true if the text is a single comment that has swallowed the lines meant to follow it.</summary>
@@ -24,7 +24,7 @@ internal static class ExpositionSample
         }
 
         ReadOnlySpan<byte> lastWord = text[(text.LastIndexOfAny((byte)' ', (byte)'\t', (byte)'}') + 1)..];
-        bool endsWithValue = !sample.HasLineFeed && (!sample.IsWhole || ExpositionText.TryReadNumber(lastWord, out _));
+        bool endsWithValue = !sample.HasLineFeed && (!sample.IsComplete || ExpositionText.TryReadNumber(lastWord, out _));
         return endsWithValue || text[1..].IndexOf("# TYPE "u8) >= 0 || text[1..].IndexOf("# EOF"u8) >= 0;
     }
 

@@ -245,14 +245,14 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
 
         if (known is not { } handle && !TryResolve(metric, out handle))
         {
-            sink.Tally.SamplesRefused += count;
-            return ImportStatus.Refused;
+            sink.Tally.SamplesRejected += count;
+            return ImportStatus.Rejected;
         }
 
         TimestampUnit unit = (_members & Members.Precision) != 0 ? _lineUnit : Unit;
         int rejected = kind == Members.Values ? AddValues(handle, unit) : AddHistograms(handle, unit, histograms);
-        sink.Tally.SamplesRefused += rejected;
-        return rejected == 0 ? ImportStatus.Taken : Reject($"{rejected} of {count} samples rejected: {Fault}");
+        sink.Tally.SamplesRejected += rejected;
+        return rejected == 0 ? ImportStatus.Accepted : Reject($"{rejected} of {count} samples rejected: {Fault}");
     }
 
     // Returns how many are rejected; Fault has the reason of the first.
@@ -340,6 +340,6 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
     private ImportStatus Reject(string fault)
     {
         Fault = fault;
-        return ImportStatus.Refused;
+        return ImportStatus.Rejected;
     }
 }

@@ -37,8 +37,8 @@ internal enum ImportStatus : byte
     Blank,
 
     /// <summary>The whole line was accepted.</summary>
-    Taken,
+    Accepted,
 
     /// <summary>The line, or some of its samples, was rejected.</summary>
-    Refused,
+    Rejected,
 }

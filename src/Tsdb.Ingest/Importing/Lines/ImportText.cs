@@ -18,7 +18,7 @@ internal sealed class ImportText : IAsyncDisposable
     private readonly PipeReader _body;
     private byte[] _sample = [];
     private int _sampleBytes;
-    private bool _isWhole;
+    private bool _isComplete;
     private bool _hasUtf8Bom;
 
     private ImportText(PipeReader body) => Reader = _body = body;
@@ -30,7 +30,7 @@ internal sealed class ImportText : IAsyncDisposable
     public Encoding? SourceEncoding { get; private set; }
 
     /// <summary>The start of the text; valid until this is disposed.</summary>
-    public TextSample Sample => new(_sample.AsSpan(0, _sampleBytes), _isWhole);
+    public TextSample Sample => new(_sample.AsSpan(0, _sampleBytes), _isComplete);
 
     /// <summary>Reads the sample.</summary>
     /// <param name="body">The bytes; not completed by this.</param>
@@ -95,7 +95,7 @@ internal sealed class ImportText : IAsyncDisposable
         _hasUtf8Bom = new SequenceReader<byte>(read.Buffer).IsNext(Encoding.UTF8.Preamble);
         ReadOnlySequence<byte> text = read.Buffer.Slice(_hasUtf8Bom ? Encoding.UTF8.Preamble.Length : 0);
         ReturnSample();
-        _isWhole = read.Buffer.Length <= sampleBytes;
+        _isComplete = read.Buffer.Length <= sampleBytes;
         _sampleBytes = (int)Math.Min(sampleBytes, text.Length);
         _sample = ArrayPool<byte>.Shared.Rent(_sampleBytes);
         text.Slice(0, _sampleBytes).CopyTo(_sample);

@@ -39,11 +39,11 @@ internal sealed class LineResults(SampleSink sink, int maxErrors)
     /// <param name="reason">Why it was rejected, if it was.</param>
     public void Add(ImportStatus status, long number, ReadOnlySpan<byte> line, string reason)
     {
-        if (status == ImportStatus.Taken)
+        if (status == ImportStatus.Accepted)
         {
             sink.Tally.LinesAccepted++;
         }
-        else if (status == ImportStatus.Refused)
+        else if (status == ImportStatus.Rejected)
         {
             Reject(number, line, reason);
         }
@@ -52,10 +52,10 @@ internal sealed class LineResults(SampleSink sink, int maxErrors)
     /// <summary>Records a rejected line.</summary>
     public void Reject(long number, ReadOnlySpan<byte> line, string reason)
     {
-        sink.Tally.LinesRefused++;
+        sink.Tally.LinesRejected++;
         if (_errors.Count < maxErrors)
         {
-            bool mayBeJoined = !_hasLineFeed && number == 1 && sink.Tally.SamplesRefused == 0
+            bool mayBeJoined = !_hasLineFeed && number == 1 && sink.Tally.SamplesRejected == 0
                 && !reason.Contains("curl -d", StringComparison.Ordinal);
             _errors.Add(new WriteError(number, Excerpt(line), mayBeJoined ? $"{reason}; if you sent multiple lines: {TextSample.MissingLineFeeds}" : reason));
         }

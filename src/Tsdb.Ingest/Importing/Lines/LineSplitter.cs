@@ -8,7 +8,7 @@ internal sealed class LineSplitter(int maxLineBytes)
 
     private byte[] _bytes = [];
     private int _count;
-    private bool _isTaken; // the buffered bytes were returned as a line
+    private bool _isConsumed; // the buffered bytes were returned as a line
 
     /// <summary>Whether the last line was truncated.</summary>
     public bool IsTruncated { get; private set; }
@@ -20,7 +20,7 @@ internal sealed class LineSplitter(int maxLineBytes)
     public void Clear()
     {
         _count = 0;
-        _isTaken = false;
+        _isConsumed = false;
         IsTruncated = false;
         ReserveMemory = null;
         if (_bytes.Length > KeptBytes)
@@ -57,7 +57,7 @@ internal sealed class LineSplitter(int maxLineBytes)
             line = _bytes.AsSpan(0, _count);
         }
 
-        _isTaken = true;
+        _isConsumed = true;
         return true;
     }
 
@@ -66,16 +66,16 @@ internal sealed class LineSplitter(int maxLineBytes)
     {
         DropReturnedLine();
         line = _bytes.AsSpan(0, _count);
-        _isTaken = true;
+        _isConsumed = true;
         return _count > 0;
     }
 
     private void DropReturnedLine()
     {
-        if (_isTaken)
+        if (_isConsumed)
         {
             _count = 0;
-            _isTaken = false;
+            _isConsumed = false;
             IsTruncated = false;
         }
     }

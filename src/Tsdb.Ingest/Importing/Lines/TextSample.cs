@@ -2,8 +2,8 @@ namespace Tsdb.Ingest.Importing.Lines;
 
 /// <summary>The start of a text.</summary>
 /// <param name="text">Its first bytes.</param>
-/// <param name="isWhole">Whether the sample is the entire text.</param>
-internal readonly ref struct TextSample(ReadOnlySpan<byte> text, bool isWhole)
+/// <param name="isComplete">Whether the sample is the entire text.</param>
+internal readonly ref struct TextSample(ReadOnlySpan<byte> text, bool isComplete)
 {
     /// <summary>The usual cause of a body that is a single line, and its remedy.</summary>
     public const string MissingLineFeeds = "curl -d removes the line feeds of a file; send it with --data-binary";
@@ -12,10 +12,10 @@ internal readonly ref struct TextSample(ReadOnlySpan<byte> text, bool isWhole)
     public ReadOnlySpan<byte> Text { get; } = text;
 
     /// <summary>Whether the sample is the entire text.</summary>
-    public bool IsWhole { get; } = isWhole;
+    public bool IsComplete { get; } = isComplete;
 
     /// <summary>The sample without its truncated last line, unless that is the only line.</summary>
-    public ReadOnlySpan<byte> Lines => IsWhole || !HasLineFeed ? Text : Text[..(Text.LastIndexOf((byte)'\n') + 1)];
+    public ReadOnlySpan<byte> Lines => IsComplete || !HasLineFeed ? Text : Text[..(Text.LastIndexOf((byte)'\n') + 1)];
 
     /// <summary>Whether a line ends within the sample.</summary>
     public bool HasLineFeed => Text.Contains((byte)'\n');

@@ -64,13 +64,13 @@ internal sealed class RegexAutomaton : ValueMatcher
 
             // Track the previous byte only for programs with assertions, to reduce the state count. Here WordBoundary means "was a word character".
             RegexCondition before = (next == '\n' ? RegexCondition.BeginLine : 0) | (isWord ? RegexCondition.WordBoundary : 0);
-            AutomatonState made = StateOf([.. reached], _program.HasAssertions && reached.Count > 0 ? before : RegexCondition.None);
-            if (made.IsCached)
+            AutomatonState created = StateOf([.. reached], _program.HasAssertions && reached.Count > 0 ? before : RegexCondition.None);
+            if (created.IsCached)
             {
-                state.Next[_classes.Of(next)] = made;
+                state.Next[_classes.Of(next)] = created;
             }
 
-            return made;
+            return created;
         }
     }
 

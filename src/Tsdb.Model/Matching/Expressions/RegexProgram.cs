@@ -75,7 +75,7 @@ internal sealed class RegexProgram
         return repetition.Min > 0 ? body : repetition.Part.MatchesEmpty ? Choose(repetition, body, next) : again;
     }
 
-    private int Choose(RegexRepetition repetition, int turn, int end) => repetition.IsLazy ? Fork(end, turn) : Fork(turn, end);
+    private int Choose(RegexRepetition repetition, int iteration, int end) => repetition.IsLazy ? Fork(end, iteration) : Fork(iteration, end);
 
     private int Mark(int number, int next) => Add(new RegexInstruction(Kinds.Mark, next, number));
 
@@ -91,9 +91,9 @@ internal sealed class RegexProgram
         foreach (Utf8Sequence sequence in sequences)
         {
             int following = next;
-            for (int place = sequence.Length - 1; place >= 0; place--)
+            for (int byteIndex = sequence.Length - 1; byteIndex >= 0; byteIndex--)
             {
-                following = Add(new RegexInstruction(Kinds.Byte, following, Low: sequence.LowAt(place), High: sequence.HighAt(place)));
+                following = Add(new RegexInstruction(Kinds.Byte, following, Low: sequence.LowAt(byteIndex), High: sequence.HighAt(byteIndex)));
             }
 
             start = Fork(following, start);

@@ -34,9 +34,9 @@ internal sealed class RegexReader(string text)
     /// <summary>Consumes the given text if it is next in the input.</summary>
     public bool TryRead(string expected)
     {
-        bool comes = Rest.StartsWith(expected, StringComparison.Ordinal);
-        Position += comes ? expected.Length : 0;
-        return comes;
+        bool isNext = Rest.StartsWith(expected, StringComparison.Ordinal);
+        Position += isNext ? expected.Length : 0;
+        return isNext;
     }
 
     /// <summary>Reads up to a terminator and consumes it. Returns null if the terminator is missing.</summary>

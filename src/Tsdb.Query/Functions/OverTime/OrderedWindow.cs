@@ -92,7 +92,7 @@ internal sealed class OrderedWindow
     {
         if (Quantiles.IsOutOfRange(q))
         {
-            return Quantiles.Beyond(q);
+            return Quantiles.OutOfRangeResult(q);
         }
 
         (int lower, double weight) = Quantiles.RankOf(q, Count);

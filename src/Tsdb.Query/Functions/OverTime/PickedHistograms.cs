@@ -8,8 +8,8 @@ namespace Tsdb.Query.Functions.OverTime;
 /// <c>first_over_time</c>, <c>last_over_time</c> and their timestamp variants: the first or last sample of a window, whether float or histogram.
 /// </summary>
 /// <param name="isLast">True for the last sample.</param>
-/// <param name="givesTime">True to return the timestamp in seconds.</param>
-internal sealed class PickedHistograms(bool isLast, bool givesTime) : HistogramWindowFunction
+/// <param name="returnsTime">True to return the timestamp in seconds.</param>
+internal sealed class PickedHistograms(bool isLast, bool returnsTime) : HistogramWindowFunction
 {
     /// <inheritdoc/>
     protected override void Evaluate(RangeSeries series, WindowGrid windows, in HistogramWindow window, SeriesColumn output)
@@ -20,7 +20,7 @@ internal sealed class PickedHistograms(bool isLast, bool givesTime) : HistogramW
         }
 
         int picked = isLast ? window.Last : window.First;
-        if (givesTime)
+        if (returnsTime)
         {
             output.Set(window.Step, SampleTime.ToSeconds(series.Histograms.TimestampsNs[picked]));
         }

@@ -43,7 +43,7 @@ internal static class PickingFunctions
             ExpectsCounters = false,
             Rollup = RollupFunctions.First,
             Kernel = static _ => new WindowFunction<FirstOverTimeKernel>(),
-            Histograms = static _ => new PickedHistograms(isLast: false, givesTime: false),
+            Histograms = static _ => new PickedHistograms(isLast: false, returnsTime: false),
         },
         new SeriesFunction
         {
@@ -56,7 +56,7 @@ internal static class PickingFunctions
             ExpectsCounters = false,
             Rollup = RollupFunctions.Last,
             Kernel = static _ => new WindowFunction<LastOverTimeKernel>(),
-            Histograms = static _ => new PickedHistograms(isLast: true, givesTime: false),
+            Histograms = static _ => new PickedHistograms(isLast: true, returnsTime: false),
         },
         new SeriesFunction
         {
@@ -70,7 +70,7 @@ internal static class PickingFunctions
             ExpectsCounters = false,
             Rollup = RollupFunctions.Last,
             Kernel = static _ => new WindowFunction<LastOverTimeKernel>(),
-            Histograms = static _ => new PickedHistograms(isLast: true, givesTime: false),
+            Histograms = static _ => new PickedHistograms(isLast: true, returnsTime: false),
         },
         new SeriesFunction
         {
@@ -107,7 +107,7 @@ internal static class PickingFunctions
             ExpectsCounters = false,
             Rollup = RollupFunctions.TimeOfFirst,
             Kernel = static _ => new WindowFunction<TimestampOfFirstKernel>(),
-            Histograms = static _ => new PickedHistograms(isLast: false, givesTime: true),
+            Histograms = static _ => new PickedHistograms(isLast: false, returnsTime: true),
         },
         new SeriesFunction
         {
@@ -120,7 +120,7 @@ internal static class PickingFunctions
             ExpectsCounters = false,
             Rollup = RollupFunctions.TimeOfLast,
             Kernel = static _ => new WindowFunction<TimestampOfLastKernel>(),
-            Histograms = static _ => new PickedHistograms(isLast: true, givesTime: true),
+            Histograms = static _ => new PickedHistograms(isLast: true, returnsTime: true),
         },
     ];
 }

@@ -46,7 +46,7 @@ internal sealed class CounterResets
     {
         ReadOnlySpan<double> values = samples.Values;
         QueryBudget budget = series.Budget;
-        IsEmpty = samples.StartTimestampsNs.IsEmpty && !HasFalls(values);
+        IsEmpty = samples.StartTimestampsNs.IsEmpty && !HasDecreases(values);
         if (IsEmpty)
         {
             return;
@@ -112,7 +112,7 @@ internal sealed class CounterResets
     /// <remarks>The difference of two results is the increase between them. Replaces <see cref="Find"/>.</remarks>
     public ReadOnlySpan<double> TotalsOf(ReadOnlySpan<double> integers, QueryBudget budget)
     {
-        if (!HasFalls(integers))
+        if (!HasDecreases(integers))
         {
             return integers;
         }
@@ -187,7 +187,7 @@ internal sealed class CounterResets
     }
 
     // Branchless: every index is written, and is overwritten by the next unless it is a reset.
-    private static int FindFalls(ReadOnlySpan<double> values, Span<int> resets, Span<int> counts)
+    private static int FindDecreases(ReadOnlySpan<double> values, Span<int> resets, Span<int> counts)
     {
         int count = 0;
         counts[0] = 0;
@@ -205,7 +205,7 @@ internal sealed class CounterResets
     {
         if (samples.StartTimestampsNs.IsEmpty)
         {
-            return FindFalls(samples.Values, resets, counts);
+            return FindDecreases(samples.Values, resets, counts);
         }
 
         int count = 0;
@@ -240,17 +240,17 @@ internal sealed class CounterResets
         for (; i <= values.Length - Vector<double>.Count; i += Vector<double>.Count)
         {
             var before = new Vector<double>(values[(i - 1)..]);
-            Vector<long> falls = Vector.LessThan(new Vector<double>(values[i..]), before);
-            counts -= falls; // each is -1
-            Vector.ConditionalSelect(falls, before, nothing).CopyTo(lost[i..]);
+            Vector<long> decreases = Vector.LessThan(new Vector<double>(values[i..]), before);
+            counts -= decreases; // each is -1
+            Vector.ConditionalSelect(decreases, before, nothing).CopyTo(lost[i..]);
         }
 
         long count = Vector.Sum(counts);
         for (; i < values.Length; i++)
         {
-            bool falls = values[i] < values[i - 1];
-            lost[i] = falls ? values[i - 1] : -0.0;
-            count += falls ? 1 : 0;
+            bool decreases = values[i] < values[i - 1];
+            lost[i] = decreases ? values[i - 1] : -0.0;
+            count += decreases ? 1 : 0;
         }
 
         return count;
@@ -274,7 +274,7 @@ internal sealed class CounterResets
         }
     }
 
-    private static bool HasFalls(ReadOnlySpan<double> values)
+    private static bool HasDecreases(ReadOnlySpan<double> values)
     {
         int i = 1;
         for (; i <= values.Length - Vector<double>.Count; i += Vector<double>.Count)

@@ -16,15 +16,15 @@ internal sealed class LossBlocks
     {
         Span<Losses> before = _before.Of((values.Length / Length) + 1, budget);
         Losses sum = default;
-        long falls = 0;
+        long decreases = 0;
         for (int i = 0; i < before.Length; i++)
         {
             before[i] = sum;
             int first = i * Length;
-            sum.Add(Between(values, first, Math.Min(first + Length, values.Length - 1), ref falls));
+            sum.Add(Between(values, first, Math.Min(first + Length, values.Length - 1), ref decreases));
         }
 
-        return falls;
+        return decreases;
     }
 
     /// <summary>The losses between two samples.</summary>
@@ -32,20 +32,20 @@ internal sealed class LossBlocks
     {
         int from = (first + Length - 1) / Length;
         int to = last / Length;
-        long falls = 0;
+        long decreases = 0;
         if (from >= to)
         {
-            return Between(values, first, last, ref falls);
+            return Between(values, first, last, ref decreases);
         }
 
         Losses sum = _before.Items[to];
         sum.Subtract(_before.Items[from]);
-        sum.Add(Between(values, first, from * Length, ref falls));
-        sum.Add(Between(values, to * Length, last, ref falls));
+        sum.Add(Between(values, first, from * Length, ref decreases));
+        sum.Add(Between(values, to * Length, last, ref decreases));
         return sum;
     }
 
-    private static Losses Between(ReadOnlySpan<double> values, int first, int last, ref long falls)
+    private static Losses Between(ReadOnlySpan<double> values, int first, int last, ref long decreases)
     {
         if (first >= last)
         {
@@ -61,23 +61,23 @@ internal sealed class LossBlocks
         for (; i <= earlier.Length - Vector<double>.Count; i += Vector<double>.Count)
         {
             var before = new Vector<double>(earlier[i..]);
-            Vector<long> isFall = Vector.LessThan(new Vector<double>(later[i..]), before);
-            Vector<double> lost = Vector.ConditionalSelect(isFall, before, Vector<double>.Zero);
+            Vector<long> isDecrease = Vector.LessThan(new Vector<double>(later[i..]), before);
+            Vector<double> lost = Vector.ConditionalSelect(isDecrease, before, Vector<double>.Zero);
             sums += lost;
             sizes += Vector.Abs(lost);
-            counts -= isFall; // each is -1
+            counts -= isDecrease; // each is -1
         }
 
         double sum = Vector.Sum(sums);
         double size = Vector.Sum(sizes);
-        falls += Vector.Sum(counts);
+        decreases += Vector.Sum(counts);
         for (; i < earlier.Length; i++)
         {
             if (later[i] < earlier[i])
             {
                 sum += earlier[i];
                 size += Math.Abs(earlier[i]);
-                falls++;
+                decreases++;
             }
         }
 

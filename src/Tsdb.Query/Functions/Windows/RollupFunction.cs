@@ -10,5 +10,5 @@ namespace Tsdb.Query.Functions.Windows;
 internal sealed record RollupFunction(RollupColumns Columns, Func<RollupEvaluator> Create, bool UsesStartTimestamps)
 {
     /// <summary>The rollup requirements for a window grid.</summary>
-    public RollupWish WishFor(WindowGrid windows) => new(windows.EdgeNs, Columns);
+    public RollupWish RequirementsFor(WindowGrid windows) => new(windows.EdgeNs, Columns);
 }

@@ -58,7 +58,7 @@ internal sealed class RollupOperator : VectorOperator
     {
         if (!_isOpen)
         {
-            _cursor = _source.Select(_selection, _function.WishFor(_windows), Context.CancellationToken);
+            _cursor = _source.Select(_selection, _function.RequirementsFor(_windows), Context.CancellationToken);
             _edges = _cursor is null ? null : new WindowEdges(Context.Budget, _windows);
             _isOpen = true;
         }

@@ -43,8 +43,8 @@ internal readonly ref struct SampleWindow
     /// <summary>Returns true if the counter was reset between sample <paramref name="index"/> and the previous sample.</summary>
     public bool IsReset(int index)
     {
-        bool falls = Values[index] < Values[index - 1];
-        return StartTimestampsNs.IsEmpty ? falls : falls || StartTimestamps.IsReset(
+        bool isDecrease = Values[index] < Values[index - 1];
+        return StartTimestampsNs.IsEmpty ? isDecrease : isDecrease || StartTimestamps.IsReset(
             StartTimestampsNs[index - 1], TimestampsNs[index - 1], StartTimestampsNs[index], TimestampsNs[index]);
     }
 }

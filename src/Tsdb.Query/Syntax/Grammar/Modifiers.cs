@@ -48,8 +48,8 @@ internal static class Modifiers
     /// <summary><c>@ 1609746000</c>, <c>@ start()</c> or <c>@ end()</c>.</summary>
     public static readonly Parser<Func<Expression, Expression>> At = (
         from sign in Terminals.Token(TokenKind.At)
-        from place in AtArgument.Rule
-        select (Func<Expression, Expression>)(operand => Selection.WithAt(operand, sign, place))).Named("@ modifier", TokenKind.At);
+        from argument in AtArgument.Rule
+        select (Func<Expression, Expression>)(operand => Selection.WithAt(operand, sign, argument))).Named("@ modifier", TokenKind.At);
 
     /// <summary><c>anchored</c> or <c>smoothed</c>.</summary>
     public static readonly Parser<Func<Expression, Expression>> Edges = (

@@ -40,15 +40,15 @@ internal static class Selection
     }
 
     /// <summary>A selector or subquery pinned to a point in time.</summary>
-    public static Expression WithAt(Expression operand, Token sign, AtArgument place)
+    public static Expression WithAt(Expression operand, Token sign, AtArgument argument)
     {
-        if (!(Math.Abs(place.Seconds) < long.MaxValue))
-            throw Fault(operand, sign, $"timestamp out of bounds for @ modifier: {FixedPoint(place.Seconds)}");
+        if (!(Math.Abs(argument.Seconds) < long.MaxValue))
+            throw Fault(operand, sign, $"timestamp out of bounds for @ modifier: {FixedPoint(argument.Seconds)}");
         bool isSet = operand is VectorSelector { At: not null } or MatrixSelector { Selector.At: not null } or Subquery { At: not null };
         if (isSet)
             throw Fault(operand, sign, "@ <timestamp> may not be set multiple times");
-        var at = new AtModifier(place.Point, (long)Math.Round(place.Seconds * 1000, MidpointRounding.AwayFromZero));
-        TextSpan span = operand.Span with { End = place.End };
+        var at = new AtModifier(argument.Point, (long)Math.Round(argument.Seconds * 1000, MidpointRounding.AwayFromZero));
+        TextSpan span = operand.Span with { End = argument.End };
         return operand switch
         {
             VectorSelector vector => vector with { Span = span, At = at },

@@ -37,7 +37,7 @@ internal sealed class Lexer
     public static List<Token> Scan(string text, SyntaxLimits limits, out string? error)
     {
         if (text.Length > limits.MaxLength)
-            throw new QuerySyntaxException(text, default, Beyond($"the query has {text.Length} characters", limits.MaxLength, nameof(SyntaxLimits.MaxLength)));
+            throw new QuerySyntaxException(text, default, LimitMessage($"the query has {text.Length} characters", limits.MaxLength, nameof(SyntaxLimits.MaxLength)));
         var lexer = new Lexer(text, limits);
         while (lexer.ScanOne())
         {
@@ -223,7 +223,7 @@ internal sealed class Lexer
         if (open > _limits.MaxNesting)
         {
             var span = new TextSpan(_position, _position + 1);
-            throw new QuerySyntaxException(_text, span, Beyond("brackets are nested too deeply", _limits.MaxNesting, nameof(SyntaxLimits.MaxNesting)));
+            throw new QuerySyntaxException(_text, span, LimitMessage("brackets are nested too deeply", _limits.MaxNesting, nameof(SyntaxLimits.MaxNesting)));
         }
 
         return Emit(bracket, 1);
@@ -234,7 +234,7 @@ internal sealed class Lexer
         _position = _start + length;
         var token = new Token(kind, _text, _start, _position);
         if (!_inBraces && TokenKinds.IncreasesDepth(kind) && ++_operators > _limits.MaxOperators)
-            throw token.Error(Beyond("the query has too many operators and ranges", _limits.MaxOperators, nameof(SyntaxLimits.MaxOperators)));
+            throw token.Error(LimitMessage("the query has too many operators and ranges", _limits.MaxOperators, nameof(SyntaxLimits.MaxOperators)));
         _tokens.Add(token);
         return true;
     }
@@ -276,7 +276,7 @@ internal sealed class Lexer
 
     private char Peek(int distance) => _position + distance < _text.Length ? _text[_position + distance] : '\0';
 
-    private static string Beyond(string what, int limit, string setting) => $"{what}, more than the limit of {limit} (setting {setting})";
+    private static string LimitMessage(string what, int limit, string setting) => $"{what}, more than the limit of {limit} (setting {setting})";
 
     private static bool IsWordCharacter(char c) => c == '_' || char.IsAsciiLetterOrDigit(c);
 }
