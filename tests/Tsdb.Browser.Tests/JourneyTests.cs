@@ -151,7 +151,7 @@ public sealed class JourneyTests : WebPageTest
         await Editor.PressAsync("Enter");
         await Expect(Button("Stop")).ToBeVisibleAsync();
         await Editor.PressAsync("Escape");
-        Assert.That(await aborted.Task.WaitAsync(Eventually.Patience), Is.EqualTo("net::ERR_ABORTED"));
+        Assert.That(await aborted.Task.WaitAsync(Eventually.MaxWait), Is.EqualTo("net::ERR_ABORTED"));
         await Expect(Status).ToContainTextAsync(new Regex(@"^1?\d series.*Stopped"));
         await UntilAsync("isPainted('--series-0')");
         await Link("Activity").ClickAsync();

@@ -168,7 +168,7 @@ public sealed class TenantTests
                 _time.Advance(TimeSpan.FromSeconds(10));
                 return Task.FromResult(_db.Statistics.BlockBytes < before * 0.7);
             },
-            Eventually.Patience,
+            Eventually.MaxWait,
             () => "the space is not reclaimed");
         Assert.That(Value(_db.ForTenant(Second), "count_over_time(up[9d])"), Is.EqualTo(4 * 1440));
     }

@@ -28,7 +28,7 @@ internal sealed class BallastWriter
     }
 
     /// <summary>Writes until the server responds with a 503 that contains <paramref name="reason"/> and has a Retry-After header.</summary>
-    public async Task WriteUntilRefusedAsync(ServerProcess server, string reason)
+    public async Task WriteUntilRejectedAsync(ServerProcess server, string reason)
     {
         for (int i = 0; i < 1000; i++)
         {

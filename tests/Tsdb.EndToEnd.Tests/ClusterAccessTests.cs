@@ -16,78 +16,78 @@ public sealed class ClusterAccessTests
     private const string Metrics = "# HELP sold pieces\nsold 1\n";
 
     [Test]
-    public async Task Cluster_WhatOneServerHasAnswered_HoldsAtAll()
+    public async Task Cluster_AcknowledgedTokenOrTenantChange_AppliesOnAllNodes()
     {
-        await using var bed = new ClusterBed();
-        ServerProcess first = await bed.StartAsync(1);
-        string boss = await CreateAsync(first, null, "name=boss&allow=read,write,admin");
-        first.Client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", boss); // needed to create a join token
-        ServerProcess second = await bed.StartAsync(2);
+        await using var cluster = new ClusterHarness();
+        ServerProcess first = await cluster.StartAsync(1);
+        string adminToken = await CreateAsync(first, null, "name=boss&allow=read,write,admin");
+        first.Client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", adminToken); // needed to create a join token
+        ServerProcess second = await cluster.StartAsync(2);
         ServerProcess[] both = [first, second];
         Assert.That((await SendAsync(second, null, Names)).Status, Is.EqualTo(401), "authentication is required immediately after joining");
 
-        string[] secrets = await Task.WhenAll(Enumerable.Range(0, 8).Select(i => CreateAsync(both[i % 2], boss, $"name=t{i}&allow=read,write&tenant=t{i}")));
+        string[] secrets = await Task.WhenAll(Enumerable.Range(0, 8).Select(i => CreateAsync(both[i % 2], adminToken, $"name=t{i}&allow=read,write&tenant=t{i}")));
         Assert.That(await StatusesAsync(both, secrets), Has.All.EqualTo(200), "no concurrent change is lost");
-        await SendAsync(second, boss, $"DELETE {Tokens}?name=t7");
+        await SendAsync(second, adminToken, $"DELETE {Tokens}?name=t7");
         Assert.That(await StatusesAsync(both, secrets[7]), Has.All.EqualTo(401));
 
-        Assert.That((await SendAsync(second, boss, Import, Metrics, tenant: "t0")).Status, Is.EqualTo(204));
-        await FindsAsync(second, secrets[0], "GET /api/v1/metadata", "pieces");
-        await FindsAsync(second, secrets[0], Names, "sold");
-        Assert.That((await SendAsync(second, secrets[1], Names)).Text + (await SendAsync(first, boss, Names)).Text, Does.Not.Contain("sold"));
+        Assert.That((await SendAsync(second, adminToken, Import, Metrics, tenant: "t0")).Status, Is.EqualTo(204));
+        await WaitForTextAsync(second, secrets[0], "GET /api/v1/metadata", "pieces");
+        await WaitForTextAsync(second, secrets[0], Names, "sold");
+        Assert.That((await SendAsync(second, secrets[1], Names)).Text + (await SendAsync(first, adminToken, Names)).Text, Does.Not.Contain("sold"));
         Assert.That((await SendAsync(second, secrets[0], "GET /api/v1/status/tenant")).Text, Does.Not.Contain("\"samples\":0").And.Contain("samples"));
 
-        Assert.That((await SendAsync(second, boss, $"DELETE {Tenants}?name=t0")).Status, Is.EqualTo(204));
+        Assert.That((await SendAsync(second, adminToken, $"DELETE {Tenants}?name=t0")).Status, Is.EqualTo(204));
         Assert.That(await StatusesAsync(both, secrets[0]), Has.All.EqualTo(401));
-        string later = await CreateAsync(first, boss, "name=later&allow=read&tenant=t0");
-        await FindsAsync(second, later, Names, "[]");
-        await FindsAsync(second, later, "GET /api/v1/metadata", "{}");
+        string later = await CreateAsync(first, adminToken, "name=later&allow=read&tenant=t0");
+        await WaitForTextAsync(second, later, Names, "[]");
+        await WaitForTextAsync(second, later, "GET /api/v1/metadata", "{}");
     }
 
     [Test]
-    public async Task Standby_AfterItTookOver_ServesTheSameTokensAndTenants()
+    public async Task Standby_AfterPromotion_ServesSameTokensAndTenants()
     {
-        using var folder = new TemporaryDirectory();
+        using var directory = new TemporaryDirectory();
         string address = $"127.0.0.1:{PeerProcess.FreePort()}";
-        await using ServerProcess first = await ServerProcess.StartAsync(folder["1"], "--cluster-listen", address);
-        string boss = await CreateAsync(first, null, "name=boss&allow=read,write,admin");
-        string token = Member(await SendAsync(first, boss, "POST /api/v1/admin/cluster/token"), "token");
+        await using ServerProcess first = await ServerProcess.StartAsync(directory["1"], "--cluster-listen", address);
+        string adminToken = await CreateAsync(first, null, "name=boss&allow=read,write,admin");
+        string token = DataMember(await SendAsync(first, adminToken, "POST /api/v1/admin/cluster/token"), "token");
         await using ServerProcess standby = await ServerProcess.StartAsync(
-            folder["2"], "--cluster-listen", "127.0.0.1:0", "--follow", address, "--cluster-token", token);
-        string shop = await CreateAsync(first, boss, "name=shop&allow=read,write&tenant=shop");
+            directory["2"], "--cluster-listen", "127.0.0.1:0", "--follow", address, "--cluster-token", token);
+        string shop = await CreateAsync(first, adminToken, "name=shop&allow=read,write&tenant=shop");
         await SendAsync(first, shop, Import, Metrics);
-        await FindsAsync(standby, shop, Names, "sold");
+        await WaitForTextAsync(standby, shop, Names, "sold");
 
         await first.KillAsync();
-        await SendAsync(standby, boss, "POST /api/v1/admin/cluster/promote");
+        await SendAsync(standby, adminToken, "POST /api/v1/admin/cluster/promote");
 
         Assert.That((await SendAsync(standby, shop, Import, Metrics)).Status, Is.EqualTo(204));
         Assert.That((await SendAsync(standby, null, Names)).Status, Is.EqualTo(401));
-        Assert.That((await SendAsync(standby, boss, Names)).Text, Does.Not.Contain("sold"));
+        Assert.That((await SendAsync(standby, adminToken, Names)).Text, Does.Not.Contain("sold"));
     }
 
-    private static Task FindsAsync(ServerProcess server, string secret, string request, string text) => Eventually.HoldsAsync(
+    private static Task WaitForTextAsync(ServerProcess server, string secret, string request, string text) => Eventually.HoldsAsync(
         async () => (await SendAsync(server, secret, request)).Text.Contains(text, StringComparison.Ordinal),
-        Eventually.Patience,
+        Eventually.MaxWait,
         () => $"{request} does not return {text}: {server.Output}");
 
     private static async Task<IEnumerable<int>> StatusesAsync(ServerProcess[] servers, params string[] secrets) =>
-        (await Task.WhenAll(from server in servers from secret in secrets select SendAsync(server, secret, Names))).Select(answer => answer.Status);
+        (await Task.WhenAll(from server in servers from secret in secrets select SendAsync(server, secret, Names))).Select(result => result.Status);
 
     private static async Task<string> CreateAsync(ServerProcess server, string? admin, string parameters) =>
-        Member(await SendAsync(server, admin, $"POST {Tokens}?{parameters}"), "secret");
+        DataMember(await SendAsync(server, admin, $"POST {Tokens}?{parameters}"), "secret");
 
-    private static string Member((int Status, string Text) answer, string name)
+    private static string DataMember((int Status, string Text) result, string name)
     {
-        Assert.That(answer.Status, Is.EqualTo(200), answer.Text);
-        return JsonElement.Parse(answer.Text).GetProperty("data").GetProperty(name).GetString()!;
+        Assert.That(result.Status, Is.EqualTo(200), result.Text);
+        return JsonElement.Parse(result.Text).GetProperty("data").GetProperty(name).GetString()!;
     }
 
     // Retries after a 503, as clients do.
     private static async Task<(int Status, string Text)> SendAsync(
         ServerProcess server, string? secret, string request, string? body = null, string? tenant = null)
     {
-        (int Status, string Text) answer = (0, "");
+        (int Status, string Text) result = (0, "");
         await Eventually.HoldsAsync(
             async () =>
             {
@@ -96,11 +96,11 @@ public sealed class ClusterAccessTests
                 message.Headers.Authorization = secret is null ? null : new AuthenticationHeaderValue("Bearer", secret);
                 message.Headers.Add("X-Scope-OrgID", tenant is null ? [] : [tenant]);
                 using HttpResponseMessage response = await server.Client.SendAsync(message);
-                answer = ((int)response.StatusCode, await response.Content.ReadAsStringAsync());
-                return answer.Status != 503;
+                result = ((int)response.StatusCode, await response.Content.ReadAsStringAsync());
+                return result.Status != 503;
             },
-            Eventually.Patience,
-            () => answer.Text);
-        return answer;
+            Eventually.MaxWait,
+            () => result.Text);
+        return result;
     }
 }

@@ -10,17 +10,17 @@ namespace Tsdb.EndToEnd.Tests;
 /// Clients of a cluster, one per server, that write and delete until canceled. A failed request is retried on the next server. Every other batch is sent to two
 /// servers concurrently, like a retry after a lost response.
 /// </summary>
-/// <param name="bed">The cluster.</param>
+/// <param name="cluster">The cluster.</param>
 /// <param name="ledger">Records what was acknowledged.</param>
-internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
+internal sealed class ClusterClients(ClusterHarness cluster, ClusterLedger ledger)
 {
     private const int ServerCount = 3;
     private const string WritePath = "/write?precision=ms";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RequestDelay = TimeSpan.FromMilliseconds(20);
 
-    private readonly int[] _troubles = new int[ServerCount + 1]; // by server: odd while a fault affects it
+    private readonly int[] _faultEpochs = new int[ServerCount + 1]; // by server: odd while a fault affects it
     private readonly ConcurrentQueue<string> _errors = [];
     private readonly Lock _gate = new(); // guards _longest, _longestPause and _lastAccepted
     private TimeSpan _longest;
@@ -32,24 +32,24 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
     public IReadOnlyCollection<string> Errors => _errors;
 
     /// <summary>Marks servers as affected by a fault, so that their errors and response times are ignored, and resets the time measurements.</summary>
-    public void BeginTrouble(IEnumerable<int> servers)
+    public void BeginFault(IEnumerable<int> servers)
     {
         lock (_gate)
         {
             _longest = _longestPause = default;
         }
 
-        ChangeTrouble(servers);
+        ToggleAffected(servers);
     }
 
-    /// <summary>Like <see cref="BeginTrouble"/>, but does not reset the time measurements.</summary>
-    public void Excuse(IEnumerable<int> servers) => ChangeTrouble(servers);
+    /// <summary>Like <see cref="BeginFault"/>, but does not reset the time measurements.</summary>
+    public void MarkAffected(IEnumerable<int> servers) => ToggleAffected(servers);
 
     /// <summary>Marks servers as no longer affected.</summary>
-    public void EndTrouble(IEnumerable<int> servers) => ChangeTrouble(servers);
+    public void EndFault(IEnumerable<int> servers) => ToggleAffected(servers);
 
     /// <summary>The longest response time of an unaffected server since the last fault started.</summary>
-    public TimeSpan Longest
+    public TimeSpan LongestResponse
     {
         get
         {
@@ -77,7 +77,7 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
     {
         int count = ledger.SampleCount + (2 * ServerCount);
         return Eventually.HoldsAsync(
-            () => Task.FromResult(ledger.SampleCount >= count), TimeSpan.FromMinutes(2), () => $"Writes did not resume.\n{bed.Describe()}");
+            () => Task.FromResult(ledger.SampleCount >= count), TimeSpan.FromMinutes(2), () => $"Writes did not resume.\n{cluster.Describe()}");
     }
 
     /// <summary>Writes and deletes until canceled; completes when the requests in flight have finished.</summary>
@@ -92,7 +92,7 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
             string line = ClusterLedger.Sample(number);
             await Task.WhenAll(SendAsync(server, WritePath, line), number % 2 == 0 ? SendAsync(Next(server), WritePath, line) : Task.CompletedTask);
             ledger.AddSample(number);
-            await Task.Delay(Pause, CancellationToken.None);
+            await Task.Delay(RequestDelay, CancellationToken.None);
         }
     }
 
@@ -112,7 +112,7 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
                 }
             }
 
-            await Task.Delay(10 * Pause, CancellationToken.None);
+            await Task.Delay(10 * RequestDelay, CancellationToken.None);
         }
     }
 
@@ -123,13 +123,13 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
         while (!await TrySendAsync(server, path, body))
         {
             server = Next(server);
-            await Task.Delay(Pause, CancellationToken.None);
+            await Task.Delay(RequestDelay, CancellationToken.None);
         }
     }
 
     private async Task<bool> TrySendAsync(int server, string path, string body)
     {
-        int troubles = Volatile.Read(ref _troubles[server]);
+        int epoch = Volatile.Read(ref _faultEpochs[server]);
         long start = Stopwatch.GetTimestamp();
         string error = await PostAsync(server, path, body);
         if (error.Length == 0)
@@ -142,7 +142,7 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
             }
         }
 
-        if (troubles % 2 == 0 && troubles == Volatile.Read(ref _troubles[server]))
+        if (epoch % 2 == 0 && epoch == Volatile.Read(ref _faultEpochs[server]))
         {
             TimeSpan time = Stopwatch.GetElapsedTime(start);
             lock (_gate)
@@ -165,15 +165,15 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
     {
         try
         {
-            if (!bed.Servers.TryGetValue(number, out ServerProcess? server))
+            if (!cluster.Servers.TryGetValue(number, out ServerProcess? server))
             {
                 return "The server is not running.";
             }
 
-            using var patience = new CancellationTokenSource(Patience);
+            using var timeout = new CancellationTokenSource(RequestTimeout);
             using var content = new StringContent(body);
-            using HttpResponseMessage response = await server.Client.PostAsync(path, content, patience.Token);
-            return response.StatusCode == HttpStatusCode.NoContent ? "" : $"{response.StatusCode} {await response.Content.ReadAsStringAsync(patience.Token)}";
+            using HttpResponseMessage response = await server.Client.PostAsync(path, content, timeout.Token);
+            return response.StatusCode == HttpStatusCode.NoContent ? "" : $"{response.StatusCode} {await response.Content.ReadAsStringAsync(timeout.Token)}";
         }
         catch (Exception error) when (error is HttpRequestException or InvalidOperationException or OperationCanceledException)
         {
@@ -181,11 +181,11 @@ internal sealed class ClusterClients(ClusterBed bed, ClusterLedger ledger)
         }
     }
 
-    private void ChangeTrouble(IEnumerable<int> servers)
+    private void ToggleAffected(IEnumerable<int> servers)
     {
         foreach (int server in servers)
         {
-            Interlocked.Increment(ref _troubles[server]);
+            Interlocked.Increment(ref _faultEpochs[server]);
         }
     }
 }

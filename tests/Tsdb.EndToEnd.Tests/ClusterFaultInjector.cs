@@ -3,7 +3,7 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.EndToEnd.Tests;
 
 /// <summary>Injects a fault into a 3-node cluster, and then clears it. If a quorum remains, the fault lasts until writes have resumed.</summary>
-internal sealed class ClusterFaultInjector(ClusterBed bed, PrivateNetwork? network, ClusterClients clients, ColdBlock cold, Random random)
+internal sealed class ClusterFaultInjector(ClusterHarness cluster, PrivateNetwork? network, ClusterClients clients, ColdBlock cold, Random random)
 {
     /// <summary>The unused server number whose address is given to a clone.</summary>
     public const int CloneNumber = 4;
@@ -34,9 +34,9 @@ internal sealed class ClusterFaultInjector(ClusterBed bed, PrivateNetwork? netwo
 
     private async Task PauseAsync(int server)
     {
-        await bed.SignalAsync("STOP", server);
+        await cluster.SignalAsync("STOP", server);
         await HoldAsync();
-        await bed.SignalAsync("CONT", server);
+        await cluster.SignalAsync("CONT", server);
     }
 
     private async Task PartitionAsync(ClusterFault fault, int server)
@@ -64,25 +64,25 @@ internal sealed class ClusterFaultInjector(ClusterBed bed, PrivateNetwork? netwo
 
     private async Task DegradeNetworkAsync(params string[] netem)
     {
-        network!.SetWeather(netem);
+        network!.SetNetem(netem);
         await Task.Delay(TimeSpan.FromSeconds(2));
-        network.SetWeather();
+        network.SetNetem();
     }
 
     private async Task FillDisksAsync(ClusterIncident incident)
     {
-        Array.ForEach(incident.Victims, victim => bed.Disks[victim].Fill());
-        using var noticed = new CancellationTokenSource();
-        Task writing = WriteBallastAsync(bed.Servers[All.Except(incident.Victims).First()], noticed.Token);
-        await WaitUntilNoticedAsync(incident);
-        await noticed.CancelAsync();
+        Array.ForEach(incident.Victims, victim => cluster.Disks[victim].Fill());
+        using var detected = new CancellationTokenSource();
+        Task writing = WriteBallastAsync(cluster.Servers[All.Except(incident.Victims).First()], detected.Token);
+        await WaitUntilDetectedAsync(incident);
+        await detected.CancelAsync();
         if (incident.LeavesQuorum)
         {
             await writing;
             await clients.WaitForWritesAsync();
         }
 
-        Array.ForEach(incident.Victims, victim => bed.Disks[victim].Free());
+        Array.ForEach(incident.Victims, victim => cluster.Disks[victim].Free());
         await writing;
     }
 
@@ -96,9 +96,9 @@ internal sealed class ClusterFaultInjector(ClusterBed bed, PrivateNetwork? netwo
 
     private async Task MoveDirectoriesAsync(ClusterIncident incident)
     {
-        string[] directories = [.. incident.Victims.Select(bed.DataDirectoryOf)];
+        string[] directories = [.. incident.Victims.Select(cluster.DataDirectoryOf)];
         Array.ForEach(directories, directory => Directory.Move(directory, directory + ".moved"));
-        await WaitUntilNoticedAsync(incident);
+        await WaitUntilDetectedAsync(incident);
         if (incident.LeavesQuorum)
         {
             await clients.WaitForWritesAsync();
@@ -116,19 +116,19 @@ internal sealed class ClusterFaultInjector(ClusterBed bed, PrivateNetwork? netwo
         }
     }
 
-    private Task WaitUntilNoticedAsync(ClusterIncident incident) => Eventually.HoldsAsync(
-        async () => (await Task.WhenAll(incident.Victims.Select(bed.IsReadyAsync))).Contains(false),
+    private Task WaitUntilDetectedAsync(ClusterIncident incident) => Eventually.HoldsAsync(
+        async () => (await Task.WhenAll(incident.Victims.Select(cluster.IsReadyAsync))).Contains(false),
         TimeSpan.FromMinutes(2),
-        () => $"{incident}: the server is still ready.\n{bed.Describe()}");
+        () => $"{incident}: the server is still ready.\n{cluster.Describe()}");
 
     private async Task CloneAsync(int original)
     {
-        string directory = bed.SparePath("clone");
+        string directory = cluster.SparePath("clone");
         await SnapshotAsync(original, directory);
         await clients.WaitForWritesAsync();
-        await using ServerProcess clone = bed.LaunchClone(original, CloneNumber, directory);
+        await using ServerProcess clone = cluster.LaunchClone(original, CloneNumber, directory);
         await Eventually.HoldsAsync(
-            () => Task.FromResult(clone.HasExited), TimeSpan.FromMinutes(2), () => $"The clone is still running.\nCLONE\n{clone.Output}\n{bed.Describe()}");
+            () => Task.FromResult(clone.HasExited), TimeSpan.FromMinutes(2), () => $"The clone is still running.\nCLONE\n{clone.Output}\n{cluster.Describe()}");
         Assert.That(await clone.WaitForExitAsync(), Is.EqualTo(1), clone.Output);
         Assert.That(clone.Output, Does.Contain("This data directory is a clone of member"));
     }
@@ -136,9 +136,9 @@ internal sealed class ClusterFaultInjector(ClusterBed bed, PrivateNetwork? netwo
     // Suspends the server during the copy, so that all files are from the same instant, as in a VM snapshot.
     private async Task SnapshotAsync(int server, string target)
     {
-        await bed.SignalAsync("STOP", server);
-        await DataDirectoryFaults.CopyAsync(bed.DataDirectoryOf(server), target);
-        await bed.SignalAsync("CONT", server);
+        await cluster.SignalAsync("STOP", server);
+        await DataDirectoryFaults.CopyAsync(cluster.DataDirectoryOf(server), target);
+        await cluster.SignalAsync("CONT", server);
     }
 
     private async Task RestartAsync(ClusterIncident incident)
@@ -148,12 +148,12 @@ internal sealed class ClusterFaultInjector(ClusterBed bed, PrivateNetwork? netwo
             await PrepareAsync(incident.FaultOf(victim), victim);
         }
 
-        await bed.WaitUntilInSyncAsync(); // the intact server must hold every acknowledged write
+        await cluster.WaitUntilInSyncAsync(); // the intact server must hold every acknowledged write
         int[] killed = incident.KillsAll ? All : incident.Victims;
-        await Task.WhenAll(killed.Select(bed.KillAsync));
+        await Task.WhenAll(killed.Select(cluster.KillAsync));
         foreach (int victim in incident.Victims)
         {
-            await DamageAsync(incident.FaultOf(victim), victim);
+            await ApplyStorageFaultAsync(incident.FaultOf(victim), victim);
         }
 
         // A kill measures the failover. After a storage fault the server returns immediately, when it may still be the primary in the shard map.
@@ -162,7 +162,7 @@ internal sealed class ClusterFaultInjector(ClusterBed bed, PrivateNetwork? netwo
             await HoldAsync();
         }
 
-        await Task.WhenAll(killed.Select(server => bed.StartAsync(server)));
+        await Task.WhenAll(killed.Select(server => cluster.StartAsync(server)));
         TimeSpan?[] repairs = await Task.WhenAll(
             incident.Victims.Where(victim => incident.FaultOf(victim) == ClusterFault.CorruptBlock).Select(cold.ReadUntilCompleteAsync));
         incident.Repairs.AddRange(repairs.OfType<TimeSpan>());
@@ -183,9 +183,9 @@ internal sealed class ClusterFaultInjector(ClusterBed bed, PrivateNetwork? netwo
         await clients.WaitForWritesAsync();
     }
 
-    private async Task DamageAsync(ClusterFault? fault, int server)
+    private async Task ApplyStorageFaultAsync(ClusterFault? fault, int server)
     {
-        string directory = bed.DataDirectoryOf(server);
+        string directory = cluster.DataDirectoryOf(server);
         switch (fault)
         {
             case ClusterFault.WalFlip or ClusterFault.WalTailFlip:
@@ -203,5 +203,5 @@ internal sealed class ClusterFaultInjector(ClusterBed bed, PrivateNetwork? netwo
         }
     }
 
-    private string EarlierCopyOf(int server) => bed.SparePath($"earlier-{server}");
+    private string EarlierCopyOf(int server) => cluster.SparePath($"earlier-{server}");
 }

@@ -15,7 +15,7 @@ namespace Tsdb.EndToEnd.Tests;
 public sealed class ClusterFaultTests
 {
     private static readonly int[] All = [1, 2, 3];
-    private static readonly string? Asked = Environment.GetEnvironmentVariable("TSDB_CLUSTER_FAULTS");
+    private static readonly string? RequestedCount = Environment.GetEnvironmentVariable("TSDB_CLUSTER_FAULTS");
 
     // In the short form, all servers are killed for the WAL fault.
     private static readonly ClusterFault[] ShortForm =
@@ -26,33 +26,33 @@ public sealed class ClusterFaultTests
     private readonly List<ClusterIncident> _incidents = [];
     private readonly ClusterLedger _ledger = new();
     private readonly Random _random = new();
-    private ClusterBed _bed = null!;
+    private ClusterHarness _cluster = null!;
     private ClusterClients _clients = null!;
     private ClusterReaders _readers = null!;
 
     [Test]
-    public async Task AnyFault_NothingAcknowledgedIsLost_AndWritesGoOn()
+    public async Task AnyFault_UnderLoad_LosesNoAcknowledgedWriteAndWritesResume()
     {
-        using PrivateNetwork? network = PrivateNetwork.TryCreate(ClusterFaultInjector.CloneNumber, out string noNetwork);
-        await using ClusterBed bed = _bed = new ClusterBed(network);
-        bed.MountDisks(All);
-        (ClusterFault Fault, string Missing)[] selected = [.. SelectKinds().Select(fault => (fault, FindMissing(fault, network, noNetwork)))];
+        using PrivateNetwork? network = PrivateNetwork.TryCreate(ClusterFaultInjector.CloneNumber, out string networkError);
+        await using ClusterHarness cluster = _cluster = new ClusterHarness(network);
+        cluster.MountDisks(All);
+        (ClusterFault Fault, string Missing)[] selected = [.. SelectKinds().Select(fault => (fault, FindMissing(fault, network, networkError)))];
         ClusterFault[] kinds = [.. selected.Where(kind => kind.Missing.Length == 0).Select(kind => kind.Fault)];
-        await bed.StartAsync(All, "--storage-wal-segment-bytes", "1MiB"); // so that a full disk is detected quickly
-        var cold = new ColdBlock(bed);
+        await cluster.StartAsync(All, "--storage-wal-segment-bytes", "1MiB"); // so that a full disk is detected quickly
+        var cold = new ColdBlock(cluster);
         await cold.WriteAsync(_random);
-        await bed.WaitUntilInSyncAsync();
-        _clients = new ClusterClients(bed, _ledger);
-        _readers = new ClusterReaders(bed, _ledger);
-        var injector = new ClusterFaultInjector(bed, network, _clients, cold, _random) { HasBriefFaults = Asked is not null };
+        await cluster.WaitUntilInSyncAsync();
+        _clients = new ClusterClients(cluster, _ledger);
+        _readers = new ClusterReaders(cluster, _ledger);
+        var injector = new ClusterFaultInjector(cluster, network, _clients, cold, _random) { HasBriefFaults = RequestedCount is not null };
         using var stop = new CancellationTokenSource();
         Task load = Task.WhenAll(_clients.RunAsync(stop.Token), _readers.RunAsync(stop.Token));
         try
         {
-            int count = Asked is null || kinds.Length == 0 ? kinds.Length : int.Parse(Asked, CultureInfo.InvariantCulture);
+            int count = RequestedCount is null || kinds.Length == 0 ? kinds.Length : int.Parse(RequestedCount, CultureInfo.InvariantCulture);
             for (int i = 0; i < count; i++)
             {
-                await RunAsync(injector, Plan(kinds[i % kinds.Length], await bed.FindPrimaryAsync()));
+                await RunAsync(injector, Plan(kinds[i % kinds.Length], await cluster.FindPrimaryAsync()));
             }
         }
         finally
@@ -62,11 +62,11 @@ public sealed class ClusterFaultTests
         }
 
         await load;
-        await CompareAsync(isOver: true);
+        await CompareAsync(isFinal: true);
         await Task.WhenAll(All.Select(cold.ReadUntilCompleteAsync));
-        Assert.That(await bed.AdminAsync(1, "cluster/verify"), Does.Contain("\"isConsistent\":true"), bed.Describe);
-        Assert.That(_readers.Violations, Is.Empty, bed.Describe);
-        if (Asked is not null)
+        Assert.That(await cluster.AdminAsync(1, "cluster/verify"), Does.Contain("\"isConsistent\":true"), cluster.Describe);
+        Assert.That(_readers.Violations, Is.Empty, cluster.Describe);
+        if (RequestedCount is not null)
         {
             CheckLongForm();
         }
@@ -79,17 +79,17 @@ public sealed class ClusterFaultTests
 
     private static ClusterFault[] SelectKinds() => Environment.GetEnvironmentVariable("TSDB_CLUSTER_FAULT_KINDS") switch
     {
-        null or "" => Asked is null ? ShortForm : Enum.GetValues<ClusterFault>(),
+        null or "" => RequestedCount is null ? ShortForm : Enum.GetValues<ClusterFault>(),
         "storage" => [ClusterFault.FullDisk, ClusterFault.MovedDirectory, ClusterFault.Clone, .. OfflineFaults],
         string names => [.. names.Split(',').Select(name => Enum.Parse<ClusterFault>(name, ignoreCase: true))],
     };
 
     // Returns the missing prerequisite of a fault, or an empty string if the fault can be injected.
-    private string FindMissing(ClusterFault fault, PrivateNetwork? network, string noNetwork) => fault switch
+    private string FindMissing(ClusterFault fault, PrivateNetwork? network, string networkError) => fault switch
     {
-        ClusterFault.Cut or ClusterFault.Mute or ClusterFault.Deaf => noNetwork,
-        ClusterFault.Delay or ClusterFault.Loss => network?.WhyNoWeather ?? noNetwork,
-        ClusterFault.FullDisk when _bed.Disks.Count < All.Length => "no permission to mount a file system",
+        ClusterFault.Cut or ClusterFault.Mute or ClusterFault.Deaf => networkError,
+        ClusterFault.Delay or ClusterFault.Loss => network?.NetemError ?? networkError,
+        ClusterFault.FullDisk when _cluster.Disks.Count < All.Length => "no permission to mount a file system",
         _ => "",
     };
 
@@ -101,7 +101,7 @@ public sealed class ClusterFaultTests
             return new(fault, All, primary, KillsAll: true);
         }
 
-        if (Asked is null)
+        if (RequestedCount is null)
         {
             return new(fault, [primary], primary, KillsAll: fault == ClusterFault.WalFlip);
         }
@@ -120,36 +120,36 @@ public sealed class ClusterFaultTests
     {
         int[] affected = incident.Fault is ClusterFault.Delay or ClusterFault.Loss ? [] : incident.LeavesQuorum ? incident.Victims : All;
         Log($"{_incidents.Count + 1}: {incident}");
-        _clients.BeginTrouble(affected);
+        _clients.BeginFault(affected);
         await injector.RunAsync(incident);
         await _clients.WaitForWritesAsync();
-        await CompareAsync(isOver: false);
-        _clients.EndTrouble(affected);
-        (incident.Pause, incident.LongestResponse) = (_clients.LongestPause, _clients.Longest);
+        await CompareAsync(isFinal: false);
+        _clients.EndFault(affected);
+        (incident.Pause, incident.LongestResponse) = (_clients.LongestPause, _clients.LongestResponse);
         _incidents.Add(incident);
         incident.StrayPaths.ForEach(path => Log($"created while the data directory was away: {path}"));
         Log($"writes paused {Seconds([incident.Pause])}; so far {_clients.Errors.Count} errors, {_readers.Violations.Count} incomplete responses");
     }
 
     // First waits until all 3 nodes are in sync, so that the cluster can tolerate the next fault.
-    private async Task CompareAsync(bool isOver)
+    private async Task CompareAsync(bool isFinal)
     {
-        await _bed.WaitUntilInSyncAsync();
-        foreach ((int number, ServerProcess server) in _bed.Servers)
+        await _cluster.WaitUntilInSyncAsync();
+        foreach ((int number, ServerProcess server) in _cluster.Servers)
         {
-            string wrong = "";
+            string mismatch = "";
             await Eventually.HoldsAsync(
-                async () => (wrong = await FindWrongAsync(server, isOver)).Length == 0,
+                async () => (mismatch = await FindMismatchAsync(server, isFinal)).Length == 0,
                 TimeSpan.FromMinutes(1),
-                () => $"Server {number} {wrong}.\n{_bed.Describe()}");
+                () => $"Server {number} {mismatch}.\n{_cluster.Describe()}");
         }
     }
 
-    private async Task<string> FindWrongAsync(ServerProcess server, bool isOver)
+    private async Task<string> FindMismatchAsync(ServerProcess server, bool isFinal)
     {
         try
         {
-            return await _ledger.CompareAsync(server, isOver);
+            return await _ledger.CompareAsync(server, isFinal);
         }
         catch (HttpRequestException failure)
         {
@@ -159,12 +159,12 @@ public sealed class ClusterFaultTests
 
     private void Report()
     {
-        foreach (IGrouping<string, ClusterIncident> kind in _incidents.GroupBy(one => $"{one.Fault}, {one.Scope}").OrderBy(kind => kind.Key))
+        foreach (IGrouping<string, ClusterIncident> kind in _incidents.GroupBy(incident => $"{incident.Fault}, {incident.Scope}").OrderBy(kind => kind.Key))
         {
-            TestContext.Out.WriteLine($"{kind.Key}, {kind.Count()} times: writes paused {Seconds(kind.Select(one => one.Pause))}");
+            TestContext.Out.WriteLine($"{kind.Key}, {kind.Count()} times: writes paused {Seconds(kind.Select(incident => incident.Pause))}");
         }
 
-        TestContext.Out.WriteLine($"Corrupt blocks were repaired {Seconds(_incidents.SelectMany(one => one.Repairs))} after their first read");
+        TestContext.Out.WriteLine($"Corrupt blocks were repaired {Seconds(_incidents.SelectMany(incident => incident.Repairs))} after their first read");
         TestContext.Out.WriteLine($"{_ledger.SampleCount} samples and {_ledger.DeletionCount} deletions acknowledged, {_clients.Errors.Count} errors");
         TestContext.Out.WriteLine($"{_readers.Checks} reads, {_readers.Violations.Count} incomplete without a warning");
         TestContext.Out.WriteLine(string.Join('\n', _clients.Errors.Concat(_readers.Violations)));
@@ -172,22 +172,22 @@ public sealed class ClusterFaultTests
 
     private void CheckLongForm()
     {
-        TestContext.Out.WriteLine(_bed.Describe());
+        TestContext.Out.WriteLine(_cluster.Describe());
         Assert.Multiple(() =>
         {
             Assert.That(_ledger.DeletionCount, Is.Positive);
             Assert.That(_clients.Errors, Is.Empty, "errors from unaffected servers");
-            Assert.That(_incidents.SelectMany(one => one.StrayPaths), Is.Empty, "created while the data directory was away");
-            Assert.That(ShareWithin(ClusterFault.Kill, 4, one => one.LongestResponse), Is.GreaterThanOrEqualTo(0.99), "kills");
-            Assert.That(ShareWithin(ClusterFault.Cut, 8, one => one.LongestResponse), Is.GreaterThanOrEqualTo(0.99), "cuts");
-            Assert.That(ShareWithin(ClusterFault.FullDisk, 10, one => one.Pause), Is.EqualTo(1), "full disks");
-            Assert.That(ShareWithin(ClusterFault.MovedDirectory, 10, one => one.Pause), Is.EqualTo(1), "moved directories");
-            Assert.That(_incidents.SelectMany(one => one.Repairs), Is.All.LessThanOrEqualTo(TimeSpan.FromSeconds(30)), "block repairs");
+            Assert.That(_incidents.SelectMany(incident => incident.StrayPaths), Is.Empty, "created while the data directory was away");
+            Assert.That(ShareWithin(ClusterFault.Kill, 4, incident => incident.LongestResponse), Is.GreaterThanOrEqualTo(0.99), "kills");
+            Assert.That(ShareWithin(ClusterFault.Cut, 8, incident => incident.LongestResponse), Is.GreaterThanOrEqualTo(0.99), "cuts");
+            Assert.That(ShareWithin(ClusterFault.FullDisk, 10, incident => incident.Pause), Is.EqualTo(1), "full disks");
+            Assert.That(ShareWithin(ClusterFault.MovedDirectory, 10, incident => incident.Pause), Is.EqualTo(1), "moved directories");
+            Assert.That(_incidents.SelectMany(incident => incident.Repairs), Is.All.LessThanOrEqualTo(TimeSpan.FromSeconds(30)), "block repairs");
         });
     }
 
     private double ShareWithin(ClusterFault kind, int seconds, Func<ClusterIncident, TimeSpan> time) =>
-        _incidents.Where(one => one.Fault == kind && one.LeavesQuorum).Select(one => time(one).TotalSeconds <= seconds ? 1.0 : 0.0).DefaultIfEmpty(1).Average();
+        _incidents.Where(incident => incident.Fault == kind && incident.LeavesQuorum).Select(incident => time(incident).TotalSeconds <= seconds ? 1.0 : 0.0).DefaultIfEmpty(1).Average();
 
     private static string Seconds(IEnumerable<TimeSpan> times) =>
         $"{string.Join(' ', times.Order().Select(time => time.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture)).DefaultIfEmpty("-"))} s";

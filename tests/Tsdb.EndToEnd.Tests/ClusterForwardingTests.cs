@@ -10,12 +10,12 @@ public sealed class ClusterForwardingTests
     [Test]
     public async Task Replica_RestartedWithoutFlags_ForwardsAndEncodedPathsAreDecodedOnce()
     {
-        await using var bed = new ClusterBed();
-        ServerProcess primary = await bed.StartAsync(1);
-        await bed.StartAsync(2);
-        await bed.KillAsync(2);
-        bed.DropFlags(2);
-        ServerProcess replica = await bed.StartAsync(2);
+        await using var cluster = new ClusterHarness();
+        ServerProcess primary = await cluster.StartAsync(1);
+        await cluster.StartAsync(2);
+        await cluster.KillAsync(2);
+        cluster.DropFlags(2);
+        ServerProcess replica = await cluster.StartAsync(2);
         Assert.That(await replica.WriteAsync("ready value=1"), Is.EqualTo(204));
 
         foreach (string value in (string[])["%252e%252e", "a%2541", "a%3Fb%23c", "%5C..%5C", "%C3%BC%20x", "100%25"])
@@ -33,7 +33,7 @@ public sealed class ClusterForwardingTests
     }
 
     [Test]
-    public async Task Write_ToAnyServer_TakesTheClientsTraceToTheOneThatWrites()
+    public async Task Write_ForwardedByReplica_PropagatesTraceContext()
     {
         using var settings = new TemporaryDirectory();
         string file = settings["logging.json"];
@@ -47,9 +47,9 @@ public sealed class ClusterForwardingTests
               }
             }
             """);
-        await using var bed = new ClusterBed();
-        ServerProcess first = await bed.StartAsync(1, "--config", file);
-        ServerProcess second = await bed.StartAsync(2);
+        await using var cluster = new ClusterHarness();
+        ServerProcess first = await cluster.StartAsync(1, "--config", file);
+        ServerProcess second = await cluster.StartAsync(2);
         const string Trace = "0af7651916cd43dd8448eb211c80319c";
         using var request = new HttpRequestMessage(HttpMethod.Post, "/write") { Content = new StringContent("m value=1") };
         request.Headers.Add("traceparent", $"00-{Trace}-b7ad6b7169203331-01");
@@ -57,7 +57,7 @@ public sealed class ClusterForwardingTests
         using HttpResponseMessage response = await second.Client.SendAsync(request);
 
         Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.NoContent));
-        await Eventually.HoldsAsync(() => Task.FromResult(first.Output.Contains(Trace, StringComparison.Ordinal)), Eventually.Patience, () => first.Output);
+        await Eventually.HoldsAsync(() => Task.FromResult(first.Output.Contains(Trace, StringComparison.Ordinal)), Eventually.MaxWait, () => first.Output);
     }
 
     private static async Task<(HttpStatusCode Status, string Text)> PushAsync(ServerProcess server, string target)

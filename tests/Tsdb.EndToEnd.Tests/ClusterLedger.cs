@@ -80,28 +80,28 @@ internal sealed class ClusterLedger
 
     /// <summary>Compares a server's data with the ledger; returns a description of the mismatch, or an empty string.</summary>
     /// <param name="server">The server.</param>
-    /// <param name="isOver">True if all writers have stopped, so that unacknowledged samples must not exist either.</param>
-    public async Task<string> CompareAsync(ServerProcess server, bool isOver)
+    /// <param name="isFinal">True if all writers have stopped, so that unacknowledged samples must not exist either.</param>
+    public async Task<string> CompareAsync(ServerProcess server, bool isFinal)
     {
         (long through, long[] later) = Snapshot();
         long[] samples = [.. Enumerable.Range(1, (int)through).Select(number => (long)number), .. later];
         long[] deletions = [.. _deletions.Keys];
         HashSet<long> found = [.. (await server.QueryAsync("ledger[1d]", QueriedAt)).EnumerateArray().SelectMany(NumbersOf)];
         long[] lost = [.. samples.Where(number => !found.Contains(number))];
-        if (lost.Length > 0 || (isOver && found.Count > samples.Length))
+        if (lost.Length > 0 || (isFinal && found.Count > samples.Length))
         {
             return $"has {found.Count} samples where {samples.Length} were acknowledged; {lost.Length} are lost: {string.Join(' ', lost.Order().Take(10))}";
         }
 
-        Dictionary<long, long[]> left = (await server.QueryAsync("doomed[1d]", QueriedAt)).EnumerateArray().ToDictionary(
+        Dictionary<long, long[]> remaining = (await server.QueryAsync("doomed[1d]", QueriedAt)).EnumerateArray().ToDictionary(
             series => long.Parse(series.GetProperty("metric").GetProperty("i").GetString()!, CultureInfo.InvariantCulture),
             series => NumbersOf(series).ToArray());
-        long[] undone = [.. deletions.Where(number => left.GetValueOrDefault(number, []).Contains(0))];
-        long[] overdone = [.. deletions.Where(number => !left.GetValueOrDefault(number, []).Contains(1))];
-        return undone.Length + overdone.Length == 0
+        long[] resurrected = [.. deletions.Where(number => remaining.GetValueOrDefault(number, []).Contains(0))];
+        long[] overDeleted = [.. deletions.Where(number => !remaining.GetValueOrDefault(number, []).Contains(1))];
+        return resurrected.Length + overDeleted.Length == 0
             ? ""
-            : $"still has the deleted samples of {undone.Length} of {deletions.Length} deletions ({string.Join(' ', undone.Take(10))}), "
-                + $"and lacks the later samples of {overdone.Length} ({string.Join(' ', overdone.Take(10))})";
+            : $"still has the deleted samples of {resurrected.Length} of {deletions.Length} deletions ({string.Join(' ', resurrected.Take(10))}), "
+                + $"and lacks the later samples of {overDeleted.Length} ({string.Join(' ', overDeleted.Take(10))})";
     }
 
     private (long Through, long[] Later) Snapshot()

@@ -27,7 +27,7 @@ public sealed class ClusterManualTests
     private ManualMachine Third => _machines[2];
 
     [Test]
-    public async Task Commands_AsPrinted_DoWhatTheManualStates()
+    public async Task Commands_RunVerbatim_BehaveAsDocumented()
     {
         using PrivateNetwork network = PrivateNetwork.TryCreate(Names.Length, out string reason)
             ?? throw new IgnoreException($"The machines need network namespaces: {reason}");
@@ -147,7 +147,7 @@ public sealed class ClusterManualTests
         _samples = 0;
         await TypeAsync("Standby", count: 3);
         await WriteAsync(First);
-        await Eventually.HoldsAsync(async () => await CountAsync(Second) == _samples, Eventually.Patience, Describe);
+        await Eventually.HoldsAsync(async () => await CountAsync(Second) == _samples, Eventually.MaxWait, Describe);
         (int status, string rejection) = await Second.RequestAsync("/write", "m value=0");
         Assert.That((status, rejection.Contains(":9201", StringComparison.Ordinal)), Is.EqualTo((503, true)), rejection);
         Assert.That((await Second.RequestAsync("/api/v1/admin/cluster/promote", "")).Status, Is.EqualTo(409), "while the primary responds");

@@ -17,21 +17,21 @@ public sealed class ClusterOtlpTests
     private const string GrpcPath = "/opentelemetry.proto.collector.metrics.v1.MetricsService/Export";
     private const string Trace = "4bf92f3577b34da6a3ce929d0e0e4736";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    private ClusterBed _bed = null!;
+    private ClusterHarness _cluster = null!;
 
     [SetUp]
-    public void Begin() => _bed = new ClusterBed();
+    public void SetUp() => _cluster = new ClusterHarness();
 
     [TearDown]
-    public async Task End() => await _bed.DisposeAsync();
+    public async Task TearDown() => await _cluster.DisposeAsync();
 
     [Test]
-    public async Task Write_ThroughAnyServerAndProtocol_IsOnAllAndCountsOnce()
+    public async Task Write_AnyNodeAndTransport_IsReplicatedAndAppliedOnce()
     {
-        await _bed.StartAsync(Enumerable.Range(1, ServerCount), "--otlp-listen", "127.0.0.1:0");
-        await Eventually.HoldsAsync(AreInSyncAsync, Patience, _bed.Describe);
+        await _cluster.StartAsync(Enumerable.Range(1, ServerCount), "--otlp-listen", "127.0.0.1:0");
+        await Eventually.HoldsAsync(AreInSyncAsync, WaitTimeout, _cluster.Describe);
         int programs = 0;
         foreach (bool isGrpc in new[] { false, true })
         {
@@ -47,14 +47,14 @@ public sealed class ClusterOtlpTests
 
         for (int server = 1; server <= ServerCount; server++)
         {
-            string[] held = ["heat == 21.5", "calls_total == 5", "scans_total == 7", "wait_bucket{le='1'} == 2", "histogram_count(size) == 3"];
-            foreach (string series in held)
+            string[] expected = ["heat == 21.5", "calls_total == 5", "scans_total == 7", "wait_bucket{le='1'} == 2", "histogram_count(size) == 3"];
+            foreach (string series in expected)
             {
-                Assert.That(await _bed.Servers[server].QueryNumberAsync($"count({series})", First + 20), Is.EqualTo(programs), $"{series} of server {server}");
+                Assert.That(await _cluster.Servers[server].QueryNumberAsync($"count({series})", First + 20), Is.EqualTo(programs), $"{series} of server {server}");
             }
 
             await Eventually.HoldsAsync(
-                async () => await CountExemplarsAsync(server) == 3 * programs, Patience, () => $"Server {server} lacks exemplars.\n{_bed.Describe()}");
+                async () => await CountExemplarsAsync(server) == 3 * programs, WaitTimeout, () => $"Server {server} lacks exemplars.\n{_cluster.Describe()}");
         }
     }
 
@@ -62,16 +62,16 @@ public sealed class ClusterOtlpTests
 
     private async Task<bool> AreInSyncAsync()
     {
-        using JsonDocument status = JsonDocument.Parse(await _bed.Servers[1].Client.GetStringAsync("/api/v1/status/cluster"));
+        using JsonDocument status = JsonDocument.Parse(await _cluster.Servers[1].Client.GetStringAsync("/api/v1/status/cluster"));
         return status.RootElement.GetProperty("data").GetProperty("nodes").EnumerateArray()
             .Count(node => node.GetProperty("copiesInSync").GetInt32() == 1024) == ServerCount;
     }
 
     private async Task<int> CountExemplarsAsync(int server)
     {
-        string answer = await _bed.Servers[server].Client.GetStringAsync(
+        string body = await _cluster.Servers[server].Client.GetStringAsync(
             $"/api/v1/query_exemplars?query={Uri.EscapeDataString("{__name__=~'calls_total|wait_bucket|size'}")}&start={First}&end={First + 20}");
-        return answer.Split(Trace).Length - 1;
+        return body.Split(Trace).Length - 1;
     }
 
     private Task SendAsync(int server, bool isGrpc, byte[] message) => isGrpc ? CallAsync(server, message) : PostAsync(server, message);
@@ -80,7 +80,7 @@ public sealed class ClusterOtlpTests
     {
         using var content = new ByteArrayContent(message);
         content.Headers.ContentType = new MediaTypeHeaderValue("application/x-protobuf");
-        using HttpResponseMessage response = await _bed.Servers[server].Client.PostAsync("/v1/metrics", content);
+        using HttpResponseMessage response = await _cluster.Servers[server].Client.PostAsync("/v1/metrics", content);
         Assert.That((response.StatusCode, await response.Content.ReadAsStringAsync()), Is.EqualTo((HttpStatusCode.OK, "")));
     }
 
@@ -88,7 +88,7 @@ public sealed class ClusterOtlpTests
     {
         byte[] envelope = [0, 0, 0, 0, 0, .. message];
         BinaryPrimitives.WriteInt32BigEndian(envelope.AsSpan(1), message.Length);
-        string address = Regex.Match(_bed.Servers[server].Output, "OTLP/gRPC metrics on (http://[0-9.:]+)").Groups[1].Value;
+        string address = Regex.Match(_cluster.Servers[server].Output, "OTLP/gRPC metrics on (http://[0-9.:]+)").Groups[1].Value;
         using var client = new HttpClient();
         using var request = new HttpRequestMessage(HttpMethod.Post, address + GrpcPath)
         {

@@ -5,7 +5,7 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.EndToEnd.Tests;
 
 /// <summary>Queries every server of a cluster continuously, during faults too: a response without a warning must have every acknowledged sample.</summary>
-internal sealed class ClusterReaders(ClusterBed bed, ClusterLedger ledger)
+internal sealed class ClusterReaders(ClusterHarness cluster, ClusterLedger ledger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
@@ -19,7 +19,7 @@ internal sealed class ClusterReaders(ClusterBed bed, ClusterLedger ledger)
     public int Checks => Volatile.Read(ref _checks);
 
     /// <summary>Queries the currently running servers, also after they restart, until canceled.</summary>
-    public Task RunAsync(CancellationToken stop) => Task.WhenAll(bed.Servers.Keys.Select(number => ReadAsync(number, stop)));
+    public Task RunAsync(CancellationToken stop) => Task.WhenAll(cluster.Servers.Keys.Select(number => ReadAsync(number, stop)));
 
     private async Task ReadAsync(int number, CancellationToken stop)
     {
@@ -27,7 +27,7 @@ internal sealed class ClusterReaders(ClusterBed bed, ClusterLedger ledger)
         {
             try
             {
-                if (bed.Servers.TryGetValue(number, out ServerProcess? server))
+                if (cluster.Servers.TryGetValue(number, out ServerProcess? server))
                 {
                     await CheckAsync(number, server);
                 }
@@ -48,7 +48,7 @@ internal sealed class ClusterReaders(ClusterBed bed, ClusterLedger ledger)
         if (loss.Length > 0)
         {
             DateTimeOffset now = TimeProvider.System.GetUtcNow();
-            string readiness = await bed.IsReadyAsync(number) ? "ready" : "not ready";
+            string readiness = await cluster.IsReadyAsync(number) ? "ready" : "not ready";
             _violations.Enqueue(string.Create(CultureInfo.InvariantCulture, $"{now:HH:mm:ss.fff} server {number} ({readiness} afterwards): {loss}"));
         }
     }

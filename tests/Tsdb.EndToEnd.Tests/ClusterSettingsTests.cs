@@ -11,11 +11,11 @@ public sealed class ClusterSettingsTests
     private const string Retention = "storage-retention";
 
     [Test]
-    public async Task Servers_ShareTheFirstOnesSettings_AndThoseThatAreSetLater()
+    public async Task Settings_FromFirstNodeOrSetLater_ApplyClusterWide()
     {
-        await using var bed = new ClusterBed();
-        ServerProcess first = await bed.StartAsync(1, "--storage-retention", "90d");
-        ServerProcess second = await bed.StartAsync(2, "--storage-retention", "30d", "--storage-memtable-age", "2h");
+        await using var cluster = new ClusterHarness();
+        ServerProcess first = await cluster.StartAsync(1, "--storage-retention", "90d");
+        ServerProcess second = await cluster.StartAsync(2, "--storage-retention", "30d", "--storage-memtable-age", "2h");
         Assert.That(await FlagAsync(second, Retention), Is.EqualTo("90d"));
         Assert.That(await FlagAsync(second, "storage-memtable-age"), Is.EqualTo("2h"));
         Assert.That(
@@ -25,14 +25,14 @@ public sealed class ClusterSettingsTests
         Assert.That(
             await SetAsync(second, "retention=60d", "max-labels=50", "promote-all-resource-attributes=true"),
             Does.Contain("60d").And.Contain("Write:MaxLabels"));
-        await bed.KillAsync(2);
-        second = await bed.StartAsync(2);
+        await cluster.KillAsync(2);
+        second = await cluster.StartAsync(2);
         Assert.That(await FlagAsync(second, Retention), Is.EqualTo("60d"));
         Assert.That(await FlagAsync(second, "write-max-labels"), Is.EqualTo("50"));
         Assert.That(await second.Client.GetStringAsync("/api/v1/status/runtimeinfo"), Does.Contain("\"storageRetention\":\"60d\""));
 
-        await bed.KillAsync(1);
-        first = await bed.StartAsync(1);
+        await cluster.KillAsync(1);
+        first = await cluster.StartAsync(1);
         long now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
         using var export = new StringContent(
             $$$"""
@@ -49,8 +49,8 @@ public sealed class ClusterSettingsTests
 
     private static async Task<string> FlagAsync(ServerProcess server, string option)
     {
-        using JsonDocument answer = JsonDocument.Parse(await server.Client.GetStringAsync("/api/v1/status/flags"));
-        return answer.RootElement.GetProperty("data").GetProperty(option).GetString()!;
+        using JsonDocument document = JsonDocument.Parse(await server.Client.GetStringAsync("/api/v1/status/flags"));
+        return document.RootElement.GetProperty("data").GetProperty(option).GetString()!;
     }
 
     private static Task<string> SetAsync(ServerProcess server, params string[] settings)

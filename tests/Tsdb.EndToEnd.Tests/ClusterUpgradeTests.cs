@@ -17,13 +17,13 @@ public sealed class ClusterUpgradeTests
             throw new IgnoreException("TSDB_OLD_SERVER_DIR does not name the directory of an earlier release's server.");
         }
 
-        await using var bed = new ClusterBed { ProgramDirectory = oldServer };
+        await using var cluster = new ClusterHarness { ProgramDirectory = oldServer };
         List<int> remaining = [1, 2, 3];
-        await bed.StartAsync(remaining);
-        await bed.WaitUntilInSyncAsync();
-        bed.ProgramDirectory = null;
+        await cluster.StartAsync(remaining);
+        await cluster.WaitUntilInSyncAsync();
+        cluster.ProgramDirectory = null;
         var ledger = new ClusterLedger();
-        var clients = new ClusterClients(bed, ledger);
+        var clients = new ClusterClients(cluster, ledger);
         using var stop = new CancellationTokenSource();
         Task writing = clients.RunAsync(stop.Token);
         try
@@ -31,10 +31,10 @@ public sealed class ClusterUpgradeTests
             while (remaining.Count > 0)
             {
                 await Task.Delay(MixedVersionTime);
-                int primary = await bed.FindPrimaryAsync();
+                int primary = await cluster.FindPrimaryAsync();
                 int next = remaining.OrderBy(server => (server == primary) != primaryFirst).First();
                 remaining.Remove(next);
-                await UpgradeAsync(bed, clients, next, isPrimary: next == primary);
+                await UpgradeAsync(cluster, clients, next, isPrimary: next == primary);
                 TestContext.Out.WriteLine($"Upgraded server {next} while {primary} was the primary: writes paused {clients.LongestPause.TotalSeconds:0.0} s");
             }
 
@@ -47,29 +47,29 @@ public sealed class ClusterUpgradeTests
 
         await writing;
         TestContext.Out.WriteLine($"{ledger.SampleCount} samples and {ledger.DeletionCount} deletions acknowledged, {clients.Errors.Count} errors");
-        Assert.That(clients.Errors, Is.Empty, bed.Describe);
-        await bed.WaitUntilInSyncAsync();
-        foreach ((int number, ServerProcess server) in bed.Servers)
+        Assert.That(clients.Errors, Is.Empty, cluster.Describe);
+        await cluster.WaitUntilInSyncAsync();
+        foreach ((int number, ServerProcess server) in cluster.Servers)
         {
-            Assert.That(await ledger.CompareAsync(server, isOver: true), Is.Empty, () => $"Server {number}\n{bed.Describe()}");
+            Assert.That(await ledger.CompareAsync(server, isFinal: true), Is.Empty, () => $"Server {number}\n{cluster.Describe()}");
         }
 
-        Assert.That(await bed.AdminAsync(1, "cluster/verify"), Does.Contain("\"isConsistent\":true"), bed.Describe);
+        Assert.That(await cluster.AdminAsync(1, "cluster/verify"), Does.Contain("\"isConsistent\":true"), cluster.Describe);
     }
 
     // A node's errors are ignored from SIGTERM until it is ready again; a drained node must still forward writes. The manual removes an old primary from the
     // load balancer before the drain, so its errors are ignored from the drain on.
-    private static async Task UpgradeAsync(ClusterBed bed, ClusterClients clients, int number, bool isPrimary)
+    private static async Task UpgradeAsync(ClusterHarness cluster, ClusterClients clients, int number, bool isPrimary)
     {
-        await bed.WaitUntilInSyncAsync();
-        clients.BeginTrouble([]);
-        clients.Excuse(isPrimary ? [number] : []);
-        await bed.AdminAsync(number, "cluster/drain");
+        await cluster.WaitUntilInSyncAsync();
+        clients.BeginFault([]);
+        clients.MarkAffected(isPrimary ? [number] : []);
+        await cluster.AdminAsync(number, "cluster/drain");
         await clients.WaitForWritesAsync();
-        clients.Excuse(isPrimary ? [] : [number]); // each call toggles
-        await bed.StopAsync(number);
-        await bed.StartAsync(number);
-        await Eventually.HoldsAsync(() => bed.IsReadyAsync(number), TimeSpan.FromMinutes(2), () => $"Server {number} is not ready.\n{bed.Describe()}");
-        clients.EndTrouble([number]);
+        clients.MarkAffected(isPrimary ? [] : [number]); // each call toggles
+        await cluster.StopAsync(number);
+        await cluster.StartAsync(number);
+        await Eventually.HoldsAsync(() => cluster.IsReadyAsync(number), TimeSpan.FromMinutes(2), () => $"Server {number} is not ready.\n{cluster.Describe()}");
+        clients.EndFault([number]);
     }
 }

@@ -6,7 +6,7 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.EndToEnd.Tests;
 
 /// <summary>Samples in a separate time range that only this class queries, so that it knows when a corrupt block is first read.</summary>
-internal sealed class ColdBlock(ClusterBed bed)
+internal sealed class ColdBlock(ClusterHarness cluster)
 {
     private const long FirstSecond = 1_600_000_000;
     private const int SeriesCount = 50;
@@ -22,7 +22,7 @@ internal sealed class ColdBlock(ClusterBed bed)
             lines.Append(CultureInfo.InvariantCulture, $"cold,i={i % SeriesCount} value={random.NextDouble()} {FirstSecond + (i / SeriesCount)}000000000\n");
         }
 
-        Assert.That(await bed.Servers[1].WriteAsync(lines.ToString()), Is.EqualTo(204));
+        Assert.That(await cluster.Servers[1].WriteAsync(lines.ToString()), Is.EqualTo(204));
     }
 
     /// <summary>Flushes the samples to a block on a running server, unless they are in one already.</summary>
@@ -30,7 +30,7 @@ internal sealed class ColdBlock(ClusterBed bed)
     {
         if (BlocksOf(number).Length == 0)
         {
-            await bed.AdminAsync(number, "tsdb/compact");
+            await cluster.AdminAsync(number, "tsdb/compact");
         }
     }
 
@@ -47,19 +47,19 @@ internal sealed class ColdBlock(ClusterBed bed)
     public async Task<TimeSpan?> ReadUntilCompleteAsync(int number)
     {
         long? firstRead = null;
-        await Eventually.HoldsAsync(IsCompleteAsync, TimeSpan.FromMinutes(2), () => $"Server {number} did not repair its block.\n{bed.Describe()}");
+        await Eventually.HoldsAsync(IsCompleteAsync, TimeSpan.FromMinutes(2), () => $"Server {number} did not repair its block.\n{cluster.Describe()}");
         return firstRead is { } start ? Stopwatch.GetElapsedTime(start) : null;
 
         async Task<bool> IsCompleteAsync()
         {
             try
             {
-                long begun = Stopwatch.GetTimestamp();
-                QueryResponse response = await QueryResponse.GetAsync(bed.Servers[number], CountQuery, FirstSecond + SamplesPerSeries);
+                long started = Stopwatch.GetTimestamp();
+                QueryResponse response = await QueryResponse.GetAsync(cluster.Servers[number], CountQuery, FirstSecond + SamplesPerSeries);
                 if (response.Number != SeriesCount * SamplesPerSeries)
                 {
-                    firstRead ??= begun;
-                    Assert.That(response.HasWarnings, Is.True, () => $"Server {number} has {response.Number} cold samples and no warning.\n{bed.Describe()}");
+                    firstRead ??= started;
+                    Assert.That(response.HasWarnings, Is.True, () => $"Server {number} has {response.Number} cold samples and no warning.\n{cluster.Describe()}");
                 }
 
                 return !response.HasWarnings;
@@ -74,7 +74,7 @@ internal sealed class ColdBlock(ClusterBed bed)
     // meta.json has the time of a block's first sample.
     private string[] BlocksOf(int number) =>
     [
-        .. Directory.GetDirectories(Path.Combine(bed.DataDirectoryOf(number), "blocks")).Where(block =>
+        .. Directory.GetDirectories(Path.Combine(cluster.DataDirectoryOf(number), "blocks")).Where(block =>
             File.Exists(Path.Combine(block, "meta.json"))
             && File.ReadAllText(Path.Combine(block, "meta.json")).Contains($"{FirstSecond}000", StringComparison.Ordinal)),
     ];

@@ -16,7 +16,7 @@ internal sealed class CrashDeleter(int round)
 
     private readonly HashSet<int> _written = []; // series whose first samples were acknowledged
     private readonly HashSet<int> _rewritten = []; // series whose samples after the deletion were acknowledged
-    private int _asked; // number of deletions sent
+    private int _sent; // number of deletions sent
 
     /// <summary>The number of acknowledged deletions.</summary>
     public int Deleted { get; private set; }
@@ -32,18 +32,18 @@ internal sealed class CrashDeleter(int round)
             }
 
             _written.UnionWith(Enumerable.Range(0, SeriesCount));
-            while (_asked < SeriesCount && await TryDeleteAsync(server, _asked++))
+            while (_sent < SeriesCount && await TryDeleteAsync(server, _sent++))
             {
-                Deleted = _asked;
+                Deleted = _sent;
                 deleted.Release();
-                int series = _asked - 1;
+                int series = _sent - 1;
                 if (series % RewrittenEvery == 0 && await server.WriteAsync(Lines([series], SamplesEach, 1)) == 204)
                 {
                     _rewritten.Add(series);
                 }
             }
         }
-        catch (Exception error) when (CrashLoad.IsOfKilledServer(error))
+        catch (Exception error) when (CrashLoad.IsCausedByKill(error))
         {
             // The server was killed.
         }
@@ -60,14 +60,14 @@ internal sealed class CrashDeleter(int round)
         {
             int[] times = found.GetValueOrDefault(series, []);
             int first = times.Count(time => time < SamplesEach);
-            string what = $"series {series} of round {round} ({Deleted} deletions acknowledged, {_asked} sent)";
+            string context = $"series {series} of round {round} ({Deleted} deletions acknowledged, {_sent} sent)";
             Assert.That(
                 first,
                 series < Deleted ? Is.Zero
-                    : series < _asked || !_written.Contains(series) ? Is.Zero.Or.EqualTo(SamplesEach)
+                    : series < _sent || !_written.Contains(series) ? Is.Zero.Or.EqualTo(SamplesEach)
                     : Is.EqualTo(SamplesEach),
-                what);
-            Assert.That(times, _rewritten.Contains(series) ? Does.Contain(SamplesEach) : Is.All.LessThanOrEqualTo(SamplesEach), $"{what}; written again");
+                context);
+            Assert.That(times, _rewritten.Contains(series) ? Does.Contain(SamplesEach) : Is.All.LessThanOrEqualTo(SamplesEach), $"{context}; written again");
         }
     }
 

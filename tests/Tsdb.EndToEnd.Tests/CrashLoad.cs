@@ -27,7 +27,7 @@ internal sealed class CrashLoad(int round)
     /// <summary>
     /// Returns true if a request failed because the server was killed. A client that has just connected throws the socket's exception unwrapped.
     /// </summary>
-    public static bool IsOfKilledServer(Exception error) => error is HttpRequestException or IOException or SocketException or OperationCanceledException;
+    public static bool IsCausedByKill(Exception error) => error is HttpRequestException or IOException or SocketException or OperationCanceledException;
 
     /// <summary>Writes on every connection, and kills the server at the given moment.</summary>
     public async Task RunUntilKilledAsync(ServerProcess server, CrashMoment moment, Random random)
@@ -35,16 +35,16 @@ internal sealed class CrashLoad(int round)
         using var acknowledged = new SemaphoreSlim(0);
         using var deleted = new SemaphoreSlim(0);
         Task[] running = [.. Writers.Select(writer => writer.RunAsync(server, acknowledged)), _deleter.RunAsync(server, deleted)];
-        await WaitAsync(acknowledged, moment == CrashMoment.AfterTheStart ? random.Next(0, 3) : random.Next(20, 80));
+        await WaitAsync(acknowledged, moment == CrashMoment.AfterStartup ? random.Next(0, 3) : random.Next(20, 80));
         await PrepareAsync(server, moment, deleted, random);
         Task administration = moment switch
         {
-            CrashMoment.WhileFlushing or CrashMoment.WhileMerging or CrashMoment.WhileExpiring => AskForAsync(server, "compact"),
-            CrashMoment.WhileASnapshotIsMade => AskForAsync(server, "snapshot"),
-            CrashMoment.WhileReclaiming => AskForAsync(server, "clean_tombstones"),
+            CrashMoment.WhileFlushing or CrashMoment.WhileCompacting or CrashMoment.WhileExpiring => PostAdminAsync(server, "compact"),
+            CrashMoment.WhileSnapshotting => PostAdminAsync(server, "snapshot"),
+            CrashMoment.WhileReclaiming => PostAdminAsync(server, "clean_tombstones"),
             _ => Task.CompletedTask,
         };
-        if (moment is not (CrashMoment.AfterAnAcknowledgement or CrashMoment.AfterTheStart or CrashMoment.WhileDeleting))
+        if (moment is not (CrashMoment.AfterAcknowledgement or CrashMoment.AfterStartup or CrashMoment.WhileDeleting))
         {
             await Task.Delay(random.Next(0, 100)); // randomizes the kill time; does not wait for a condition
         }
@@ -78,8 +78,8 @@ internal sealed class CrashLoad(int round)
             case CrashMoment.WhileDeleting:
                 await WaitAsync(deleted, random.Next(1, 40));
                 break;
-            case CrashMoment.WhileReclaiming or CrashMoment.WhileMerging:
-                await AskForAsync(server, "compact");
+            case CrashMoment.WhileReclaiming or CrashMoment.WhileCompacting:
+                await PostAdminAsync(server, "compact");
                 await WaitAsync(deleted, 2); // the samples of these series are in a block already
                 break;
             case CrashMoment.WhileExpiring:
@@ -103,17 +103,17 @@ internal sealed class CrashLoad(int round)
     {
         for (int i = 0; i < count; i++)
         {
-            Assert.That(await acknowledged.WaitAsync(Eventually.Patience), Is.True, "The server stopped responding.");
+            Assert.That(await acknowledged.WaitAsync(Eventually.MaxWait), Is.True, "The server stopped responding.");
         }
     }
 
-    private static async Task AskForAsync(ServerProcess server, string work)
+    private static async Task PostAdminAsync(ServerProcess server, string action)
     {
         try
         {
-            using HttpResponseMessage response = await server.Client.PostAsync($"/api/v1/admin/tsdb/{work}", null);
+            using HttpResponseMessage response = await server.Client.PostAsync($"/api/v1/admin/tsdb/{action}", null);
         }
-        catch (Exception error) when (IsOfKilledServer(error))
+        catch (Exception error) when (IsCausedByKill(error))
         {
             // Expected: the test killed the server during the request.
         }

@@ -4,7 +4,7 @@ namespace Tsdb.EndToEnd.Tests;
 internal enum CrashMoment
 {
     /// <summary>Under load, right after an acknowledgement.</summary>
-    AfterAnAcknowledgement,
+    AfterAcknowledgement,
 
     /// <summary>Under load, at a random time.</summary>
     AtRandom,
@@ -13,10 +13,10 @@ internal enum CrashMoment
     WhileFlushing,
 
     /// <summary>Under load, while a snapshot is created.</summary>
-    WhileASnapshotIsMade,
+    WhileSnapshotting,
 
     /// <summary>As soon as the server accepts writes, or after the first few.</summary>
-    AfterTheStart,
+    AfterStartup,
 
     /// <summary>Under load, and then twice more during recovery.</summary>
     WhileRecovering,
@@ -28,7 +28,7 @@ internal enum CrashMoment
     WhileReclaiming,
 
     /// <summary>Under load, while previously flushed blocks are compacted.</summary>
-    WhileMerging,
+    WhileCompacting,
 
     /// <summary>Under load, while retention deletes expired blocks.</summary>
     WhileExpiring,

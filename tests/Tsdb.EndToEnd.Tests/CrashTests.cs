@@ -12,7 +12,7 @@ public sealed class CrashTests
     // WAL segments are small too, so that their files grow large enough to be recycled.
     private static readonly string[] SmallMemtables = ["--storage-memtable-bytes", "1MiB", "--storage-wal-segment-bytes", "1MiB"];
 
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
 
     // By default, one round per CrashMoment. See tests/README.md for longer runs.
     private static int Rounds => Environment.GetEnvironmentVariable("TSDB_CRASH_ROUNDS") is { Length: > 0 } text
@@ -20,13 +20,13 @@ public sealed class CrashTests
         : Enum.GetValues<CrashMoment>().Length;
 
     [SetUp]
-    public void CreateFolder() => _folder = new TemporaryDirectory();
+    public void CreateDirectory() => _directory = new TemporaryDirectory();
 
     [TearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteDirectory() => _directory.Dispose();
 
     [Test]
-    public async Task Kill_AtAnyMoment_LosesNothingAcknowledgedAndBringsNothingDeletedBack()
+    public async Task Kill_AtAnyMoment_KeepsAcknowledgedWritesAndDeletions()
     {
         var clock = Stopwatch.StartNew();
         var random = new Random(TestContext.CurrentContext.Random.Next());
@@ -67,46 +67,46 @@ public sealed class CrashTests
     }
 
     [Test]
-    public async Task Kill_WhileFilesOfTheLogAreUsedAgain_LosesNothingAcknowledged()
+    public async Task Kill_WhileWalSegmentIsRecycled_KeepsAcknowledgedWrites()
     {
         var writer = new BallastWriter();
-        bool wasUsedAgain = false;
-        for (int round = 0; !wasUsedAgain && round < 30; round++) // the WAL may rotate to a new file just before the kill
+        bool wasRecycled = false;
+        for (int round = 0; !wasRecycled && round < 30; round++) // the WAL may rotate to a new file just before the kill
         {
-            await using ServerProcess server = await ServerProcess.StartAsync(_folder["data"], ["--storage-shard-count", "1", .. SmallMemtables]);
+            await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"], ["--storage-shard-count", "1", .. SmallMemtables]);
             if (round > 0)
             {
                 await writer.CheckAsync(server);
             }
 
-            wasUsedAgain = server.Output.Contains("left by its former use as segment", StringComparison.Ordinal);
-            for (int request = 0; request < 1000 && !IsNewestSegmentUsedAgain(); request++)
+            wasRecycled = server.Output.Contains("left by its former use as segment", StringComparison.Ordinal);
+            for (int request = 0; request < 1000 && !IsNewestSegmentRecycled(); request++)
             {
                 await writer.WriteAsync(server, requests: 1);
             }
 
             await writer.WriteAsync(server, requests: 1);
-            Task unanswered = writer.TryWriteAsync(server);
+            Task inFlight = writer.TryWriteAsync(server);
             await server.KillAsync();
-            await unanswered;
+            await inFlight;
         }
 
-        Assert.That(wasUsedAgain, Is.True, "No kill hit a recycled WAL segment.");
-        await using ServerProcess last = await ServerProcess.StartAsync(_folder["data"]);
+        Assert.That(wasRecycled, Is.True, "No kill hit a recycled WAL segment.");
+        await using ServerProcess last = await ServerProcess.StartAsync(_directory["data"]);
         await writer.CheckAsync(last);
     }
 
     [Test]
-    public async Task Start_TruncatedLog_ServesWhatIsLeft()
+    public async Task Start_TruncatedWal_ServesRemainingSamples()
     {
         var load = new CrashLoad(0);
-        await using (ServerProcess server = await ServerProcess.StartAsync(_folder["data"]))
+        await using (ServerProcess server = await ServerProcess.StartAsync(_directory["data"]))
         {
-            await load.RunUntilKilledAsync(server, CrashMoment.AfterAnAcknowledgement, new Random(1));
+            await load.RunUntilKilledAsync(server, CrashMoment.AfterAcknowledgement, new Random(1));
         }
 
-        CutLastSegments();
-        await using ServerProcess again = await ServerProcess.StartAsync(_folder["data"]);
+        TruncateLastSegments();
+        await using ServerProcess again = await ServerProcess.StartAsync(_directory["data"]);
         JsonElement result = await again.QueryAsync("crash[30d]", CrashWriter.AfterAllSeconds);
         foreach (CrashWriter writer in load.Writers)
         {
@@ -122,21 +122,21 @@ public sealed class CrashTests
     // Restarts the server after a kill. A kill is not corruption, so the server must not report any.
     private async Task<ServerProcess> StartCleanAsync()
     {
-        ServerProcess server = await ServerProcess.StartAsync(_folder["data"], [.. SmallMemtables, .. CrashLoad.Arguments]);
+        ServerProcess server = await ServerProcess.StartAsync(_directory["data"], [.. SmallMemtables, .. CrashLoad.Arguments]);
         Assert.That(server.Output, Does.Not.Contain("is corrupt").And.Not.Contain("is missing"));
         return server;
     }
 
-    private bool HasUnfinishedFiles() => Directory.EnumerateFileSystemEntries(_folder["data"], "*", SearchOption.AllDirectories)
+    private bool HasUnfinishedFiles() => Directory.EnumerateFileSystemEntries(_directory["data"], "*", SearchOption.AllDirectories)
         .Select(Path.GetFileName)
         .Any(name => name!.StartsWith("tmp-", StringComparison.Ordinal) || name.EndsWith(".tmp", StringComparison.Ordinal));
 
     // Bytes 48 to 55 of a recycled segment hold the file's previous segment number (docs/formats.md#wal).
-    private bool IsNewestSegmentUsedAgain()
+    private bool IsNewestSegmentRecycled()
     {
         try
         {
-            string? newest = Directory.GetFiles(_folder["data/wal"], "*.log", SearchOption.AllDirectories).Max(StringComparer.Ordinal);
+            string? newest = Directory.GetFiles(_directory["data/wal"], "*.log", SearchOption.AllDirectories).Max(StringComparer.Ordinal);
             if (newest is null)
             {
                 return false;
@@ -157,7 +157,7 @@ public sealed class CrashTests
     {
         foreach (int milliseconds in new[] { 0, random.Next(1, 300) })
         {
-            await using var server = ServerProcess.Launch(_folder["data"], [.. SmallMemtables, .. CrashLoad.Arguments]);
+            await using var server = ServerProcess.Launch(_directory["data"], [.. SmallMemtables, .. CrashLoad.Arguments]);
             await server.ListeningAsync();
             await Task.Delay(milliseconds); // randomizes the kill time; does not wait for a condition
             await server.KillAsync();
@@ -165,9 +165,9 @@ public sealed class CrashTests
     }
 
     // Truncates the written part of each shard's last segment by 10 bytes, like a torn write.
-    private void CutLastSegments()
+    private void TruncateLastSegments()
     {
-        foreach (string shard in Directory.GetDirectories(Path.Combine(_folder["data"], "wal")))
+        foreach (string shard in Directory.GetDirectories(Path.Combine(_directory["data"], "wal")))
         {
             string? last = Directory.GetFiles(shard, "*.log").Order(StringComparer.Ordinal).LastOrDefault(path => WrittenBytes(path) > 0);
             if (last is not null)

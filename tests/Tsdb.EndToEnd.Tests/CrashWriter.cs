@@ -40,7 +40,7 @@ internal sealed class CrashWriter(int round, int connection)
                     return;
                 }
             }
-            catch (Exception error) when (CrashLoad.IsOfKilledServer(error))
+            catch (Exception error) when (CrashLoad.IsCausedByKill(error))
             {
                 return; // the server was killed
             }

@@ -7,12 +7,12 @@ internal static class DotnetCommand
 {
     /// <summary>Runs a command in a directory; fails the test with the command's output unless it exits with 0.</summary>
     /// <returns>The command's stdout.</returns>
-    public static Task<string> RunAsync(string folder, params string[] arguments) => RunAsync(folder, new Dictionary<string, string>(), arguments);
+    public static Task<string> RunAsync(string directory, params string[] arguments) => RunAsync(directory, new Dictionary<string, string>(), arguments);
 
     /// <summary>Like the other overload, with additional environment variables.</summary>
-    public static async Task<string> RunAsync(string folder, IReadOnlyDictionary<string, string> environment, params string[] arguments)
+    public static async Task<string> RunAsync(string directory, IReadOnlyDictionary<string, string> environment, params string[] arguments)
     {
-        var start = new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = directory, RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1"; // a lingering MSBuild node would keep the test directory in use
         foreach ((string name, string value) in environment)
         {

@@ -8,39 +8,39 @@ namespace Tsdb.EndToEnd.Tests;
 /// </summary>
 public sealed class FailingSyncTests
 {
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
 
     [SetUp]
-    public void CreateFolder() => _folder = new TemporaryDirectory();
+    public void CreateDirectory() => _directory = new TemporaryDirectory();
 
     [TearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteDirectory() => _directory.Dispose();
 
     [Test]
-    public async Task Write_SyncFails_Answers503UntilARestartAndLosesNothing()
+    public async Task Write_FsyncFails_Returns503UntilRestartAndLosesNothing()
     {
         var writer = new BallastWriter();
-        await using (ServerProcess server = await ServerProcess.StartAsync(_folder["data"], "--storage-shard-count", "1"))
+        await using (ServerProcess server = await ServerProcess.StartAsync(_directory["data"], "--storage-shard-count", "1"))
         {
             await writer.WriteAsync(server, requests: 5);
-            using (SyncFault? fault = await SyncFault.TryBeginAsync(server))
+            using (SyncFault? fault = await SyncFault.TryStartAsync(server))
             {
                 if (fault is null)
                 {
                     throw new IgnoreException("strace is not installed, or has no permission to trace the server.");
                 }
 
-                await writer.WriteUntilRefusedAsync(server, "check the disk, then restart");
+                await writer.WriteUntilRejectedAsync(server, "check the disk, then restart");
             }
 
             // The disk works again, but the outcome of the last write is still unknown.
-            await writer.WriteUntilRefusedAsync(server, "could not be written or synced");
+            await writer.WriteUntilRejectedAsync(server, "could not be written or synced");
             await writer.CheckAsync(server);
             Assert.That(writer.Acknowledged, Is.EqualTo(5));
             await server.KillAsync();
         }
 
-        await using (ServerProcess again = await ServerProcess.StartAsync(_folder["data"], "--storage-shard-count", "1"))
+        await using (ServerProcess again = await ServerProcess.StartAsync(_directory["data"], "--storage-shard-count", "1"))
         {
             await writer.CheckAsync(again);
             await writer.WriteAsync(again, requests: 1);

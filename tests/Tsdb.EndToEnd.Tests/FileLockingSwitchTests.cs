@@ -18,10 +18,10 @@ public sealed class FileLockingSwitchTests
     [Test]
     public async Task Start_DirectoryInUseAndRuntimeLockingDisabled_Exits()
     {
-        using var folder = new TemporaryDirectory();
-        await using ServerProcess first = await ServerProcess.StartAsync(folder["data"]);
-        (int exitCode, string output) = await ServerProcess.RunAsync("--data-dir", folder["data"], "--listen", "http://127.0.0.1:0");
+        using var directory = new TemporaryDirectory();
+        await using ServerProcess first = await ServerProcess.StartAsync(directory["data"]);
+        (int exitCode, string output) = await ServerProcess.RunAsync("--data-dir", directory["data"], "--listen", "http://127.0.0.1:0");
         Assert.That(exitCode, Is.EqualTo(1));
-        Assert.That(output, Does.EndWith($"The data directory {folder["data"]} is in use by another process."));
+        Assert.That(output, Does.EndWith($"The data directory {directory["data"]} is in use by another process."));
     }
 }

@@ -6,30 +6,30 @@ namespace Tsdb.EndToEnd.Tests;
 /// <summary>When a real disk is full or flushes fail, writes are rejected with Retry-After, queries continue, and no acknowledged write is lost.</summary>
 public sealed class FullDiskTests
 {
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
 
     [SetUp]
-    public void CreateFolder() => _folder = new TemporaryDirectory();
+    public void CreateDirectory() => _directory = new TemporaryDirectory();
 
     [TearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteDirectory() => _directory.Dispose();
 
     [Test]
-    public async Task Write_DiskFull_Answers503UntilThereIsSpaceAndLosesNothing()
+    public async Task Write_DiskFull_Returns503UntilSpaceIsFreedAndLosesNothing()
     {
-        using SmallDisk? disk = SmallDisk.TryMount(_folder["disk"], mebibytes: 48);
+        using SmallDisk? disk = SmallDisk.TryMount(_directory["disk"], mebibytes: 48);
         if (disk is null)
         {
             throw new IgnoreException("No permission to mount a file system.");
         }
 
-        string data = Path.Combine(_folder["disk"], "data");
+        string data = Path.Combine(_directory["disk"], "data");
         var writer = new BallastWriter();
         await using (ServerProcess server = await ServerProcess.StartAsync(data, "--storage-shard-count", "1", "--storage-wal-segment-bytes", "1MiB"))
         {
             await writer.WriteAsync(server, requests: 20);
             disk.Fill();
-            await writer.WriteUntilRefusedAsync(server, "is full: writes are rejected until space is freed");
+            await writer.WriteUntilRejectedAsync(server, "is full: writes are rejected until space is freed");
             await writer.CheckAsync(server);
 
             disk.Free();
@@ -46,22 +46,22 @@ public sealed class FullDiskTests
 
     [TestCase(false)]
     [TestCase(true)]
-    public async Task Delete_DiskFull_MakesRoomForWrites(bool isBtrfs)
+    public async Task Delete_DiskFull_SucceedsAndRemovesBlocks(bool isBtrfs)
     {
-        using SmallDisk? disk = isBtrfs ? SmallDisk.TryMountBtrfs(_folder["disk"]) : SmallDisk.TryMount(_folder["disk"], mebibytes: 48);
+        using SmallDisk? disk = isBtrfs ? SmallDisk.TryMountBtrfs(_directory["disk"]) : SmallDisk.TryMount(_directory["disk"], mebibytes: 48);
         if (disk is null)
         {
             throw new IgnoreException("Cannot mount a file system of this type.");
         }
 
-        string data = Path.Combine(_folder["disk"], "data");
+        string data = Path.Combine(_directory["disk"], "data");
         await using (ServerProcess server = await ServerProcess.StartAsync(data, "--storage-shard-count", "1", "--storage-wal-segment-bytes", "1MiB"))
         {
             var writer = new BallastWriter();
             await writer.WriteAsync(server, requests: 20);
             await PostAsync(server, "compact");
             disk.Fill();
-            await writer.WriteUntilRefusedAsync(server, "is full: writes are rejected until space is freed");
+            await writer.WriteUntilRejectedAsync(server, "is full: writes are rejected until space is freed");
 
             await PostAsync(server, "delete_series?match[]={__name__=~\".%2B\"}");
             Assert.That(await server.Client.GetStringAsync("/api/v1/labels"), Does.Contain("\"data\":[]"));
@@ -76,14 +76,14 @@ public sealed class FullDiskTests
 
     private static async Task PostAsync(ServerProcess server, string action)
     {
-        using HttpResponseMessage answer = await server.Client.PostAsync($"/api/v1/admin/tsdb/{action}", null);
-        Assert.That((int)answer.StatusCode, Is.EqualTo(204), await answer.Content.ReadAsStringAsync());
+        using HttpResponseMessage response = await server.Client.PostAsync($"/api/v1/admin/tsdb/{action}", null);
+        Assert.That((int)response.StatusCode, Is.EqualTo(204), await response.Content.ReadAsStringAsync());
     }
 
     [Test]
-    public async Task Write_DiskTakesLogButNoBlocks_Answers503OnceMemoryIsFullAndGoesOnWhenItTakesThem()
+    public async Task Write_FlushesFail_Returns503WhenMemoryIsFullAndThenRecovers()
     {
-        string data = _folder["data"];
+        string data = _directory["data"];
         string blocks = Path.Combine(data, "blocks");
         var writer = new BallastWriter();
         await using (ServerProcess server = await ServerProcess.StartAsync(data, "--storage-shard-count", "1", "--storage-memtable-bytes", "1MiB"))
@@ -91,7 +91,7 @@ public sealed class FullDiskTests
             // Replace the blocks directory with a file, so that every flush fails and is retried.
             Directory.Delete(blocks);
             await File.WriteAllTextAsync(blocks, "");
-            await writer.WriteUntilRefusedAsync(server, "The write rate exceeds the disk's throughput: 2 memtables of this shard are waiting to be flushed");
+            await writer.WriteUntilRejectedAsync(server, "The write rate exceeds the disk's throughput: 2 memtables of this shard are waiting to be flushed");
             await writer.CheckAsync(server);
 
             File.Delete(blocks);

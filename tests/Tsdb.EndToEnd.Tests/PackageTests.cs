@@ -10,24 +10,24 @@ public sealed class PackageTests
 {
     private static readonly string[] Libraries = ["Tsdb.Model", "Tsdb.Encoding", "Tsdb.Storage", "Tsdb.Query", "Tsdb.Ingest", "Tsdb.Embedded"];
 
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
 
     [OneTimeSetUp]
     public async Task PackAsync()
     {
-        _folder = new TemporaryDirectory();
+        _directory = new TemporaryDirectory();
         string configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
         foreach (string project in (string[])["src/Tsdb.Embedded", "tools/Tsdb.Tool"])
         {
-            await DotnetCommand.RunAsync(RepositoryPaths.Root, "pack", project, "--no-build", "--configuration", configuration, "--output", _folder[project]);
+            await DotnetCommand.RunAsync(RepositoryPaths.Root, "pack", project, "--no-build", "--configuration", configuration, "--output", _directory[project]);
         }
     }
 
     [OneTimeTearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteDirectory() => _directory.Dispose();
 
     [Test]
-    public void Pack_All_GivesThePackagesThereAre() => Assert.That(
+    public void Pack_All_ProducesExpectedPackages() => Assert.That(
         Packages("*.nupkg").Select(path => Path.GetFileName(path).Split(".0.")[0]), Is.EquivalentTo([.. Libraries, "Tsdb.Tool"]));
 
     [TestCaseSource(nameof(Libraries))]
@@ -42,7 +42,7 @@ public sealed class PackageTests
 
     [TestCase("Tsdb.Embedded")]
     [TestCase("Tsdb.Tool")]
-    public void Pack_Package_SaysWhatItIs(string name)
+    public void Pack_Package_HasDescriptionLicenseAndReadme(string name)
     {
         using ZipArchive content = ZipFile.OpenRead(PackageOf(name));
         using Stream description = content.GetEntry($"{name}.nuspec")!.Open();
@@ -54,7 +54,7 @@ public sealed class PackageTests
     }
 
     [Test]
-    public void Pack_EveryPackage_HasTheThirdPartyNotices()
+    public void Pack_EveryPackage_HasThirdPartyNotices()
     {
         foreach (string name in (string[])[.. Libraries, "Tsdb.Tool"])
         {
@@ -64,11 +64,11 @@ public sealed class PackageTests
     }
 
     [Test]
-    public async Task InstallLines_OfTheToolWithAnEmptyCache_GiveTsdb()
+    public async Task InstallLines_ToolWithEmptyCache_InstallTsdb()
     {
         string[] lines = PrintedCommands.InstallLinesOf("docs/operating.md");
         Assert.That(PrintedCommands.InstallLinesOf("tools/Tsdb.Tool/README.md"), Is.EqualTo(lines));
-        using var user = new PrintedCommands(_folder.Path);
+        using var user = new PrintedCommands(_directory.Path);
         foreach (string line in lines)
         {
             await user.RunAsync(line);
@@ -82,12 +82,12 @@ public sealed class PackageTests
     }
 
     [Test]
-    public async Task InstallLines_OfTheLibraryWithAnEmptyCache_RunEveryPrintedProgram()
+    public async Task InstallLines_LibraryWithEmptyCache_RunEveryDocumentedProgram()
     {
         const string LibraryPage = "src/Tsdb.Embedded/README.md";
         string[] lines = PrintedCommands.InstallLinesOf("README.md");
         Assert.That(PrintedCommands.InstallLinesOf(LibraryPage), Is.EqualTo(lines));
-        using var user = new PrintedCommands(_folder.Path);
+        using var user = new PrintedCommands(_directory.Path);
         foreach (string line in lines)
         {
             await user.RunAsync(line);
@@ -105,7 +105,7 @@ public sealed class PackageTests
         }
     }
 
-    private string[] Packages(string pattern) => Directory.GetFiles(_folder.Path, pattern, SearchOption.AllDirectories);
+    private string[] Packages(string pattern) => Directory.GetFiles(_directory.Path, pattern, SearchOption.AllDirectories);
 
     private string PackageOf(string name) => Packages($"{name}.?.*.nupkg").Single();
 }

@@ -15,7 +15,7 @@ namespace Tsdb.EndToEnd.Tests;
 internal sealed class PrivateNetwork : IDisposable
 {
     private const string Link = "lan";
-    private const string NobodysAddress = "02:00:00:00:00:ff";
+    private const string UnusedAddress = "02:00:00:00:00:ff";
 
     private static int _created;
 
@@ -26,7 +26,7 @@ internal sealed class PrivateNetwork : IDisposable
     private PrivateNetwork(int count) => _count = count;
 
     /// <summary>The reason why netem cannot delay or drop packets; null if it can.</summary>
-    public string? WhyNoWeather { get; private set; }
+    public string? NetemError { get; private set; }
 
     private string Bridge => $"{_prefix}-bridge";
 
@@ -57,12 +57,12 @@ internal sealed class PrivateNetwork : IDisposable
     /// <summary>Starts or stops dropping the packets from one server to another.</summary>
     public void Cut(int from, int to, bool isCut)
     {
-        string hardwareAddress = isCut ? NobodysAddress : HardwareAddressOf(to);
+        string hardwareAddress = isCut ? UnusedAddress : HardwareAddressOf(to);
         Run("ip", "-n", NameOf(from), "neighbour", "replace", AddressOf(to), "lladdr", hardwareAddress, "dev", Link, "nud", "permanent");
     }
 
     /// <summary>Delays or drops packets, with the arguments of tc-netem(8); no arguments restore normal delivery.</summary>
-    public void SetWeather(params string[] netem)
+    public void SetNetem(params string[] netem)
     {
         // Apply it on the bridge side: on the sending interface, the kernel would report the drop to the sender.
         for (int server = 1; server <= _count; server++)
@@ -108,12 +108,12 @@ internal sealed class PrivateNetwork : IDisposable
 
         try
         {
-            SetWeather("delay", "0ms");
-            SetWeather();
+            SetNetem("delay", "0ms");
+            SetNetem();
         }
         catch (Exception error) when (error is Win32Exception or InvalidOperationException)
         {
-            WhyNoWeather = error.Message;
+            NetemError = error.Message;
         }
     }
 

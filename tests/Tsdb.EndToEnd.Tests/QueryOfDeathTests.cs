@@ -28,11 +28,11 @@ public sealed class QueryOfDeathTests
     ];
 
     [Test]
-    public async Task Queries_OfDeathDuringALoad_AreStoppedAndWritesGoOn()
+    public async Task Queries_OfDeathUnderLoad_AreAbortedAndWritesContinue()
     {
-        using var folder = new TemporaryDirectory();
+        using var directory = new TemporaryDirectory();
         await using ServerProcess server = await ServerProcess.StartAsync(
-            folder["data"], "--query-max-bytes", "64MiB", "--query-max-total-bytes", "128MiB", "--query-max-samples", "2000000", "--query-timeout", "3s");
+            directory["data"], "--query-max-bytes", "64MiB", "--query-max-total-bytes", "128MiB", "--query-max-samples", "2000000", "--query-timeout", "3s");
         for (int host = 0; host < 100; host++)
         {
             await server.WriteAsync(Lines(host, 0, 1000));
@@ -40,20 +40,20 @@ public sealed class QueryOfDeathTests
 
         using var end = new CancellationTokenSource();
         Task<int> writing = WriteUntilAsync(server, end.Token);
-        (int Status, string Text)[] answers = await Task.WhenAll(Queries.Select(query => AskUnlessCutOffAsync(server, query)));
+        (int Status, string Text)[] responses = await Task.WhenAll(Queries.Select(query => QueryAllowingAbortAsync(server, query)));
         await end.CancelAsync();
         int written = await writing;
 
-        for (int i = 0; i < answers.Length; i++)
+        for (int i = 0; i < responses.Length; i++)
         {
-            Assert.That(answers[i].Status, Is.AnyOf(200, 400, 422, 503), $"{Queries[i].Query}: {answers[i].Text}");
-            Assert.That(answers[i].Status == 200 || answers[i].Text.Contains("(setting Query:", StringComparison.Ordinal), Is.True, answers[i].Text);
+            Assert.That(responses[i].Status, Is.AnyOf(200, 400, 422, 503), $"{Queries[i].Query}: {responses[i].Text}");
+            Assert.That(responses[i].Status == 200 || responses[i].Text.Contains("(setting Query:", StringComparison.Ordinal), Is.True, responses[i].Text);
         }
 
-        Assert.That(answers[^1].Status, Is.EqualTo(503), answers[^1].Text);
+        Assert.That(responses[^1].Status, Is.EqualTo(503), responses[^1].Text);
         Assert.That(written, Is.Positive);
         Assert.That(server.PeakMemoryBytes, Is.LessThan(1L << 30));
-        await Eventually.HoldsAsync(async () => (await ActiveAsync(server)).Length == 0, Eventually.Patience, () => "A query is still running.");
+        await Eventually.HoldsAsync(async () => (await ActiveAsync(server)).Length == 0, Eventually.MaxWait, () => "A query is still running.");
         string metrics = await server.Client.GetStringAsync("/metrics");
         Assert.That(metrics, Does.Match("query_memory_bytes\\{[^}]*\\} 0\\n"));
         Assert.That(metrics, Does.Match("query_running\\{[^}]*\\} 0\\n"));
@@ -61,46 +61,46 @@ public sealed class QueryOfDeathTests
         // For concurrent queries, which limit is hit first depends on machine load. Run alone, each of these hits its intended limit.
         foreach ((int query, int status) in ((int, int)[])[(3, 400), (5, 400), (6, 422)])
         {
-            (int Status, string Text) alone = await AskAsync(server, Queries[query]);
+            (int Status, string Text) alone = await QueryAsync(server, Queries[query]);
             Assert.That(alone.Status, Is.EqualTo(status), alone.Text);
         }
     }
 
     [Test]
-    public async Task Start_AfterAKillDuringAQuery_NamesTheQuery()
+    public async Task Start_AfterKillDuringQuery_LogsQuery()
     {
-        using var folder = new TemporaryDirectory();
-        await using (ServerProcess killed = await ServerProcess.StartAsync(folder["data"]))
+        using var directory = new TemporaryDirectory();
+        await using (ServerProcess killed = await ServerProcess.StartAsync(directory["data"]))
         {
-            Task<(int, string)> query = AskAsync(killed, Queries[^1]);
+            Task<(int, string)> query = QueryAsync(killed, Queries[^1]);
             await WhenRunningAsync(killed);
             await killed.KillAsync();
             await Assert.ThatAsync(() => query, Throws.InstanceOf<HttpRequestException>());
         }
 
-        await using ServerProcess server = await ServerProcess.StartAsync(folder["data"]);
+        await using ServerProcess server = await ServerProcess.StartAsync(directory["data"]);
         Assert.That(server.Output, Does.Contain("was running when the server shut down uncleanly").And.Contain(LongQuery));
     }
 
     [Test]
-    public async Task Query_WhoseClientLeaves_Ends()
+    public async Task Query_ClientDisconnects_IsCanceled()
     {
-        using var folder = new TemporaryDirectory();
-        await using ServerProcess server = await ServerProcess.StartAsync(folder["data"]);
-        using var leaving = new CancellationTokenSource();
-        Task<(int, string)> query = AskAsync(server, Queries[^1], leaving.Token);
+        using var directory = new TemporaryDirectory();
+        await using ServerProcess server = await ServerProcess.StartAsync(directory["data"]);
+        using var disconnect = new CancellationTokenSource();
+        Task<(int, string)> query = QueryAsync(server, Queries[^1], disconnect.Token);
         await WhenRunningAsync(server);
-        await leaving.CancelAsync();
+        await disconnect.CancelAsync();
         await Assert.ThatAsync(() => query, Throws.InstanceOf<OperationCanceledException>());
 
         await Eventually.HoldsAsync(
-            async () => (await ActiveAsync(server)).Length == 0, Eventually.Patience, () => "The query is still running after its client disconnected.");
+            async () => (await ActiveAsync(server)).Length == 0, Eventually.MaxWait, () => "The query is still running after its client disconnected.");
         Assert.That(await server.Client.GetStringAsync("/metrics"), Does.Match("query_ended_total\\{[^}]*outcome=\"canceled\"[^}]*\\} 1"));
     }
 
     private static Task WhenRunningAsync(ServerProcess server) => Eventually.HoldsAsync(
         async () => (await ActiveAsync(server)).Any(query => query.GetProperty("state").GetString() == "running"),
-        Eventually.Patience,
+        Eventually.MaxWait,
         () => "The query did not start.");
 
     private static async Task<JsonElement[]> ActiveAsync(ServerProcess server)
@@ -110,20 +110,20 @@ public sealed class QueryOfDeathTests
     }
 
     // On a busy machine the timeout may expire while a large result is being sent. Status 200 was already sent, so the server aborts the connection.
-    private static async Task<(int Status, string Text)> AskUnlessCutOffAsync(
+    private static async Task<(int Status, string Text)> QueryAllowingAbortAsync(
         ServerProcess server, (string Path, string Query, string Start, string End, string Step) query)
     {
         try
         {
-            return await AskAsync(server, query);
+            return await QueryAsync(server, query);
         }
-        catch (HttpRequestException cutOff) when (cutOff.InnerException is IOException && (query == Queries[0] || query == Queries[2]))
+        catch (HttpRequestException aborted) when (aborted.InnerException is IOException && (query == Queries[0] || query == Queries[2]))
         {
-            return (200, cutOff.Message);
+            return (200, aborted.Message);
         }
     }
 
-    private static async Task<(int Status, string Text)> AskAsync(
+    private static async Task<(int Status, string Text)> QueryAsync(
         ServerProcess server, (string Path, string Query, string Start, string End, string Step) query, CancellationToken cancellationToken = default)
     {
         using var form = new FormUrlEncodedContent(

@@ -7,21 +7,21 @@ namespace Tsdb.EndToEnd.Tests;
 /// <summary>Writes the files in data-samples over HTTP, and checks query results against their known contents.</summary>
 public sealed class SampleDataTests
 {
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
     private ServerProcess _server = null!;
 
     [OneTimeSetUp]
     public async Task StartAsync()
     {
-        _folder = new TemporaryDirectory();
-        _server = await ServerProcess.StartAsync(_folder["data"]);
+        _directory = new TemporaryDirectory();
+        _server = await ServerProcess.StartAsync(_directory["data"]);
     }
 
     [OneTimeTearDown]
     public async Task StopAsync()
     {
         await _server.DisposeAsync();
-        _folder.Dispose();
+        _directory.Dispose();
     }
 
     // The expected counts were obtained by reading the files line by line.
@@ -32,7 +32,7 @@ public sealed class SampleDataTests
         "2022-01-01",
         3 * 2160)]
     [TestCase("earthquakes.lp", "sum(count_over_time(earthquake_mag[100y]))", "2022-01-01", 1000)]
-    public async Task Write_SampleFile_IsCountedWhole(string file, string query, string time, double expected)
+    public async Task Write_SampleFile_StoresEverySample(string file, string query, string time, double expected)
     {
         string lines = await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "data-samples", file));
         Assert.That(await _server.WriteAsync(lines), Is.EqualTo(204));
@@ -41,7 +41,7 @@ public sealed class SampleDataTests
     }
 
     [Test]
-    public async Task Write_SampleFileTwice_IsHarmless()
+    public async Task Write_SampleFileTwice_IsIdempotent()
     {
         string lines = await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "data-samples", "co2-mauna-loa.lp"));
         Assert.That(await _server.WriteAsync(lines), Is.EqualTo(204));

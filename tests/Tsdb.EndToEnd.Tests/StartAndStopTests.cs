@@ -6,21 +6,21 @@ namespace Tsdb.EndToEnd.Tests;
 
 public sealed class StartAndStopTests
 {
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
 
     [SetUp]
-    public void CreateFolder() => _folder = new TemporaryDirectory();
+    public void CreateDirectory() => _directory = new TemporaryDirectory();
 
     [TearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteDirectory() => _directory.Dispose();
 
     [TestCase("--query-timeout soon", "Query:Timeout")]
     [TestCase("--storage-shard-count 1000", "Storage:ShardCount")]
     [TestCase("--listen http://0.0.0.0:0", "--allow-anonymous")]
     [TestCase("--no-such-option", "--no-such-option")]
-    public async Task Start_BadSetting_ExitsWithASentenceThatNamesIt(string arguments, string named)
+    public async Task Start_InvalidSetting_ExitsWithMessageNamingIt(string arguments, string named)
     {
-        (int exitCode, string output) = await ServerProcess.RunAsync(["--data-dir", _folder["data"], .. arguments.Split(' ')]);
+        (int exitCode, string output) = await ServerProcess.RunAsync(["--data-dir", _directory["data"], .. arguments.Split(' ')]);
         Assert.That(exitCode, Is.EqualTo(1));
         Assert.That(output, Does.Contain(named));
         Assert.That(output.Split('\n'), Has.Length.EqualTo(1), "Expected a one-line message, not a stack trace.");
@@ -28,51 +28,51 @@ public sealed class StartAndStopTests
 
     [TestCase("--query-log-file", "Query:LogFile")]
     [TestCase("--data-dir", "Cannot create the data directory")]
-    public async Task Start_PathThatCannotBeUsed_ExitsWithASentenceThatNamesTheOption(string option, string expected)
+    public async Task Start_UnusablePath_ExitsWithMessageNamingOption(string option, string expected)
     {
-        await File.WriteAllTextAsync(_folder["file"], "");
-        string path = Path.Combine(_folder["file"], "below");
-        string[] others = option == "--data-dir" ? [] : ["--data-dir", _folder["data"]];
+        await File.WriteAllTextAsync(_directory["file"], "");
+        string path = Path.Combine(_directory["file"], "below");
+        string[] others = option == "--data-dir" ? [] : ["--data-dir", _directory["data"]];
         (int exitCode, string output) = await ServerProcess.RunAsync([option, path, "--listen", "http://127.0.0.1:0", .. others]);
         Assert.That(exitCode, Is.EqualTo(1));
         Assert.That(output, Does.Contain(expected).And.Contain(path).And.Contain(option).And.Not.Contain("   at "));
     }
 
     [Test]
-    public async Task Start_AddressOfAnotherMachine_ExitsWithASentence()
+    public async Task Start_NonLocalAddress_ExitsWithMessage()
     {
         // 192.0.2.0/24 is reserved for documentation (RFC 5737), so no machine has this address.
-        (int exitCode, string output) = await ServerProcess.RunAsync("--data-dir", _folder["data"], "--listen", "http://192.0.2.1:0", "--allow-anonymous");
+        (int exitCode, string output) = await ServerProcess.RunAsync("--data-dir", _directory["data"], "--listen", "http://192.0.2.1:0", "--allow-anonymous");
         Assert.That(exitCode, Is.EqualTo(1));
         Assert.That(output, Does.Contain("cannot listen on http://192.0.2.1:0").And.Not.Contain("   at "));
     }
 
     [Test]
-    public async Task Start_UnknownLogLevel_ExitsWithASentence()
+    public async Task Start_UnknownLogLevel_ExitsWithMessage()
     {
-        await File.WriteAllTextAsync(_folder["settings.json"], """{ "Logging": { "LogLevel": { "Default": "verbose" } } }""");
-        (int exitCode, string output) = await ServerProcess.RunAsync("--data-dir", _folder["data"], "--config", _folder["settings.json"]);
+        await File.WriteAllTextAsync(_directory["settings.json"], """{ "Logging": { "LogLevel": { "Default": "verbose" } } }""");
+        (int exitCode, string output) = await ServerProcess.RunAsync("--data-dir", _directory["data"], "--config", _directory["settings.json"]);
         Assert.That(exitCode, Is.EqualTo(1));
         Assert.That(output, Does.Contain("Logging:LogLevel:Default").And.Contain("verbose").And.Contain("Debug").And.Not.Contain("   at "));
     }
 
     [Test]
-    public async Task Start_FolderInUse_ExitsWithASentence()
+    public async Task Start_DirectoryInUse_ExitsWithMessage()
     {
-        await using ServerProcess first = await ServerProcess.StartAsync(_folder["data"]);
-        (int exitCode, string output) = await ServerProcess.RunAsync("--data-dir", _folder["data"], "--listen", "http://127.0.0.1:0");
+        await using ServerProcess first = await ServerProcess.StartAsync(_directory["data"]);
+        (int exitCode, string output) = await ServerProcess.RunAsync("--data-dir", _directory["data"], "--listen", "http://127.0.0.1:0");
         Assert.That(exitCode, Is.EqualTo(1));
-        Assert.That(output, Does.Contain(_folder["data"]));
+        Assert.That(output, Does.Contain(_directory["data"]));
         Assert.That(output, Does.Not.Contain("   at "), "Expected a message, not a stack trace.");
         Assert.That(await first.WriteAsync("still value=1 1000000000"), Is.EqualTo(204));
     }
 
     [Test]
-    public async Task Start_PortInUse_ExitsWithASentence()
+    public async Task Start_PortInUse_ExitsWithMessage()
     {
-        await using ServerProcess first = await ServerProcess.StartAsync(_folder["one"]);
+        await using ServerProcess first = await ServerProcess.StartAsync(_directory["one"]);
         string url = first.Client.BaseAddress!.ToString().TrimEnd('/');
-        (int exitCode, string output) = await ServerProcess.RunAsync("--data-dir", _folder["two"], "--listen", url);
+        (int exitCode, string output) = await ServerProcess.RunAsync("--data-dir", _directory["two"], "--listen", url);
         Assert.That(exitCode, Is.EqualTo(1));
         Assert.That(output, Does.Contain(url.Split(':')[^1]).And.Not.Contain("   at "));
     }
@@ -86,12 +86,12 @@ public sealed class StartAndStopTests
     }
 
     [Test]
-    public async Task Terminate_RequestInFlight_IsAnsweredAndTheExitCodeIsZero()
+    public async Task Terminate_RequestInFlight_CompletesItAndExitsWithZero()
     {
-        await using ServerProcess server = await ServerProcess.StartAsync(_folder["data"]);
+        await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"]);
 
         // With Expect: 100-continue, the body is sent only once the server reads it, which proves that the request is in flight.
-        using var handler = new SocketsHttpHandler { Expect100ContinueTimeout = Eventually.Patience };
+        using var handler = new SocketsHttpHandler { Expect100ContinueTimeout = Eventually.MaxWait };
         using var client = new HttpClient(handler) { BaseAddress = server.Client.BaseAddress };
         client.DefaultRequestHeaders.ExpectContinue = true;
         using var body = new HeldBody("inflight value=1 1000000000\n", "inflight value=2 2000000000\n");
@@ -103,7 +103,7 @@ public sealed class StartAndStopTests
         Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.NoContent));
         Assert.That(await server.WaitForExitAsync(), Is.Zero);
 
-        await using ServerProcess again = await ServerProcess.StartAsync(_folder["data"]);
+        await using ServerProcess again = await ServerProcess.StartAsync(_directory["data"]);
         Assert.That(await again.QueryNumberAsync("count_over_time(inflight[1m])", 10), Is.EqualTo(2));
     }
 

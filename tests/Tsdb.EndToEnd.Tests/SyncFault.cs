@@ -12,7 +12,7 @@ internal sealed class SyncFault : IDisposable
     private SyncFault(Process strace) => _strace = strace;
 
     /// <summary>Starts injecting the fault; returns null if strace is not installed or may not trace the server.</summary>
-    public static async Task<SyncFault?> TryBeginAsync(ServerProcess server)
+    public static async Task<SyncFault?> TryStartAsync(ServerProcess server)
     {
         string[] arguments =
         [
@@ -42,7 +42,7 @@ internal sealed class SyncFault : IDisposable
         if (!_strace.HasExited)
         {
             // On SIGTERM strace detaches, and the server keeps running.
-            OwnSystem.AskToEndAsync(_strace).Wait();
+            HostOs.TerminateAsync(_strace).Wait();
             _strace.WaitForExit();
         }
 
@@ -52,7 +52,7 @@ internal sealed class SyncFault : IDisposable
     // strace prints a line once it has attached to all threads. Later output, about new threads, is not needed.
     private async Task<bool> IsAttachedAsync()
     {
-        string? line = await _strace.StandardError.ReadLineAsync().WaitAsync(Eventually.Patience);
+        string? line = await _strace.StandardError.ReadLineAsync().WaitAsync(Eventually.MaxWait);
         return line is not null && line.Contains("attached", StringComparison.Ordinal);
     }
 }

@@ -8,22 +8,22 @@ public sealed class TelemetryTests
     private static readonly string[] Exporting = ["OpenTelemetry.Exporter.OpenTelemetryProtocol.dll", "OpenTelemetry.Instrumentation.AspNetCore.dll"];
 
     [Test]
-    public async Task Export_ToAnotherServer_MetricsArriveRefusalsAreToldAndTheOtherLoadsNoExporter()
+    public async Task Export_ToAnotherServer_DeliversMetricsLogsRejectionsAndLoadsExporterOnlyInSender()
     {
-        using var folder = new TemporaryDirectory();
-        await using ServerProcess receiver = await ServerProcess.StartAsync(folder["receiver"], "--otlp-listen", "none");
-        var place = new ServerPlace(["env", "OTEL_METRIC_EXPORT_INTERVAL=500", "OTEL_RESOURCE_ATTRIBUTES=service.instance.id=watched"], folder["http"]);
+        using var directory = new TemporaryDirectory();
+        await using ServerProcess receiver = await ServerProcess.StartAsync(directory["receiver"], "--otlp-listen", "none");
+        var environment = new ServerEnvironment(["env", "OTEL_METRIC_EXPORT_INTERVAL=500", "OTEL_RESOURCE_ATTRIBUTES=service.instance.id=watched"], directory["http"]);
         await using ServerProcess sender = await ServerProcess.StartAsync(
-            place, folder["sender"], "--otlp-listen", "none", "--telemetry-endpoint", receiver.Client.BaseAddress!.ToString());
+            environment, directory["sender"], "--otlp-listen", "none", "--telemetry-endpoint", receiver.Client.BaseAddress!.ToString());
         await sender.WriteAsync("room a=1,b=2,c=3");
 
         const string query = """ingest_samples_written_total{job="tsdb", instance="watched"} == 3""";
         await Eventually.HoldsAsync(
             async () => (await receiver.QueryAsync(query, DateTimeOffset.UtcNow.ToUnixTimeSeconds())).GetArrayLength() == 1
                 && sender.Output.Contains("Telemetry export failed", StringComparison.Ordinal), // the receiver accepts neither traces nor logs
-            Eventually.Patience,
+            Eventually.MaxWait,
             () => sender.Output);
-        Assert.That(OwnSystem.LoadedFiles(sender.Id), Is.SupersetOf(Exporting)); // proves that the check below can detect them
-        Assert.That(OwnSystem.LoadedFiles(receiver.Id).Intersect(Exporting), Is.Empty);
+        Assert.That(HostOs.LoadedFiles(sender.Id), Is.SupersetOf(Exporting)); // proves that the check below can detect them
+        Assert.That(HostOs.LoadedFiles(receiver.Id).Intersect(Exporting), Is.Empty);
     }
 }

@@ -39,7 +39,7 @@ public sealed class RestartingVoterTests
         disk.Fill();
         await Eventually.HoldsAsync(
             async () => await TryProposeAsync(voter, map => map with { Members = map.Members }) is null,
-            Eventually.Patience,
+            Eventually.MaxWait,
             () => "Proposals still succeed on the full disk.");
         disk.Free();
 
@@ -50,7 +50,7 @@ public sealed class RestartingVoterTests
     {
         ShardMap? decided = null;
         await Eventually.HoldsAsync(
-            async () => (decided = await TryProposeAsync(voter, change)) is not null, Eventually.Patience, () => "The voter commits nothing.");
+            async () => (decided = await TryProposeAsync(voter, change)) is not null, Eventually.MaxWait, () => "The voter commits nothing.");
         return decided!;
     }
 

@@ -37,7 +37,7 @@ internal sealed class SlowWrites : IDisposable
     {
         if (!_strace.HasExited)
         {
-            OwnSystem.AskToEndAsync(_strace).Wait();
+            HostOs.TerminateAsync(_strace).Wait();
             _strace.WaitForExit();
         }
 
@@ -47,7 +47,7 @@ internal sealed class SlowWrites : IDisposable
     // strace prints a line once it traces all threads.
     private async Task<bool> IsAttachedAsync()
     {
-        string? line = await _strace.StandardError.ReadLineAsync().WaitAsync(Eventually.Patience);
+        string? line = await _strace.StandardError.ReadLineAsync().WaitAsync(Eventually.MaxWait);
         return line is not null && line.Contains("attached", StringComparison.Ordinal);
     }
 }

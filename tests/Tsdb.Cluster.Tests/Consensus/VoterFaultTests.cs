@@ -82,7 +82,7 @@ public sealed class VoterFaultTests
 
         string? decided = null;
         await Eventually.HoldsAsync(
-            async () => (decided = await group.ChangeAsync(shard: 7)) is not (null or "unknown"), Eventually.Patience, () => "No map was committed.");
+            async () => (decided = await group.ChangeAsync(shard: 7)) is not (null or "unknown"), Eventually.MaxWait, () => "No map was committed.");
         Assert.That(group.Leader, Is.Zero, "the leader must be the voter that is not restarted");
         _disk.Cut();
         await group.KillAsync(0, 1, 2);

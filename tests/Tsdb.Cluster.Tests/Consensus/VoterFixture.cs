@@ -111,5 +111,5 @@ internal sealed class VoterFixture : IAsyncDisposable
     }
 
     private static Task WaitUntilAsync(Func<Task<bool>> condition, string what) =>
-        Eventually.HoldsAsync(condition, Eventually.Patience, () => $"Timed out waiting until {what}.");
+        Eventually.HoldsAsync(condition, Eventually.MaxWait, () => $"Timed out waiting until {what}.");
 }

@@ -34,7 +34,7 @@ internal sealed class VoterProcess : IAsyncDisposable
     {
         var voter = new VoterProcess(arguments, mapLearned);
         Task<string> errors = voter._process.StandardError.ReadToEndAsync();
-        if (!await voter._responses.Reader.WaitToReadAsync().AsTask().WaitAsync(Eventually.Patience))
+        if (!await voter._responses.Reader.WaitToReadAsync().AsTask().WaitAsync(Eventually.MaxWait))
         {
             Assert.Fail($"The voter did not start: {await errors}");
         }
@@ -50,7 +50,7 @@ internal sealed class VoterProcess : IAsyncDisposable
         {
             await _process.StandardInput.WriteLineAsync(request);
             await _process.StandardInput.FlushAsync();
-            return await _responses.Reader.ReadAsync().AsTask().WaitAsync(Eventually.Patience);
+            return await _responses.Reader.ReadAsync().AsTask().WaitAsync(Eventually.MaxWait);
         }
         catch (Exception error) when (error is IOException or ChannelClosedException)
         {
@@ -62,7 +62,7 @@ internal sealed class VoterProcess : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _process.Kill();
-        await _process.WaitForExitAsync().WaitAsync(Eventually.Patience);
+        await _process.WaitForExitAsync().WaitAsync(Eventually.MaxWait);
         await _reading;
         _process.Dispose();
     }

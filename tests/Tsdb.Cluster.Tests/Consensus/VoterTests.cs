@@ -119,7 +119,7 @@ public sealed class VoterTests
                 await _bed[await _bed.FindLeaderAsync()].EndSnapshotLoopAsync(CancellationToken.None);
                 return _bed.MapOf(follower).Version == version;
             },
-            Eventually.Patience,
+            Eventually.MaxWait,
             () => $"The follower has map {_bed.MapOf(follower).Version} of {version}.");
     }
 

@@ -242,7 +242,7 @@ public sealed class StandbyDivergenceTests : StandbyFixture
 
     private async Task<TestServer> ResyncAsync(TestServer server, string name, TestServer primary)
     {
-        await server.Standby.WhenRestartNeeded.WaitAsync(Eventually.Patience);
+        await server.Standby.WhenRestartNeeded.WaitAsync(Eventually.MaxWait);
         await StopAsync(server);
         return await StartAsync(name, primary.Address);
     }

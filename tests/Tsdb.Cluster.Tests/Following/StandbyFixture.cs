@@ -38,7 +38,7 @@ public abstract class StandbyFixture
     }
 
     private protected static Task UntilAsync(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string text = "") =>
-        Eventually.HoldsAsync(() => Task.FromResult(condition()), Eventually.Patience, () => text);
+        Eventually.HoldsAsync(() => Task.FromResult(condition()), Eventually.MaxWait, () => text);
 
     private protected string[] Logged(string text) =>
         [.. Log.Logger.Messages.Select(entry => entry.Message).Where(message => message.Contains(text, StringComparison.Ordinal))];

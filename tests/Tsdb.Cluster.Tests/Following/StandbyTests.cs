@@ -24,7 +24,7 @@ public sealed class StandbyTests : StandbyFixture
         await second.WaitForSamplesAsync("old", 50);
         await Eventually.HoldsAsync(
             () => Task.FromResult(second.Database.Metadata.List().Count == 1 && second.Database.Databases.All.Contains("telegraf")),
-            Eventually.Patience,
+            Eventually.MaxWait,
             () => "The metadata or the database name was not replicated.");
         await UntilAsync(() => second.Standby.Rejection!.Message.Contains("its primary http://first:9201", StringComparison.Ordinal));
         Assert.That(First.Standby.Rejection, Is.Null);
@@ -71,7 +71,7 @@ public sealed class StandbyTests : StandbyFixture
         await First.WriteAsync("cpu", 20, 10);
 
         second = await StartAsync("second", First.Address);
-        await second.Standby.WhenRestartNeeded.WaitAsync(Eventually.Patience);
+        await second.Standby.WhenRestartNeeded.WaitAsync(Eventually.MaxWait);
         await StopAsync(second);
         second = await StartAsync("second", First.Address);
 
@@ -190,7 +190,7 @@ public sealed class StandbyTests : StandbyFixture
         Assert.That(returned.Standby.Rejection, Is.Null);
         await returned.WriteAsync("cpu", 20, 10);
         second = await StartAsync("second", first);
-        await second.Standby.WhenRestartNeeded.WaitAsync(Eventually.Patience);
+        await second.Standby.WhenRestartNeeded.WaitAsync(Eventually.MaxWait);
         await StopAsync(second);
         second = await StartAsync("second", first);
         await second.WaitForSamplesAsync("cpu", 20);

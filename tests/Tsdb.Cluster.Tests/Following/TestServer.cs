@@ -95,7 +95,7 @@ internal sealed class TestServer : IAsyncDisposable
 
     /// <summary>Waits until a metric has the given number of samples on this node.</summary>
     public Task WaitForSamplesAsync(string metric, int count) =>
-        Eventually.HoldsAsync(async () => (await ReadAsync(metric)).Length == count, Eventually.Patience, () => $"{metric} does not have {count} samples.");
+        Eventually.HoldsAsync(async () => (await ReadAsync(metric)).Length == count, Eventually.MaxWait, () => $"{metric} does not have {count} samples.");
 
     public async ValueTask DisposeAsync()
     {

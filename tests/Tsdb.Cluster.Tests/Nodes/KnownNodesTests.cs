@@ -45,7 +45,7 @@ public sealed class KnownNodesTests
         NodeStatus? found = null;
         await Eventually.HoldsAsync(
             () => Task.FromResult((found = node.Known.List().Skip(1).SingleOrDefault()) is { } other && condition(other)),
-            Eventually.Patience,
+            Eventually.MaxWait,
             () => $"Last known status: {found}.");
         return found!;
     }

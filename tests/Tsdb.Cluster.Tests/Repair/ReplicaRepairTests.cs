@@ -159,6 +159,6 @@ public sealed class ReplicaRepairTests
             _time.Advance(TimeSpan.FromSeconds(1));
             return Task.FromResult(condition());
         },
-        Eventually.Patience,
+        Eventually.MaxWait,
         () => $"pending: {Local.Repair.PendingCorruption}; unrepairable: {Local.Repair.UnrepairableCorruption}");
 }

@@ -129,7 +129,7 @@ public sealed class VerificationTests
                 _time.Advance(TimeSpan.FromSeconds(1));
                 return Task.FromResult(report.IsCompleted);
             },
-            Eventually.Patience,
+            Eventually.MaxWait,
             () => "The verification did not complete.");
         return await report;
     }

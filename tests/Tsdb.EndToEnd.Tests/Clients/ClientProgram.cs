@@ -20,14 +20,14 @@ internal static class ClientProgram
     public static string PathOf(string name) => PeerProcess.TryFind(name, out string? path) ? path : throw new FileNotFoundException(name);
 
     /// <summary>Runs a program with a directory as its working directory and home; returns its exit code, and stdout followed by stderr.</summary>
-    public static async Task<(int ExitCode, string Output)> RunAsync(string folder, string path, params IEnumerable<string> arguments)
+    public static async Task<(int ExitCode, string Output)> RunAsync(string directory, string path, params IEnumerable<string> arguments)
     {
-        var start = new ProcessStartInfo(path, arguments) { WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true };
-        start.Environment["HOME"] = folder; // some clients write a history file there
+        var start = new ProcessStartInfo(path, arguments) { WorkingDirectory = directory, RedirectStandardOutput = true, RedirectStandardError = true };
+        start.Environment["HOME"] = directory; // some clients write a history file there
         using Process process = Process.Start(start)!;
         Task<string> errors = process.StandardError.ReadToEndAsync();
         string output = await process.StandardOutput.ReadToEndAsync() + await errors;
-        await process.WaitForExitAsync().WaitAsync(Eventually.Patience);
+        await process.WaitForExitAsync().WaitAsync(Eventually.MaxWait);
         return (process.ExitCode, output);
     }
 }

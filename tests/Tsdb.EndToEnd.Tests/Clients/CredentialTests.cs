@@ -14,16 +14,16 @@ namespace Tsdb.EndToEnd.Tests.Clients;
 /// </summary>
 public sealed class CredentialTests
 {
-    private readonly TemporaryDirectory _folder = new();
+    private readonly TemporaryDirectory _directory = new();
     private ServerProcess _server = null!;
     private int _port;
     private int _grpcPort;
-    private string _boss = "";
+    private string _adminToken = "";
     private string _secret = null!;
 
     private string Address => $"https://127.0.0.1:{_port}";
 
-    private string Certificate => _folder["tsdb.crt"];
+    private string Certificate => _directory["tsdb.crt"];
 
     [OneTimeSetUp]
     public async Task StartAsync()
@@ -31,11 +31,11 @@ public sealed class CredentialTests
         await RunToolAsync("certificate");
         (_port, _grpcPort) = (PeerProcess.FreePort(), PeerProcess.FreePortPair());
         _server = await ServerProcess.StartAsync(
-            _folder["data"], "--listen", Address, "--otlp-listen", $"https://127.0.0.1:{_grpcPort}",
-            "--tls-certificate", Certificate, "--tls-key", _folder["tsdb.key"]);
-        _boss = (await AdministerAsync("token", "create", "boss", "--allow", "read,write,admin")).Split('\n')[0].Trim();
-        _secret = (await AdministerAsync("token", "create", "agents", "--allow", "read,write", "--tenant", "shop")).Trim();
-        _server.Client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", _boss);
+            _directory["data"], "--listen", Address, "--otlp-listen", $"https://127.0.0.1:{_grpcPort}",
+            "--tls-certificate", Certificate, "--tls-key", _directory["tsdb.key"]);
+        _adminToken = (await RunAdminAsync("token", "create", "boss", "--allow", "read,write,admin")).Split('\n')[0].Trim();
+        _secret = (await RunAdminAsync("token", "create", "agents", "--allow", "read,write", "--tenant", "shop")).Trim();
+        _server.Client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", _adminToken);
         _server.Client.DefaultRequestHeaders.Add("X-Scope-OrgID", "shop");
     }
 
@@ -43,31 +43,31 @@ public sealed class CredentialTests
     public async Task StopAsync()
     {
         await _server.DisposeAsync();
-        _folder.Dispose();
+        _directory.Dispose();
     }
 
     [Test]
-    public async Task Tool_MakesLimitsFillsListsAndDeletesATenant()
+    public async Task Tool_TenantCommands_CreateImportListAndDelete()
     {
-        await File.WriteAllTextAsync(_folder["lab.lp"], "a value=1\nb value=2\n");
-        await AdministerAsync("tenant", "create", "lab", "--series", "5000");
-        await RunToolAsync("import", "lab.lp", "--again", "--to", $"{_server.Client.BaseAddress}", "--token", _boss, "--tenant", "lab");
+        await File.WriteAllTextAsync(_directory["lab.lp"], "a value=1\nb value=2\n");
+        await RunAdminAsync("tenant", "create", "lab", "--series", "5000");
+        await RunToolAsync("import", "lab.lp", "--again", "--to", $"{_server.Client.BaseAddress}", "--token", _adminToken, "--tenant", "lab");
 
-        JsonElement lab = JsonElement.Parse(await AdministerAsync("tenant", "list", "--json"))[1];
-        await AdministerAsync("tenant", "delete", "lab");
+        JsonElement lab = JsonElement.Parse(await RunAdminAsync("tenant", "list", "--json"))[1];
+        await RunAdminAsync("tenant", "delete", "lab");
 
         Assert.That($"{lab.GetProperty("limits").GetProperty("series")} {lab.GetProperty("usage").GetProperty("samples")}", Is.EqualTo("5000 2"));
-        Assert.That(await AdministerAsync("tenant", "list"), Does.Contain("shop").And.Not.Contain("lab"));
+        Assert.That(await RunAdminAsync("tenant", "list"), Does.Contain("shop").And.Not.Contain("lab"));
     }
 
     [Test]
-    public async Task PrometheusAndVmagent_Write()
+    public async Task Write_PrometheusAndVmagent_IsAccepted()
     {
         ClientProgram.Require("prometheus", "vmagent");
         int port = PeerProcess.FreePort();
         string scrape = $$"""scrape_configs: [{ job_name: self, scrape_interval: 1s, static_configs: [{ targets: ['127.0.0.1:{{port}}'] }] }]""";
-        await File.WriteAllTextAsync(_folder["vmagent.yml"], scrape);
-        await File.WriteAllTextAsync(_folder["prometheus.yml"], $$"""
+        await File.WriteAllTextAsync(_directory["vmagent.yml"], scrape);
+        await File.WriteAllTextAsync(_directory["prometheus.yml"], $$"""
             {{scrape}}
             remote_write:
             - url: {{Address}}/api/v1/write
@@ -77,21 +77,21 @@ public sealed class CredentialTests
             """);
         await using PeerProcess prometheus = await PeerProcess.StartAsync(
             ClientProgram.PathOf("prometheus"), port, "/-/ready",
-            $"--config.file={_folder["prometheus.yml"]}", $"--storage.tsdb.path={_folder["prometheus"]}", $"--web.listen-address=127.0.0.1:{port}");
+            $"--config.file={_directory["prometheus.yml"]}", $"--storage.tsdb.path={_directory["prometheus"]}", $"--web.listen-address=127.0.0.1:{port}");
         int agentPort = PeerProcess.FreePort();
         await using PeerProcess vmagent = await PeerProcess.StartAsync(
-            ClientProgram.PathOf("vmagent"), agentPort, "/health", $"-httpListenAddr=127.0.0.1:{agentPort}", $"-promscrape.config={_folder["vmagent.yml"]}",
+            ClientProgram.PathOf("vmagent"), agentPort, "/health", $"-httpListenAddr=127.0.0.1:{agentPort}", $"-promscrape.config={_directory["vmagent.yml"]}",
             $"-remoteWrite.url={Address}/api/v1/write", $"-remoteWrite.bearerToken={_secret}", $"-remoteWrite.tlsCAFile={Certificate}",
-            $"-remoteWrite.tmpDataPath={_folder["vmagent"]}", "-remoteWrite.label=by=vmagent");
+            $"-remoteWrite.tmpDataPath={_directory["vmagent"]}", "-remoteWrite.label=by=vmagent");
 
-        await Eventually.HoldsAsync(async () => await CountAsync("up") == 2, Eventually.Patience, () => prometheus.Output + vmagent.Output);
+        await Eventually.HoldsAsync(async () => await CountAsync("up") == 2, Eventually.MaxWait, () => prometheus.Output + vmagent.Output);
     }
 
     [Test]
-    public async Task Influx_Writes()
+    public async Task Write_InfluxCli_IsAccepted()
     {
         ClientProgram.Require("influx", "env");
-        string output = await RunTrustingAsync(
+        string output = await RunWithCaAsync(
             ClientProgram.PathOf("influx"), "-ssl", "-host", "127.0.0.1", "-port", $"{_port}", "-username", "any", "-password", _secret,
             "-database", "till", "-execute", "INSERT by_influx value=1");
 
@@ -101,11 +101,11 @@ public sealed class CredentialTests
     [TestCase("grpc")]
     [TestCase("http/protobuf")]
     [Platform("Linux", Reason = ".NET reads CA certificates from SSL_CERT_FILE only on Linux.")]
-    public async Task OpenTelemetrySdk_Writes(string protocol)
+    public async Task Write_OpenTelemetrySdk_IsAccepted(string protocol)
     {
         double before = await CountAsync("shop_orders_total");
 
-        string output = await RunTrustingAsync(
+        string output = await RunWithCaAsync(
             $"OTEL_EXPORTER_OTLP_PROTOCOL={protocol}", $"OTEL_EXPORTER_OTLP_ENDPOINT=https://127.0.0.1:{(protocol == "grpc" ? _grpcPort : _port)}",
             $"OTEL_EXPORTER_OTLP_HEADERS=Authorization=Bearer {_secret}",
             "dotnet", RepositoryPaths.ProgramOf("tools/OpenTelemetrySample", "OpenTelemetrySample.dll"));
@@ -114,10 +114,10 @@ public sealed class CredentialTests
     }
 
     [Test]
-    public async Task InfluxDbPackage_Writes()
+    public async Task Write_InfluxDbPackage_IsAccepted()
     {
         using var client = new InfluxDBClient(
-            new InfluxDBClientOptions(Address) { Token = _secret, Timeout = Eventually.Patience, VerifySslCallback = (_, shown, _, _) => IsOurs(shown) });
+            new InfluxDBClientOptions(Address) { Token = _secret, Timeout = Eventually.MaxWait, VerifySslCallback = (_, presented, _, _) => IsServerCertificate(presented) });
 
         await client.GetWriteApiAsync().WriteRecordAsync("by_package value=1", bucket: "till", org: "any");
 
@@ -126,7 +126,7 @@ public sealed class CredentialTests
 
     [TestCase("/write?db=telegraf", "Basic")]
     [TestCase("/api/v2/write?bucket=telegraf&org=any", "Token")]
-    public async Task TelegrafsRequests_Write(string path, string scheme)
+    public async Task Write_TelegrafRequest_IsAccepted(string path, string scheme)
     {
         using var body = new MemoryStream();
         using (var gzip = new GZipStream(body, CompressionLevel.Fastest))
@@ -134,7 +134,7 @@ public sealed class CredentialTests
             gzip.Write(System.Text.Encoding.UTF8.GetBytes($"by_{scheme} value=1\n"));
         }
 
-        using var client = new HttpClient(new SocketsHttpHandler { SslOptions = { RemoteCertificateValidationCallback = (_, shown, _, _) => IsOurs(shown) } });
+        using var client = new HttpClient(new SocketsHttpHandler { SslOptions = { RemoteCertificateValidationCallback = (_, presented, _, _) => IsServerCertificate(presented) } });
         client.DefaultRequestHeaders.Authorization =
             new(scheme, scheme == "Token" ? _secret : Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes($"telegraf:{_secret}")));
         using var content = new ByteArrayContent(body.ToArray()) { Headers = { ContentEncoding = { "gzip" } } };
@@ -144,21 +144,21 @@ public sealed class CredentialTests
         Assert.That((response.StatusCode, await CountAsync($"by_{scheme}")), Is.EqualTo((HttpStatusCode.NoContent, 1d)));
     }
 
-    private bool IsOurs(X509Certificate? shown)
+    private bool IsServerCertificate(X509Certificate? presented)
     {
-        using X509Certificate2 ours = X509CertificateLoader.LoadCertificateFromFile(Certificate);
-        return ours.Equals(shown);
+        using X509Certificate2 expected = X509CertificateLoader.LoadCertificateFromFile(Certificate);
+        return expected.Equals(presented);
     }
 
     private Task<double> CountAsync(string metric) =>
         _server.QueryNumberAsync($"count(last_over_time({metric}[1h])) or vector(0)", TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() + 1);
 
-    private async Task<string> RunTrustingAsync(params string[] command) =>
-        (await ClientProgram.RunAsync(_folder.Path, "env", [$"SSL_CERT_FILE={Certificate}", .. command])).Output;
+    private async Task<string> RunWithCaAsync(params string[] command) =>
+        (await ClientProgram.RunAsync(_directory.Path, "env", [$"SSL_CERT_FILE={Certificate}", .. command])).Output;
 
-    private Task<string> AdministerAsync(params string[] arguments) =>
-        RunToolAsync([.. arguments, "--server", $"{_server.Client.BaseAddress}", "--token", _boss]);
+    private Task<string> RunAdminAsync(params string[] arguments) =>
+        RunToolAsync([.. arguments, "--server", $"{_server.Client.BaseAddress}", "--token", _adminToken]);
 
     private Task<string> RunToolAsync(params string[] arguments) =>
-        DotnetCommand.RunAsync(_folder.Path, [RepositoryPaths.ProgramOf("tools/Tsdb.Tool", "tsdb.dll"), .. arguments]);
+        DotnetCommand.RunAsync(_directory.Path, [RepositoryPaths.ProgramOf("tools/Tsdb.Tool", "tsdb.dll"), .. arguments]);
 }

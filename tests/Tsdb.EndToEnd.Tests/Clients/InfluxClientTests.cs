@@ -6,15 +6,15 @@ namespace Tsdb.EndToEnd.Tests.Clients;
 /// <summary>Tests the InfluxDB 1 command-line client, if it is installed (Debian: influxdb-client).</summary>
 public sealed class InfluxClientTests
 {
-    private readonly TemporaryDirectory _folder = new();
+    private readonly TemporaryDirectory _directory = new();
 
     [OneTimeTearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteDirectory() => _directory.Dispose();
 
     [Test]
-    public async Task Import_FileWithABadLine_WritesTheGoodLinesAndSaysWhich()
+    public async Task Import_FileWithInvalidLine_WritesValidLinesAndReportsLineNumber()
     {
-        File.WriteAllText(_folder["import.txt"], """
+        File.WriteAllText(_directory["import.txt"], """
             # DDL
             CREATE DATABASE probe
             # DML
@@ -25,7 +25,7 @@ public sealed class InfluxClientTests
             imported,host=c value=3i 1700000001000000000
 
             """);
-        (int exitCode, string output) = await RunAsync("-import", "-path", _folder["import.txt"], "-precision", "ns");
+        (int exitCode, string output) = await RunAsync("-import", "-path", _directory["import.txt"], "-precision", "ns");
 
         Assert.That((exitCode, output), Is.EqualTo((1, output)), "The client counts a partial write as a failure.");
         Assert.That(output, Does.Contain("partial write: 1 of 4 lines rejected, 4 samples written; line 5: "));
@@ -44,7 +44,7 @@ public sealed class InfluxClientTests
     }
 
     [Test]
-    public async Task Insert_BadLine_ShowsTheReason()
+    public async Task Insert_InvalidLine_PrintsReason()
     {
         (_, string output) = await RunAsync("-database", "probe", "-execute", "INSERT inserted value=");
         Assert.That(output, Does.Contain("unable to parse: 1 of 1 lines rejected; line 1: a field value must be"));
@@ -64,6 +64,6 @@ public sealed class InfluxClientTests
         ClientProgram.Require("influx");
         Uri url = SharedServer.Server.Client.BaseAddress!;
         string[] all = ["-host", url.Host, "-port", url.Port.ToString(CultureInfo.InvariantCulture), .. arguments];
-        return await ClientProgram.RunAsync(_folder.Path, ClientProgram.PathOf("influx"), all);
+        return await ClientProgram.RunAsync(_directory.Path, ClientProgram.PathOf("influx"), all);
     }
 }

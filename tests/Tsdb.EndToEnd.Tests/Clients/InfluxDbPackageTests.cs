@@ -20,11 +20,11 @@ public sealed class InfluxDbPackageTests
     public void Disconnect() => _client.Dispose();
 
     [Test]
-    public async Task Ask_WhetherItIsThere_Is() =>
+    public async Task PingAndReady_RunningServer_Succeed() =>
         Assert.That((await _client.PingAsync(), (await _client.ReadyAsync()).Status), Is.EqualTo((true, Ready.StatusEnum.Ready)));
 
     [Test]
-    public async Task Write_InTheBackground_SendsAllWhenDisposed()
+    public async Task Write_BatchingWriter_FlushesOnDispose()
     {
         using (WriteApi writer = _client.GetWriteApi())
         {
@@ -38,14 +38,14 @@ public sealed class InfluxDbPackageTests
     }
 
     [Test]
-    public async Task Write_Awaited_IsThere()
+    public async Task Write_Awaited_IsQueryable()
     {
         await _client.GetWriteApiAsync().WritePointAsync(Point("shed").Field("tools", 7L).Timestamp(Time, WritePrecision.S), "plants", Organization);
         Assert.That(await QueryAsync("last_over_time(shed_tools{db=\"plants\"}[1h])"), Is.EqualTo(7));
     }
 
     [Test]
-    public void Write_BadLine_ThrowsWithTheReason() => Assert.That(
+    public void Write_InvalidLine_ThrowsWithReason() => Assert.That(
         () => _client.GetWriteApiAsync().WriteRecordAsync("pond depth=", WritePrecision.Ns, "plants", Organization),
         Throws.InstanceOf<HttpException>().With.Message.Contains("line 1: a field value must be"));
 
@@ -57,7 +57,7 @@ public sealed class InfluxDbPackageTests
     }
 
     [Test]
-    public async Task Delete_ByPredicate_DeletesThat()
+    public async Task Delete_ByPredicate_DeletesOnlyMatchingSeries()
     {
         const string lines = "frost,bed=north cold=1 1767225600\nfrost,bed=south cold=2 1767225600";
         await _client.GetWriteApiAsync().WriteRecordAsync(lines, WritePrecision.S, "plants", Organization);
@@ -66,7 +66,7 @@ public sealed class InfluxDbPackageTests
     }
 
     [Test]
-    public void Query_Flux_ThrowsWithTheWayOfPromql() => Assert.That(
+    public void Query_Flux_ThrowsAndSuggestsPromql() => Assert.That(
         () => _client.GetQueryApi().QueryAsync("from(bucket: \"plants\") |> range(start: -1h)", Organization),
         Throws.InstanceOf<HttpException>().With.Message.Contains("PromQL"));
 

@@ -8,16 +8,16 @@ internal static partial class ManualCommand
 {
     /// <summary>Reads the arguments of a command.</summary>
     /// <param name="page">The name of a file in <c>docs</c>.</param>
-    /// <param name="beginning">The start of the command; must be unique on the page.</param>
-    /// <param name="places">Addresses and paths in the manual, with their replacements for the test.</param>
-    public static IEnumerable<string> Read(string page, string beginning, params (string InManual, string Here)[] places)
+    /// <param name="prefix">The start of the command; must be unique on the page.</param>
+    /// <param name="replacements">Addresses and paths in the manual, with their replacements for the test.</param>
+    public static IEnumerable<string> Read(string page, string prefix, params (string InManual, string Here)[] replacements)
     {
         string line = File.ReadLines(Path.Combine(RepositoryPaths.Root, "docs", page))
-            .Single(line => line.StartsWith($"$ {beginning} ", StringComparison.Ordinal));
-        foreach ((string inManual, string here) in places)
+            .Single(line => line.StartsWith($"$ {prefix} ", StringComparison.Ordinal));
+        foreach ((string inManual, string replacement) in replacements)
         {
             Assert.That(line, Does.Contain(inManual));
-            line = line.Replace(inManual, here, StringComparison.Ordinal);
+            line = line.Replace(inManual, replacement, StringComparison.Ordinal);
         }
 
         IEnumerable<Match> arguments = Words().Matches(line).Skip(2); // after "$" and the program

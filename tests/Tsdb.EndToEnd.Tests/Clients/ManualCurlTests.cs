@@ -6,33 +6,33 @@ namespace Tsdb.EndToEnd.Tests.Clients;
 /// <summary>Runs the curl commands of docs/import-export.md in order, because later commands read the files that earlier ones write.</summary>
 public sealed partial class ManualCurlTests
 {
-    private readonly TemporaryDirectory _folder = new();
+    private readonly TemporaryDirectory _directory = new();
 
     [OneTimeTearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteDirectory() => _directory.Dispose();
 
     [Test]
-    public async Task Run_EachCommandOfThePage_Works()
+    public async Task Run_EveryDocumentedCommand_Succeeds()
     {
         ClientProgram.Require("bash", "curl");
         long now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
         Assert.That(await SharedServer.Server.WriteAsync($"load,job=node one=0.5 {now}000000000\nup,job=node value=1 {now}000000000\n"), Is.EqualTo(204));
-        await File.WriteAllTextAsync(_folder["sensors.csv"], $"time,host,temperature\n{now},attic,31.5\n");
+        await File.WriteAllTextAsync(_directory["sensors.csv"], $"time,host,temperature\n{now},attic,31.5\n");
         string page = await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "docs", "import-export.md"));
         string[] commands = [.. Commands().Matches(page).Select(match => match.Groups["command"].Value.Replace("\\|", "|", StringComparison.Ordinal))];
         Assert.That(commands, Has.Length.EqualTo(7));
         foreach (string command in commands)
         {
-            string here = command
+            string localCommand = command
                 .Replace("http://localhost:9100", SharedServer.Address, StringComparison.Ordinal) // scrape the server itself instead of node_exporter
                 .Replace("http://127.0.0.1:9201", SharedServer.Address, StringComparison.Ordinal);
-            string[] quietly = ["-c", $"set -o pipefail; ({here}) 2> /dev/null"];
-            (int exitCode, string output) = await ClientProgram.RunAsync(_folder.Path, ClientProgram.PathOf("bash"), quietly);
+            string[] arguments = ["-c", $"set -o pipefail; ({localCommand}) 2> /dev/null"];
+            (int exitCode, string output) = await ClientProgram.RunAsync(_directory.Path, ClientProgram.PathOf("bash"), arguments);
             Assert.That((exitCode, output), Is.EqualTo((0, "")), command); // a rejection would print a response body
         }
 
-        Assert.That(await File.ReadAllTextAsync(_folder["node.jsonl"]), Does.Contain("load_one"));
-        Assert.That(await File.ReadAllTextAsync(_folder["up.csv"]), Does.Contain("up,"));
+        Assert.That(await File.ReadAllTextAsync(_directory["node.jsonl"]), Does.Contain("load_one"));
+        Assert.That(await File.ReadAllTextAsync(_directory["up.csv"]), Does.Contain("up,"));
         Assert.That(await SharedServer.Server.QueryNumberAsync("temperature{host=\"attic\"}", now + 1), Is.EqualTo(31.5));
         Assert.That(await SharedServer.Server.QueryNumberAsync("backup_duration_seconds{job=\"backup\",instance=\"db1\"}", now + 60), Is.EqualTo(42));
     }

@@ -10,14 +10,14 @@ public sealed partial class MonitoringFilesTests
 {
     private const long ScrapedSeconds = 1_700_000_000;
 
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
     private ServerProcess _server = null!;
 
     [OneTimeSetUp]
     public async Task WorkAndScrapeAsync()
     {
-        _folder = new TemporaryDirectory();
-        _server = await ServerProcess.StartAsync(_folder["data"], "--otlp-listen", "none", "--cluster-init", "--cluster-listen", "127.0.0.1:0");
+        _directory = new TemporaryDirectory();
+        _server = await ServerProcess.StartAsync(_directory["data"], "--otlp-listen", "none", "--cluster-init", "--cluster-listen", "127.0.0.1:0");
         for (int i = 0; i < 2; i++)
         {
             Assert.That(await _server.WriteAsync($"room value=1 {ScrapedSeconds + i}000000000\nroom value=oops"), Is.EqualTo(400));
@@ -41,7 +41,7 @@ public sealed partial class MonitoringFilesTests
     public async Task StopAsync()
     {
         await _server.DisposeAsync();
-        _folder.Dispose();
+        _directory.Dispose();
     }
 
     [Test]
@@ -57,46 +57,46 @@ public sealed partial class MonitoringFilesTests
         {
             string query = target.GetProperty("expr").GetString()!.Replace("$job", "tsdb").Replace("$instance", "one").Replace("$__rate_interval", "5m");
             IEnumerable<string> labels =
-                (await AskAsync(query)).SelectMany(series => series.GetProperty("metric").EnumerateObject()).Select(label => label.Name);
-            Assert.That(labels, Is.Not.Empty.And.SupersetOf(Found(LegendLabel(), target.GetProperty("legendFormat").GetString()!)), query);
+                (await QueryAsync(query)).SelectMany(series => series.GetProperty("metric").EnumerateObject()).Select(label => label.Name);
+            Assert.That(labels, Is.Not.Empty.And.SupersetOf(Captures(LegendLabel(), target.GetProperty("legendFormat").GetString()!)), query);
         }
     }
 
     [Test]
-    public async Task Alerts_HealthyServer_AreSilentAndNameItsMetrics()
+    public async Task Alerts_HealthyServer_DoNotFireAndUseExistingMetrics()
     {
         string rules = Read("tools/monitoring/alerts.yml");
-        Assert.That(Found(Expression(), rules), Has.Length.EqualTo(Found(AlertName(), rules).Length).And.Not.Empty);
-        foreach (string expression in Found(Expression(), rules))
+        Assert.That(Captures(Expression(), rules), Has.Length.EqualTo(Captures(AlertName(), rules).Length).And.Not.Empty);
+        foreach (string expression in Captures(Expression(), rules))
         {
-            Assert.That(await AskAsync(expression), Is.Empty, expression);
+            Assert.That(await QueryAsync(expression), Is.Empty, expression);
         }
 
         // Failure counters appear in /metrics only after the first failure, so also look for them in the source.
         string instruments = Read("src/Tsdb.Storage/Telemetry/StorageMetrics.cs") + Read("src/Tsdb.Storage/Telemetry/WalMetrics.cs");
-        foreach (string metric in Found(MetricName(), rules))
+        foreach (string metric in Captures(MetricName(), rules))
         {
             string declaration = metric.EndsWith("_total", StringComparison.Ordinal) ? $"Counter<long>(\"{metric[..^6]}\"" : $"Gauge(\"{metric}\"";
-            Assert.That((await AskAsync(metric)).Length > 0 || instruments.Contains(declaration, StringComparison.Ordinal), $"Unknown metric {metric}.");
+            Assert.That((await QueryAsync(metric)).Length > 0 || instruments.Contains(declaration, StringComparison.Ordinal), $"Unknown metric {metric}.");
         }
     }
 
     [Test]
-    public async Task Alerts_EachTrouble_RaisesItsOwnInPrometheus()
+    public async Task Alerts_EachFailure_FiresItsAlertInPromtool()
     {
-        const string troubles = "tests/Tsdb.EndToEnd.Tests/Clients/alert-tests.yml";
-        Assert.That(Found(AlertName(), Read(troubles)), Is.EqualTo(Found(AlertName(), Read("tools/monitoring/alerts.yml"))));
+        const string ruleTests = "tests/Tsdb.EndToEnd.Tests/Clients/alert-tests.yml";
+        Assert.That(Captures(AlertName(), Read(ruleTests)), Is.EqualTo(Captures(AlertName(), Read("tools/monitoring/alerts.yml"))));
         ClientProgram.Require("promtool");
         (int exitCode, string output) = await ClientProgram.RunAsync(
-            _folder.Path, ClientProgram.PathOf("promtool"), "test", "rules", Path.Combine(RepositoryPaths.Root, troubles));
+            _directory.Path, ClientProgram.PathOf("promtool"), "test", "rules", Path.Combine(RepositoryPaths.Root, ruleTests));
         Assert.That(exitCode, Is.Zero, output);
     }
 
     private static string Read(string path) => File.ReadAllText(Path.Combine(RepositoryPaths.Root, path));
 
-    private static string[] Found(Regex pattern, string text) => [.. pattern.Matches(text).Select(match => match.Groups[1].Value).Distinct()];
+    private static string[] Captures(Regex pattern, string text) => [.. pattern.Matches(text).Select(match => match.Groups[1].Value).Distinct()];
 
-    private async Task<JsonElement[]> AskAsync(string query) => [.. (await _server.QueryAsync(query, ScrapedSeconds)).EnumerateArray()];
+    private async Task<JsonElement[]> QueryAsync(string query) => [.. (await _server.QueryAsync(query, ScrapedSeconds)).EnumerateArray()];
 
     private Task PostAsync(string path, string body) => Eventually.HoldsAsync(
         async () =>
@@ -106,7 +106,7 @@ public sealed partial class MonitoringFilesTests
             Assert.That((int)response.StatusCode, Is.AnyOf(204, 503), await response.Content.ReadAsStringAsync());
             return response.IsSuccessStatusCode;
         },
-        Eventually.Patience,
+        Eventually.MaxWait,
         () => _server.Output);
 
     [GeneratedRegex(@"\{\{(\w+)\}\}")]

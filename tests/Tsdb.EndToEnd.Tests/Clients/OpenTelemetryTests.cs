@@ -10,7 +10,7 @@ namespace Tsdb.EndToEnd.Tests.Clients;
 /// </remarks>
 public sealed class OpenTelemetryTests
 {
-    private readonly TemporaryDirectory _folder = new();
+    private readonly TemporaryDirectory _directory = new();
     private PrivateNetwork? _network;
     private ServerProcess _server = null!;
 
@@ -18,8 +18,8 @@ public sealed class OpenTelemetryTests
     public async Task StartAsync()
     {
         _network = PrivateNetwork.TryCreate(1, out _);
-        ServerPlace? place = _network is null ? null : new ServerPlace(_network.CommandOf(1), _folder["socket"]);
-        _server = await ServerProcess.StartAsync(place, _folder["data"], "--otlp-listen", "127.0.0.1:4317");
+        ServerEnvironment? environment = _network is null ? null : new ServerEnvironment(_network.CommandOf(1), _directory["socket"]);
+        _server = await ServerProcess.StartAsync(environment, _directory["data"], "--otlp-listen", "127.0.0.1:4317");
     }
 
     [OneTimeTearDown]
@@ -27,11 +27,11 @@ public sealed class OpenTelemetryTests
     {
         await _server.DisposeAsync();
         _network?.Dispose();
-        _folder.Dispose();
+        _directory.Dispose();
     }
 
     [Test]
-    public async Task Run_ProgramOfDotnet_ItsMetricsAreThereWhenItEnds()
+    public async Task Export_DotnetSdk_MetricsAreStoredAtExit()
     {
         await RequirePortAsync("gRPC");
         await RunAsync("dotnet", RepositoryPaths.ProgramOf("tools/OpenTelemetrySample", "OpenTelemetrySample.dll"));
@@ -40,7 +40,7 @@ public sealed class OpenTelemetryTests
     }
 
     [Test]
-    public async Task Run_ProgramOfNode_ItsMetricsAreThereWhenItEnds()
+    public async Task Export_NodeSdk_MetricsAreStoredAtExit()
     {
         ClientProgram.Require("node", "npm");
         await RequirePortAsync("HTTP");
@@ -57,15 +57,15 @@ public sealed class OpenTelemetryTests
     {
         bool hasPort = false;
         await Eventually.HoldsAsync(
-            () => Task.FromResult((hasPort = Says($"Listening for OTLP/{protocol} metrics")) || Says($"OTLP/{protocol} receiver disabled")),
-            Eventually.Patience,
+            () => Task.FromResult((hasPort = Logged($"Listening for OTLP/{protocol} metrics")) || Logged($"OTLP/{protocol} receiver disabled")),
+            Eventually.MaxWait,
             () => _server.Output);
         if (!hasPort)
         {
             throw new IgnoreException($"The default OTLP/{protocol} port is in use by another process.");
         }
 
-        bool Says(string text) => _server.Output.Contains(text, StringComparison.Ordinal);
+        bool Logged(string text) => _server.Output.Contains(text, StringComparison.Ordinal);
     }
 
     // Installs the Node program's dependencies from its lock file; skips the test if no registry is available.
@@ -73,11 +73,11 @@ public sealed class OpenTelemetryTests
     {
         foreach (string file in Directory.GetFiles(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.EndToEnd.Tests", "Clients", "Node")))
         {
-            File.Copy(file, _folder[Path.GetFileName(file)]);
+            File.Copy(file, _directory[Path.GetFileName(file)]);
         }
 
         (int exitCode, string output) = await ClientProgram.RunAsync(
-            _folder.Path, ClientProgram.PathOf("npm"), "ci", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund", "--fetch-retries=0");
+            _directory.Path, ClientProgram.PathOf("npm"), "ci", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund", "--fetch-retries=0");
         if (exitCode != 0)
         {
             throw new IgnoreException($"npm cannot install OpenTelemetry's SDK: {output}");
@@ -87,6 +87,6 @@ public sealed class OpenTelemetryTests
     private async Task RunAsync(params string[] command)
     {
         string[] all = [.. _network?.CommandOf(1) ?? [], .. command];
-        Assert.That(await ClientProgram.RunAsync(_folder.Path, all[0], all[1..]), Is.EqualTo((0, "")));
+        Assert.That(await ClientProgram.RunAsync(_directory.Path, all[0], all[1..]), Is.EqualTo((0, "")));
     }
 }

@@ -15,23 +15,23 @@ public sealed class RemoteReadPeersTests
     private const long Start = 1_700_000_000; // seconds
     private const int SampleCount = 1000;
 
-    private readonly TemporaryDirectory _folder = new();
+    private readonly TemporaryDirectory _directory = new();
 
     [OneTimeTearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteDirectory() => _directory.Dispose();
 
     [Test]
-    public async Task Query_ThroughPrometheus_GivesWhatTheServerHas()
+    public async Task Query_ThroughPrometheus_MatchesServerResult()
     {
         ClientProgram.Require("prometheus");
-        await using ServerProcess server = await ServerProcess.StartAsync(_folder["data"]);
+        await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"]);
         Assert.That(await server.WriteAsync(Lines()), Is.EqualTo(204));
         await WriteHistogramsAsync(server.Client);
-        await File.WriteAllTextAsync(_folder["prometheus.yml"], $"remote_read: [{{ url: '{server.Client.BaseAddress}api/v1/read', read_recent: true }}]\n");
+        await File.WriteAllTextAsync(_directory["prometheus.yml"], $"remote_read: [{{ url: '{server.Client.BaseAddress}api/v1/read', read_recent: true }}]\n");
         int port = PeerProcess.FreePort();
         await using PeerProcess prometheus = await PeerProcess.StartAsync(
             ClientProgram.PathOf("prometheus"), port, "/-/ready",
-            $"--config.file={_folder["prometheus.yml"]}", $"--storage.tsdb.path={_folder["prometheus"]}", $"--web.listen-address=127.0.0.1:{port}");
+            $"--config.file={_directory["prometheus.yml"]}", $"--storage.tsdb.path={_directory["prometheus"]}", $"--web.listen-address=127.0.0.1:{port}");
 
         // The queries read all samples across several chunk boundaries, use every matcher type, and aggregate in Prometheus.
         foreach (string query in (string[])

@@ -15,15 +15,15 @@ public sealed class RemoteWritePeersTests
     private const int ShortScrapes = 8;
     private static readonly string[] Senders = ["v1", "v2"];
 
-    private readonly TemporaryDirectory _folder = new();
+    private readonly TemporaryDirectory _directory = new();
     private readonly int _port = PeerProcess.FreePort();
     private readonly int _prometheusPort = PeerProcess.FreePort();
 
     [OneTimeTearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteDirectory() => _directory.Dispose();
 
     [Test]
-    public async Task Write_SendersAndKillsInBetween_NoSampleIsMissing()
+    public async Task Write_ServerKilledAndPrometheusRestarted_LosesNoSample()
     {
         ClientProgram.Require("prometheus", "vmagent");
         await WriteConfigurationsAsync();
@@ -33,7 +33,7 @@ public sealed class RemoteWritePeersTests
         ServerProcess server = await StartServerAsync();
         await using PeerProcess vmagent = await PeerProcess.StartAsync(
             ClientProgram.PathOf("vmagent"), vmagentPort, "/health",
-            $"-promscrape.config={_folder["vmagent.yml"]}", $"-httpListenAddr=127.0.0.1:{vmagentPort}", $"-remoteWrite.tmpDataPath={_folder["vmagent"]}",
+            $"-promscrape.config={_directory["vmagent.yml"]}", $"-httpListenAddr=127.0.0.1:{vmagentPort}", $"-remoteWrite.tmpDataPath={_directory["vmagent"]}",
             $"-remoteWrite.url=http://127.0.0.1:{_port}/api/v1/write", $"-remoteWrite.url=http://127.0.0.1:{_prometheusPort}/api/v1/write",
             "-remoteWrite.queues=1", "-remoteWrite.flushInterval=1s");
         try
@@ -79,13 +79,13 @@ public sealed class RemoteWritePeersTests
         {
             await Eventually.HoldsAsync(
                 async () => await server.QueryNumberAsync($"sum(count_over_time(up{{{selector},job=\"prometheus\"}}[1d]))", Now()) >= scrapes,
-                Eventually.Patience + TimeSpan.FromSeconds(2 * scrapes),
+                Eventually.MaxWait + TimeSpan.FromSeconds(2 * scrapes),
                 () => $"{scrapes} scrapes of {selector} did not arrive: {server.Output}");
         }
     }
 
     // Polls until both databases have the same samples up to the end time, because scrapes and requests may still be in flight.
-    private static async Task CompareAsync(PeerProcess prometheus, ServerProcess server, string theirs, string ours, double end)
+    private static async Task CompareAsync(PeerProcess prometheus, ServerProcess server, string prometheusMatchers, string serverMatchers, double end)
     {
         const string names = "__name__=~\"up|scrape_.+|go_.+|prometheus_(http|tsdb|remote)_.+\"";
         Dictionary<string, string> expected = [];
@@ -94,17 +94,17 @@ public sealed class RemoteWritePeersTests
         await Eventually.HoldsAsync(
             async () =>
             {
-                expected = Samples(await prometheus.QueryAsync($"{{{names},{theirs}}}[1d]", end));
-                actual = Samples(await server.QueryAsync($"{{{names},{ours}}}[1d]", end));
+                expected = Samples(await prometheus.QueryAsync($"{{{names},{prometheusMatchers}}}[1d]", end));
+                actual = Samples(await server.QueryAsync($"{{{names},{serverMatchers}}}[1d]", end));
                 different = expected.Keys.FirstOrDefault(series => !actual.TryGetValue(series, out string? samples) || samples != expected[series]);
                 return different is null;
             },
-            Eventually.Patience,
+            Eventually.MaxWait,
             () => $"{different}\nexpected {expected[different!]}\nactual   {actual.GetValueOrDefault(different!)}\n{prometheus.Output}");
         Assert.That(expected, Has.Count.GreaterThan(100), "Prometheus has its own samples");
         Assert.That(actual, Has.Count.EqualTo(expected.Count));
         int samples = expected.Values.Sum(series => series.Split(' ').Length);
-        await TestContext.Out.WriteLineAsync($"{ours}: {expected.Count} series, {samples} samples, all equal");
+        await TestContext.Out.WriteLineAsync($"{serverMatchers}: {expected.Count} series, {samples} samples, all equal");
     }
 
     // Returns the samples by series, without the "proto" label that identifies the protocol version.
@@ -114,11 +114,11 @@ public sealed class RemoteWritePeersTests
         series => string.Join(' ', series.GetProperty("values").EnumerateArray()
             .Select(sample => $"{sample[0].GetDouble().ToString("F3", CultureInfo.InvariantCulture)}:{sample[1].GetString()}")));
 
-    private Task<ServerProcess> StartServerAsync() => ServerProcess.StartAsync(_folder["data"], "--listen", $"http://127.0.0.1:{_port}");
+    private Task<ServerProcess> StartServerAsync() => ServerProcess.StartAsync(_directory["data"], "--listen", $"http://127.0.0.1:{_port}");
 
     private Task<PeerProcess> StartPrometheusAsync() => PeerProcess.StartAsync(
         ClientProgram.PathOf("prometheus"), _prometheusPort, "/-/ready",
-        $"--config.file={_folder["prometheus.yml"]}", $"--storage.tsdb.path={_folder["prometheus"]}", $"--web.listen-address=127.0.0.1:{_prometheusPort}",
+        $"--config.file={_directory["prometheus.yml"]}", $"--storage.tsdb.path={_directory["prometheus"]}", $"--web.listen-address=127.0.0.1:{_prometheusPort}",
         "--web.enable-remote-write-receiver");
 
     private async Task WriteConfigurationsAsync()
@@ -131,7 +131,7 @@ public sealed class RemoteWritePeersTests
               static_configs: [{ targets: ['127.0.0.1:{{_port}}'] }]
             """;
         string url = $"http://127.0.0.1:{_port}/api/v1/write";
-        await File.WriteAllTextAsync(_folder["prometheus.yml"], $$"""
+        await File.WriteAllTextAsync(_directory["prometheus.yml"], $$"""
             global: { scrape_interval: 1s, scrape_timeout: 1s }
             remote_write:
             - url: {{url}}
@@ -144,7 +144,7 @@ public sealed class RemoteWritePeersTests
               write_relabel_configs: [{ target_label: proto, replacement: v2 }]
             {{scrape}}
             """);
-        await File.WriteAllTextAsync(_folder["vmagent.yml"], $$"""
+        await File.WriteAllTextAsync(_directory["vmagent.yml"], $$"""
             global: { scrape_interval: 1s, scrape_timeout: 1s, external_labels: { sender: vmagent } }
             {{scrape}}
             """);

@@ -7,7 +7,7 @@ namespace Tsdb.EndToEnd.Tests.Clients;
 [SetUpFixture]
 public sealed class SharedServer
 {
-    private static TemporaryDirectory? _folder;
+    private static TemporaryDirectory? _directory;
     private static ServerProcess? _server;
 
     internal static ServerProcess Server => _server!;
@@ -18,14 +18,14 @@ public sealed class SharedServer
     [OneTimeSetUp]
     public async Task StartAsync()
     {
-        _folder = new TemporaryDirectory();
-        _server = await ServerProcess.StartAsync(_folder["data"]);
+        _directory = new TemporaryDirectory();
+        _server = await ServerProcess.StartAsync(_directory["data"]);
     }
 
     [OneTimeTearDown]
     public async Task StopAsync()
     {
         await _server!.DisposeAsync();
-        _folder!.Dispose();
+        _directory!.Dispose();
     }
 }

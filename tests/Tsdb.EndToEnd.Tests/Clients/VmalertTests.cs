@@ -7,14 +7,14 @@ namespace Tsdb.EndToEnd.Tests.Clients;
 /// <summary>vmalert evaluates rules against the server, writes the results to it, and restores its alert state from them after a restart.</summary>
 public sealed class VmalertTests
 {
-    private readonly TemporaryDirectory _folder = new();
+    private readonly TemporaryDirectory _directory = new();
     private readonly int _port = PeerProcess.FreePort();
 
     [OneTimeTearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteDirectory() => _directory.Dispose();
 
     [Test]
-    public async Task Restart_AlertFires_GoesOnFiring()
+    public async Task Restart_FiringAlert_IsRestored()
     {
         ClientProgram.Require("vmalert");
         // vmalert evaluates rules 30 s in the past to allow for late samples, so the samples must be older than that.
@@ -24,7 +24,7 @@ public sealed class VmalertTests
             queue,host=a length=3 {(long)(now - 120)}000000000
             queue,host=b length=30 {(long)(now - 120)}000000000
             """), Is.EqualTo(204));
-        await File.WriteAllTextAsync(_folder["rules.yml"], """
+        await File.WriteAllTextAsync(_directory["rules.yml"], """
             groups:
             - name: queues
               interval: 1s
@@ -60,7 +60,7 @@ public sealed class VmalertTests
 
     private Task<PeerProcess> StartAsync() => PeerProcess.StartAsync(
         ClientProgram.PathOf("vmalert"), _port, "/health",
-        $"-rule={_folder["rules.yml"]}", $"-httpListenAddr=127.0.0.1:{_port}", $"-datasource.url={SharedServer.Address}",
+        $"-rule={_directory["rules.yml"]}", $"-httpListenAddr=127.0.0.1:{_port}", $"-datasource.url={SharedServer.Address}",
         $"-remoteWrite.url={SharedServer.Address}", $"-remoteRead.url={SharedServer.Address}", "-notifier.blackhole");
 
     // Waits for the alert to fire.
@@ -70,12 +70,12 @@ public sealed class VmalertTests
         await Eventually.HoldsAsync(
             async () =>
             {
-                using JsonDocument answer = JsonDocument.Parse(await vmalert.Client.GetStringAsync("/api/v1/alerts"));
-                JsonElement alerts = answer.RootElement.GetProperty("data").GetProperty("alerts");
+                using JsonDocument document = JsonDocument.Parse(await vmalert.Client.GetStringAsync("/api/v1/alerts"));
+                JsonElement alerts = document.RootElement.GetProperty("data").GetProperty("alerts");
                 alert = alerts.GetArrayLength() == 0 ? null : alerts[0].Clone();
                 return alert?.GetProperty("state").GetString() == "firing";
             },
-            Eventually.Patience,
+            Eventually.MaxWait,
             () => $"No alert fired: {alert}\n{vmalert.Output}");
         return alert!.Value;
     }

@@ -11,19 +11,19 @@ public sealed class VmctlTests
 {
     private const string Page = "import-export.md";
 
-    private readonly TemporaryDirectory _folder = new();
+    private readonly TemporaryDirectory _directory = new();
 
     [OneTimeTearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteDirectory() => _directory.Dispose();
 
     [Test]
-    public async Task Move_FromVictoriaMetrics_BringsEverySample()
+    public async Task Migrate_FromVictoriaMetrics_CopiesEverySample()
     {
         ClientProgram.Require("vmctl", "victoria-metrics");
         int port = PeerProcess.FreePort();
         await using PeerProcess victoria = await PeerProcess.StartAsync(
             ClientProgram.PathOf("victoria-metrics"), port, "/health",
-            $"-storageDataPath={_folder["victoria"]}", $"-httpListenAddr=127.0.0.1:{port}", "-retentionPeriod=100y");
+            $"-storageDataPath={_directory["victoria"]}", $"-httpListenAddr=127.0.0.1:{port}", "-retentionPeriod=100y");
         using var lines = new StringContent("""
             {"metric":{"__name__":"moved_room","room":"a"},"values":[20.5,-3.25,0],"timestamps":[1767225600000,1767225660500,1769904000000]}
             {"metric":{"__name__":"moved_room","room":"Küche, \"links\""},"values":[1],"timestamps":[1767225600000]}
@@ -33,7 +33,7 @@ public sealed class VmctlTests
         (await victoria.Client.PostAsync("/api/v1/import", lines)).EnsureSuccessStatusCode();
         (await victoria.Client.GetAsync("/internal/force_flush")).EnsureSuccessStatusCode(); // otherwise the samples become visible 1 s later
 
-        await MoveAsync(
+        await MigrateAsync(
             "vm-native",
             ("http://victoria:8428", victoria.Client.BaseAddress!.GetLeftPart(UriPartial.Authority)),
             ("http://127.0.0.1:9201", SharedServer.Address));
@@ -44,14 +44,14 @@ public sealed class VmctlTests
     }
 
     [Test]
-    public async Task Move_FromASnapshotOfPrometheus_BringsEverySample()
+    public async Task Migrate_FromPrometheusSnapshot_CopiesEverySample()
     {
         ClientProgram.Require("vmctl", "prometheus");
         int port = PeerProcess.FreePort();
-        await File.WriteAllTextAsync(_folder["prometheus.yml"], "");
+        await File.WriteAllTextAsync(_directory["prometheus.yml"], "");
         await using PeerProcess prometheus = await PeerProcess.StartAsync(
             ClientProgram.PathOf("prometheus"), port, "/-/ready",
-            $"--config.file={_folder["prometheus.yml"]}", $"--storage.tsdb.path={_folder["prometheus"]}", $"--web.listen-address=127.0.0.1:{port}",
+            $"--config.file={_directory["prometheus.yml"]}", $"--storage.tsdb.path={_directory["prometheus"]}", $"--web.listen-address=127.0.0.1:{port}",
             "--web.enable-remote-write-receiver", "--web.enable-admin-api");
         long nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
         V1Message message = new V1Message()
@@ -62,12 +62,12 @@ public sealed class VmctlTests
         body.Headers.Add("Content-Type", "application/x-protobuf");
         (await prometheus.Client.PostAsync("/api/v1/write", body)).EnsureSuccessStatusCode();
         using HttpResponseMessage snapshot = await prometheus.Client.PostAsync("/api/v1/admin/tsdb/snapshot", null);
-        using JsonDocument answer = JsonDocument.Parse(await snapshot.Content.ReadAsStringAsync());
-        string name = answer.RootElement.GetProperty("data").GetProperty("name").GetString()!;
+        using JsonDocument document = JsonDocument.Parse(await snapshot.Content.ReadAsStringAsync());
+        string name = document.RootElement.GetProperty("data").GetProperty("name").GetString()!;
 
-        await MoveAsync(
+        await MigrateAsync(
             "prometheus",
-            ("/snapshots/20260101T000000Z", Path.Combine(_folder["prometheus"], "snapshots", name)),
+            ("/snapshots/20260101T000000Z", Path.Combine(_directory["prometheus"], "snapshots", name)),
             ("http://127.0.0.1:9201", SharedServer.Address));
         JsonElement expected = await prometheus.QueryAsync("snapped[1m]", nowMs / 1000.0);
         Assert.That(expected.GetArrayLength(), Is.EqualTo(2));
@@ -75,18 +75,18 @@ public sealed class VmctlTests
     }
 
     [Test]
-    public async Task Move_FromInfluxDB_BringsEveryField()
+    public async Task Migrate_FromInfluxDB_CopiesEveryField()
     {
         ClientProgram.Require("vmctl", "influxd");
         int port = PeerProcess.FreePort();
-        await File.WriteAllTextAsync(_folder["influxdb.conf"], $"""
+        await File.WriteAllTextAsync(_directory["influxdb.conf"], $"""
             reporting-disabled = true
             bind-address = "127.0.0.1:{PeerProcess.FreePort()}"
             [meta]
-            dir = "{_folder["influx/meta"]}"
+            dir = "{_directory["influx/meta"]}"
             [data]
-            dir = "{_folder["influx/data"]}"
-            wal-dir = "{_folder["influx/wal"]}"
+            dir = "{_directory["influx/data"]}"
+            wal-dir = "{_directory["influx/wal"]}"
             [monitor]
             store-enabled = false
             [http]
@@ -94,7 +94,7 @@ public sealed class VmctlTests
 
             """);
         await using PeerProcess influx = await PeerProcess.StartAsync(
-            ClientProgram.PathOf("influxd"), port, "/ping", "run", "-config", _folder["influxdb.conf"]);
+            ClientProgram.PathOf("influxd"), port, "/ping", "run", "-config", _directory["influxdb.conf"]);
         (await influx.Client.PostAsync("/query?q=CREATE DATABASE telegraf", null)).EnsureSuccessStatusCode();
         using var lines = new StringContent("""
             hall,host=a usage=90.5,busy=3i 1767225600000000000
@@ -104,7 +104,7 @@ public sealed class VmctlTests
             """);
         (await influx.Client.PostAsync("/write?db=telegraf", lines)).EnsureSuccessStatusCode();
 
-        await MoveAsync(
+        await MigrateAsync(
             "influx",
             ("http://influx:8086", influx.Client.BaseAddress!.GetLeftPart(UriPartial.Authority)),
             ("http://127.0.0.1:9201", SharedServer.Address));
@@ -118,11 +118,11 @@ public sealed class VmctlTests
     }
 
     // Runs a command from the manual. Without a terminal, vmctl cannot prompt for confirmation or draw a progress bar.
-    private async Task MoveAsync(string mode, params (string InManual, string Here)[] places)
+    private async Task MigrateAsync(string mode, params (string InManual, string Here)[] replacements)
     {
-        IEnumerable<string> arguments = ManualCommand.Read(Page, $"vmctl {mode}", places);
+        IEnumerable<string> arguments = ManualCommand.Read(Page, $"vmctl {mode}", replacements);
         (int exitCode, string output) = await ClientProgram.RunAsync(
-            _folder.Path, ClientProgram.PathOf("vmctl"), [.. arguments, "-s", "--disable-progress-bar"]);
+            _directory.Path, ClientProgram.PathOf("vmctl"), [.. arguments, "-s", "--disable-progress-bar"]);
         Assert.That((exitCode, output), Is.EqualTo((0, output)));
         Assert.That(output, Does.Contain("Import finished!"));
     }

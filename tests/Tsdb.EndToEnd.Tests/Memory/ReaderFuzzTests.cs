@@ -14,17 +14,17 @@ public sealed class ReaderFuzzTests
     private const int Senders = 4;
     private const int LargeBytes = 30 << 20;
 
-    private static readonly TimeSpan Hang = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan HangTimeout = TimeSpan.FromMinutes(2);
 
     private static int Requests => Setting("TSDB_FUZZ_REQUESTS", 180);
 
     private static int Seed => Setting("TSDB_FUZZ_SEED", 1);
 
     [Test]
-    public async Task Write_MutatedBodies_NeverCauseAnInternalErrorOutOfMemoryOrAHang()
+    public async Task Write_MutatedBodies_CauseNoInternalErrorOutOfMemoryOrHang()
     {
-        using var folder = new TemporaryDirectory();
-        await using ServerProcess server = await SmallHeapServer.StartAsync(folder, mebibytes: 512);
+        using var directory = new TemporaryDirectory();
+        await using ServerProcess server = await SmallHeapServer.StartAsync(directory, mebibytes: 512);
         foreach (ValidRequest valid in ValidRequest.All)
         {
             (int status, string text) = await SendAsync(server, valid, valid.Body);
@@ -38,7 +38,7 @@ public sealed class ReaderFuzzTests
             byte[] body = Mutate(valid, new Random((Seed * 1_000_003) + i));
             long started = Stopwatch.GetTimestamp();
             Task<(int, string)> sending = SendAsync(server, valid, body);
-            (int status, string text) = await Task.WhenAny(sending, Task.Delay(Hang, CancellationToken.None)) == sending ? await sending : (0, "no response");
+            (int status, string text) = await Task.WhenAny(sending, Task.Delay(HangTimeout, CancellationToken.None)) == sending ? await sending : (0, "no response");
             results[i] = (status, Stopwatch.GetElapsedTime(started));
             Assert.That(status, Is.AnyOf(200, 204, 400, 413, 422, 429, 503), $"seed {Seed}, request {i}, {body.Length} bytes to {valid.Path}: {text}");
         });
@@ -50,8 +50,8 @@ public sealed class ReaderFuzzTests
         Assert.That(server.Output, Does.Not.Contain(nameof(OutOfMemoryException)).And.Not.Contain(" fail: "));
     }
 
-    private static int Setting(string name, int byDefault) =>
-        Environment.GetEnvironmentVariable(name) is { } text ? int.Parse(text, CultureInfo.InvariantCulture) : byDefault;
+    private static int Setting(string name, int defaultValue) =>
+        Environment.GetEnvironmentVariable(name) is { } text ? int.Parse(text, CultureInfo.InvariantCulture) : defaultValue;
 
     private static byte[] Mutate(ValidRequest valid, Random random)
     {

@@ -11,11 +11,11 @@ public sealed class SeriesFloodTests
     private const int HeapMebibytes = 256;
 
     [Test]
-    public async Task Write_MoreSeriesThanFitTheHeap_IsToldToRetryAndLosesNothing()
+    public async Task Write_SeriesExceedHeapLimit_ReturnsRetryAfterAndLosesNothing()
     {
-        using var folder = new TemporaryDirectory();
+        using var directory = new TemporaryDirectory();
         int accepted = 0;
-        await using (ServerProcess server = await SmallHeapServer.StartAsync(folder, HeapMebibytes))
+        await using (ServerProcess server = await SmallHeapServer.StartAsync(directory, HeapMebibytes))
         {
             string rejection = "";
             while (!rejection.Contains("Storage:NewSeriesHeapLimit", StringComparison.Ordinal))
@@ -35,7 +35,7 @@ public sealed class SeriesFloodTests
             await server.KillAsync();
         }
 
-        await using ServerProcess restarted = await SmallHeapServer.StartAsync(folder, HeapMebibytes);
+        await using ServerProcess restarted = await SmallHeapServer.StartAsync(directory, HeapMebibytes);
         Assert.That(await restarted.QueryNumberAsync($"count(flood{{request=\"{accepted - 1}\"}})", 1000), Is.EqualTo(SeriesPerRequest));
     }
 

@@ -41,11 +41,11 @@ public sealed partial class RecordReleasedServer
     {
         string version = Environment.GetEnvironmentVariable("TSDB_RELEASE") ?? throw new InvalidOperationException("Set TSDB_RELEASE to the version.");
         var release = new ReleasedServer(version, role);
-        using var folder = new TemporaryDirectory();
+        using var directory = new TemporaryDirectory();
         var tokens = new Dictionary<string, string>();
 
         // The first run writes blocks, and its clean shutdown saves exemplars and usage.
-        await using (ServerProcess server = await release.StartAsync(folder["data"]))
+        await using (ServerProcess server = await release.StartAsync(directory["data"]))
         {
             foreach ((string name, string grant) in ((string, string)[])
                 [("boss", "read,write,admin"), ("shop", "read,write&tenant=shop"), ("revoked", "read")])
@@ -63,13 +63,13 @@ public sealed partial class RecordReleasedServer
         }
 
         var responses = new JsonObject();
-        await using (ServerProcess server = await release.StartAsync(folder["data"]))
+        await using (ServerProcess server = await release.StartAsync(directory["data"]))
         {
             // The last samples are in the WAL only. Usage and exemplars are saved periodically, so wait for both before the kill.
             DateTime[] before = SaveTimes();
             await WriteAsync(server, tokens, [4]);
             await Eventually.HoldsAsync(
-                () => Task.FromResult(SaveTimes().Zip(before).All(time => time.First > time.Second)), Eventually.Patience, () => server.Output);
+                () => Task.FromResult(SaveTimes().Zip(before).All(time => time.First > time.Second)), Eventually.MaxWait, () => server.Output);
             foreach (string read in Reads)
             {
                 (int status, JsonNode? body) = await ReleasedServer.SendAsync(server, tokens[read.Split(' ')[0]], $"GET {read.Split(' ', 2)[1]}");
@@ -79,10 +79,10 @@ public sealed partial class RecordReleasedServer
             await server.KillAsync();
         }
 
-        release.Pack(folder["data"]);
+        release.Pack(directory["data"]);
         await File.WriteAllTextAsync(release.RecordPath, JsonSerializer.Serialize(new { tokens, responses }) + "\n");
 
-        DateTime[] SaveTimes() => [File.GetLastWriteTimeUtc(folder["data/USAGE"]), File.GetLastWriteTimeUtc(folder["data/EXEMPLARS"])];
+        DateTime[] SaveTimes() => [File.GetLastWriteTimeUtc(directory["data/USAGE"]), File.GetLastWriteTimeUtc(directory["data/EXEMPLARS"])];
     }
 
     private static async Task WriteAsync(ServerProcess server, Dictionary<string, string> tokens, int[] minutes)
@@ -105,7 +105,7 @@ public sealed partial class RecordReleasedServer
     // A cluster member responds with 503 until it has elected itself.
     private static async Task<JsonNode?> SendAsync(ServerProcess server, string? token, string request, HttpContent? content = null)
     {
-        await Eventually.HoldsAsync(async () => (await server.Client.GetAsync("/-/ready")).IsSuccessStatusCode, Eventually.Patience, () => server.Output);
+        await Eventually.HoldsAsync(async () => (await server.Client.GetAsync("/-/ready")).IsSuccessStatusCode, Eventually.MaxWait, () => server.Output);
         (int status, JsonNode? body) = await ReleasedServer.SendAsync(server, token, request, content);
         Assert.That(status, Is.InRange(200, 204), $"{request}: {body}");
         return body;

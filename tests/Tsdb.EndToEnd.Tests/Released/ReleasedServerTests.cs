@@ -10,14 +10,14 @@ namespace Tsdb.EndToEnd.Tests.Released;
 public sealed class ReleasedServerTests
 {
     [TestCaseSource(typeof(ReleasedServer), nameof(ReleasedServer.All))]
-    public async Task Start_DirectoryOfARelease_RespondsAsThatReleaseDidAndAcceptsWrites(ReleasedServer release)
+    public async Task Start_ReleasedDataDirectory_ReturnsRecordedResponsesAndAcceptsWrites(ReleasedServer release)
     {
-        using var folder = new TemporaryDirectory();
-        release.Unpack(folder["data"]);
-        await DotnetCommand.RunAsync(folder.Path, RepositoryPaths.ProgramOf("tools/Tsdb.Tool", "tsdb.dll"), "verify", "data");
+        using var directory = new TemporaryDirectory();
+        release.Unpack(directory["data"]);
+        await DotnetCommand.RunAsync(directory.Path, RepositoryPaths.ProgramOf("tools/Tsdb.Tool", "tsdb.dll"), "verify", "data");
         JsonNode record = JsonNode.Parse(await File.ReadAllTextAsync(release.RecordPath))!;
-        await using ServerProcess server = await release.StartAsync(folder["data"]);
-        await Eventually.HoldsAsync(async () => (await server.Client.GetAsync("/-/ready")).IsSuccessStatusCode, Eventually.Patience, () => server.Output);
+        await using ServerProcess server = await release.StartAsync(directory["data"]);
+        await Eventually.HoldsAsync(async () => (await server.Client.GetAsync("/-/ready")).IsSuccessStatusCode, Eventually.MaxWait, () => server.Output);
 
         await CompareAsync();
         Assert.That((await SendAsync("boss", "POST /api/v1/admin/tsdb/compact")).Status, Is.InRange(200, 204));

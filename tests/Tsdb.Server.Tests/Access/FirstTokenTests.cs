@@ -42,7 +42,7 @@ public sealed class FirstTokenTests
     {
         await using RunningServer server = await RunningServer.StartAsync((setting, value));
         string file = Path.Combine(server.DataDirectory, BootstrapSecret.FileName);
-        await Eventually.HoldsAsync(() => Task.FromResult(File.Exists(file)), Eventually.Patience, () => "no bootstrap secret");
+        await Eventually.HoldsAsync(() => Task.FromResult(File.Exists(file)), Eventually.MaxWait, () => "no bootstrap secret");
 
         Answer without = await SendAsync(server, prefix + Create);
         string secret = (await File.ReadAllTextAsync(file)).Trim();

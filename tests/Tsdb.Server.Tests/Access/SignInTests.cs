@@ -133,7 +133,7 @@ public sealed class SignInTests
         var write = new Uri(second.Client.BaseAddress!, "/write");
         await Eventually.HoldsAsync(
             async () => (written = await Answer.OfAsync(await _browser.PostAsync(write, new StringContent("m value=1")))).Status == 204,
-            Eventually.Patience,
+            Eventually.MaxWait,
             () => written!.Text);
     }
 

@@ -89,7 +89,7 @@ public sealed class TokenTests
         string secret = await CreateAsync("brief", "read", _admin, "&expires=2s");
 
         await Eventually.HoldsAsync(
-            async () => await AskAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret)) != 200, Eventually.Patience, () => "not expired");
+            async () => await AskAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret)) != 200, Eventually.MaxWait, () => "not expired");
 
         Assert.That((await SendAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret))).Text, Does.Contain("Token brief expired at"));
     }

@@ -49,7 +49,7 @@ public sealed class ForwardingTests
         Assert.That(await _primary.TimestampsAsync("large"), Has.Length.EqualTo(1));
         Assert.That(_primary.CountedSamples - counted, Is.EqualTo(1));
         await Eventually.HoldsAsync(
-            () => Task.FromResult(_replica.Server.Services.GetRequiredService<RequestBudget>().UsedBytes == 0), Eventually.Patience, () => "Memory leaks.");
+            () => Task.FromResult(_replica.Server.Services.GetRequiredService<RequestBudget>().UsedBytes == 0), Eventually.MaxWait, () => "Memory leaks.");
     }
 
     [TestCase("/write", 25, 413)]
@@ -90,10 +90,10 @@ public sealed class ForwardingTests
         content.Headers.ContentLength = start.Length + end.Length;
         Task<HttpResponseMessage> writing = _replica.Server.Client.PostAsync("/write?precision=s", content);
         await body.Writer.WriteAsync(start);
-        await Eventually.HoldsAsync(() => Task.FromResult(HasRead(_primary, 1 << 19)), Eventually.Patience, () => "The body is not streamed.");
+        await Eventually.HoldsAsync(() => Task.FromResult(HasRead(_primary, 1 << 19)), Eventually.MaxWait, () => "The body is not streamed.");
 
         Promote(_replica);
-        await Eventually.HoldsAsync(() => Task.FromResult(!HasRead(_primary, 1)), Eventually.Patience, () => "The call is not canceled.");
+        await Eventually.HoldsAsync(() => Task.FromResult(!HasRead(_primary, 1)), Eventually.MaxWait, () => "The call is not canceled.");
         await body.Writer.WriteAsync(end);
         await body.Writer.CompleteAsync();
 
@@ -110,12 +110,12 @@ public sealed class ForwardingTests
         using var leaving = new CancellationTokenSource();
         Task writing = _replica.Server.Client.PostAsync("/write", content, leaving.Token);
         await body.Writer.WriteAsync(Bytes(Padded(1, "truncated value=12")));
-        await Eventually.HoldsAsync(() => Task.FromResult(HasRead(_primary, 1 << 19)), Eventually.Patience, () => "The body is not streamed.");
+        await Eventually.HoldsAsync(() => Task.FromResult(HasRead(_primary, 1 << 19)), Eventually.MaxWait, () => "The body is not streamed.");
 
         await leaving.CancelAsync();
         await writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-        await Eventually.HoldsAsync(() => Task.FromResult(!HasRead(_primary, 1)), Eventually.Patience, () => "The call is not canceled.");
+        await Eventually.HoldsAsync(() => Task.FromResult(!HasRead(_primary, 1)), Eventually.MaxWait, () => "The call is not canceled.");
         Assert.That(await _primary.TimestampsAsync("truncated"), Is.Empty);
     }
 
@@ -186,7 +186,7 @@ public sealed class ForwardingTests
 
         await Eventually.HoldsAsync(
             async () => (await _primary.Server.GetAsync("/metrics")).Text.Split('\n').Any(line => line.Contains("/api/v1/stream", StringComparison.Ordinal)),
-            Eventually.Patience,
+            Eventually.MaxWait,
             () => "The request has not ended at the primary, or was not measured.");
     }
 

@@ -43,7 +43,7 @@ internal sealed record ScriptedNode(RunningServer Server, ScriptedRole Role, Fau
     public Task AwaitRetriesAsync()
     {
         int enough = Role.Lookups + 4;
-        return Eventually.HoldsAsync(() => Task.FromResult(Role.Lookups >= enough), Eventually.Patience, () => "The request is not retried.");
+        return Eventually.HoldsAsync(() => Task.FromResult(Role.Lookups >= enough), Eventually.MaxWait, () => "The request is not retried.");
     }
 
     /// <inheritdoc/>

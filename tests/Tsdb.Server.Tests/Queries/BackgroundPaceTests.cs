@@ -61,7 +61,7 @@ public sealed class BackgroundPaceTests
         Task rest = Task.Run(() => _pace.Throttle(stop.Token)); // blocks until canceled, because the fake clock is frozen
         Assert.That(rest.Wait(TimeSpan.FromMilliseconds(50)), Is.False);
         stop.Cancel();
-        Assert.That(rest.Wait(Eventually.Patience), Is.True);
+        Assert.That(rest.Wait(Eventually.MaxWait), Is.True);
     }
 
     // Returns the percentage of steps in which one polling query thread may run. While it runs, queries use all CPU that other work leaves free.

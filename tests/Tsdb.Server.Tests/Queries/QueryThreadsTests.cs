@@ -25,7 +25,7 @@ public sealed class QueryThreadsTests
 
         threads.Help(work, isSlow);
 
-        Assert.That(work.IsDone.Wait(Eventually.Patience));
+        Assert.That(work.IsDone.Wait(Eventually.MaxWait));
     }
 
 #pragma warning disable CA2201 // the test simulates the runtime's own exception

@@ -15,7 +15,7 @@ public sealed class ThreadClockTests
         TimeSpan? before = clock.WorkOf(thread);
         Assert.That(before, Is.Not.Null);
         long started = Stopwatch.GetTimestamp();
-        while (clock.WorkOf(thread) <= before + TimeSpan.FromMilliseconds(20) && Stopwatch.GetElapsedTime(started) < Eventually.Patience)
+        while (clock.WorkOf(thread) <= before + TimeSpan.FromMilliseconds(20) && Stopwatch.GetElapsedTime(started) < Eventually.MaxWait)
         {
             // Polling is the CPU work. A SpinWait would mostly sleep, while JIT time caused by other tests is subtracted.
         }

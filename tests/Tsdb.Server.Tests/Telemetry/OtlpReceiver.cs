@@ -51,7 +51,7 @@ internal sealed class OtlpReceiver : IAsyncDisposable
     }
 
     public Task UntilAsync(Func<bool> condition) => Eventually.HoldsAsync(
-        () => Task.FromResult(condition()), Eventually.Patience, () => $"Spans received: {string.Join(", ", Spans.Select(span => span.Name).Distinct())}");
+        () => Task.FromResult(condition()), Eventually.MaxWait, () => $"Spans received: {string.Join(", ", Spans.Select(span => span.Name).Distinct())}");
 
     public ValueTask DisposeAsync() => _application.DisposeAsync();
 

@@ -76,7 +76,7 @@ public sealed class TenantLimitTests
         await _bed.WriteAsync(secret, ThousandSeries);
         await _bed.AdministerAsync("POST /api/v1/admin/tsdb/compact");
 
-        await Eventually.HoldsAsync(async () => (await _bed.WriteAsync(secret, "")).Status == 503, Eventually.Patience, () => "limit not enforced");
+        await Eventually.HoldsAsync(async () => (await _bed.WriteAsync(secret, "")).Status == 503, Eventually.MaxWait, () => "limit not enforced");
         Assert.That((await _bed.WriteAsync(secret, "m value=1")).Text, Does.Contain("maximum of 1024 (limit bytes)"));
         await _bed.SendAsync(secret, "POST /api/v1/admin/tsdb/delete_series?match[]=m");
         await _bed.ListedAsync("a");
@@ -90,7 +90,7 @@ public sealed class TenantLimitTests
         IDisposable slot = await _bed.Server.Services.GetRequiredService<TenantTable>().Find("a")!.QueryLimiter!.AcquireAsync(default);
         Task<Answer>[] waiting = [_bed.SendAsync(secret, "GET /api/v1/query?query=1"), _bed.SendAsync(null, $"GET /api/v1/labels?p={secret}")];
         const string active = "GET /api/v1/status/active_queries";
-        await Eventually.HoldsAsync(async () => (await _bed.SendAsync(secret, active)).Data.GetArrayLength() == 2, Eventually.Patience, () => "not queued");
+        await Eventually.HoldsAsync(async () => (await _bed.SendAsync(secret, active)).Data.GetArrayLength() == 2, Eventually.MaxWait, () => "not queued");
         Answer listed = await _bed.SendAsync(_bed.Boss, active);
         string end = $"DELETE /api/v1/admin/queries?id={listed.Data[0].GetProperty("id")}";
 

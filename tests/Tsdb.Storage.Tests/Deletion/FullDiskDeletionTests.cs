@@ -16,7 +16,7 @@ public sealed class FullDiskDeletionTests
     public async Task Delete_DiskFull_IsPersistedAndFreesSpace()
     {
         var disk = new InMemoryFileSystem();
-        var files = new FaultyFileSystem(disk) { TakesWritesInPlace = true };
+        var files = new FaultyFileSystem(disk) { AllowsOverwritesWhenFull = true };
         await using EngineBed bed = await EngineBed.OpenAsync(files);
         await bed.WriteAsync([.. Series.Select(labels => (labels, 1L, 1.0))]);
         await bed.Engine.CompactAsync(CancellationToken.None);
@@ -42,7 +42,7 @@ public sealed class FullDiskDeletionTests
     public async Task Delete_DiskFullAfterReopen_UsesThePreallocatedSpace()
     {
         var disk = new InMemoryFileSystem();
-        var files = new FaultyFileSystem(disk) { TakesWritesInPlace = true };
+        var files = new FaultyFileSystem(disk) { AllowsOverwritesWhenFull = true };
         await using (EngineBed bed = await EngineBed.OpenAsync(files))
         {
             await bed.WriteAsync([.. Series.Select(labels => (labels, 1L, 1.0))]);

@@ -166,7 +166,7 @@ public sealed class FollowingTests
 
         await source.WriteAsync((LabelSet.OfMetric("a"), 1, 1));
 
-        await more.WaitAsync(Eventually.Patience);
+        await more.WaitAsync(Eventually.MaxWait);
         Assert.That(feed.TryRead(), Is.Not.Null);
     }
 
@@ -240,10 +240,10 @@ public sealed class FollowingTests
 
         Task deletion = source.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None);
 
-        await copies.WaitStarted.Task.WaitAsync(Eventually.Patience);
+        await copies.WaitStarted.Task.WaitAsync(Eventually.MaxWait);
         Assert.That(deletion.IsCompleted, Is.False);
         copies.Reached.SetResult();
-        await deletion.WaitAsync(Eventually.Patience);
+        await deletion.WaitAsync(Eventually.MaxWait);
         source.Engine.Replicas = new TooFewReplicas();
         Assert.That(() => source.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None), Throws.TypeOf<UnavailableException>());
     }

@@ -41,7 +41,7 @@ public sealed class BadSectorFileSystem(IFileSystem inner) : IFileSystem
     public IWritableFile CreateFile(string path)
     {
         IWritableFile file = inner.CreateFile(path);
-        Forget(path);
+        ClearLostPages(path);
         return new BadSectorWritableFile(this, file);
     }
 
@@ -80,7 +80,7 @@ public sealed class BadSectorFileSystem(IFileSystem inner) : IFileSystem
     public void DeleteFile(string path)
     {
         inner.DeleteFile(path);
-        Forget(path);
+        ClearLostPages(path);
     }
 
     /// <inheritdoc/>
@@ -144,7 +144,7 @@ public sealed class BadSectorFileSystem(IFileSystem inner) : IFileSystem
         }
     }
 
-    private void Forget(string path)
+    private void ClearLostPages(string path)
     {
         lock (_gate)
         {

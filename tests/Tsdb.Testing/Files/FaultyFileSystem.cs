@@ -33,7 +33,7 @@ public sealed class FaultyFileSystem(IFileSystem inner) : IFileSystem
     public bool HasLocks { get; init; } = true;
 
     /// <summary>If true, a full disk still accepts overwrites of existing bytes, as most file systems do. By default it rejects all writes.</summary>
-    public bool TakesWritesInPlace { get; set; }
+    public bool AllowsOverwritesWhenFull { get; set; }
 
     /// <summary>Returns the number of calls of a kind, including failed ones.</summary>
     public int Count(FileCall call)

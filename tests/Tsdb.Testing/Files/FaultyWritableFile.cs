@@ -14,7 +14,7 @@ internal sealed class FaultyWritableFile(FaultyFileSystem files, IWritableFile i
     public void Write(long offsetBytes, ReadOnlySpan<byte> bytes)
     {
         bool stopsHalfWay = files.Enter(
-            FileCall.Write, Path, needsSpace: !files.TakesWritesInPlace || offsetBytes + bytes.Length > inner.LengthBytes);
+            FileCall.Write, Path, needsSpace: !files.AllowsOverwritesWhenFull || offsetBytes + bytes.Length > inner.LengthBytes);
         inner.Write(offsetBytes, stopsHalfWay ? bytes[..(bytes.Length / 2)] : bytes);
         if (stopsHalfWay)
         {

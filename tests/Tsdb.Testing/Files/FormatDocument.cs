@@ -4,13 +4,13 @@ namespace Tsdb.Testing.Files;
 public static class FormatDocument
 {
     /// <summary>Returns the content of the code block that starts with the given line.</summary>
-    public static string Fenced(string opening)
+    public static string Fenced(string firstLine)
     {
         string document = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "docs", "formats.md")).ReplaceLineEndings("\n");
-        int start = document.IndexOf(opening, StringComparison.Ordinal) + opening.Length;
+        int start = document.IndexOf(firstLine, StringComparison.Ordinal) + firstLine.Length;
         return document[start..document.IndexOf("```", start, StringComparison.Ordinal)];
     }
 
     /// <summary>Returns the bytes of an example that consists of hexadecimal digits.</summary>
-    public static byte[] Bytes(string opening) => Convert.FromHexString(string.Concat(Fenced($"```{opening}\n").Where(char.IsAsciiHexDigit)));
+    public static byte[] Bytes(string firstLine) => Convert.FromHexString(string.Concat(Fenced($"```{firstLine}\n").Where(char.IsAsciiHexDigit)));
 }

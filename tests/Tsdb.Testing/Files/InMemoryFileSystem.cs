@@ -85,8 +85,8 @@ public sealed class InMemoryFileSystem : IFileSystem
             {
                 if (!directory.Entries.TryGetValue(name, out object? entry))
                 {
-                    Announce(FileCall.CreateDirectory, path);
-                    entry = directory.CreateInner();
+                    NotifyBeforeCall(FileCall.CreateDirectory, path);
+                    entry = directory.CreateChild();
                     directory.Entries.Add(name, entry);
                 }
 
@@ -127,7 +127,7 @@ public sealed class InMemoryFileSystem : IFileSystem
     {
         lock (Gate)
         {
-            Announce(FileCall.CreateFile, path);
+            NotifyBeforeCall(FileCall.CreateFile, path);
             (MemoryDirectory parent, string name) = FindParent(path);
             var file = new MemoryFile();
             return parent.Entries.TryAdd(name, file) ? new MemoryWritableFile(this, path, Open(path)) : throw new IOException($"{path} exists.");
@@ -158,14 +158,14 @@ public sealed class InMemoryFileSystem : IFileSystem
         lock (Gate)
         {
             MemoryFile file = FindFile(path);
-            Announce(FileCall.Link, path);
+            NotifyBeforeCall(FileCall.Link, path);
             (MemoryDirectory parent, string name) = FindParent(newPath);
             if (!parent.Entries.TryAdd(name, file))
             {
                 throw new IOException($"{newPath} exists.");
             }
 
-            file.NameCount++;
+            file.LinkCount++;
             return true;
         }
     }
@@ -175,7 +175,7 @@ public sealed class InMemoryFileSystem : IFileSystem
     {
         lock (Gate)
         {
-            Announce(FileCall.Rename, from);
+            NotifyBeforeCall(FileCall.Rename, from);
             (MemoryDirectory oldParent, string oldName) = FindParent(from);
             (MemoryDirectory newParent, string newName) = FindParent(to);
             if (!oldParent.Entries.TryGetValue(oldName, out object? entry))
@@ -191,7 +191,7 @@ public sealed class InMemoryFileSystem : IFileSystem
 
             oldParent.Entries.Remove(oldName);
             newParent.Entries[newName] = entry;
-            (entry as MemoryFile)?.Openings.FindAll(opening => opening.Directory == oldParent).ForEach(opening => opening.Directory = newParent);
+            (entry as MemoryFile)?.Handles.FindAll(handle => handle.Directory == oldParent).ForEach(handle => handle.Directory = newParent);
         }
     }
 
@@ -202,7 +202,7 @@ public sealed class InMemoryFileSystem : IFileSystem
         {
             if (Find(path) is MemoryFile)
             {
-                Announce(FileCall.Delete, path);
+                NotifyBeforeCall(FileCall.Delete, path);
                 (MemoryDirectory parent, string name) = FindParent(path);
                 Delete(parent, name, path);
             }
@@ -216,7 +216,7 @@ public sealed class InMemoryFileSystem : IFileSystem
         {
             if (Find(path) is MemoryDirectory)
             {
-                Announce(FileCall.Delete, path);
+                NotifyBeforeCall(FileCall.Delete, path);
                 (MemoryDirectory parent, string name) = FindParent(path);
                 Delete(parent, name, path);
             }
@@ -228,7 +228,7 @@ public sealed class InMemoryFileSystem : IFileSystem
     {
         lock (Gate)
         {
-            Announce(FileCall.SyncDirectory, path);
+            NotifyBeforeCall(FileCall.SyncDirectory, path);
             FindDirectory(path).Sync();
         }
     }
@@ -241,16 +241,16 @@ public sealed class InMemoryFileSystem : IFileSystem
             (MemoryDirectory parent, string name) = FindParent(path);
             parent.Entries.TryAdd(name, new MemoryFile());
             MemoryFile file = FindFile(path);
-            return file.Openings.Exists(opening => opening.Kind == MemoryOpening.Use.Exclusive)
+            return file.Handles.Exists(handle => handle.Kind == MemoryFileHandle.Use.Exclusive)
                 ? null
-                : new HeldLock(this, path, new MemoryOpening(this, file, parent, MemoryOpening.Use.Exclusive));
+                : new HeldLock(this, path, new MemoryFileHandle(this, file, parent, MemoryFileHandle.Use.Exclusive));
         }
     }
 
     /// <inheritdoc/>
     public bool IsDiskFull(IOException error) => error is DiskFullException;
 
-    internal void Announce(FileCall call, string path) => BeforeCall?.Invoke(call, path);
+    internal void NotifyBeforeCall(FileCall call, string path) => BeforeCall?.Invoke(call, path);
 
     internal bool IsInPlace(string path, MemoryFile file)
     {
@@ -262,11 +262,11 @@ public sealed class InMemoryFileSystem : IFileSystem
 
     private static string[] Split(string path) => path.Split(Separators, StringSplitOptions.RemoveEmptyEntries);
 
-    private MemoryOpening Open(string path)
+    private MemoryFileHandle Open(string path)
     {
         MemoryFile file = FindFile(path);
         Rules.CheckOpen(file, path);
-        return new MemoryOpening(this, file, FindParent(path).Parent, MemoryOpening.Use.Shared);
+        return new MemoryFileHandle(this, file, FindParent(path).Parent, MemoryFileHandle.Use.Shared);
     }
 
     private void Replace(object entry, object replaced, string path)
@@ -277,7 +277,7 @@ public sealed class InMemoryFileSystem : IFileSystem
         }
 
         Rules.CheckReplace(file, path);
-        file.NameCount--;
+        file.LinkCount--;
     }
 
     // Like Directory.Delete, deletes everything it can before it throws the first error.
@@ -286,22 +286,22 @@ public sealed class InMemoryFileSystem : IFileSystem
         object entry = parent.Entries[name];
         if (entry is MemoryDirectory directory)
         {
-            IOException? refusal = null;
+            IOException? firstError = null;
             foreach (string inner in directory.Entries.Keys.ToArray())
             {
                 try
                 {
                     Delete(directory, inner, $"{path}/{inner}");
                 }
-                catch (IOException refused)
+                catch (IOException error)
                 {
-                    refusal ??= refused;
+                    firstError ??= error;
                 }
             }
 
-            if (refusal is not null)
+            if (firstError is not null)
             {
-                throw refusal;
+                throw firstError;
             }
         }
         else
@@ -315,8 +315,8 @@ public sealed class InMemoryFileSystem : IFileSystem
     private void DeleteName(MemoryFile file, MemoryDirectory parent, string path)
     {
         Rules.CheckDelete(file, path);
-        file.NameCount--;
-        file.Openings.FindAll(opening => opening.Directory == parent).ForEach(opening => opening.Directory = null);
+        file.LinkCount--;
+        file.Handles.FindAll(handle => handle.Directory == parent).ForEach(handle => handle.Directory = null);
     }
 
     private object? Find(string path)
@@ -344,10 +344,10 @@ public sealed class InMemoryFileSystem : IFileSystem
         return (FindDirectory(string.Join('/', names[..^1])), names[^1]);
     }
 
-    private sealed class HeldLock(InMemoryFileSystem files, string path, MemoryOpening opening) : IFileLock
+    private sealed class HeldLock(InMemoryFileSystem files, string path, MemoryFileHandle handle) : IFileLock
     {
-        public bool IsInPlace => files.IsInPlace(path, opening.File);
+        public bool IsInPlace => files.IsInPlace(path, handle.File);
 
-        public void Dispose() => opening.Dispose();
+        public void Dispose() => handle.Dispose();
     }
 }

@@ -10,7 +10,7 @@ internal sealed class MemoryDirectory(StringComparer names)
     public SortedDictionary<string, object> Entries { get; } = new(names);
 
     /// <summary>Creates a subdirectory with the same comparer. The caller adds the entry.</summary>
-    public MemoryDirectory CreateInner() => new(names);
+    public MemoryDirectory CreateChild() => new(names);
 
     public void Sync() => _syncedEntries = new Dictionary<string, object>(Entries, names);
 

@@ -15,10 +15,10 @@ internal sealed class MemoryFile
     private bool _areSyncedBytesShared;
 
     /// <summary>The open handles and mappings.</summary>
-    public List<MemoryOpening> Openings { get; } = [];
+    public List<MemoryFileHandle> Handles { get; } = [];
 
     /// <summary>The number of hard links.</summary>
-    public int NameCount { get; set; } = 1;
+    public int LinkCount { get; set; } = 1;
 
     /// <summary>The current length.</summary>
     public int Length { get; private set; }

@@ -6,12 +6,12 @@ namespace Tsdb.Testing.Files;
 /// <summary>A pinned copy of a file's content. Access after disposal throws, where a real mapping would crash the process.</summary>
 internal sealed unsafe class MemoryMapping : IMappedFile
 {
-    private readonly MemoryOpening _opening;
+    private readonly MemoryFileHandle _handle;
     private byte[]? _pinned;
 
-    public MemoryMapping(ReadOnlySpan<byte> bytes, MemoryOpening opening)
+    public MemoryMapping(ReadOnlySpan<byte> bytes, MemoryFileHandle handle)
     {
-        _opening = opening;
+        _handle = handle;
         // One byte more than needed, so that an empty file has an address too.
         _pinned = GC.AllocateUninitializedArray<byte>(bytes.Length + 1, pinned: true);
         bytes.CopyTo(_pinned);
@@ -32,6 +32,6 @@ internal sealed unsafe class MemoryMapping : IMappedFile
     public void Dispose()
     {
         _pinned = null;
-        _opening.Dispose();
+        _handle.Dispose();
     }
 }

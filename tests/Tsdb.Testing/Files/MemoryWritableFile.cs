@@ -3,7 +3,7 @@ using Tsdb.Model.Files;
 namespace Tsdb.Testing.Files;
 
 /// <summary>A handle for writing an in-memory file.</summary>
-internal sealed class MemoryWritableFile(InMemoryFileSystem files, string path, MemoryOpening opening) : IWritableFile
+internal sealed class MemoryWritableFile(InMemoryFileSystem files, string path, MemoryFileHandle handle) : IWritableFile
 {
     private bool _isDisposed;
 
@@ -15,19 +15,19 @@ internal sealed class MemoryWritableFile(InMemoryFileSystem files, string path, 
         {
             lock (files.Gate)
             {
-                return opening.File.Length;
+                return handle.File.Length;
             }
         }
     }
 
-    public bool IsInPlace => files.IsInPlace(path, opening.File);
+    public bool IsInPlace => files.IsInPlace(path, handle.File);
 
     public void Write(long offsetBytes, ReadOnlySpan<byte> bytes)
     {
         lock (files.Gate)
         {
-            Announce(FileCall.Write);
-            opening.File.Write(offsetBytes, bytes);
+            NotifyBeforeCall(FileCall.Write);
+            handle.File.Write(offsetBytes, bytes);
         }
     }
 
@@ -35,9 +35,9 @@ internal sealed class MemoryWritableFile(InMemoryFileSystem files, string path, 
     {
         lock (files.Gate)
         {
-            files.Rules.CheckLength(opening.File, path, lengthBytes);
-            Announce(FileCall.SetLength);
-            opening.File.SetLength(lengthBytes);
+            files.Rules.CheckLength(handle.File, path, lengthBytes);
+            NotifyBeforeCall(FileCall.SetLength);
+            handle.File.SetLength(lengthBytes);
         }
     }
 
@@ -45,7 +45,7 @@ internal sealed class MemoryWritableFile(InMemoryFileSystem files, string path, 
     {
         lock (files.Gate)
         {
-            if (lengthBytes > opening.File.Length)
+            if (lengthBytes > handle.File.Length)
             {
                 SetLength(lengthBytes);
             }
@@ -56,20 +56,20 @@ internal sealed class MemoryWritableFile(InMemoryFileSystem files, string path, 
     {
         lock (files.Gate)
         {
-            Announce(FileCall.Sync);
-            opening.File.Sync();
+            NotifyBeforeCall(FileCall.Sync);
+            handle.File.Sync();
         }
     }
 
     public void Dispose()
     {
         _isDisposed = true;
-        opening.Dispose();
+        handle.Dispose();
     }
 
-    private void Announce(FileCall call)
+    private void NotifyBeforeCall(FileCall call)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
-        files.Announce(call, path);
+        files.NotifyBeforeCall(call, path);
     }
 }

@@ -25,17 +25,17 @@ public static class RepositoryPaths
     /// </summary>
     public static string ProgramOf(string project, string fileName)
     {
-        string[] folders = Path.GetRelativePath(Path.Combine(Root, "tests"), AppContext.BaseDirectory).Split(Path.DirectorySeparatorChar);
-        return Path.Combine([Root, project, .. folders[1..], fileName]);
+        string[] segments = Path.GetRelativePath(Path.Combine(Root, "tests"), AppContext.BaseDirectory).Split(Path.DirectorySeparatorChar);
+        return Path.Combine([Root, project, .. segments[1..], fileName]);
     }
 
     private static string FindRoot()
     {
-        for (DirectoryInfo? folder = new(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
+        for (DirectoryInfo? directory = new(AppContext.BaseDirectory); directory is not null; directory = directory.Parent)
         {
-            if (File.Exists(Path.Combine(folder.FullName, "TsdbServer.sln")))
+            if (File.Exists(Path.Combine(directory.FullName, "TsdbServer.sln")))
             {
-                return folder.FullName;
+                return directory.FullName;
             }
         }
 

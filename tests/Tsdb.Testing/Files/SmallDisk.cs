@@ -7,34 +7,34 @@ public sealed class SmallDisk : IDisposable
 {
     private readonly string _folder;
 
-    private SmallDisk(string folder) => _folder = folder;
+    private SmallDisk(string directory) => _folder = directory;
 
     private string FillerPath => Path.Combine(_folder, "filler");
 
     /// <summary>Creates a directory and mounts a tmpfs on it; returns null without permission to mount.</summary>
-    public static SmallDisk? TryMount(string folder, int mebibytes)
+    public static SmallDisk? TryMount(string directory, int mebibytes)
     {
-        Directory.CreateDirectory(folder);
-        return OperatingSystem.IsLinux() && Run("mount", "-t", "tmpfs", "-o", $"size={mebibytes}m", "tmpfs", folder) ? new SmallDisk(folder) : null;
+        Directory.CreateDirectory(directory);
+        return OperatingSystem.IsLinux() && Run("mount", "-t", "tmpfs", "-o", $"size={mebibytes}m", "tmpfs", directory) ? new SmallDisk(directory) : null;
     }
 
     /// <summary>Mounts a btrfs, on which even overwrites need free space; returns null without permission to mount, or if btrfs is unavailable.</summary>
-    public static SmallDisk? TryMountBtrfs(string folder)
+    public static SmallDisk? TryMountBtrfs(string directory)
     {
-        const int LeastBytes = 128 << 20;
+        const int MinBytes = 128 << 20;
         if (!OperatingSystem.IsLinux())
         {
             return null;
         }
 
-        Directory.CreateDirectory(folder);
-        string image = folder + ".img";
+        Directory.CreateDirectory(directory);
+        string image = directory + ".img";
         using (FileStream file = File.Create(image))
         {
-            file.SetLength(LeastBytes);
+            file.SetLength(MinBytes);
         }
 
-        return Run("mkfs.btrfs", "--quiet", image) && Run("mount", "-o", "loop", image, folder) ? new SmallDisk(folder) : null;
+        return Run("mkfs.btrfs", "--quiet", image) && Run("mount", "-o", "loop", image, directory) ? new SmallDisk(directory) : null;
     }
 
     /// <summary>Uses up all free space.</summary>

@@ -19,32 +19,32 @@ internal sealed class WindowsRules(bool apply)
 {
     /// <summary>Throws if the file is locked exclusively.</summary>
     public void CheckOpen(MemoryFile file, string path) =>
-        Refuse(file.Openings.Exists(opening => opening.Kind == MemoryOpening.Use.Exclusive), path, "opened");
+        ThrowIfInUse(file.Handles.Exists(handle => handle.Kind == MemoryFileHandle.Use.Exclusive), path, "opened");
 
     /// <summary>Throws if a mapped file would be truncated.</summary>
     public void CheckLength(MemoryFile file, string path, long lengthBytes) =>
-        Refuse(lengthBytes < file.Length && file.Openings.Exists(opening => opening.Kind == MemoryOpening.Use.Mapped), path, "truncated");
+        ThrowIfInUse(lengthBytes < file.Length && file.Handles.Exists(handle => handle.Kind == MemoryFileHandle.Use.Mapped), path, "truncated");
 
     /// <summary>Throws if the file is mapped or locked, or if the directory contains an open file.</summary>
     public void CheckRename(object entry, string path) =>
-        Refuse(entry is MemoryDirectory directory ? HasOpenFiles(directory) : ((MemoryFile)entry).Openings.Exists(IsHeld), path, "renamed");
+        ThrowIfInUse(entry is MemoryDirectory directory ? HasOpenFiles(directory) : ((MemoryFile)entry).Handles.Exists(IsHeld), path, "renamed");
 
     /// <summary>Throws if the file to be replaced is open.</summary>
-    public void CheckReplace(MemoryFile file, string path) => Refuse(file.Openings.Count > 0, path, "replaced");
+    public void CheckReplace(MemoryFile file, string path) => ThrowIfInUse(file.Handles.Count > 0, path, "replaced");
 
     /// <summary>Throws if the last link of a mapped or locked file would be deleted.</summary>
-    public void CheckDelete(MemoryFile file, string path) => Refuse(file.NameCount == 1 && file.Openings.Exists(IsHeld), path, "deleted");
+    public void CheckDelete(MemoryFile file, string path) => ThrowIfInUse(file.LinkCount == 1 && file.Handles.Exists(IsHeld), path, "deleted");
 
-    private static bool IsHeld(MemoryOpening opening) => opening.Kind != MemoryOpening.Use.Shared;
+    private static bool IsHeld(MemoryFileHandle handle) => handle.Kind != MemoryFileHandle.Use.Shared;
 
     private static bool HasOpenFiles(MemoryDirectory directory) => directory.Entries.Values.Any(
-        entry => entry is MemoryDirectory inner ? HasOpenFiles(inner) : ((MemoryFile)entry).Openings.Exists(opening => opening.Directory == directory));
+        entry => entry is MemoryDirectory inner ? HasOpenFiles(inner) : ((MemoryFile)entry).Handles.Exists(handle => handle.Directory == directory));
 
-    private void Refuse(bool isRefused, string path, string what)
+    private void ThrowIfInUse(bool isInUse, string path, string operation)
     {
-        if (isRefused && apply)
+        if (isInUse && apply)
         {
-            throw new IOException($"{path} cannot be {what}: it is in use.");
+            throw new IOException($"{path} cannot be {operation}: it is in use.");
         }
     }
 }

@@ -14,13 +14,13 @@ public sealed class PeerProcess : IAsyncDisposable
     private PeerProcess(string path, Uri address, IEnumerable<string> arguments)
     {
         var start = new ProcessStartInfo(path, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
-        _process = new Process { StartInfo = OwnSystem.Endable(start) };
+        _process = new Process { StartInfo = HostOs.AllowTermination(start) };
         _process.OutputDataReceived += (_, line) => Observe(line.Data);
         _process.ErrorDataReceived += (_, line) => Observe(line.Data);
         _process.Start();
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
-        Client = new HttpClient { BaseAddress = address, Timeout = Eventually.Patience };
+        Client = new HttpClient { BaseAddress = address, Timeout = Eventually.MaxWait };
     }
 
     /// <summary>An HTTP client for the program.</summary>
@@ -42,13 +42,13 @@ public sealed class PeerProcess : IAsyncDisposable
     public static bool TryFind(string program, [NotNullWhen(true)] out string? path)
     {
         string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
-        IEnumerable<string?> folders =
+        IEnumerable<string?> directories =
         [
             .. (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator),
             Environment.GetEnvironmentVariable("TSDB_PEERS_DIR"),
             Path.Combine(home, ".cache", "tsdb-peers", "usr", "bin"),
         ];
-        path = folders.Where(folder => !string.IsNullOrEmpty(folder)).Select(folder => Path.Combine(folder!, program)).FirstOrDefault(File.Exists);
+        path = directories.Where(directory => !string.IsNullOrEmpty(directory)).Select(directory => Path.Combine(directory!, program)).FirstOrDefault(File.Exists);
         return path is not null;
     }
 
@@ -62,7 +62,7 @@ public sealed class PeerProcess : IAsyncDisposable
     public static async Task<PeerProcess> StartAsync(string path, int port, string readyPath, params string[] arguments)
     {
         var peer = new PeerProcess(path, new Uri($"http://127.0.0.1:{port}"), arguments);
-        await Eventually.HoldsAsync(() => peer.AnswersAsync(readyPath), Eventually.Patience, () => $"{path} did not become ready: {peer.Output}");
+        await Eventually.HoldsAsync(() => peer.IsReadyAsync(readyPath), Eventually.MaxWait, () => $"{path} did not become ready: {peer.Output}");
         return peer;
     }
 
@@ -84,8 +84,8 @@ public sealed class PeerProcess : IAsyncDisposable
     /// <summary>Sends SIGTERM and waits for the process to exit, which lets it flush its queues.</summary>
     public async Task TerminateAsync()
     {
-        await OwnSystem.AskToEndAsync(_process);
-        await _process.WaitForExitAsync().WaitAsync(Eventually.Patience);
+        await HostOs.TerminateAsync(_process);
+        await _process.WaitForExitAsync().WaitAsync(Eventually.MaxWait);
     }
 
     /// <inheritdoc/>
@@ -95,13 +95,13 @@ public sealed class PeerProcess : IAsyncDisposable
         if (!_process.HasExited)
         {
             _process.Kill();
-            await _process.WaitForExitAsync().WaitAsync(Eventually.Patience);
+            await _process.WaitForExitAsync().WaitAsync(Eventually.MaxWait);
         }
 
         _process.Dispose();
     }
 
-    private async Task<bool> AnswersAsync(string path)
+    private async Task<bool> IsReadyAsync(string path)
     {
         try
         {

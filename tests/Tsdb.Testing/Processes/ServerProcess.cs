@@ -16,22 +16,22 @@ public sealed partial class ServerProcess : IAsyncDisposable
     private readonly TaskCompletionSource<Uri> _listening = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private ServerProcess(IEnumerable<string> arguments, ServerPlace? place = null)
+    private ServerProcess(IEnumerable<string> arguments, ServerEnvironment? environment = null)
     {
-        string program = place?.ProgramDirectory is { } directory ? Path.Combine(directory, "Tsdb.Server.dll") : ServerPath;
-        string[] command = [.. place?.Command ?? [], "dotnet", program, .. arguments];
+        string program = environment?.ProgramDirectory is { } directory ? Path.Combine(directory, "Tsdb.Server.dll") : ServerPath;
+        string[] command = [.. environment?.Command ?? [], "dotnet", program, .. arguments];
         var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment.TryAdd("TSDB__Otlp__Listen", "none"); // the default OTLP ports cannot be shared by concurrent test servers
 
         // An unpublished server is not ReadyToRun, so the runtime's default tiering halves the CPU time of its startup.
         start.Environment.TryAdd("DOTNET_TC_QuickJit", "1");
         start.Environment.TryAdd("DOTNET_TC_CallCountingDelayMs", "0x64");
-        if (place?.ProgramDirectory is null && Environment.GetEnvironmentVariable("TSDB_SERVER_DIR") is not { Length: > 0 })
+        if (environment?.ProgramDirectory is null && Environment.GetEnvironmentVariable("TSDB_SERVER_DIR") is not { Length: > 0 })
         {
             start.Environment.TryAdd("TSDB__Query__WarmUp", "false"); // the warm-up compiles the whole query engine, and a test needs little of it
         }
 
-        _process = new Process { StartInfo = OwnSystem.Endable(start), EnableRaisingEvents = true };
+        _process = new Process { StartInfo = HostOs.AllowTermination(start), EnableRaisingEvents = true };
         _process.OutputDataReceived += (_, line) => Observe(line.Data, _outputEnded);
         _process.ErrorDataReceived += (_, line) => Observe(line.Data, _errorsEnded);
         _process.Exited += (_, _) => _ready.TrySetException(new InvalidOperationException("The server exited before it was ready."));
@@ -76,17 +76,17 @@ public sealed partial class ServerProcess : IAsyncDisposable
     public static Task<ServerProcess> StartAsync(string dataDirectory, params string[] arguments) => StartAsync(null, dataDirectory, arguments);
 
     /// <summary>Starts a server in an environment, or on the host if that is null, and waits until it is ready.</summary>
-    public static async Task<ServerProcess> StartAsync(ServerPlace? place, string dataDirectory, params string[] arguments)
+    public static async Task<ServerProcess> StartAsync(ServerEnvironment? environment, string dataDirectory, params string[] arguments)
     {
-        string[] own = place is null ? [] : ["--listen", $"http://unix:{place.SocketPath}"];
-        var server = new ServerProcess([.. ArgumentsOf(dataDirectory), .. own, .. arguments], place);
+        string[] socketArguments = environment is null ? [] : ["--listen", $"http://unix:{environment.SocketPath}"];
+        var server = new ServerProcess([.. ArgumentsOf(dataDirectory), .. socketArguments, .. arguments], environment);
         try
         {
-            await server._ready.Task.WaitAsync(Eventually.Patience);
-            server.Client = new HttpClient(place?.CreateHandler() ?? new SocketsHttpHandler())
+            await server._ready.Task.WaitAsync(Eventually.MaxWait);
+            server.Client = new HttpClient(environment?.CreateHandler() ?? new SocketsHttpHandler())
             {
                 BaseAddress = await server.ListeningAsync(),
-                Timeout = Eventually.Patience,
+                Timeout = Eventually.MaxWait,
             };
             return server;
         }
@@ -102,13 +102,13 @@ public sealed partial class ServerProcess : IAsyncDisposable
         new([.. ArgumentsOf(dataDirectory), .. arguments]);
 
     /// <summary>Starts a server with exactly these arguments, under a command such as <c>ip netns exec</c>, without waiting for it.</summary>
-    public static ServerProcess LaunchUnder(IReadOnlyList<string> command, IEnumerable<string> arguments) => new(arguments, new ServerPlace(command, ""));
+    public static ServerProcess LaunchUnder(IReadOnlyList<string> command, IEnumerable<string> arguments) => new(arguments, new ServerEnvironment(command, ""));
 
     /// <summary>True once the process has exited.</summary>
     public bool HasExited => _process.HasExited;
 
     /// <summary>Returns the server's address once it listens, which is before its database is open.</summary>
-    public Task<Uri> ListeningAsync() => _listening.Task.WaitAsync(Eventually.Patience);
+    public Task<Uri> ListeningAsync() => _listening.Task.WaitAsync(Eventually.MaxWait);
 
     /// <summary>Runs a server that is expected to exit by itself.</summary>
     /// <returns>The exit code, and stdout and stderr.</returns>
@@ -120,7 +120,7 @@ public sealed partial class ServerProcess : IAsyncDisposable
     }
 
     /// <summary>The peak resident memory of the process, in bytes.</summary>
-    public long PeakMemoryBytes => OwnSystem.PeakMemoryBytes(_process);
+    public long PeakMemoryBytes => HostOs.PeakMemoryBytes(_process);
 
     /// <summary>Posts line protocol with nanosecond timestamps, without retries; returns the status code.</summary>
     public async Task<int> WriteOnceAsync(string lines)
@@ -140,7 +140,7 @@ public sealed partial class ServerProcess : IAsyncDisposable
         {
             using var content = new StringContent(lines);
             using HttpResponseMessage response = await Client.PostAsync("/write?precision=ns", content);
-            if (response.Headers.RetryAfter?.Delta is not { } wait || Stopwatch.GetElapsedTime(start) > Eventually.Patience)
+            if (response.Headers.RetryAfter?.Delta is not { } wait || Stopwatch.GetElapsedTime(start) > Eventually.MaxWait)
             {
                 return (int)response.StatusCode;
             }
@@ -179,13 +179,13 @@ public sealed partial class ServerProcess : IAsyncDisposable
     }
 
     /// <summary>Sends SIGTERM; does not wait for the process to exit.</summary>
-    public Task TerminateAsync() => OwnSystem.AskToEndAsync(_process);
+    public Task TerminateAsync() => HostOs.TerminateAsync(_process);
 
     /// <summary>Waits until the process has exited and its output has been read; returns the exit code.</summary>
     public async Task<int> WaitForExitAsync()
     {
-        await _process.WaitForExitAsync().WaitAsync(Eventually.Patience);
-        await Task.WhenAll(_outputEnded.Task, _errorsEnded.Task).WaitAsync(Eventually.Patience);
+        await _process.WaitForExitAsync().WaitAsync(Eventually.MaxWait);
+        await Task.WhenAll(_outputEnded.Task, _errorsEnded.Task).WaitAsync(Eventually.MaxWait);
         return _process.ExitCode;
     }
 

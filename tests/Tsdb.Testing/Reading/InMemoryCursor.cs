@@ -8,7 +8,7 @@ namespace Tsdb.Testing.Reading;
 internal sealed class InMemoryCursor(InMemorySeriesSource source, IReadOnlyList<InMemorySeries> series, TimeRange range)
     : ISeriesCursor, IColumnReader
 {
-    private const int MostSamplesInRun = 7;
+    private const int MaxSamplesPerRun = 7;
     private int _current = -1;
     private List<InMemorySample> _samples = [];
     private int _runStart;
@@ -50,7 +50,7 @@ internal sealed class InMemoryCursor(InMemorySeriesSource source, IReadOnlyList<
 
         int end = _runStart;
         bool hasStarts = false;
-        while (end < _samples.Count && end - _runStart < MostSamplesInRun)
+        while (end < _samples.Count && end - _runStart < MaxSamplesPerRun)
         {
             hasStarts |= _samples[end].StartTimestampNs != 0;
             end++;

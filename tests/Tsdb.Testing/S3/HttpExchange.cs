@@ -58,19 +58,19 @@ internal sealed class HttpExchange
     }
 
     /// <summary>Sends the response, or half of its body and then closes the connection.</summary>
-    public async Task AnswerAsync(HttpStatusCode status, byte[] body, bool isCut = false)
+    public async Task RespondAsync(HttpStatusCode status, byte[] body, bool isAborted = false)
     {
         string length = status == HttpStatusCode.NoContent ? "" : $"Content-Length: {body.Length}\r\n";
         await _stream.WriteAsync(Encoding.ASCII.GetBytes($"HTTP/1.1 {(int)status} {status}\r\n{length}\r\n"));
-        await _stream.WriteAsync(body.AsMemory(0, isCut ? body.Length / 2 : body.Length));
-        if (isCut)
+        await _stream.WriteAsync(body.AsMemory(0, isAborted ? body.Length / 2 : body.Length));
+        if (isAborted)
         {
-            Cut();
+            Abort();
         }
     }
 
     /// <summary>Closes the connection without a response.</summary>
-    public void Cut() => _stream.Socket.Close();
+    public void Abort() => _stream.Socket.Close();
 
     private static async Task<string?> ReadLineAsync(NetworkStream stream)
     {

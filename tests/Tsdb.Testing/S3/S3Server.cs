@@ -61,10 +61,10 @@ public sealed class S3Server : IDisposable
     /// <summary>
     /// Given a request's method and key, returns true to drop its connection: before a PUT takes effect, or halfway through the response to a GET.
     /// </summary>
-    public Func<string, string, bool> Cuts { get; set; } = (_, _) => false;
+    public Func<string, string, bool> ShouldAbort { get; set; } = (_, _) => false;
 
     /// <summary>Given a request's method and key, returns true to never respond while keeping the connection open.</summary>
-    public Func<string, string, bool> Silences { get; set; } = (_, _) => false;
+    public Func<string, string, bool> ShouldHang { get; set; } = (_, _) => false;
 
     /// <inheritdoc/>
     public void Dispose()
@@ -105,7 +105,7 @@ public sealed class S3Server : IDisposable
                 await HandleAsync(exchange);
             }
         }
-        catch (Exception gone) when (gone is IOException or SocketException or ObjectDisposedException or InvalidOperationException)
+        catch (Exception closed) when (closed is IOException or SocketException or ObjectDisposedException or InvalidOperationException)
         {
             // Either side has closed the connection.
         }
@@ -115,8 +115,8 @@ public sealed class S3Server : IDisposable
     {
         string[] path = exchange.Target.Split('?')[0].TrimStart('/').Split('/', 2);
         string key = path.Length == 2 ? Uri.UnescapeDataString(path[1]) : "";
-        bool isCut = Cuts(exchange.Method, key);
-        if (Silences(exchange.Method, key))
+        bool isAborted = ShouldAbort(exchange.Method, key);
+        if (ShouldHang(exchange.Method, key))
         {
             return; // the client keeps waiting on the open connection
         }
@@ -128,31 +128,31 @@ public sealed class S3Server : IDisposable
         {
             await Sts.HandleAsync(exchange);
         }
-        else if (signature.FindFault(exchange, TimeProvider.System.GetUtcNow(), Region) is { } fault)
+        else if (signature.Validate(exchange, TimeProvider.System.GetUtcNow(), Region) is { } fault)
         {
-            await RefuseAsync(exchange, HttpStatusCode.Forbidden, fault);
+            await RejectAsync(exchange, HttpStatusCode.Forbidden, fault);
         }
         else if (exchange.Method == "PUT" && exchange.Headers.GetValueOrDefault("Content-MD5") != Md5Of(exchange.Body))
         {
-            await RefuseAsync(exchange, HttpStatusCode.BadRequest, "BadDigest");
+            await RejectAsync(exchange, HttpStatusCode.BadRequest, "BadDigest");
         }
         else if (path[0] != Bucket)
         {
-            await RefuseAsync(exchange, HttpStatusCode.NotFound, "NoSuchBucket");
+            await RejectAsync(exchange, HttpStatusCode.NotFound, "NoSuchBucket");
         }
-        else if (isCut && exchange.Method != "GET")
+        else if (isAborted && exchange.Method != "GET")
         {
-            exchange.Cut();
+            exchange.Abort();
         }
         else
         {
-            await CarryOutAsync(exchange, key, isCut);
+            await ExecuteAsync(exchange, key, isAborted);
         }
     }
 
-    private async Task CarryOutAsync(HttpExchange exchange, string key, bool isCut)
+    private async Task ExecuteAsync(HttpExchange exchange, string key, bool isAborted)
     {
-        if (!isCut)
+        if (!isAborted)
         {
             Requests.Enqueue((exchange.Method, key));
         }
@@ -162,23 +162,23 @@ public sealed class S3Server : IDisposable
             case "PUT":
                 _written[key] = Now;
                 Objects[key] = exchange.Body;
-                await exchange.AnswerAsync(HttpStatusCode.OK, []);
+                await exchange.RespondAsync(HttpStatusCode.OK, []);
                 break;
             case "DELETE":
                 Objects.TryRemove(key, out _);
-                await exchange.AnswerAsync(HttpStatusCode.NoContent, []);
+                await exchange.RespondAsync(HttpStatusCode.NoContent, []);
                 break;
             case "GET" when key.Length == 0:
-                await exchange.AnswerAsync(HttpStatusCode.OK, Encoding.UTF8.GetBytes(List(exchange.Target)), isCut);
+                await exchange.RespondAsync(HttpStatusCode.OK, Encoding.UTF8.GetBytes(List(exchange.Target)), isAborted);
                 break;
             case "GET" when Objects.TryGetValue(key, out byte[]? bytes):
-                await exchange.AnswerAsync(HttpStatusCode.OK, bytes, isCut);
+                await exchange.RespondAsync(HttpStatusCode.OK, bytes, isAborted);
                 break;
             case "GET":
-                await RefuseAsync(exchange, HttpStatusCode.NotFound, "NoSuchKey");
+                await RejectAsync(exchange, HttpStatusCode.NotFound, "NoSuchKey");
                 break;
             default:
-                await RefuseAsync(exchange, HttpStatusCode.NotImplemented, "NotImplemented");
+                await RejectAsync(exchange, HttpStatusCode.NotImplemented, "NotImplemented");
                 break;
         }
     }
@@ -205,6 +205,6 @@ public sealed class S3Server : IDisposable
     private static string Md5Of(byte[] body) => Convert.ToBase64String(MD5.HashData(body));
 #pragma warning restore CA5351
 
-    private static Task RefuseAsync(HttpExchange exchange, HttpStatusCode status, string code) =>
-        exchange.AnswerAsync(status, Encoding.UTF8.GetBytes($"<Error><Code>{code}</Code><Message>Test server error: {code}.</Message></Error>"));
+    private static Task RejectAsync(HttpExchange exchange, HttpStatusCode status, string code) =>
+        exchange.RespondAsync(status, Encoding.UTF8.GetBytes($"<Error><Code>{code}</Code><Message>Test server error: {code}.</Message></Error>"));
 }

@@ -15,7 +15,7 @@ internal sealed class S3Signature(string accessKey, string secretKey)
     private static readonly TimeSpan MaxSkew = TimeSpan.FromMinutes(15);
 
     /// <summary>Returns the S3 error code for an invalid request, or null.</summary>
-    public string? FindFault(HttpExchange request, DateTimeOffset now, string? region)
+    public string? Validate(HttpExchange request, DateTimeOffset now, string? region)
     {
         string authorization = request.Headers.GetValueOrDefault("Authorization", "").Split(Algorithm + " ", 2)[^1];
         Dictionary<string, string> fields = authorization.Split(',', StringSplitOptions.TrimEntries)
@@ -38,8 +38,8 @@ internal sealed class S3Signature(string accessKey, string secretKey)
             return "AuthorizationHeaderMalformed";
         }
 
-        if (!DateTimeOffset.TryParseExact(time, "yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset asked)
-            || (asked - now).Duration() > MaxSkew)
+        if (!DateTimeOffset.TryParseExact(time, "yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset signedAt)
+            || (signedAt - now).Duration() > MaxSkew)
         {
             return "RequestTimeTooSkewed";
         }

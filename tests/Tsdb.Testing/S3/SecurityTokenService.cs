@@ -41,7 +41,7 @@ public sealed class SecurityTokenService
         };
         if (!isAllowed)
         {
-            return exchange.AnswerAsync(
+            return exchange.RespondAsync(
                 HttpStatusCode.Forbidden,
                 "<ErrorResponse><Error><Code>AccessDenied</Code><Message>Not authorized to assume the role</Message></Error></ErrorResponse>"u8.ToArray());
         }
@@ -49,7 +49,7 @@ public sealed class SecurityTokenService
         Actions.Enqueue(action);
         string credentials = $"<AccessKeyId>{AccessKey}</AccessKeyId><SecretAccessKey>{SecretKey}</SecretAccessKey><SessionToken>{SessionToken}</SessionToken>"
             + $"<Expiration>{TimeProvider.System.GetUtcNow().AddHours(1).UtcDateTime:yyyy-MM-dd'T'HH:mm:ss'Z'}</Expiration>";
-        return exchange.AnswerAsync(
+        return exchange.RespondAsync(
             HttpStatusCode.OK,
             Encoding.UTF8.GetBytes($"<{action}Response><{action}Result><Credentials>{credentials}</Credentials></{action}Result></{action}Response>"));
     }

@@ -31,7 +31,7 @@ public sealed class InterruptedTransferTests
     {
         await _bed.RunAsync();
         int left = 5;
-        _server.Cuts = (method, key) => method == "PUT" && IsPart(key) && Interlocked.Decrement(ref left) < 0;
+        _server.ShouldAbort = (method, key) => method == "PUT" && IsPart(key) && Interlocked.Decrement(ref left) < 0;
         Assert.That(
             async () => await _bed.BackUpAsync(_store),
             Throws.TypeOf<BackupStoreException>()
@@ -39,7 +39,7 @@ public sealed class InterruptedTransferTests
         int arrived = _server.Objects.Keys.Count(IsPart);
         Assert.That(await BackupCatalog.ListAsync(_store, CancellationToken.None), Is.Empty);
 
-        _server.Cuts = (_, _) => false;
+        _server.ShouldAbort = (_, _) => false;
         (BackupCatalog catalog, TransferTally tally) = await _bed.BackUpAsync(_store);
 
         Assert.That(arrived, Is.EqualTo(5));
@@ -55,7 +55,7 @@ public sealed class InterruptedTransferTests
     {
         await _bed.RunAsync();
         int requests = 0;
-        _server.Cuts = (_, _) => Interlocked.Increment(ref requests) % 3 == 0;
+        _server.ShouldAbort = (_, _) => Interlocked.Increment(ref requests) % 3 == 0;
         await _bed.BackUpAsync(_store);
         await _bed.RestoreAsync(_store, "/restored");
         Assert.That(await _bed.ReadAsync("/restored"), Is.EqualTo(await _bed.ReadAsync()));
@@ -70,10 +70,10 @@ public sealed class InterruptedTransferTests
         _bed.Disk.WriteAllBytes("/data/wal/0000/0000000099.log", content); // a backup copies segments without reading their records
         (BackupCatalog catalog, _) = await _bed.BackUpAsync(_store);
         BackupFile large = catalog.Files.First(file => file.Parts.Count > 1);
-        _server.Cuts = (method, key) => method == "GET" && key.EndsWith(large.Parts[1], StringComparison.Ordinal);
+        _server.ShouldAbort = (method, key) => method == "GET" && key.EndsWith(large.Parts[1], StringComparison.Ordinal);
         Assert.That(async () => await _bed.RestoreAsync(_store, "/restored"), Throws.TypeOf<BackupStoreException>().With.Message.Contains(large.Parts[1]));
 
-        _server.Cuts = (_, _) => false;
+        _server.ShouldAbort = (_, _) => false;
         TransferTally tally = await _bed.RestoreAsync(_store, "/restored");
 
         Assert.That(tally.TotalBytes - tally.MovedBytes, Is.GreaterThanOrEqualTo(BackupFile.PartBytes));
@@ -105,7 +105,7 @@ public sealed class InterruptedTransferTests
 
         // During the second backup of the first database, a backup of the other one prunes the only catalog that references the first one's parts.
         bool isBeside = false;
-        _server.Cuts = (method, key) =>
+        _server.ShouldAbort = (method, key) =>
         {
             if (method == "GET" && key == $"db/{BackupCatalog.PathOf(first.Name)}" && !isBeside)
             {
@@ -150,7 +150,7 @@ public sealed class InterruptedTransferTests
     public async Task BackUp_StorageFallsSilent_SaysSo(string silent)
     {
         await _bed.RunAsync();
-        _server.Silences = (method, _) => method == silent;
+        _server.ShouldHang = (method, _) => method == silent;
         using IBackupStore store = BackupBed.Open(_server, options: new S3Options { MaxSilence = TimeSpan.FromMilliseconds(500), Retries = 0 });
         Assert.That(
             async () => await _bed.BackUpAsync(store),
@@ -162,7 +162,7 @@ public sealed class InterruptedTransferTests
     {
         await _bed.RunAsync();
         int requests = 0;
-        _server.Silences = (_, _) => Interlocked.Increment(ref requests) == 5;
+        _server.ShouldHang = (_, _) => Interlocked.Increment(ref requests) == 5;
         using IBackupStore store = BackupBed.Open(_server, options: new S3Options { MaxSilence = TimeSpan.FromSeconds(2) });
         await _bed.BackUpAsync(store);
         await _bed.RestoreAsync(store, "/restored");
@@ -175,7 +175,7 @@ public sealed class InterruptedTransferTests
         await _bed.RunAsync();
         (BackupCatalog first, _) = await _bed.BackUpAsync(_store);
         string part = $"db/{BackupCatalog.PathOfPart(first.Files[0].Parts[0])}";
-        _server.Cuts = (method, key) => method == "GET" && key.StartsWith("db/backups/", StringComparison.Ordinal) && _server.Objects.TryRemove(part, out _);
+        _server.ShouldAbort = (method, key) => method == "GET" && key.StartsWith("db/backups/", StringComparison.Ordinal) && _server.Objects.TryRemove(part, out _);
 
         Assert.That(async () => await _bed.BackUpAsync(_store), Throws.TypeOf<BackupStoreException>().With.Message.Contains("deleted during the backup"));
 

@@ -86,7 +86,7 @@ public sealed class ApiExampleTests
             _faults.AddRange(faults.Select(fault => $"{method} {path}: {response.StatusCode:D} {fault}"));
             return true;
         },
-        Eventually.Patience,
+        Eventually.MaxWait,
         () => $"{method} {path} stays unavailable.");
 
     private HttpRequestMessage RequestOf(string method, string path, JsonNode operation, Func<string, string, string> valueOf)

@@ -146,7 +146,7 @@ public sealed class OtlpGrpcTests
                 lines = (await server.Client.GetStringAsync("/metrics")).Split('\n');
                 return HasCount("/-/ready") && HasCount("/v1/metrics", "code=\"200\"") && HasCount("/v1/metrics", "code=\"400\"", "rpc_system=\"grpc\"");
             },
-            Eventually.Patience,
+            Eventually.MaxWait,
             () => string.Join('\n', lines));
         Assert.That(lines, Has.One.StartsWith($"# TYPE {name} "));
 

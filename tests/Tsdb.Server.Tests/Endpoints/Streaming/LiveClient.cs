@@ -18,7 +18,7 @@ public enum Way
 /// <summary>A live query client built on the standard .NET clients. It connects when the first message is requested, and reads only on demand.</summary>
 internal sealed class LiveClient(HttpClient client, Way way, string parameters, long? lastId = null) : IAsyncDisposable
 {
-    private readonly CancellationTokenSource _patience = new(Eventually.Patience);
+    private readonly CancellationTokenSource _patience = new(Eventually.MaxWait);
     private IAsyncEnumerator<JsonElement>? _messages;
 
     /// <summary>The status with which the server closed the WebSocket.</summary>

@@ -22,7 +22,7 @@ internal sealed class StreamBed : TimeProvider, IAsyncDisposable
             services => services.AddSingleton<TimeProvider>(bed)
                 .Configure<PrometheusAspNetCoreOptions>(metrics => metrics.ScrapeResponseCacheDurationMilliseconds = 0),
             [("Stream:MinStep", "10ms"), ("Stream:Heartbeat", "50ms"), .. settings]);
-        await Eventually.HoldsAsync(async () => (await bed.Server.GetAsync("/-/ready")).Status == 200, Eventually.Patience, () => "never ready");
+        await Eventually.HoldsAsync(async () => (await bed.Server.GetAsync("/-/ready")).Status == 200, Eventually.MaxWait, () => "never ready");
         return bed;
     }
 
@@ -49,7 +49,7 @@ internal sealed class StreamBed : TimeProvider, IAsyncDisposable
         .Select(line => double.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture)).Single();
 
     public Task UntilAsync(string metric, double value) =>
-        Eventually.HoldsAsync(async () => await MetricAsync(metric) == value, Eventually.Patience, () => $"{metric} never became {value}.");
+        Eventually.HoldsAsync(async () => await MetricAsync(metric) == value, Eventually.MaxWait, () => $"{metric} never became {value}.");
 
     public ValueTask DisposeAsync() => new(_stopped ??= Server.DisposeAsync().AsTask());
 }

@@ -108,7 +108,7 @@ public sealed class StreamTests
                 bed.Advance();
                 return await bed.MetricAsync("stream_watchers") == 0;
             },
-            Eventually.Patience,
+            Eventually.MaxWait,
             () => "The stream is still open.");
     }
 
@@ -140,7 +140,7 @@ public sealed class StreamTests
         string upToDate = $"?query=1&last_event_id={long.MaxValue}";
         using HttpClient browser = bed.ClientWith("Accept-Encoding", "gzip, zstd");
         using var events = new StreamReader(await browser.GetStreamAsync("/api/v1/stream" + upToDate));
-        Assert.That(await events.ReadLineAsync().WaitAsync(Eventually.Patience), Is.EqualTo(": heartbeat"));
+        Assert.That(await events.ReadLineAsync().WaitAsync(Eventually.MaxWait), Is.EqualTo(": heartbeat"));
         Assert.That((await bed.Server.GetAsync("/api/v1/stream/poll" + upToDate)).Text, Is.EqualTo("""{"status":"success","data":[]}"""));
     }
 

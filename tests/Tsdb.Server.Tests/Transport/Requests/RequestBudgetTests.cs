@@ -68,7 +68,7 @@ public sealed class RequestBudgetTests
     }
 
     private Task AllIsReleasedAsync() =>
-        Eventually.HoldsAsync(() => Task.FromResult(Budget.UsedBytes == 0), Eventually.Patience, () => $"{Budget.UsedBytes} bytes are still held");
+        Eventually.HoldsAsync(() => Task.FromResult(Budget.UsedBytes == 0), Eventually.MaxWait, () => $"{Budget.UsedBytes} bytes are still held");
 
     private async Task<Answer> PostAsync(string path)
     {

@@ -65,7 +65,7 @@ public sealed class HistogramCheckpointTests
                 await bed.WriteHistogramsAsync((A, request, large), (B, request, AnyHistogram.Of(request)));
             }
 
-            await isWritten.Task.WaitAsync(Eventually.Patience);
+            await isWritten.Task.WaitAsync(Eventually.MaxWait);
             files.BeforeCall = null;
             Assert.That(bed.Engine.Statistics.BlockSamples, Is.Zero, "a checkpoint is enough: no small block is written");
         }

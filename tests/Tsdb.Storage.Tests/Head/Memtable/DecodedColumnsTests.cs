@@ -95,7 +95,7 @@ public sealed class DecodedColumnsTests
             memtable.Append(0, i, i);
         }
 
-        Assert.That(reader.Wait(Eventually.Patience), Is.True);
+        Assert.That(reader.Wait(Eventually.MaxWait), Is.True);
         memtable.Release();
     }
 

@@ -126,7 +126,7 @@ public sealed class ShardMemtableDeleteTests
         }
 
         Volatile.Write(ref isDone, true);
-        Assert.That(Task.WaitAll(readers, Eventually.Patience), Is.True);
+        Assert.That(Task.WaitAll(readers, Eventually.MaxWait), Is.True);
         memtable.Release();
     }
 

@@ -37,7 +37,7 @@ public sealed class ShardMemtableStressTests
             }
         }
 
-        Assert.That(Task.WaitAll(readers, Eventually.Patience), Is.True);
+        Assert.That(Task.WaitAll(readers, Eventually.MaxWait), Is.True);
         memtable.Release();
         Assert.That(memtable.IsFreed, Is.True);
     }
@@ -59,7 +59,7 @@ public sealed class ShardMemtableStressTests
                 memtable.Append(0, timeNs, ValueAt(timeNs));
             }
 
-            Assert.That(Task.WaitAll(readers, Eventually.Patience), Is.True);
+            Assert.That(Task.WaitAll(readers, Eventually.MaxWait), Is.True);
             memtable.Release();
         }
     }

@@ -173,7 +173,7 @@ public sealed class SeriesTableTests
             table.GetOrAdd(NumberedSeries(i).Canonical);
         }
 
-        Assert.That(() => Task.WaitAll(readers, Eventually.Patience), Is.True);
+        Assert.That(() => Task.WaitAll(readers, Eventually.MaxWait), Is.True);
     }
 
     private static void ReadUntil(SeriesTable table, int count)

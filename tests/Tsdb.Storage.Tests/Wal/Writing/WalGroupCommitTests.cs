@@ -31,7 +31,7 @@ internal sealed class WalGroupCommitTests
         Task[] rest = [.. Enumerable.Range(3, Waiters).Select(batch => log.WriteAsync((ulong)batch))];
         Assert.That(rest, Has.All.Matches<Task>(static task => task is { IsCompleted: false }));
         mayContinue.Set();
-        await Task.WhenAll([first, .. rest]).WaitAsync(Eventually.Patience);
+        await Task.WhenAll([first, .. rest]).WaitAsync(Eventually.MaxWait);
         Assert.That(files.Count(FileCall.Sync) - syncsBefore, Is.EqualTo(2));
     }
 
@@ -57,7 +57,7 @@ internal sealed class WalGroupCommitTests
 
                 await log.Writer.WaitAsync(position, Durability.Always, CancellationToken.None);
             }
-        }))).WaitAsync(Eventually.Patience);
+        }))).WaitAsync(Eventually.MaxWait);
 
         Assert.That(TestLog.Look(disk.Crash()).Visitor.Sequences, Has.Count.EqualTo(Threads * WritesPerThread));
         Assert.That(files.Count(FileCall.Sync), Is.LessThanOrEqualTo(Threads * WritesPerThread));

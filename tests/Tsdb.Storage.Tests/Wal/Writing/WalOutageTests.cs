@@ -182,7 +182,7 @@ internal sealed class WalOutageTests
         Task held = Task.Run(log.Writer.ThrowIfUnavailable);
         Assert.That(held.IsCompleted, Is.False);
         mayContinue.Set();
-        await Task.WhenAll(first, held).WaitAsync(Eventually.Patience);
+        await Task.WhenAll(first, held).WaitAsync(Eventually.MaxWait);
     }
 
     // Either a new WAL, or one whose next segment recycles a file.

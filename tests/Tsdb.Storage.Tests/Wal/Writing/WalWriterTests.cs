@@ -195,7 +195,7 @@ internal sealed class WalWriterTests
         log.Time.Advance(TimeSpan.FromMilliseconds(99));
         Assert.That(isSynced.Task.IsCompleted, Is.False);
         log.Time.Advance(TimeSpan.FromMilliseconds(1));
-        await isSynced.Task.WaitAsync(Eventually.Patience);
+        await isSynced.Task.WaitAsync(Eventually.MaxWait);
     }
 
     [Test]

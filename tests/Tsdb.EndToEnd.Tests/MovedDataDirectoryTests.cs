@@ -6,34 +6,34 @@ namespace Tsdb.EndToEnd.Tests;
 
 /// <summary>The data directory is moved away while the server has it open.</summary>
 [Platform(Exclude = "Win", Reason = "Windows cannot move a directory that contains an open file")]
-public sealed class GoneFolderTests
+public sealed class MovedDataDirectoryTests
 {
     [TestCase("always")]
     [TestCase("interval")]
     [TestCase("os")]
-    public async Task Write_FolderMovedAway_Answers503UntilItIsBackAndTheStopClaimsNothing(string durability)
+    public async Task Write_DirectoryMoved_Returns503UntilRestoredAndShutdownWarns(string durability)
     {
-        using var folder = new TemporaryDirectory();
-        await using ServerProcess server = await ServerProcess.StartAsync(folder["data"], "--write-durability", durability);
+        using var directory = new TemporaryDirectory();
+        await using ServerProcess server = await ServerProcess.StartAsync(directory["data"], "--write-durability", durability);
         Assert.That(await server.WriteAsync("up value=1 1000000000"), Is.EqualTo(204));
 
-        Directory.Move(folder["data"], folder["elsewhere"]);
+        Directory.Move(directory["data"], directory["elsewhere"]);
         Assert.That(await server.WriteOnceAsync("up value=2 2000000000"), Is.EqualTo(503));
         using (HttpResponseMessage ready = await server.Client.GetAsync("/-/ready"))
         {
             Assert.That(ready.StatusCode, Is.EqualTo(HttpStatusCode.ServiceUnavailable));
-            Assert.That(await ready.Content.ReadAsStringAsync(), Does.StartWith($"{folder["data"]} was deleted, moved, replaced or hidden by a mount"));
+            Assert.That(await ready.Content.ReadAsStringAsync(), Does.StartWith($"{directory["data"]} was deleted, moved, replaced or hidden by a mount"));
         }
 
-        Directory.Move(folder["elsewhere"], folder["data"]);
+        Directory.Move(directory["elsewhere"], directory["data"]);
         await Eventually.HoldsAsync(
-            async () => await server.WriteOnceAsync("up value=3 3000000000") == 204, Eventually.Patience, () => $"Writes are still rejected: {server.Output}");
+            async () => await server.WriteOnceAsync("up value=3 3000000000") == 204, Eventually.MaxWait, () => $"Writes are still rejected: {server.Output}");
 
-        Directory.Move(folder["data"], folder["elsewhere"]);
-        Directory.CreateDirectory(folder["data"]);
+        Directory.Move(directory["data"], directory["elsewhere"]);
+        Directory.CreateDirectory(directory["data"]);
         await server.TerminateAsync();
         Assert.That(await server.WaitForExitAsync(), Is.Zero);
         Assert.That(server.Output, Does.Contain("the last writes may not be on disk").And.Not.Contain("everything is on disk"));
-        Assert.That(Directory.GetFileSystemEntries(folder["data"]), Is.Empty);
+        Assert.That(Directory.GetFileSystemEntries(directory["data"]), Is.Empty);
     }
 }

@@ -5,52 +5,52 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.EndToEnd.Tests;
 
 /// <summary>A corrupt block or tombstone file produces a log message, a metric, and warnings on incomplete results. Intact data is still served.</summary>
-public sealed class DamagedBlockTests
+public sealed class CorruptBlockTests
 {
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
 
     [SetUp]
-    public void CreateFolder() => _folder = new TemporaryDirectory();
+    public void CreateDirectory() => _directory = new TemporaryDirectory();
 
     [TearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteDirectory() => _directory.Dispose();
 
     [Test]
-    public async Task Query_DamagedChunk_AnswersWithTheRestAndSaysWhatIsMissing()
+    public async Task Query_CorruptChunk_ReturnsIntactSeriesWithWarning()
     {
         string block = await WriteBlockAsync();
         Flip(Path.Combine(block, "chunks.dat"), 94); // the first series' values; the timestamps before them are shared by all series
 
-        await using ServerProcess server = await ServerProcess.StartAsync(_folder["data"]);
-        JsonElement answer = await GetAsync(server, "/api/v1/query?query=count_over_time(kept[1m])&time=10");
-        Assert.That(answer.GetProperty("data").GetProperty("result").GetArrayLength(), Is.EqualTo(3));
+        await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"]);
+        JsonElement body = await GetAsync(server, "/api/v1/query?query=count_over_time(kept[1m])&time=10");
+        Assert.That(body.GetProperty("data").GetProperty("result").GetArrayLength(), Is.EqualTo(3));
         Assert.That(
-            answer.GetProperty("warnings")[0].GetString(), Does.Match("^samples are missing: up to 5 samples of kept{i=\"0\"} from .* is corrupt$"));
+            body.GetProperty("warnings")[0].GetString(), Does.Match("^samples are missing: up to 5 samples of kept{i=\"0\"} from .* is corrupt$"));
         Assert.That(server.Output, Does.Contain($"{Path.Combine(block, "chunks.dat")} is corrupt at byte "));
         Assert.That(
             await server.Client.GetStringAsync("/metrics"), Does.Match($"(?m)^storage_damaged_samples{{.*block=\"{Path.GetFileName(block)}\".*}} 5$"));
 
-        answer = await GetAsync(server, "/api/v1/series?match[]=kept");
-        Assert.That(answer.GetProperty("warnings").GetArrayLength(), Is.EqualTo(1));
-        answer = await GetAsync(server, "/api/v1/label/i/values");
-        Assert.That(answer.GetProperty("data").GetArrayLength(), Is.EqualTo(4), "the index is intact");
+        body = await GetAsync(server, "/api/v1/series?match[]=kept");
+        Assert.That(body.GetProperty("warnings").GetArrayLength(), Is.EqualTo(1));
+        body = await GetAsync(server, "/api/v1/label/i/values");
+        Assert.That(body.GetProperty("data").GetArrayLength(), Is.EqualTo(4), "the index is intact");
     }
 
     [Test]
-    public async Task Start_DamagedTombstones_KeepsWhatWasDeletedAwayAndSaysSo()
+    public async Task Start_CorruptTombstones_KeepsDeletionsAndLogsCorruption()
     {
         await WriteBlockAsync();
-        await using (ServerProcess server = await ServerProcess.StartAsync(_folder["data"]))
+        await using (ServerProcess server = await ServerProcess.StartAsync(_directory["data"]))
         {
             using HttpResponseMessage response = await server.Client.PostAsync("/api/v1/admin/tsdb/delete_series?match[]=kept{i=\"2\"}", null);
             response.EnsureSuccessStatusCode();
             await server.KillAsync();
         }
 
-        string tombstones = Path.Combine(_folder["data"], "TOMBSTONES");
+        string tombstones = Path.Combine(_directory["data"], "TOMBSTONES");
         Flip(tombstones, 30);
 
-        await using ServerProcess again = await ServerProcess.StartAsync(_folder["data"]);
+        await using ServerProcess again = await ServerProcess.StartAsync(_directory["data"]);
         Assert.That(await again.QueryNumberAsync("sum(count_over_time(kept[1m]))", 10), Is.EqualTo(15));
         Assert.That(again.Output, Does.Contain($"{tombstones} is corrupt at byte 16"));
         Assert.That(await again.Client.GetStringAsync("/metrics"), Does.Match("(?m)^storage_tombstone_repairs(_total)?({.*})? 1( |$)"));
@@ -74,7 +74,7 @@ public sealed class DamagedBlockTests
     // Writes 4 series of 5 samples each to one compacted block, and returns its directory.
     private async Task<string> WriteBlockAsync()
     {
-        await using ServerProcess server = await ServerProcess.StartAsync(_folder["data"]);
+        await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"]);
         for (int second = 0; second < 5; second++)
         {
             string lines = string.Join('\n', Enumerable.Range(0, 4).Select(i => $"kept,i={i} value={i * second} {second}000000000"));
@@ -85,6 +85,6 @@ public sealed class DamagedBlockTests
         response.EnsureSuccessStatusCode();
         await server.TerminateAsync();
         await server.WaitForExitAsync();
-        return Directory.GetDirectories(Path.Combine(_folder["data"], "blocks")).Single();
+        return Directory.GetDirectories(Path.Combine(_directory["data"], "blocks")).Single();
     }
 }

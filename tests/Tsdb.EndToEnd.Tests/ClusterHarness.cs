@@ -9,15 +9,15 @@ namespace Tsdb.EndToEnd.Tests;
 
 /// <summary>Runs the nodes of a cluster as processes, which can be killed and restarted with the same command line.</summary>
 /// <param name="network">The network to run them in; null for the host network.</param>
-internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposable
+internal sealed class ClusterHarness(PrivateNetwork? network = null) : IAsyncDisposable
 {
     private const int DiskMebibytes = 256;
 
-    private readonly TemporaryDirectory _folder = new();
+    private readonly TemporaryDirectory _directory = new();
     private readonly Dictionary<int, string[]> _commands = [];
     private readonly Dictionary<int, SmallDisk> _disks = [];
     private readonly ConcurrentDictionary<int, ServerProcess> _servers = [];
-    private readonly ConcurrentQueue<(int Server, string Output)> _ended = []; // output of killed processes
+    private readonly ConcurrentQueue<(int Server, string Output)> _exited = []; // output of killed processes
 
     /// <summary>The running servers, by number.</summary>
     public IReadOnlyDictionary<int, ServerProcess> Servers => _servers;
@@ -33,7 +33,7 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
     {
         foreach (int number in numbers)
         {
-            if (SmallDisk.TryMount(_folder[$"{number}"], DiskMebibytes) is { } disk)
+            if (SmallDisk.TryMount(_directory[$"{number}"], DiskMebibytes) is { } disk)
             {
                 _disks.Add(number, disk);
             }
@@ -41,10 +41,10 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
     }
 
     /// <summary>A server's data directory.</summary>
-    public string DataDirectoryOf(int number) => Path.Combine(_folder[$"{number}"], "data");
+    public string DataDirectoryOf(int number) => Path.Combine(_directory[$"{number}"], "data");
 
     /// <summary>Returns a path outside the size-limited disks, for a copy of a data directory.</summary>
-    public string SparePath(string name) => _folder[name];
+    public string SparePath(string name) => _directory[name];
 
     /// <summary>Starts a server and waits until it is ready. The first server creates the cluster, and the others join it.</summary>
     /// <param name="number">The server number.</param>
@@ -60,10 +60,10 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
         }
 
         // Use a Unix socket: port 0 would resolve to a different port whenever a full resync restarts the listeners.
-        string socket = _folder[$"{number}.socket"];
+        string socket = _directory[$"{number}.socket"];
         File.Delete(socket); // a killed server leaves it behind
-        var place = new ServerPlace(network?.CommandOf(number) ?? [], socket) { ProgramDirectory = ProgramDirectory };
-        return _servers[number] = await ServerProcess.StartAsync(place, DataDirectoryOf(number), command);
+        var environment = new ServerEnvironment(network?.CommandOf(number) ?? [], socket) { ProgramDirectory = ProgramDirectory };
+        return _servers[number] = await ServerProcess.StartAsync(environment, DataDirectoryOf(number), command);
     }
 
     /// <summary>Starts a copy of a server's data directory with that server's command line, at the address of an unused server number.</summary>
@@ -88,7 +88,7 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
     {
         _servers.TryRemove(number, out ServerProcess? server);
         await server!.KillAsync();
-        _ended.Enqueue((number, server.Output));
+        _exited.Enqueue((number, server.Output));
         await server.DisposeAsync();
     }
 
@@ -103,7 +103,7 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
     /// <summary>Returns the output of all servers, including killed ones, without audit log lines.</summary>
     public string Describe()
     {
-        IEnumerable<(int Server, string Output)> all = _ended.Concat(_servers.Select(server => (server.Key, server.Value.Output)));
+        IEnumerable<(int Server, string Output)> all = _exited.Concat(_servers.Select(server => (server.Key, server.Value.Output)));
         return string.Join('\n', all.OrderBy(output => output.Server).Select(output =>
             $"SERVER {output.Server}\n{string.Join('\n', output.Output.Split('\n').Where(line => !line.Contains("AuditLog", StringComparison.Ordinal)))}"));
     }
@@ -118,8 +118,8 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
     /// <summary>Returns a server's own entry in its cluster status.</summary>
     public async Task<JsonElement> StatusAsync(int number)
     {
-        using JsonDocument answer = JsonDocument.Parse(await _servers[number].Client.GetStringAsync("/api/v1/status/cluster"));
-        return answer.RootElement.GetProperty("data").GetProperty("nodes")[0].Clone();
+        using JsonDocument document = JsonDocument.Parse(await _servers[number].Client.GetStringAsync("/api/v1/status/cluster"));
+        return document.RootElement.GetProperty("data").GetProperty("nodes")[0].Clone();
     }
 
     /// <summary>Returns true if a server runs and its <c>/-/ready</c> returns 200.</summary>
@@ -160,7 +160,7 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
 
                 return primary != 0;
             },
-            Eventually.Patience,
+            Eventually.MaxWait,
             () => $"There is no primary.\n{Describe()}");
         return primary;
     }
@@ -187,7 +187,7 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
             disk.Dispose();
         }
 
-        _folder.Dispose();
+        _directory.Dispose();
     }
 
     private string NewAddress(int number) => network is null ? $"127.0.0.1:{PeerProcess.FreePortPair()}" : $"{PrivateNetwork.AddressOf(number)}:9202";
@@ -218,7 +218,7 @@ internal sealed class ClusterBed(PrivateNetwork? network = null) : IAsyncDisposa
     private async Task<string> TokenAsync()
     {
         using HttpResponseMessage response = await _servers.Values.First().Client.PostAsync("/api/v1/admin/cluster/token", null);
-        using JsonDocument answer = JsonDocument.Parse(await response.Content.ReadAsStringAsync());
-        return answer.RootElement.GetProperty("data").GetProperty("token").GetString()!;
+        using JsonDocument document = JsonDocument.Parse(await response.Content.ReadAsStringAsync());
+        return document.RootElement.GetProperty("data").GetProperty("token").GetString()!;
     }
 }

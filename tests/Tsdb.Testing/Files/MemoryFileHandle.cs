@@ -1,7 +1,7 @@
 namespace Tsdb.Testing.Files;
 
 /// <summary>A handle or mapping of an in-memory file, registered with the file until disposed. Guarded by the file system's lock.</summary>
-internal sealed class MemoryOpening : IDisposable
+internal sealed class MemoryFileHandle : IDisposable
 {
     private readonly InMemoryFileSystem _files;
 
@@ -10,13 +10,13 @@ internal sealed class MemoryOpening : IDisposable
     /// <param name="file">The file.</param>
     /// <param name="directory">The directory of the entry that the file is opened through; null if the entry was deleted.</param>
     /// <param name="kind">The access mode.</param>
-    public MemoryOpening(InMemoryFileSystem files, MemoryFile file, MemoryDirectory? directory, Use kind)
+    public MemoryFileHandle(InMemoryFileSystem files, MemoryFile file, MemoryDirectory? directory, Use kind)
     {
         _files = files;
         File = file;
         Directory = directory;
         Kind = kind;
-        file.Openings.Add(this);
+        file.Handles.Add(this);
     }
 
     /// <summary>The access mode of a handle.</summary>
@@ -42,14 +42,14 @@ internal sealed class MemoryOpening : IDisposable
     public Use Kind { get; }
 
     /// <summary>Creates a mapping of the file, which may outlive this handle.</summary>
-    public MemoryOpening Map() => new(_files, File, Directory, Use.Mapped);
+    public MemoryFileHandle Map() => new(_files, File, Directory, Use.Mapped);
 
     /// <inheritdoc/>
     public void Dispose()
     {
         lock (_files.Gate)
         {
-            File.Openings.Remove(this);
+            File.Handles.Remove(this);
         }
     }
 }

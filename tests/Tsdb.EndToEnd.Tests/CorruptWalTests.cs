@@ -4,52 +4,52 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.EndToEnd.Tests;
 
 /// <summary>After the WAL of a killed server is corrupted, the server starts, logs the file and offset, updates a metric, and serves all intact data.</summary>
-public sealed class DamagedLogTests
+public sealed class CorruptWalTests
 {
     private const int Requests = 6;
 
-    private static readonly TestCaseData[] Damages =
+    private static readonly TestCaseData[] Corruptions =
     [
-        Damage("TruncatedLastRecord", bytes => bytes[..^10], Requests - 1, "ends in an incomplete write at byte ", "wal_torn_bytes"),
-        Damage("FlippedBitInTheLastRecord", bytes => Flip(bytes, bytes.Length - 3), Requests - 1, "ends in an incomplete write at byte ", "wal_torn_bytes"),
-        Damage(
+        Case("TruncatedLastRecord", bytes => bytes[..^10], Requests - 1, "ends in an incomplete write at byte ", "wal_torn_bytes"),
+        Case("FlippedBitInTheLastRecord", bytes => Flip(bytes, bytes.Length - 3), Requests - 1, "ends in an incomplete write at byte ", "wal_torn_bytes"),
+        Case(
             "RecordOfFourGigabytes",
             bytes => [.. bytes, .. Enumerable.Repeat((byte)0xFF, 64)],
             Requests,
             "ends in an incomplete write at byte ",
             "wal_torn_bytes"),
-        Damage("FlippedBitInTheMiddle", bytes => Flip(bytes, bytes.Length / 2), Requests - 1, " is corrupt from byte ", "wal_quarantined_ranges"),
-        Damage("FlippedBitInTheHeader", bytes => Flip(bytes, 20), Requests, " is corrupt from byte 0 to 64", "wal_quarantined_ranges"),
+        Case("FlippedBitInTheMiddle", bytes => Flip(bytes, bytes.Length / 2), Requests - 1, " is corrupt from byte ", "wal_quarantined_ranges"),
+        Case("FlippedBitInTheHeader", bytes => Flip(bytes, 20), Requests, " is corrupt from byte 0 to 64", "wal_quarantined_ranges"),
     ];
 
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
 
     [SetUp]
-    public void CreateFolder() => _folder = new TemporaryDirectory();
+    public void CreateDirectory() => _directory = new TemporaryDirectory();
 
     [TearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteDirectory() => _directory.Dispose();
 
-    [TestCaseSource(nameof(Damages))]
-    public async Task Start_DamagedLog_NamesTheDamageAndServesTheRest(Func<byte[], byte[]> damage, int left, string sentence, string metric)
+    [TestCaseSource(nameof(Corruptions))]
+    public async Task Start_CorruptWal_LogsCorruptionAndServesIntactData(Func<byte[], byte[]> corrupt, int remaining, string message, string metric)
     {
         string segment = await WriteAndKillAsync();
-        File.WriteAllBytes(segment, damage(Written(segment)));
+        File.WriteAllBytes(segment, corrupt(Written(segment)));
 
-        await using ServerProcess server = await ServerProcess.StartAsync(_folder["data"], "--storage-shard-count", "1");
-        Assert.That(server.Output, Does.Contain(segment + sentence).Or.Contain($"{segment} {sentence}"));
-        Assert.That(await server.QueryNumberAsync("count(count_over_time(kept[1m]))", Requests), Is.EqualTo(left));
+        await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"], "--storage-shard-count", "1");
+        Assert.That(server.Output, Does.Contain(segment + message).Or.Contain($"{segment} {message}"));
+        Assert.That(await server.QueryNumberAsync("count(count_over_time(kept[1m]))", Requests), Is.EqualTo(remaining));
         Assert.That(await server.Client.GetStringAsync("/metrics"), Does.Match($"(?m)^{metric}[a-z_]*({{.*}})? [1-9]"));
         Assert.That(await server.WriteAsync("after value=1 1000000000"), Is.EqualTo(204));
     }
 
     [Test]
-    public async Task Start_ZerosAfterTheLog_SaysThatItWasNotClosedAndLosesNothing()
+    public async Task Start_ZerosAfterLastRecord_LogsUncleanShutdownAndLosesNothing()
     {
         string segment = await WriteAndKillAsync();
         File.WriteAllBytes(segment, [.. Written(segment), .. new byte[4096]]);
 
-        await using ServerProcess server = await ServerProcess.StartAsync(_folder["data"], "--storage-shard-count", "1");
+        await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"], "--storage-shard-count", "1");
         Assert.That(server.Output, Does.Contain($"{segment} was not closed cleanly: its records end at byte "));
         Assert.That(await server.QueryNumberAsync("count(count_over_time(kept[1m]))", Requests), Is.EqualTo(Requests));
     }
@@ -60,13 +60,13 @@ public sealed class DamagedLogTests
         string segment = await WriteAndKillAsync();
         File.WriteAllBytes(segment.Replace("0000000001", "0000000002", StringComparison.Ordinal), []);
 
-        await using ServerProcess server = await ServerProcess.StartAsync(_folder["data"], "--storage-shard-count", "1");
+        await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"], "--storage-shard-count", "1");
         Assert.That(await server.QueryNumberAsync("count(count_over_time(kept[1m]))", Requests), Is.EqualTo(Requests));
         Assert.That(server.Output, Does.Not.Contain("corrupt"));
     }
 
-    private static TestCaseData Damage(string name, Func<byte[], byte[]> damage, int left, string sentence, string metric) =>
-        new TestCaseData(damage, left, sentence, metric).SetName($"Start_{name}_LogsCorruptionAndServesIntactData");
+    private static TestCaseData Case(string name, Func<byte[], byte[]> corrupt, int remaining, string message, string metric) =>
+        new TestCaseData(corrupt, remaining, message, metric).SetName($"Start_{name}_LogsCorruptionAndServesIntactData");
 
     // Returns a segment without its preallocated trailing zeros. The last record that this test writes does not end in a zero byte.
     private static byte[] Written(string segment)
@@ -84,13 +84,13 @@ public sealed class DamagedLogTests
     // Each request writes a separate series, so a corrupt record loses exactly one. Returns the path of the only segment.
     private async Task<string> WriteAndKillAsync()
     {
-        await using ServerProcess server = await ServerProcess.StartAsync(_folder["data"], "--storage-shard-count", "1");
+        await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"], "--storage-shard-count", "1");
         for (int i = 0; i < Requests; i++)
         {
             Assert.That(await server.WriteAsync($"kept,i={i} value={i} {i}000000000"), Is.EqualTo(204));
         }
 
         await server.KillAsync();
-        return Directory.GetFiles(Path.Combine(_folder["data"], "wal", "0000")).Single();
+        return Directory.GetFiles(Path.Combine(_directory["data"], "wal", "0000")).Single();
     }
 }

@@ -6,12 +6,12 @@ using System.Runtime.InteropServices;
 namespace Tsdb.Testing.Processes;
 
 /// <summary>The only OS-specific code of the tests.</summary>
-public static partial class OwnSystem
+public static partial class HostOs
 {
     private const uint CtrlBreak = 1;
 
-    /// <summary>Configures a process so that <see cref="AskToEndAsync"/> can signal it.</summary>
-    public static ProcessStartInfo Endable(ProcessStartInfo start)
+    /// <summary>Configures a process so that <see cref="TerminateAsync"/> can signal it.</summary>
+    public static ProcessStartInfo AllowTermination(ProcessStartInfo start)
     {
         if (OperatingSystem.IsWindows())
         {
@@ -22,7 +22,7 @@ public static partial class OwnSystem
     }
 
     /// <summary>Sends SIGTERM, or Ctrl-Break on Windows. Does not wait for the process to exit.</summary>
-    public static async Task AskToEndAsync(Process process)
+    public static async Task TerminateAsync(Process process)
     {
         if (OperatingSystem.IsWindows())
         {
