@@ -8,11 +8,11 @@ namespace Tsdb.Cluster.Tests;
 /// <summary>Runs in-process nodes over real sockets, each with its own data directory. Disposal stops those still running.</summary>
 internal sealed class ClusterFixture : IAsyncDisposable
 {
-    private readonly TemporaryDirectory _folder = new();
+    private readonly TemporaryDirectory _directory = new();
     private readonly List<ClusterNode> _nodes = [];
 
     /// <summary>Returns a node's data directory.</summary>
-    public string DirectoryOf(string name) => _folder[name];
+    public string DirectoryOf(string name) => _directory[name];
 
     /// <summary>Starts a node, on a free port by default.</summary>
     public async Task<ClusterNode> StartAsync(string name, Uri? follow = null, string? token = null, int port = 0)
@@ -40,6 +40,6 @@ internal sealed class ClusterFixture : IAsyncDisposable
             await node.DisposeAsync();
         }
 
-        _folder.Dispose();
+        _directory.Dispose();
     }
 }

@@ -9,24 +9,24 @@ namespace Tsdb.Conformance.Tests;
 [NonParallelizable]
 public sealed class ConformanceTests
 {
-    private readonly CaseJudge _judge = new();
+    private readonly CaseEvaluator _evaluator = new();
 
     public static IEnumerable<TestCaseData> Cases() =>
         Scripts().SelectMany(ScriptCase.ReadAll).Select(static script => new TestCaseData(script).SetArgDisplayNames(script.ToString()));
 
     [OneTimeTearDown]
-    public async Task DisposeJudge() => await _judge.DisposeAsync();
+    public async Task DisposeEvaluator() => await _evaluator.DisposeAsync();
 
     [TestCaseSource(nameof(Cases))]
-    public async Task Eval_OfAScript_GivesTheExpectedResult(object script)
+    public async Task Eval_ReturnsExpectedResult(object script)
     {
-        Outcome outcome = await _judge.JudgeAsync((ScriptCase)script);
+        Outcome outcome = await _evaluator.EvaluateAsync((ScriptCase)script);
 
         outcome.Report();
     }
 
     [Test]
-    public async Task Scripts_AllEvals_AreToldInATable()
+    public async Task AllScripts_PrintSummary_NoEvalFails()
     {
         if (!Scripts().Any())
         {
@@ -40,7 +40,7 @@ public sealed class ConformanceTests
             var outcomes = new List<Outcome>();
             foreach (ScriptCase script in ScriptCase.ReadAll(path))
             {
-                outcomes.Add(await _judge.JudgeAsync(script));
+                outcomes.Add(await _evaluator.EvaluateAsync(script));
             }
 
             table.Add(Row(Path.GetFileName(path), outcomes));
@@ -52,8 +52,8 @@ public sealed class ConformanceTests
         Assert.That(all.Count(static outcome => outcome.Failure is not null), Is.Zero);
     }
 
-    private static IEnumerable<string> Scripts() => RepositoryPaths.Conformance is { } folder
-        ? Directory.EnumerateFiles(Path.Combine(folder, "promql"), "*.test").Order(StringComparer.Ordinal)
+    private static IEnumerable<string> Scripts() => RepositoryPaths.Conformance is { } directory
+        ? Directory.EnumerateFiles(Path.Combine(directory, "promql"), "*.test").Order(StringComparer.Ordinal)
         : [];
 
     private static string Row(string name, List<Outcome> outcomes)

@@ -20,23 +20,23 @@ public sealed class OwnScriptCoverageTests
         Expressions.OfType<VectorSelector>().Concat(Expressions.OfType<MatrixSelector>().Select(range => range.Selector));
 
     [Test]
-    public void Scripts_OfOurs_CallEveryFunction() => Assert.That(
+    public void Scripts_CallEveryFunction() => Assert.That(
         FunctionTable.All.Select(function => function.Name).Except(Expressions.OfType<Call>().Select(call => call.Function)), Is.Empty);
 
     [Test]
-    public void Scripts_OfOurs_UseEveryAggregation() => Assert.That(
+    public void Scripts_UseEveryAggregation() => Assert.That(
         Enum.GetValues<AggregateOperator>().Except(Expressions.OfType<Aggregate>().Select(aggregate => aggregate.Operator)), Is.Empty);
 
     [Test]
-    public void Scripts_OfOurs_UseEveryBinaryOperator() => Assert.That(
+    public void Scripts_UseEveryBinaryOperator() => Assert.That(
         Enum.GetValues<BinaryOperator>().Except(Expressions.OfType<Binary>().Select(binary => binary.Operator)), Is.Empty);
 
     [Test]
-    public void Scripts_OfOurs_UseEveryMatcher() => Assert.That(
+    public void Scripts_UseEveryMatcher() => Assert.That(
         Enum.GetValues<MatchType>().Except(Selectors.SelectMany(selector => selector.Matchers).Select(matcher => matcher.Type)), Is.Empty);
 
     [Test]
-    public void Scripts_OfOurs_UseEveryModifier()
+    public void Scripts_UseEveryModifier()
     {
         Binary[] binaries = [.. Expressions.OfType<Binary>()];
         VectorMatching[] matchings = [.. binaries.Select(binary => binary.Matching)];

@@ -7,7 +7,7 @@ namespace Tsdb.Conformance.Tests;
 [NonParallelizable]
 public sealed class OwnScriptTests
 {
-    private readonly CaseJudge _judge = new();
+    private readonly CaseEvaluator _evaluator = new();
 
     public static IEnumerable<TestCaseData> Cases() =>
         Directory.EnumerateFiles(Path.Combine(AppContext.BaseDirectory, "Scripts"), "*.test")
@@ -16,12 +16,12 @@ public sealed class OwnScriptTests
             .Select(static script => new TestCaseData(script).SetArgDisplayNames(script.ToString()));
 
     [OneTimeTearDown]
-    public async Task DisposeJudge() => await _judge.DisposeAsync();
+    public async Task DisposeEvaluator() => await _evaluator.DisposeAsync();
 
     [TestCaseSource(nameof(Cases))]
-    public async Task Eval_OfAScript_GivesTheExpectedResult(object script)
+    public async Task Eval_ReturnsExpectedResult(object script)
     {
-        Outcome outcome = await _judge.JudgeAsync((ScriptCase)script);
+        Outcome outcome = await _evaluator.EvaluateAsync((ScriptCase)script);
 
         outcome.Report();
     }

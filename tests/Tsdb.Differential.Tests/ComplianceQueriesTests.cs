@@ -12,10 +12,10 @@ public sealed class ComplianceQueriesTests
 
     private DatabasePair? _databases;
 
-    public static IEnumerable<TestCaseData> Queries() => RepositoryPaths.Conformance is not { } folder
+    public static IEnumerable<TestCaseData> Queries() => RepositoryPaths.Conformance is not { } directory
         ? [new TestCaseData("").Ignore(RepositoryPaths.NoConformanceData)]
         : ((string[])["compliance-queries.txt", "compliance-should-fail.txt"])
-            .SelectMany(file => File.ReadLines(Path.Combine(folder, "promql", file)))
+            .SelectMany(file => File.ReadLines(Path.Combine(directory, "promql", file)))
             .Where(line => line.Length > 0)
             .Select(query => new TestCaseData(query));
 
@@ -32,13 +32,13 @@ public sealed class ComplianceQueriesTests
     }
 
     [TestCaseSource(nameof(Queries))]
-    public async Task Query_OfTheComplianceSuite_AnswersAsPrometheus(string query)
+    public async Task ComplianceQuery_MatchesPrometheus(string query)
     {
-        foreach (Question question in (Question[])[new(query, StartSeconds, EndSeconds, 10), new(query, StartSeconds)])
+        foreach (QueryRequest request in (QueryRequest[])[new(query, StartSeconds, EndSeconds, 10), new(query, StartSeconds)])
         {
-            (Answer ours, Answer theirs) = await _databases!.AskAsync(question);
+            (QueryResponse ours, QueryResponse theirs) = await _databases!.QueryAsync(request);
 
-            Assert.That(AnswerComparer.Difference(question, ours, theirs), Is.Null, $"{question}\nours:       {ours.Text}\nPrometheus: {theirs.Text}");
+            Assert.That(ResponseComparer.Difference(request, ours, theirs), Is.Null, $"{request}\nours:       {ours.Text}\nPrometheus: {theirs.Text}");
         }
     }
 }

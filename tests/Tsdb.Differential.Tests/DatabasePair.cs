@@ -12,13 +12,13 @@ internal sealed class DatabasePair : IAsyncDisposable
 {
     private const string Version = "3.5";
 
-    private readonly TemporaryDirectory _folder;
+    private readonly TemporaryDirectory _directory;
     private readonly ServerProcess _server;
     private readonly PeerProcess _prometheus;
 
-    private DatabasePair(TemporaryDirectory folder, ServerProcess server, PeerProcess prometheus)
+    private DatabasePair(TemporaryDirectory directory, ServerProcess server, PeerProcess prometheus)
     {
-        _folder = folder;
+        _directory = directory;
         _server = server;
         _prometheus = prometheus;
     }
@@ -34,15 +34,15 @@ internal sealed class DatabasePair : IAsyncDisposable
             throw new IgnoreException("prometheus was not found on the PATH or in TSDB_PEERS_DIR. See tests/README.md to install it.");
         }
 
-        var folder = new TemporaryDirectory();
-        await File.WriteAllTextAsync(folder["prometheus.yml"], "global: {}\n");
+        var directory = new TemporaryDirectory();
+        await File.WriteAllTextAsync(directory["prometheus.yml"], "global: {}\n");
         int port = PeerProcess.FreePort();
         PeerProcess prometheus = await PeerProcess.StartAsync(
             path, port, "/-/ready",
-            $"--config.file={folder["prometheus.yml"]}", $"--storage.tsdb.path={folder["prometheus"]}", "--storage.tsdb.retention.time=100y",
+            $"--config.file={directory["prometheus.yml"]}", $"--storage.tsdb.path={directory["prometheus"]}", "--storage.tsdb.retention.time=100y",
             string.Create(CultureInfo.InvariantCulture, $"--web.listen-address=127.0.0.1:{port}"),
             "--enable-feature=promql-experimental-functions,native-histograms", "--web.enable-remote-write-receiver");
-        var pair = new DatabasePair(folder, await ServerProcess.StartAsync(folder["server"]), prometheus);
+        var pair = new DatabasePair(directory, await ServerProcess.StartAsync(directory["server"]), prometheus);
         if (await pair.PrometheusVersionAsync() is var version && !version.StartsWith($"{Version}.", StringComparison.Ordinal))
         {
             await pair.DisposeAsync();
@@ -54,10 +54,10 @@ internal sealed class DatabasePair : IAsyncDisposable
     }
 
     /// <summary>Sends a query to both servers.</summary>
-    public async Task<(Answer Ours, Answer Theirs)> AskAsync(Question question)
+    public async Task<(QueryResponse Ours, QueryResponse Theirs)> QueryAsync(QueryRequest request)
     {
-        Task<Answer> theirs = question.AskAsync(_prometheus.Client);
-        return (await question.AskAsync(_server.Client), await theirs);
+        Task<QueryResponse> theirs = request.SendAsync(_prometheus.Client);
+        return (await request.SendAsync(_server.Client), await theirs);
     }
 
     /// <inheritdoc/>
@@ -65,7 +65,7 @@ internal sealed class DatabasePair : IAsyncDisposable
     {
         await _server.DisposeAsync();
         await _prometheus.DisposeAsync();
-        _folder.Dispose();
+        _directory.Dispose();
     }
 
     private async Task<string> PrometheusVersionAsync()

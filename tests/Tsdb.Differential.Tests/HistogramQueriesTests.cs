@@ -8,13 +8,13 @@ namespace Tsdb.Differential.Tests;
 /// <remarks>TSDB_DIFFERENTIAL_QUERIES sets the query count (default 1000) and TSDB_DIFFERENTIAL_SEED the seed (default 1).</remarks>
 public sealed class HistogramQueriesTests
 {
-    private const double FewestWithSamples = 0.5;
-    private const int OneMayDifferOf = 1000;
+    private const double MinNonEmptyFraction = 0.5;
+    private const int QueriesPerAllowedMismatch = 1000;
 
     private static readonly int Count = RunSettings.QueriesOr(1000);
 
     [Test]
-    public async Task Query_OfHistograms_AnswersAsPrometheus()
+    public async Task RandomHistogramQueries_MatchPrometheus()
     {
         await using DatabasePair databases = await DatabasePair.StartAsync(new HistogramMetrics(new Random(RunSettings.Seed)).Messages());
         var grammar = new HistogramGrammar(new Random(RunSettings.Seed));
@@ -22,19 +22,19 @@ public sealed class HistogramQueriesTests
         int withSamples = 0;
         for (int i = 0; i < Count; i++)
         {
-            Question question = grammar.Next();
-            (Answer ours, Answer theirs) = await databases.AskAsync(question);
+            QueryRequest request = grammar.Next();
+            (QueryResponse ours, QueryResponse theirs) = await databases.QueryAsync(request);
             withSamples += theirs.HasSamples ? 1 : 0;
-            if (AnswerComparer.Difference(question, ours, theirs) is { } difference)
+            if (ResponseComparer.Difference(request, ours, theirs) is { } difference)
             {
-                failures.Add($"{question}\n  {difference}");
+                failures.Add($"{request}\n  {difference}");
             }
         }
 
         TestContext.Out.WriteLine(
             $"Seed {RunSettings.Seed}: {failures.Count} of {Count} results differ, {(double)withSamples / Count:P1} with samples.\n"
             + string.Join("\n\n", failures));
-        Assert.That(failures, Has.Count.AtMost(Count / OneMayDifferOf));
-        Assert.That((double)withSamples / Count, Is.AtLeast(FewestWithSamples));
+        Assert.That(failures, Has.Count.AtMost(Count / QueriesPerAllowedMismatch));
+        Assert.That((double)withSamples / Count, Is.AtLeast(MinNonEmptyFraction));
     }
 }

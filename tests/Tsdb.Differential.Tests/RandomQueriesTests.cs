@@ -8,15 +8,15 @@ namespace Tsdb.Differential.Tests;
 /// <remarks>TSDB_DIFFERENTIAL_QUERIES sets the query count (default 300) and TSDB_DIFFERENTIAL_SEED the seed (default 1).</remarks>
 public sealed class RandomQueriesTests
 {
-    private const int FewestInLongRun = 20;
+    private const int MinUsesInLongRun = 20;
     private const int LongRun = 2000;
-    private const double FewestWithSamples = 0.7;
-    private const int OneMayDifferOf = 1000; // some queries amplify rounding errors (docs/promql.md)
+    private const double MinNonEmptyFraction = 0.7;
+    private const int QueriesPerAllowedMismatch = 1000; // some queries amplify rounding errors (docs/promql.md)
 
     private static readonly int Count = RunSettings.QueriesOr(300);
 
     [Test]
-    public async Task Query_OfTheGrammar_AnswersAsPrometheus()
+    public async Task RandomFloatQueries_MatchPrometheus()
     {
         await using DatabasePair databases = await DatabasePair.StartAsync(new VariedMetrics(new Random(RunSettings.Seed)).Series());
         var grammar = new QueryGrammar(new Random(RunSettings.Seed));
@@ -24,25 +24,25 @@ public sealed class RandomQueriesTests
         int withSamples = 0;
         for (int i = 0; i < Count; i++)
         {
-            Question question = grammar.Next();
-            (Answer ours, Answer theirs) = await databases.AskAsync(question);
+            QueryRequest request = grammar.Next();
+            (QueryResponse ours, QueryResponse theirs) = await databases.QueryAsync(request);
             withSamples += theirs.HasSamples ? 1 : 0;
-            if (AnswerComparer.Difference(question, ours, theirs) is { } difference)
+            if (ResponseComparer.Difference(request, ours, theirs) is { } difference)
             {
-                failures.Add($"{question}\n  {difference}\n  ours:       {Shorten(ours.Text)}\n  Prometheus: {Shorten(theirs.Text)}");
+                failures.Add($"{request}\n  {difference}\n  ours:       {Shorten(ours.Text)}\n  Prometheus: {Shorten(theirs.Text)}");
             }
         }
 
-        int fewest = Count >= LongRun ? FewestInLongRun : 1;
-        IEnumerable<string> rare = grammar.Usage.Counts.Where(pair => pair.Value < fewest).Select(pair => $"{pair.Key}: {pair.Value}");
+        int minUses = Count >= LongRun ? MinUsesInLongRun : 1;
+        IEnumerable<string> rare = grammar.Usage.Counts.Where(pair => pair.Value < minUses).Select(pair => $"{pair.Key}: {pair.Value}");
         TestContext.Out.WriteLine(
             $"Seed {RunSettings.Seed}: {Count} queries, {failures.Count} results differ, {(double)withSamples / Count:P1} with samples.\n"
             + string.Join("\n\n", failures));
         Assert.Multiple(() =>
         {
-            Assert.That(failures, Has.Count.AtMost(Count / OneMayDifferOf), $"seed {RunSettings.Seed}");
-            Assert.That((double)withSamples / Count, Is.AtLeast(FewestWithSamples));
-            Assert.That(rare, Is.Empty, $"each part of the language occurs at least {fewest} times");
+            Assert.That(failures, Has.Count.AtMost(Count / QueriesPerAllowedMismatch), $"seed {RunSettings.Seed}");
+            Assert.That((double)withSamples / Count, Is.AtLeast(MinNonEmptyFraction));
+            Assert.That(rare, Is.Empty, $"each part of the language occurs at least {minUses} times");
         });
     }
 

@@ -6,11 +6,11 @@ namespace Tsdb.Differential.Tests;
 internal static class RunSettings
 {
     /// <summary>Returns TSDB_DIFFERENTIAL_QUERIES, or the given default.</summary>
-    public static int QueriesOr(int usual) => Setting("TSDB_DIFFERENTIAL_QUERIES", usual);
+    public static int QueriesOr(int defaultValue) => Setting("TSDB_DIFFERENTIAL_QUERIES", defaultValue);
 
     /// <summary>The seed for queries and data: TSDB_DIFFERENTIAL_SEED, or 1.</summary>
     public static int Seed { get; } = Setting("TSDB_DIFFERENTIAL_SEED", 1);
 
-    private static int Setting(string name, int usual) =>
-        int.TryParse(Environment.GetEnvironmentVariable(name), NumberStyles.Integer, CultureInfo.InvariantCulture, out int value) ? value : usual;
+    private static int Setting(string name, int defaultValue) =>
+        int.TryParse(Environment.GetEnvironmentVariable(name), NumberStyles.Integer, CultureInfo.InvariantCulture, out int value) ? value : defaultValue;
 }

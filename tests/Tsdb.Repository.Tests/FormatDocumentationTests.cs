@@ -8,7 +8,7 @@ namespace Tsdb.Repository.Tests;
 public sealed partial class FormatDocumentationTests
 {
     // For each enum, the pattern that documents a member, given its value (for flags, its bit) and its name split into words.
-    private static readonly Dictionary<string, Func<int, string, string>> Wordings = new()
+    private static readonly Dictionary<string, Func<int, string, string>> Patterns = new()
     {
         ["TimeUnit"] = (number, words) => $@"\b{number} {words}\b",
         ["SampleKind"] = (number, words) => $@"\b{number} {words}s\b",
@@ -46,11 +46,11 @@ public sealed partial class FormatDocumentationTests
         select match.Groups["text"].Success ? match.Groups["text"].Value : TextOf(match.Groups["number"].Value);
 
     [TestCaseSource(nameof(FormatEnums))]
-    public void FormatEnum_EachMember_IsInTheDocument(string file)
+    public void FormatEnum_EachMember_IsDocumented(string file)
     {
         string text = File.ReadAllText(file);
         string name = Path.GetFileNameWithoutExtension(file);
-        Assert.That(Wordings.Keys, Does.Contain(name), "Add the enum's pattern in docs/formats.md to this test.");
+        Assert.That(Patterns.Keys, Does.Contain(name), "Add the enum's pattern in docs/formats.md to this test.");
 
         IEnumerable<string> missing =
             from member in Member().Matches(text)
@@ -62,10 +62,10 @@ public sealed partial class FormatDocumentationTests
 
     [Test]
     public void FormatEnums_AreAllFound() =>
-        Assert.That(FormatEnums.Select(test => Path.GetFileNameWithoutExtension((string)test.Arguments[0]!)), Is.EquivalentTo(Wordings.Keys));
+        Assert.That(FormatEnums.Select(test => Path.GetFileNameWithoutExtension((string)test.Arguments[0]!)), Is.EquivalentTo(Patterns.Keys));
 
     [Test]
-    public void Magics_AreInTheDocument()
+    public void Magics_AreDocumented()
     {
         string[] magics = [.. Magics];
 
@@ -86,7 +86,7 @@ public sealed partial class FormatDocumentationTests
         }
 
         string words = WordBreak().Replace(member.Groups["name"].Value, " ").ToLowerInvariant();
-        string pattern = Wordings[enumeration](isFlags ? int.Log2(number) : number, words);
+        string pattern = Patterns[enumeration](isFlags ? int.Log2(number) : number, words);
         return Regex.IsMatch(Formats, pattern, RegexOptions.IgnoreCase | RegexOptions.Multiline);
     }
 

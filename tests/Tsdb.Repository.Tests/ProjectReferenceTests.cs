@@ -18,11 +18,11 @@ public sealed class ProjectReferenceTests
         ["Tsdb.Tool"] = ["Tsdb.Embedded", "Tsdb.Storage"],
     };
 
-    private static IEnumerable<string> Governed =>
+    private static IEnumerable<string> CheckedProjects =>
         Repository.ProjectFiles.Where(file => Allowed.ContainsKey(Path.GetFileNameWithoutExtension(file)));
 
-    [TestCaseSource(nameof(Governed))]
-    public void Project_ReferencesOnlyWhatIsBelowIt(string projectFile)
+    [TestCaseSource(nameof(CheckedProjects))]
+    public void Project_ReferencesOnlyAllowedProjects(string projectFile)
     {
         IEnumerable<string?> references = XDocument.Load(projectFile).Descendants("ProjectReference")
             .Select(reference => Path.GetFileNameWithoutExtension(((string)reference.Attribute("Include")!).Replace('\\', '/')));
@@ -31,7 +31,7 @@ public sealed class ProjectReferenceTests
     }
 
     [Test]
-    public void EveryProjectUnderSrc_IsGoverned()
+    public void EveryProjectUnderSrc_HasAnAllowList()
     {
         IEnumerable<string> names = Repository.ProjectFiles.Where(file => Repository.Relative(file).StartsWith("src/", StringComparison.Ordinal))
             .Select(file => Path.GetFileNameWithoutExtension(file));
@@ -43,7 +43,7 @@ public sealed class ProjectReferenceTests
     public void Libraries_ReferenceNoAspNet()
     {
         IEnumerable<string> offenders =
-            from file in Governed
+            from file in CheckedProjects
             where Path.GetFileNameWithoutExtension(file) is not ("Tsdb.Server" or "Tsdb.Cluster")
             let text = File.ReadAllText(file)
             where text.Contains("AspNetCore", StringComparison.Ordinal) || text.Contains("Sdk.Web", StringComparison.Ordinal)

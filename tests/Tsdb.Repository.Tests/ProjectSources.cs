@@ -10,7 +10,7 @@ namespace Tsdb.Repository.Tests;
 /// <remarks>Referenced projects are also loaded from source. Only packages that this test project references can be resolved.</remarks>
 internal sealed class ProjectSources
 {
-    private static readonly ConcurrentDictionary<string, Lazy<ProjectSources>> Known = new();
+    private static readonly ConcurrentDictionary<string, Lazy<ProjectSources>> Cache = new();
 
     private static readonly CSharpParseOptions Options = new(LanguageVersion.Preview, DocumentationMode.None);
 
@@ -20,18 +20,18 @@ internal sealed class ProjectSources
            select MetadataReference.CreateFromFile(path),
     ];
 
-    private readonly string _folder;
+    private readonly string _directory;
     private readonly CSharpCompilation _compilation;
 
     private ProjectSources(string name)
     {
-        _folder = Path.Combine(Repository.Root, "src", name);
-        XDocument project = XDocument.Load(Path.Combine(_folder, $"{name}.csproj"));
+        _directory = Path.Combine(Repository.Root, "src", name);
+        XDocument project = XDocument.Load(Path.Combine(_directory, $"{name}.csproj"));
         IEnumerable<MetadataReference> projects = project.Descendants("ProjectReference")
             .Select(reference => Of(Path.GetFileNameWithoutExtension((string)reference.Attribute("Include")!)))
             .SelectMany(other => other._compilation.References.OfType<CompilationReference>().Append(other._compilation.ToMetadataReference()));
 
-        IEnumerable<string> files = Repository.SourceFiles.Where(IsMine);
+        IEnumerable<string> files = Repository.SourceFiles.Where(IsInProject);
         SyntaxTree[] trees = [.. files.AsParallel().Select(file => CSharpSyntaxTree.ParseText(File.ReadAllText(file), Options, file))];
         SyntaxTree usings = CSharpSyntaxTree.ParseText(ImplicitUsings((string)project.Root!.Attribute("Sdk")!), Options);
         _compilation = CSharpCompilation.Create(
@@ -39,14 +39,14 @@ internal sealed class ProjectSources
     }
 
     /// <summary>The directories that contain source files, relative to the project.</summary>
-    public IEnumerable<string> Folders => _compilation.SyntaxTrees
-        .Where(IsMine)
-        .Select(tree => TypeUse.FolderOf(Relative(tree)))
+    public IEnumerable<string> Directories => _compilation.SyntaxTrees
+        .Where(IsInProject)
+        .Select(tree => TypeUse.DirectoryOf(Relative(tree)))
         .Distinct()
         .Order(StringComparer.Ordinal);
 
     /// <summary>Loads a project's sources, or returns the cached instance.</summary>
-    public static ProjectSources Of(string name) => Known.GetOrAdd(name, static name => new(() => new ProjectSources(name))).Value;
+    public static ProjectSources Of(string name) => Cache.GetOrAdd(name, static name => new(() => new ProjectSources(name))).Value;
 
     /// <summary>
     /// Finds the distinct type dependencies between the project's files. Values passed through without naming their type or its members are ignored.
@@ -54,7 +54,7 @@ internal sealed class ProjectSources
     /// <remarks>
     /// Identifiers that do not start with an uppercase letter (locals and private fields) are skipped, because symbol lookup dominates the run time.
     /// </remarks>
-    public IEnumerable<TypeUse> FindUses() => _compilation.SyntaxTrees.Where(IsMine).AsParallel().SelectMany(FindUses);
+    public IEnumerable<TypeUse> FindUses() => _compilation.SyntaxTrees.Where(IsInProject).AsParallel().SelectMany(FindUses);
 
     private HashSet<TypeUse> FindUses(SyntaxTree tree)
     {
@@ -66,7 +66,7 @@ internal sealed class ProjectSources
             let symbol = info.Symbol ?? info.CandidateSymbols.FirstOrDefault()
             let type = symbol as INamedTypeSymbol ?? symbol?.ContainingType
             let declaration = type?.DeclaringSyntaxReferences.FirstOrDefault()?.SyntaxTree
-            where declaration is not null && declaration != tree && IsMine(declaration)
+            where declaration is not null && declaration != tree && IsInProject(declaration)
             select new TypeUse(Relative(tree), type.Name, Relative(declaration));
 
         return [.. uses];
@@ -87,9 +87,9 @@ internal sealed class ProjectSources
         "Microsoft.Extensions.Configuration", "Microsoft.Extensions.DependencyInjection", "Microsoft.Extensions.Hosting", "Microsoft.Extensions.Logging",
     ];
 
-    private bool IsMine(SyntaxTree tree) => IsMine(tree.FilePath);
+    private bool IsInProject(SyntaxTree tree) => IsInProject(tree.FilePath);
 
-    private bool IsMine(string file) => file.StartsWith(_folder + Path.DirectorySeparatorChar, StringComparison.Ordinal);
+    private bool IsInProject(string file) => file.StartsWith(_directory + Path.DirectorySeparatorChar, StringComparison.Ordinal);
 
-    private string Relative(SyntaxTree tree) => Path.GetRelativePath(_folder, tree.FilePath).Replace('\\', '/');
+    private string Relative(SyntaxTree tree) => Path.GetRelativePath(_directory, tree.FilePath).Replace('\\', '/');
 }

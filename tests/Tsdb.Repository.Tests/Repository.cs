@@ -49,12 +49,12 @@ internal static class Repository
 
     private static string FindRoot()
     {
-        DirectoryInfo? folder = new(TestContext.CurrentContext.TestDirectory);
-        while (folder is not null && !File.Exists(Path.Combine(folder.FullName, "TsdbServer.sln")))
+        DirectoryInfo? directory = new(TestContext.CurrentContext.TestDirectory);
+        while (directory is not null && !File.Exists(Path.Combine(directory.FullName, "TsdbServer.sln")))
         {
-            folder = folder.Parent;
+            directory = directory.Parent;
         }
 
-        return folder?.FullName ?? throw new DirectoryNotFoundException("TsdbServer.sln was not found in any parent of the test directory.");
+        return directory?.FullName ?? throw new DirectoryNotFoundException("TsdbServer.sln was not found in any parent of the test directory.");
     }
 }

@@ -15,7 +15,7 @@ public sealed partial class RepositoryTidyTests
     ];
 
     [Test]
-    public void TopLevel_HoldsOnlyWhatBelongsThere()
+    public void TopLevel_ContainsOnlyExpectedEntries()
     {
         Assert.That(TopLevel.Where(name => !Path.Exists(Path.Combine(Repository.Root, name))), Is.Empty, "missing");
 
@@ -48,7 +48,7 @@ public sealed partial class RepositoryTidyTests
     }
 
     [Test]
-    public void SourceFiles_HoldNoBannedWords()
+    public void SourceFiles_ContainNoBannedWords()
     {
         IEnumerable<string> found =
             from file in Repository.SourceFiles
@@ -60,7 +60,7 @@ public sealed partial class RepositoryTidyTests
     }
 
     [Test]
-    public void SourceFiles_AreNamedAfterATypeTheyHold()
+    public void SourceFiles_AreNamedAfterADeclaredType()
     {
         IEnumerable<string> misnamed =
             from file in Repository.SourceFiles

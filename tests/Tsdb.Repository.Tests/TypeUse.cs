@@ -7,11 +7,11 @@ internal readonly record struct TypeUse(string File, string Type, string Declari
     public const string Root = ".";
 
     /// <summary>The directory that uses the type.</summary>
-    public string From => FolderOf(File);
+    public string From => DirectoryOf(File);
 
     /// <summary>The directory that declares the type.</summary>
-    public string To => FolderOf(DeclaringFile);
+    public string To => DirectoryOf(DeclaringFile);
 
     /// <summary>Returns a file's directory, relative to the project.</summary>
-    public static string FolderOf(string file) => file.LastIndexOf('/') is >= 0 and int end ? file[..end] : Root;
+    public static string DirectoryOf(string file) => file.LastIndexOf('/') is >= 0 and int end ? file[..end] : Root;
 }

@@ -5,8 +5,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Tsdb.Cluster.Tests.Consensus;
 
 /// <summary>A loop-mounted ext4 file system that simulates power loss by dropping unsynced data. Requires Linux and permission to mount.</summary>
-/// <param name="folder">The mount point.</param>
-internal sealed partial class PowerCutDisk(string folder) : IDisposable
+/// <param name="mountPoint">The mount point.</param>
+internal sealed partial class PowerCutDisk(string mountPoint) : IDisposable
 {
     private const long LengthBytes = 256 << 20; // sparse
     private const string Memory = "/dev/shm"; // faster than a disk, with the same loss semantics
@@ -30,15 +30,15 @@ internal sealed partial class PowerCutDisk(string folder) : IDisposable
             file.SetLength(LengthBytes);
         }
 
-        Directory.CreateDirectory(folder);
-        _isShared = Run("mount", "--bind", folder, folder) && Run("mount", "--make-shared", folder);
+        Directory.CreateDirectory(mountPoint);
+        _isShared = Run("mount", "--bind", mountPoint, mountPoint) && Run("mount", "--make-shared", mountPoint);
         return _isShared && Run("mkfs.ext4", "-q", _image) && TryMount();
     }
 
     /// <summary>Cuts the power: nothing reaches the disk afterwards, and every call fails.</summary>
     public void Cut()
     {
-        using SafeFileHandle directory = Open(folder, flags: 0);
+        using SafeFileHandle directory = Open(mountPoint, flags: 0);
         uint flags = WithoutFlush;
         Assert.That(ControlDevice(directory, Shutdown, ref flags), Is.Zero, "the shutdown ioctl failed");
     }
@@ -64,7 +64,7 @@ internal sealed partial class PowerCutDisk(string folder) : IDisposable
 
         if (_isShared)
         {
-            Run("umount", folder);
+            Run("umount", mountPoint);
         }
 
         File.Delete(_image);
@@ -91,7 +91,7 @@ internal sealed partial class PowerCutDisk(string folder) : IDisposable
     [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
     private static partial SafeFileHandle Open(string path, int flags);
 
-    private bool TryMount() => _isMounted = Run("mount", "-o", "loop", _image, folder);
+    private bool TryMount() => _isMounted = Run("mount", "-o", "loop", _image, mountPoint);
 
-    private bool TryUnmount() => !(_isMounted = !Run("umount", folder));
+    private bool TryUnmount() => !(_isMounted = !Run("umount", mountPoint));
 }

@@ -14,8 +14,8 @@ public sealed class RestartingVoterTests
     [Test]
     public async Task ProposeAsync_AfterDiskWasFull_RecoversAutomatically()
     {
-        using var folder = new TemporaryDirectory();
-        using SmallDisk? disk = SmallDisk.TryMount(folder["disk"], mebibytes: 16);
+        using var directory = new TemporaryDirectory();
+        using SmallDisk? disk = SmallDisk.TryMount(directory["disk"], mebibytes: 16);
         if (disk is null)
         {
             throw new IgnoreException("This user may not mount a file system.");
@@ -25,7 +25,7 @@ public sealed class RestartingVoterTests
         int port = PeerProcess.FreePort();
         var options = new VoterOptions
         {
-            DirectoryPath = Path.Combine(folder["disk"], "votes"),
+            DirectoryPath = Path.Combine(directory["disk"], "votes"),
             MemberAddress = $"127.0.0.1:{port - 1}",
             Listen = new IPEndPoint(IPAddress.Loopback, port),
             IsFounder = true,
@@ -48,10 +48,10 @@ public sealed class RestartingVoterTests
 
     private static async Task<ShardMap> ProposeAsync(IVoter voter, Func<ShardMap, ShardMap> change)
     {
-        ShardMap? decided = null;
+        ShardMap? committed = null;
         await Eventually.HoldsAsync(
-            async () => (decided = await TryProposeAsync(voter, change)) is not null, Eventually.MaxWait, () => "The voter commits nothing.");
-        return decided!;
+            async () => (committed = await TryProposeAsync(voter, change)) is not null, Eventually.MaxWait, () => "The voter commits nothing.");
+        return committed!;
     }
 
     private static async Task<ShardMap?> TryProposeAsync(IVoter voter, Func<ShardMap, ShardMap> change)

@@ -11,7 +11,7 @@ public sealed class VoterFaultTests
 {
     private const int ChangesPerFault = 50;
 
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
     private PowerCutDisk _disk = null!;
 
     private static int ChangeCount => int.Parse(Environment.GetEnvironmentVariable("TSDB_MAP_CHANGES") ?? "300", CultureInfo.InvariantCulture);
@@ -19,22 +19,22 @@ public sealed class VoterFaultTests
     [SetUp]
     public void CreateDisk()
     {
-        _folder = new TemporaryDirectory();
-        _disk = new PowerCutDisk(_folder["mounted"]);
+        _directory = new TemporaryDirectory();
+        _disk = new PowerCutDisk(_directory["mounted"]);
     }
 
     [TearDown]
     public void DeleteDisk()
     {
         _disk.Dispose();
-        _folder.Dispose();
+        _directory.Dispose();
     }
 
     [Test]
     public async Task ManyChanges_UnderFaults_NoneIsLostOrReverted()
     {
         bool canCutPower = _disk.TryCreate();
-        string? disk = canCutPower ? _folder["mounted"] : null;
+        string? disk = canCutPower ? _directory["mounted"] : null;
         var ledger = new MapLedger();
         var random = new Random(ChangeCount);
         var pauses = new List<TimeSpan>();
@@ -72,7 +72,7 @@ public sealed class VoterFaultTests
             throw new IgnoreException("This user may not mount a disk.");
         }
 
-        await using VoterGroup group = await VoterGroup.StartAsync(new MapLedger(), null, _folder["mounted"], _folder["mounted"]);
+        await using VoterGroup group = await VoterGroup.StartAsync(new MapLedger(), null, _directory["mounted"], _directory["mounted"]);
         using SlowWrites? second = await SlowWrites.TryAttachAsync(group[1]);
         using SlowWrites? third = await SlowWrites.TryAttachAsync(group[2]);
         if (second is null || third is null)
@@ -80,9 +80,9 @@ public sealed class VoterFaultTests
             throw new IgnoreException("strace is missing, or this user may not trace the voters.");
         }
 
-        string? decided = null;
+        string? committed = null;
         await Eventually.HoldsAsync(
-            async () => (decided = await group.ChangeAsync(shard: 7)) is not (null or "unknown"), Eventually.MaxWait, () => "No map was committed.");
+            async () => (committed = await group.ChangeAsync(shard: 7)) is not (null or "unknown"), Eventually.MaxWait, () => "No map was committed.");
         Assert.That(group.Leader, Is.Zero, "the leader must be the voter that is not restarted");
         _disk.Cut();
         await group.KillAsync(0, 1, 2);
@@ -91,7 +91,7 @@ public sealed class VoterFaultTests
 
         ShardMap map = await group.ShowAsync();
 
-        Assert.That(map.Version, Is.GreaterThanOrEqualTo(long.Parse(decided!.Split(' ')[0], CultureInfo.InvariantCulture)));
+        Assert.That(map.Version, Is.GreaterThanOrEqualTo(long.Parse(committed!.Split(' ')[0], CultureInfo.InvariantCulture)));
     }
 
     // Returns how long the other two voters took to recover, if only one was killed.

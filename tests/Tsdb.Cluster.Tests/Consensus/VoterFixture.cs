@@ -12,7 +12,7 @@ namespace Tsdb.Cluster.Tests.Consensus;
 /// <summary>Runs numbered in-process voters over real sockets and directories.</summary>
 internal sealed class VoterFixture : IAsyncDisposable
 {
-    private readonly TemporaryDirectory _folder = new();
+    private readonly TemporaryDirectory _directory = new();
     private readonly VoterTls _tls = VoterTls.Create();
     private readonly Dictionary<int, (Voter Voter, LatestMap Latest, string Address)> _voters = [];
 
@@ -23,7 +23,7 @@ internal sealed class VoterFixture : IAsyncDisposable
     public string AddressOf(int number) => _voters[number].Address;
 
     /// <summary>The directory of a voter.</summary>
-    public string DirectoryOf(int number) => _folder[$"{number}"];
+    public string DirectoryOf(int number) => _directory[$"{number}"];
 
     /// <summary>The newest map that a voter knows.</summary>
     public ShardMap MapOf(int number) => _voters[number].Latest.Value;
@@ -107,7 +107,7 @@ internal sealed class VoterFixture : IAsyncDisposable
         }
 
         _tls.Dispose();
-        _folder.Dispose();
+        _directory.Dispose();
     }
 
     private static Task WaitUntilAsync(Func<Task<bool>> condition, string what) =>

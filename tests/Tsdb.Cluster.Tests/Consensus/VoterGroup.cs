@@ -8,9 +8,9 @@ namespace Tsdb.Cluster.Tests.Consensus;
 /// <summary>Three voter processes. A request tries each in turn until it reaches the leader.</summary>
 internal sealed class VoterGroup : IAsyncDisposable
 {
-    private readonly TemporaryDirectory _folder = new();
+    private readonly TemporaryDirectory _directory = new();
     private readonly string[] _addresses = new string[3];
-    private readonly string[] _folders = new string[3];
+    private readonly string[] _directories = new string[3];
     private readonly VoterProcess?[] _voters = new VoterProcess?[3];
     private readonly MapLedger _ledger;
 
@@ -18,7 +18,7 @@ internal sealed class VoterGroup : IAsyncDisposable
     {
         _ledger = ledger;
         using VoterTls tls = VoterTls.Create();
-        tls.Save(_folder["certificate"]);
+        tls.Save(_directory["certificate"]);
     }
 
     /// <summary>The last known leader.</summary>
@@ -36,7 +36,7 @@ internal sealed class VoterGroup : IAsyncDisposable
         for (int i = 0; i < 3; i++)
         {
             group._addresses[i] = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{PeerProcess.FreePort() - 1}");
-            group._folders[i] = Path.Combine(disks.ElementAtOrDefault(i) ?? group._folder.Path, $"voter-{i}");
+            group._directories[i] = Path.Combine(disks.ElementAtOrDefault(i) ?? group._directory.Path, $"voter-{i}");
             await group.RestartAsync(i);
             await WaitUntilAsync(async () => i == 0 || await group[0].CallAsync($"add {group._addresses[i]}") == "True", $"voter {i} is added");
         }
@@ -60,7 +60,7 @@ internal sealed class VoterGroup : IAsyncDisposable
     {
         foreach (int voter in voters)
         {
-            string[] arguments = [_folders[voter], _addresses[voter], _folder["certificate"]];
+            string[] arguments = [_directories[voter], _addresses[voter], _directory["certificate"]];
             _voters[voter] = await VoterProcess.StartAsync(voter == 0 ? [.. arguments, "first"] : arguments, _ledger.Learn);
         }
     }
@@ -79,20 +79,20 @@ internal sealed class VoterGroup : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await KillAsync([.. Enumerable.Range(0, 3).Where(voter => _voters[voter] is not null)]);
-        _folder.Dispose();
+        _directory.Dispose();
     }
 
     private async Task<string?> CallLeaderAsync(string request)
     {
-        string? answer = null;
+        string? response = null;
         await WaitUntilAsync(
             async () =>
             {
                 for (int i = 0; i < 3; i++)
                 {
                     int voter = (Leader + i) % 3;
-                    answer = _voters[voter] is { } running ? await running.CallAsync(request) : "refused";
-                    if (answer != "refused")
+                    response = _voters[voter] is { } running ? await running.CallAsync(request) : "refused";
+                    if (response != "refused")
                     {
                         Leader = voter;
                         return true;
@@ -102,7 +102,7 @@ internal sealed class VoterGroup : IAsyncDisposable
                 return false;
             },
             "a leader is elected");
-        return answer;
+        return response;
     }
 
     private static Task WaitUntilAsync(Func<Task<bool>> condition, string what) =>

@@ -68,7 +68,7 @@ internal static class VoterProgram
 
     // Each change increments its virtual shard's epoch, so a lost or repeated change is detectable.
     private static ShardMap Change(ShardMap map, ushort changed) =>
-        map.Replace((shard, copies) => shard.Value == changed ? copies.WithPrimary(copies[1]) : copies);
+        map.Replace((shard, replicas) => shard.Value == changed ? replicas.WithPrimary(replicas[1]) : replicas);
 
     private static string Describe(ShardMap map) =>
         string.Create(CultureInfo.InvariantCulture, $"{map.Version} {Castagnoli.Compute(ShardMapFormat.Write(map)):x8}");

@@ -35,10 +35,10 @@ public sealed class ShardDeletionTests
     [Test]
     public async Task Standby_ShardDeletion_KeepsTheOtherShards()
     {
-        using var folder = new TemporaryDirectory();
+        using var directory = new TemporaryDirectory();
         using var log = new ListLoggerFactory();
-        await using TestServer primary = await TestServer.StartAsync(folder["primary"], log);
-        await using TestServer replica = await TestServer.StartAsync(folder["replica"], log, primary.Address, primary.Node.CreateToken());
+        await using TestServer primary = await TestServer.StartAsync(directory["primary"], log);
+        await using TestServer replica = await TestServer.StartAsync(directory["replica"], log, primary.Address, primary.Node.CreateToken());
         var batch = new SampleBatch();
         var kept = new List<double>();
         for (int i = 0; i < 40; i++)

@@ -6,24 +6,24 @@ namespace Tsdb.Cluster.Tests.Joining;
 
 public sealed class JoiningTests
 {
-    private ClusterFixture _bed = null!;
+    private ClusterFixture _fixture = null!;
     private ClusterNode _first = null!;
 
     [SetUp]
     public async Task StartFirst()
     {
-        _bed = new ClusterFixture();
-        _first = await _bed.StartAsync("first");
+        _fixture = new ClusterFixture();
+        _first = await _fixture.StartAsync("first");
     }
 
     [TearDown]
-    public async Task Stop() => await _bed.DisposeAsync();
+    public async Task Stop() => await _fixture.DisposeAsync();
 
     [Test]
     public async Task Token_AdmitsOneNode()
     {
         string token = _first.CreateToken();
-        ClusterNode second = await _bed.StartAsync("second", _first.Listener.Address, token);
+        ClusterNode second = await _fixture.StartAsync("second", _first.Listener.Address, token);
 
         Assert.That(_first.Identity.Authenticate(second.Identity.Certificate), Is.EqualTo(second.Identity.Id));
         Assert.That(await RejectionAsync(_first.Listener.Address, token), Does.Contain("rejected the join token: The token was already used"));
@@ -32,10 +32,10 @@ public sealed class JoiningTests
     [Test]
     public async Task JoinedNode_RestartsWithoutToken_KeepsItsId()
     {
-        ClusterNode second = await _bed.StartAsync("second", _first.Listener.Address, _first.CreateToken());
+        ClusterNode second = await _fixture.StartAsync("second", _first.Listener.Address, _first.CreateToken());
         await second.DisposeAsync();
 
-        ClusterNode again = await _bed.StartAsync("second", _first.Listener.Address, "an ignored token");
+        ClusterNode again = await _fixture.StartAsync("second", _first.Listener.Address, "an ignored token");
 
         Assert.That(again.Identity.Id, Is.EqualTo(second.Identity.Id));
     }
@@ -43,22 +43,22 @@ public sealed class JoiningTests
     [Test]
     public async Task ExistingNode_TokenOfAnotherCluster_DoesNotStart()
     {
-        ClusterNode other = await _bed.StartAsync("other");
+        ClusterNode other = await _fixture.StartAsync("other");
         await other.DisposeAsync();
 
-        ClusterException refusal = (await Assert.ThrowsAsync<ClusterException>(
-            () => _bed.StartAsync("other", _first.Listener.Address, _first.CreateToken())))!;
+        ClusterException rejection = (await Assert.ThrowsAsync<ClusterException>(
+            () => _fixture.StartAsync("other", _first.Listener.Address, _first.CreateToken())))!;
 
-        Assert.That(refusal.Message, Does.Contain("delete the directory").And.Contain(_bed.DirectoryOf("other")));
+        Assert.That(rejection.Message, Does.Contain("delete the directory").And.Contain(_fixture.DirectoryOf("other")));
     }
 
     [Test]
     public async Task Standby_WithoutPrimary_AdmitsNewNodes()
     {
-        ClusterNode second = await _bed.StartAsync("second", _first.Listener.Address, _first.CreateToken());
+        ClusterNode second = await _fixture.StartAsync("second", _first.Listener.Address, _first.CreateToken());
         await _first.DisposeAsync();
 
-        ClusterNode third = await _bed.StartAsync("third", second.Listener.Address, second.CreateToken());
+        ClusterNode third = await _fixture.StartAsync("third", second.Listener.Address, second.CreateToken());
 
         Assert.That(second.Identity.Authenticate(third.Identity.Certificate), Is.EqualTo(third.Identity.Id));
     }
@@ -73,19 +73,19 @@ public sealed class JoiningTests
             Assert.That(await RejectionAsync(address, null), Does.Contain("A join token (--cluster-token) is required"));
             Assert.That(await RejectionAsync(address, token[1..]), Does.Contain("is not a valid join token: expected 64 hexadecimal digits"));
             Assert.That(await RejectionAsync(address, token[..32] + new string('0', 32)), Does.Contain("this node did not issue it"));
-            Assert.That(Directory.Exists(Path.Combine(_bed.DirectoryOf("refused"), "cluster")), Is.False, "a rejected node must leave no files");
+            Assert.That(Directory.Exists(Path.Combine(_fixture.DirectoryOf("refused"), "cluster")), Is.False, "a rejected node must leave no files");
         });
     }
 
     [Test]
     public async Task Token_OfAnotherCluster_IsNotSent()
     {
-        ClusterNode other = await _bed.StartAsync("other");
+        ClusterNode other = await _fixture.StartAsync("other");
         string token = other.CreateToken();
 
         Assert.That(await RejectionAsync(_first.Listener.Address, token), Does.Contain("is for a different cluster"));
 
-        await _bed.StartAsync("joined", other.Listener.Address, token); // the token is still unused
+        await _fixture.StartAsync("joined", other.Listener.Address, token); // the token is still unused
     }
 
     [Test]
@@ -120,7 +120,7 @@ public sealed class JoiningTests
     {
         using var proxy = new TcpListener(IPAddress.Loopback, 0);
         proxy.Start();
-        Task<ClusterNode> joining = _bed.StartAsync("second", AddressOf(proxy), _first.CreateToken());
+        Task<ClusterNode> joining = _fixture.StartAsync("second", AddressOf(proxy), _first.CreateToken());
         using TcpClient stalled = await proxy.AcceptTcpClientAsync();
 
         while (proxy.AcceptTcpClientAsync() is var accepting && await Task.WhenAny(joining, accepting) == accepting)
@@ -145,5 +145,5 @@ public sealed class JoiningTests
     private static Uri AddressOf(TcpListener listener) => new($"https://{listener.LocalEndpoint}");
 
     private async Task<string> RejectionAsync(Uri follow, string? token) =>
-        (await Assert.ThrowsAsync<ClusterException>(() => _bed.StartAsync("refused", follow, token)))!.Message;
+        (await Assert.ThrowsAsync<ClusterException>(() => _fixture.StartAsync("refused", follow, token)))!.Message;
 }

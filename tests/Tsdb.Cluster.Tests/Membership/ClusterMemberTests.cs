@@ -15,13 +15,13 @@ namespace Tsdb.Cluster.Tests.Membership;
 public sealed class ClusterMemberTests
 {
     private readonly Dictionary<string, (TestMember Member, int Port)> _members = [];
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
     private ListLoggerFactory _log = null!;
 
     [SetUp]
     public void SetUp()
     {
-        _folder = new TemporaryDirectory();
+        _directory = new TemporaryDirectory();
         _log = new ListLoggerFactory();
     }
 
@@ -33,7 +33,7 @@ public sealed class ClusterMemberTests
             await StopAsync(name);
         }
 
-        _folder.Dispose();
+        _directory.Dispose();
         _log.Dispose();
     }
 
@@ -102,11 +102,11 @@ public sealed class ClusterMemberTests
         await WriteAsync(await PrimaryAsync(), 1).WaitAsync(TimeSpan.FromSeconds(30));
 
         IEnumerable<string> VoteFiles() => ((string[])["a", "b"])
-            .SelectMany(name => Directory.GetFiles(Path.Combine(_folder[name], "cluster", "votes"), "*", SearchOption.AllDirectories));
+            .SelectMany(name => Directory.GetFiles(Path.Combine(_directory[name], "cluster", "votes"), "*", SearchOption.AllDirectories));
 
         async Task RestartAsync(params string[] names)
         {
-            TestMember[] started = await Task.WhenAll(names.Select(name => TestMember.StartAsync(_folder[name], ports[name], _log)));
+            TestMember[] started = await Task.WhenAll(names.Select(name => TestMember.StartAsync(_directory[name], ports[name], _log)));
             names.Zip(started).ToList().ForEach(member => _members.Add(member.First, (member.Second, ports[member.First])));
         }
     }
@@ -121,16 +121,16 @@ public sealed class ClusterMemberTests
         Uri[] members = [new($"https://{paused.LocalEndpoint}"), leader.Node.Listener.Address];
         var calls = new RaftLeaderClient(new LatestMap(ShardMap.Empty), () => members, leader.Node.Channels, TimeProvider.System);
 
-        ShardMap? decided = null;
-        for (int attempt = 0; attempt < 6 && decided is null; attempt++)
+        ShardMap? committed = null;
+        for (int attempt = 0; attempt < 6 && committed is null; attempt++)
         {
             using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(2)); // shorter than the call timeout for one member
             Task<ShardMap> proposal = calls.ProposeAsync((client, options) => client.ReportCopyAsync(new(), options), timeout.Token);
             await ((Task)proposal).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            decided = proposal.IsCompletedSuccessfully ? await proposal : null;
+            committed = proposal.IsCompletedSuccessfully ? await proposal : null;
         }
 
-        Assert.That(decided?.Version, Is.Positive);
+        Assert.That(committed?.Version, Is.Positive);
     }
 
     [Test]
@@ -150,14 +150,14 @@ public sealed class ClusterMemberTests
     }
 
     [Test]
-    public async Task Status_EveryMemberRespondsButWritesAreBlocked_SaysWhy()
+    public async Task Status_EveryMemberRespondsButWritesAreBlocked_ReportsReason()
     {
         int port = FreePort();
-        TestMember primary = await TestMember.StartAsync(_folder["a"], port, _log, minCopies: 2);
+        TestMember primary = await TestMember.StartAsync(_directory["a"], port, _log, minCopies: 2);
         _members.Add("a", (primary, port));
         int witnessPort = FreePort();
         TestMember witness = await TestMember.StartAsync(
-            _folder["b"], witnessPort, _log, primary.Node.Listener.Address, primary.Node.CreateToken(), isWitness: true);
+            _directory["b"], witnessPort, _log, primary.Node.Listener.Address, primary.Node.CreateToken(), isWitness: true);
         _members.Add("b", (witness, witnessPort));
         await AwaitProblemAsync("Too few nodes are in sync: 1, and writes need 2");
 
@@ -184,8 +184,8 @@ public sealed class ClusterMemberTests
         await Eventually.HoldsAsync(
             () =>
             {
-                ReplicaSet copies = _members["a"].Member.Member.Map.Shards[0].ReplicaSet;
-                return Task.FromResult(copies.Count == 3 && Enumerable.Range(0, 3).All(i => copies.IsInSync(copies[i])));
+                ReplicaSet replicas = _members["a"].Member.Member.Map.Shards[0].ReplicaSet;
+                return Task.FromResult(replicas.Count == 3 && Enumerable.Range(0, 3).All(i => replicas.IsInSync(replicas[i])));
             },
             TimeSpan.FromSeconds(30),
             () => "The replicas are not in sync.");
@@ -217,7 +217,7 @@ public sealed class ClusterMemberTests
 
     private async Task<TestMember> StartAsync(string name, int port, Uri? join, string? token = null)
     {
-        TestMember member = await TestMember.StartAsync(_folder[name], port, _log, join, token);
+        TestMember member = await TestMember.StartAsync(_directory[name], port, _log, join, token);
         _members.Add(name, (member, port));
         return member;
     }

@@ -42,11 +42,11 @@ internal sealed class TestMember : IAsyncDisposable
     }
 
     public static async Task<TestMember> StartAsync(
-        string folder, int port, ILoggerFactory logging, Uri? join = null, string? token = null, bool isWitness = false, int? minCopies = null)
+        string directory, int port, ILoggerFactory logging, Uri? join = null, string? token = null, bool isWitness = false, int? minCopies = null)
     {
         var options = new ClusterOptions
         {
-            DataDirectory = folder,
+            DataDirectory = directory,
             Listen = new IPEndPoint(IPAddress.Loopback, port),
             Join = join,
             Token = token,
@@ -55,7 +55,7 @@ internal sealed class TestMember : IAsyncDisposable
         ClusterNode node = await ClusterNode.OpenAsync(options, PhysicalFileSystem.Instance, TimeProvider.System, logging);
         var member = new ClusterMember(
             node,
-            new MemberOptions { DataDirectory = folder, Join = join, IsWitness = isWitness, MinCopies = minCopies, Version = "1.2.3" },
+            new MemberOptions { DataDirectory = directory, Join = join, IsWitness = isWitness, MinCopies = minCopies, Version = "1.2.3" },
             PhysicalFileSystem.Instance,
             TimeProvider.System,
             logging);
@@ -65,7 +65,7 @@ internal sealed class TestMember : IAsyncDisposable
             return new TestMember(node, member, null);
         }
 
-        TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(folder);
+        TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory);
         member.Start(database);
         return new TestMember(node, member, database);
     }

@@ -8,10 +8,10 @@ public sealed class KnownNodesTests
     [Test]
     public async Task List_StandbyAndPrimary_TrackEachOthersStatus()
     {
-        await using var bed = new ClusterFixture();
-        ClusterNode first = await bed.StartAsync("first");
+        await using var fixture = new ClusterFixture();
+        ClusterNode first = await fixture.StartAsync("first");
         Uri address = first.Listener.Address;
-        ClusterNode second = await bed.StartAsync("second", address, first.CreateToken());
+        ClusterNode second = await fixture.StartAsync("second", address, first.CreateToken());
 
         NodeStatus standby = await OtherAsync(first, _ => true);
         Assert.That(standby.Id, Is.EqualTo(second.Identity.Id.ToString()));
@@ -27,7 +27,7 @@ public sealed class KnownNodesTests
         NodeStatus gone = await OtherAsync(second, node => node.Trouble is not null);
         Assert.That(gone.Id, Is.EqualTo(primary.Id));
 
-        await bed.StartAsync("first", port: address.Port);
+        await fixture.StartAsync("first", port: address.Port);
         NodeStatus back = await OtherAsync(second, node => node.Trouble is null);
         Assert.That(back.Heard, Is.GreaterThan(gone.Heard!.Value));
     }

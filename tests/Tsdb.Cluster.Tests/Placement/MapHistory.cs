@@ -5,7 +5,7 @@ namespace Tsdb.Cluster.Tests.Placement;
 /// <summary>Generates a sequence of maps from random bytes.</summary>
 internal static class MapHistory
 {
-    public const int CopyCount = 3;
+    public const int ReplicationFactor = 3;
 
     /// <summary>Returns the map after each change, starting from three in-sync members. A rejected change leaves the map unchanged.</summary>
     public static List<ShardMap> Of(byte[] steps)
@@ -27,7 +27,7 @@ internal static class MapHistory
         {
             return (kind % 8) switch
             {
-                0 => map.Join(A.Member($"node-{choice}"), CopyCount),
+                0 => map.Join(A.Member($"node-{choice}"), ReplicationFactor),
                 1 => map.Leave(member),
                 2 => map.SetSync(member, isInSync: false, A.ShardsOfPrimary(map, primary)),
                 3 or 4 => map.SetSync(member, isInSync: true, A.ShardsOfPrimary(map, primary)),

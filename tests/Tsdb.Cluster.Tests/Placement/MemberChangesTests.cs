@@ -15,10 +15,10 @@ public sealed class MemberChangesTests
     [Test]
     public void Join_NewMember_IsOutOfSyncReplica()
     {
-        ReplicaSet copies = A.Map(members: 2).Join(A.Member("third"), replicationFactor: 3).Shards[0].ReplicaSet;
+        ReplicaSet replicas = A.Map(members: 2).Join(A.Member("third"), replicationFactor: 3).Shards[0].ReplicaSet;
 
-        Assert.That(copies.Has(A.Number(3)), Is.True);
-        Assert.That(copies.IsInSync(A.Number(3)), Is.False);
+        Assert.That(replicas.Has(A.Number(3)), Is.True);
+        Assert.That(replicas.IsInSync(A.Number(3)), Is.False);
     }
 
     [TestCase(nameof(MemberRole.Witness))]

@@ -40,11 +40,11 @@ public sealed class ShardMapPropertyTests
     {
         ShardMap map = MapHistory.Of(steps)[^1];
 
-        foreach (ReplicaSet copies in map.Shards.Select(shard => shard.ReplicaSet).Distinct())
+        foreach (ReplicaSet replicas in map.Shards.Select(shard => shard.ReplicaSet).Distinct())
         {
-            Assert.That(copies.IsValid, Is.True);
-            Assert.That(copies.Count, Is.InRange(1, MapHistory.CopyCount));
-            Assert.That(Enumerable.Range(0, copies.Count).Select(i => map.Find(copies[i])), Has.None.Null);
+            Assert.That(replicas.IsValid, Is.True);
+            Assert.That(replicas.Count, Is.InRange(1, MapHistory.ReplicationFactor));
+            Assert.That(Enumerable.Range(0, replicas.Count).Select(i => map.Find(replicas[i])), Has.None.Null);
         }
     }
 

@@ -8,21 +8,21 @@ namespace Tsdb.Cluster.Tests.Security;
 public sealed class IssuedTokensTests
 {
     private readonly FakeTimeProvider _time = new(new DateTimeOffset(2026, 12, 20, 12, 0, 0, TimeSpan.Zero));
-    private readonly ClusterDirectory _folder = new(new InMemoryFileSystem(), "data");
+    private readonly ClusterDirectory _directory = new(new InMemoryFileSystem(), "data");
 
     [Test]
     public void Redeem_TwiceAndAcrossRestarts_WorksOnce()
     {
-        byte[] secret = new IssuedTokens(_folder, _time).Issue();
+        byte[] secret = new IssuedTokens(_directory, _time).Issue();
 
-        Assert.That(new IssuedTokens(_folder, _time).Redeem(secret), Is.Null);
-        Assert.That(new IssuedTokens(_folder, _time).Redeem(secret), Does.Contain("was already used"));
+        Assert.That(new IssuedTokens(_directory, _time).Redeem(secret), Is.Null);
+        Assert.That(new IssuedTokens(_directory, _time).Redeem(secret), Does.Contain("was already used"));
     }
 
     [Test]
     public void Redeem_AfterOneHour_ReportsExpiry()
     {
-        var tokens = new IssuedTokens(_folder, _time);
+        var tokens = new IssuedTokens(_directory, _time);
         byte[] secret = tokens.Issue();
         _time.Advance(TimeSpan.FromHours(1));
 
@@ -32,7 +32,7 @@ public sealed class IssuedTokensTests
     [Test]
     public void Redeem_SeveralTokens_AreIndependent()
     {
-        var tokens = new IssuedTokens(_folder, _time);
+        var tokens = new IssuedTokens(_directory, _time);
         byte[][] secrets = [tokens.Issue(), tokens.Issue()];
 
         Assert.That(secrets.Select(tokens.Redeem), Is.All.Null);
@@ -41,8 +41,8 @@ public sealed class IssuedTokensTests
     [Test]
     public void Issue_TokenFile_ContainsNoSecret()
     {
-        byte[] secret = new IssuedTokens(_folder, _time).Issue();
+        byte[] secret = new IssuedTokens(_directory, _time).Issue();
 
-        Assert.That(_folder.TryRead("tokens"), Does.Not.Contain(Convert.ToHexStringLower(secret)));
+        Assert.That(_directory.TryRead("tokens"), Does.Not.Contain(Convert.ToHexStringLower(secret)));
     }
 }

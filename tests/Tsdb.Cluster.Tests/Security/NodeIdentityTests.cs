@@ -13,7 +13,7 @@ namespace Tsdb.Cluster.Tests.Security;
 public sealed class NodeIdentityTests
 {
     private readonly FakeTimeProvider _time = new(new DateTimeOffset(2026, 12, 20, 12, 0, 0, TimeSpan.Zero));
-    private readonly ClusterDirectory _folder = new(new InMemoryFileSystem(), "data");
+    private readonly ClusterDirectory _directory = new(new InMemoryFileSystem(), "data");
 
     [Test]
     public void Certificate_NearExpiry_IsRenewedAndSaved()
@@ -61,11 +61,11 @@ public sealed class NodeIdentityTests
     public void TryOpen_TruncatedFile_NamesIt([Values("authority.pem", "node.pem")] string name)
     {
         Found().Dispose();
-        string whole = _folder.TryRead(name)!;
+        string whole = _directory.TryRead(name)!;
         for (int length = 0; length < whole.TrimEnd().Length; length += TestSize.Of(quick: 61, full: 7))
         {
-            _folder.Write(name, whole[..length]);
-            Assert.That(Open, Throws.TypeOf<DataFolderException>().With.Message.Contain($"{_folder.PathOf(name)} is corrupt"), $"cut to {length} bytes");
+            _directory.Write(name, whole[..length]);
+            Assert.That(Open, Throws.TypeOf<DataFolderException>().With.Message.Contain($"{_directory.PathOf(name)} is corrupt"), $"cut to {length} bytes");
         }
     }
 
@@ -73,9 +73,9 @@ public sealed class NodeIdentityTests
     public void TryOpen_FilesOfTwoClusters_Throws()
     {
         Found().Dispose();
-        string other = _folder.TryRead("node.pem")!;
+        string other = _directory.TryRead("node.pem")!;
         Found().Dispose();
-        _folder.Write("node.pem", other);
+        _directory.Write("node.pem", other);
 
         Assert.That(Open, Throws.TypeOf<DataFolderException>().With.Message.Contain("is not signed by authority.pem"));
     }
@@ -93,15 +93,15 @@ public sealed class NodeIdentityTests
 
         using var directory = new TemporaryDirectory();
         Directory.CreateDirectory(directory["data"]); // an existing data directory that others can read
-        var folder = new ClusterDirectory(PhysicalFileSystem.Instance, directory["data"]);
-        NodeIdentity.Found(folder, _time, NullLogger.Instance).Dispose();
+        var clusterDirectory = new ClusterDirectory(PhysicalFileSystem.Instance, directory["data"]);
+        NodeIdentity.Found(clusterDirectory, _time, NullLogger.Instance).Dispose();
 
         const UnixFileMode owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        Assert.That(File.GetUnixFileMode(folder.Path), Is.EqualTo(owner | UnixFileMode.UserExecute));
-        Assert.That(Directory.GetFiles(folder.Path).Select(File.GetUnixFileMode), Is.All.EqualTo(owner));
+        Assert.That(File.GetUnixFileMode(clusterDirectory.Path), Is.EqualTo(owner | UnixFileMode.UserExecute));
+        Assert.That(Directory.GetFiles(clusterDirectory.Path).Select(File.GetUnixFileMode), Is.All.EqualTo(owner));
     }
 
-    private NodeIdentity Found() => NodeIdentity.Found(_folder, _time, NullLogger.Instance);
+    private NodeIdentity Found() => NodeIdentity.Found(_directory, _time, NullLogger.Instance);
 
-    private NodeIdentity? Open() => NodeIdentity.TryOpen(_folder, _time, NullLogger.Instance);
+    private NodeIdentity? Open() => NodeIdentity.TryOpen(_directory, _time, NullLogger.Instance);
 }

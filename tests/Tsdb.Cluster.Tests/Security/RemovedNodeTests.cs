@@ -14,25 +14,25 @@ public sealed class RemovedNodeTests
     [Test]
     public async Task Call_FromRemovedNodeOnOpenConnection_IsRejectedWithReason()
     {
-        await using var bed = new ClusterFixture();
-        ClusterNode first = await bed.StartAsync("first");
-        ClusterNode removed = await bed.StartAsync("second", first.Listener.Address, first.CreateToken());
+        await using var fixture = new ClusterFixture();
+        ClusterNode first = await fixture.StartAsync("first");
+        ClusterNode removed = await fixture.StartAsync("second", first.Listener.Address, first.CreateToken());
         var calls = new Protocol.Nodes.NodesClient(removed.Channels.To(first.Listener.Address));
         await calls.GreetAsync(new Node { Id = removed.Identity.Id.ToString() });
 
         first.Identity.IsRemoved = id => id == removed.Identity.Id;
 
-        RpcException refusal = (await Assert.ThrowsAsync<RpcException>(async () => await calls.GreetAsync(new Node())))!;
-        Assert.That(refusal.StatusCode, Is.EqualTo(StatusCode.FailedPrecondition));
-        Assert.That(refusal.Status.Detail, Is.EqualTo(MemberChanges.RemovedMessage));
+        RpcException rejection = (await Assert.ThrowsAsync<RpcException>(async () => await calls.GreetAsync(new Node())))!;
+        Assert.That(rejection.StatusCode, Is.EqualTo(StatusCode.FailedPrecondition));
+        Assert.That(rejection.Status.Detail, Is.EqualTo(MemberChanges.RemovedMessage));
     }
 
     [Test]
     public async Task Authenticate_RemovedNodeWithNewCertificate_ReturnsNull()
     {
-        await using var bed = new ClusterFixture();
-        ClusterNode first = await bed.StartAsync("first");
-        ClusterNode removed = await bed.StartAsync("second", first.Listener.Address, first.CreateToken());
+        await using var fixture = new ClusterFixture();
+        ClusterNode first = await fixture.StartAsync("first");
+        ClusterNode removed = await fixture.StartAsync("second", first.Listener.Address, first.CreateToken());
         Assert.That(first.Identity.Authenticate(removed.Identity.Certificate), Is.EqualTo(removed.Identity.Id));
 
         first.Identity.IsRemoved = id => id == removed.Identity.Id;
@@ -46,9 +46,9 @@ public sealed class RemovedNodeTests
     [Test]
     public async Task Open_DirectoryInUse_Throws()
     {
-        await using var bed = new ClusterFixture();
-        await bed.StartAsync("first");
+        await using var fixture = new ClusterFixture();
+        await fixture.StartAsync("first");
 
-        Assert.That(() => bed.StartAsync("first"), Throws.TypeOf<ClusterException>().With.Message.Contains("Another server is using the data directory"));
+        Assert.That(() => fixture.StartAsync("first"), Throws.TypeOf<ClusterException>().With.Message.Contains("Another server is using the data directory"));
     }
 }

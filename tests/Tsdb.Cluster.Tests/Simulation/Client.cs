@@ -18,7 +18,7 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, EpochLedge
 
     private readonly Random _random = new(cluster.Seed + (1000 * number));
     private readonly LabelSet[] _series = [.. Enumerable.Range(0, SeriesCount).Select(i => LabelSet.OfMetric("m", ("client", $"{number}"), ("i", $"{i}")))];
-    private int _written;
+    private int _writeCount;
 
     /// <summary>Runs until canceled.</summary>
     public async Task RunAsync(CancellationToken stopping)
@@ -48,7 +48,7 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, EpochLedge
         for (int i = _random.Next(1, 6); i > 0; i--)
         {
             (int series, int second) = (_random.Next(SeriesCount), _random.Next(TimeCount));
-            changes[(series, second)] = new(_series[series], second * 1_000_000_000L, (number * 1_000_000) + ++_written);
+            changes[(series, second)] = new(_series[series], second * 1_000_000_000L, (number * 1_000_000) + ++_writeCount);
         }
 
         var batch = new SampleBatch();
@@ -74,8 +74,8 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, EpochLedge
     private async Task ChangeAsync(IReadOnlyCollection<Ledger.Change> changes, Func<TimeSeriesDatabase, Task> change)
     {
         ledger.Begin(changes);
-        string? by;
-        while ((by = await TryChangeAsync(change)) is null)
+        string? acknowledgedBy;
+        while ((acknowledgedBy = await TryChangeAsync(change)) is null)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(_random.Next(50, 300)), cluster.Time, CancellationToken.None);
             if (_random.Next(5) == 0)
@@ -84,28 +84,28 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, EpochLedge
             }
         }
 
-        ledger.Acknowledge(changes, $"by {by} after {cluster.Elapsed.TotalSeconds:f2} s");
+        ledger.Acknowledge(changes, $"by {acknowledgedBy} after {cluster.Elapsed.TotalSeconds:f2} s");
     }
 
     // Sends the request to a random server, which forwards it to the primary. Returns the address that acknowledged it, or null.
     private async Task<string?> TryChangeAsync(Func<TimeSeriesDatabase, Task> change)
     {
-        SimulatedServer asked = cluster.Servers[_random.Next(cluster.Servers.Count)];
+        SimulatedServer entry = cluster.Servers[_random.Next(cluster.Servers.Count)];
         try
         {
-            if (asked.Running is not { } running)
+            if (entry.Running is not { } running)
             {
                 return null;
             }
 
-            SimulatedServer writer = running.Member.Primary is { } other ? cluster.Servers.Single(server => server.Address == other.Authority) : asked;
-            if (!cluster.Network.IsConnected(asked.Address, writer.Address) || writer.Running is not { } writing
+            SimulatedServer writer = running.Member.Primary is { } other ? cluster.Servers.Single(server => server.Address == other.Authority) : entry;
+            if (!cluster.Network.IsConnected(entry.Address, writer.Address) || writer.Running is not { } writing
                 || await writing.TryChangeAsync(change) is not { } epoch)
             {
                 return null;
             }
 
-            epochs.Note(epoch, writer.Address);
+            epochs.Record(epoch, writer.Address);
             return writer.Address;
         }
         catch (UnavailableException)

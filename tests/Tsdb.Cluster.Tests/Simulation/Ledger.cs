@@ -33,8 +33,8 @@ internal sealed class Ledger
 
     /// <summary>Records the acknowledgement. From then on, only the new values are valid.</summary>
     /// <param name="changes">The acknowledged changes.</param>
-    /// <param name="how">The server and time, for failure messages.</param>
-    public void Acknowledge(IReadOnlyCollection<Change> changes, string how)
+    /// <param name="source">The server and time, for failure messages.</param>
+    public void Acknowledge(IReadOnlyCollection<Change> changes, string source)
     {
         lock (_gate)
         {
@@ -43,7 +43,7 @@ internal sealed class Ledger
             {
                 (LabelSet, long) key = (change.Series, change.TimestampNs);
                 _possible[key] = [change.Value];
-                _history[key] = $"{_history.GetValueOrDefault(key)}; {Show(change.Value)} {how}";
+                _history[key] = $"{_history.GetValueOrDefault(key)}; {Format(change.Value)} {source}";
             }
         }
     }
@@ -58,16 +58,16 @@ internal sealed class Ledger
             return
             [
                 .. _possible.Where(entry => series?.Contains(entry.Key.Series) != false && !entry.Value.Contains(ValueOf(entry.Key)))
-                    .Select(entry => $"{entry.Key.Series} at {entry.Key.TimestampNs / 1_000_000_000} s: has {Show(ValueOf(entry.Key))}, "
-                        + $"should have {string.Join(" or ", entry.Value.Select(Show))}{_history.GetValueOrDefault(entry.Key)}"),
-                .. found.Keys.Except(_possible.Keys).Select(invented => $"{invented.Item1}: the sample at {invented.Item2} was never written"),
+                    .Select(entry => $"{entry.Key.Series} at {entry.Key.TimestampNs / 1_000_000_000} s: has {Format(ValueOf(entry.Key))}, "
+                        + $"should have {string.Join(" or ", entry.Value.Select(Format))}{_history.GetValueOrDefault(entry.Key)}"),
+                .. found.Keys.Except(_possible.Keys).Select(unexpected => $"{unexpected.Item1}: the sample at {unexpected.Item2} was never written"),
             ];
         }
 
         double? ValueOf((LabelSet, long) key) => found.TryGetValue(key, out double value) ? value : null;
     }
 
-    private static string Show(double? value) => value is null ? "no sample" : $"{value}";
+    private static string Format(double? value) => value is null ? "no sample" : $"{value}";
 
     /// <summary>The write or deletion of one sample.</summary>
     /// <param name="Series">The series.</param>

@@ -17,9 +17,9 @@ namespace Tsdb.Cluster.Tests.Simulation;
 /// <param name="database">Its database; null if it stores no data.</param>
 internal sealed class RunningServer(Port port, ClusterMember member, TimeSeriesDatabase? database) : IAsyncDisposable
 {
-    private const int MostRequests = 100;
+    private const int MaxRequests = 100;
 
-    private readonly SemaphoreSlim _requests = new(MostRequests); // its wait handle is never used, so it needs no disposal
+    private readonly SemaphoreSlim _requests = new(MaxRequests); // its wait handle is never used, so it needs no disposal
     private volatile bool _isClosed;
 
     public Port Port => port;
@@ -35,13 +35,13 @@ internal sealed class RunningServer(Port port, ClusterMember member, TimeSeriesD
         await _requests.WaitAsync();
         try
         {
-            if (_isClosed || database is null || member.Primary is not null || Show() is not { } before)
+            if (_isClosed || database is null || member.Primary is not null || GetRole() is not { } before)
             {
                 return null;
             }
 
             await change(database);
-            return port.IsDead || Show() is not { } after ? null : after.Term == before.Term && after.TakesWrites ? (uint)before.Term : 0;
+            return port.IsDead || GetRole() is not { } after ? null : after.Term == before.Term && after.TakesWrites ? (uint)before.Term : 0;
         }
         catch (UnavailableException)
         {
@@ -86,7 +86,7 @@ internal sealed class RunningServer(Port port, ClusterMember member, TimeSeriesD
     /// <summary>Waits for requests in flight, then closes the database.</summary>
     public async ValueTask DisposeAsync()
     {
-        for (int i = 0; i < MostRequests; i++)
+        for (int i = 0; i < MaxRequests; i++)
         {
             await _requests.WaitAsync();
         }
@@ -97,9 +97,9 @@ internal sealed class RunningServer(Port port, ClusterMember member, TimeSeriesD
         }
 
         _isClosed = true;
-        _requests.Release(MostRequests);
+        _requests.Release(MaxRequests);
     }
 
     // Returns the role that the server reports to its peers; null once it is stopping.
-    private RoleReply? Show() => port.Services?.Services.OfType<FollowingService>().Single().ShowRole(new ShowRoleRequest(), null!).Result;
+    private RoleReply? GetRole() => port.Services?.Services.OfType<FollowingService>().Single().ShowRole(new ShowRoleRequest(), null!).Result;
 }

@@ -6,7 +6,7 @@ namespace Tsdb.Cluster.Tests.Simulation;
 /// <remarks>On Linux this reads each thread's state from /proc. Elsewhere it checks only the thread pool.</remarks>
 internal sealed class RunningThreads : IDisposable
 {
-    private const string Folder = "/proc/self/task";
+    private const string TaskDirectory = "/proc/self/task";
 
     private readonly Dictionary<string, SafeFileHandle?> _threads = []; // null for ignored threads
     private readonly byte[] _status = new byte[128];
@@ -31,7 +31,7 @@ internal sealed class RunningThreads : IDisposable
         if (_lastRunning is null || !IsRunning(_lastRunning))
         {
             string caller = Path.GetFileName(new DirectoryInfo("/proc/thread-self").LinkTarget!);
-            _lastRunning = Directory.EnumerateDirectories(Folder).FirstOrDefault(thread => Path.GetFileName(thread) != caller && IsRunning(thread));
+            _lastRunning = Directory.EnumerateDirectories(TaskDirectory).FirstOrDefault(thread => Path.GetFileName(thread) != caller && IsRunning(thread));
         }
 
         return _lastRunning is not null;

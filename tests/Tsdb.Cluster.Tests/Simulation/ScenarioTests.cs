@@ -99,7 +99,7 @@ public sealed class ScenarioTests
         Write(3);
         Crash(First, Second, Third);
         reverted.Disk = snapshot;
-        First.Disk.DeleteFile($"{SimulatedServer.DataFolder}/DIRECTORY_ID");
+        First.Disk.DeleteFile($"{SimulatedServer.DataPath}/DIRECTORY_ID");
 
         AssertAllHave(1, 2, 3);
     }
@@ -117,7 +117,7 @@ public sealed class ScenarioTests
         Write(3);
 
         AssertAllHave(1, 2, 3);
-        Assert.That(Third.Disk.DirectoryExists($"{SimulatedServer.DataFolder}/cluster/former/wal"));
+        Assert.That(Third.Disk.DirectoryExists($"{SimulatedServer.DataPath}/cluster/former/wal"));
     }
 
     [Test]
@@ -172,7 +172,7 @@ public sealed class ScenarioTests
     }
 
     [Test]
-    public void LaterTermIsOfRelease020_AfterItsUpgrade_WinsOverAnEarlierTermOfThisRelease()
+    public void LaterTermFromRelease020_AfterUpgrade_WinsOverEarlierTermFromCurrentRelease()
     {
         _cluster.Run(TimeSpan.FromSeconds(2));
         Crash(First);
@@ -181,7 +181,7 @@ public sealed class ScenarioTests
         Crash(Second, Third);
         foreach (SimulatedServer server in (SimulatedServer[])[Second, Third])
         {
-            var directory = new ClusterDirectory(server.Disk, SimulatedServer.DataFolder);
+            var directory = new ClusterDirectory(server.Disk, SimulatedServer.DataPath);
             NodeRole role = NodeRole.TryRead(directory)!;
             (role with { Term = role.Term >> 16, Trail = [.. role.Trail.Select(mapping => mapping with { Term = 0 }).TakeLast(1)] }).Write(directory);
         }
@@ -191,7 +191,7 @@ public sealed class ScenarioTests
     }
 
     [Test]
-    public void ReplicaIsAwayForMinutes_ThenThePrimaryIsLost_ItCatchesUpWithoutAResync()
+    public void ReplicaIsDownForMinutes_ThenThePrimaryIsLost_ItCatchesUpWithoutAResync()
     {
         _cluster.Run(TimeSpan.FromSeconds(2));
         int resyncs = CountLines("Full resync");
@@ -289,7 +289,7 @@ public sealed class ScenarioTests
         Crash(Third);
         Write(2);
         Crash(First, Second);
-        Array.ForEach([First, Second], server => server.Disk.DeleteFile($"{SimulatedServer.DataFolder}/DIRECTORY_ID"));
+        Array.ForEach([First, Second], server => server.Disk.DeleteFile($"{SimulatedServer.DataPath}/DIRECTORY_ID"));
         Start(First, Second, Third);
         _cluster.Run(TimeSpan.FromSeconds(20));
         Assert.That(_cluster.Servers.Select(server => server.Running!.Member.StaleReason), Has.None.Null);
@@ -299,7 +299,7 @@ public sealed class ScenarioTests
         Write(3);
 
         AssertAllHave(1, 3);
-        Assert.That(First.Disk.DirectoryExists($"{SimulatedServer.DataFolder}/cluster/former/wal"), "It may hold writes that the new primary lacks.");
+        Assert.That(First.Disk.DirectoryExists($"{SimulatedServer.DataPath}/cluster/former/wal"), "It may hold writes that the new primary lacks.");
     }
 
     private static LabelMatcher[] Metric => [new LabelMatcher(MatchType.Equal, "__name__", "m")];

@@ -7,7 +7,7 @@ namespace Tsdb.Cluster.Tests.Simulation;
 internal sealed class SimulatedClock : IDisposable
 {
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(25);
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(100); // in case a thread never becomes idle
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromMilliseconds(100); // in case a thread never becomes idle
 
     private readonly RunningThreads _threads = new();
 
@@ -21,7 +21,7 @@ internal sealed class SimulatedClock : IDisposable
     {
         for (TimeSpan end = Elapsed + limit; Elapsed < end; Time.Advance(Step))
         {
-            Settle();
+            WaitForIdle();
             if (condition())
             {
                 return true;
@@ -34,13 +34,13 @@ internal sealed class SimulatedClock : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _threads.Dispose();
 
-    private void Settle()
+    private void WaitForIdle()
     {
-        long begun = Stopwatch.GetTimestamp();
-        var pause = new SpinWait(); // yields the CPU to other threads
-        while (_threads.Any() && Stopwatch.GetElapsedTime(begun) < Patience)
+        long start = Stopwatch.GetTimestamp();
+        var spinner = new SpinWait(); // yields the CPU to other threads
+        while (_threads.Any() && Stopwatch.GetElapsedTime(start) < IdleTimeout)
         {
-            pause.SpinOnce();
+            spinner.SpinOnce();
         }
     }
 }

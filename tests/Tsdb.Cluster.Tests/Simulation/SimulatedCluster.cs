@@ -8,7 +8,7 @@ namespace Tsdb.Cluster.Tests.Simulation;
 /// <summary>Simulated servers with in-memory disks, an in-memory network and a shared clock. Random choices are seeded.</summary>
 internal sealed class SimulatedCluster : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3); // in simulated time
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3); // in simulated time
 
     private readonly SimulatedClock _clock = new();
     private volatile Exception? _failure;
@@ -19,7 +19,7 @@ internal sealed class SimulatedCluster : IDisposable
         Seed = seed;
         Log = new SimulationLog(_clock);
         Network = new SimulatedNetwork(Time, seed);
-        Votes = new SimulatedVotes(Network, seed);
+        Raft = new SimulatedRaft(Network, seed);
         using var authority = ClusterAuthority.Create(Time.GetUtcNow());
         Servers = [.. Enumerable.Range(1, count).Select(number => new SimulatedServer(this, number, authority))];
         foreach (SimulatedServer server in Servers)
@@ -28,7 +28,7 @@ internal sealed class SimulatedCluster : IDisposable
             RunUntil(() => server.Running is not null, $"{server.Address} does not start");
         }
 
-        RunUntil(IsWhole, "not every replica is in sync");
+        RunUntil(IsHealthy, "not every replica is in sync");
     }
 
     public int Seed { get; }
@@ -41,12 +41,12 @@ internal sealed class SimulatedCluster : IDisposable
     public SimulatedNetwork Network { get; }
 
     /// <summary>The simulated Raft group that commits shard maps.</summary>
-    public SimulatedVotes Votes { get; }
+    public SimulatedRaft Raft { get; }
 
     public IReadOnlyList<SimulatedServer> Servers { get; }
 
     /// <summary>The server that the newest map names as the primary.</summary>
-    public SimulatedServer Primary => Servers.Single(server => server.Address == Votes.History[^1].Primary!.Address);
+    public SimulatedServer Primary => Servers.Single(server => server.Address == Raft.History[^1].Primary!.Address);
 
     public SimulationLog Log { get; }
 
@@ -65,17 +65,17 @@ internal sealed class SimulatedCluster : IDisposable
     }
 
     /// <summary>Advances time until a condition holds, and fails the test on timeout.</summary>
-    public void RunUntil(Func<bool> condition, string complaint)
+    public void RunUntil(Func<bool> condition, string failureMessage)
     {
-        bool holds = _clock.RunUntil(() => _failure is not null || condition(), Patience);
+        bool holds = _clock.RunUntil(() => _failure is not null || condition(), WaitTimeout);
         ThrowFailure();
-        Assert.That(holds, $"After {Patience.TotalMinutes} minutes {complaint}.\n{Describe()}");
+        Assert.That(holds, $"After {WaitTimeout.TotalMinutes} minutes {failureMessage}.\n{Describe()}");
     }
 
     /// <summary>Advances time until a task completes.</summary>
-    public T RunUntil<T>(Task<T> task, string complaint)
+    public T RunUntil<T>(Task<T> task, string failureMessage)
     {
-        RunUntil(() => task.IsCompleted, complaint);
+        RunUntil(() => task.IsCompleted, failureMessage);
         return task.GetAwaiter().GetResult();
     }
 
@@ -91,9 +91,9 @@ internal sealed class SimulatedCluster : IDisposable
 
         do
         {
-            RunUntil(IsWhole, "the cluster has not recovered");
+            RunUntil(IsHealthy, "the cluster has not recovered");
         }
-        while (!RunUntil(AreReadableAsync(), "a server cannot be read") || !IsWhole());
+        while (!RunUntil(AreReadableAsync(), "a server cannot be read") || !IsHealthy());
     }
 
     /// <summary>Stops all servers.</summary>
@@ -104,8 +104,8 @@ internal sealed class SimulatedCluster : IDisposable
             server.Crash(default, seed: 0);
         }
 
-        _clock.RunUntil(() => Servers.All(server => server.Ended.IsCompleted), Patience);
-        Votes.Dispose();
+        _clock.RunUntil(() => Servers.All(server => server.Ended.IsCompleted), WaitTimeout);
+        Raft.Dispose();
         _clock.Dispose();
     }
 
@@ -118,20 +118,20 @@ internal sealed class SimulatedCluster : IDisposable
         return readable.All(isReadable => isReadable);
     }
 
-    private bool IsWhole()
+    private bool IsHealthy()
     {
-        ShardMap map = Votes.History[^1];
-        ReplicaSet copies = map.Shards[0].ReplicaSet;
-        return copies.Count == Math.Min(Servers.Count, 3)
-            && Enumerable.Range(0, copies.Count).All(i => copies.IsInSync(copies[i]))
+        ShardMap map = Raft.History[^1];
+        ReplicaSet replicas = map.Shards[0].ReplicaSet;
+        return replicas.Count == Math.Min(Servers.Count, 3)
+            && Enumerable.Range(0, replicas.Count).All(i => replicas.IsInSync(replicas[i]))
             && Servers.All(server => server.Running?.Member is { NotReadyReason: null } member && member.Map.Version == map.Version);
     }
 
     private string Describe()
     {
-        ShardMap map = Votes.History[^1];
-        ReplicaSet copies = map.Shards[0].ReplicaSet;
-        IEnumerable<string> inSync = Enumerable.Range(0, copies.Count).Select(i => $"{copies[i].Value} in sync: {copies.IsInSync(copies[i])}");
+        ShardMap map = Raft.History[^1];
+        ReplicaSet replicas = map.Shards[0].ReplicaSet;
+        IEnumerable<string> inSync = Enumerable.Range(0, replicas.Count).Select(i => $"{replicas[i].Value} in sync: {replicas.IsInSync(replicas[i])}");
         string[] states =
         [
             $"Map {map.Version} has {string.Join(", ", inSync)}",

@@ -19,7 +19,7 @@ internal sealed class SimulatedServer
 #pragma warning restore CA1001
 {
     /// <summary>The data directory of every server.</summary>
-    public const string DataFolder = "/data";
+    public const string DataPath = "/data";
 
     private readonly SimulatedCluster _cluster;
     private readonly int _number;
@@ -39,13 +39,13 @@ internal sealed class SimulatedServer
         using ECDsa key = Certificates.CreateKey();
         using X509Certificate2 certificate = authority.Sign(Certificates.Request(NodeId.Create().ToString(), key), now);
         NodeIdentity.Store(
-            new ClusterDirectory(Disk, DataFolder),
+            new ClusterDirectory(Disk, DataPath),
             ClusterAuthority.FromPem(authority.ToPem()),
             Certificates.WithKey(certificate, key),
             cluster.Time,
             NullLogger.Instance).Dispose();
         _port = cluster.Network.Open(Address);
-        _port.Kill(isSilent: false);
+        _port.Kill(isPowerLoss: false);
         Log = cluster.Log.CreateFactory(Address);
     }
 
@@ -55,7 +55,7 @@ internal sealed class SimulatedServer
         (_cluster, _number, Address, _isClone) = (original._cluster, original._number, address, true);
         Disk = original.Disk.Crash(CrashSurvivors.Everything);
         _port = _cluster.Network.Open(Address);
-        _port.Kill(isSilent: false);
+        _port.Kill(isPowerLoss: false);
         Log = _cluster.Log.CreateFactory(Address);
     }
 
@@ -102,7 +102,7 @@ internal sealed class SimulatedServer
     {
         if (Interlocked.Exchange(ref _isOn, 0) == 1)
         {
-            _port.Kill(isSilent: survivors != CrashSurvivors.Everything);
+            _port.Kill(isPowerLoss: survivors != CrashSurvivors.Everything);
             Disk.BeforeCall = null;
             Disk = Disk.Crash(survivors, seed);
             _isOff = true;
@@ -115,7 +115,7 @@ internal sealed class SimulatedServer
         {
             await ServeAsync(port, disk);
         }
-        catch (ClusterException refusal) when (_isClone && refusal.Message.Contains("clone", StringComparison.Ordinal))
+        catch (ClusterException rejection) when (_isClone && rejection.Message.Contains("clone", StringComparison.Ordinal))
         {
             _cluster.Log.Add($"{Address} is rejected");
         }
@@ -133,17 +133,17 @@ internal sealed class SimulatedServer
     {
         Uri? join = _number == 1 ? null : new Uri($"https://{_cluster.Servers[0].Address}");
         var endpoint = new IPEndPoint(IPAddress.Loopback, 0);
-        var options = new ClusterOptions { DataDirectory = DataFolder, Listen = endpoint, Follow = join, Version = "1.2.3", Network = port };
+        var options = new ClusterOptions { DataDirectory = DataPath, Listen = endpoint, Follow = join, Version = "1.2.3", Network = port };
         ClusterNode node = await ClusterNode.OpenAsync(options, disk, _cluster.Time, Log);
         var member = new ClusterMember(
             node,
             new MemberOptions
             {
-                DataDirectory = DataFolder,
+                DataDirectory = DataPath,
                 Join = join,
                 Version = "1.2.3",
                 Random = new Random(_cluster.Seed + _number),
-                StartVoter = (options, latest, files, _) => Task.FromResult(_cluster.Votes.Start(options, latest, files)),
+                StartVoter = (options, latest, files, _) => Task.FromResult(_cluster.Raft.Start(options, latest, files)),
             },
             disk,
             _cluster.Time,
@@ -177,7 +177,7 @@ internal sealed class SimulatedServer
         }
     }
 
-    private Task<TimeSeriesDatabase> OpenAsync(InMemoryFileSystem disk) => TimeSeriesDatabase.OpenAsync(DataFolder, new TimeSeriesDatabaseOptions
+    private Task<TimeSeriesDatabase> OpenAsync(InMemoryFileSystem disk) => TimeSeriesDatabase.OpenAsync(DataPath, new TimeSeriesDatabaseOptions
     {
         FileSystem = disk,
         TimeProvider = _cluster.Time,

@@ -22,7 +22,7 @@ public sealed class SimulationTests
     [TestCase(3, 8)]
     [TestCase(5, 3)]
     [TestCase(16, 1)]
-    public void AnyFaults_NothingAcknowledgedIsLost_AndNothingDeletedComesBack(int servers, int quickFaultCount)
+    public void AnyFaults_AcknowledgedWritesAndDeletionsSurvive(int servers, int quickFaultCount)
     {
         int faultCount = Setting("TSDB_SIMULATED_FAULTS", quickFaultCount);
         int seed = FirstSeed;
@@ -32,8 +32,8 @@ public sealed class SimulationTests
         }
     }
 
-    private static int Setting(string name, int usual) =>
-        int.Parse(Environment.GetEnvironmentVariable(name) ?? $"{usual}", CultureInfo.InvariantCulture);
+    private static int Setting(string name, int defaultValue) =>
+        int.Parse(Environment.GetEnvironmentVariable(name) ?? $"{defaultValue}", CultureInfo.InvariantCulture);
 
     private static void Run(int servers, int seed, int faultCount)
     {
@@ -46,7 +46,7 @@ public sealed class SimulationTests
             using var stopping = new CancellationTokenSource();
             Client[] all = [.. Enumerable.Range(1, ClientCount).Select(number => new Client(cluster, ledger, epochs, number))];
             Task[] clients = Array.ConvertAll(all, client => Task.Run(() => client.RunAsync(stopping.Token)));
-            var faults = new Faults(cluster);
+            var faults = new FaultInjector(cluster);
             for (int i = 0; i < faultCount; i++)
             {
                 faults.Next();
@@ -73,11 +73,11 @@ public sealed class SimulationTests
 
     private static void Check(SimulatedCluster cluster, Ledger ledger, EpochLedger epochs)
     {
-        Assert.That(epochs.Shared, Is.Empty, "Two servers accepted writes in the same epoch.");
+        Assert.That(epochs.SplitBrainEpochs, Is.Empty, "Two servers accepted writes in the same epoch.");
         cluster.Run(TimeSpan.FromSeconds(3)); // abandoned writes reach the replicas too
         cluster.Heal();
         Dictionary<(LabelSet Series, long TimestampNs), double>? first = null;
-        string? wanted = null;
+        string? expected = null;
         HashSet<UInt128> digests = [];
         foreach (SimulatedServer server in cluster.Servers.Take(3))
         {
@@ -85,15 +85,15 @@ public sealed class SimulationTests
             Assert.That(ledger.Check(samples), Is.Empty, server.Address);
             first ??= samples;
             Assert.That(samples.Except(first).Concat(first.Except(samples)), Is.Empty, $"{server.Address} differs from the first server");
-            wanted ??= cluster.RunUntil(AnswerAloneAsync(samples), "a single server does not respond");
-            Assert.That(cluster.RunUntil(AnswerAsync(server.Running.Database!), "a server does not respond"), Is.EqualTo(wanted), server.Address);
+            expected ??= cluster.RunUntil(QueryStandaloneAsync(samples), "a single server does not respond");
+            Assert.That(cluster.RunUntil(QueryAsync(server.Running.Database!), "a server does not respond"), Is.EqualTo(expected), server.Address);
             digests.Add(Verification.DigestOf(server.Running.Database!));
         }
 
         Assert.That(digests, Has.Count.EqualTo(1));
     }
 
-    private static async Task<string> AnswerAloneAsync(Dictionary<(LabelSet Series, long TimestampNs), double> found)
+    private static async Task<string> QueryStandaloneAsync(Dictionary<(LabelSet Series, long TimestampNs), double> found)
     {
         var samples = new SampleBatch();
         foreach (((LabelSet series, long timestampNs), double value) in found)
@@ -101,12 +101,12 @@ public sealed class SimulationTests
             samples.Add(series, timestampNs, value);
         }
 
-        await using TimeSeriesDatabase alone = await TimeSeriesDatabase.OpenAsync("/alone", new() { FileSystem = new InMemoryFileSystem() });
-        await alone.WriteAsync(samples);
-        return await AnswerAsync(alone);
+        await using TimeSeriesDatabase standalone = await TimeSeriesDatabase.OpenAsync("/alone", new() { FileSystem = new InMemoryFileSystem() });
+        await standalone.WriteAsync(samples);
+        return await QueryAsync(standalone);
     }
 
-    private static async Task<string> AnswerAsync(TimeSeriesDatabase database)
+    private static async Task<string> QueryAsync(TimeSeriesDatabase database)
     {
         var lines = new List<string>();
         foreach (string query in Queries)

@@ -6,7 +6,7 @@ namespace Tsdb.Cluster.Tests.Simulation;
 /// <summary>Corrupts, reverts, wipes, clones or fills the disks of one or two data nodes, the primary most often. The third keeps an intact copy.</summary>
 internal sealed class StorageFaults(SimulatedCluster cluster, Random random)
 {
-    private const string Data = SimulatedServer.DataFolder;
+    private const string Data = SimulatedServer.DataPath;
 
     /// <summary>Waits until the cluster has recovered from all earlier faults, and injects the next one.</summary>
     public void Next()

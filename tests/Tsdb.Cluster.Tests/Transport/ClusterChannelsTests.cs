@@ -40,9 +40,9 @@ public sealed class ClusterChannelsTests
     {
         string large = new('x', 16 << 20);
 
-        Node answer = await ClientOf(_channels).GreetAsync(new Node { Version = large });
+        Node response = await ClientOf(_channels).GreetAsync(new Node { Version = large });
 
-        Assert.That(answer.Version, Is.EqualTo(large));
+        Assert.That(response.Version, Is.EqualTo(large));
     }
 
     [Test]
@@ -102,8 +102,8 @@ public sealed class ClusterChannelsTests
         Assert.That(async () => await new Protocol.Nodes.NodesClient(trusting).GreetAsync(new Node()), Throws.TypeOf<RpcException>());
 
         using var verifying = new ClusterChannels(other, TimeProvider.System);
-        RpcException? refusal = await Assert.ThrowsAsync<RpcException>(async () => await ClientOf(verifying).GreetAsync(new Node()));
-        Assert.That(CallFailure.Describe(_listener.Address, refusal!), Does.EndWith("belongs to a different cluster."));
+        RpcException? rejection = await Assert.ThrowsAsync<RpcException>(async () => await ClientOf(verifying).GreetAsync(new Node()));
+        Assert.That(CallFailure.Describe(_listener.Address, rejection!), Does.EndWith("belongs to a different cluster."));
     }
 
     private static NodeIdentity NewCluster() =>

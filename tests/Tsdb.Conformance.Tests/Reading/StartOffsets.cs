@@ -11,13 +11,13 @@ internal static partial class StartOffsets
     {
         var offsets = new List<long?>();
         offsetsMs = offsets;
-        Match mark = Mark().Match(line);
-        if (!mark.Success)
+        Match prefix = Prefix().Match(line);
+        if (!prefix.Success)
         {
             return false;
         }
 
-        foreach (string text in line[mark.Length..].Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries))
+        foreach (string text in line[prefix.Length..].Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries))
         {
             Match item = Item().Match(text);
             if (!item.Success)
@@ -45,7 +45,7 @@ internal static partial class StartOffsets
     private static long SignedMs(string text) => (text[0] == '-' ? -1 : 1) * ScriptDuration.ParseMs(text.TrimStart('+', '-'));
 
     [GeneratedRegex(@"^\S*?(?:\{[^}]*\})?@st\s")]
-    private static partial Regex Mark();
+    private static partial Regex Prefix();
 
     [GeneratedRegex(@"^(?:(?<gap>_)|(?<first>[+-]?(?:[0-9]+(?:ms|[smhdwy]))+|[+-]?0)(?<step>[+-](?:[0-9]+(?:ms|[smhdwy]))+)?)(?:x(?<times>[0-9]+))?$")]
     private static partial Regex Item();

@@ -21,7 +21,7 @@ internal sealed class ConvertedHistograms
         foreach (SeriesLine line in load.Series)
         {
             string name = line.Labels.MetricName;
-            string suffix = name.LastIndexOf('_') is >= 0 and int place ? name[place..] : "";
+            string suffix = name.LastIndexOf('_') is >= 0 and int index ? name[index..] : "";
             if (suffix is not ("_bucket" or "_count" or "_sum"))
             {
                 continue;

@@ -22,7 +22,7 @@ internal sealed class ScriptStore : IAsyncDisposable
     /// <summary>True if a sample has a start timestamp.</summary>
     public bool HasStartTimestamps => AsWritten.All.Any(static series => series.Samples.Any(static sample => sample.StartTimestampNs != 0));
 
-    public List<StoreForm> Forms { get; } = [];
+    public List<StorageState> States { get; } = [];
 
     /// <summary>Loads a data set.</summary>
     public static async Task<ScriptStore> LoadAsync(IEnumerable<LoadCommand> loads)
@@ -52,7 +52,7 @@ internal sealed class ScriptStore : IAsyncDisposable
         }
     }
 
-    private void Add(string name, TimeSeriesDatabase database) => Forms.Add(new StoreForm(name, database.SeriesSource));
+    private void Add(string name, TimeSeriesDatabase database) => States.Add(new StorageState(name, database.SeriesSource));
 
     private async Task<TimeSeriesDatabase> OpenAsync(InMemoryFileSystem disk, InMemorySeriesSource? samples)
     {

@@ -26,14 +26,14 @@ internal sealed class HistogramMetrics(Random random)
     public const string GaugeName = "load";
 
     /// <summary>The metrics that contain floats.</summary>
-    public static string[] OthersNames { get; } = ["requests_total", "changing"];
+    public static string[] MixedNames { get; } = ["requests_total", "changing"];
 
     /// <summary>Returns the remote write messages, in time order.</summary>
     public IEnumerable<byte[]> Messages()
     {
         Source[] sources =
         [
-            .. from name in Names.Concat(OthersNames) from job in Jobs from instance in Instances select new Source(name, job, instance, random),
+            .. from name in Names.Concat(MixedNames) from job in Jobs from instance in Instances select new Source(name, job, instance, random),
         ];
         for (int scrape = 0; scrape < Scrapes; scrape++)
         {

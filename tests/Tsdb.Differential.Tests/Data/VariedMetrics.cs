@@ -59,13 +59,13 @@ internal sealed class VariedMetrics(Random random)
     {
         foreach (string code in (string[])["200", "404", "500"])
         {
-            yield return Of("http_requests_total", Grow(code == "200" ? 30 : 2, isWhole: true), [.. labels, ("code", code)]);
+            yield return Of("http_requests_total", Grow(code == "200" ? 30 : 2, isInteger: true), [.. labels, ("code", code)]);
         }
 
-        yield return Thin(Jitter(Of("cpu_seconds_total", Grow(5, isWhole: false), [.. labels, ("mode", "user")])), 0.1);
-        yield return Jitter(Of("cpu_seconds_total", Grow(10, isWhole: false), [.. labels, ("mode", "idle")]));
-        yield return Thin(Of("sent_bytes_total", Grow(1e6, isWhole: true), labels), 0.3);
-        yield return Of("temperature", Spoil(Walk(20, 0.5)), labels);
+        yield return Thin(Jitter(Of("cpu_seconds_total", Grow(5, isInteger: false), [.. labels, ("mode", "user")])), 0.1);
+        yield return Jitter(Of("cpu_seconds_total", Grow(10, isInteger: false), [.. labels, ("mode", "idle")]));
+        yield return Thin(Of("sent_bytes_total", Grow(1e6, isInteger: true), labels), 0.3);
+        yield return Of("temperature", WithNonFiniteValues(Walk(20, 0.5)), labels);
         yield return Of("balance", Walk(-50, 20), labels);
         yield return Jitter(Of("pressure", Walk(1013, 2), [.. labels, ("sensor", "in")]));
         yield return Thin(Jitter(Of("pressure", Walk(990, 3), [.. labels, ("sensor", "out")])), 0.5);
@@ -92,7 +92,7 @@ internal sealed class VariedMetrics(Random random)
     {
         var counts = new double[Bounds.Length];
         var buckets = Bounds.Select(bound => Of($"{name}_bucket", _ => 0, [.. labels, ("le", bound)])).ToList();
-        DataSeries sum = Of($"{name}_sum", Grow(3, isWhole: false), labels);
+        DataSeries sum = Of($"{name}_sum", Grow(3, isInteger: false), labels);
         for (int k = 0; k < sum.Samples.Count; k++)
         {
             double more = 0;
@@ -113,10 +113,10 @@ internal sealed class VariedMetrics(Random random)
     // Invalid histograms: a missing +Inf bucket, non-monotonic counts, and a non-numeric bound.
     private IEnumerable<DataSeries> Broken() =>
     [
-        Of("broken_bucket", Grow(1, isWhole: true), ("job", "api"), ("le", "1")), Of("broken_bucket", Grow(2, isWhole: true), ("job", "api"), ("le", "2")),
-        Of("broken_bucket", Grow(9, isWhole: true), ("job", "web"), ("le", "1")), Of("broken_bucket", Grow(3, isWhole: true), ("job", "web"), ("le", "5")),
-        Of("broken_bucket", Grow(12, isWhole: true), ("job", "web"), ("le", "+Inf")),
-        Of("broken_bucket", Grow(4, isWhole: true), ("job", "web"), ("le", "many")),
+        Of("broken_bucket", Grow(1, isInteger: true), ("job", "api"), ("le", "1")), Of("broken_bucket", Grow(2, isInteger: true), ("job", "api"), ("le", "2")),
+        Of("broken_bucket", Grow(9, isInteger: true), ("job", "web"), ("le", "1")), Of("broken_bucket", Grow(3, isInteger: true), ("job", "web"), ("le", "5")),
+        Of("broken_bucket", Grow(12, isInteger: true), ("job", "web"), ("le", "+Inf")),
+        Of("broken_bucket", Grow(4, isInteger: true), ("job", "web"), ("le", "many")),
     ];
 
     private static IEnumerable<DataSeries> Extremes() =>
@@ -126,15 +126,15 @@ internal sealed class VariedMetrics(Random random)
             ("minus inf", double.NegativeInfinity), ("nan", double.NaN), ("big integer", 9007199254740993.0), ("tenth", 0.1),
         }.Select(pair => Of("extremes", _ => pair.Item2, ("kind", pair.Item1)));
 
-    private Func<int, double> Grow(double rate, bool isWhole)
+    private Func<int, double> Grow(double rate, bool isInteger)
     {
         double value = 0;
-        return _ => value = random.NextDouble() < 0.008 ? 0 : value + (isWhole ? random.Next((int)(2 * rate)) : random.NextDouble() * 2 * rate);
+        return _ => value = random.NextDouble() < 0.008 ? 0 : value + (isInteger ? random.Next((int)(2 * rate)) : random.NextDouble() * 2 * rate);
     }
 
     private Func<int, double> Walk(double from, double step) => _ => from += (random.NextDouble() - 0.5) * 2 * step;
 
-    private Func<int, double> Spoil(Func<int, double> valueAt) => k => random.Next(150) switch
+    private Func<int, double> WithNonFiniteValues(Func<int, double> valueAt) => k => random.Next(150) switch
     {
         0 => double.NaN,
         1 => double.PositiveInfinity,

@@ -10,7 +10,7 @@ internal sealed class BinaryGrammar(Random random, Usage usage, SelectorGrammar 
         1 => $"{vectors.Scalar(depth)} {Operator()} {vectors.OfLabels(labels, depth - 1)}",
         2 or 3 => OneToOne(labels, depth),
         4 when labels.Length > 2 => ManyToOne(labels, depth),
-        4 => $"{usage.Pick(Language.Folds[..8])} by ({string.Join(", ", labels.Select(VectorGrammar.Quoted))}) "
+        4 => $"{usage.Pick(Language.Aggregations[..8])} by ({string.Join(", ", labels.Select(VectorGrammar.Quoted))}) "
             + $"({ManyToOne(vectors.Wider(labels).Labels, depth)})",
         5 => SetOperation(labels, depth),
         6 => $"({vectors.Exact(labels)} {usage.Count("%")} {(random.Next(2) == 0 ? selectors.Number() : vectors.Exact(labels))})",

@@ -19,23 +19,23 @@ internal sealed class HistogramGrammar(Random random)
         "present_over_time", "min_over_time", "max_over_time", "stddev_over_time", "ts_of_last_over_time", "deriv",
     ];
 
-    private static readonly string[] Folds = ["sum", "avg", "count", "group", "min", "max", "stddev"];
+    private static readonly string[] Aggregations = ["sum", "avg", "count", "group", "min", "max", "stddev"];
     private static readonly string[] Statistics = ["histogram_count", "histogram_sum", "histogram_avg", "histogram_stddev", "histogram_stdvar"];
 
     /// <summary>The next query.</summary>
-    public Question Next()
+    public QueryRequest Next()
     {
         string query = Vector(3);
         long start = DataSeries.StartSeconds + random.Next(900, 3600);
         int step = Choose(15, 30, 60);
-        return random.Next(3) == 0 ? new Question(query, start) : new Question(query, start, start + (step * random.Next(1, 20)), step);
+        return random.Next(3) == 0 ? new QueryRequest(query, start) : new QueryRequest(query, start, start + (step * random.Next(1, 20)), step);
     }
 
     private T Choose<T>(params T[] options) => options[random.Next(options.Length)];
 
     private string Series() => Name() + Choose(Selections);
 
-    private string Name() => Choose([.. HistogramMetrics.Names, .. HistogramMetrics.Names, .. HistogramMetrics.OthersNames]);
+    private string Name() => Choose([.. HistogramMetrics.Names, .. HistogramMetrics.Names, .. HistogramMetrics.MixedNames]);
 
     private string Selector() => Series() + Modifier();
 
@@ -52,7 +52,7 @@ internal sealed class HistogramGrammar(Random random)
     {
         0 => Selector(),
         < 7 => Range(depth),
-        < 11 => $"{Choose(Folds)}{Choose("", " by (job)", " without (instance)")} ({Vector(depth - 1)})",
+        < 11 => $"{Choose(Aggregations)}{Choose("", " by (job)", " without (instance)")} ({Vector(depth - 1)})",
         < 15 => OfHistograms(depth),
         < 19 => Binary(depth),
         _ => Choose($"-({Vector(depth - 1)})", $"abs({Vector(depth - 1)})", $"timestamp({Selector()})", $"count_values(\"v\", {Selector()})"),

@@ -28,7 +28,7 @@ internal static class Language
     public static string[] StepFunctions { get; } = ["changes", "delta", "deriv", "idelta", "increase", "irate", "rate", "resets"];
 
     /// <summary>Range functions that are safe for input with NaN. Prometheus 3.5 and later versions disagree on mad_over_time.</summary>
-    public static string[] RangeFunctionsOfAnything { get; } = [.. RangeFunctions.Where(name => name != "mad_over_time")];
+    public static string[] NanSafeRangeFunctions { get; } = [.. RangeFunctions.Where(name => name != "mad_over_time")];
 
     /// <summary>Functions that change labels, or are generated only at the top level of a query.</summary>
     public static string[] OtherFunctions { get; } =
@@ -41,10 +41,10 @@ internal static class Language
     public static string[] ScalarFunctions { get; } = ["time", "pi", "scalar"];
 
     /// <summary>Aggregations that return one series per group.</summary>
-    public static string[] Folds { get; } = ["sum", "avg", "count", "min", "max", "group", "stddev", "stdvar", "quantile"];
+    public static string[] Aggregations { get; } = ["sum", "avg", "count", "min", "max", "group", "stddev", "stdvar", "quantile"];
 
     /// <summary>Aggregations that select a subset of their input series.</summary>
-    public static string[] Choices { get; } = ["topk", "bottomk", "limitk", "limit_ratio"];
+    public static string[] SelectingAggregations { get; } = ["topk", "bottomk", "limitk", "limit_ratio"];
 
     /// <summary>Arithmetic operators.</summary>
     public static string[] Arithmetic { get; } = ["+", "-", "*", "/", "%", "^", "atan2"];
@@ -71,7 +71,7 @@ internal static class Language
     /// <summary>All language features.</summary>
     public static IEnumerable<string> All =>
     [
-        .. VectorFunctions, .. RangeFunctions, .. OtherFunctions, .. ScalarFunctions, .. Folds, .. Choices, .. Arithmetic, .. Comparisons, .. SetOperators,
+        .. VectorFunctions, .. RangeFunctions, .. OtherFunctions, .. ScalarFunctions, .. Aggregations, .. SelectingAggregations, .. Arithmetic, .. Comparisons, .. SetOperators,
         .. Matchers, .. Modifiers,
     ];
 }

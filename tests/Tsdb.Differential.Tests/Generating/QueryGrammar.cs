@@ -27,17 +27,17 @@ internal sealed class QueryGrammar
     public Usage Usage { get; }
 
     /// <summary>The next query.</summary>
-    public Question Next()
+    public QueryRequest Next()
     {
         string query = Query();
         long start = DataSeries.StartSeconds + _random.Next(600, 5000);
         if (query.StartsWith("sort", StringComparison.Ordinal) || _random.Next(3) == 0)
         {
-            return new Question(query, start + (_random.Next(2) * 0.25));
+            return new QueryRequest(query, start + (_random.Next(2) * 0.25));
         }
 
         int step = _selectors.Choose([7, 15, 30, 60, 120]);
-        return new Question(query, start, start + (step * _random.Next(0, 30)) + 3, step);
+        return new QueryRequest(query, start, start + (step * _random.Next(0, 30)) + 3, step);
     }
 
     private string Query() => _random.Next(25) switch

@@ -29,8 +29,8 @@ internal sealed class VectorGrammar(Random random, Usage usage, SelectorGrammar 
         {
             0 or 1 or 2 or 3 => Function(labels, depth),
             4 or 5 => OverTime(labels, depth),
-            6 or 7 => Fold(labels, depth),
-            8 => Choice(labels, depth),
+            6 or 7 => Aggregation(labels, depth),
+            8 => SelectingAggregation(labels, depth),
             9 => $"({OfLabels(labels, depth - 1)})",
             10 => Negation(labels, depth),
             _ => new BinaryGrammar(random, usage, selectors, this).OfLabels(labels, depth),
@@ -48,8 +48,8 @@ internal sealed class VectorGrammar(Random random, Usage usage, SelectorGrammar 
 
     private string Leaf(string[] labels, int depth)
     {
-        Metric[] fitting = [.. VariedMetrics.All.Where(metric => metric.Kind is not MetricKind.Buckets && metric.Labels.SequenceEqual(labels))];
-        return fitting.Length > 0 ? selectors.Instant(selectors.Choose(fitting)) : Fold(labels, depth);
+        Metric[] candidates = [.. VariedMetrics.All.Where(metric => metric.Kind is not MetricKind.Buckets && metric.Labels.SequenceEqual(labels))];
+        return candidates.Length > 0 ? selectors.Instant(selectors.Choose(candidates)) : Aggregation(labels, depth);
     }
 
     private string Function(string[] labels, int depth)
@@ -72,21 +72,21 @@ internal sealed class VectorGrammar(Random random, Usage usage, SelectorGrammar 
     /// <summary>An expression whose values are bit-identical in any implementation.</summary>
     public string Exact(string[] labels)
     {
-        Metric[] fitting = [.. VariedMetrics.All.Where(metric =>
+        Metric[] candidates = [.. VariedMetrics.All.Where(metric =>
             metric.Kind is MetricKind.Counter or MetricKind.Gauge or MetricKind.Integer && metric.Labels.SequenceEqual(labels))];
-        return fitting.Length > 0
-            ? selectors.Plain(selectors.Choose(fitting))
+        return candidates.Length > 0
+            ? selectors.Plain(selectors.Choose(candidates))
             : $"max by ({string.Join(", ", labels.Select(Quoted))}) ({selectors.Plain(Wider(labels))})";
     }
 
     private string OverTime(string[] labels, int depth)
     {
-        Metric[] fitting = [.. VariedMetrics.All.Where(metric =>
+        Metric[] candidates = [.. VariedMetrics.All.Where(metric =>
             metric.Kind is MetricKind.Counter or MetricKind.Gauge or MetricKind.Integer && metric.Labels.SequenceEqual(labels))];
-        bool isSelector = fitting.Length > 0 && random.Next(4) != 0;
-        string name = usage.Pick(isSelector ? Language.RangeFunctions : Language.RangeFunctionsOfAnything);
+        bool isSelector = candidates.Length > 0 && random.Next(4) != 0;
+        string name = usage.Pick(isSelector ? Language.RangeFunctions : Language.NanSafeRangeFunctions);
         string range = !isSelector ? selectors.Subquery(Language.StepFunctions.Contains(name) ? Exact(labels) : OfLabels(labels, depth - 2))
-            : selectors.Range(selectors.Choose(name == "mad_over_time" ? [.. fitting.Where(metric => metric.Name != "temperature")] : fitting));
+            : selectors.Range(selectors.Choose(name == "mad_over_time" ? [.. candidates.Where(metric => metric.Name != "temperature")] : candidates));
         return name switch
         {
             "predict_linear" => $"predict_linear({range}, {selectors.Choose(["60", "600", "-30", "0"])})",
@@ -98,11 +98,11 @@ internal sealed class VectorGrammar(Random random, Usage usage, SelectorGrammar 
         };
     }
 
-    private string Fold(string[] labels, int depth)
+    private string Aggregation(string[] labels, int depth)
     {
         Metric metric = Wider(labels);
         string inner = OfLabels(metric.Labels, Math.Min(depth - 1, 1));
-        string name = usage.Pick(Language.Folds);
+        string name = usage.Pick(Language.Aggregations);
         string parameter = name == "quantile" ? $"{selectors.Quantile()}, " : "";
         string[] others = [.. metric.Labels.Except(labels)];
         if (random.Next(3) == 0)
@@ -122,9 +122,9 @@ internal sealed class VectorGrammar(Random random, Usage usage, SelectorGrammar 
 
     // The series that limitk selects, and topk on ties, depend on storage order. So limitk results are only counted, and topk is used only if values are
     // distinct, k covers all series, or each group has one series.
-    private string Choice(string[] labels, int depth)
+    private string SelectingAggregation(string[] labels, int depth)
     {
-        string name = usage.Pick(Language.Choices);
+        string name = usage.Pick(Language.SelectingAggregations);
         string by = string.Join(", ", labels.Select(Quoted));
         return name switch
         {

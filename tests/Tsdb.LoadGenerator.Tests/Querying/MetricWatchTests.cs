@@ -9,7 +9,7 @@ public sealed class MetricWatchTests
         + "held_bytes{of=\"a\"} 3\nheld_bytes{of=\"b\"} 1.5e3\nheld_bytes_total 7\nother 9\n";
 
     [Test]
-    public void Sum_SeriesOfAMetric_AddsThoseOnly() => Assert.That(Watch("held_bytes").Sum(Metrics), Is.EqualTo(1503));
+    public void Sum_SeveralSeries_IgnoresOtherMetrics() => Assert.That(Watch("held_bytes").Sum(Metrics), Is.EqualTo(1503));
 
     [Test]
     public void Sum_OneSeriesWithoutLabels_IsItsValue() => Assert.That(Watch("other").Sum(Metrics), Is.EqualTo(9));

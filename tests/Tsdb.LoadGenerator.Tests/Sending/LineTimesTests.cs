@@ -6,7 +6,7 @@ namespace Tsdb.LoadGenerator.Tests.Sending;
 public sealed class LineTimesTests
 {
     [Test]
-    public void Advance_Lines_MovesEachTimestamp()
+    public void Advance_Lines_ShiftsEachTimestamp()
     {
         byte[] lines = Encoding.ASCII.GetBytes("cpu,host=a usage=1 1451606400000000000\ncpu,host=b usage=2i 1451606409999999999\n");
         LineTimes.Advance(lines, 10_800_000_000_001);

@@ -12,7 +12,7 @@ public sealed class ResponseReaderTests
     [TestCase(1)]
     [TestCase(7)]
     [TestCase(10_000)]
-    public void ReadStatus_AnswersInAnyPieces_FindsEach(int pieceBytes)
+    public void ReadStatus_FragmentedResponses_ParsesEach(int pieceBytes)
     {
         using var stream = new MemoryStream(Encoding.ASCII.GetBytes(Empty + Counted + Chunked + Empty));
         var reader = new ResponseReader(destination => stream.Read(destination[..Math.Min(pieceBytes, destination.Length)]));
@@ -23,7 +23,7 @@ public sealed class ResponseReaderTests
     [TestCase("HTTP/1.1 204 No Con", typeof(IOException))]
     [TestCase("SSH-2.0 hello\r\n\r\n", typeof(FormatException))]
     [TestCase("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nxyz\r\n", typeof(FormatException))]
-    public void ReadStatus_NoWholeAnswer_Throws(string text, Type expected)
+    public void ReadStatus_TruncatedOrMalformedResponse_Throws(string text, Type expected)
     {
         using var stream = new MemoryStream(Encoding.ASCII.GetBytes(text));
         var reader = new ResponseReader(stream.Read);

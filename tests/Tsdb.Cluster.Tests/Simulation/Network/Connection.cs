@@ -13,9 +13,9 @@ internal sealed class Connection
     {
         _network = caller.Network;
         Caller = caller;
-        There = new OneWay(this, caller.Address, to);
-        Back = new OneWay(this, to, caller.Address);
-        caller.Note(this, isOpen: true);
+        Outbound = new OneWay(this, caller.Address, to);
+        Inbound = new OneWay(this, to, caller.Address);
+        caller.Track(this, isOpen: true);
         if (caller.IsDead)
         {
             Break("the local process exited");
@@ -26,19 +26,19 @@ internal sealed class Connection
     public Port Caller { get; }
 
     /// <summary>The server process; null until the first message arrives.</summary>
-    public Port? Called { get; private set; }
+    public Port? Callee { get; private set; }
 
     /// <summary>The direction from client to server.</summary>
-    public OneWay There { get; }
+    public OneWay Outbound { get; }
 
     /// <summary>The direction from server to client.</summary>
-    public OneWay Back { get; }
+    public OneWay Inbound { get; }
 
     /// <summary>Attaches the server process.</summary>
-    public void Reach(Port called)
+    public void Attach(Port callee)
     {
-        Called = called;
-        called.Note(this, isOpen: true);
+        Callee = callee;
+        callee.Track(this, isOpen: true);
     }
 
     /// <summary>Registers a callback for when the connection breaks. Runs it immediately if the connection is already broken.</summary>
@@ -78,14 +78,14 @@ internal sealed class Connection
     /// <summary>Unregisters the connection from both processes.</summary>
     public void Close()
     {
-        Caller.Note(this, isOpen: false);
-        Called?.Note(this, isOpen: false);
+        Caller.Track(this, isOpen: false);
+        Callee?.Track(this, isOpen: false);
     }
 
     /// <summary>One direction of a connection.</summary>
     internal sealed class OneWay(Connection connection, string from, string to)
     {
-        private static readonly TimeSpan Repetition = TimeSpan.FromMilliseconds(200);
+        private static readonly TimeSpan RetransmitDelay = TimeSpan.FromMilliseconds(200);
 
         private readonly Queue<Action> _sent = new(); // also serves as its lock
 
@@ -93,7 +93,7 @@ internal sealed class Connection
         public void Send(Action arrive)
         {
             // A killed process sends nothing, even if its threads are still running.
-            if ((from == connection.Caller.Address ? connection.Caller : connection.Called) is { IsDead: true })
+            if ((from == connection.Caller.Address ? connection.Caller : connection.Callee) is { IsDead: true })
             {
                 return;
             }
@@ -104,7 +104,7 @@ internal sealed class Connection
             }
 
             long sentAt = connection._network.Time.GetTimestamp();
-            connection._network.Later(() => Deliver(sentAt));
+            connection._network.AfterLatency(() => Deliver(sentAt));
         }
 
         private void Deliver(long sentAt)
@@ -112,13 +112,13 @@ internal sealed class Connection
             SimulatedNetwork network = connection._network;
             if (network.IsCut(from, to))
             {
-                if (network.Time.GetElapsedTime(sentAt) > SimulatedNetwork.Silence)
+                if (network.Time.GetElapsedTime(sentAt) > SimulatedNetwork.ConnectionTimeout)
                 {
                     connection.Break("the connection timed out");
                 }
                 else
                 {
-                    network.After(Repetition, () => Deliver(sentAt));
+                    network.After(RetransmitDelay, () => Deliver(sentAt));
                 }
             }
             else if (network.IsLost())

@@ -5,8 +5,8 @@ using Grpc.Core;
 namespace Tsdb.Cluster.Tests.Simulation.Network;
 
 /// <summary>One direction of a gRPC call, with a single writer and a single reader.</summary>
-/// <param name="way">The transport for the messages.</param>
-internal sealed class MessageStream<T>(Connection.OneWay way) : IAsyncStreamReader<T>, IClientStreamWriter<T>, IServerStreamWriter<T>
+/// <param name="transport">The transport for the messages.</param>
+internal sealed class MessageStream<T>(Connection.OneWay transport) : IAsyncStreamReader<T>, IClientStreamWriter<T>, IServerStreamWriter<T>
     where T : class
 {
     private readonly Channel<T> _arrived = Channel.CreateUnbounded<T>();
@@ -44,7 +44,7 @@ internal sealed class MessageStream<T>(Connection.OneWay way) : IAsyncStreamRead
     {
         // Copy the message: it may reference buffers that the caller reuses after this returns.
         var copy = (T)((IMessage)message).Descriptor.Parser.ParseFrom(((IMessage)message).ToByteArray());
-        way.Send(() => _arrived.Writer.TryWrite(copy));
+        transport.Send(() => _arrived.Writer.TryWrite(copy));
         return Task.CompletedTask;
     }
 
@@ -58,7 +58,7 @@ internal sealed class MessageStream<T>(Connection.OneWay way) : IAsyncStreamRead
     /// <inheritdoc/>
     public Task CompleteAsync()
     {
-        way.Send(() => End(null));
+        transport.Send(() => End(null));
         return Task.CompletedTask;
     }
 

@@ -28,13 +28,13 @@ internal sealed class Port(SimulatedNetwork network, string address) : INodeNetw
     public CancellationToken Ended => _ended.Token;
 
     /// <summary>True after a power loss: connections time out instead of being refused.</summary>
-    public bool IsSilent { get; private set; }
+    public bool IsPoweredOff { get; private set; }
 
     /// <summary>The gRPC services; null until the process listens.</summary>
     public ServiceTable? Services { get; private set; }
 
     /// <inheritdoc/>
-    public CallInvoker Connect(NodeIdentity caller, Uri node) => new SimulatedCalls(this, caller, node.Authority);
+    public CallInvoker Connect(NodeIdentity caller, Uri node) => new SimulatedCallInvoker(this, caller, node.Authority);
 
     /// <inheritdoc/>
     public Uri Listen(NodeIdentity node, IPEndPoint endpoint, IReadOnlyList<object> services)
@@ -54,22 +54,22 @@ internal sealed class Port(SimulatedNetwork network, string address) : INodeNetw
     }
 
     /// <summary>Kills the process, as seen from the network.</summary>
-    /// <param name="isSilent">True to simulate a power loss, which peers detect only by timeout.</param>
-    public void Kill(bool isSilent)
+    /// <param name="isPowerLoss">True to simulate a power loss, which peers detect only by timeout.</param>
+    public void Kill(bool isPowerLoss)
     {
-        IsSilent = isSilent;
+        IsPoweredOff = isPowerLoss;
         _isDead = true;
         _ = _ended.CancelAsync();
         foreach (Connection call in Calls())
         {
             // Outgoing calls fail immediately, so that the killed process's remaining tasks finish quickly.
-            TimeSpan delay = isSilent && call.Caller != this ? SimulatedNetwork.Silence : TimeSpan.FromMilliseconds(1);
+            TimeSpan delay = isPowerLoss && call.Caller != this ? SimulatedNetwork.ConnectionTimeout : TimeSpan.FromMilliseconds(1);
             network.After(delay, () => call.Break("the remote process exited"));
         }
     }
 
     /// <summary>Registers or unregisters a call at this endpoint.</summary>
-    public void Note(Connection call, bool isOpen)
+    public void Track(Connection call, bool isOpen)
     {
         lock (_gate)
         {

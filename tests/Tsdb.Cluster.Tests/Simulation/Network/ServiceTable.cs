@@ -8,7 +8,7 @@ namespace Tsdb.Cluster.Tests.Simulation.Network;
 internal sealed class ServiceTable : ServiceBinderBase
 {
     private readonly Dictionary<string, object> _methods = [];
-    private readonly ErrorStatusInterceptor _told = new();
+    private readonly ErrorStatusInterceptor _interceptor = new();
 
     public ServiceTable(IReadOnlyList<object> services)
     {
@@ -32,25 +32,25 @@ internal sealed class ServiceTable : ServiceBinderBase
         Add(method, async (requests, responses, context) =>
         {
             await requests.MoveNext(context.CancellationToken);
-            await responses.WriteAsync(await _told.UnaryServerHandler(requests.Current, context, handler!));
+            await responses.WriteAsync(await _interceptor.UnaryServerHandler(requests.Current, context, handler!));
         });
 
     /// <inheritdoc/>
     public override void AddMethod<TRequest, TResponse>(Method<TRequest, TResponse> method, ClientStreamingServerMethod<TRequest, TResponse>? handler) =>
         Add(method, async (requests, responses, context) =>
-            await responses.WriteAsync(await _told.ClientStreamingServerHandler(requests, context, handler!)));
+            await responses.WriteAsync(await _interceptor.ClientStreamingServerHandler(requests, context, handler!)));
 
     /// <inheritdoc/>
     public override void AddMethod<TRequest, TResponse>(Method<TRequest, TResponse> method, ServerStreamingServerMethod<TRequest, TResponse>? handler) =>
         Add(method, async (requests, responses, context) =>
         {
             await requests.MoveNext(context.CancellationToken);
-            await _told.ServerStreamingServerHandler(requests.Current, responses, context, handler!);
+            await _interceptor.ServerStreamingServerHandler(requests.Current, responses, context, handler!);
         });
 
     /// <inheritdoc/>
     public override void AddMethod<TRequest, TResponse>(Method<TRequest, TResponse> method, DuplexStreamingServerMethod<TRequest, TResponse>? handler) =>
-        Add(method, (requests, responses, context) => _told.DuplexStreamingServerHandler(requests, responses, context, handler!));
+        Add(method, (requests, responses, context) => _interceptor.DuplexStreamingServerHandler(requests, responses, context, handler!));
 
     private void Add<TRequest, TResponse>(Method<TRequest, TResponse> method, DuplexStreamingServerMethod<TRequest, TResponse> handler)
         where TRequest : class

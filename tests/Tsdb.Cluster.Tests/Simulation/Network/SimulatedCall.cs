@@ -13,7 +13,7 @@ internal sealed class SimulatedCall<TRequest, TResponse> : IDisposable
     private readonly NodeIdentity _identity;
     private readonly Method<TRequest, TResponse> _method;
     private readonly CancellationTokenSource _ended = new(); // cancels the handler
-    private readonly CancellationTokenRegistration _cancelled;
+    private readonly CancellationTokenRegistration _cancellation;
     private readonly ITimer? _deadline;
 
     public SimulatedCall(Port caller, NodeIdentity identity, string to, Method<TRequest, TResponse> method, CallOptions options)
@@ -21,18 +21,18 @@ internal sealed class SimulatedCall<TRequest, TResponse> : IDisposable
         _identity = identity;
         _method = method;
         _connection = new Connection(caller, to);
-        Requests = new(_connection.There);
-        Responses = new(_connection.Back);
+        Requests = new(_connection.Outbound);
+        Responses = new(_connection.Inbound);
         _connection.OnBroken(reason => End(StatusCode.Unavailable, reason, new IOException(reason)));
-        _connection.There.Send(() => Arrive(to));
+        _connection.Outbound.Send(() => Arrive(to));
         SimulatedNetwork network = caller.Network;
         if (options.Deadline is { } deadline)
         {
-            TimeSpan patience = deadline - network.Time.GetUtcNow().UtcDateTime;
-            _deadline = network.After(patience > TimeSpan.Zero ? patience : TimeSpan.Zero, () => End(StatusCode.DeadlineExceeded, "", null));
+            TimeSpan timeout = deadline - network.Time.GetUtcNow().UtcDateTime;
+            _deadline = network.After(timeout > TimeSpan.Zero ? timeout : TimeSpan.Zero, () => End(StatusCode.DeadlineExceeded, "", null));
         }
 
-        _cancelled = options.CancellationToken.Register(() => End(StatusCode.Cancelled, "Call canceled by the client.", null));
+        _cancellation = options.CancellationToken.Register(() => End(StatusCode.Cancelled, "Call canceled by the client.", null));
     }
 
     public MessageStream<TRequest> Requests { get; }
@@ -40,14 +40,14 @@ internal sealed class SimulatedCall<TRequest, TResponse> : IDisposable
     public MessageStream<TResponse> Responses { get; }
 
     /// <summary>Sends the only request and completes the request stream.</summary>
-    public void Ask(TRequest request)
+    public void SendRequest(TRequest request)
     {
         _ = Requests.WriteAsync(request);
         _ = Requests.CompleteAsync();
     }
 
     /// <summary>Waits for the only response.</summary>
-    public async Task<TResponse> AnswerAsync()
+    public async Task<TResponse> ReadResponseAsync()
     {
         try
         {
@@ -66,19 +66,19 @@ internal sealed class SimulatedCall<TRequest, TResponse> : IDisposable
 
     private void Arrive(string to)
     {
-        Port? called = _connection.Caller.Network.Find(to);
-        if (called is { IsDead: false, Services: { } services })
+        Port? callee = _connection.Caller.Network.Find(to);
+        if (callee is { IsDead: false, Services: { } services })
         {
-            _connection.Reach(called);
+            _connection.Attach(callee);
             _ = Task.Run(() => HandleAsync(services));
         }
-        else if (called is not { IsDead: true, IsSilent: true })
+        else if (callee is not { IsDead: true, IsPoweredOff: true })
         {
-            _connection.Back.Send(() => End(StatusCode.Unavailable, "", new SocketException((int)SocketError.ConnectionRefused)));
+            _connection.Inbound.Send(() => End(StatusCode.Unavailable, "", new SocketException((int)SocketError.ConnectionRefused)));
         }
         else
         {
-            _connection.Caller.Network.After(SimulatedNetwork.Silence / 2, () => End(StatusCode.Unavailable, "", new TimeoutException()));
+            _connection.Caller.Network.After(SimulatedNetwork.ConnectionTimeout / 2, () => End(StatusCode.Unavailable, "", new TimeoutException()));
         }
     }
 
@@ -87,20 +87,20 @@ internal sealed class SimulatedCall<TRequest, TResponse> : IDisposable
         RpcException? failure = null;
         try
         {
-            DuplexStreamingServerMethod<TRequest, TResponse> answer = services.Find(_method)
+            DuplexStreamingServerMethod<TRequest, TResponse> handler = services.Find(_method)
                 ?? throw new RpcException(new Status(StatusCode.Unimplemented, "Service is unimplemented."));
-            await answer(Requests, Responses, new SimulatedContext(_identity, _ended.Token));
+            await handler(Requests, Responses, new SimulatedContext(_identity, _ended.Token));
         }
-        catch (RpcException told)
+        catch (RpcException rpcError)
         {
-            failure = told;
+            failure = rpcError;
         }
-        catch (Exception mistake)
+        catch (Exception error)
         {
-            failure = new RpcException(new Status(StatusCode.Unknown, "Exception was thrown by handler.", mistake));
+            failure = new RpcException(new Status(StatusCode.Unknown, "Exception was thrown by handler.", error));
         }
 
-        _connection.Back.Send(() => Responses.End(failure));
+        _connection.Inbound.Send(() => Responses.End(failure));
     }
 
     // Ends both sides simultaneously: a delay in notifying the peer would not change either side's behavior.
@@ -109,7 +109,7 @@ internal sealed class SimulatedCall<TRequest, TResponse> : IDisposable
         var failure = new RpcException(new Status(status, detail, reason));
         Responses.End(failure);
         Requests.End(failure);
-        _cancelled.Unregister();
+        _cancellation.Unregister();
         _deadline?.Dispose();
         _connection.Close();
         _ = _ended.CancelAsync();

@@ -6,9 +6,9 @@ namespace Tsdb.Cluster.Tests.Simulation.Network;
 internal sealed class SimulatedNetwork(TimeProvider time, int seed)
 {
     /// <summary>How long a message can be undeliverable before the connection times out.</summary>
-    public static readonly TimeSpan Silence = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan ConnectionTimeout = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan Usual = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan DefaultDelay = TimeSpan.FromMilliseconds(5);
 
     private readonly Lock _gate = new(); // guards all fields
     private readonly Random _random = new(seed);
@@ -18,7 +18,7 @@ internal sealed class SimulatedNetwork(TimeProvider time, int seed)
     public TimeProvider Time => time;
 
     /// <summary>The maximum message latency.</summary>
-    public TimeSpan Delay { get; set; } = Usual;
+    public TimeSpan Delay { get; set; } = DefaultDelay;
 
     /// <summary>The probability that a message resets its connection.</summary>
     public double LossRate { get; set; }
@@ -54,7 +54,7 @@ internal sealed class SimulatedNetwork(TimeProvider time, int seed)
     }
 
     /// <summary>Unblocks traffic from one address to another.</summary>
-    public void Mend(string from, string to)
+    public void Reconnect(string from, string to)
     {
         lock (_gate)
         {
@@ -70,7 +70,7 @@ internal sealed class SimulatedNetwork(TimeProvider time, int seed)
             _cuts.Clear();
         }
 
-        Delay = Usual;
+        Delay = DefaultDelay;
         LossRate = 0;
     }
 
@@ -88,7 +88,7 @@ internal sealed class SimulatedNetwork(TimeProvider time, int seed)
         Find(one) is { IsDead: false } && Find(other) is { IsDead: false } && !IsCut(one, other) && !IsCut(other, one);
 
     /// <summary>Runs an action after a random message latency.</summary>
-    public void Later(Action action)
+    public void AfterLatency(Action action)
     {
         TimeSpan delay;
         lock (_gate)

@@ -4,10 +4,10 @@ using Tsdb.Cluster.Tests.Simulation.Network;
 
 namespace Tsdb.Cluster.Tests.Simulation.Voting;
 
-/// <summary>One member's voter in <see cref="SimulatedVotes"/>.</summary>
-internal sealed class SimulatedVoter(SimulatedVotes votes, Port port, LatestMap latest) : IVoter
+/// <summary>One member's voter in <see cref="SimulatedRaft"/>.</summary>
+internal sealed class SimulatedVoter(SimulatedRaft raft, Port port, LatestMap latest) : IVoter
 {
-    private volatile CancellationTokenSource _term = Ended();
+    private volatile CancellationTokenSource _term = CreateCanceledSource();
 
     public Port Port => port;
 
@@ -27,7 +27,7 @@ internal sealed class SimulatedVoter(SimulatedVotes votes, Port port, LatestMap 
     public ShardMap Committed => latest.Value;
 
     /// <inheritdoc/>
-    public MemberNumber? Leader => votes.LeaderSeenBy(Address) is { } leader
+    public MemberNumber? Leader => raft.LeaderSeenBy(Address) is { } leader
         ? latest.Value.Members.FirstOrDefault(member => member.Address == leader)?.Number
         : null;
 
@@ -37,11 +37,11 @@ internal sealed class SimulatedVoter(SimulatedVotes votes, Port port, LatestMap 
     /// <inheritdoc/>
     public async Task<ShardMap> ProposeAsync(Func<ShardMap, ShardMap> change, CancellationToken cancellationToken)
     {
-        CancellationToken leading = LeadershipToken;
-        while (!leading.IsCancellationRequested)
+        CancellationToken leadership = LeadershipToken;
+        while (!leadership.IsCancellationRequested)
         {
-            await votes.PauseAsync();
-            if (votes.TryDecide(this, change) is { } map)
+            await raft.DelayAsync();
+            if (raft.TryCommit(this, change) is { } map)
             {
                 latest.TryUpdate(map);
                 return map;
@@ -49,7 +49,7 @@ internal sealed class SimulatedVoter(SimulatedVotes votes, Port port, LatestMap 
 
             // A deposed leader that has not noticed yet: block until its term is canceled.
             var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            using CancellationTokenRegistration registration = leading.Register(ended.SetResult);
+            using CancellationTokenRegistration registration = leadership.Register(ended.SetResult);
             await ended.Task.WaitAsync(cancellationToken);
         }
 
@@ -72,25 +72,25 @@ internal sealed class SimulatedVoter(SimulatedVotes votes, Port port, LatestMap 
     /// <inheritdoc/>
     public Task ResignAsync(CancellationToken cancellationToken)
     {
-        votes.Resign(this);
+        raft.Resign(this);
         return Task.CompletedTask;
     }
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync()
     {
-        votes.Resign(this); // the server may restart in the same process
+        raft.Resign(this); // the server may restart in the same process
         _term.Cancel();
         return ValueTask.CompletedTask;
     }
 
     private Task<bool> ChangeAsync(string memberAddress, bool isVoter)
     {
-        votes.Change(this, memberAddress, isVoter);
+        raft.ChangeMembership(this, memberAddress, isVoter);
         return Task.FromResult(true);
     }
 
-    private static CancellationTokenSource Ended()
+    private static CancellationTokenSource CreateCanceledSource()
     {
         var ended = new CancellationTokenSource();
         ended.Cancel();

@@ -4,7 +4,7 @@ using Tsdb.Query;
 namespace Tsdb.Conformance.Tests.Running;
 
 /// <summary>Evaluates cases sequentially. Caches their outcomes and the most recently loaded data set.</summary>
-internal sealed class CaseJudge : IAsyncDisposable
+internal sealed class CaseEvaluator : IAsyncDisposable
 {
     private static readonly QueryEngineOptions Options = new()
     {
@@ -16,12 +16,12 @@ internal sealed class CaseJudge : IAsyncDisposable
     private ScriptStore? _store;
 
     /// <summary>Evaluates a case against every storage state.</summary>
-    public async Task<Outcome> JudgeAsync(ScriptCase script)
+    public async Task<Outcome> EvaluateAsync(ScriptCase script)
     {
         (string, int) key = (script.Script, script.Eval.LineNumber);
         if (!_outcomes.TryGetValue(key, out Outcome? outcome))
         {
-            outcome = Judge(script, await StoreOfAsync(script.Loads));
+            outcome = Evaluate(script, await StoreOfAsync(script.Loads));
             _outcomes.Add(key, outcome);
         }
 
@@ -49,19 +49,19 @@ internal sealed class CaseJudge : IAsyncDisposable
     }
 
     // A case is unsupported only if missing start timestamps are the sole cause: it must pass over a source that has them.
-    private static Outcome Judge(ScriptCase script, ScriptStore store)
+    private static Outcome Evaluate(ScriptCase script, ScriptStore store)
     {
-        string? stored = store.Forms.Select(form => FailureOf(script, form)).FirstOrDefault(static failure => failure is not null);
+        string? stored = store.States.Select(state => FailureOf(script, state)).FirstOrDefault(static failure => failure is not null);
         if (!store.HasStartTimestamps)
         {
             return new Outcome(stored);
         }
 
-        string? written = FailureOf(script, new StoreForm("with start timestamps, outside the storage engine", store.AsWritten));
+        string? written = FailureOf(script, new StorageState("with start timestamps, outside the storage engine", store.AsWritten));
         written ??= store.AsWritten.OpenCursors == 0 ? null : $"{store.AsWritten.OpenCursors} cursors were not disposed";
         return new Outcome(written, IsUnsupported: written is null && stored is not null);
     }
 
-    private static string? FailureOf(ScriptCase script, StoreForm form) =>
-        new CaseRunner(new QueryEngine(form.Source, Options, TimeProvider.System)).FailureOf(script.Eval) is { } failure ? $"{form.Name}: {failure}" : null;
+    private static string? FailureOf(ScriptCase script, StorageState state) =>
+        new CaseRunner(new QueryEngine(state.Source, Options, TimeProvider.System)).FailureOf(script.Eval) is { } failure ? $"{state.Name}: {failure}" : null;
 }

@@ -9,10 +9,10 @@ namespace Tsdb.Cluster.Tests.Simulation.Voting;
 /// An in-memory model of Raft: one history of maps, and at most one leader that reaches a quorum. A deposed leader learns of its replacement with a delay. Safe
 /// for concurrent use.
 /// </summary>
-internal sealed class SimulatedVotes : IDisposable
+internal sealed class SimulatedRaft : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan ShortestSilence = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MinElectionTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly SimulatedNetwork _network;
     private readonly Random _random;
@@ -25,7 +25,7 @@ internal sealed class SimulatedVotes : IDisposable
     private SimulatedVoter? _leader;
     private long _electionAt;
 
-    public SimulatedVotes(SimulatedNetwork network, int seed)
+    public SimulatedRaft(SimulatedNetwork network, int seed)
     {
         _network = network;
         _random = new Random(seed);
@@ -77,20 +77,20 @@ internal sealed class SimulatedVotes : IDisposable
     }
 
     /// <summary>Adds or removes a voter.</summary>
-    public void Change(SimulatedVoter leader, string address, bool votes)
+    public void ChangeMembership(SimulatedVoter leader, string address, bool isVoter)
     {
         lock (_gate)
         {
-            _ = !IsLeading(leader) ? throw new NotRaftLeaderException() : votes ? _voters.Add(address) : _voters.Remove(address);
+            _ = !IsLeader(leader) ? throw new NotRaftLeaderException() : isVoter ? _voters.Add(address) : _voters.Remove(address);
         }
     }
 
     /// <summary>Commits a map; null if the voter is not the actual leader.</summary>
-    public ShardMap? TryDecide(SimulatedVoter voter, Func<ShardMap, ShardMap> change)
+    public ShardMap? TryCommit(SimulatedVoter voter, Func<ShardMap, ShardMap> change)
     {
         lock (_gate)
         {
-            if (!IsLeading(voter))
+            if (!IsLeader(voter))
             {
                 return null;
             }
@@ -99,7 +99,7 @@ internal sealed class SimulatedVotes : IDisposable
             if (!ReferenceEquals(next, _history[^1]))
             {
                 _history.Add(next with { Version = _history[^1].Version + 1 });
-                Tell();
+                Replicate();
             }
 
             return _history[^1];
@@ -110,10 +110,10 @@ internal sealed class SimulatedVotes : IDisposable
     public void Dispose() => _timer.Dispose();
 
     /// <summary>Completes after a random message latency.</summary>
-    public Task PauseAsync()
+    public Task DelayAsync()
     {
         var done = new TaskCompletionSource();
-        _network.Later(done.SetResult);
+        _network.AfterLatency(done.SetResult);
         return done.Task;
     }
 
@@ -124,22 +124,22 @@ internal sealed class SimulatedVotes : IDisposable
         {
             if (voter == _leader)
             {
-                End(voter);
+                EndTerm(voter);
             }
         }
     }
 
     // Ends the term. The deposed leader may notice before or after the next election.
-    private void End(SimulatedVoter leader)
+    private void EndTerm(SimulatedVoter leader)
     {
         CancellationTokenSource term = leader.Term;
-        _network.After(ShortestSilence * 2 * _random.NextDouble(), term.Cancel);
+        _network.After(MinElectionTimeout * 2 * _random.NextDouble(), term.Cancel);
         _leader = null;
         _electionAt = _network.Time.GetTimestamp()
-            + (long)(ShortestSilence.TotalSeconds * (1 + _random.NextDouble()) * _network.Time.TimestampFrequency);
+            + (long)(MinElectionTimeout.TotalSeconds * (1 + _random.NextDouble()) * _network.Time.TimestampFrequency);
     }
 
-    private bool IsLeading(SimulatedVoter voter) => voter == _leader && !voter.Port.IsDead && HasMajority(voter.Address);
+    private bool IsLeader(SimulatedVoter voter) => voter == _leader && !voter.Port.IsDead && HasMajority(voter.Address);
 
     private bool HasMajority(string address) =>
         IsRunning(address) && 2 * _voters.Count(other => IsRunning(other) && _network.IsConnected(address, other)) > _voters.Count;
@@ -150,9 +150,9 @@ internal sealed class SimulatedVotes : IDisposable
     {
         lock (_gate)
         {
-            if (_leader is { } leader && !IsLeading(leader))
+            if (_leader is { } leader && !IsLeader(leader))
             {
-                End(leader);
+                EndTerm(leader);
             }
             else if (_leader is null && _network.Time.GetTimestamp() >= _electionAt)
             {
@@ -164,12 +164,12 @@ internal sealed class SimulatedVotes : IDisposable
                 }
             }
 
-            Tell();
+            Replicate();
         }
     }
 
     // Delivers the newest committed map to the voters that the leader can reach.
-    private void Tell()
+    private void Replicate()
     {
         ShardMap map = _history[^1];
         foreach ((string address, SimulatedVoter voter) in _running)
@@ -177,7 +177,7 @@ internal sealed class SimulatedVotes : IDisposable
             if (_leader is { } leader && _voters.Contains(address) && _known.GetValueOrDefault(address) != map && _network.IsConnected(leader.Address, address))
             {
                 _known[address] = map;
-                _network.Later(() => voter.Latest.TryUpdate(map));
+                _network.AfterLatency(() => voter.Latest.TryUpdate(map));
             }
         }
     }

@@ -3,23 +3,23 @@ using System.Text.Json;
 namespace Tsdb.Comparison.Tests;
 
 /// <summary>Prometheus' recorded JSON results, keyed by query text: <c>{query: {"instants": [data, …], "range": data}}</c>.</summary>
-public sealed class RecordedAnswers
+public sealed class RecordedResults
 {
-    private readonly JsonElement _answers;
+    private readonly JsonElement _results;
 
-    private RecordedAnswers(JsonElement answers) => _answers = answers;
+    private RecordedResults(JsonElement answers) => _results = answers;
 
     /// <summary>Loads the results for a data set.</summary>
-    public static RecordedAnswers Load(DataSet dataSet)
+    public static RecordedResults Load(DataSet dataSet)
     {
         string path = Path.Combine(TestContext.CurrentContext.TestDirectory, "Answers", $"{dataSet.Name}.json");
         using JsonDocument document = JsonDocument.Parse(File.ReadAllBytes(path));
-        return new RecordedAnswers(document.RootElement.Clone());
+        return new RecordedResults(document.RootElement.Clone());
     }
 
     /// <summary>Returns the result at one of the data set's instants.</summary>
-    public Answer Instant(string query, int index) => Answer.OfPrometheus(_answers.GetProperty(query).GetProperty("instants")[index]);
+    public NormalizedResult Instant(string query, int index) => NormalizedResult.FromPrometheus(_results.GetProperty(query).GetProperty("instants")[index]);
 
     /// <summary>Returns the result over the data set's range.</summary>
-    public Answer Range(string query) => Answer.OfPrometheus(_answers.GetProperty(query).GetProperty("range"));
+    public NormalizedResult Range(string query) => NormalizedResult.FromPrometheus(_results.GetProperty(query).GetProperty("range"));
 }

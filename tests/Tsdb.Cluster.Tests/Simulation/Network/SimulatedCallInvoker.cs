@@ -4,7 +4,7 @@ using Tsdb.Cluster.Security;
 namespace Tsdb.Cluster.Tests.Simulation.Network;
 
 /// <summary>A gRPC call invoker from one simulated process to another.</summary>
-internal sealed class SimulatedCalls(Port caller, NodeIdentity identity, string to) : CallInvoker
+internal sealed class SimulatedCallInvoker(Port caller, NodeIdentity identity, string to) : CallInvoker
 {
     private static readonly Func<Metadata> None = static () => [];
 
@@ -12,17 +12,17 @@ internal sealed class SimulatedCalls(Port caller, NodeIdentity identity, string 
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request)
     {
-        SimulatedCall<TRequest, TResponse> call = Begin(method, options);
-        call.Ask(request);
-        return new(call.AnswerAsync(), Task.FromResult(None()), () => Status.DefaultSuccess, None, call.Dispose);
+        SimulatedCall<TRequest, TResponse> call = StartCall(method, options);
+        call.SendRequest(request);
+        return new(call.ReadResponseAsync(), Task.FromResult(None()), () => Status.DefaultSuccess, None, call.Dispose);
     }
 
     /// <inheritdoc/>
     public override AsyncServerStreamingCall<TResponse> AsyncServerStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request)
     {
-        SimulatedCall<TRequest, TResponse> call = Begin(method, options);
-        call.Ask(request);
+        SimulatedCall<TRequest, TResponse> call = StartCall(method, options);
+        call.SendRequest(request);
         return new(call.Responses, Task.FromResult(None()), () => Status.DefaultSuccess, None, call.Dispose);
     }
 
@@ -30,15 +30,15 @@ internal sealed class SimulatedCalls(Port caller, NodeIdentity identity, string 
     public override AsyncClientStreamingCall<TRequest, TResponse> AsyncClientStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options)
     {
-        SimulatedCall<TRequest, TResponse> call = Begin(method, options);
-        return new(call.Requests, call.AnswerAsync(), Task.FromResult(None()), () => Status.DefaultSuccess, None, call.Dispose);
+        SimulatedCall<TRequest, TResponse> call = StartCall(method, options);
+        return new(call.Requests, call.ReadResponseAsync(), Task.FromResult(None()), () => Status.DefaultSuccess, None, call.Dispose);
     }
 
     /// <inheritdoc/>
     public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options)
     {
-        SimulatedCall<TRequest, TResponse> call = Begin(method, options);
+        SimulatedCall<TRequest, TResponse> call = StartCall(method, options);
         return new(call.Requests, call.Responses, Task.FromResult(None()), () => Status.DefaultSuccess, None, call.Dispose);
     }
 
@@ -47,7 +47,7 @@ internal sealed class SimulatedCalls(Port caller, NodeIdentity identity, string 
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
         throw new NotSupportedException("Blocking calls are not supported.");
 
-    private SimulatedCall<TRequest, TResponse> Begin<TRequest, TResponse>(Method<TRequest, TResponse> method, CallOptions options)
+    private SimulatedCall<TRequest, TResponse> StartCall<TRequest, TResponse>(Method<TRequest, TResponse> method, CallOptions options)
         where TRequest : class
         where TResponse : class => new(caller, identity, to, method, options);
 }

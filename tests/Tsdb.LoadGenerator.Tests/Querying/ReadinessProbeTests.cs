@@ -4,26 +4,26 @@ using Tsdb.LoadGenerator.Querying;
 
 namespace Tsdb.LoadGenerator.Tests.Querying;
 
-public sealed class StartingServerTests
+public sealed class ReadinessProbeTests
 {
     [Test]
-    public async Task Await_ServerThatIsReadyAtTheThirdQuestion_AsksThreeTimes()
+    public async Task WaitAsync_ReadyOnThirdProbe_ProbesThreeTimes()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         var server = new Uri($"http://{listener.LocalEndpoint}/");
         Task waiting = Task.Run(() => new StartingServer(server, "/ready").WaitAsync(TimeSpan.FromMinutes(1), CancellationToken.None));
 
-        await AnswerAsync(listener, "503 Service Unavailable");
-        await AnswerAsync(listener, "503 Service Unavailable");
+        await RespondAsync(listener, "503 Service Unavailable");
+        await RespondAsync(listener, "503 Service Unavailable");
         Assert.That(waiting.IsCompleted, Is.False);
-        await AnswerAsync(listener, "200 OK");
+        await RespondAsync(listener, "200 OK");
 
         await waiting;
     }
 
     [Test]
-    public void Await_NobodyListens_ThrowsWhenTheTimeIsOver()
+    public void WaitAsync_NoListener_ThrowsOnTimeout()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -33,7 +33,7 @@ public sealed class StartingServerTests
         Assert.That(() => new StartingServer(server, "/ready").WaitAsync(TimeSpan.Zero, CancellationToken.None), Throws.TypeOf<IOException>());
     }
 
-    private static async Task AnswerAsync(TcpListener listener, string status)
+    private static async Task RespondAsync(TcpListener listener, string status)
     {
         using TcpClient client = await listener.AcceptTcpClientAsync();
         await using NetworkStream stream = client.GetStream();

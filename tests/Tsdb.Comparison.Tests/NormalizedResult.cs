@@ -6,19 +6,19 @@ using Tsdb.Query.Results;
 namespace Tsdb.Comparison.Tests;
 
 /// <summary>A query result in a normalized form for comparison: series by labels, points by timestamp.</summary>
-public sealed class Answer
+public sealed class NormalizedResult
 {
     private readonly SortedDictionary<string, SortedDictionary<long, double>> _series = new(StringComparer.Ordinal);
 
     /// <summary>Converts the <c>data</c> of a Prometheus HTTP response.</summary>
-    public static Answer OfPrometheus(JsonElement data)
+    public static NormalizedResult FromPrometheus(JsonElement data)
     {
-        var answer = new Answer();
+        var normalized = new NormalizedResult();
         JsonElement result = data.GetProperty("result");
         if (data.GetProperty("resultType").GetString() == "scalar")
         {
-            answer.Add("scalar", result);
-            return answer;
+            normalized.Add("scalar", result);
+            return normalized;
         }
 
         foreach (JsonElement series in result.EnumerateArray())
@@ -26,41 +26,41 @@ public sealed class Answer
             string labels = LabelSet.Of([.. series.GetProperty("metric").EnumerateObject().Select(label => (label.Name, label.Value.GetString()!))]).ToString();
             if (series.TryGetProperty("value", out JsonElement value))
             {
-                answer.Add(labels, value);
+                normalized.Add(labels, value);
                 continue;
             }
 
             foreach (JsonElement point in series.GetProperty("values").EnumerateArray())
             {
-                answer.Add(labels, point);
+                normalized.Add(labels, point);
             }
         }
 
-        return answer;
+        return normalized;
     }
 
     /// <summary>Converts a result of the embedded database.</summary>
-    public static Answer OfOurs(QueryResult result)
+    public static NormalizedResult FromQueryResult(QueryResult result)
     {
-        var answer = new Answer();
+        var normalized = new NormalizedResult();
         if (result.Kind == QueryResultKind.Scalar)
         {
-            answer.Add("scalar", result.StepTimeMs(0), result.Scalar);
+            normalized.Add("scalar", result.StepTimeMs(0), result.Scalar);
         }
 
         foreach (ResultSeries series in result.Series)
         {
             foreach (ResultPoint point in series)
             {
-                answer.Add(series.Labels.ToString(), result.StepTimeMs(point.Step), point.Value);
+                normalized.Add(series.Labels.ToString(), result.StepTimeMs(point.Step), point.Value);
             }
         }
 
-        return answer;
+        return normalized;
     }
 
     /// <summary>Lists missing or unexpected points, and values that differ by a relative error of more than 1e-9.</summary>
-    public IEnumerable<string> DifferencesTo(Answer expected)
+    public IEnumerable<string> DifferencesTo(NormalizedResult expected)
     {
         foreach (string labels in _series.Keys.Union(expected._series.Keys))
         {

@@ -3,11 +3,11 @@ using Tsdb.Testing.Files;
 namespace Tsdb.Cluster.Tests.Simulation;
 
 /// <summary>Injects random, temporary faults into a cluster. Faults may overlap.</summary>
-internal sealed class Faults(SimulatedCluster cluster)
+internal sealed class FaultInjector(SimulatedCluster cluster)
 {
-    private const int MostCalls = 60; // mutating file system calls before a server crashes
+    private const int MaxCalls = 60; // mutating file system calls before a server crashes
 
-    private static readonly TimeSpan Longest = TimeSpan.FromSeconds(12);
+    private static readonly TimeSpan MaxDuration = TimeSpan.FromSeconds(12);
 
     private readonly Random _random = new(cluster.Seed);
     private TimeSpan _busyUntil;
@@ -23,30 +23,30 @@ internal sealed class Faults(SimulatedCluster cluster)
             return;
         }
 
-        TimeSpan duration = Longest * (_random.NextDouble() * _random.NextDouble());
+        TimeSpan duration = MaxDuration * (_random.NextDouble() * _random.NextDouble());
         _busyUntil = _busyUntil > cluster.Elapsed + duration ? _busyUntil : cluster.Elapsed + duration;
-        SimulatedServer server = Any();
+        SimulatedServer server = RandomServer();
         string fault = _random.Next(12) switch
         {
             < 5 => Crash(server, duration),
-            5 => Cut(duration, Others(server).SelectMany(other => Both(server, other))),
-            6 => Cut(duration, Others(server).Select(other => (server, other))),
-            7 => Cut(duration, Others(server).Select(other => (other, server))),
-            8 => Cut(duration, Both(server, Others(server).First())),
-            9 => Slow(duration),
-            10 => Lose(duration),
+            5 => Partition(duration, Others(server).SelectMany(other => BothDirections(server, other))),
+            6 => Partition(duration, Others(server).Select(other => (server, other))),
+            7 => Partition(duration, Others(server).Select(other => (other, server))),
+            8 => Partition(duration, BothDirections(server, Others(server).First())),
+            9 => AddLatency(duration),
+            10 => DropConnections(duration),
             _ => string.Join("; ", cluster.Servers.Select(each => Crash(each, duration))),
         };
         cluster.Log.Add($"for {duration.TotalSeconds:f1} s: {fault}");
-        cluster.Run(_random.Next(3) == 0 ? TimeSpan.FromSeconds(_random.NextDouble()) : Longest * _random.NextDouble());
+        cluster.Run(_random.Next(3) == 0 ? TimeSpan.FromSeconds(_random.NextDouble()) : MaxDuration * _random.NextDouble());
     }
 
     /// <summary>Advances time until all crashes and network faults have ended.</summary>
     public void AwaitEnd() => cluster.Run(_busyUntil - cluster.Elapsed);
 
-    private static IEnumerable<(SimulatedServer From, SimulatedServer To)> Both(SimulatedServer one, SimulatedServer other) => [(one, other), (other, one)];
+    private static IEnumerable<(SimulatedServer From, SimulatedServer To)> BothDirections(SimulatedServer one, SimulatedServer other) => [(one, other), (other, one)];
 
-    private SimulatedServer Any() => cluster.Servers[_random.Next(cluster.Servers.Count)];
+    private SimulatedServer RandomServer() => cluster.Servers[_random.Next(cluster.Servers.Count)];
 
     private SimulatedServer[] Others(SimulatedServer server)
     {
@@ -57,7 +57,7 @@ internal sealed class Faults(SimulatedCluster cluster)
 
     private string Crash(SimulatedServer server, TimeSpan duration)
     {
-        (int calls, var survivors, int seed) = (_random.Next(1, MostCalls), (CrashSurvivors)_random.Next(3), _random.Next());
+        (int calls, var survivors, int seed) = (_random.Next(1, MaxCalls), (CrashSurvivors)_random.Next(3), _random.Next());
         server.CrashBefore(calls, survivors, seed);
         cluster.Network.After(duration, () =>
         {
@@ -67,27 +67,27 @@ internal sealed class Faults(SimulatedCluster cluster)
         return $"{server.Address} crashes before call {calls}, and its disk keeps {survivors}";
     }
 
-    private string Cut(TimeSpan duration, IEnumerable<(SimulatedServer From, SimulatedServer To)> ways)
+    private string Partition(TimeSpan duration, IEnumerable<(SimulatedServer From, SimulatedServer To)> links)
     {
-        (SimulatedServer From, SimulatedServer To)[] cut = [.. ways];
+        (SimulatedServer From, SimulatedServer To)[] cut = [.. links];
         foreach ((SimulatedServer from, SimulatedServer to) in cut)
         {
             cluster.Network.Cut(from.Address, to.Address);
-            cluster.Network.After(duration, () => cluster.Network.Mend(from.Address, to.Address));
+            cluster.Network.After(duration, () => cluster.Network.Reconnect(from.Address, to.Address));
         }
 
-        return $"network partition {string.Join(", ", cut.Select(way => $"from {way.From.Address} to {way.To.Address}"))}";
+        return $"network partition {string.Join(", ", cut.Select(link => $"from {link.From.Address} to {link.To.Address}"))}";
     }
 
-    private string Slow(TimeSpan duration)
+    private string AddLatency(TimeSpan duration)
     {
-        TimeSpan usual = cluster.Network.Delay;
+        TimeSpan originalDelay = cluster.Network.Delay;
         cluster.Network.Delay = TimeSpan.FromSeconds(_random.NextDouble());
-        cluster.Network.After(duration, () => cluster.Network.Delay = usual);
+        cluster.Network.After(duration, () => cluster.Network.Delay = originalDelay);
         return "high network latency";
     }
 
-    private string Lose(TimeSpan duration)
+    private string DropConnections(TimeSpan duration)
     {
         cluster.Network.LossRate = 0.1;
         cluster.Network.After(duration, () => cluster.Network.LossRate = 0);

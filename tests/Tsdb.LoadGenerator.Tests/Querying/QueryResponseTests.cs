@@ -3,7 +3,7 @@ using Tsdb.LoadGenerator.Querying;
 
 namespace Tsdb.LoadGenerator.Tests.Querying;
 
-public sealed class AnswerTests
+public sealed class QueryResponseTests
 {
     private const string Two = """{"metric":{"a":"1","b":"2"},"values":[[10,"1.5"],[20,"NaN"]]},{"metric":{},"values":[[10,"+Inf"]]}""";
 
@@ -17,19 +17,19 @@ public sealed class AnswerTests
     [TestCase(
         """{"metric":{},"values":[[10,"-Inf"]]},{"metric":{"a":"1","b":"2"},"values":[[10,"1.5"],[20,"NaN"]]}""",
         "{} has Infinity at 10, the other -Infinity at 10")]
-    public void FindDifference_AnotherAnswer_NamesTheFirst(string series, string? expected) =>
+    public void FindDifference_OtherResponse_DescribesFirstDifference(string series, string? expected) =>
         Assert.That(Parse(Two).FindDifference(Parse(series), 1e-9), Is.EqualTo(expected));
 
     [Test]
-    public void Parse_VectorAnswer_TakesItsOnlyPoints()
+    public void Parse_VectorResponse_ReadsOnePointPerSeries()
     {
-        Answer answer = Parse("""{"metric":{"a":"1"},"value":[10,"2"]}""");
-        Assert.That(answer.FindDifference(Parse("""{"metric":{"a":"1"},"values":[[10,"2"]]}"""), 0), Is.Null);
+        Answer response = Parse("""{"metric":{"a":"1"},"value":[10,"2"]}""");
+        Assert.That(response.FindDifference(Parse("""{"metric":{"a":"1"},"values":[[10,"2"]]}"""), 0), Is.Null);
     }
 
     [TestCase("high | 3600 | 60 | up{a=~\"x|y\"} > 90", "/api/v1/query_range?query=up%7Ba%3D~%22x%7Cy%22%7D%20%3E%2090&start=6400&end=10000&step=60&nocache=1")]
     [TestCase("last | 0 | 0 | up", "/api/v1/query?query=up&time=10000&nocache=1")]
-    public void PathAndQuery_OneLine_AsksForItsRange(string line, string expected) =>
+    public void PathAndQuery_ParsedLine_RequestsItsRange(string line, string expected) =>
         Assert.That(QueryCase.Parse(line).PathAndQuery(10_000), Is.EqualTo(expected));
 
     private static Answer Parse(string series) => Answer.Parse(Encoding.UTF8.GetBytes(

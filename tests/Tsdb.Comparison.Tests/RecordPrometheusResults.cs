@@ -13,27 +13,27 @@ namespace Tsdb.Comparison.Tests;
 /// explicitly: <c>dotnet test tests/Tsdb.Comparison.Tests --filter Name=Record</c>
 /// </summary>
 [Explicit]
-public sealed class RecordPrometheusAnswers
+public sealed class RecordPrometheusResults
 {
     [TestCaseSource(typeof(DataSet), nameof(DataSet.All))]
     public async Task Record(DataSet dataSet)
     {
-        using var folder = new TemporaryDirectory();
+        using var directory = new TemporaryDirectory();
         await using (TimeSeriesDatabase database = await Databases.LoadAsync(dataSet))
         {
-            await OpenMetricsExport.WriteAsync(database, folder["data.om"]);
+            await OpenMetricsExport.WriteAsync(database, directory["data.om"]);
         }
 
-        using (Process promtool = Start("promtool", "tsdb", "create-blocks-from", "openmetrics", folder["data.om"], folder["prometheus"]))
+        using (Process promtool = Start("promtool", "tsdb", "create-blocks-from", "openmetrics", directory["data.om"], directory["prometheus"]))
         {
             await promtool.WaitForExitAsync();
             Assert.That(promtool.ExitCode, Is.Zero);
         }
 
-        await File.WriteAllTextAsync(folder["prometheus.yml"], "global: {}\n");
+        await File.WriteAllTextAsync(directory["prometheus.yml"], "global: {}\n");
         string address = $"127.0.0.1:{FreePort()}";
         using Process prometheus = Start(
-            "prometheus", $"--config.file={folder["prometheus.yml"]}", $"--storage.tsdb.path={folder["prometheus"]}", "--storage.tsdb.retention.time=100y",
+            "prometheus", $"--config.file={directory["prometheus.yml"]}", $"--storage.tsdb.path={directory["prometheus"]}", "--storage.tsdb.retention.time=100y",
             $"--web.listen-address={address}");
         try
         {
@@ -50,7 +50,7 @@ public sealed class RecordPrometheusAnswers
     {
         using var client = new HttpClient { BaseAddress = address };
         await UntilReadyAsync(client);
-        var answers = new SortedDictionary<string, object>(StringComparer.Ordinal);
+        var results = new SortedDictionary<string, object>(StringComparer.Ordinal);
         foreach (ComparedQuery query in ComparedQueries.All.Where(query => query.DataSet == dataSet))
         {
             string escaped = Uri.EscapeDataString(query.Text);
@@ -62,15 +62,15 @@ public sealed class RecordPrometheusAnswers
 
             JsonElement range = await DataAsync(
                 client, $"api/v1/query_range?query={escaped}&start={dataSet.StartSeconds}&end={dataSet.EndSeconds}&step={dataSet.StepSeconds}");
-            answers.Add(query.Text, new { instants, range });
+            results.Add(query.Text, new { instants, range });
         }
 
         string path = Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Comparison.Tests", "Answers", $"{dataSet.Name}.json");
-        await File.WriteAllTextAsync(path, OneLineAQuery(answers));
+        await File.WriteAllTextAsync(path, FormatOnePerLine(results));
     }
 
-    private static string OneLineAQuery(IReadOnlyDictionary<string, object> answers) =>
-        "{\n" + string.Join(",\n", answers.Select(pair => $"{JsonSerializer.Serialize(pair.Key)}: {JsonSerializer.Serialize(pair.Value)}")) + "\n}\n";
+    private static string FormatOnePerLine(IReadOnlyDictionary<string, object> results) =>
+        "{\n" + string.Join(",\n", results.Select(pair => $"{JsonSerializer.Serialize(pair.Key)}: {JsonSerializer.Serialize(pair.Value)}")) + "\n}\n";
 
     private static async Task<JsonElement> DataAsync(HttpClient client, string path)
     {

@@ -7,10 +7,10 @@ namespace Tsdb.Repository.Tests;
 /// A type belongs to the directory of its file, regardless of its namespace, because public types keep their namespace when they move. To plan the layers of a
 /// new project, add an empty list: the test then prints all dependencies.
 /// </remarks>
-public sealed class FolderOrderTests
+public sealed class DirectoryLayeringTests
 {
     /// <summary>The directories of each project, lowest layer first. <see cref="TypeUse.Root"/> is the project directory itself.</summary>
-    private static readonly Dictionary<string, string[]> Floors = new()
+    private static readonly Dictionary<string, string[]> Layers = new()
     {
         ["Tsdb.Model"] =
         [
@@ -54,42 +54,42 @@ public sealed class FolderOrderTests
         ],
     };
 
-    private static IEnumerable<string> Projects => Floors.Keys;
+    private static IEnumerable<string> Projects => Layers.Keys;
 
     [TestCaseSource(nameof(Projects))]
-    public void Folders_UseOnlyWhatStandsBelowThem(string project)
+    public void Directories_DependOnlyOnLowerLayers(string project)
     {
-        string[] floors = Floors[project];
+        string[] layers = Layers[project];
         ProjectSources sources = ProjectSources.Of(project);
         TypeUse[] uses = [.. sources.FindUses().Where(use => use.From != use.To)];
-        TypeUse[] wrong = [.. uses.Where(use => !IsBelow(use.To, use.From))];
+        TypeUse[] violations = [.. uses.Where(use => !IsBelow(use.To, use.From))];
 
         Assert.Multiple(() =>
         {
-            Assert.That(floors, Is.EquivalentTo(sources.Folders), "The list must contain each directory exactly once.");
-            Assert.That(wrong, Has.Length.Zero, () => Describe(uses, wrong));
+            Assert.That(layers, Is.EquivalentTo(sources.Directories), "The list must contain each directory exactly once.");
+            Assert.That(violations, Has.Length.Zero, () => Describe(uses, violations));
         });
 
-        bool IsBelow(string folder, string other) => Array.IndexOf(floors, folder) is >= 0 and int floor && floor < Array.IndexOf(floors, other);
+        bool IsBelow(string directory, string other) => Array.IndexOf(layers, directory) is >= 0 and int layer && layer < Array.IndexOf(layers, other);
     }
 
     /// <summary>Lists the layering violations and each directory's dependencies.</summary>
-    private static string Describe(TypeUse[] uses, TypeUse[] wrong)
+    private static string Describe(TypeUse[] uses, TypeUse[] violations)
     {
         StringBuilder text = new("Layering violations:\n");
-        foreach (IGrouping<(string File, string To), TypeUse> group in wrong.GroupBy(use => (use.File, use.To)).OrderBy(group => group.Key))
+        foreach (IGrouping<(string File, string To), TypeUse> group in violations.GroupBy(use => (use.File, use.To)).OrderBy(group => group.Key))
         {
             text.Append($"  {group.Key.File} uses {string.Join(", ", group.Select(use => use.Type).Order(StringComparer.Ordinal))} of {group.Key.To}\n");
         }
 
         text.Append("Types that each directory uses from other directories:\n");
-        foreach (IGrouping<string, TypeUse> folder in uses.GroupBy(use => use.From).OrderBy(folder => folder.Key, StringComparer.Ordinal))
+        foreach (IGrouping<string, TypeUse> directory in uses.GroupBy(use => use.From).OrderBy(directory => directory.Key, StringComparer.Ordinal))
         {
             IEnumerable<string> others =
-                from other in folder.GroupBy(use => use.To)
+                from other in directory.GroupBy(use => use.To)
                 orderby other.Key
                 select $"{other.Key} {other.Select(use => use.Type).Distinct().Count()}";
-            text.Append($"  {folder.Key}: {string.Join(", ", others)}\n");
+            text.Append($"  {directory.Key}: {string.Join(", ", others)}\n");
         }
 
         return text.ToString();

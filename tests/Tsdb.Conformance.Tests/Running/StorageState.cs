@@ -5,4 +5,4 @@ namespace Tsdb.Conformance.Tests.Running;
 /// <summary>A data set in one storage state.</summary>
 /// <param name="Name">In the memtable, in blocks, or after a restart.</param>
 /// <param name="Source">The series source to query.</param>
-internal sealed record StoreForm(string Name, ISeriesSource Source);
+internal sealed record StorageState(string Name, ISeriesSource Source);

@@ -4,14 +4,14 @@ using System.Text.Json;
 namespace Tsdb.Differential.Tests.Querying;
 
 /// <summary>A parsed query API response.</summary>
-internal sealed class Answer
+internal sealed class QueryResponse
 {
-    private Answer(int status, string text, JsonElement root)
+    private QueryResponse(int status, string text, JsonElement root)
     {
         Text = text;
         Status = status;
         ErrorType = root.TryGetProperty("errorType", out JsonElement type) ? type.GetString() : null;
-        Annotations = [.. Notes(root, "warnings"), .. Notes(root, "infos")];
+        Annotations = [.. ReadAnnotations(root, "warnings"), .. ReadAnnotations(root, "infos")];
         if (root.TryGetProperty("data", out JsonElement data) && data.TryGetProperty("resultType", out JsonElement kind))
         {
             Kind = kind.GetString()!;
@@ -44,14 +44,14 @@ internal sealed class Answer
     public bool HasSamples => Series.Count > 0 || StringValue is not null;
 
     /// <summary>Parses a Prometheus API response.</summary>
-    public static Answer Parse(int status, string text)
+    public static QueryResponse Parse(int status, string text)
     {
         using JsonDocument document = JsonDocument.Parse(text);
-        return new Answer(status, text, document.RootElement);
+        return new QueryResponse(status, text, document.RootElement);
     }
 
-    private static IEnumerable<string> Notes(JsonElement root, string name) =>
-        root.TryGetProperty(name, out JsonElement notes) ? notes.EnumerateArray().Select(note => note.GetString()!) : [];
+    private static IEnumerable<string> ReadAnnotations(JsonElement root, string name) =>
+        root.TryGetProperty(name, out JsonElement annotations) ? annotations.EnumerateArray().Select(annotation => annotation.GetString()!) : [];
 
     private void ReadResult(JsonElement result)
     {
@@ -85,10 +85,10 @@ internal sealed class Answer
         var numbers = new SortedDictionary<string, SortedDictionary<long, double>>(StringComparer.Ordinal);
         foreach (JsonElement point in points)
         {
-            void Add(string place, JsonElement number)
+            void Add(string component, JsonElement number)
             {
-                numbers.TryAdd(place, []);
-                numbers[place].Add((long)Math.Round(point[0].GetDouble() * 1000), Number(number.GetString()!));
+                numbers.TryAdd(component, []);
+                numbers[component].Add((long)Math.Round(point[0].GetDouble() * 1000), Number(number.GetString()!));
             }
 
             Add("count", point[1].GetProperty("count"));
