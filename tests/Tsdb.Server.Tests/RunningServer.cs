@@ -17,12 +17,12 @@ namespace Tsdb.Server.Tests;
 /// <summary>A complete in-process server on a free port, with its own data directory.</summary>
 internal sealed class RunningServer : IAsyncDisposable
 {
-    private readonly TemporaryDirectory _folder;
+    private readonly TemporaryDirectory _directory;
     private readonly WebApplication _application;
 
-    private RunningServer(TemporaryDirectory folder, string dataDirectory, WebApplication application)
+    private RunningServer(TemporaryDirectory directory, string dataDirectory, WebApplication application)
     {
-        _folder = folder;
+        _directory = directory;
         DataDirectory = dataDirectory;
         _application = application;
         Client = new HttpClient { BaseAddress = new Uri(application.Urls.First()) };
@@ -71,11 +71,11 @@ internal sealed class RunningServer : IAsyncDisposable
     });
 
     /// <summary>Posts line protocol.</summary>
-    public async Task<Answer> WriteAsync(string path, string lines, string? encoding = null) =>
+    public async Task<Response> WriteAsync(string path, string lines, string? encoding = null) =>
         await WriteAsync(path, System.Text.Encoding.UTF8.GetBytes(lines), encoding);
 
     /// <summary>Posts a body with an optional Content-Encoding.</summary>
-    public async Task<Answer> WriteAsync(string path, byte[] body, string? encoding)
+    public async Task<Response> WriteAsync(string path, byte[] body, string? encoding)
     {
         using var content = new ByteArrayContent(body);
         content.Headers.ContentType = MediaTypeHeaderValue.Parse("text/plain; charset=utf-8");
@@ -84,15 +84,15 @@ internal sealed class RunningServer : IAsyncDisposable
             content.Headers.ContentEncoding.Add(encoding);
         }
 
-        return await Answer.OfAsync(await Client.PostAsync(path, content));
+        return await Response.OfAsync(await Client.PostAsync(path, content));
     }
 
-    public async Task<Answer> GetAsync(string path) => await Answer.OfAsync(await Client.GetAsync(path));
+    public async Task<Response> GetAsync(string path) => await Response.OfAsync(await Client.GetAsync(path));
 
-    public async Task<Answer> PostFormAsync(string path, params (string Name, string Value)[] fields)
+    public async Task<Response> PostFormAsync(string path, params (string Name, string Value)[] fields)
     {
         using var form = new FormUrlEncodedContent(fields.Select(field => KeyValuePair.Create(field.Name, field.Value)));
-        return await Answer.OfAsync(await Client.PostAsync(path, form));
+        return await Response.OfAsync(await Client.PostAsync(path, form));
     }
 
     /// <inheritdoc/>
@@ -101,7 +101,7 @@ internal sealed class RunningServer : IAsyncDisposable
         Client.Dispose();
         await _application.StopAsync();
         await _application.DisposeAsync();
-        _folder.Dispose();
+        _directory.Dispose();
     }
 
     /// <summary>Starts a server with modified service registrations.</summary>
@@ -112,11 +112,11 @@ internal sealed class RunningServer : IAsyncDisposable
     public static async Task<RunningServer> StartAsync(
         Action<IServiceCollection> adjust, Func<IServiceProvider, Task> prepare, params (string Key, string Value)[] settings)
     {
-        var folder = new TemporaryDirectory();
+        var directory = new TemporaryDirectory();
 
         // Tests use small timestamps, a few seconds after the epoch, which precision detection would read as recent dates.
         (string Key, string Value)[] defaults =
-            [("DataDirectory", folder["data"]), ("Listen", "http://127.0.0.1:0"), ("Storage:MemtableBytes", "4MiB"), ("Write:DetectPrecision", "false"),
+            [("DataDirectory", directory["data"]), ("Listen", "http://127.0.0.1:0"), ("Storage:MemtableBytes", "4MiB"), ("Write:DetectPrecision", "false"),
             ("Otlp:Listen", "none"), ("Query:WarmUp", "false")];
         ServerOptions options = SettingTests.Read([.. defaults.ExceptBy(settings.Select(setting => setting.Key), setting => setting.Key), .. settings]);
         WebApplication application = ServerApplication.Create(options, adjust: services =>
@@ -127,12 +127,12 @@ internal sealed class RunningServer : IAsyncDisposable
         await prepare(application.Services);
         ServerApplication.UsePipeline(application);
         await application.StartAsync();
-        return new RunningServer(folder, options.DataDirectory, application);
+        return new RunningServer(directory, options.DataDirectory, application);
     }
 }
 
 /// <summary>A fully buffered HTTP response.</summary>
-internal sealed record Answer(int Status, string Text, HttpResponseHeaders Headers, HttpContentHeaders ContentHeaders)
+internal sealed record Response(int Status, string Text, HttpResponseHeaders Headers, HttpContentHeaders ContentHeaders)
 {
     /// <summary>The body as JSON.</summary>
     public JsonElement Json => JsonDocument.Parse(Text).RootElement;
@@ -143,11 +143,11 @@ internal sealed record Answer(int Status, string Text, HttpResponseHeaders Heade
     /// <summary>The raw JSON of "data.result".</summary>
     public string Result => Data.GetProperty("result").GetRawText();
 
-    public static async Task<Answer> OfAsync(HttpResponseMessage response)
+    public static async Task<Response> OfAsync(HttpResponseMessage response)
     {
         using (response)
         {
-            return new Answer((int)response.StatusCode, await response.Content.ReadAsStringAsync(), response.Headers, response.Content.Headers);
+            return new Response((int)response.StatusCode, await response.Content.ReadAsStringAsync(), response.Headers, response.Content.Headers);
         }
     }
 

@@ -9,7 +9,7 @@ namespace Tsdb.Server.Tests.Access;
 /// </summary>
 public sealed class AccessFormatTests
 {
-    private static readonly AccessToken Boss =
+    private static readonly AccessToken Admin =
         new("boss", "c74937fe930124aff77ee038436c5843384afd6110fc4b755103e890e7d88b24", AccessRights.All, new(2026, 12, 20, 20, 35, 48, default), null);
 
     private static readonly AccessToken Reader = new(
@@ -17,7 +17,7 @@ public sealed class AccessFormatTests
         new(2026, 12, 20, 20, 35, 50, default), new(2027, 3, 20, 20, 35, 50, default));
 
     [Test]
-    public void Tokens_WithoutTenants_AreVersion1() => Check("json TOKENS", [Boss, Reader], key: null);
+    public void Tokens_WithoutTenants_AreVersion1() => Check("json TOKENS", [Admin, Reader], key: null);
 
     [Test]
     public void Tokens_WithTenantsAndKey_AreVersion2() =>
@@ -35,7 +35,7 @@ public sealed class AccessFormatTests
     }
 
     [Test]
-    public void Tenants_AnyByteChangedOrCutOff_IsDamage()
+    public void Tenants_AnyByteChangedOrTruncated_ThrowsCorruptionException()
     {
         byte[] example = FormatDocument.Bytes("hex TENANTS");
         for (int i = 0; i < example.Length; i++)
@@ -63,5 +63,5 @@ public sealed class AccessFormatTests
         Assert.That(TokenFile.Decode(Example(example), "TOKENS"), Is.EqualTo((tokens, key)));
     }
 
-    private static byte[] Example(string opening) => System.Text.Encoding.UTF8.GetBytes(FormatDocument.Fenced($"```{opening}\n"));
+    private static byte[] Example(string fenceInfo) => System.Text.Encoding.UTF8.GetBytes(FormatDocument.Fenced($"```{fenceInfo}\n"));
 }

@@ -7,7 +7,7 @@ namespace Tsdb.Server.Tests.Access;
 public sealed class AuditLogTests
 {
     [Test]
-    public async Task AdminRequest_Refused_IsLoggedToo()
+    public async Task AdminRequest_Rejected_IsLogged()
     {
         using var log = new ListLoggerFactory();
         await using RunningServer server = await RunningServer.StartLoggedAsync(log);
@@ -21,7 +21,7 @@ public sealed class AuditLogTests
     }
 
     [Test]
-    public async Task Deletion_InAForm_IsLoggedWithWhoWhoseAndWhat()
+    public async Task Deletion_FormEncoded_LogsTokenTenantAndSelector()
     {
         using var log = new ListLoggerFactory();
         await using RunningServer server = await RunningServer.StartLoggedAsync(log);

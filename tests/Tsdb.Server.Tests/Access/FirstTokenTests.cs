@@ -9,7 +9,7 @@ public sealed class FirstTokenTests
 {
     private const string Create = "/api/v1/admin/tokens?name=root&allow=read,write,admin";
 
-    private static readonly (string Name, string Value)[] SignsOfAProxy =
+    private static readonly (string Name, string Value)[] ProxyHeaders =
     [
         ("Host", "tsdb.example.org"), ("Host", "localhost.example.org"), ("Host", "192.0.2.7:9201"), ("Forwarded", "for=192.0.2.7"), ("Via", "1.1 proxy"),
         ("X-Forwarded-For", "127.0.0.1"), ("x-forwarded-proto", "https"), ("X-Forwarded-Host", "tsdb"), ("X-Real-IP", "192.0.2.7"),
@@ -19,18 +19,18 @@ public sealed class FirstTokenTests
     [TestCase("auto")]
     [TestCase("none")]
     [TestCase("write")]
-    public async Task Create_ThroughAProxy_IsRejected(string anonymous)
+    public async Task Create_ThroughProxy_IsRejected(string anonymous)
     {
         await using RunningServer server = await RunningServer.StartAsync(("Anonymous", anonymous));
 
-        foreach ((string name, string value) in SignsOfAProxy)
+        foreach ((string name, string value) in ProxyHeaders)
         {
-            Answer rejected = await CreateAsync(server, (name, value));
+            Response rejected = await CreateAsync(server, (name, value));
             Assert.That($"{rejected.Status} {rejected.Text}", Does.StartWith("403").And.Contain(name).IgnoreCase);
         }
 
         using var bareNginx = new HttpRequestMessage(HttpMethod.Post, Create) { Version = HttpVersion.Version10 };
-        Assert.That((await Answer.OfAsync(await server.Client.SendAsync(bareNginx))).Text, Does.Contain("HTTP/1.0"));
+        Assert.That((await Response.OfAsync(await server.Client.SendAsync(bareNginx))).Text, Does.Contain("HTTP/1.0"));
         Assert.That((await CreateAsync(server, ("Host", "localhost"))).Status, Is.EqualTo(200));
         Assert.That((await CreateAsync(server)).Status, Is.EqualTo(401), "creating a second token requires authentication");
     }
@@ -38,13 +38,13 @@ public sealed class FirstTokenTests
     [TestCase("Oidc:Authority", "http://127.0.0.1:1", "")]
     [TestCase("Http:TrustedOrigins", "tsdb.example.org", "")]
     [TestCase("Http:PathPrefix", "/tsdb", "/tsdb")]
-    public async Task Create_ProviderOrProxyConfigured_NeedsTheBootstrapSecret(string setting, string value, string prefix)
+    public async Task Create_ProviderOrProxyConfigured_RequiresBootstrapSecret(string setting, string value, string prefix)
     {
         await using RunningServer server = await RunningServer.StartAsync((setting, value));
         string file = Path.Combine(server.DataDirectory, BootstrapSecret.FileName);
         await Eventually.HoldsAsync(() => Task.FromResult(File.Exists(file)), Eventually.MaxWait, () => "no bootstrap secret");
 
-        Answer without = await SendAsync(server, prefix + Create);
+        Response without = await SendAsync(server, prefix + Create);
         string secret = (await File.ReadAllTextAsync(file)).Trim();
 
         Assert.That((without.Status, Uri.UnescapeDataString(without.Header(BootstrapSecret.PathHeader)!)), Is.EqualTo((403, file)));
@@ -57,7 +57,7 @@ public sealed class FirstTokenTests
     }
 
     [Test]
-    public async Task Create_BootstrapSecretTruncated_DoesNotAcceptTheRest()
+    public async Task Create_BootstrapSecretFileTruncated_IsRejected()
     {
         await using RunningServer server = await RunningServer.StartAsync(("Http:TrustedOrigins", "tsdb.example.org"));
         await CreateAsync(server);
@@ -66,12 +66,12 @@ public sealed class FirstTokenTests
         Assert.That((await CreateAsync(server)).Status, Is.EqualTo(403));
     }
 
-    private static Task<Answer> CreateAsync(RunningServer server, params (string, string)[] headers) => SendAsync(server, Create, headers);
+    private static Task<Response> CreateAsync(RunningServer server, params (string, string)[] headers) => SendAsync(server, Create, headers);
 
-    private static async Task<Answer> SendAsync(RunningServer server, string path, params (string Name, string Value)[] headers)
+    private static async Task<Response> SendAsync(RunningServer server, string path, params (string Name, string Value)[] headers)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, path);
         Array.ForEach(headers, header => request.Headers.Add(header.Name, header.Value));
-        return await Answer.OfAsync(await server.Client.SendAsync(request));
+        return await Response.OfAsync(await server.Client.SendAsync(request));
     }
 }

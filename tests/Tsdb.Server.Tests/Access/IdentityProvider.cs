@@ -37,7 +37,7 @@ internal sealed class IdentityProvider : IAsyncDisposable
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         WebApplication server = builder.Build();
         var provider = new IdentityProvider(server);
-        server.Run(provider.AnswerAsync);
+        server.Run(provider.HandleAsync);
         await server.StartAsync();
         return provider;
     }
@@ -57,7 +57,7 @@ internal sealed class IdentityProvider : IAsyncDisposable
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 
-    private async Task AnswerAsync(HttpContext context)
+    private async Task HandleAsync(HttpContext context)
     {
         IQueryCollection query = context.Request.Query;
         if (context.Request.Path == "/authorize")
@@ -84,13 +84,13 @@ internal sealed class IdentityProvider : IAsyncDisposable
     private string Redeem(IFormCollection form, HttpResponse response)
     {
         string proof = Base64UrlEncoder.Encode(SHA256.HashData(System.Text.Encoding.ASCII.GetBytes($"{form["code_verifier"]}")));
-        if (!_codes.TryRemove($"{form["code"]}", out (string Challenge, string Nonce) asked) || asked.Challenge != proof || form["client_secret"] != "right")
+        if (!_codes.TryRemove($"{form["code"]}", out (string Challenge, string Nonce) pending) || pending.Challenge != proof || form["client_secret"] != "right")
         {
             response.StatusCode = StatusCodes.Status400BadRequest;
             return """{"error":"invalid_client"}""";
         }
 
-        Claims["nonce"] = asked.Nonce;
+        Claims["nonce"] = pending.Nonce;
         string token = Issue($"{form["client_id"]}", DateTimeOffset.UtcNow.AddHours(1), "tsdb-write");
         return $$"""{"id_token":"{{token}}","access_token":"any","token_type":"Bearer"}""";
     }

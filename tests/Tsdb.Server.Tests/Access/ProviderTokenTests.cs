@@ -28,65 +28,65 @@ public sealed class ProviderTokenTests
     }
 
     [Test]
-    public async Task Request_TokenOfTheProvider_MayDoWhatItsRolesSay()
+    public async Task Request_ProviderToken_HasPermissionsOfItsRoles()
     {
         DateTimeOffset later = DateTimeOffset.UtcNow.AddHours(1);
         string reader = _provider.Issue("tsdb", later);
         string writer = _provider.Issue("tsdb", later, "tsdb-write");
         string admin = _provider.Issue("tsdb", later, "tsdb-admin");
 
-        Assert.That(await AskAsync(HttpMethod.Get, Query, secret: null), Is.EqualTo(401));
-        Assert.That(await AskAsync(HttpMethod.Get, Query, reader), Is.EqualTo(200));
-        Assert.That(await AskAsync(HttpMethod.Post, "/write", reader), Is.EqualTo(403));
-        Assert.That(await AskAsync(HttpMethod.Post, "/write", writer), Is.EqualTo(204));
-        Assert.That(await AskAsync(HttpMethod.Post, Snapshot, writer), Is.EqualTo(403));
-        Assert.That(await AskAsync(HttpMethod.Post, Snapshot, admin), Is.EqualTo(200));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, Query, secret: null), Is.EqualTo(401));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, Query, reader), Is.EqualTo(200));
+        Assert.That(await GetStatusAsync(HttpMethod.Post, "/write", reader), Is.EqualTo(403));
+        Assert.That(await GetStatusAsync(HttpMethod.Post, "/write", writer), Is.EqualTo(204));
+        Assert.That(await GetStatusAsync(HttpMethod.Post, Snapshot, writer), Is.EqualTo(403));
+        Assert.That(await GetStatusAsync(HttpMethod.Post, Snapshot, admin), Is.EqualTo(200));
     }
 
     [Test]
-    public async Task Request_TokenForOthersOrTooOldOrChanged_IsRefused()
+    public async Task Request_WrongAudienceExpiredOrTampered_Returns401()
     {
         DateTimeOffset now = DateTimeOffset.UtcNow;
         string good = _provider.Issue("tsdb", now.AddHours(1));
 
-        Assert.That(await AskAsync(HttpMethod.Get, Query, _provider.Issue("payroll", now.AddHours(1))), Is.EqualTo(401));
-        Assert.That(await AskAsync(HttpMethod.Get, Query, _provider.Issue("tsdb", now.AddHours(-1))), Is.EqualTo(401));
-        Assert.That(await AskAsync(HttpMethod.Get, Query, good[..^4] + "AAAA"), Is.EqualTo(401));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, Query, _provider.Issue("payroll", now.AddHours(1))), Is.EqualTo(401));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, Query, _provider.Issue("tsdb", now.AddHours(-1))), Is.EqualTo(401));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, Query, good[..^4] + "AAAA"), Is.EqualTo(401));
     }
 
     [Test]
-    public async Task Request_ProviderDoesNotAnswer_IsToldToTryAgain()
+    public async Task Request_ProviderUnreachable_Returns503()
     {
         string token = _provider.Issue("tsdb", DateTimeOffset.UtcNow.AddHours(1));
         await _provider.DisposeAsync();
 
-        Assert.That(await AskAsync(HttpMethod.Post, "/write", token), Is.EqualTo(503));
+        Assert.That(await GetStatusAsync(HttpMethod.Post, "/write", token), Is.EqualTo(503));
     }
 
     [Test]
-    public async Task Request_ProviderChangedItsKeyAndIsAway_IsToldToTryAgain()
+    public async Task Request_KeyRotatedAndProviderUnreachable_Returns503()
     {
-        Assert.That(await AskAsync(HttpMethod.Get, Query, _provider.Issue("tsdb", DateTimeOffset.UtcNow.AddHours(1))), Is.EqualTo(200));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, Query, _provider.Issue("tsdb", DateTimeOffset.UtcNow.AddHours(1))), Is.EqualTo(200));
         _provider.KeyId = "two";
         string token = _provider.Issue("tsdb", DateTimeOffset.UtcNow.AddHours(1));
         await _provider.DisposeAsync();
 
-        Assert.That(await AskAsync(HttpMethod.Get, Query, token[..^8] + "AAAAAAAA"), Is.EqualTo(503));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, Query, token[..^8] + "AAAAAAAA"), Is.EqualTo(503));
     }
 
     [Test]
-    public async Task Request_ClaimNamesATenant_IsForThatOneAlone()
+    public async Task Request_TenantClaim_LimitsAccessToThatTenant()
     {
         DateTimeOffset later = DateTimeOffset.UtcNow.AddHours(1);
         string admin = _provider.Issue("tsdb", later, "tsdb-admin");
         _provider.Claims["tenants"] = "shop";
-        string ofShop = _provider.Issue("tsdb", later, "tsdb-admin");
+        string shopAdmin = _provider.Issue("tsdb", later, "tsdb-admin");
 
-        Assert.That(await AskAsync(HttpMethod.Get, Query, ofShop), Is.EqualTo(404), "must not fall back to the default tenant");
-        Assert.That(await AskAsync(HttpMethod.Post, "/api/v1/admin/tenants?name=shop", admin), Is.EqualTo(204));
-        Assert.That(await AskAsync(HttpMethod.Get, Query, ofShop), Is.EqualTo(200));
-        Assert.That(await AskAsync(HttpMethod.Get, $"{Query}&tenant=default", ofShop), Is.EqualTo(403));
-        Assert.That(await AskAsync(HttpMethod.Post, Snapshot, ofShop), Is.EqualTo(403));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, Query, shopAdmin), Is.EqualTo(404), "must not fall back to the default tenant");
+        Assert.That(await GetStatusAsync(HttpMethod.Post, "/api/v1/admin/tenants?name=shop", admin), Is.EqualTo(204));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, Query, shopAdmin), Is.EqualTo(200));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, $"{Query}&tenant=default", shopAdmin), Is.EqualTo(403));
+        Assert.That(await GetStatusAsync(HttpMethod.Post, Snapshot, shopAdmin), Is.EqualTo(403));
     }
 
     [TestCase("""{"tenants":["*"]}""", 200)]
@@ -97,26 +97,26 @@ public sealed class ProviderTokenTests
     [TestCase("""{"tenants":null}""", 403)]
     [TestCase("""{"tenants":"shop *"}""", 403)]
     [TestCase("{}", 403)]
-    public async Task Request_AdminOnceTenantsExist_HasAllOnlyByAnAsterisk(string claims, int status)
+    public async Task Request_AdminWhenTenantsExist_NeedsWildcardForAllTenants(string claims, int status)
     {
         await CreateTenantAsync("lab");
         string admin = IssueWith(claims, "tsdb-admin");
 
-        Assert.That(await AskAsync(HttpMethod.Get, $"{Query}&tenant=lab", admin), Is.EqualTo(status));
-        Assert.That(await AskAsync(HttpMethod.Post, "/api/v1/admin/tokens?name=mine&allow=read,write,admin", admin), Is.EqualTo(status));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, $"{Query}&tenant=lab", admin), Is.EqualTo(status));
+        Assert.That(await GetStatusAsync(HttpMethod.Post, "/api/v1/admin/tokens?name=mine&allow=read,write,admin", admin), Is.EqualTo(status));
     }
 
     [TestCase("""{"_claim_names":{"groups":"src1"}}""")]
     [TestCase("""{"hasgroups":true}""")]
-    public async Task Request_TenantsClaimOmittedForItsSize_IsNotTheDefaultTenants(string claims)
+    public async Task Request_TenantsClaimOverage_DoesNotFallBackToDefaultTenant(string claims)
     {
         await _server.DisposeAsync();
         _server = await RunningServer.StartAsync(("Oidc:Authority", _provider.Address), ("Oidc:TenantsClaim", "groups"));
         await CreateTenantAsync("lab");
 
-        Answer answer = await SendAsync(HttpMethod.Post, "/write", IssueWith(claims, "tsdb-write"));
+        Response response = await SendAsync(HttpMethod.Post, "/write", IssueWith(claims, "tsdb-write"));
 
-        Assert.That($"{answer.Status} {answer.Text}", Does.StartWith("403").And.Contain("too many values"));
+        Assert.That($"{response.Status} {response.Text}", Does.StartWith("403").And.Contain("too many values"));
     }
 
     [TestCase("realm_access.roles", """{"realm_access":{"roles":["offline_access","tsdb-write"]}}""", 204)]
@@ -128,16 +128,16 @@ public sealed class ProviderTokenTests
     [TestCase("scope", """{"scope":"openid tsdb-write"}""", 204)]
     [TestCase("scp", """{"scp":["openid","tsdb-write"]}""", 204)]
     [TestCase("groups", """{"groups":["former tsdb-write"]}""", 403)]
-    public async Task Request_RightsClaimAsProvidersSendIt_IsRead(string claim, string claims, int status)
+    public async Task Request_RightsClaimInProviderFormats_IsParsed(string claim, string claims, int status)
     {
         await _server.DisposeAsync();
         _server = await RunningServer.StartAsync(("Oidc:Authority", _provider.Address), ("Oidc:RightsClaim", claim));
 
-        Assert.That(await AskAsync(HttpMethod.Post, "/write", IssueWith(claims)), Is.EqualTo(status));
+        Assert.That(await GetStatusAsync(HttpMethod.Post, "/write", IssueWith(claims)), Is.EqualTo(status));
     }
 
     [Test]
-    public async Task Request_TokenRejected_NamesTheFailedCheckOnceInTheLog()
+    public async Task Request_TokenRejected_LogsFailedCheckOnce()
     {
         using var logging = new ListLoggerFactory();
         await _server.DisposeAsync();
@@ -153,8 +153,8 @@ public sealed class ProviderTokenTests
             (IssueWith("""{"iss":"https://other.example.org"}"""), "issuer check: its iss is \"https://other.example.org\""),
         ];
 
-        await Task.WhenAll(rejected.Select(async failure => Assert.That(await AskAsync(HttpMethod.Get, Query, failure.Token), Is.EqualTo(401))));
-        await AskAsync(HttpMethod.Get, Query, rejected[0].Token);
+        await Task.WhenAll(rejected.Select(async failure => Assert.That(await GetStatusAsync(HttpMethod.Get, Query, failure.Token), Is.EqualTo(401))));
+        await GetStatusAsync(HttpMethod.Get, Query, rejected[0].Token);
 
         foreach ((_, string message) in rejected)
         {
@@ -163,7 +163,7 @@ public sealed class ProviderTokenTests
     }
 
     private async Task CreateTenantAsync(string name) =>
-        Assert.That(await AskAsync(HttpMethod.Post, $"/api/v1/admin/tenants?name={name}", IssueWith("{}", "tsdb-admin")), Is.EqualTo(204));
+        Assert.That(await GetStatusAsync(HttpMethod.Post, $"/api/v1/admin/tenants?name={name}", IssueWith("{}", "tsdb-admin")), Is.EqualTo(204));
 
     private string IssueWith(string claims, params string[] roles)
     {
@@ -175,13 +175,13 @@ public sealed class ProviderTokenTests
         return _provider.Issue("tsdb", DateTimeOffset.UtcNow.AddHours(1), roles);
     }
 
-    private async Task<int> AskAsync(HttpMethod method, string path, string? secret) => (await SendAsync(method, path, secret)).Status;
+    private async Task<int> GetStatusAsync(HttpMethod method, string path, string? secret) => (await SendAsync(method, path, secret)).Status;
 
-    private async Task<Answer> SendAsync(HttpMethod method, string path, string? secret)
+    private async Task<Response> SendAsync(HttpMethod method, string path, string? secret)
     {
         using var request = new HttpRequestMessage(method, path);
         request.Headers.Authorization = secret is null ? null : new AuthenticationHeaderValue("Bearer", secret);
         request.Content = path == "/write" ? new StringContent("m v=1\n") : null;
-        return await Answer.OfAsync(await _server.Client.SendAsync(request));
+        return await Response.OfAsync(await _server.Client.SendAsync(request));
     }
 }

@@ -12,42 +12,42 @@ public sealed partial class RouteMatrixTests
     private const string Everything = "{__name__=~\".%2B\"}";
 
     [Test]
-    public async Task EveryRoute_LetsPassWhoMay_AndShowsNothingOfOthers()
+    public async Task EveryRoute_EnforcesPermissionsAndTenantIsolation()
     {
-        await using TenantBed bed = await TenantBed.StartAsync();
-        string owner = await FillAsync(bed);
-        string revoked = await bed.TokenAsync("revoked", "read,write,admin");
-        await bed.SendAsync(revoked, "GET /api/v1/labels");
-        await bed.AdministerAsync("DELETE /api/v1/admin/tokens?name=revoked");
-        string?[] unknown = [null, "tsdb_wrong", revoked, await bed.TokenAsync("expired", "read,write,admin", "expires=1ms")];
+        await using TenantHarness harness = await TenantHarness.StartAsync();
+        string owner = await FillAsync(harness);
+        string revoked = await harness.TokenAsync("revoked", "read,write,admin");
+        await harness.SendAsync(revoked, "GET /api/v1/labels");
+        await harness.AdministerAsync("DELETE /api/v1/admin/tokens?name=revoked");
+        string?[] unknown = [null, "tsdb_wrong", revoked, await harness.TokenAsync("expired", "read,write,admin", "expires=1ms")];
         var known = new List<(string Permission, string Tenant, string Secret)>();
-        foreach (string right in (string[])["read", "write", "admin"])
+        foreach (string permission in (string[])["read", "write", "admin"])
         {
             foreach (string tenant in (string[])["other", "default", "*"])
             {
-                known.Add((right, tenant, await bed.TokenAsync($"{right}-{tenant}", right, $"tenant={tenant}")));
+                known.Add((permission, tenant, await harness.TokenAsync($"{permission}-{tenant}", permission, $"tenant={tenant}")));
             }
         }
 
-        foreach ((string method, string path, string needed, RouteScope scope) in RouteRightsTests.Of(bed.Server))
+        foreach ((string method, string path, string needed, RouteScope scope) in RoutePermissionTests.Of(harness.Server))
         {
             foreach (string? secret in unknown)
             {
-                Answer answer = await AskAsync(bed, secret, method, path, Hidden);
-                Assert.That(answer.Status, needed == "" ? Is.LessThan(400) : Is.EqualTo(401), $"{method} {path} with {secret}");
+                Response response = await CallAsync(harness, secret, method, path, Hidden);
+                Assert.That(response.Status, needed == "" ? Is.LessThan(400) : Is.EqualTo(401), $"{method} {path} with {secret}");
             }
 
-            foreach ((string right, string tenant, string secret) in known)
+            foreach ((string permission, string tenant, string secret) in known)
             {
-                bool may = needed == "" || (needed == right && (scope != RouteScope.Server || tenant == "*"));
-                string label = $"{method} {path} with {right} of {tenant}";
-                Answer answer = await AskAsync(bed, secret, method, path);
-                Assert.That(answer.Status, may ? Is.Not.AnyOf(401, 403, 500) : Is.EqualTo(403), $"{label}: {answer.Text}");
+                bool isAllowed = needed == "" || (needed == permission && (scope != RouteScope.Server || tenant == "*"));
+                string label = $"{method} {path} with {permission} of {tenant}";
+                Response response = await CallAsync(harness, secret, method, path);
+                Assert.That(response.Status, isAllowed ? Is.Not.AnyOf(401, 403, 500) : Is.EqualTo(403), $"{label}: {response.Text}");
                 if (tenant != "*" && (scope != RouteScope.None || path.StartsWith("/api", StringComparison.Ordinal)))
                 {
-                    Answer foreign = await AskAsync(bed, secret, method, path, Hidden);
-                    Assert.That(answer.Text + foreign.Text, Does.Not.Contain(Hidden), label);
-                    Assert.That(foreign.Status, Is.EqualTo(scope == RouteScope.None ? answer.Status : 403), label);
+                    Response foreign = await CallAsync(harness, secret, method, path, Hidden);
+                    Assert.That(response.Text + foreign.Text, Does.Not.Contain(Hidden), label);
+                    Assert.That(foreign.Status, Is.EqualTo(scope == RouteScope.None ? response.Status : 403), label);
                 }
             }
         }
@@ -57,31 +57,31 @@ public sealed partial class RouteMatrixTests
             "/api/v1/query", "/api/v1/query_range", "/api/v1/series", "/api/v1/labels", "/api/v1/label/{name}/values", "/api/v1/metadata",
             "/api/v1/query_exemplars", "/api/v1/export", "/api/v1/export/csv", "/api/v1/status/tsdb", "/api/v2/buckets", "/federate", "/query"])
         {
-            Assert.That((await AskAsync(bed, owner, "GET", path)).Text, Does.Contain(Hidden), path);
+            Assert.That((await CallAsync(harness, owner, "GET", path)).Text, Does.Contain(Hidden), path);
         }
 
-        Assert.That((await AskAsync(bed, owner, "POST", "/api/v1/read")).Text, Does.Contain(Hidden));
+        Assert.That((await CallAsync(harness, owner, "POST", "/api/v1/read")).Text, Does.Contain(Hidden));
     }
 
-    private static async Task<string> FillAsync(TenantBed bed)
+    private static async Task<string> FillAsync(TenantHarness harness)
     {
-        string owner = await bed.TenantAsync(Hidden);
-        await bed.SendAsync(owner, "POST /write?db=hidden", new StringContent("hidden_block,hidden=hidden value=1"));
-        await bed.AdministerAsync("POST /api/v1/admin/tsdb/compact");
+        string owner = await harness.TenantAsync(Hidden);
+        await harness.SendAsync(owner, "POST /write?db=hidden", new StringContent("hidden_block,hidden=hidden value=1"));
+        await harness.AdministerAsync("POST /api/v1/admin/tsdb/compact");
         const string text = "# TYPE hidden counter\n# HELP hidden hidden\nhidden_total{job=\"hidden\"} 1 # {trace=\"hidden\"} 1\n# EOF\n";
-        await bed.SendAsync(owner, "POST /api/v1/import/prometheus", new StringContent(text, new MediaTypeHeaderValue("application/openmetrics-text")));
+        await harness.SendAsync(owner, "POST /api/v1/import/prometheus", new StringContent(text, new MediaTypeHeaderValue("application/openmetrics-text")));
         return owner;
     }
 
     // Requests all data, passing the parameters of every route at once.
-    private static Task<Answer> AskAsync(TenantBed bed, string? secret, string method, string path, string? tenant = null)
+    private static Task<Response> CallAsync(TenantHarness harness, string? secret, string method, string path, string? tenant = null)
     {
         long now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
         string target = RouteParameter().Replace(path, part => part.Value == "{name}" ? "__name__" : part.Value[1] == '*' ? "" : "v1");
         string parameters = path.StartsWith("/api/v1/admin", StringComparison.Ordinal)
             ? $"match[]={Everything}"
             : $"match[]={Everything}&query={Everything}&start={now - 600}&end={now + 60}&step=1&bucket=b&q=SHOW DATABASES;SHOW MEASUREMENTS";
-        return bed.SendAsync(secret, $"{method} {target}?{parameters}", BodyOf(path), tenant);
+        return harness.SendAsync(secret, $"{method} {target}?{parameters}", BodyOf(path), tenant);
     }
 
     private static ByteArrayContent? BodyOf(string path) => path switch

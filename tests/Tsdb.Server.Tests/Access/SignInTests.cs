@@ -11,7 +11,7 @@ namespace Tsdb.Server.Tests.Access;
 /// <summary>OIDC sign-in, with a client that keeps cookies and follows redirects like a browser.</summary>
 public sealed class SignInTests
 {
-    private const string Who = "/api/v1/status/access";
+    private const string AccessPath = "/api/v1/status/access";
 
     private IdentityProvider _provider = null!;
     private HttpClient _browser = null!;
@@ -27,51 +27,51 @@ public sealed class SignInTests
     }
 
     [Test]
-    public async Task SignIn_LeadsBackToThePage_AndHoldsAfterARestartUntilSigningOut()
+    public async Task SignIn_ReturnsToPageAndSurvivesRestartUntilSignOut()
     {
-        using var folder = new TemporaryDirectory();
-        await using (RunningServer first = await StartServerAsync("right", ("DataDirectory", folder["data"])))
+        using var directory = new TemporaryDirectory();
+        await using (RunningServer first = await StartServerAsync("right", ("DataDirectory", directory["data"])))
         {
-            Assert.That((await AskAsync(first, Who)).Status, Is.EqualTo(401), "API clients are not redirected");
+            Assert.That((await SendAsync(first, AccessPath)).Status, Is.EqualTo(401), "API clients are not redirected");
             using HttpResponseMessage page = await OpenAsync(first, "/?query=up");
             Assert.That((page.StatusCode, page.RequestMessage!.RequestUri!.PathAndQuery), Is.EqualTo((HttpStatusCode.OK, "/?query=up")));
         }
 
-        await using RunningServer server = await StartServerAsync("right", ("DataDirectory", folder["data"]));
-        await using RunningServer stranger = await StartServerAsync("right");
+        await using RunningServer server = await StartServerAsync("right", ("DataDirectory", directory["data"]));
+        await using RunningServer otherServer = await StartServerAsync("right");
 
-        Assert.That((await AskAsync(server, Who)).Text, Does.Contain("\"name\":\"ada\",\"allow\":\"read,write\"").And.Contain("\"signedIn\":true"));
-        Assert.That((await AskAsync(stranger, Who)).Status, Is.EqualTo(401));
-        Assert.That((await AskAsync(server, "/logout", body: "")).Status, Is.EqualTo(204));
-        Assert.That((await AskAsync(server, Who)).Status, Is.EqualTo(401));
+        Assert.That((await SendAsync(server, AccessPath)).Text, Does.Contain("\"name\":\"ada\",\"allow\":\"read,write\"").And.Contain("\"signedIn\":true"));
+        Assert.That((await SendAsync(otherServer, AccessPath)).Status, Is.EqualTo(401));
+        Assert.That((await SendAsync(server, "/logout", body: "")).Status, Is.EqualTo(204));
+        Assert.That((await SendAsync(server, AccessPath)).Status, Is.EqualTo(401));
         Assert.That(
-            () => SettingTests.Read(("DataDirectory", folder["data"]), ("Listen", "http://0.0.0.0:1")),
+            () => SettingTests.Read(("DataDirectory", directory["data"]), ("Listen", "http://0.0.0.0:1")),
             Throws.TypeOf<SettingException>(),
             "without the provider, a data directory with a session key and no token would require no authentication");
     }
 
     [Test]
-    public async Task SignIn_RightsAndTenantsInUserInfoAlone_Count()
+    public async Task SignIn_RolesAndTenantsOnlyInUserInfo_AreApplied()
     {
         _provider.UserInfo = """{"sub":"1","roles":["other","tsdb-admin"],"tenants":["shop"]}""";
         await using RunningServer server = await StartServerAsync("right");
         string admin = _provider.Issue("tsdb", DateTimeOffset.UtcNow.AddHours(1), "tsdb-admin");
-        Assert.That((await AskAsync(server, $"/api/v1/admin/tenants?name=shop&p={admin}", body: "")).Status, Is.LessThan(300));
+        Assert.That((await SendAsync(server, $"/api/v1/admin/tenants?name=shop&p={admin}", body: "")).Status, Is.LessThan(300));
 
         using HttpResponseMessage page = await OpenAsync(server, "/login");
 
-        Assert.That((await AskAsync(server, Who)).Text, Does.Contain("\"allow\":\"read,write,admin\",\"tenant\":\"shop\",\"tenants\":[\"shop\"]"));
+        Assert.That((await SendAsync(server, AccessPath)).Text, Does.Contain("\"allow\":\"read,write,admin\",\"tenant\":\"shop\",\"tenants\":[\"shop\"]"));
     }
 
     [Test]
-    public async Task SignIn_NestedClaimsInUserInfo_Count()
+    public async Task SignIn_NestedClaimsInUserInfo_AreApplied()
     {
         _provider.UserInfo = """{"sub":"1","realm_access":{"roles":["tsdb-admin"]}}""";
         await using RunningServer server = await StartServerAsync("right", ("Oidc:RightsClaim", "realm_access.roles"));
 
         using HttpResponseMessage page = await OpenAsync(server, "/login");
 
-        Assert.That((await AskAsync(server, Who)).Text, Does.Contain("\"allow\":\"read,admin\""));
+        Assert.That((await SendAsync(server, AccessPath)).Text, Does.Contain("\"allow\":\"read,admin\""));
     }
 
     [Test]
@@ -115,37 +115,37 @@ public sealed class SignInTests
     }
 
     [Test]
-    public async Task SignIn_AtOneServerOfACluster_HoldsAtTheOthers()
+    public async Task SignIn_OnOneNode_IsValidOnOtherNodes()
     {
-        using var folder = new TemporaryDirectory();
+        using var directory = new TemporaryDirectory();
         string[] signIn = ["--oidc-authority", _provider.Address, "--oidc-client-id", "tsdb", "--oidc-client-secret", "right"];
         string address = $"127.0.0.1:{PeerProcess.FreePortPair()}";
-        await using ServerProcess first = await ServerProcess.StartAsync(folder["1"], ["--cluster-init", "--cluster-listen", address, .. signIn]);
+        await using ServerProcess first = await ServerProcess.StartAsync(directory["1"], ["--cluster-init", "--cluster-listen", address, .. signIn]);
         string admin = _provider.Issue("tsdb", DateTimeOffset.UtcNow.AddHours(1), "tsdb-admin");
-        string token = $"{(await Answer.OfAsync(await first.Client.PostAsync($"/api/v1/admin/cluster/token?p={admin}", null))).Data.GetProperty("token")}";
+        string token = $"{(await Response.OfAsync(await first.Client.PostAsync($"/api/v1/admin/cluster/token?p={admin}", null))).Data.GetProperty("token")}";
         await using ServerProcess second = await ServerProcess.StartAsync(
-            folder["2"], ["--cluster-join", address, "--cluster-token", token, "--cluster-listen", $"127.0.0.1:{PeerProcess.FreePortPair()}", .. signIn]);
+            directory["2"], ["--cluster-join", address, "--cluster-token", token, "--cluster-listen", $"127.0.0.1:{PeerProcess.FreePortPair()}", .. signIn]);
 
         await _browser.GetStringAsync(new Uri(first.Client.BaseAddress!, "/login"));
 
         // The second node authorizes the write and forwards it to the first, which must authorize it too.
-        Answer? written = null;
+        Response? written = null;
         var write = new Uri(second.Client.BaseAddress!, "/write");
         await Eventually.HoldsAsync(
-            async () => (written = await Answer.OfAsync(await _browser.PostAsync(write, new StringContent("m value=1")))).Status == 204,
+            async () => (written = await Response.OfAsync(await _browser.PostAsync(write, new StringContent("m value=1")))).Status == 204,
             Eventually.MaxWait,
             () => written!.Text);
     }
 
     [Test]
-    public async Task SignIn_WrongSecretOrProviderAway_SaysSo()
+    public async Task SignIn_WrongSecretOrProviderUnreachable_ReportsError()
     {
-        await using RunningServer refused = await StartServerAsync("wrong");
-        await using RunningServer alone = await StartServerAsync("right");
+        await using RunningServer wrongSecret = await StartServerAsync("wrong");
+        await using RunningServer noProvider = await StartServerAsync("right");
 
-        Assert.That((await Answer.OfAsync(await OpenAsync(refused, "/login"))).Text, Does.Contain("Sign-in failed").And.Contain("invalid_client"));
+        Assert.That((await Response.OfAsync(await OpenAsync(wrongSecret, "/login"))).Text, Does.Contain("Sign-in failed").And.Contain("invalid_client"));
         await _provider.DisposeAsync();
-        Assert.That((await Answer.OfAsync(await OpenAsync(alone, "/"))).Status, Is.EqualTo(503));
+        Assert.That((await Response.OfAsync(await OpenAsync(noProvider, "/"))).Status, Is.EqualTo(503));
     }
 
     private Task<RunningServer> StartServerAsync(string secret, params (string, string)[] more) =>
@@ -157,9 +157,9 @@ public sealed class SignInTests
         return await _browser.SendAsync(request);
     }
 
-    private async Task<Answer> AskAsync(RunningServer server, string path, string? body = null)
+    private async Task<Response> SendAsync(RunningServer server, string path, string? body = null)
     {
         var uri = new Uri(server.Client.BaseAddress!, path);
-        return await Answer.OfAsync(await (body is null ? _browser.GetAsync(uri) : _browser.PostAsync(uri, new StringContent(body))));
+        return await Response.OfAsync(await (body is null ? _browser.GetAsync(uri) : _browser.PostAsync(uri, new StringContent(body))));
     }
 }

@@ -27,55 +27,55 @@ public sealed class TokenTests
     }
 
     [Test]
-    public async Task Create_FirstOne_ShutsOutWhoHasNone()
+    public async Task Create_FirstToken_EnablesAuthentication()
     {
-        Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/query?query=1", null), Is.EqualTo(401));
-        Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/query?query=1", Bearer(_admin)), Is.EqualTo(200));
-        Assert.That(await AskAsync(HttpMethod.Get, "/-/ready", null), Is.EqualTo(200), "readiness probes need no token");
+        Assert.That(await GetStatusAsync(HttpMethod.Get, "/api/v1/query?query=1", null), Is.EqualTo(401));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, "/api/v1/query?query=1", Bearer(_admin)), Is.EqualTo(200));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, "/-/ready", null), Is.EqualTo(200), "readiness probes need no token");
     }
 
     [Test]
-    public async Task Requests_SecretWhereverClientsPutIt_AreTaken()
+    public async Task Request_SecretInAnySupportedLocation_IsAccepted()
     {
         string secret = await CreateAsync("grafana", "read", _admin);
         string basic = Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes($"anyone:{secret}"));
 
-        Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret)), Is.EqualTo(200));
-        Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/labels", new("Token", secret)), Is.EqualTo(200));
-        Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/labels", new("Basic", basic)), Is.EqualTo(200));
-        Assert.That(await AskAsync(HttpMethod.Get, $"/api/v1/labels?u=anyone&p={secret}", null), Is.EqualTo(200));
-        Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/labels", null), Is.EqualTo(401), "the previous request also had no Authorization header");
-        Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret + "x")), Is.EqualTo(401));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret)), Is.EqualTo(200));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, "/api/v1/labels", new("Token", secret)), Is.EqualTo(200));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, "/api/v1/labels", new("Basic", basic)), Is.EqualTo(200));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, $"/api/v1/labels?u=anyone&p={secret}", null), Is.EqualTo(200));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, "/api/v1/labels", null), Is.EqualTo(401), "the previous request also had no Authorization header");
+        Assert.That(await GetStatusAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret + "x")), Is.EqualTo(401));
     }
 
     [Test]
-    public async Task Revoke_CountsAtOnce_AndNeverTheLastThatCouldMakeOthers()
+    public async Task Revoke_TakesEffectImmediately_ExceptForLastAdminToken()
     {
         string secret = await CreateAsync("old", "read", _admin);
 
-        Assert.That(await AskAsync(HttpMethod.Delete, $"{Tokens}?name=old", Bearer(_admin)), Is.EqualTo(204));
+        Assert.That(await GetStatusAsync(HttpMethod.Delete, $"{Tokens}?name=old", Bearer(_admin)), Is.EqualTo(204));
 
-        Assert.That(await AskAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret)), Is.EqualTo(401));
-        Assert.That(await AskAsync(HttpMethod.Delete, $"{Tokens}?name=root", Bearer(_admin)), Is.EqualTo(409));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret)), Is.EqualTo(401));
+        Assert.That(await GetStatusAsync(HttpMethod.Delete, $"{Tokens}?name=root", Bearer(_admin)), Is.EqualTo(409));
     }
 
     [Test]
-    public async Task InfluxQuery_CreateDatabase_NeedsToWrite()
+    public async Task InfluxQuery_CreateDatabase_RequiresWritePermission()
     {
         string reader = await CreateAsync("reader", "read", _admin);
 
-        Assert.That(await AskAsync(HttpMethod.Post, "/query?q=SHOW%20DATABASES", Bearer(reader)), Is.EqualTo(200));
-        Assert.That(await AskAsync(HttpMethod.Post, "/query?q=CREATE%20DATABASE%20x", Bearer(reader)), Is.EqualTo(403));
-        Assert.That(await AskAsync(HttpMethod.Post, "/query?q=CREATE%20DATABASE%20x", Bearer(_admin)), Is.EqualTo(200));
+        Assert.That(await GetStatusAsync(HttpMethod.Post, "/query?q=SHOW%20DATABASES", Bearer(reader)), Is.EqualTo(200));
+        Assert.That(await GetStatusAsync(HttpMethod.Post, "/query?q=CREATE%20DATABASE%20x", Bearer(reader)), Is.EqualTo(403));
+        Assert.That(await GetStatusAsync(HttpMethod.Post, "/query?q=CREATE%20DATABASE%20x", Bearer(_admin)), Is.EqualTo(200));
     }
 
     [Test]
-    public async Task Refusal_IsToldInTheFormOfTheProtocol()
+    public async Task Rejection_UsesErrorFormatOfProtocol()
     {
         string reader = await CreateAsync("reader", "read", _admin);
 
-        Answer write = await SendAsync(HttpMethod.Post, "/api/v2/write?bucket=b", Bearer(reader));
-        Answer query = await SendAsync(HttpMethod.Get, "/api/v1/query?query=1", null);
+        Response write = await SendAsync(HttpMethod.Post, "/api/v2/write?bucket=b", Bearer(reader));
+        Response query = await SendAsync(HttpMethod.Get, "/api/v1/query?query=1", null);
 
         Assert.That(write.Status, Is.EqualTo(403));
         Assert.That(write.Json.GetProperty("message").GetString(), Is.EqualTo("Permission denied for token reader: it requires the write permission."));
@@ -84,12 +84,12 @@ public sealed class TokenTests
     }
 
     [Test]
-    public async Task Expiry_OfATokenThatWasLetIn_Counts()
+    public async Task Expiry_PreviouslyAcceptedToken_IsEnforced()
     {
         string secret = await CreateAsync("brief", "read", _admin, "&expires=2s");
 
         await Eventually.HoldsAsync(
-            async () => await AskAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret)) != 200, Eventually.MaxWait, () => "not expired");
+            async () => await GetStatusAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret)) != 200, Eventually.MaxWait, () => "not expired");
 
         Assert.That((await SendAsync(HttpMethod.Get, "/api/v1/labels", Bearer(secret))).Text, Does.Contain("Token brief expired at"));
     }
@@ -98,18 +98,18 @@ public sealed class TokenTests
 
     private async Task<string> CreateAsync(string name, string allow, string? token, string more = "")
     {
-        Answer answer = await SendAsync(HttpMethod.Post, $"{Tokens}?name={name}&allow={allow}{more}", token is null ? null : Bearer(token));
-        Assert.That(answer.Status, Is.EqualTo(200), answer.Text);
-        return answer.Data.GetProperty("secret").GetString()!;
+        Response response = await SendAsync(HttpMethod.Post, $"{Tokens}?name={name}&allow={allow}{more}", token is null ? null : Bearer(token));
+        Assert.That(response.Status, Is.EqualTo(200), response.Text);
+        return response.Data.GetProperty("secret").GetString()!;
     }
 
-    private async Task<int> AskAsync(HttpMethod method, string path, AuthenticationHeaderValue? authorization) =>
+    private async Task<int> GetStatusAsync(HttpMethod method, string path, AuthenticationHeaderValue? authorization) =>
         (await SendAsync(method, path, authorization)).Status;
 
-    private async Task<Answer> SendAsync(HttpMethod method, string path, AuthenticationHeaderValue? authorization)
+    private async Task<Response> SendAsync(HttpMethod method, string path, AuthenticationHeaderValue? authorization)
     {
         using var request = new HttpRequestMessage(method, path);
         request.Headers.Authorization = authorization;
-        return await Answer.OfAsync(await _client.SendAsync(request));
+        return await Response.OfAsync(await _client.SendAsync(request));
     }
 }

@@ -31,7 +31,7 @@ public sealed class SharedWritingTests
     public async Task StopAsync() => await _server.DisposeAsync();
 
     [Test]
-    public async Task QueryRange_ManySeries_AreWholeAndInOrder()
+    public async Task QueryRange_ManySeries_AreCompleteAndOrdered()
     {
         var expected = new StringBuilder("[");
         for (int host = 0; host < Hosts; host++)
@@ -43,17 +43,17 @@ public sealed class SharedWritingTests
                 .Append("\"},\"values\":[").AppendJoin(',', points).Append("]}");
         }
 
-        Answer[] answers = await Task.WhenAll(
+        Response[] responses = await Task.WhenAll(
             Enumerable.Range(0, 8).Select(_ => _server.GetAsync($"/api/v1/query_range?query=load&start=0&end={(Steps - 1) * 10}&step=10")));
-        Assert.That(answers.Select(answer => answer.Result), Is.All.EqualTo(expected.Append(']').ToString()));
+        Assert.That(responses.Select(response => response.Result), Is.All.EqualTo(expected.Append(']').ToString()));
     }
 
     [Test]
-    public async Task Query_ManySeries_AreWholeAndInOrder()
+    public async Task Query_ManySeries_AreCompleteAndOrdered()
     {
-        Answer answer = await _server.GetAsync($"/api/v1/query?query=load&time={(Steps - 1) * 10}");
+        Response response = await _server.GetAsync($"/api/v1/query?query=load&time={(Steps - 1) * 10}");
         Assert.That(
-            answer.Data.GetProperty("result").EnumerateArray().Select(series => series.GetProperty("metric").GetProperty("host").GetString()),
+            response.Data.GetProperty("result").EnumerateArray().Select(series => series.GetProperty("metric").GetProperty("host").GetString()),
             Is.EqualTo(Enumerable.Range(0, Hosts).Select(host => string.Create(CultureInfo.InvariantCulture, $"h{host:D4}"))));
     }
 

@@ -28,10 +28,10 @@ public sealed class GrafanaRequestTests(bool hasData)
     public async Task StopAsync() => await _server.DisposeAsync();
 
     [Test]
-    public async Task HealthCheck_OnePlusOneInAncientTime_IsTwo()
+    public async Task HealthCheck_OnePlusOneNearEpoch_ReturnsTwo()
     {
-        Answer answer = await _server.PostFormAsync("/api/v1/query", ("query", "1+1"), ("time", "4"), ("timeout", "60s"));
-        Assert.That(answer.Text, Is.EqualTo("""{"status":"success","data":{"resultType":"scalar","result":[4,"2"]}}"""));
+        Response response = await _server.PostFormAsync("/api/v1/query", ("query", "1+1"), ("time", "4"), ("timeout", "60s"));
+        Assert.That(response.Text, Is.EqualTo("""{"status":"success","data":{"resultType":"scalar","result":[4,"2"]}}"""));
     }
 
     [Test]
@@ -43,28 +43,28 @@ public sealed class GrafanaRequestTests(bool hasData)
     }
 
     [Test]
-    public async Task Rules_Get_AnswersNoGroups() =>
+    public async Task Rules_Get_ReturnsNoGroups() =>
         Assert.That(Succeeded(await _server.GetAsync("/api/v1/rules")).GetRawText(), Is.EqualTo("""{"groups":[]}"""));
 
     [Test]
-    public async Task Alerts_Get_AnswersNone() =>
+    public async Task Alerts_Get_ReturnsNoAlerts() =>
         Assert.That(Succeeded(await _server.GetAsync("/api/v1/alerts")).GetRawText(), Is.EqualTo("""{"alerts":[]}"""));
 
     [Test]
-    public async Task RulerProbe_Get_AnswersPageNotFound()
+    public async Task RulerProbe_Get_Returns404()
     {
-        Answer answer = await _server.GetAsync("/api/v1/rules/test/test");
-        Assert.That((answer.Status, answer.Text.Trim()), Is.EqualTo((404, "404 page not found")));
+        Response response = await _server.GetAsync("/api/v1/rules/test/test");
+        Assert.That((response.Status, response.Text.Trim()), Is.EqualTo((404, "404 page not found")));
     }
 
     [TestCase("GET")]
     [TestCase("POST")]
     public async Task ExemplarProbe_MillisecondsForSeconds_Succeeds(string method)
     {
-        Answer answer = method == "GET"
+        Response response = method == "GET"
             ? await _server.GetAsync("/api/v1/query_exemplars?query=test&start=1700000000000&end=1700000600000")
             : await _server.PostFormAsync("/api/v1/query_exemplars", ("query", "test"), ("start", "1700000000000"), ("end", "1700000600000"));
-        Assert.That(Succeeded(answer).GetRawText(), Is.EqualTo("[]"));
+        Assert.That(Succeeded(response).GetRawText(), Is.EqualTo("[]"));
     }
 
     [Test]
@@ -106,29 +106,29 @@ public sealed class GrafanaRequestTests(bool hasData)
     public async Task SeriesEndpoint_EveryMetric_IsListed(string method)
     {
         const string selector = "{__name__!=\"\"}";
-        Answer answer = method == "GET"
+        Response response = method == "GET"
             ? await _server.GetAsync($"/api/v1/series?match[]={Uri.EscapeDataString(selector)}&start={Start}&end={End}&limit=40000")
             : await _server.PostFormAsync("/api/v1/series", ("match[]", selector), ("start", Start), ("end", End), ("limit", "40000"));
-        Assert.That(Succeeded(answer).GetRawText(), Is.EqualTo(hasData
+        Assert.That(Succeeded(response).GetRawText(), Is.EqualTo(hasData
             ? """[{"__name__":"requests_total","job":"api"},{"__name__":"up","instance":"a","job":"api","service.name":"x"}]"""
             : "[]"));
     }
 
     [Test]
-    public async Task Panel_RangeQuery_AnswersAMatrix()
+    public async Task Panel_RangeQuery_ReturnsMatrix()
     {
-        Answer answer = await _server.PostFormAsync(
+        Response response = await _server.PostFormAsync(
             "/api/v1/query_range", ("query", "sum by (job) (requests_total)"), ("start", $"{Start}.000"), ("end", "1700000120.000"), ("step", "60.000"));
-        Assert.That(Succeeded(answer).GetRawText(), Is.EqualTo(hasData
+        Assert.That(Succeeded(response).GetRawText(), Is.EqualTo(hasData
             ? """{"resultType":"matrix","result":[{"metric":{"job":"api"},"values":[[1700000000,"0"],[1700000060,"120"],[1700000120,"240"]]}]}"""
             : """{"resultType":"matrix","result":[]}"""));
     }
 
     [Test]
-    public async Task Explore_InstantQuery_AnswersAVector()
+    public async Task Explore_InstantQuery_ReturnsVector()
     {
-        Answer answer = await _server.PostFormAsync("/api/v1/query", ("query", "sum(up)"), ("time", "1700000300.250"));
-        Assert.That(Succeeded(answer).GetRawText(), Is.EqualTo(hasData
+        Response response = await _server.PostFormAsync("/api/v1/query", ("query", "sum(up)"), ("time", "1700000300.250"));
+        Assert.That(Succeeded(response).GetRawText(), Is.EqualTo(hasData
             ? """{"resultType":"vector","result":[{"metric":{},"value":[1700000300.250,"1"]}]}"""
             : """{"resultType":"vector","result":[]}"""));
     }
@@ -136,7 +136,7 @@ public sealed class GrafanaRequestTests(bool hasData)
     [TestCase("/graph?g0.expr=up%7Bjob%3D%22api%22%7D&g0.range_input=1h&g0.tab=0", "/?query=up%7Bjob%3D%22api%22%7D")]
     [TestCase("/graph", "/")]
     [TestCase("/query?g0.expr=up&g0.tab=graph&g0.range_input=1h&g1.expr=down", "/?query=up&query=down")]
-    public async Task ViewInPrometheus_Get_LeadsToThePage(string path, string location)
+    public async Task ViewInPrometheus_Get_RedirectsToWebUi(string path, string location)
     {
         using var handler = new HttpClientHandler { AllowAutoRedirect = false };
         using var client = new HttpClient(handler) { BaseAddress = _server.Client.BaseAddress };
@@ -144,9 +144,9 @@ public sealed class GrafanaRequestTests(bool hasData)
         Assert.That(((int)response.StatusCode, response.Headers.Location?.OriginalString), Is.EqualTo((302, location)));
     }
 
-    private static JsonElement Succeeded(Answer answer)
+    private static JsonElement Succeeded(Response response)
     {
-        Assert.That((answer.Status, answer.Json.GetProperty("status").GetString()), Is.EqualTo((200, "success")), answer.Text);
-        return answer.Data;
+        Assert.That((response.Status, response.Json.GetProperty("status").GetString()), Is.EqualTo((200, "success")), response.Text);
+        return response.Data;
     }
 }

@@ -22,7 +22,7 @@ public sealed class TelegrafRequestTests
     public async Task OutputInfluxdb_CreatesItsDatabaseThenWritesGzip()
     {
         using HttpRequestMessage create = Request("/query", new FormUrlEncodedContent([KeyValuePair.Create("q", "CREATE DATABASE \"telegraf\"")]));
-        Answer created = await Answer.OfAsync(await _server.Client.SendAsync(create));
+        Response created = await Response.OfAsync(await _server.Client.SendAsync(create));
         Assert.That(created.Status, Is.EqualTo(200));
         Assert.That(created.ContentHeaders.ContentType!.MediaType, Is.EqualTo("application/json"));
         Assert.That(created.Json.GetProperty("results")[0].TryGetProperty("error", out _), Is.False);
@@ -68,11 +68,11 @@ public sealed class TelegrafRequestTests
         using (request)
         {
             request.Headers.TransferEncodingChunked = true;
-            Answer answer = await Answer.OfAsync(await _server.Client.SendAsync(request));
-            Assert.That((answer.Status, answer.Text), Is.EqualTo((204, "")));
+            Response response = await Response.OfAsync(await _server.Client.SendAsync(request));
+            Assert.That((response.Status, response.Text), Is.EqualTo((204, "")));
         }
 
-        Answer count = await _server.GetAsync($"/api/v1/query?query=count({{host=\"{host}\"}})&time=1700000000");
+        Response count = await _server.GetAsync($"/api/v1/query?query=count({{host=\"{host}\"}})&time=1700000000");
         Assert.That(count.Result, Does.Contain("\"3\""), "2 fields of cpu and 1 of mem; the string field is not stored");
     }
 }

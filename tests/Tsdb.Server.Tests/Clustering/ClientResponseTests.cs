@@ -14,7 +14,7 @@ public sealed class ClientResponseTests
     [TestCase(503, false, true, true, ExpectedResult = false)]
     [TestCase(503, true, true, false, ExpectedResult = false)]
     [TestCase(429, null, true, true, ExpectedResult = false)]
-    public bool Begin_Error_IsRetriedOnlyForAFailover(int status, bool? isFailover, bool isWrite, bool canRetry)
+    public bool Start_ErrorResponse_IsRetriedOnlyOnFailover(int status, bool? isFailover, bool isWrite, bool canRetry)
     {
         try
         {

@@ -43,7 +43,7 @@ public sealed class ForwardingTests
     {
         long counted = _primary.CountedSamples;
 
-        Answer response = await _replica.Server.WriteAsync("/write", Padded(20, "large value=1"));
+        Response response = await _replica.Server.WriteAsync("/write", Padded(20, "large value=1"));
 
         Assert.That(response.Status, Is.EqualTo(204), response.Text);
         Assert.That(await _primary.TimestampsAsync("large"), Has.Length.EqualTo(1));
@@ -57,8 +57,8 @@ public sealed class ForwardingTests
     [TestCase("/api/v1/admin/tsdb/delete_series", 5, 413)]
     public async Task Request_RejectedBeforeItsBodyIsRead_GetsThePrimarysResponse(string path, int mebibytes, int status)
     {
-        Answer direct = await _primary.Server.WriteAsync(path, Padded(mebibytes, ""));
-        Answer forwarded = await _replica.Server.WriteAsync(path, Padded(mebibytes, ""));
+        Response direct = await _primary.Server.WriteAsync(path, Padded(mebibytes, ""));
+        Response forwarded = await _replica.Server.WriteAsync(path, Padded(mebibytes, ""));
 
         Assert.That((forwarded.Status, forwarded.Text), Is.EqualTo((status, direct.Text)));
     }
@@ -66,10 +66,10 @@ public sealed class ForwardingTests
     [TestCase("/write", "stamped_line value=1", "stamped_line")]
     [TestCase("/api/v1/import/prometheus", "stamped_text 1", "stamped_text")]
     [TestCase("/api/v1/import/csv?format=1:metric:stamped_csv", "1", "stamped_csv")]
-    public async Task Write_WithoutTimestampAcrossAFailover_HasTheTimeOfItsArrival(string path, string body, string metric)
+    public async Task Write_WithoutTimestampAcrossFailover_UsesArrivalTime(string path, string body, string metric)
     {
         _primary.Role.FindPrimary = ScriptedRole.NoPrimary;
-        Task<Answer> writing = _replica.Server.WriteAsync(path, body);
+        Task<Response> writing = _replica.Server.WriteAsync(path, body);
         await _primary.AwaitRetriesAsync();
         long arrivedByMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
         await _primary.AwaitRetriesAsync();
@@ -81,7 +81,7 @@ public sealed class ForwardingTests
 
     [TestCase(1, HttpStatusCode.NoContent, 2)]
     [TestCase(6, HttpStatusCode.ServiceUnavailable, 0)]
-    public async Task Write_PrimaryReplacedDuringTheUpload_IsReplayedIfItFitsTheBuffer(int mebibytes, HttpStatusCode status, int samples)
+    public async Task Write_FailoverDuringUpload_IsReplayedIfItFitsBuffer(int mebibytes, HttpStatusCode status, int samples)
     {
         var body = new Pipe(new PipeOptions(pauseWriterThreshold: 0));
         using var content = new StreamContent(body.Reader.AsStream());
@@ -103,16 +103,16 @@ public sealed class ForwardingTests
     }
 
     [Test]
-    public async Task Write_ClientLeavesDuringTheUpload_TheTruncatedLineIsNotStored()
+    public async Task Write_ClientDisconnectsDuringUpload_DoesNotStoreTruncatedLine()
     {
         var body = new Pipe(new PipeOptions(pauseWriterThreshold: 0));
         using var content = new StreamContent(body.Reader.AsStream());
-        using var leaving = new CancellationTokenSource();
-        Task writing = _replica.Server.Client.PostAsync("/write", content, leaving.Token);
+        using var disconnect = new CancellationTokenSource();
+        Task writing = _replica.Server.Client.PostAsync("/write", content, disconnect.Token);
         await body.Writer.WriteAsync(Bytes(Padded(1, "truncated value=12")));
         await Eventually.HoldsAsync(() => Task.FromResult(HasRead(_primary, 1 << 19)), Eventually.MaxWait, () => "The body is not streamed.");
 
-        await leaving.CancelAsync();
+        await disconnect.CancelAsync();
         await writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         await Eventually.HoldsAsync(() => Task.FromResult(!HasRead(_primary, 1)), Eventually.MaxWait, () => "The call is not canceled.");
@@ -120,7 +120,7 @@ public sealed class ForwardingTests
     }
 
     [Test]
-    public async Task Write_PrimaryWithAFullDisk_GoesToItsSuccessorAndCountsOnce([Values] bool isDirect)
+    public async Task Write_PrimaryDiskFull_IsRetriedOnNewPrimaryAndCountedOnce([Values] bool isDirect)
     {
         await using ScriptedNode full = await _primary.AddAsync(hasSamples: true);
         ScriptedNode called = isDirect ? full : _gateway;
@@ -129,7 +129,7 @@ public sealed class ForwardingTests
         long counted = _primary.CountedSamples;
         full.Disk.IsFull = true;
 
-        Task<Answer> writing = called.Server.WriteAsync("/write", $"rescued{isDirect} value=1\n" + Padded(1, ""));
+        Task<Response> writing = called.Server.WriteAsync("/write", $"rescued{isDirect} value=1\n" + Padded(1, ""));
         await full.AwaitRetriesAsync();
         full.Role.FindPrimary = _gateway.Role.FindPrimary = () => _primary.Address;
 
@@ -139,12 +139,12 @@ public sealed class ForwardingTests
     }
 
     [Test]
-    public async Task Write_Another503_IsNotRetried()
+    public async Task Write_503WithoutFailover_IsNotRetried()
     {
         _primary.Role.FindPrimary = () => throw new UnavailableException("Busy.", TimeSpan.FromSeconds(1));
         int lookups = _primary.Role.Lookups;
 
-        Answer response = await _replica.Server.WriteAsync("/write", "busy value=1");
+        Response response = await _replica.Server.WriteAsync("/write", "busy value=1");
 
         Assert.That((response.Status, response.Header("Retry-After"), _primary.Role.Lookups - lookups), Is.EqualTo((503, "1", 1)));
         Assert.That(response.Text, Does.Contain("Busy."));
@@ -156,7 +156,7 @@ public sealed class ForwardingTests
         TenantTable tenants = _primary.Server.Services.GetRequiredService<TenantTable>();
         long queries = tenants.Default.Usage.Queries;
 
-        Answer response = await _gateway.Server.PostFormAsync(
+        Response response = await _gateway.Server.PostFormAsync(
             "/api/v1/query", ("query", "sum_over_time(sum_over_time(vector(1)[1h:1s])[1d:1s])"), ("timeout", "1ms"));
 
         Assert.That((response.Status, response.Json.GetProperty("errorType").GetString()), Is.EqualTo((503, "timeout")));
@@ -164,18 +164,18 @@ public sealed class ForwardingTests
     }
 
     [Test]
-    public async Task Query_LargeResponseAtAGateway_IsThePrimarys()
+    public async Task Query_LargeResponseViaGateway_MatchesPrimary()
     {
         const string path = "/api/v1/query_range?query=vector(1/(time()-0.7))&start=0&end=10000&step=1";
 
-        Answer forwarded = await _gateway.Server.GetAsync(path);
+        Response forwarded = await _gateway.Server.GetAsync(path);
 
         Assert.That(forwarded.Text, Has.Length.GreaterThan(256 << 10));
         Assert.That(forwarded.Text, Is.EqualTo((await _primary.Server.GetAsync(path)).Text));
     }
 
     [Test]
-    public async Task Stream_AtAGateway_DeliversEventsUntilTheClientLeaves()
+    public async Task Stream_ViaGateway_DeliversEventsUntilClientDisconnects()
     {
         using (HttpResponseMessage response = await _gateway.Server.Client.GetAsync("/api/v1/stream?query=7", HttpCompletionOption.ResponseHeadersRead))
         {
@@ -191,11 +191,11 @@ public sealed class ForwardingTests
     }
 
     [Test]
-    public async Task CreateDatabase_AtAnyNode_IsDoneAtThePrimaryAndReplicated()
+    public async Task CreateDatabase_OnAnyNode_RunsOnPrimaryAndIsReplicated()
     {
         int replications = _primary.Role.Replications;
 
-        Answer[] responses =
+        Response[] responses =
         [
             await _replica.Server.PostFormAsync("/query", ("q", "CREATE DATABASE \"in a&form\"")),
             await _replica.Server.GetAsync("/query?q=CREATE+DATABASE+url"),
@@ -216,7 +216,7 @@ public sealed class ForwardingTests
 
     [TestCase("CREATE+DATABASE+foreign", HttpStatusCode.Forbidden)]
     [TestCase("SHOW+DATABASES", HttpStatusCode.OK)]
-    public async Task InfluxQl_CrossOriginAtAGateway_MayOnlyRead(string statement, HttpStatusCode status)
+    public async Task InfluxQl_CrossOriginViaGateway_IsReadOnly(string statement, HttpStatusCode status)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, $"/query?q={statement}") { Headers = { { "Origin", "https://other.example" } } };
 
@@ -229,11 +229,11 @@ public sealed class ForwardingTests
     public async Task Write_NodesWithDifferentPathPrefixes_KeepsItsRoute()
     {
         await using ScriptedNode prefixed = await _primary.AddAsync(hasSamples: true, ("Http:PathPrefix", "/api"));
-        Answer fromPrefixed = await prefixed.Server.WriteAsync("/api/write", "from_prefixed value=1");
+        Response fromPrefixed = await prefixed.Server.WriteAsync("/api/write", "from_prefixed value=1");
         prefixed.Role.FindPrimary = () => null;
         _gateway.Role.FindPrimary = () => prefixed.Address;
 
-        Answer toPrefixed = await _gateway.Server.WriteAsync("/api/v1/import/prometheus", "to_prefixed 1");
+        Response toPrefixed = await _gateway.Server.WriteAsync("/api/v1/import/prometheus", "to_prefixed 1");
 
         Assert.That((fromPrefixed.Status, toPrefixed.Status), Is.EqualTo((204, 204)));
     }
@@ -241,13 +241,13 @@ public sealed class ForwardingTests
     [TestCase("/ready")]
     [TestCase("/health")]
     [TestCase("/api/v1/status/tsdb")]
-    public async Task Get_AtAGateway_NeedsNoLocalDatabase(string path) => Assert.That((await _gateway.Server.GetAsync(path)).Status, Is.EqualTo(200));
+    public async Task Get_OnGateway_NeedsNoLocalDatabase(string path) => Assert.That((await _gateway.Server.GetAsync(path)).Status, Is.EqualTo(200));
 
     [TestCase("snapshot")]
     [TestCase("clean_tombstones")]
-    public async Task Maintenance_AtAGateway_IsRejectedForGood(string command)
+    public async Task Maintenance_OnGateway_Returns409(string command)
     {
-        Answer response = await _gateway.Server.PostFormAsync($"/api/v1/admin/tsdb/{command}");
+        Response response = await _gateway.Server.PostFormAsync($"/api/v1/admin/tsdb/{command}");
 
         Assert.That(response.Status, Is.EqualTo(409));
         Assert.That(response.Text, Does.Contain("Send the request to a data node"));

@@ -13,15 +13,15 @@ public sealed class FoundingGuardTests
 {
     [TestCase("member", true)]
     [TestCase("health-check", false)]
-    public async Task Check_RaftPortIsDialed_RejectsOnlyForARaftPeer(string serverName, bool isRejected)
+    public async Task Check_ConnectionToRaftPort_ThrowsOnlyForRaftPeer(string serverName, bool isRejected)
     {
-        using var folder = new TemporaryDirectory();
+        using var directory = new TemporaryDirectory();
         var time = new FakeTimeProvider();
         int port = PeerProcess.FreePortPair();
-        Task checking = FoundingGuard.CheckAsync(PhysicalFileSystem.Instance, folder["data"], new IPEndPoint(IPAddress.Loopback, port), time);
+        Task checking = FoundingGuard.CheckAsync(PhysicalFileSystem.Instance, directory["data"], new IPEndPoint(IPAddress.Loopback, port), time);
 
-        using var silent = new TcpClient();
-        await silent.ConnectAsync(IPAddress.Loopback, port + 1);
+        using var idle = new TcpClient();
+        await idle.ConnectAsync(IPAddress.Loopback, port + 1);
         using var caller = new TcpClient();
         await caller.ConnectAsync(IPAddress.Loopback, port + 1);
         await using var tls = new SslStream(caller.GetStream());
@@ -29,6 +29,6 @@ public sealed class FoundingGuardTests
         time.Advance(TimeSpan.FromSeconds(2));
 
         Assert.That(() => checking, isRejected ? Throws.TypeOf<ClusterException>().With.Message.Contains("tsdb cluster remove") : Throws.Nothing);
-        Assert.That(Directory.Exists(folder["data"]), Is.False);
+        Assert.That(Directory.Exists(directory["data"]), Is.False);
     }
 }

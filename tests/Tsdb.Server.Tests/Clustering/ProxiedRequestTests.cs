@@ -13,7 +13,7 @@ public sealed class ProxiedRequestTests
     [TestCase(60, 0)]
     [TestCase(0, 8)]
     [TestCase(60, 8)]
-    public async Task CanRetry_AfterAnUploadAndAWaitForReplicas_EndsNineSecondsAfterTheUpload(int uploadSeconds, int waitSeconds)
+    public async Task CanRetry_AfterUploadAndReplicationWait_Expires9SecondsAfterUpload(int uploadSeconds, int waitSeconds)
     {
         var time = new FakeTimeProvider();
         var client = new Pipe();

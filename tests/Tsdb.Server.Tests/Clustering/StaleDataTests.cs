@@ -39,9 +39,9 @@ public sealed class StaleDataTests
     public async Task Read_WhileStale_CarriesAWarning(string path, string inBody)
     {
         _node.Role.StaleReason = Reason;
-        Answer stale = await _node.Server.GetAsync(path);
+        Response stale = await _node.Server.GetAsync(path);
         _node.Role.StaleReason = null;
-        Answer fresh = await _node.Server.GetAsync(path);
+        Response fresh = await _node.Server.GetAsync(path);
 
         Assert.That((stale.Status, stale.Header("Warning"), fresh.Header("Warning")), Is.EqualTo((200, $"299 - \"{Reason}\"", (string?)null)));
         Assert.That(stale.Text, Does.Contain(inBody));
@@ -54,7 +54,7 @@ public sealed class StaleDataTests
         _node.Role.StaleReason = Reason;
         using var noQueries = new ByteArrayContent([0]); // an empty Snappy block
 
-        Answer response = await Answer.OfAsync(await _node.Server.Client.PostAsync("/api/v1/read", noQueries));
+        Response response = await Response.OfAsync(await _node.Server.Client.PostAsync("/api/v1/read", noQueries));
 
         Assert.That((response.Status, response.Header("Warning")), Is.EqualTo((200, $"299 - \"{Reason}\"")));
     }
@@ -85,10 +85,10 @@ public sealed class StaleDataTests
     [TestCase("/-/ready", 503)]
     [TestCase("/ready", 503)]
     [TestCase("/health", 200)]
-    public async Task Probe_WhileNotReady_FailsUnlessItIsForLiveness(string path, int status)
+    public async Task Probe_WhileNotReady_FailsExceptForLiveness(string path, int status)
     {
         _node.Role.NotReadyReason = Reason;
-        Answer response = await _node.Server.GetAsync(path);
+        Response response = await _node.Server.GetAsync(path);
         _node.Role.NotReadyReason = null;
 
         Assert.That(response.Status, Is.EqualTo(status));
@@ -96,7 +96,7 @@ public sealed class StaleDataTests
     }
 
     [Test]
-    public void SystemdStatus_TroubleChanges_IsSentOnceEach()
+    public void SystemdStatus_ReasonChanges_IsSentOncePerChange()
     {
         var systemd = new RecordingNotifier();
         var time = new FakeTimeProvider();

@@ -35,7 +35,7 @@ public sealed class StoredMembershipTests : IDisposable
     }
 
     [Test]
-    public void Member_WithoutFlags_StartsAsStored()
+    public void Member_WithoutFlags_UsesStoredSettings()
     {
         Store(("member", "2\n"), ("role.json", StandbyRole), ("startup.json", Golden));
 
@@ -43,7 +43,7 @@ public sealed class StoredMembershipTests : IDisposable
     }
 
     [Test]
-    public void Member_WithSomeFlags_TheyTakePrecedence()
+    public void Member_WithSomeFlags_FlagsTakePrecedence()
     {
         Store(("member", "2\n"), ("startup.json", Golden));
 
@@ -54,7 +54,7 @@ public sealed class StoredMembershipTests : IDisposable
 
     [TestCase("Cluster:Init", "true")]
     [TestCase("Cluster:Join", "first:9202")]
-    public void Member_WithItsFirstFlag_KeepsStoredSettings(string key, string value)
+    public void Member_RestartedWithInitOrJoin_KeepsStoredSettings(string key, string value)
     {
         Store(("startup.json", Golden));
         Assert.That($"{Start((key, value)).Listen}", Is.EqualTo("0.0.0.0:9202"), "It is not a member yet.");
@@ -68,7 +68,7 @@ public sealed class StoredMembershipTests : IDisposable
     }
 
     [Test]
-    public void PrimaryOfAStandby_WithoutFlags_ListensAsStored()
+    public void PrimaryWithStandby_WithoutFlags_UsesStoredListenAddress()
     {
         Store(("role.json", """{"version":1,"term":1,"followers":["https://second:9202/"]}"""));
         Assert.That(Start().Listen, Is.Null, "Release 0.2.0 stored no address.");
@@ -92,7 +92,7 @@ public sealed class StoredMembershipTests : IDisposable
     [TestCase("member", "2\n")]
     [TestCase("role.json", StandbyRole)]
     [TestCase("role.json", "{\"vers")]
-    public void DirectoryOfRelease020_NeedsItsListenAddress(string file, string text)
+    public void DataDirectoryFrom020_RequiresClusterListen(string file, string text)
     {
         Store((file, text));
 
@@ -122,7 +122,7 @@ public sealed class StoredMembershipTests : IDisposable
 
     [TestCase("member", "2\n", "left")]
     [TestCase("role.json", """{"version":1,"term":2,"followers":[]}""", "tokens")]
-    public void FormerMemberOrPrimaryThatNeverHadAStandby_WithoutFlags_IsASingleServer(string file, string text, string other)
+    public void FormerMemberOrPrimaryWithoutStandby_WithoutFlags_RunsStandalone(string file, string text, string other)
     {
         Store((file, text), (other, ""), ("startup.json", Golden));
 

@@ -11,13 +11,13 @@ public sealed class ClusterOptionsTests
     [TestCase("[::1]:9202", "[::1]:9202")]
     [TestCase("*:9202", "[::]:9202")]
     [TestCase("localhost:0", "127.0.0.1:0")]
-    public void Listen_Address_IsTaken(string text, string expected) =>
+    public void Listen_ValidAddress_IsParsed(string text, string expected) =>
         Assert.That(SettingTests.Read(("Cluster:Listen", text)).Cluster.Listen, Is.EqualTo(IPEndPoint.Parse(expected)));
 
     [TestCase("first:9202", "https://first:9202/")]
     [TestCase("[::1]:9202", "https://[::1]:9202/")]
     [TestCase("node.example:443", "https://node.example/")]
-    public void Follow_Address_IsTaken(string text, string expected) =>
+    public void Follow_ValidAddress_IsParsed(string text, string expected) =>
         Assert.That(SettingTests.Read(Listening, ("Follow", text)).Cluster.Follow, Is.EqualTo(new Uri(expected)));
 
     [TestCase("Cluster:Listen", "9202")]
@@ -32,12 +32,12 @@ public sealed class ClusterOptionsTests
     [TestCase("Follow", "first:99999")]
     [TestCase("Follow", "http://first:9201")]
     [TestCase("Follow", "me@first:9202")]
-    public void Address_ThatIsNone_IsRefused(string key, string text) => Assert.That(
+    public void Address_Invalid_IsRejected(string key, string text) => Assert.That(
         () => SettingTests.Read([.. key == "Follow" ? [Listening] : Array.Empty<(string, string)>(), (key, text)]),
         Throws.TypeOf<SettingException>().With.Message.Contains($"\"{text}\"").And.Message.Contains("must be"));
 
     [TestCase("Follow", "first:9202", "--follow requires --cluster-listen")]
     [TestCase("Cluster:Token", "0123", "--cluster-token requires the node that issued the token")]
-    public void Setting_WithoutTheOneItNeeds_IsRefused(string key, string text, string expected) =>
+    public void Setting_WithoutItsPrerequisite_IsRejected(string key, string text, string expected) =>
         Assert.That(() => SettingTests.Read((key, text)), Throws.TypeOf<SettingException>().With.Message.Contains(expected));
 }

@@ -6,7 +6,7 @@ namespace Tsdb.Server.Tests.Configuration;
 public sealed class CommandLineTests
 {
     [Test]
-    public async Task Run_Options_ReachTheServer()
+    public async Task Run_Options_ArePassedToServer()
     {
         ServerOptions? seen = null;
         int exitCode = await RunAsync(
@@ -28,7 +28,7 @@ public sealed class CommandLineTests
     [TestCase("--query-timeout", "--query-timeout")]
     [TestCase("--query-timeout soon", "Query:Timeout")]
     [TestCase("--config /no/such/file.json", "/no/such/file.json")]
-    public async Task Run_WrongArguments_ExitsWithASentenceThatNamesThem(string arguments, string named)
+    public async Task Run_InvalidArguments_ExitsWithErrorNamingThem(string arguments, string named)
     {
         using var errors = new StringWriter();
         int exitCode = await RunAsync(arguments.Split(' '), _ => Assert.Fail("The server must not start."), errors);
@@ -41,7 +41,7 @@ public sealed class CommandLineTests
     [TestCase("--write-add-database-label --query-fill-modifiers no", true, false)]
     [TestCase("--write-add-database-label true --query-fill-modifiers=false", true, false)]
     [TestCase("--write-add-database-label=False --query-fill-modifiers", false, true)]
-    public async Task Run_Flags_TakeAValueOrNone(string arguments, bool addsLabel, bool hasFill)
+    public async Task Run_BooleanFlags_AcceptOptionalValue(string arguments, bool addsLabel, bool hasFill)
     {
         ServerOptions? seen = null;
         using var errors = new StringWriter();
@@ -53,7 +53,7 @@ public sealed class CommandLineTests
     [TestCase("""{ "Tsdb": { "Query": { "MaxSampels": 5 } } }""", "MaxSampels")]
     [TestCase("""{ "Tsdb": { "Query": { "MaxSamples": -5 } } }""", "Query:MaxSamples")]
     [TestCase("""{ "Tsdb": """, "cannot be read")]
-    public async Task Run_WrongConfigFile_ExitsWithASentence(string json, string named)
+    public async Task Run_InvalidConfigFile_ExitsWithError(string json, string named)
     {
         string path = Path.Combine(TestContext.CurrentContext.WorkDirectory, $"{Guid.NewGuid():N}.json");
         await File.WriteAllTextAsync(path, json);
@@ -71,7 +71,7 @@ public sealed class CommandLineTests
     }
 
     [Test]
-    public async Task Run_ConfigFileAndOption_OptionWins()
+    public async Task Run_ConfigFileAndOption_OptionTakesPrecedence()
     {
         string path = Path.Combine(TestContext.CurrentContext.WorkDirectory, $"{Guid.NewGuid():N}.json");
         await File.WriteAllTextAsync(path, """{ "Tsdb": { "Query": { "MaxSamples": 5, "Timeout": "7s" } } }""");

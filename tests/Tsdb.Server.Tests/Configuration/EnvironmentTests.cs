@@ -9,7 +9,7 @@ public sealed class EnvironmentTests
     [TestCase("tsdb_query_max_samples", "5")]
     [TestCase("TSDB__Query__MaxSamples", "\"5\"")]
     [TestCase("TSDB__Query__MaxSamples", "5\r")]
-    public void Read_AnySpelling_IsTheSetting(string name, string value) => Assert.That(Read((name, value)).Query.MaxSamples, Is.EqualTo(5));
+    public void Read_AnySpelling_SetsValue(string name, string value) => Assert.That(Read((name, value)).Query.MaxSamples, Is.EqualTo(5));
 
     [Test]
     public void Read_NumberedVariables_AreOneList()
@@ -21,12 +21,12 @@ public sealed class EnvironmentTests
     }
 
     [Test]
-    public void Read_UnknownNameWithTwoUnderscores_IsRefused() => Assert.That(
+    public void Read_UnknownNameWithDoubleUnderscore_IsRejected() => Assert.That(
         () => Read(("TSDB__Query__Timeuot", "5s")),
         Throws.TypeOf<SettingException>().With.Message.Contains("TSDB__Query__Timeuot").And.Message.Contains("Query:Timeout"));
 
     [Test]
-    public void Doubts_VariablesOfOthers_AreNone()
+    public void Warnings_KubernetesServiceVariables_AreIgnored()
     {
         // Kubernetes sets these in every container when there are services named tsdb and tsdb-http.
         string[] names = ["TSDB_SERVICE_HOST", "TSDB_SERVICE_PORT", "TSDB_PORT", "TSDB_PORT_9201_TCP_ADDR", "TSDB_HTTP_PORT", "TSDB_HTTP_SERVICE_HOST", "TSDB"];
@@ -36,7 +36,7 @@ public sealed class EnvironmentTests
     }
 
     [Test]
-    public void Doubts_PartOfAName_NamesTheNearest()
+    public void Warnings_PartialName_SuggestsClosestSetting()
     {
         var layer = SettingLayer.OfEnvironment(new Hashtable { ["TSDB_RETENTION"] = "30d" });
         Assert.That(layer.Warnings, Has.Exactly(1).Contains("TSDB_RETENTION is not a setting").And.Exactly(1).Contains("TSDB__Storage__Retention"));

@@ -45,10 +45,10 @@ public sealed partial class EverySettingTests
     };
 
     // These settings only relax the validation of another setting, so they do not appear in the options.
-    private static readonly string[] Permissions = ["AllowAnonymous"];
+    private static readonly string[] ValidationOverrides = ["AllowAnonymous"];
 
     // The flags that a setting requires.
-    private static readonly Dictionary<string, string[]> Companions = new()
+    private static readonly Dictionary<string, string[]> Prerequisites = new()
     {
         ["Follow"] = ["--cluster-listen", "127.0.0.1:9202"],
         ["Cluster:Witness"] = ["--cluster-join", "first:9202"],
@@ -75,7 +75,7 @@ public sealed partial class EverySettingTests
     }
 
     [TestCaseSource(nameof(Keys))]
-    public async Task Variable_OfOneOrTwoUnderscores_TakesEffect(string key)
+    public async Task Variable_SingleOrDoubleUnderscore_TakesEffect(string key)
     {
         (Setting setting, string example) = Find(key);
         await AssertTakesEffectAsync(setting, example, [], (setting.Variable, example));
@@ -85,7 +85,7 @@ public sealed partial class EverySettingTests
     }
 
     [TestCaseSource(nameof(Keys))]
-    public async Task File_WithTheSectionOrWithout_TakesEffect(string key)
+    public async Task File_WithOrWithoutSection_TakesEffect(string key)
     {
         (Setting setting, string example) = Find(key);
         string member = key.Split(':').Reverse().Aggregate(JsonSerializer.Serialize(example), (value, name) => $$"""{ "{{name}}": {{value}} }""");
@@ -99,20 +99,20 @@ public sealed partial class EverySettingTests
     private static (Setting Setting, string Example) Find(string key)
     {
         Setting setting = Settings.All.Single(setting => setting.Key == key);
-        IEnumerable<string> ends = setting.IsFlag ? ["true", "false"]
+        IEnumerable<string> candidates = setting.IsFlag ? ["true", "false"]
             : Examples.TryGetValue(key, out string? example) ? [example]
             : FirstValues().Match(setting.Range).Groups["value"].Captures.Select(capture => capture.Value);
-        return (setting, ends.FirstOrDefault(value => value != setting.DefaultText)
+        return (setting, candidates.FirstOrDefault(value => value != setting.DefaultText)
             ?? throw new AssertionException($"{key} needs an example: add a value that is not its default to {nameof(Examples)}."));
     }
 
     private static async Task AssertTakesEffectAsync(Setting setting, string example, string[] arguments, params (string Name, string Value)[] variables)
     {
-        string[] companions = Companions.GetValueOrDefault(setting.Key, []);
-        ServerOptions seen = await ReadAsync([.. arguments, .. companions], variables);
-        ServerOptions without = await ReadAsync(companions);
+        string[] prerequisites = Prerequisites.GetValueOrDefault(setting.Key, []);
+        ServerOptions seen = await ReadAsync([.. arguments, .. prerequisites], variables);
+        ServerOptions without = await ReadAsync(prerequisites);
         Assert.That(seen.InEffect.Single(entry => entry.Setting == setting).Values, Is.EqualTo(new[] { example }));
-        Assert.That(Permissions.Contains(setting.Key) || TextOf(seen) != TextOf(without), $"{setting.Key} is read but has no effect.");
+        Assert.That(ValidationOverrides.Contains(setting.Key) || TextOf(seen) != TextOf(without), $"{setting.Key} is read but has no effect.");
     }
 
     private static async Task<ServerOptions> ReadAsync(string[] arguments, params (string Name, string Value)[] variables)

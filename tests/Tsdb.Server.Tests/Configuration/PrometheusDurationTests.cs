@@ -13,7 +13,7 @@ public sealed class PrometheusDurationTests
     [TestCase("1w", 604_800_000)]
     [TestCase("1y", 31_536_000_000)]
     [TestCase("5m10s20ms", 310_020)]
-    public void TryParse_Duration_ReadsIt(string text, long milliseconds)
+    public void TryParse_ValidDuration_IsParsed(string text, long milliseconds)
     {
         Assert.That(PrometheusDuration.TryParse(text, out TimeSpan duration), Is.True);
         Assert.That(duration.TotalMilliseconds, Is.EqualTo(milliseconds));
@@ -30,10 +30,10 @@ public sealed class PrometheusDurationTests
     [TestCase("1x")]
     [TestCase("300y")]
     [TestCase("99999999999999999999s")]
-    public void TryParse_NoDuration_Refuses(string text) => Assert.That(PrometheusDuration.TryParse(text, out _), Is.False);
+    public void TryParse_InvalidDuration_ReturnsFalse(string text) => Assert.That(PrometheusDuration.TryParse(text, out _), Is.False);
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public bool Format_AnyMilliseconds_ParsesBack(uint milliseconds)
+    public bool Format_AnyMilliseconds_RoundTrips(uint milliseconds)
     {
         var duration = TimeSpan.FromMilliseconds(milliseconds);
         return PrometheusDuration.TryParse(PrometheusDuration.Format(duration), out TimeSpan read) && read == duration;

@@ -26,7 +26,7 @@ public sealed class SettingFileTests
     ];
 
     [TestCaseSource(nameof(Forms))]
-    public void Read_AnyForm_GivesTheSettings(byte[] content)
+    public void Read_AnyFormat_ReturnsSettings(byte[] content)
     {
         ServerOptions options = Read(content);
         Assert.That((options.DataDirectory, options.Query.Timeout), Is.EqualTo(("Zähler", TimeSpan.FromSeconds(7))));
@@ -40,7 +40,7 @@ public sealed class SettingFileTests
     [TestCase("""{ "Qurey": { "Timeout": "7s" } }""", "Query:Timeout")]
     [TestCase("""{ "Tsdb": { "Listen": [] } }""", "is an empty list")]
     [TestCase("""{ "Tsdb": { "Storage": { "Retention": [ "1d", "2d" ] } } }""", "takes one value, but has 2")]
-    public void Read_Mistake_SaysWhatAndWhere(string json, string expected)
+    public void Read_InvalidFile_ErrorNamesCauseAndPath(string json, string expected)
     {
         using var file = new TemporaryFile(System.Text.Encoding.UTF8.GetBytes(json));
         Assert.That(
@@ -49,15 +49,15 @@ public sealed class SettingFileTests
     }
 
     [Test]
-    public void Read_AnotherCodePage_IsRefused() =>
+    public void Read_Latin1_IsRejected() =>
         Assert.That(() => Read(System.Text.Encoding.Latin1.GetBytes(Plain)), Throws.TypeOf<SettingException>().With.Message.Contains("Save it as UTF-8"));
 
     [Test]
-    public void Read_EmptyListOfRules_MeansNone()
+    public void Read_EmptyRuleList_ClearsRules()
     {
         using var file = new TemporaryFile("""{ "Tsdb": { "Storage": { "RetentionRules": [] } } }"""u8.ToArray());
-        SettingLayer weaker = SettingLayer.OfOptions([(Settings.StorageRetentionRules, ["{env=\"dev\"} 7d"])]);
-        Assert.That(ServerOptions.Read([weaker, SettingLayer.OfFile(SettingFile.Read(file.Path))]).Storage.RetentionRules, Is.Empty);
+        SettingLayer lowerPriority = SettingLayer.OfOptions([(Settings.StorageRetentionRules, ["{env=\"dev\"} 7d"])]);
+        Assert.That(ServerOptions.Read([lowerPriority, SettingLayer.OfFile(SettingFile.Read(file.Path))]).Storage.RetentionRules, Is.Empty);
     }
 
     private static ServerOptions Read(byte[] content)

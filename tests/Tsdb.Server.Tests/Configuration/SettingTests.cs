@@ -6,7 +6,7 @@ namespace Tsdb.Server.Tests.Configuration;
 public sealed class SettingTests
 {
     [Test]
-    public void Names_EverySetting_FollowFromTheKey()
+    public void Names_EverySetting_AreDerivedFromKey()
     {
         Assert.That(Settings.QueryMaxPointsPerSeries.Option, Is.EqualTo("--query-max-points-per-series"));
         Assert.That(Settings.QueryMaxPointsPerSeries.Variable, Is.EqualTo("TSDB__Query__MaxPointsPerSeries"));
@@ -23,7 +23,7 @@ public sealed class SettingTests
     }
 
     [Test]
-    public void Default_EverySetting_IsAValueOfItsOwn()
+    public void Default_EverySetting_IsValid()
     {
         using (Assert.EnterMultipleScope())
         {
@@ -40,7 +40,7 @@ public sealed class SettingTests
     [TestCase("1048576B", 1 << 20)]
     [TestCase("1GiB", 1 << 30)]
     [TestCase("1.5 MiB", 3 << 19)]
-    public void Size_WithOrWithoutUnit_ReadsIt(string text, long bytes) =>
+    public void Size_WithOrWithoutUnit_IsParsed(string text, long bytes) =>
         Assert.That(Read((Settings.StorageMemtableBytes.Key, text)).Storage.MemtableBytes, Is.EqualTo(bytes));
 
     [TestCase("Storage:MemtableBytes", "1KiB")]
@@ -59,7 +59,7 @@ public sealed class SettingTests
     [TestCase("Http:PathPrefix", "tsdb")]
     [TestCase("Http:PathPrefix", "//tsdb")]
     [TestCase("Query:MaxNesting", "251")]
-    public void Read_WrongValue_NamesSettingValueAndRange(string key, string text)
+    public void Read_InvalidValue_NamesSettingValueAndRange(string key, string text)
     {
         SettingException? error = Assert.Throws<SettingException>(() => Read((key, text)));
         Assert.That(error?.Message, Does.Contain(key).And.Contain($"\"{text}\"").And.Contain("must be").And.Contain("on the command line"));
@@ -71,7 +71,7 @@ public sealed class SettingTests
     [TestCase("Storage:RetentionBytes", "50GB", "write 50GiB")]
     [TestCase("Query:MaxBytes", "512m", "write 512MiB")]
     [TestCase("Query:MaxBytes", "much", "64MiB")]
-    public void Read_OtherUnits_SaysWhatToWrite(string key, string text, string advice) =>
+    public void Read_UnsupportedUnit_SuggestsCorrection(string key, string text, string advice) =>
         Assert.That(() => Read((key, text)), Throws.TypeOf<SettingException>().With.Message.Contains(advice).And.Message.Contains("must be"));
 
     [TestCase("90s")]
@@ -79,14 +79,14 @@ public sealed class SettingTests
     [TestCase("1m 30s")]
     [TestCase("1m\u00A030s")]
     [TestCase("00:01:30")]
-    public void Duration_AnyForm_ReadsIt(string text) =>
+    public void Duration_AnyFormat_IsParsed(string text) =>
         Assert.That(Read((Settings.QueryTimeout.Key, text)).Query.Timeout, Is.EqualTo(TimeSpan.FromSeconds(90)));
 
     [TestCase("5000.0", true)]
     [TestCase("5000.5", false)]
     [TestCase("5,000", false)]
-    public void Count_WholeNumber_MayHaveAPoint(string text, bool isTaken) =>
-        Assert.That(() => Read((Settings.QueryMaxSamples.Key, text)).Query.MaxSamples, isTaken ? Is.EqualTo(5000) : Throws.TypeOf<SettingException>());
+    public void Count_DecimalPoint_IsAcceptedOnlyForIntegers(string text, bool isAccepted) =>
+        Assert.That(() => Read((Settings.QueryMaxSamples.Key, text)).Query.MaxSamples, isAccepted ? Is.EqualTo(5000) : Throws.TypeOf<SettingException>());
 
     [Test]
     public void Read_Choice_IgnoresCase() =>
@@ -114,7 +114,7 @@ public sealed class SettingTests
     [TestCase("{env=\"dev\"} 5m", "at least 1h")]
     [TestCase("rate(up[1m]) 7d", "series selector")]
     [TestCase("{} 7d", "matcher")]
-    public void Read_WrongRetentionRule_SaysWhatIsWrong(string text, string expected) => Assert.That(
+    public void Read_InvalidRetentionRule_ReportsCause(string text, string expected) => Assert.That(
         () => Read((Settings.StorageRetentionRules.Key, text)),
         Throws.TypeOf<SettingException>().With.Message.Contains(expected).And.Message.Contains("Storage:RetentionRules"));
 
@@ -132,17 +132,17 @@ public sealed class SettingTests
     [TestCase("{env=\"prod\"} 7m 2y", "divide a day evenly")]
     [TestCase("{env=\"prod\"} 1s 2y", "10s to 1d")]
     [TestCase("{env=~\"(\"} 5m 2y", "missing closing )")]
-    public void Read_WrongRollupRule_SaysWhatIsWrong(string text, string expected) => Assert.That(
+    public void Read_InvalidRollupRule_ReportsCause(string text, string expected) => Assert.That(
         () => Read((Settings.StorageRollupRules.Key, text)),
         Throws.TypeOf<SettingException>().With.Message.Contains(expected).And.Message.Contains("Storage:RollupRules"));
 
     [TestCase("unlimited", null)]
     [TestCase("10GiB", 10L << 30)]
-    public void Read_RetentionBytes_IsASizeOrNone(string text, long? bytes) =>
+    public void Read_RetentionBytes_IsSizeOrUnlimited(string text, long? bytes) =>
         Assert.That(Read((Settings.StorageRetentionBytes.Key, text)).Storage.RetentionBytes, Is.EqualTo(bytes));
 
     [Test]
-    public void Read_OneValueGivenTwice_Refuses()
+    public void Read_SingleValueGivenTwice_Throws()
     {
         SettingLayer layer = SettingLayer.OfOptions([(Settings.DataDirectory, ["a", "b"])]);
         Assert.That(() => ServerOptions.Read([layer]), Throws.TypeOf<SettingException>().With.Message.Contains("takes one value, but has 2"));
@@ -151,9 +151,9 @@ public sealed class SettingTests
     [Test]
     public void Read_TwoLayers_LaterReplacesWholeList()
     {
-        SettingLayer weak = SettingLayer.OfOptions([(Settings.Listen, ["http://127.0.0.1:1", "http://127.0.0.1:2"])]);
-        SettingLayer strong = SettingLayer.OfOptions([(Settings.Listen, ["http://127.0.0.1:3"])]);
-        Assert.That(ServerOptions.Read([weak, strong]).Listen.Select(address => address.Port), Is.EqualTo(new[] { 3 }));
+        SettingLayer earlier = SettingLayer.OfOptions([(Settings.Listen, ["http://127.0.0.1:1", "http://127.0.0.1:2"])]);
+        SettingLayer later = SettingLayer.OfOptions([(Settings.Listen, ["http://127.0.0.1:3"])]);
+        Assert.That(ServerOptions.Read([earlier, later]).Listen.Select(address => address.Port), Is.EqualTo(new[] { 3 }));
     }
 
     internal static ServerOptions Read(params (string Key, string Value)[] values) => ServerOptions.Read([

@@ -13,7 +13,7 @@ internal sealed class LineProtocolCase
     {
         _case = element;
         Number = number.ToString(CultureInfo.InvariantCulture);
-        IsRefused = element.TryGetProperty("error", out _);
+        IsRejected = element.TryGetProperty("error", out _);
         HasDatabaseTag = Points.Any(point => point.GetProperty("tags").EnumerateArray().Any(tag => Text(tag[0]) == "db"));
     }
 
@@ -21,14 +21,14 @@ internal sealed class LineProtocolCase
     public string Number { get; }
 
     /// <summary>True if the corpus expects the text to be rejected.</summary>
-    public bool IsRefused { get; }
+    public bool IsRejected { get; }
 
     /// <summary>
     /// True if the corpus rejects the text but the server deliberately accepts it, because real files contain it: tags without a value, leading tabs, and
     /// arbitrary bytes in comments.
     /// </summary>
-    public bool IsTakenOnPurpose =>
-        IsRefused && (_case.GetProperty("error").GetProperty("class").GetString() is "missing-tag-value" or "bad-comment" || Body[0] == '\t');
+    public bool IsDeliberatelyAccepted =>
+        IsRejected && (_case.GetProperty("error").GetProperty("class").GetString() is "missing-tag-value" or "bad-comment" || Body[0] == '\t');
 
     /// <summary>True if a line has its own <c>db</c> tag, in which case the request must not specify a database.</summary>
     public bool HasDatabaseTag { get; }
@@ -48,11 +48,11 @@ internal sealed class LineProtocolCase
         }
     }
 
-    private IEnumerable<JsonElement> Points => IsRefused ? [] : _case.GetProperty("points").EnumerateArray();
+    private IEnumerable<JsonElement> Points => IsRejected ? [] : _case.GetProperty("points").EnumerateArray();
 
     /// <summary>Reads all cases from a conformance data file, numbering them from <paramref name="firstNumber"/>.</summary>
-    public static IEnumerable<LineProtocolCase> Read(string folder, string file, int firstNumber) => File
-        .ReadLines(System.IO.Path.Combine(folder, "lineprotocol", file))
+    public static IEnumerable<LineProtocolCase> Read(string directory, string file, int firstNumber) => File
+        .ReadLines(System.IO.Path.Combine(directory, "lineprotocol", file))
         .Select((line, i) => new LineProtocolCase(JsonDocument.Parse(line).RootElement, firstNumber + i));
 
     /// <summary>Returns the samples expected after the write. The time is null if the server assigns the timestamp.</summary>

@@ -14,11 +14,11 @@ public sealed class LineProtocolConformanceTests
     private static readonly string[] Windows = ["9223372036.855", "0.854"];
 
     [Test]
-    public async Task Write_EveryCase_IsAnsweredAsItSaysAndReadsBack()
+    public async Task Write_EveryCase_HasExpectedResultAndReadsBack()
     {
-        string folder = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
-        LineProtocolCase[] corpus = [.. LineProtocolCase.Read(folder, "corpus.jsonl", 0)];
-        LineProtocolCase[] cases = [.. corpus.Where(written => !written.IsTakenOnPurpose), .. LineProtocolCase.Read(folder, "real-world.jsonl", corpus.Length)];
+        string directory = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
+        LineProtocolCase[] corpus = [.. LineProtocolCase.Read(directory, "corpus.jsonl", 0)];
+        LineProtocolCase[] cases = [.. corpus.Where(written => !written.IsDeliberatelyAccepted), .. LineProtocolCase.Read(directory, "real-world.jsonl", corpus.Length)];
         await using RunningServer server = await RunningServer.StartAsync(
             ("Write:Durability", "os"), ("Write:AddDatabaseLabel", "true"), ("Write:MaxLabels", "1024"));
         // A line without a timestamp gets the arrival time truncated to the precision, which is at most 1 s.
@@ -26,10 +26,10 @@ public sealed class LineProtocolConformanceTests
         var failures = new ConcurrentBag<string>();
         await Parallel.ForEachAsync(cases, new ParallelOptions { MaxDegreeOfParallelism = 4 }, async (written, _) =>
         {
-            Answer answer = await server.WriteAsync(written.Path, written.Body, encoding: null);
-            if (Complaint(written, answer) is { } complaint)
+            Response response = await server.WriteAsync(written.Path, written.Body, encoding: null);
+            if (FindMismatch(written, response) is { } mismatch)
             {
-                failures.Add($"{written.Number}: {complaint}");
+                failures.Add($"{written.Number}: {mismatch}");
             }
         });
         Assert.That(failures, Is.Empty);
@@ -39,36 +39,36 @@ public sealed class LineProtocolConformanceTests
         int count = 0;
         foreach (var series in cases.SelectMany(written => written.Samples()).GroupBy(sample => sample.Series))
         {
-            List<(double Value, long TimeMs)> left = [.. found[series.Key]];
+            List<(double Value, long TimeMs)> unmatched = [.. found[series.Key]];
             foreach ((_, double value, long? timeMs) in series)
             {
                 // The corpus compares floats by value, so it expects 0 for -0.
                 (long from, long to) = timeMs is { } exact ? (exact, exact) : (startMs, endMs);
-                int index = left.FindIndex(sample => sample.Value.Equals(value) && sample.TimeMs >= from && sample.TimeMs <= to);
-                Assert.That(index, Is.Not.Negative, $"{series.Key}: {value} at {timeMs} is not among {string.Join(' ', left)}");
-                left.RemoveAt(index);
+                int index = unmatched.FindIndex(sample => sample.Value.Equals(value) && sample.TimeMs >= from && sample.TimeMs <= to);
+                Assert.That(index, Is.Not.Negative, $"{series.Key}: {value} at {timeMs} is not among {string.Join(' ', unmatched)}");
+                unmatched.RemoveAt(index);
                 count++;
             }
 
-            Assert.That(left, Is.Empty, series.Key);
+            Assert.That(unmatched, Is.Empty, series.Key);
         }
 
         TestContext.Out.WriteLine($"{cases.Length} cases, {count} samples read back");
     }
 
-    private static string? Complaint(LineProtocolCase written, Answer answer)
+    private static string? FindMismatch(LineProtocolCase written, Response response)
     {
-        if (!written.IsRefused)
+        if (!written.IsRejected)
         {
-            return answer.Status == 204 ? null : answer.Text;
+            return response.Status == 204 ? null : response.Text;
         }
 
-        if (answer.Status != 400)
+        if (response.Status != 400)
         {
-            return $"status {answer.Status} instead of 400";
+            return $"status {response.Status} instead of 400";
         }
 
-        string message = answer.Json.GetProperty(written.Path.StartsWith("/write", StringComparison.Ordinal) ? "error" : "message").GetString()!;
+        string message = response.Json.GetProperty(written.Path.StartsWith("/write", StringComparison.Ordinal) ? "error" : "message").GetString()!;
         return message.StartsWith("partial write:", StringComparison.Ordinal) || message.StartsWith("unable to parse:", StringComparison.Ordinal)
             ? null
             : message;
@@ -79,9 +79,9 @@ public sealed class LineProtocolConformanceTests
         var samples = new List<(string Series, double Value, long TimeMs)>();
         foreach (string time in Windows)
         {
-            Answer answer = await server.PostFormAsync("/api/v1/query", ("query", "{__name__=~\".+\"}[9223372036s]"), ("time", time));
-            Assert.That(answer.Status, Is.EqualTo(200), answer.Text);
-            foreach (JsonElement series in answer.Data.GetProperty("result").EnumerateArray())
+            Response response = await server.PostFormAsync("/api/v1/query", ("query", "{__name__=~\".+\"}[9223372036s]"), ("time", time));
+            Assert.That(response.Status, Is.EqualTo(200), response.Text);
+            foreach (JsonElement series in response.Data.GetProperty("result").EnumerateArray())
             {
                 string key = SeriesKey.Of(series.GetProperty("metric").EnumerateObject().Select(label => (label.Name, label.Value.GetString()!)));
                 samples.AddRange(series.GetProperty("values").EnumerateArray().Select(point => (

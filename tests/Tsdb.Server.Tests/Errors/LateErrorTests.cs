@@ -24,7 +24,7 @@ public sealed class LateErrorTests
     [TestCase(10, "gzip")]
     [TestCase(100_000, "identity")]
     [TestCase(100_000, "gzip")]
-    public async Task Answer_TimedOutBeforeItsFirstByte_IsTheErrorAlone(int bytes, string encoding)
+    public async Task Response_TimesOutBeforeFirstByte_ContainsOnlyError(int bytes, string encoding)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, $"/late?bytes={bytes}");
         request.Headers.Add("Accept-Encoding", encoding);
@@ -39,7 +39,7 @@ public sealed class LateErrorTests
     }
 
     [Test]
-    public void Answer_TooLongToBeHeldBack_IsCutOff() => Assert.That(
+    public void Response_TooLargeToBuffer_IsAborted() => Assert.That(
         async () => await _server.Client.GetAsync("/late?bytes=3000000"), Throws.TypeOf<HttpRequestException>());
 
     private sealed class LateEndpoint : IEndpoint

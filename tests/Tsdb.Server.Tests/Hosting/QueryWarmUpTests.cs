@@ -20,7 +20,7 @@ public sealed class QueryWarmUpTests
     }
 
     [Test]
-    public async Task Start_AskedForItsMetrics_HasCountedNoQuery()
+    public async Task Start_WarmUpQueries_AreNotCountedInMetrics()
     {
         await using RunningServer server = await RunningServer.StartAsync(("Query:WarmUp", "true"));
 

@@ -7,7 +7,7 @@ namespace Tsdb.Server.Tests.Json;
 public sealed class JsonOutputTests
 {
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public async Task Text_AnyString_ReadsBack(FsCheck.NonNull<string> text)
+    public async Task Text_AnyString_RoundTrips(FsCheck.NonNull<string> text)
     {
         // JSON text is Unicode, and lone surrogates cannot be encoded as UTF-8.
         string expected = System.Text.Encoding.UTF8.GetString(System.Text.Encoding.UTF8.GetBytes(text.Get));
@@ -16,7 +16,7 @@ public sealed class JsonOutputTests
     }
 
     [Test]
-    public async Task Text_LongerThanAChunk_ReadsBack()
+    public async Task Text_LongerThanChunk_RoundTrips()
     {
         string text = string.Concat(Enumerable.Range(0, 20_000).Select(i => $"\"{i}\"\u0001ä\n"));
         using JsonDocument read = JsonDocument.Parse(await WriteAsync(output => output.Text(text)));
@@ -31,11 +31,11 @@ public sealed class JsonOutputTests
     [TestCase(-1_500, "-1.500")]
     [TestCase(long.MaxValue, "9223372036854775.807")]
     [TestCase(long.MinValue, "-9223372036854775.808")]
-    public async Task Timestamp_AnyMilliseconds_IsWrittenAsPrometheusDoes(long milliseconds, string text) =>
+    public async Task Timestamp_AnyMilliseconds_MatchesPrometheusFormat(long milliseconds, string text) =>
         Assert.That(System.Text.Encoding.UTF8.GetString(await WriteAsync(output => output.Timestamp(milliseconds))), Is.EqualTo(text));
 
     [Test]
-    public async Task Point_ManyPoints_AreWholeAcrossChunks()
+    public async Task Point_ManyPoints_AreIntactAcrossChunks()
     {
         byte[] json = await WriteAsync(output =>
         {
@@ -55,7 +55,7 @@ public sealed class JsonOutputTests
 
     [TestCase(100, 100L)]
     [TestCase(1_000_000, null)]
-    public async Task End_Answer_SaysItsLengthUnlessPartsWereSent(int length, long? expected)
+    public async Task End_SetsContentLengthUnlessAlreadyFlushed(int length, long? expected)
     {
         using var bytes = new MemoryStream();
         HttpResponse response = new DefaultHttpContext { Response = { Body = bytes } }.Response;

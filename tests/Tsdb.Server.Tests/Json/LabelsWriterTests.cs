@@ -9,7 +9,7 @@ public sealed class LabelsWriterTests
 {
     // Bytes are copied in 32-byte blocks. These lengths cover every offset of a label's end within a block, and from the end of the label set.
     [Test]
-    public void Write_TextsOfAnyLength_ReadBack([Range(1, 70)] int length, [Values(1, 31, 32, 33)] int next, [Values("", "\"")] string quoted)
+    public void Write_LabelsOfAnyLength_RoundTrip([Range(1, 70)] int length, [Values(1, 31, 32, 33)] int next, [Values("", "\"")] string quoted)
     {
         (string Name, string Value)[] labels = [(new string('a', length), new string('1', next) + quoted), (new string('b', next), new string('2', length))];
 

@@ -7,7 +7,7 @@ namespace Tsdb.Server.Tests.Queries;
 
 public sealed class ActiveQueryJournalTests
 {
-    private const string Folder = "/data";
+    private const string DirectoryPath = "/data";
     private const string Path = "/data/QUERIES";
     private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch.AddSeconds(1.5));
     private InMemoryFileSystem _files = null!;
@@ -16,7 +16,7 @@ public sealed class ActiveQueryJournalTests
     public void SetUp()
     {
         _files = new InMemoryFileSystem();
-        _files.CreateDirectory(Folder);
+        _files.CreateDirectory(DirectoryPath);
     }
 
     // The example in docs/formats.md.
@@ -33,7 +33,7 @@ public sealed class ActiveQueryJournalTests
     }
 
     [Test]
-    public void Open_AfterACrash_TellsTheQueriesThatRan()
+    public void Open_AfterCrash_ReturnsRunningQueries()
     {
         ActiveQueryJournal crashed = Open(4, out _);
         crashed.Enter(Query("a"));
@@ -52,7 +52,7 @@ public sealed class ActiveQueryJournalTests
     }
 
     [Test]
-    public void Enter_MoreQueriesThanSlots_LeavesTheRestOut()
+    public void Enter_MoreQueriesThanSlots_OmitsExcess()
     {
         using ActiveQueryJournal journal = Open(1, out _);
         int slot = journal.Enter(Query("a"));
@@ -64,7 +64,7 @@ public sealed class ActiveQueryJournalTests
 
     // Flips each bit of the file in turn. A corrupt entry is dropped, and the others are unchanged.
     [Test]
-    public void Open_AnyBitFlipped_TellsTheOtherQueries()
+    public void Open_AnyBitFlipped_ReturnsIntactQueries()
     {
         ActiveQueryJournal crashed = Open(3, out _);
         crashed.Enter(Query("sum(up)"));
@@ -74,9 +74,9 @@ public sealed class ActiveQueryJournalTests
         AbandonedQuery[] expected = [new("sum(up)", "127.0.0.1", 1_500_000_000), new("rate(requests[5m])", "127.0.0.1", 1_500_000_000)];
         for (int bit = 0; bit < written.Length * 8; bit++)
         {
-            byte[] damaged = [.. written];
-            damaged[bit / 8] ^= (byte)(1 << (bit % 8));
-            _files.WriteAllBytes(Path, damaged);
+            byte[] corrupt = [.. written];
+            corrupt[bit / 8] ^= (byte)(1 << (bit % 8));
+            _files.WriteAllBytes(Path, corrupt);
 
             Open(3, out IReadOnlyList<AbandonedQuery> abandoned).Dispose();
 
@@ -86,7 +86,7 @@ public sealed class ActiveQueryJournalTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public void Open_AnyBytes_NeitherThrowsNorInvents(byte[] tail, bool keepsHeader)
+    public void Open_RandomBytes_ReturnsNoQueries(byte[] tail, bool keepsHeader)
     {
         byte[] bytes = keepsHeader ? [.. ActiveQueryFile.EncodeHeader(), .. tail] : tail;
         SetUp();
@@ -100,7 +100,7 @@ public sealed class ActiveQueryJournalTests
     }
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public bool RoundTrip_AnyQuery_ReturnsItUnlessItIsCut(string? text, string? client, long startNs)
+    public bool RoundTrip_AnyQuery_ReturnsItOrItsPrefix(string? text, string? client, long startNs)
     {
         byte[] slot = new byte[ActiveQueryFile.SlotBytes];
         int length = ActiveQueryFile.Encode(new AbandonedQuery(text ?? "", client ?? "", startNs), slot);
@@ -111,8 +111,8 @@ public sealed class ActiveQueryJournalTests
     private static string Example()
     {
         string document = File.ReadAllText(System.IO.Path.Combine(RepositoryPaths.Root, "docs", "formats.md")).ReplaceLineEndings("\n");
-        string begin = "```text QUERIES\n";
-        int start = document.IndexOf(begin, StringComparison.Ordinal) + begin.Length;
+        string fence = "```text QUERIES\n";
+        int start = document.IndexOf(fence, StringComparison.Ordinal) + fence.Length;
         IEnumerable<string> lines = document[start..document.IndexOf("```", start, StringComparison.Ordinal)]
             .Split('\n', StringSplitOptions.RemoveEmptyEntries);
         return string.Concat(lines.Select(line => line[4..])).Replace(" ", "", StringComparison.Ordinal);
@@ -123,7 +123,7 @@ public sealed class ActiveQueryJournalTests
         System.Text.Encoding.UTF8.GetString(System.Text.Encoding.UTF8.GetBytes(text ?? "")).Trim(' ');
 
     private ActiveQueryJournal Open(int slots, out IReadOnlyList<AbandonedQuery> abandoned) =>
-        ActiveQueryJournal.Open(_files, Folder, slots, out abandoned);
+        ActiveQueryJournal.Open(_files, DirectoryPath, slots, out abandoned);
 
     private RunningQuery Query(string text) => new(
         1, new QueryDescription(text) { Client = "127.0.0.1" }, _time.GetUtcNow(), () => throw new InvalidOperationException("Unexpected call."));

@@ -8,50 +8,50 @@ public sealed class QueryGateRecordTests
 {
     private const string LogFile = "/data/query.log";
     private FakeTimeProvider _time = null!;
-    private QueryBed _bed = null!;
+    private QueryHarness _harness = null!;
 
     [SetUp]
     public void SetUp()
     {
         _time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddDays(20_000));
-        _bed = new QueryBed(_time) { LogFile = LogFile };
+        _harness = new QueryHarness(_time) { LogFile = LogFile };
     }
 
     [TearDown]
-    public void TearDown() => _bed.Dispose();
+    public void TearDown() => _harness.Dispose();
 
     [TestCase(4, ExpectedResult = 0)]
     [TestCase(6, ExpectedResult = 1)]
     public async Task<int> Run_SlowerThanTheThreshold_IsLoggedAsAWarning(int seconds)
     {
-        using QueryGate gate = _bed.Gate(1, 0);
-        await RunAsync(gate, _ => Pass(seconds));
+        using QueryGate gate = _harness.Gate(1, 0);
+        await RunAsync(gate, _ => AdvanceSeconds(seconds));
 
         Assert.That(
-            _bed.Warnings.Messages.Select(warning => warning.Message),
+            _harness.Warnings.Messages.Select(warning => warning.Message),
             Has.All.Contains("Slow query: 6.000 s (0.000 s queued), ok").And.All.Contains("from c to /p: q"));
-        return _bed.Warnings.Messages.Count;
+        return _harness.Warnings.Messages.Count;
     }
 
     [Test]
-    public async Task Run_WhileAQueryRuns_ListsIt()
+    public async Task Run_WhileRunning_IsListedAsActive()
     {
-        using QueryGate gate = _bed.Gate(1, 0);
+        using QueryGate gate = _harness.Gate(1, 0);
         QueryState seen = default;
         await RunAsync(gate, _ =>
         {
-            seen = _bed.Active.List().Single().State;
+            seen = _harness.Active.List().Single().State;
             return 0;
         });
 
         Assert.That(seen, Is.EqualTo(QueryState.Running));
-        Assert.That(_bed.Active.List(), Is.Empty);
+        Assert.That(_harness.Active.List(), Is.Empty);
     }
 
     [Test]
-    public async Task Run_ThatHoldsMemory_GivesItBackHoweverItEnds([Values] bool fails)
+    public async Task Run_SucceedsOrFails_ReleasesMemory([Values] bool fails)
     {
-        using QueryGate gate = _bed.Gate(1, 0);
+        using QueryGate gate = _harness.Gate(1, 0);
         Task run = gate.RunAsync(
             new QueryDescription("q"),
             running =>
@@ -65,13 +65,13 @@ public sealed class QueryGateRecordTests
             CancellationToken.None);
         await Assert.ThatAsync(() => run, fails ? Throws.InvalidOperationException : Throws.Nothing);
 
-        Assert.That(_bed.Memory.HeldBytes, Is.Zero);
+        Assert.That(_harness.Memory.HeldBytes, Is.Zero);
     }
 
     [Test]
-    public async Task Run_AnswerSlowerThanTheTimeout_EndsTheAnswer()
+    public async Task Run_SendingResponseExceedsTimeout_AbortsResponse()
     {
-        using QueryGate gate = _bed.Gate(1, 0);
+        using QueryGate gate = _harness.Gate(1, 0);
         Task run = gate.RunAsync(
             new QueryDescription("q"),
             _ => 0,
@@ -88,12 +88,12 @@ public sealed class QueryGateRecordTests
     }
 
     [Test]
-    public async Task Run_AnyEnd_IsALineOfTheQueryLog()
+    public async Task Run_AnyOutcome_IsWrittenToQueryLog()
     {
-        using QueryGate gate = _bed.Gate(1, 0);
+        using QueryGate gate = _harness.Gate(1, 0);
         await gate.RunAsync(
             new QueryDescription("up") { Client = "127.0.0.1", Method = "GET", Path = "/api/v1/query_range", Range = (1000, 61_500, 15_000) },
-            _ => Pass(2),
+            _ => AdvanceSeconds(2),
             (_, _) => Task.CompletedTask,
             null,
             CancellationToken.None);
@@ -109,17 +109,17 @@ public sealed class QueryGateRecordTests
         Assert.That(lines[1].GetProperty("error").GetString(), Is.EqualTo("injected"));
     }
 
-    private int Pass(int seconds)
+    private int AdvanceSeconds(int seconds)
     {
         _time.Advance(TimeSpan.FromSeconds(seconds));
         return 0;
     }
 
-    private static Task<int> RunAsync(QueryGate gate, Func<CancellationToken, int> query) => QueryBed.RunAsync(gate, query, null, CancellationToken.None);
+    private static Task<int> RunAsync(QueryGate gate, Func<CancellationToken, int> query) => QueryHarness.RunAsync(gate, query, null, CancellationToken.None);
 
     private string ReadLog()
     {
-        using Model.Files.IReadableFile file = _bed.Files.OpenForReading(LogFile);
+        using Model.Files.IReadableFile file = _harness.Files.OpenForReading(LogFile);
         byte[] bytes = new byte[file.LengthBytes];
         file.Read(0, bytes);
         return System.Text.Encoding.UTF8.GetString(bytes);

@@ -9,16 +9,16 @@ namespace Tsdb.Server.Tests.Queries;
 public sealed class QueryGateTests
 {
     private readonly FakeTimeProvider _time = new();
-    private QueryBed _bed = null!;
+    private QueryHarness _harness = null!;
 
     [SetUp]
-    public void SetUp() => _bed = new QueryBed(_time);
+    public void SetUp() => _harness = new QueryHarness(_time);
 
     [TearDown]
-    public void TearDown() => _bed.Dispose();
+    public void TearDown() => _harness.Dispose();
 
     [Test]
-    public async Task Run_FreeSlot_ReturnsTheQuerysResult()
+    public async Task Run_FreeSlot_ReturnsResult()
     {
         using QueryGate gate = Gate(1, 0);
         Assert.That(await RunAsync(gate, _ => 42, null, CancellationToken.None), Is.EqualTo(42));
@@ -26,7 +26,7 @@ public sealed class QueryGateTests
     }
 
     [Test]
-    public async Task Run_FullQueue_RefusesAtOnceAndNamesTheSettings()
+    public async Task Run_QueueFull_RejectsImmediatelyNamingSettings()
     {
         using QueryGate gate = Gate(1, 1);
         using var release = new ManualResetEventSlim();
@@ -41,7 +41,7 @@ public sealed class QueryGateTests
     }
 
     [Test]
-    public async Task Run_LongerThanTheTimeout_EndsTheQuery()
+    public async Task Run_ExceedsTimeout_CancelsQuery()
     {
         using QueryGate gate = Gate(1, 0);
         using var started = new SemaphoreSlim(0);
@@ -53,11 +53,11 @@ public sealed class QueryGateTests
     }
 
     [Test]
-    public async Task Run_TimeoutWhileWaiting_SaysSo()
+    public async Task Run_TimeoutInQueue_ErrorNamesQueue()
     {
         using QueryGate gate = Gate(1, 2);
         using var release = new ManualResetEventSlim();
-        Task<int> longRunning = await BeginLongAsync(gate, release);
+        Task<int> longRunning = await StartLongAsync(gate, release);
         Task<int> running = RunAsync(gate, stop => Wait(release, stop), null, CancellationToken.None);
         Task<int> waiting = RunAsync(gate, _ => 2, TimeSpan.FromSeconds(1), CancellationToken.None);
         _time.Advance(TimeSpan.FromSeconds(2));
@@ -68,11 +68,11 @@ public sealed class QueryGateTests
     }
 
     [Test]
-    public async Task Run_BesideALongQuery_DoesNotWaitForIt()
+    public async Task Run_WhileLongQueryRuns_DoesNotWaitForIt()
     {
         using QueryGate gate = Gate(1, 1);
         using var release = new ManualResetEventSlim();
-        Task<int> longRunning = await BeginLongAsync(gate, release);
+        Task<int> longRunning = await StartLongAsync(gate, release);
         Assert.That(await RunAsync(gate, _ => 2, null, CancellationToken.None), Is.EqualTo(2));
         Assert.That(longRunning.IsCompleted, Is.False);
         release.Set();
@@ -80,7 +80,7 @@ public sealed class QueryGateTests
     }
 
     [Test]
-    public async Task Run_ClientLeaves_CancelsTheQuery()
+    public async Task Run_ClientDisconnects_CancelsQuery()
     {
         using QueryGate gate = Gate(1, 0);
         using var started = new SemaphoreSlim(0);
@@ -93,30 +93,30 @@ public sealed class QueryGateTests
     }
 
     [Test]
-    public async Task Run_QuickOnceAndThenSlow_IsBegunAnewOnAThreadOfItsOwn()
+    public async Task Run_InlineQueryExceedsTimeLimit_RestartsOnDedicatedThread()
     {
         using QueryGate gate = Gate(1, 0);
-        var turns = new List<(TimeSpan? InlineTimeout, string? Thread)>();
+        var attempts = new List<(TimeSpan? InlineTimeout, string? Thread)>();
         for (int time = 0; time < 2; time++)
         {
             await gate.RunAsync(
                 new QueryDescription("q") { Range = (0, 60_000, 1000) },
                 running =>
                 {
-                    turns.Add((running.InlineTimeout, Thread.CurrentThread.Name));
-                    return running.InlineTimeout is { } patience ? throw new QueryTimeoutException(patience) : true;
+                    attempts.Add((running.InlineTimeout, Thread.CurrentThread.Name));
+                    return running.InlineTimeout is { } timeout ? throw new QueryTimeoutException(timeout) : true;
                 },
                 (_, _) => Task.CompletedTask,
                 null,
                 CancellationToken.None);
         }
 
-        Assert.That(turns.Select(turn => turn.InlineTimeout), Is.EqualTo(new TimeSpan?[] { null, QuickQueries.InlineTimeout, null }));
-        Assert.That((turns[0].Thread, turns[2].Thread), Is.EqualTo(("query", "query")));
+        Assert.That(attempts.Select(attempt => attempt.InlineTimeout), Is.EqualTo(new TimeSpan?[] { null, QuickQueries.InlineTimeout, null }));
+        Assert.That((attempts[0].Thread, attempts[2].Thread), Is.EqualTo(("query", "query")));
     }
 
     [Test]
-    public void Adapt_WithPatience_EndsTheQueryWhenThatIsUsedUp()
+    public void Adapt_InlineTimeoutElapsed_Throws()
     {
         using var query = new RunningQuery(1, new QueryDescription("q"), default, () => new QueryMemory(1).Open(1));
         query.InlineTimeout = TimeSpan.MaxValue;
@@ -129,7 +129,7 @@ public sealed class QueryGateTests
     }
 
     // Starts a query, and advances the clock until it is classified as long-running.
-    private async Task<Task<int>> BeginLongAsync(QueryGate gate, ManualResetEventSlim release)
+    private async Task<Task<int>> StartLongAsync(QueryGate gate, ManualResetEventSlim release)
     {
         using var started = new SemaphoreSlim(0);
         Task<int> query = RunAsync(
@@ -160,8 +160,8 @@ public sealed class QueryGateTests
         return 0;
     }
 
-    private QueryGate Gate(int concurrency, int queue) => _bed.Gate(concurrency, queue);
+    private QueryGate Gate(int concurrency, int queue) => _harness.Gate(concurrency, queue);
 
-    private static Task<int> RunAsync(QueryGate gate, Func<CancellationToken, int> query, TimeSpan? timeout, CancellationToken clientLeft) =>
-        QueryBed.RunAsync(gate, query, timeout, clientLeft);
+    private static Task<int> RunAsync(QueryGate gate, Func<CancellationToken, int> query, TimeSpan? timeout, CancellationToken requestAborted) =>
+        QueryHarness.RunAsync(gate, query, timeout, requestAborted);
 }

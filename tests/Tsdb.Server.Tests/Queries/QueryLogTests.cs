@@ -9,28 +9,28 @@ namespace Tsdb.Server.Tests.Queries;
 public sealed class QueryLogTests
 {
     private const string Current = "/queries.log";
-    private const string Former = "/queries.log.1";
+    private const string Previous = "/queries.log.1";
 
     [Test]
-    public void Write_FormerFileIsRead_GoesOnUntilThatIsOver()
+    public void Write_PreviousFileIsOpen_DefersRotation()
     {
         var files = new InMemoryFileSystem();
-        files.WriteAllBytes(Former, "former"u8);
+        files.WriteAllBytes(Previous, "former"u8);
         files.WriteAllBytes(Current, new byte[QueryLog.MaxFileBytes - 1]);
-        var told = new ListLogger<QueryLog>();
-        using var log = new QueryLog(files, Current, told);
-        using (IReadableFile reader = files.OpenForReading(Former))
+        var logger = new ListLogger<QueryLog>();
+        using var log = new QueryLog(files, Current, logger);
+        using (IReadableFile reader = files.OpenForReading(Previous))
         {
             log.Write(End("a"));
             log.Write(End("b"));
-            Assert.That(files.ReadAllBytes(Former), Is.EqualTo("former"u8.ToArray()));
-            Assert.That(told.Messages.Select(message => message.Message), Has.One.Contains("grows until a retry succeeds"));
+            Assert.That(files.ReadAllBytes(Previous), Is.EqualTo("former"u8.ToArray()));
+            Assert.That(logger.Messages.Select(message => message.Message), Has.One.Contains("grows until a retry succeeds"));
         }
 
         log.Write(End(new string('c', 1 << 20)));
         log.Write(End("d"));
 
-        Assert.That(Text(files.ReadAllBytes(Former).AsSpan((int)QueryLog.MaxFileBytes - 1)), Does.Contain("\"a\"").And.Contain("\"b\"").And.Contain("ccc"));
+        Assert.That(Text(files.ReadAllBytes(Previous).AsSpan((int)QueryLog.MaxFileBytes - 1)), Does.Contain("\"a\"").And.Contain("\"b\"").And.Contain("ccc"));
         Assert.That(Text(files.ReadAllBytes(Current)), Does.Contain("\"d\"").And.Not.Contain("ccc"));
     }
 

@@ -5,35 +5,35 @@ namespace Tsdb.Server.Tests.Queries;
 public sealed class QueryThreadTests
 {
     [Test]
-    public void Work_WhileTheTimerOfTheOneBeforeIsLate_IsNotSlowedDown()
+    public void Start_LateTimerOfPreviousQuery_DoesNotThrottleNextQuery()
     {
-        var time = new TimeOfLateTimers();
-        using var isKept = new SemaphoreSlim(0);
-        using var thread = new QueryThread(time, isSlow: false, new LongQueryThrottle(time, static () => TimeSpan.Zero, 2), _ => isKept.Release() >= 0);
+        var time = new ManualTimerProvider();
+        using var idle = new SemaphoreSlim(0);
+        using var thread = new QueryThread(time, isSlow: false, new LongQueryThrottle(time, static () => TimeSpan.Zero, 2), _ => idle.Release() >= 0);
         thread.Start(() => time.Elapsed = QueryThreads.FullSpeed);
-        isKept.Wait();
+        idle.Wait();
         using var release = new ManualResetEventSlim();
-        using var begun = new ManualResetEventSlim();
+        using var started = new ManualResetEventSlim();
         thread.Start(() =>
         {
-            begun.Set();
+            started.Set();
             release.Wait();
         });
-        begun.Wait();
+        started.Wait();
 
         time.Fire();
-        bool isSlowAtOnce = thread.IsSlow;
+        bool isSlowImmediately = thread.IsSlow;
         time.Elapsed = 2 * QueryThreads.FullSpeed;
         time.Fire();
-        bool isSlowInTheEnd = thread.IsSlow;
+        bool isSlowEventually = thread.IsSlow;
         release.Set();
-        isKept.Wait();
+        idle.Wait();
 
-        Assert.That((isSlowAtOnce, isSlowInTheEnd), Is.EqualTo((false, true)));
+        Assert.That((isSlowImmediately, isSlowEventually), Is.EqualTo((false, true)));
     }
 
     // A clock whose timer fires only when the test calls Fire, regardless of its due time.
-    private sealed class TimeOfLateTimers : TimeProvider
+    private sealed class ManualTimerProvider : TimeProvider
     {
         private TimerCallback? _callback;
         private object? _state;

@@ -8,17 +8,17 @@ namespace Tsdb.Server.Tests.Queries;
 public sealed class QueryThreadsTests
 {
     [Test]
-    public async Task Run_NoThreadToBeHad_IsToBeSentAgain()
+    public async Task Run_CannotStartThread_ThrowsRetryableError()
     {
         using var threads = new QueryThreads(new ExhaustedSystem());
 
-        UnavailableException? refusal = await Assert.ThrowsAsync<UnavailableException>(() => threads.RunAsync(() => 1, () => { }));
+        UnavailableException? error = await Assert.ThrowsAsync<UnavailableException>(() => threads.RunAsync(() => 1, () => { }));
 
-        Assert.That(refusal, Has.Property("RetryAfter").GreaterThan(TimeSpan.Zero).And.Message.Contains("Cannot start a query thread"));
+        Assert.That(error, Has.Property("RetryAfter").GreaterThan(TimeSpan.Zero).And.Message.Contains("Cannot start a query thread"));
     }
 
     [Test]
-    public void Help_NoThreadToBeHad_IsDoneByThePool([Values] bool isSlow)
+    public void Help_CannotStartThread_RunsOnThreadPool([Values] bool isSlow)
     {
         using var threads = new QueryThreads(new ExhaustedSystem());
         using var work = new Work();

@@ -7,7 +7,7 @@ public sealed class QuickQueriesTests
     private static readonly TimeSpan Quick = QuickQueries.MaxDuration / 2;
 
     [Test]
-    public void Contains_QuickTheLastTime_WhereverTheRangeLies()
+    public void Contains_LastRunWasFast_TrueForShiftedRange()
     {
         var queries = new QuickQueries();
         Assert.That(queries.Contains(Query("up", 0, 60_000, 1000)), Is.False);
@@ -29,7 +29,7 @@ public sealed class QuickQueriesTests
     }
 
     [Test]
-    public void Contains_SlowSince_False()
+    public void Contains_LastRunWasSlow_False()
     {
         var queries = new QuickQueries();
         queries.Record(Query("up", 0, 60_000, 1000), Quick);
@@ -39,7 +39,7 @@ public sealed class QuickQueriesTests
     }
 
     [Test]
-    public void Contains_WhatIsNoExpression_False()
+    public void Contains_NonPromQlRequest_False()
     {
         var queries = new QuickQueries();
         queries.Record(new QueryDescription("/api/v1/series"), Quick);

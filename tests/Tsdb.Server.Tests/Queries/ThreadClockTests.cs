@@ -8,7 +8,7 @@ namespace Tsdb.Server.Tests.Queries;
 public sealed class ThreadClockTests
 {
     [Test]
-    public void WorkOf_AThreadThatWorks_Grows()
+    public void WorkOf_BusyThread_Increases()
     {
         var clock = new ThreadClock();
         int thread = ThreadNiceness.CurrentThreadId();
@@ -24,38 +24,38 @@ public sealed class ThreadClockTests
     }
 
     [Test]
-    public void CurrentThreadId_TwoThreads_AreTheSystemsNumbers()
+    public void CurrentThreadId_TwoThreads_ReturnsOsThreadIds()
     {
         int own = ThreadNiceness.CurrentThreadId();
         int other = 0;
-        bool isThere = false;
+        bool exists = false;
         var thread = new Thread(() =>
         {
             other = ThreadNiceness.CurrentThreadId();
-            isThere = Directory.Exists($"/proc/self/task/{other}");
+            exists = Directory.Exists($"/proc/self/task/{other}");
         });
         thread.Start();
         thread.Join();
 
-        Assert.That(Directory.Exists($"/proc/self/task/{own}") && isThere, Is.True);
+        Assert.That(Directory.Exists($"/proc/self/task/{own}") && exists, Is.True);
         Assert.That(other, Is.Not.EqualTo(own));
     }
 
     [Test]
-    public void QueryThread_WaitsLongerThanItWorks_IsNotSlowedDown()
+    public void QueryThread_WaitsWithoutUsingCpu_IsNotThrottled()
     {
         var time = new Microsoft.Extensions.Time.Testing.FakeTimeProvider();
         var clock = new FixedClock();
-        using var isKept = new SemaphoreSlim(0);
-        using var thread = new QueryThread(time, isSlow: false, new LongQueryThrottle(time, static () => TimeSpan.Zero, 2), _ => isKept.Release() >= 0, clock);
+        using var idle = new SemaphoreSlim(0);
+        using var thread = new QueryThread(time, isSlow: false, new LongQueryThrottle(time, static () => TimeSpan.Zero, 2), _ => idle.Release() >= 0, clock);
         using var release = new ManualResetEventSlim();
-        using var begun = new ManualResetEventSlim();
+        using var started = new ManualResetEventSlim();
         thread.Start(() =>
         {
-            begun.Set();
+            started.Set();
             release.Wait();
         });
-        begun.Wait();
+        started.Wait();
 
         time.Advance(TimeSpan.FromMinutes(1));
         bool isSlowAfterWaiting = thread.IsSlow;
@@ -63,7 +63,7 @@ public sealed class ThreadClockTests
         time.Advance(TimeSpan.FromMinutes(1));
         bool isSlowAfterWork = thread.IsSlow;
         release.Set();
-        isKept.Wait();
+        idle.Wait();
 
         Assert.That((isSlowAfterWaiting, isSlowAfterWork), Is.EqualTo((false, true)));
     }

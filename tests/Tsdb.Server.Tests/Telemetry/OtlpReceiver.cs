@@ -12,7 +12,7 @@ namespace Tsdb.Server.Tests.Telemetry;
 /// <summary>An OTLP receiver on a free port that stores the traces, logs and metrics it receives.</summary>
 internal sealed class OtlpReceiver : IAsyncDisposable
 {
-    private const int GrpcHeadBytes = 5;
+    private const int GrpcPrefixBytes = 5;
 
     private readonly ConcurrentQueue<(string Path, ByteString Message)> _requests = new();
     private WebApplication _application = null!;
@@ -38,12 +38,12 @@ internal sealed class OtlpReceiver : IAsyncDisposable
         {
             using var body = new MemoryStream();
             await context.Request.Body.CopyToAsync(body);
-            receiver._requests.Enqueue((context.Request.Path, ByteString.CopyFrom(body.ToArray().AsSpan(isGrpc ? GrpcHeadBytes : 0))));
+            receiver._requests.Enqueue((context.Request.Path, ByteString.CopyFrom(body.ToArray().AsSpan(isGrpc ? GrpcPrefixBytes : 0))));
             if (isGrpc)
             {
                 context.Response.ContentType = "application/grpc";
                 context.Response.AppendTrailer("grpc-status", "0");
-                await context.Response.Body.WriteAsync(new byte[GrpcHeadBytes]);
+                await context.Response.Body.WriteAsync(new byte[GrpcPrefixBytes]);
             }
         });
         await receiver._application.StartAsync();

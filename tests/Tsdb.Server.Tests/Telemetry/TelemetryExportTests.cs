@@ -17,17 +17,17 @@ public sealed class TelemetryExportTests(string protocol)
 {
     private const string ClientSpan = "00f067aa0ba902b7";
 
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
     private OtlpReceiver _receiver = null!;
     private WebApplication _server = null!;
 
     [OneTimeSetUp]
     public async Task StartAsync()
     {
-        _folder = new TemporaryDirectory();
+        _directory = new TemporaryDirectory();
         _receiver = await OtlpReceiver.StartAsync(protocol == "grpc");
         ServerOptions options = SettingTests.Read(
-            ("DataDirectory", _folder["data"]), ("Listen", "http://127.0.0.1:0"), ("Otlp:Listen", "none"), ("Telemetry:Endpoint", _receiver.Address),
+            ("DataDirectory", _directory["data"]), ("Listen", "http://127.0.0.1:0"), ("Otlp:Listen", "none"), ("Telemetry:Endpoint", _receiver.Address),
             ("Telemetry:Protocol", protocol));
         _server = ServerApplication.Create(options, adjust: services =>
         {
@@ -48,11 +48,11 @@ public sealed class TelemetryExportTests(string protocol)
         await _server.StopAsync();
         await _server.DisposeAsync();
         await _receiver.DisposeAsync();
-        _folder.Dispose();
+        _directory.Dispose();
     }
 
     [Test]
-    public async Task Request_OfATrace_IsAChildOfTheClientsSpanAndTellsNoSecret()
+    public async Task Request_Traced_IsChildOfClientSpanAndOmitsSecrets()
     {
         string unsampled = await PostAsync("/write", "room value=1", flags: "00");
         string trace = await PostAsync("/write?u=me&p=hush", "room value=1");
@@ -65,7 +65,7 @@ public sealed class TelemetryExportTests(string protocol)
     [TestCase("/api/v1/import/prometheus", "room 1\n", "wal sync")]
     [TestCase("/api/v1/query?query=first", null, "query")]
     [TestCase("/api/v1/query_range?query=second&start=0&end=1&step=1", null, "query_range")]
-    public async Task Request_OfATrace_HasWhatTheEngineDidAsItsChild(string path, string? body, string name)
+    public async Task Request_Traced_HasEngineChildSpan(string path, string? body, string name)
     {
         string trace = await PostAsync(path, body);
         await _receiver.UntilAsync(() => _receiver.Spans.Any(span => (span.Trace, span.Parent) == (trace, ClientSpan))); // the request span ends last
@@ -74,7 +74,7 @@ public sealed class TelemetryExportTests(string protocol)
     }
 
     [Test]
-    public async Task Log_WrittenForARequest_NamesItsTrace()
+    public async Task Log_DuringRequest_HasTraceId()
     {
         string trace = await PostAsync("/write", "door state=\"open\"");
         await _receiver.UntilAsync(() => _receiver.Logs.Any(record => record.Trace == trace));
@@ -83,7 +83,7 @@ public sealed class TelemetryExportTests(string protocol)
     }
 
     [Test]
-    public async Task Metrics_OfEngineAndRuntime_Arrive()
+    public async Task Metrics_OfEngineAndRuntime_AreExported()
     {
         await _receiver.UntilAsync(() => _receiver.Metrics.Contains("storage_head_series"));
         Assert.That(_receiver.Metrics, Does.Contain("dotnet.process.cpu.time"));

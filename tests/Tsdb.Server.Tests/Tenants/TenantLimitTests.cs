@@ -14,32 +14,32 @@ public sealed class TenantLimitTests
 {
     private static readonly string ThousandSeries = string.Join('\n', Enumerable.Range(0, 1000).Select(i => $"m,n={i} value={i} 1000000000"));
 
-    private TenantBed _bed = null!;
+    private TenantHarness _harness = null!;
 
     [SetUp]
-    public async Task StartAsync() => _bed = await TenantBed.StartAsync();
+    public async Task StartAsync() => _harness = await TenantHarness.StartAsync();
 
     [TearDown]
-    public async Task StopAsync() => await _bed.DisposeAsync();
+    public async Task StopAsync() => await _harness.DisposeAsync();
 
     [Test]
-    public async Task SamplesPerSecond_Overdrawn_Is429InEachProtocolUntilLifted()
+    public async Task SamplesPerSecond_Exceeded_Returns429InEachProtocolUntilLifted()
     {
-        string secret = await _bed.TenantAsync("a", "samples_per_second=1");
-        Assert.That((await _bed.WriteAsync(secret, ThousandSeries)).Status, Is.EqualTo(204), "a request above the burst size is accepted");
+        string secret = await _harness.TenantAsync("a", "samples_per_second=1");
+        Assert.That((await _harness.WriteAsync(secret, ThousandSeries)).Status, Is.EqualTo(204), "a request above the burst size is accepted");
 
-        Answer[] refusals = await Task.WhenAll(WriteProtocols.All.Select(protocol => _bed.WriteAsync(secret, protocol, "m", 1)));
+        Response[] rejections = await Task.WhenAll(WriteProtocols.All.Select(protocol => _harness.WriteAsync(secret, protocol, "m", 1)));
 
-        Assert.That(refusals.Select(answer => answer.Status), Has.All.EqualTo(429));
-        Assert.That(refusals.Select(answer => answer.Text), Has.All.Contains("(limit samples_per_second)"));
-        Assert.That(refusals[0].Headers.RetryAfter!.Delta!.Value.TotalSeconds, Is.InRange(500, 1000));
-        Assert.That((await _bed.WriteAsync(_bed.Boss, "m value=1")).Status, Is.EqualTo(204));
-        await _bed.AdministerAsync($"PUT {TenantBed.Tenants}?name=a&samples_per_second=none");
-        Assert.That((await _bed.WriteAsync(secret, "m value=1")).Status, Is.EqualTo(204));
+        Assert.That(rejections.Select(response => response.Status), Has.All.EqualTo(429));
+        Assert.That(rejections.Select(response => response.Text), Has.All.Contains("(limit samples_per_second)"));
+        Assert.That(rejections[0].Headers.RetryAfter!.Delta!.Value.TotalSeconds, Is.InRange(500, 1000));
+        Assert.That((await _harness.WriteAsync(_harness.Admin, "m value=1")).Status, Is.EqualTo(204));
+        await _harness.AdministerAsync($"PUT {TenantHarness.Tenants}?name=a&samples_per_second=none");
+        Assert.That((await _harness.WriteAsync(secret, "m value=1")).Status, Is.EqualTo(204));
     }
 
     [Test]
-    public void SampleRate_TenTimesAsManyOffered_TakesTheLimit()
+    public void SampleRate_TenTimesOverLimit_AcceptsOnlyLimit()
     {
         var time = new FakeTimeProvider();
         long written = 0;
@@ -55,13 +55,13 @@ public sealed class TenantLimitTests
     }
 
     [Test]
-    public async Task Series_Reached_RefusesNewOnesInEachProtocol()
+    public async Task Series_LimitReached_RejectsNewSeriesInEachProtocol()
     {
         foreach (string protocol in WriteProtocols.All.Except(["influx2"]))
         {
-            string secret = await _bed.TenantAsync(protocol, "series=1"); // one tenant per protocol: two OTLP streams must not share a series
-            Answer known = await _bed.WriteAsync(secret, protocol, "known", 1);
-            Answer fresh = await _bed.WriteAsync(secret, protocol, "fresh", 1);
+            string secret = await _harness.TenantAsync(protocol, "series=1"); // one tenant per protocol: two OTLP streams must not share a series
+            Response known = await _harness.WriteAsync(secret, protocol, "known", 1);
+            Response fresh = await _harness.WriteAsync(secret, protocol, "fresh", 1);
 
             Assert.That(known.Text, Is.AnyOf("", "{}"), protocol);
             Assert.That(fresh.Status, Is.EqualTo(protocol.StartsWith("otlp", StringComparison.Ordinal) ? 200 : 400), protocol);
@@ -70,38 +70,38 @@ public sealed class TenantLimitTests
     }
 
     [Test]
-    public async Task Bytes_Reached_PausesWritesUntilSomeAreDeleted()
+    public async Task Bytes_LimitReached_RejectsWritesUntilDataIsDeleted()
     {
-        string secret = await _bed.TenantAsync("a", "bytes=1KiB");
-        await _bed.WriteAsync(secret, ThousandSeries);
-        await _bed.AdministerAsync("POST /api/v1/admin/tsdb/compact");
+        string secret = await _harness.TenantAsync("a", "bytes=1KiB");
+        await _harness.WriteAsync(secret, ThousandSeries);
+        await _harness.AdministerAsync("POST /api/v1/admin/tsdb/compact");
 
-        await Eventually.HoldsAsync(async () => (await _bed.WriteAsync(secret, "")).Status == 503, Eventually.MaxWait, () => "limit not enforced");
-        Assert.That((await _bed.WriteAsync(secret, "m value=1")).Text, Does.Contain("maximum of 1024 (limit bytes)"));
-        await _bed.SendAsync(secret, "POST /api/v1/admin/tsdb/delete_series?match[]=m");
-        await _bed.ListedAsync("a");
-        Assert.That((await _bed.WriteAsync(secret, "m value=1")).Status, Is.EqualTo(204));
+        await Eventually.HoldsAsync(async () => (await _harness.WriteAsync(secret, "")).Status == 503, Eventually.MaxWait, () => "limit not enforced");
+        Assert.That((await _harness.WriteAsync(secret, "m value=1")).Text, Does.Contain("maximum of 1024 (limit bytes)"));
+        await _harness.SendAsync(secret, "POST /api/v1/admin/tsdb/delete_series?match[]=m");
+        await _harness.ListedAsync("a");
+        Assert.That((await _harness.WriteAsync(secret, "m value=1")).Status, Is.EqualTo(204));
     }
 
     [Test]
-    public async Task Queries_AllTurnsTaken_WaitWhileOthersGoOn_AndCanBeEnded()
+    public async Task Queries_AllSlotsInUse_QueuePerTenantAndCanBeCanceled()
     {
-        (string secret, string other) = (await _bed.TenantAsync("a", "queries=1"), await _bed.TenantAsync("b"));
-        IDisposable slot = await _bed.Server.Services.GetRequiredService<TenantTable>().Find("a")!.QueryLimiter!.AcquireAsync(default);
-        Task<Answer>[] waiting = [_bed.SendAsync(secret, "GET /api/v1/query?query=1"), _bed.SendAsync(null, $"GET /api/v1/labels?p={secret}")];
+        (string secret, string other) = (await _harness.TenantAsync("a", "queries=1"), await _harness.TenantAsync("b"));
+        IDisposable slot = await _harness.Server.Services.GetRequiredService<TenantTable>().Find("a")!.QueryLimiter!.AcquireAsync(default);
+        Task<Response>[] waiting = [_harness.SendAsync(secret, "GET /api/v1/query?query=1"), _harness.SendAsync(null, $"GET /api/v1/labels?p={secret}")];
         const string active = "GET /api/v1/status/active_queries";
-        await Eventually.HoldsAsync(async () => (await _bed.SendAsync(secret, active)).Data.GetArrayLength() == 2, Eventually.MaxWait, () => "not queued");
-        Answer listed = await _bed.SendAsync(_bed.Boss, active);
+        await Eventually.HoldsAsync(async () => (await _harness.SendAsync(secret, active)).Data.GetArrayLength() == 2, Eventually.MaxWait, () => "not queued");
+        Response listed = await _harness.SendAsync(_harness.Admin, active);
         string end = $"DELETE /api/v1/admin/queries?id={listed.Data[0].GetProperty("id")}";
 
         Assert.That(listed.Text, Does.Not.Contain(secret));
-        Assert.That((await _bed.SendAsync(other, active)).Data.GetArrayLength(), Is.Zero);
-        Assert.That((await _bed.SendAsync(other, "GET /api/v1/query?query=1")).Status, Is.EqualTo(200));
-        Assert.That((await _bed.SendAsync(other, end)).Status, Is.EqualTo(404));
-        Assert.That((await _bed.SendAsync(secret, end)).Status, Is.EqualTo(204));
+        Assert.That((await _harness.SendAsync(other, active)).Data.GetArrayLength(), Is.Zero);
+        Assert.That((await _harness.SendAsync(other, "GET /api/v1/query?query=1")).Status, Is.EqualTo(200));
+        Assert.That((await _harness.SendAsync(other, end)).Status, Is.EqualTo(404));
+        Assert.That((await _harness.SendAsync(secret, end)).Status, Is.EqualTo(204));
         Assert.That((await await Task.WhenAny(waiting)).Text, Does.Contain("canceled by an administrator"));
         slot.Dispose();
-        Assert.That((await Task.WhenAll(waiting)).Select(answer => answer.Status), Is.EquivalentTo([200, 422]));
+        Assert.That((await Task.WhenAll(waiting)).Select(response => response.Status), Is.EquivalentTo([200, 422]));
     }
 
     [Test]
@@ -128,58 +128,58 @@ public sealed class TenantLimitTests
     [Test]
     public async Task Watchers_OfOneTenant_LeaveHalfToTheOthers()
     {
-        await using TenantBed bed = await TenantBed.StartAsync(("Http:MaxConnections", "20"));
-        (string secret, string other) = (await bed.TenantAsync("a"), await bed.TenantAsync("b"));
+        await using TenantHarness harness = await TenantHarness.StartAsync(("Http:MaxConnections", "20"));
+        (string secret, string other) = (await harness.TenantAsync("a"), await harness.TenantAsync("b"));
 
         HttpResponseMessage[] streams = await Task.WhenAll(Enumerable.Repeat(secret, 8).Append(other).Select(
-            watcher => bed.Server.Client.GetAsync($"/api/v1/stream?query=1&p={watcher}", HttpCompletionOption.ResponseHeadersRead)));
+            watcher => harness.Server.Client.GetAsync($"/api/v1/stream?query=1&p={watcher}", HttpCompletionOption.ResponseHeadersRead)));
 
         Assert.That((streams[..^1].Count(stream => stream.IsSuccessStatusCode), streams[^1].IsSuccessStatusCode), Is.EqualTo((7, true)));
         Array.ForEach(streams, stream => stream.Dispose());
     }
 
     [Test]
-    public async Task QueryBytes_Exceeded_FailsThatTenantsQueryAlone()
+    public async Task QueryBytes_Exceeded_FailsOnlyThatTenantsQuery()
     {
-        string secret = await _bed.TenantAsync("a", "query_bytes=1MiB");
-        await Task.WhenAll(_bed.WriteAsync(secret, ThousandSeries), _bed.WriteAsync(_bed.Boss, ThousandSeries));
+        string secret = await _harness.TenantAsync("a", "query_bytes=1MiB");
+        await Task.WhenAll(_harness.WriteAsync(secret, ThousandSeries), _harness.WriteAsync(_harness.Admin, ThousandSeries));
         const string query = "GET /api/v1/query_range?query=m&start=1&end=300&step=1";
 
-        Assert.That((await _bed.SendAsync(secret, query)).Text, Does.Contain("1048576 (setting query_bytes of the tenant)"));
-        Assert.That(_bed.Server.Services.GetRequiredService<QueryMemory>().HeldBytes, Is.Zero);
-        Assert.That((await _bed.SendAsync(_bed.Boss, query)).Status, Is.EqualTo(200));
+        Assert.That((await _harness.SendAsync(secret, query)).Text, Does.Contain("1048576 (setting query_bytes of the tenant)"));
+        Assert.That(_harness.Server.Services.GetRequiredService<QueryMemory>().HeldBytes, Is.Zero);
+        Assert.That((await _harness.SendAsync(_harness.Admin, query)).Status, Is.EqualTo(200));
     }
 
     [Test]
-    public async Task Defaults_HoldWhereATenantSaysNothing_AlsoAfterARestart()
+    public async Task Defaults_ApplyUnlessOverridden_AndSurviveRestart()
     {
-        (string plain, string lifted) = (await _bed.TenantAsync("a"), await _bed.TenantAsync("b", "retention=none"));
-        await _bed.AdministerAsync($"PUT {TenantBed.Tenants}?name=*&retention=30d");
-        await _bed.RestartAsync();
+        (string plain, string lifted) = (await _harness.TenantAsync("a"), await _harness.TenantAsync("b", "retention=none"));
+        await _harness.AdministerAsync($"PUT {TenantHarness.Tenants}?name=*&retention=30d");
+        await _harness.RestartAsync();
 
-        Assert.That((await _bed.WriteAsync(plain, "m value=1 1")).Text, Does.Contain("retention"));
-        Assert.That((await _bed.WriteAsync(lifted, "m value=1 1")).Status, Is.EqualTo(204));
-        Assert.That((await _bed.WriteAsync(_bed.Boss, "m value=1 1")).Status, Is.EqualTo(204));
-        await _bed.AdministerAsync($"PUT {TenantBed.Tenants}?name=b&retention=default");
-        Assert.That((await _bed.ListedAsync("b")).GetProperty("limits").GetProperty("retention").GetString(), Is.EqualTo("30d"));
+        Assert.That((await _harness.WriteAsync(plain, "m value=1 1")).Text, Does.Contain("retention"));
+        Assert.That((await _harness.WriteAsync(lifted, "m value=1 1")).Status, Is.EqualTo(204));
+        Assert.That((await _harness.WriteAsync(_harness.Admin, "m value=1 1")).Status, Is.EqualTo(204));
+        await _harness.AdministerAsync($"PUT {TenantHarness.Tenants}?name=b&retention=default");
+        Assert.That((await _harness.ListedAsync("b")).GetProperty("limits").GetProperty("retention").GetString(), Is.EqualTo("30d"));
     }
 
     [Test]
-    public async Task Usage_IsCountedOnAfterARestart()
+    public async Task Usage_AccumulatesAcrossRestart()
     {
-        string secret = await _bed.TenantAsync("billed");
-        await _bed.WriteAsync(secret, ThousandSeries);
-        await _bed.SendAsync(secret, "GET /api/v1/query?query=sum(m)&time=1");
-        await _bed.RestartAsync();
-        await _bed.WriteAsync(secret, "m,n=1 value=1\nbad");
+        string secret = await _harness.TenantAsync("billed");
+        await _harness.WriteAsync(secret, ThousandSeries);
+        await _harness.SendAsync(secret, "GET /api/v1/query?query=sum(m)&time=1");
+        await _harness.RestartAsync();
+        await _harness.WriteAsync(secret, "m,n=1 value=1\nbad");
 
-        JsonElement usage = (await _bed.ListedAsync("billed")).GetProperty("usage");
+        JsonElement usage = (await _harness.ListedAsync("billed")).GetProperty("usage");
 
         Assert.That($"{usage.GetProperty("samples")} {usage.GetProperty("series")} {usage.GetProperty("queries")}", Is.EqualTo("1001 1000 1"));
         Assert.That(usage.GetProperty("bytes").GetInt64(), Is.InRange(1000, 100_000));
         Assert.That(usage.GetProperty("querySeconds").GetDouble(), Is.Positive);
         Assert.That(
-            (await _bed.AdministerAsync("GET /metrics")).Text,
+            (await _harness.AdministerAsync("GET /metrics")).Text,
             Does.Match("tenant_samples_total{.*\"billed\"} 1001").And.Match("tenant_series{.*\"billed\"} 1000")
                 .And.Contain("tenant_stored_bytes{").And.Contain("tenant_query_seconds_total{"));
     }

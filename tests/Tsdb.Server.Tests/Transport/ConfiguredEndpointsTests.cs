@@ -10,25 +10,25 @@ namespace Tsdb.Server.Tests.Transport;
 /// <summary>Listeners in Kestrel's own configuration cannot bypass the AllowAnonymous check.</summary>
 public sealed class ConfiguredEndpointsTests
 {
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
 
     [SetUp]
-    public void SetUp() => _folder = new TemporaryDirectory();
+    public void SetUp() => _directory = new TemporaryDirectory();
 
     [TearDown]
-    public void TearDown() => _folder.Dispose();
+    public void TearDown() => _directory.Dispose();
 
     [TestCase("http://*:9202")]
     [TestCase("http://0.0.0.0:9202")]
     [TestCase("http://[::]:9202")]
     [TestCase("http://192.0.2.1:9202")]
     [TestCase("http://tsdb.example:9202")]
-    public void Create_EndpointOtherMachinesReach_IsRefused(string url) => Assert.That(
+    public void Create_NonLoopbackEndpoint_IsRejected(string url) => Assert.That(
         () => Create("""{"Kestrel":{"Endpoints":{"Open":{"Url":"URL"}}}}""".Replace("URL", url, StringComparison.Ordinal)),
         Throws.TypeOf<SettingException>().With.Message.Contains($"Kestrel:Endpoints:Open:Url is {url}").And.Message.Contains("--allow-anonymous"));
 
     [Test]
-    public async Task Start_LoopbackEndpoint_IsOpenedBesideListen()
+    public async Task Start_LoopbackEndpoint_IsOpenedInAdditionToListen()
     {
         await using WebApplication application = Create("""{"Kestrel":{"Endpoints":{"More":{"Url":"http://127.0.0.1:0"}}}}""");
         await application.StartAsync();
@@ -38,7 +38,7 @@ public sealed class ConfiguredEndpointsTests
     }
 
     [Test]
-    public async Task Start_AddressesOfTheHost_DoNotTakeThePlaceOfListen()
+    public async Task Start_HostingUrls_DoNotOverrideListen()
     {
         await using WebApplication application = Create("""{"preferHostingUrls":"true","urls":"http://localhost:1"}""");
         await application.StartAsync();
@@ -49,9 +49,9 @@ public sealed class ConfiguredEndpointsTests
 
     private WebApplication Create(string configuration)
     {
-        File.WriteAllText(_folder["config.json"], configuration);
-        ServerOptions options = SettingTests.Read(("DataDirectory", _folder["data"]), ("Listen", "http://127.0.0.1:0"));
+        File.WriteAllText(_directory["config.json"], configuration);
+        ServerOptions options = SettingTests.Read(("DataDirectory", _directory["data"]), ("Listen", "http://127.0.0.1:0"));
         return ServerApplication.Create(
-            options, SettingFile.Read(_folder["config.json"]), services => services.AddLogging(logging => logging.ClearProviders()));
+            options, SettingFile.Read(_directory["config.json"]), services => services.AddLogging(logging => logging.ClearProviders()));
     }
 }

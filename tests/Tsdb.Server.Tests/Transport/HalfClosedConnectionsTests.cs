@@ -17,7 +17,7 @@ public sealed class HalfClosedConnectionsTests
     [TestCase("GET /api/v1/query?query=vector(1) HTTP/1.1\r\nHost: tsdb\r\n\r\n", "\"result\":[{\"metric\":{}")]
     [TestCase("GET /api/v1/query?query=vector(1) HTTP/1.0\r\n\r\n", "\"result\":[{\"metric\":{}")]
     [TestCase("POST /api/v1/admin/tsdb/compact HTTP/1.1\r\nHost: tsdb\r\nContent-Length: 0\r\n\r\n", "HTTP/1.1 204 ")]
-    public async Task Request_WhoseClientHasClosedItsSide_IsAnswered(string request, string answer)
+    public async Task Request_ClientHalfCloses_GetsResponse(string request, string expected)
     {
         for (int i = 0; i < 20; i++) // repeated, because the FIN usually but not always arrives before the response is sent
         {
@@ -28,7 +28,7 @@ public sealed class HalfClosedConnectionsTests
             client.Client.Shutdown(SocketShutdown.Send);
 
             using var reader = new StreamReader(stream);
-            Assert.That(await reader.ReadToEndAsync(), Does.Contain(answer));
+            Assert.That(await reader.ReadToEndAsync(), Does.Contain(expected));
         }
     }
 }

@@ -6,7 +6,7 @@ namespace Tsdb.Server.Tests.Transport;
 public sealed class LateEndPipeReaderTests
 {
     [Test]
-    public async Task Read_AllSentAndEnded_TellsTheEndOnceAllIsUsed()
+    public async Task Read_WriterCompleted_ReportsEndAfterAllDataIsConsumed()
     {
         LateEndPipeReader reader = await SendAsync("head body");
 
@@ -21,7 +21,7 @@ public sealed class LateEndPipeReaderTests
     }
 
     [Test]
-    public async Task Read_MoreNeededThanWasSent_TellsTheEnd()
+    public async Task Read_MoreNeededThanWasSent_ReportsEnd()
     {
         LateEndPipeReader reader = await SendAsync("hea");
 

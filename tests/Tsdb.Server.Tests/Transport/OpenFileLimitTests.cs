@@ -10,8 +10,8 @@ public sealed class OpenFileLimitTests
     [TestCase(1_024, 10_000, ExpectedResult = 512)]
     [TestCase(1_024, 100, ExpectedResult = 100)]
     [TestCase(600, 10_000, ExpectedResult = 300)]
-    public long ConnectionsOf_FilesTheProcessMayOpen_LeavesSomeForTheRest(long? files, long wanted) => OpenFileLimit.ConnectionsOf(files, wanted);
+    public long ConnectionsOf_FileLimit_ReservesDescriptorsForOtherUses(long? files, long wanted) => OpenFileLimit.ConnectionsOf(files, wanted);
 
     [Test]
-    public void Read_OnThisSystem_IsNoSmallNumber() => Assert.That(OpenFileLimit.Read() ?? 1_024, Is.GreaterThanOrEqualTo(256));
+    public void Read_OnThisSystem_IsAtLeast256() => Assert.That(OpenFileLimit.Read() ?? 1_024, Is.GreaterThanOrEqualTo(256));
 }

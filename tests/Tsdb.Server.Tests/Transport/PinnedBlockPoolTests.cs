@@ -6,7 +6,7 @@ namespace Tsdb.Server.Tests.Transport;
 public sealed class PinnedBlockPoolTests
 {
     [Test]
-    public void Rent_ReturnedBlock_IsUsedAgain()
+    public void Rent_ReturnedBlock_IsReused()
     {
         using var pool = new PinnedBlockPool();
         IMemoryOwner<byte> first = pool.Rent(4096);
@@ -39,7 +39,7 @@ public sealed class PinnedBlockPoolTests
     }
 
     [Test]
-    public void Rent_VeryManyInUse_GivesSmallOnesUntilOneIsBack()
+    public void Rent_MaxBlocksRented_ReturnsSmallBuffersUntilOneIsReturned()
     {
         using var pool = new PinnedBlockPool();
         IMemoryOwner<byte>[] blocks = [.. Enumerable.Range(0, PinnedBlockPool.MaxRentedBlocks).Select(_ => pool.Rent())];
@@ -50,7 +50,7 @@ public sealed class PinnedBlockPoolTests
     }
 
     [Test]
-    public void Rent_LargerThanABlock_Refuses()
+    public void Rent_LargerThanBlock_Throws()
     {
         using var pool = new PinnedBlockPool();
         Assert.That(() => pool.Rent(PinnedBlockPool.BlockBytes + 1), Throws.TypeOf<ArgumentOutOfRangeException>());

@@ -7,10 +7,10 @@ namespace Tsdb.Server.Tests.Transport;
 public sealed class PoolThreadTests
 {
     [Test]
-    public async Task Entered_OnAnotherThread_GoesOnInThePool()
+    public async Task Entered_OnOtherThread_ContinuesOnThreadPool()
     {
         var after = new TaskCompletionSource<bool>();
-        RunOnAThreadOfItsOwn(async () =>
+        RunOnDedicatedThread(async () =>
         {
             await PoolThread.Entered;
             after.SetResult(Thread.CurrentThread.IsThreadPoolThread);
@@ -19,7 +19,7 @@ public sealed class PoolThreadTests
     }
 
     [Test]
-    public async Task Read_BytesThatComeOnAnotherThread_AreHandledInThePool()
+    public async Task Read_DataWrittenOnOtherThread_ContinuesOnThreadPool()
     {
         // As in the server's pipe, the writer runs the reader's continuation inline.
         var pipe = new Pipe(new PipeOptions(readerScheduler: PipeScheduler.Inline, useSynchronizationContext: false));
@@ -27,7 +27,7 @@ public sealed class PoolThreadTests
         Task<(string Text, bool IsInPool)> reading = ReadAsync(reader);
         Assert.That(reading.IsCompleted, Is.False);
 
-        RunOnAThreadOfItsOwn(async () =>
+        RunOnDedicatedThread(async () =>
         {
             await pipe.Writer.WriteAsync("late"u8.ToArray());
             await pipe.Writer.CompleteAsync();
@@ -46,7 +46,7 @@ public sealed class PoolThreadTests
         return (text, isInPool);
     }
 
-    private static void RunOnAThreadOfItsOwn(Func<Task> work)
+    private static void RunOnDedicatedThread(Func<Task> work)
     {
         var thread = new Thread(() => work());
         thread.Start();

@@ -7,7 +7,7 @@ namespace Tsdb.Server.Tests.Transport;
 public sealed class SilentTimeoutsTests
 {
     [Test]
-    public async Task Request_WhoseHeadNeverEnds_IsClosedWithoutAnAnswer()
+    public async Task Request_HeadersTimeOut_IsClosedWithoutResponse()
     {
         await using RunningServer server = await RunningServer.StartAsync(services =>
             services.Configure<KestrelServerOptions>(kestrel => kestrel.Limits.RequestHeadersTimeout = TimeSpan.FromSeconds(1)));

@@ -13,7 +13,7 @@ public sealed class UnloggedRequestsTests
     [TestCase("Microsoft.AspNetCore.Hosting.Diagnostics", "Debug", true)]
     [TestCase("Microsoft.AspNetCore.Hosting.Diagnostics", "Error", false)]
     [TestCase("Tsdb", "Trace", false)]
-    public void Spare_SettingsOfAnyCategory_LeavesTheLogOnWhereRequestsAreLogged(string category, string level, bool isOn)
+    public void DisableHostDiagnostics_KeepsLoggerOnlyIfRequestLoggingIsEnabled(string category, string level, bool isOn)
     {
         var settings = new Dictionary<string, string?>
         {

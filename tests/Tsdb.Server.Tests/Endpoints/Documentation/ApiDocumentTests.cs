@@ -26,7 +26,7 @@ public sealed partial class ApiDocumentTests
     public async Task StopAsync() => await _server.DisposeAsync();
 
     [Test]
-    public void Document_BesideEachReleasedOne_HasOnlyAdditions()
+    public void Document_ComparedWithEachRelease_HasOnlyAdditions()
     {
         string[] releases = Directory.GetFiles(Path.Combine(RepositoryPaths.Root, "tests/Tsdb.Server.Tests/Endpoints/Documentation/Released"));
         Assert.That(releases, Is.Not.Empty);
@@ -51,10 +51,10 @@ public sealed partial class ApiDocumentTests
     [TestCase("paths /ping get parameters", """[{"name":"a","in":"query"}]""", false)]
     [TestCase("paths /ping get summary", "\"Other words\"", false)]
     [TestCase("components schemas Plan properties cost", """{"type":"number"}""", false)]
-    public void Comparison_OfAChangedDocument_TellsBreaksFromAdditions(string place, string? value, bool breaks)
+    public void Comparison_ChangedDocument_DetectsOnlyBreakingChanges(string location, string? value, bool breaks)
     {
         JsonNode changed = _document.Root.DeepClone();
-        string[] names = place.Split(' ');
+        string[] names = location.Split(' ');
         JsonObject parent = names[..^1].Aggregate(changed, (node, name) => node[name]!).AsObject();
         parent.Remove(names[^1]);
         if (value is not null)
@@ -66,13 +66,13 @@ public sealed partial class ApiDocumentTests
     }
 
     [Test]
-    public void Document_ReadByALibrary_HasNoErrors() => Assert.That(OpenApiDocument.Parse(_document.Root.ToJsonString()).Diagnostic!.Errors, Is.Empty);
+    public void Document_ParsedByOpenApiLibrary_HasNoErrors() => Assert.That(OpenApiDocument.Parse(_document.Root.ToJsonString()).Diagnostic!.Errors, Is.Empty);
 
     [Test]
-    public void Operations_TheirIds_AreUnique() => Assert.That(_document.Operations.Select(entry => (string?)entry.Operation["operationId"]), Is.Unique);
+    public void OperationIds_AreUnique() => Assert.That(_document.Operations.Select(entry => (string?)entry.Operation["operationId"]), Is.Unique);
 
     [Test]
-    public void Document_EveryRoute_IsInItOrSaysThatItIsNot()
+    public void Document_EveryRoute_IsDocumentedOrExcluded()
     {
         IEnumerable<string> routes =
             from endpoint in _server.Endpoints
@@ -85,7 +85,7 @@ public sealed partial class ApiDocumentTests
     }
 
     [Test]
-    public void Parameters_ThatTheCodeReads_AreThereWithWordsAndAnExample()
+    public void Parameters_ReadByCode_HaveDescriptionAndExample()
     {
         var described = _document.Operations.SelectMany(entry => _document.ParametersOf(entry.Operation)).Distinct().ToArray();
         string[] read =
@@ -100,7 +100,7 @@ public sealed partial class ApiDocumentTests
     }
 
     [Test]
-    public void Schemas_TheirExamples_AreAsTheySay()
+    public void Schemas_Examples_AreValid()
     {
         JsonObject schemas = _document.Root["components"]!["schemas"]!.AsObject();
         Assert.That(schemas.Where(schema => _document.Violations(schema.Value!, schema.Value!["examples"]![0]!.ToJsonString()).Any()), Is.Empty);

@@ -14,7 +14,7 @@ public sealed class ApiExampleTests
         """;
 
     // These need a multi-node cluster, so only their error responses are checked.
-    private static readonly string[] Refused =
+    private static readonly string[] ExpectedToFail =
         ["POST /api/v1/admin/cluster/promote", "POST /api/v1/admin/cluster/drain", "POST /api/v1/admin/cluster/remove", "POST /api/v1/admin/cluster/recover"];
 
     private static readonly string[] Queries =
@@ -22,26 +22,26 @@ public sealed class ApiExampleTests
         "1", "\"text\"", "cpu_usage[1m]", "topk(1, -(rate(cpu_usage{host=\"a\"}[5m:1m] offset 1m))) / on (host) group_left sum(cpu_usage @ end()) > bool 1",
     ];
 
-    private readonly List<string> _faults = [];
+    private readonly List<string> _failures = [];
 
     private HttpClient Client { get; set; } = null!;
 
     private ApiDocument Document { get; set; } = null!;
 
     [Test]
-    public async Task EveryOperation_ItsExampleAndNonsense_AreAnsweredAsDescribed()
+    public async Task EveryOperation_ExampleAndInvalidInput_ResponseMatchesDocument()
     {
-        using var folder = new TemporaryDirectory();
+        using var directory = new TemporaryDirectory();
         await using ServerProcess server = await ServerProcess.StartAsync(
-            folder["data"], "--otlp-listen", "none", "--allow-anonymous", "--query-timeout", "1h", "--cluster-init", "--cluster-listen", "127.0.0.1:0");
+            directory["data"], "--otlp-listen", "none", "--allow-anonymous", "--query-timeout", "1h", "--cluster-init", "--cluster-listen", "127.0.0.1:0");
         Client = server.Client;
         Document = await ApiDocument.OfAsync(Client);
 
         // Make every list non-empty: add a histogram with an exemplar, metadata, a tenant, a token, and a query whose response is never read.
-        await AskAsync("POST", "/v1/metrics", succeeds: true, (name, example) => name == "body" ? Histogram : example);
-        await AskAsync("POST", "/api/v1/import/prometheus", succeeds: true, (_, example) => example);
-        await AskAsync("POST", "/api/v1/admin/tenants", succeeds: true, (name, example) => name == "name" ? "other" : example);
-        await AskAsync(
+        await CheckAsync("POST", "/v1/metrics", succeeds: true, (name, example) => name == "body" ? Histogram : example);
+        await CheckAsync("POST", "/api/v1/import/prometheus", succeeds: true, (_, example) => example);
+        await CheckAsync("POST", "/api/v1/admin/tenants", succeeds: true, (name, example) => name == "name" ? "other" : example);
+        await CheckAsync(
             "POST", "/api/v1/admin/tokens", succeeds: true, (name, example) => name switch { "name" => "root", "tenant" => "*", "allow" => example, _ => "" });
         string wide = string.Join(" or ", Enumerable.Range(0, 50).Select(i => $"label_replace(vector(time() / 7), 'n', '{i}', '', '')"));
         using HttpResponseMessage unread = await Client.GetAsync($"/api/v1/query?query=({wide})[3h:1s]", HttpCompletionOption.ResponseHeadersRead);
@@ -49,22 +49,22 @@ public sealed class ApiExampleTests
 
         foreach ((string method, string path, _) in Document.Operations.Where(entry => !entry.Path.EndsWith("/leave", StringComparison.Ordinal)))
         {
-            await AskAsync(method, path, succeeds: !Refused.Contains($"{method} {path}"), (name, example) => name == "id" ? running : example);
-            await AskAsync(method, path, succeeds: null, (name, example) => name is "body" or "query" or "match[]" or "q" or "limit" ? "non{sense" : example);
+            await CheckAsync(method, path, succeeds: !ExpectedToFail.Contains($"{method} {path}"), (name, example) => name == "id" ? running : example);
+            await CheckAsync(method, path, succeeds: null, (name, example) => name is "body" or "query" or "match[]" or "q" or "limit" ? "non{sense" : example);
         }
 
         foreach (string query in Queries)
         {
-            await AskAsync("GET", "/api/v1/query", succeeds: true, (name, example) => name == "query" ? query : example);
-            await AskAsync("GET", "/api/v1/parse_query", succeeds: true, (name, example) => name == "query" ? query : example);
+            await CheckAsync("GET", "/api/v1/query", succeeds: true, (name, example) => name == "query" ? query : example);
+            await CheckAsync("GET", "/api/v1/parse_query", succeeds: true, (name, example) => name == "query" ? query : example);
         }
 
-        await AskAsync("POST", "/api/v1/admin/cluster/leave", succeeds: null, (_, example) => example); // last, because the server restarts
-        Assert.That(_faults, Is.Empty, string.Join('\n', _faults));
+        await CheckAsync("POST", "/api/v1/admin/cluster/leave", succeeds: null, (_, example) => example); // last, because the server restarts
+        Assert.That(_failures, Is.Empty, string.Join('\n', _failures));
     }
 
     // valueOf maps the name and example of each parameter, and of the "body", to the value to send.
-    private Task AskAsync(string method, string path, bool? succeeds, Func<string, string, string> valueOf) => Eventually.HoldsAsync(
+    private Task CheckAsync(string method, string path, bool? succeeds, Func<string, string, string> valueOf) => Eventually.HoldsAsync(
         async () =>
         {
             JsonNode operation = Document.Root["paths"]![path]![method.ToLowerInvariant()]!;
@@ -79,11 +79,11 @@ public sealed class ApiExampleTests
             string body = type == "text/event-stream" ? ":" : await response.Content.ReadAsStringAsync();
             JsonNode? described = operation["responses"]![$"{response.StatusCode:D}"]
                 ?? (response.IsSuccessStatusCode ? null : operation["responses"]!["default"]);
-            IEnumerable<string> faults = described is null || succeeds == !response.IsSuccessStatusCode ? [$"is not expected: {body}"]
+            IEnumerable<string> failures = described is null || succeeds == !response.IsSuccessStatusCode ? [$"is not expected: {body}"]
                 : body.Length == 0 ? []
                 : Document.Resolve(described)["content"]?[type!]?["schema"] is not { } schema ? [$"has {type}, which operations.json does not describe"]
                 : type == "application/json" ? Document.Violations(schema, body) : [];
-            _faults.AddRange(faults.Select(fault => $"{method} {path}: {response.StatusCode:D} {fault}"));
+            _failures.AddRange(failures.Select(failure => $"{method} {path}: {response.StatusCode:D} {failure}"));
             return true;
         },
         Eventually.MaxWait,

@@ -42,7 +42,7 @@ public sealed class ExportFidelityTests
     public async Task StopAsync() => await _source.DisposeAsync();
 
     [Test]
-    public async Task Export_Lossless_IsImportedBitForBit([Values] bool isCompacted)
+    public async Task Export_Lossless_RoundTripsBitForBit([Values] bool isCompacted)
     {
         if (isCompacted)
         {
@@ -51,8 +51,8 @@ public sealed class ExportFidelityTests
 
         await using RunningServer target = await RunningServer.StartAsync();
 
-        Answer export = await _source.GetAsync("/api/v1/export?match[]={__name__!=''}&lossless=true&max_rows_per_line=70");
-        Answer import = await target.WriteAsync("/api/v1/import", export.Text);
+        Response export = await _source.GetAsync("/api/v1/export?match[]={__name__!=''}&lossless=true&max_rows_per_line=70");
+        Response import = await target.WriteAsync("/api/v1/import", export.Text);
 
         string[] expected = await ReadAsync(_source);
         Assert.That((import.Status, import.Text, export.Header("Warning")), Is.EqualTo((204, "", (string?)null)));
@@ -61,9 +61,9 @@ public sealed class ExportFidelityTests
     }
 
     [Test]
-    public async Task Export_Default_TellsNaNFromStalenessMarkers()
+    public async Task Export_Default_DistinguishesNaNFromStalenessMarkers()
     {
-        Answer export = await _source.GetAsync($"/api/v1/export?{Small}");
+        Response export = await _source.GetAsync($"/api/v1/export?{Small}");
         Assert.That(export.Text, Is.EqualTo(
             """{"metric":{"__name__":"gauge","size":"small"},"values":["NaN",2,3,null],"""
             + "\"timestamps\":[1714550400000,1714550401000,1714550402005,1714550403000]}\n"));
@@ -75,7 +75,7 @@ public sealed class ExportFidelityTests
     [TestCase("/csv?format=__value__,__timestamp__:unix_ns&", 0, 1)]
     public async Task Export_LossyFormat_ReportsWhatItOmits(string format, int truncated, int markers)
     {
-        Answer export = await _source.GetAsync($"/api/v1/export{format}{Small}");
+        Response export = await _source.GetAsync($"/api/v1/export{format}{Small}");
 
         Assert.That(export.Header(ExportLosses.HeaderName), Is.EqualTo(
             $$"""{"histograms":2,"histogramMetrics":["l\u00E4nge"],"truncatedTimestamps":{{truncated}},"stalenessMarkers":{{markers}},"exact":true}"""));
@@ -84,7 +84,7 @@ public sealed class ExportFidelityTests
     }
 
     [Test]
-    public async Task Export_MoreSamplesThanAreChecked_SaysSoUnlessAllAreCounted()
+    public async Task Export_MoreSamplesThanChecked_ReportsLowerBoundUnlessCountOmittedIsSet()
     {
         const int count = ExportLosses.DefaultMaxChecked + 10_000;
         await using RunningServer server = await RunningServer.StartAsync();
@@ -98,8 +98,8 @@ public sealed class ExportFidelityTests
         batch.Add(labels, StartNs + (count * SecondNs), new IntegerHistogram { Schema = 0, Count = 0 });
         await DatabaseOf(server).WriteAsync(batch);
 
-        Answer bounded = await server.GetAsync("/api/v1/export?match[]=long");
-        Answer exact = await server.GetAsync("/api/v1/export?match[]=long&count_omitted=true");
+        Response bounded = await server.GetAsync("/api/v1/export?match[]=long");
+        Response exact = await server.GetAsync("/api/v1/export?match[]=long&count_omitted=true");
 
         Assert.That(bounded.Header("Warning"), Does.Contain("omitted: at least 1;").And.Contain("count_omitted=true"));
         Assert.That(exact.Header("Warning"), Does.Contain($"Timestamps truncated: {count};").And.Not.Contain("at least"));

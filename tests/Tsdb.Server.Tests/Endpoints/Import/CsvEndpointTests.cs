@@ -19,16 +19,16 @@ public sealed class CsvEndpointTests
     public async Task StopAsync() => await _server.DisposeAsync();
 
     [Test]
-    public async Task Export_WhatWasImported_IsTheSameText()
+    public async Task Export_AfterImport_RoundTrips()
     {
-        Answer import = await _server.WriteAsync("/api/v1/import/csv", Text);
-        Answer export = await _server.GetAsync("/api/v1/export/csv?match[]=temperature");
+        Response import = await _server.WriteAsync("/api/v1/import/csv", Text);
+        Response export = await _server.GetAsync("/api/v1/export/csv?match[]=temperature");
         Assert.That((import.Status, import.Text, export.Text), Is.EqualTo((204, "", Text)));
         Assert.That(export.ContentHeaders.ContentType!.MediaType, Is.EqualTo("text/csv"));
     }
 
     [Test]
-    public async Task Export_LabelWithBlanksAroundIt_IsQuotedSoThatImportsKeepThem()
+    public async Task Export_LabelWithSurroundingSpaces_IsQuoted()
     {
         const string text = "__name__,room,__value__,__timestamp__\nm,\" a \",1,2023-11-14T22:13:20Z\n";
         await _server.WriteAsync("/api/v1/import/csv", text);
@@ -38,10 +38,10 @@ public sealed class CsvEndpointTests
     [TestCase("__value__,__timestamp__:unix_s,room", "21.5,1700000000,attic\n22,1700000000,attic\n")]
     [TestCase("__timestamp__,none,__value__&header=true", "__timestamp__,none,__value__\n1700000000000,,21.5\n1700000000500,,22\n")]
     [TestCase("__timestamp__:unix_ns&end=1700000000", "1700000000000000000\n")]
-    public async Task Export_Format_NamesTheColumns(string format, string expected)
+    public async Task Export_Format_SelectsColumns(string format, string expected)
     {
         await _server.WriteAsync("/api/v1/import/csv", Text);
-        Answer export = await _server.GetAsync("/api/v1/export/csv?match[]=temperature&format=" + format);
+        Response export = await _server.GetAsync("/api/v1/export/csv?match[]=temperature&format=" + format);
         Assert.That(export.Text, Is.EqualTo(expected));
     }
 
@@ -52,9 +52,9 @@ public sealed class CsvEndpointTests
         const string path = "/api/v1/import/csv?format=day:time,kwh:metric";
         const string text = "day;kwh\r\n03.04.2024 06:00;1.234\r\n";
 
-        Answer ambiguous = await _server.WriteAsync(path, text);
-        Answer resolved = await _server.WriteAsync($"{path}&{parameters}", text);
-        Answer export = await _server.GetAsync("/api/v1/export/csv?match[]=kwh&format=__value__,__timestamp__:unix_s");
+        Response ambiguous = await _server.WriteAsync(path, text);
+        Response resolved = await _server.WriteAsync($"{path}&{parameters}", text);
+        Response export = await _server.GetAsync("/api/v1/export/csv?match[]=kwh&format=__value__,__timestamp__:unix_s");
 
         Assert.That((ambiguous.Status, resolved.Status, export.Text), Is.EqualTo((400, 204, expected)));
     }
@@ -63,24 +63,24 @@ public sealed class CsvEndpointTests
     public async Task Import_TimestampParameterInSeconds_IsNotReadAsMilliseconds()
     {
         await _server.WriteAsync("/api/v1/import/csv?format=1:metric:kwh&timestamp=1712116800", "5\n");
-        Answer export = await _server.GetAsync("/api/v1/export/csv?match[]=kwh&format=__timestamp__:unix_s");
+        Response export = await _server.GetAsync("/api/v1/export/csv?match[]=kwh&format=__timestamp__:unix_s");
         Assert.That(export.Text, Is.EqualTo("1712116800\n"));
     }
 
     [TestCase("/api/v1/import/csv?format=1:what:x", "Invalid column definition")]
     [TestCase("/api/v1/import/csv?format=1:metric:x&timezone=Mars/Olympus", "The parameter timezone is")]
     [TestCase("/api/v1/import/csv?format=1:metric:x&timestamp=631152000", "within 4 months of 1970-01-01")]
-    public async Task Import_WrongFormat_Is400(string path, string reason)
+    public async Task Import_InvalidFormat_Returns400(string path, string reason)
     {
-        Answer import = await _server.WriteAsync(path, "1\n");
+        Response import = await _server.WriteAsync(path, "1\n");
         Assert.That(import.Status, Is.EqualTo(400));
         Assert.That(import.Text, Does.Contain(reason));
     }
 
     [Test]
-    public async Task Export_UnknownTimeFormat_Is400()
+    public async Task Export_UnknownTimeFormat_Returns400()
     {
-        Answer export = await _server.GetAsync("/api/v1/export/csv?match[]=temperature&format=__timestamp__:noon");
+        Response export = await _server.GetAsync("/api/v1/export/csv?match[]=temperature&format=__timestamp__:noon");
         Assert.That(export.Status, Is.EqualTo(400));
     }
 }

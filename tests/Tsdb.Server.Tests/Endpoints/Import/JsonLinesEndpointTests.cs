@@ -21,10 +21,10 @@ public sealed class JsonLinesEndpointTests
     public async Task StopAsync() => await _server.DisposeAsync();
 
     [Test]
-    public async Task Export_WhatWasImported_IsTheSameText()
+    public async Task Export_AfterImport_RoundTrips()
     {
-        Answer import = await _server.WriteAsync("/api/v1/import", Lines);
-        Answer export = await _server.GetAsync("/api/v1/export?match[]=up");
+        Response import = await _server.WriteAsync("/api/v1/import", Lines);
+        Response export = await _server.GetAsync("/api/v1/export?match[]=up");
 
         Assert.Multiple(() =>
         {
@@ -43,25 +43,25 @@ public sealed class JsonLinesEndpointTests
             await gzip.WriteAsync(System.Text.Encoding.UTF8.GetBytes(Lines));
         }
 
-        Answer import = await _server.WriteAsync("/api/v1/import?extra_label=dc=x", packed.ToArray(), "gzip");
-        Answer export = await _server.PostFormAsync("/api/v1/export", ("match[]", "{dc='x'}"));
+        Response import = await _server.WriteAsync("/api/v1/import?extra_label=dc=x", packed.ToArray(), "gzip");
+        Response export = await _server.PostFormAsync("/api/v1/export", ("match[]", "{dc='x'}"));
 
         Assert.That((import.Status, Sorted(export.Text).Length), Is.EqualTo((204, 2)));
     }
 
     [TestCase("/api/v1/import/native")]
     [TestCase("/api/v1/export/native")]
-    public async Task Move_NativeFormat_Is400ThatNamesTheFlagOfVmctl(string path)
+    public async Task NativeFormat_Returns400NamingVmctlFlag(string path)
     {
-        Answer answer = await _server.WriteAsync(path, "");
-        Assert.That(answer.Status, Is.EqualTo(400));
-        Assert.That(answer.Text, Does.Contain("--vm-native-disable-binary-protocol"));
+        Response response = await _server.WriteAsync(path, "");
+        Assert.That(response.Status, Is.EqualTo(400));
+        Assert.That(response.Text, Does.Contain("--vm-native-disable-binary-protocol"));
     }
 
     [Test]
-    public async Task Import_BadLine_Is400WithItsNumber_AndTheGoodOnesAreWritten()
+    public async Task Import_BadLine_Returns400WithLineNumberAndWritesOtherLines()
     {
-        Answer import = await _server.WriteAsync("/api/v1/import", Lines + "{\"metric\":5}\n");
+        Response import = await _server.WriteAsync("/api/v1/import", Lines + "{\"metric\":5}\n");
         JsonElement error = import.Json.GetProperty("errors")[0];
 
         Assert.That(import.Status, Is.EqualTo(400));
@@ -76,21 +76,21 @@ public sealed class JsonLinesEndpointTests
     public async Task Export_Parameters(string query, int lines)
     {
         await _server.WriteAsync("/api/v1/import", Lines);
-        Answer export = await _server.GetAsync("/api/v1/export?" + query);
+        Response export = await _server.GetAsync("/api/v1/export?" + query);
         Assert.That((export.Status, Sorted(export.Text).Length), Is.EqualTo((200, lines)), export.Text);
     }
 
     [TestCase("/api/v1/export", "no match[] parameter provided")]
     [TestCase("/api/v1/export?match[]=up&max_rows_per_line=-1", "max_rows_per_line")]
-    public async Task Export_BadParameter_IsTold(string path, string reason)
+    public async Task Export_BadParameter_Returns400(string path, string reason)
     {
-        Answer export = await _server.GetAsync(path);
+        Response export = await _server.GetAsync(path);
         Assert.That((export.Status, export.Json.GetProperty("errorType").GetString()), Is.EqualTo((400, "bad_data")));
         Assert.That(export.Text, Does.Contain(reason));
     }
 
     [Test]
-    public async Task Export_ManySamples_AreAllThereAfterCompaction()
+    public async Task Export_ManySamplesAfterCompaction_ReturnsAll()
     {
         const int count = 100_000;
         string values = string.Join(',', Enumerable.Range(0, count).Select(i => i % 1000));
@@ -98,7 +98,7 @@ public sealed class JsonLinesEndpointTests
         await _server.WriteAsync("/api/v1/import", $$"""{"metric":{"__name__":"long"},"values":[{{values}}],"timestamps":[{{times}}]}""");
         await _server.PostFormAsync("/api/v1/admin/tsdb/compact");
 
-        Answer export = await _server.GetAsync("/api/v1/export?match[]=long");
+        Response export = await _server.GetAsync("/api/v1/export?match[]=long");
 
         JsonElement[] lines = [.. Sorted(export.Text).Select(line => JsonDocument.Parse(line).RootElement)];
         Assert.That(lines, Has.Length.EqualTo(10));

@@ -22,24 +22,24 @@ public sealed class PushTests
     [TestCase("/metrics/job/a%2Fb", """{"__name__":"took_seconds","job":"a/b"}""")]
     public async Task Push_PathWithLabels_LabelsTheSeries(string path, string labels)
     {
-        Answer pushed = await SendAsync(HttpMethod.Post, path, "# TYPE took_seconds gauge\ntook_seconds{job=\"other\"} 42\n");
-        Answer found = await _server.GetAsync("/api/v1/query?query=took_seconds");
+        Response pushed = await SendAsync(HttpMethod.Post, path, "# TYPE took_seconds gauge\ntook_seconds{job=\"other\"} 42\n");
+        Response found = await _server.GetAsync("/api/v1/query?query=took_seconds");
 
         Assert.That(pushed.Status, Is.EqualTo(200), pushed.Text);
         Assert.That(found.Data.GetProperty("result")[0].GetProperty("metric").GetRawText(), Is.EqualTo(labels));
     }
 
     [Test]
-    public async Task Put_EndsWhatItDoesNotName_AndDeleteEndsAll_ButNotOtherGroups()
+    public async Task PutAndDelete_ReplaceOrRemoveOnlyTheirGroup()
     {
         await SendAsync(HttpMethod.Post, "/metrics/job/a", "one 1\ntwo 2\n");
         await SendAsync(HttpMethod.Post, "/metrics/job/a/instance/i", "one 3\n");
         await SendAsync(HttpMethod.Post, "/metrics/job/a/db/x", "one 5\n");
         await SendAsync(HttpMethod.Put, "/metrics/job/a", "one 4\n");
-        string afterPut = await SeenAsync();
+        string afterPut = await QueryValuesAsync();
 
-        Answer deleted = await SendAsync(HttpMethod.Delete, "/metrics/job/a", null);
-        string afterDelete = await SeenAsync();
+        Response deleted = await SendAsync(HttpMethod.Delete, "/metrics/job/a", null);
+        string afterDelete = await QueryValuesAsync();
 
         Assert.That((afterPut, deleted.Status, afterDelete), Is.EqualTo(("3 4 5", 202, "3 5")));
     }
@@ -47,17 +47,17 @@ public sealed class PushTests
     [TestCase("one 12.5")]
     [TestCase("# TYPE one gauge\r\none 12.5 \r\n")]
     [TestCase("\uFEFFone 12.5\r\n")]
-    public async Task Push_AsWindowsShellsSendIt_IsAccepted(string body)
+    public async Task Push_BodyFromWindowsShell_IsAccepted(string body)
     {
-        Answer pushed = await SendAsync(HttpMethod.Post, "/metrics/job/a", body);
-        Assert.That((pushed.Status, await SeenAsync()), Is.EqualTo((200, "12.5")), pushed.Text);
+        Response pushed = await SendAsync(HttpMethod.Post, "/metrics/job/a", body);
+        Assert.That((pushed.Status, await QueryValuesAsync()), Is.EqualTo((200, "12.5")), pushed.Text);
     }
 
     [Test]
-    public async Task Push_TellsTheTimeOfTheLastPush()
+    public async Task Push_RecordsPushTime()
     {
         await SendAsync(HttpMethod.Post, "/metrics/job/backup/instance/", "one 1\n");
-        Answer found = await _server.GetAsync("/api/v1/query?query=time()-push_time_seconds{job='backup',instance=''}");
+        Response found = await _server.GetAsync("/api/v1/query?query=time()-push_time_seconds{job='backup',instance=''}");
 
         Assert.That(
             double.Parse(found.Data.GetProperty("result")[0].GetProperty("value")[1].GetString()!, CultureInfo.InvariantCulture), Is.InRange(-1, 60));
@@ -68,32 +68,32 @@ public sealed class PushTests
     [TestCase("/metrics/job@base64/***", "is not valid base64url")]
     [TestCase("/metrics/job@base64/_w", "does not decode to UTF-8")]
     [TestCase("/metrics/job/a/__name__/b", "cannot be part of a grouping key")]
-    public async Task Push_WrongPath_IsTold(string path, string reason)
+    public async Task Push_InvalidPath_Returns400(string path, string reason)
     {
-        Answer answer = await SendAsync(HttpMethod.Post, path, "one 1\n");
-        Assert.That(answer.Status, Is.EqualTo(400));
-        Assert.That(answer.Text, Does.Contain(reason));
+        Response response = await SendAsync(HttpMethod.Post, path, "one 1\n");
+        Assert.That(response.Status, Is.EqualTo(400));
+        Assert.That(response.Text, Does.Contain(reason));
     }
 
     [Test]
     public async Task Import_OpenMetricsByContentType_AndTimestamp()
     {
-        Answer text = await SendAsync(HttpMethod.Post, "/api/v1/import/prometheus?timestamp=1700000000000&extra_label=dc=x", "m 1\n");
-        Answer metrics = await SendAsync(
+        Response text = await SendAsync(HttpMethod.Post, "/api/v1/import/prometheus?timestamp=1700000000000&extra_label=dc=x", "m 1\n");
+        Response metrics = await SendAsync(
             HttpMethod.Post, "/api/v1/import/prometheus", "m 2 1700000000.5\n# EOF\n", "application/openmetrics-text; version=1.0.0; charset=utf-8");
-        Answer found = await _server.GetAsync("/api/v1/query?query=sum(m)&time=1700000001");
+        Response found = await _server.GetAsync("/api/v1/query?query=sum(m)&time=1700000001");
 
         Assert.That((text.Status, metrics.Status), Is.EqualTo((204, 204)));
         Assert.That(found.Data.GetProperty("result")[0].GetProperty("value")[1].GetString(), Is.EqualTo("3"));
     }
 
-    private async Task<string> SeenAsync()
+    private async Task<string> QueryValuesAsync()
     {
-        Answer found = await _server.GetAsync("/api/v1/query?query={job='a',__name__!='push_time_seconds'}");
+        Response found = await _server.GetAsync("/api/v1/query?query={job='a',__name__!='push_time_seconds'}");
         return string.Join(' ', found.Data.GetProperty("result").EnumerateArray().Select(series => series.GetProperty("value")[1].GetString()).Order());
     }
 
-    private async Task<Answer> SendAsync(HttpMethod method, string path, string? text, string type = "text/plain; version=0.0.4")
+    private async Task<Response> SendAsync(HttpMethod method, string path, string? text, string type = "text/plain; version=0.0.4")
     {
         using var request = new HttpRequestMessage(method, path);
         if (text is not null)
@@ -102,6 +102,6 @@ public sealed class PushTests
             request.Content.Headers.ContentType = MediaTypeHeaderValue.Parse(type);
         }
 
-        return await Answer.OfAsync(await _server.Client.SendAsync(request));
+        return await Response.OfAsync(await _server.Client.SendAsync(request));
     }
 }

@@ -8,7 +8,7 @@ public sealed class FailingDiskTests
     private const string Write = "/write?precision=s";
 
     [Test]
-    public async Task Write_SyncFails_Answers503UntilARestartAndGoesOnAnsweringQueries()
+    public async Task Write_FsyncFails_Returns503UntilRestartAndQueriesSucceed()
     {
         var files = new FaultyFileSystem(new InMemoryFileSystem());
         await using RunningServer server = await RunningServer.StartOnAsync(files, ("Storage:ShardCount", "1"));
@@ -17,21 +17,21 @@ public sealed class FailingDiskTests
         files.Fail(FileCall.Sync);
         for (int attempt = 0; attempt < 2; attempt++)
         {
-            Answer refused = await server.WriteAsync(Write, "up value=2 1700000010");
-            Assert.That(refused.Status, Is.EqualTo(503), refused.Text);
-            Assert.That(refused.Text, Does.Contain("could not be written or synced").And.Contain("check the disk, then restart"));
-            Assert.That(refused.Headers.RetryAfter?.Delta, Is.GreaterThanOrEqualTo(TimeSpan.FromSeconds(1)));
+            Response rejected = await server.WriteAsync(Write, "up value=2 1700000010");
+            Assert.That(rejected.Status, Is.EqualTo(503), rejected.Text);
+            Assert.That(rejected.Text, Does.Contain("could not be written or synced").And.Contain("check the disk, then restart"));
+            Assert.That(rejected.Headers.RetryAfter?.Delta, Is.GreaterThanOrEqualTo(TimeSpan.FromSeconds(1)));
         }
 
-        Answer ready = await server.GetAsync("/-/ready");
+        Response ready = await server.GetAsync("/-/ready");
         Assert.That(ready.Status, Is.EqualTo(503));
         Assert.That(ready.Text, Does.Contain("check the disk, then restart"));
-        Answer found = await server.GetAsync("/api/v1/query?query=up&time=1700000001");
+        Response found = await server.GetAsync("/api/v1/query?query=up&time=1700000001");
         Assert.That(found.Result, Does.Contain("\"1\""));
     }
 
     [Test]
-    public async Task Write_NoBlockCanBeWritten_Answers503OnceMemoryIsFull()
+    public async Task Write_FlushFails_Returns503WhenMemtableIsFull()
     {
         var files = new FaultyFileSystem(new InMemoryFileSystem());
         await using RunningServer server = await RunningServer.StartOnAsync(
@@ -44,26 +44,26 @@ public sealed class FailingDiskTests
             }
         };
 
-        Answer answer = await WriteUntilRefusedAsync(server);
+        Response response = await WriteUntilRejectedAsync(server);
 
-        Assert.That(answer.Status, Is.EqualTo(503), answer.Text);
-        Assert.That(answer.Text, Does.Contain("The write rate exceeds the disk's throughput"));
-        Assert.That(answer.Headers.RetryAfter?.Delta, Is.GreaterThanOrEqualTo(TimeSpan.FromSeconds(1)));
+        Assert.That(response.Status, Is.EqualTo(503), response.Text);
+        Assert.That(response.Text, Does.Contain("The write rate exceeds the disk's throughput"));
+        Assert.That(response.Headers.RetryAfter?.Delta, Is.GreaterThanOrEqualTo(TimeSpan.FromSeconds(1)));
         Assert.That((await server.GetAsync("/api/v1/query?query=count(up)&time=1700000001")).Status, Is.EqualTo(200));
         files.BeforeCall = null;
     }
 
-    private static async Task<Answer> WriteUntilRefusedAsync(RunningServer server)
+    private static async Task<Response> WriteUntilRejectedAsync(RunningServer server)
     {
-        Answer answer;
+        Response response;
         int second = 1_700_000_000;
         do
         {
             string lines = string.Concat(Enumerable.Range(0, 5000).Select(i => $"up,i={i} value={(i * 0.37) + second} {second}\n"));
-            answer = await server.WriteAsync(Write, lines);
+            response = await server.WriteAsync(Write, lines);
             second++;
         }
-        while (answer.Status == 204);
-        return answer;
+        while (response.Status == 204);
+        return response;
     }
 }

@@ -7,12 +7,12 @@ namespace Tsdb.Server.Tests.Endpoints.Influx;
 public sealed class InfluxDatabaseTests
 {
     [Test]
-    public async Task Post_SameLineIntoTwoDatabases_KeepsBothAlsoAfterARestart()
+    public async Task Post_SameLineToTwoDatabases_KeepsBothAcrossRestart()
     {
-        using var folder = new TemporaryDirectory();
+        using var directory = new TemporaryDirectory();
         for (int start = 0; start < 2; start++)
         {
-            await using RunningServer server = await RunningServer.StartAsync(("DataDirectory", folder["data"]));
+            await using RunningServer server = await RunningServer.StartAsync(("DataDirectory", directory["data"]));
             await server.WriteAsync("/write?db=plant1", $"kiln temp={start}0 {start}000000000");
             await server.WriteAsync("/api/v2/write?bucket=plant2", $"kiln temp={start}1 {start}000000000");
             await server.WriteAsync("/write", $"kiln temp={start}2 {start}000000000");
@@ -30,16 +30,16 @@ public sealed class InfluxDatabaseTests
     [TestCase("auto", true, "[]")]
     [TestCase("false", false, "[]")]
     [TestCase("auto", false, """["plant1","plant2"]""")]
-    public async Task Post_FolderOfEitherKind_DoesWhatItDidUnlessTheSettingSaysOtherwise(string setting, bool isOld, string labels)
+    public async Task Post_OldOrNewDataDirectory_KeepsItsLabelModeUnlessOverridden(string setting, bool isOld, string labels)
     {
-        using var folder = new TemporaryDirectory();
+        using var directory = new TemporaryDirectory();
         if (isOld)
         {
             // Simulates a data directory that predates Write:AddDatabaseLabel.
-            await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(folder["data"]);
+            await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory["data"]);
         }
 
-        await using RunningServer server = await RunningServer.StartAsync(("DataDirectory", folder["data"]), ("Write:AddDatabaseLabel", setting));
+        await using RunningServer server = await RunningServer.StartAsync(("DataDirectory", directory["data"]), ("Write:AddDatabaseLabel", setting));
         await server.WriteAsync("/write?db=plant1", "m value=1 1000000000");
         await server.WriteAsync("/api/v2/write?bucket=plant2", "m value=1 1000000000");
 
@@ -48,10 +48,10 @@ public sealed class InfluxDatabaseTests
 
     [TestCase("auto")]
     [TestCase("false")]
-    public async Task ShowDatabases_AfterARestart_ListsEachWrittenToOrCreated(string setting)
+    public async Task ShowDatabases_AfterRestart_ListsWrittenAndCreatedDatabases(string setting)
     {
-        using var folder = new TemporaryDirectory();
-        (string, string)[] settings = [("DataDirectory", folder["data"]), ("Write:AddDatabaseLabel", setting)];
+        using var directory = new TemporaryDirectory();
+        (string, string)[] settings = [("DataDirectory", directory["data"]), ("Write:AddDatabaseLabel", setting)];
         await using (RunningServer server = await RunningServer.StartAsync(settings))
         {
             await server.WriteAsync("/write?db=written", "m value=1");
@@ -61,13 +61,13 @@ public sealed class InfluxDatabaseTests
         }
 
         await using RunningServer again = await RunningServer.StartAsync(settings);
-        Answer answer = await again.GetAsync("/query?q=SHOW%20DATABASES");
-        Assert.That(answer.Json.GetProperty("results")[0].GetProperty("series")[0].GetProperty("values").GetRawText(), Is.EqualTo(
+        Response response = await again.GetAsync("/query?q=SHOW%20DATABASES");
+        Assert.That(response.Json.GetProperty("results")[0].GetProperty("series")[0].GetProperty("values").GetRawText(), Is.EqualTo(
             """[["bucket"],["created"],["my;\"own\""],["tsdb"],["written"]]"""));
     }
 
     [Test]
-    public async Task Post_ExportOfTwoDatabases_KeepsThemApartUnlessTheRequestNamesOne()
+    public async Task Post_ExportOfTwoDatabases_KeepsThemSeparateUnlessRequestSetsDb()
     {
         const string export = "# DML\n# CONTEXT-DATABASE:first\n# CONTEXT-RETENTION-POLICY:autogen\nm v=1 1\n# CONTEXT-DATABASE: second one\r\nm v=2 1\n";
         await using RunningServer server = await RunningServer.StartAsync();

@@ -25,11 +25,11 @@ public sealed class InfluxDeleteTests
     [TestCase("""_measurement="cpu" and _field='idle' and "host"!="y" """, "2 3 4 5")]
     [TestCase("""host="x" """, "3 5")]
     [TestCase("", "5")]
-    public async Task Delete_Predicate_DeletesWhatItNames(string predicate, string left)
+    public async Task Delete_Predicate_DeletesMatchingSeries(string predicate, string remaining)
     {
-        Answer answer = await DeleteAsync(predicate);
-        Assert.That(answer.Status, Is.EqualTo(204), answer.Text);
-        Assert.That(await LeftAsync(), Is.EqualTo(left));
+        Response response = await DeleteAsync(predicate);
+        Assert.That(response.Status, Is.EqualTo(204), response.Text);
+        Assert.That(await RemainingAsync(), Is.EqualTo(remaining));
     }
 
     [TestCase("""_measurement="cpu" """, "_field=\"")]
@@ -37,32 +37,32 @@ public sealed class InfluxDeleteTests
     [TestCase("host=x", "Cannot parse the predicate")]
     [TestCase("""_field="idle" """, "may have at most one _measurement")]
     [TestCase("""_measurement!="cpu" """, "may have at most one _measurement")]
-    public async Task Delete_WhatCouldDeleteMore_IsRefused(string predicate, string reason)
+    public async Task Delete_AmbiguousOrUnsupportedPredicate_IsRejected(string predicate, string reason)
     {
-        Answer answer = await DeleteAsync(predicate);
-        Assert.That(answer.Status, Is.EqualTo(400));
-        Assert.That(answer.Json.GetProperty("message").GetString(), Does.Contain(reason).And.EndsWith("Nothing was deleted."));
-        Assert.That(await LeftAsync(), Is.EqualTo("1 2 3 4 5"));
+        Response response = await DeleteAsync(predicate);
+        Assert.That(response.Status, Is.EqualTo(400));
+        Assert.That(response.Json.GetProperty("message").GetString(), Does.Contain(reason).And.EndsWith("Nothing was deleted."));
+        Assert.That(await RemainingAsync(), Is.EqualTo("1 2 3 4 5"));
     }
 
     [Test]
-    public async Task Delete_Range_LeavesWhatIsOutside()
+    public async Task Delete_Range_KeepsSamplesOutsideIt()
     {
-        Answer answer = await DeleteAsync("", "1970-01-01T00:00:01.000000001Z", "1970-01-02T00:00:00Z");
-        Assert.That(answer.Status, Is.EqualTo(204), answer.Text);
-        Assert.That(await LeftAsync(), Is.EqualTo("1 2 3 4 5"));
+        Response response = await DeleteAsync("", "1970-01-01T00:00:01.000000001Z", "1970-01-02T00:00:00Z");
+        Assert.That(response.Status, Is.EqualTo(204), response.Text);
+        Assert.That(await RemainingAsync(), Is.EqualTo("1 2 3 4 5"));
     }
 
-    private async Task<Answer> DeleteAsync(string predicate, string start = "1970-01-01T00:00:00Z", string stop = "1970-01-01T00:00:01Z")
+    private async Task<Response> DeleteAsync(string predicate, string start = "1970-01-01T00:00:00Z", string stop = "1970-01-01T00:00:01Z")
     {
         using var content = new StringContent(JsonSerializer.Serialize(new { start, stop, predicate }));
         content.Headers.ContentType = MediaTypeHeaderValue.Parse("application/json");
-        return await Answer.OfAsync(await _server.Client.PostAsync("/api/v2/delete?org=o&bucket=b", content));
+        return await Response.OfAsync(await _server.Client.PostAsync("/api/v2/delete?org=o&bucket=b", content));
     }
 
-    private async Task<string> LeftAsync()
+    private async Task<string> RemainingAsync()
     {
-        Answer found = await _server.GetAsync("/api/v1/query?time=1&query={__name__!=''}");
+        Response found = await _server.GetAsync("/api/v1/query?time=1&query={__name__!=''}");
         return string.Join(' ', found.Data.GetProperty("result").EnumerateArray().Select(series => series.GetProperty("value")[1].GetString()).Order());
     }
 }

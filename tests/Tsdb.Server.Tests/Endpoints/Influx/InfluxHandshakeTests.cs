@@ -12,20 +12,20 @@ public sealed class InfluxHandshakeTests
 
     [TestCase("GET")]
     [TestCase("HEAD")]
-    public async Task Ping_AnyMethod_Answers204WithAVersion(string method)
+    public async Task Ping_AnyMethod_Returns204WithVersion(string method)
     {
         using var request = new HttpRequestMessage(new HttpMethod(method), "/ping");
-        Answer answer = await Answer.OfAsync(await _server.Client.SendAsync(request));
-        Assert.That(answer.Status, Is.EqualTo(204));
-        Assert.That(answer.Header("X-Influxdb-Version"), Is.Not.Null);
+        Response response = await Response.OfAsync(await _server.Client.SendAsync(request));
+        Assert.That(response.Status, Is.EqualTo(204));
+        Assert.That(response.Header("X-Influxdb-Version"), Is.Not.Null);
     }
 
     [Test]
     public async Task Health_OpenDatabase_Passes()
     {
-        Answer answer = await _server.GetAsync("/health");
-        Assert.That(answer.Status, Is.EqualTo(200));
-        Assert.That(answer.Json.GetProperty("status").GetString(), Is.EqualTo("pass"));
+        Response response = await _server.GetAsync("/health");
+        Assert.That(response.Status, Is.EqualTo(200));
+        Assert.That(response.Json.GetProperty("status").GetString(), Is.EqualTo("pass"));
     }
 
     [TestCase("CREATE DATABASE \"telegraf\"")]
@@ -33,10 +33,10 @@ public sealed class InfluxHandshakeTests
     [TestCase("CREATE DATABASE telegraf WITH DURATION 3d NAME week")]
     public async Task Query_CreateDatabase_SucceedsAndIsShown(string statement)
     {
-        Answer created = await _server.PostFormAsync("/query", ("q", statement));
+        Response created = await _server.PostFormAsync("/query", ("q", statement));
         Assert.That(created.Status, Is.EqualTo(200));
         Assert.That(created.Text, Is.EqualTo("{\"results\":[{\"statement_id\":0}]}\n"));
-        Answer shown = await _server.GetAsync("/query?q=SHOW%20DATABASES");
+        Response shown = await _server.GetAsync("/query?q=SHOW%20DATABASES");
         Assert.That(shown.Text, Does.Contain("\"columns\":[\"name\"]").And.Contain("[\"telegraf\"]"));
     }
 
@@ -44,22 +44,22 @@ public sealed class InfluxHandshakeTests
     [TestCase("alter retention policy autogen on telegraf duration 1h", "{}")]
     [TestCase("SHOW RETENTION POLICIES ON \"telegraf\"", "autogen")]
     [TestCase("SHOW RETENTION POLICY", "autogen")]
-    public async Task Query_RetentionPolicy_IsAccepted(string statement, string answered)
+    public async Task Query_RetentionPolicy_IsAccepted(string statement, string expected)
     {
-        Answer answer = await _server.PostFormAsync("/query", ("q", $"SHOW DATABASES; {statement}"));
-        Assert.That(answer.Status, Is.EqualTo(200));
+        Response response = await _server.PostFormAsync("/query", ("q", $"SHOW DATABASES; {statement}"));
+        Assert.That(response.Status, Is.EqualTo(200));
         Assert.That(
-            answer.Json.GetProperty("results")[1].GetRawText(),
-            answered == "{}" ? Is.EqualTo("{\"statement_id\":1}") : Does.Contain($"[[\"{answered}\",\"0s\""));
+            response.Json.GetProperty("results")[1].GetRawText(),
+            expected == "{}" ? Is.EqualTo("{\"statement_id\":1}") : Does.Contain($"[[\"{expected}\",\"0s\""));
     }
 
     [TestCase("/query", "missing required parameter")]
     [TestCase("/query?q=CREATE%20DATABASE", "error parsing query")]
     [TestCase("/query?q=DROP%20DATABASE%20telegraf", "error parsing query")]
-    public async Task Query_AnythingElse_Answers400(string path, string reason)
+    public async Task Query_MissingOrUnsupportedStatement_Returns400(string path, string reason)
     {
-        Answer answer = await _server.GetAsync(path);
-        Assert.That(answer.Status, Is.EqualTo(400));
-        Assert.That(answer.Json.GetProperty("error").GetString(), Does.Contain(reason));
+        Response response = await _server.GetAsync(path);
+        Assert.That(response.Status, Is.EqualTo(400));
+        Assert.That(response.Json.GetProperty("error").GetString(), Does.Contain(reason));
     }
 }

@@ -28,41 +28,41 @@ public sealed class InfluxSchemaTests
     [TestCase("SHOW TAG VALUES WITH KEY IN (dev, other)", """[{"name":"disk","columns":["key","value"],"values":[["dev","sda"]]}]""")]
     [TestCase("SHOW FIELD KEYS FROM disk", """[{"name":"disk","columns":["fieldKey","fieldType"],"values":[["value","float"]]}]""")]
     [TestCase("SHOW SERIES FROM disk", """[{"columns":["key"],"values":[["disk,db=c,dev=sda"]]}]""")]
-    public async Task Query_Show_TellsWhatIsStored(string statement, string series)
+    public async Task Query_Show_ReturnsStoredSchema(string statement, string series)
     {
-        Answer answer = await _server.PostFormAsync("/query", ("q", statement));
-        Assert.That(answer.Status, Is.EqualTo(200), answer.Text);
-        Assert.That(answer.Json.GetProperty("results")[0].GetProperty("series").GetRawText(), Is.EqualTo(series));
+        Response response = await _server.PostFormAsync("/query", ("q", statement));
+        Assert.That(response.Status, Is.EqualTo(200), response.Text);
+        Assert.That(response.Json.GetProperty("results")[0].GetProperty("series").GetRawText(), Is.EqualTo(series));
     }
 
     [Test]
     public async Task Query_ShowMeasurementsOfAnEmptyDatabase_HasNoSeries()
     {
-        Answer answer = await _server.GetAsync("/query?db=none&q=SHOW%20MEASUREMENTS");
-        Assert.That(answer.Text, Is.EqualTo("{\"results\":[{\"statement_id\":0}]}\n"));
+        Response response = await _server.GetAsync("/query?db=none&q=SHOW%20MEASUREMENTS");
+        Assert.That(response.Text, Is.EqualTo("{\"results\":[{\"statement_id\":0}]}\n"));
     }
 
     [Test]
-    public async Task Query_Select_NamesThePromQlWay()
+    public async Task Query_Select_SuggestsPromQl()
     {
-        Answer answer = await _server.GetAsync("/query?db=b&q=SELECT%20*%20FROM%20cpu");
-        Assert.That(answer.Status, Is.EqualTo(200));
-        Assert.That(answer.Json.GetProperty("results")[0].GetProperty("error").GetString(), Does.Contain("/api/v1/query").And.Contains("cpu_usage_idle"));
+        Response response = await _server.GetAsync("/query?db=b&q=SELECT%20*%20FROM%20cpu");
+        Assert.That(response.Status, Is.EqualTo(200));
+        Assert.That(response.Json.GetProperty("results")[0].GetProperty("error").GetString(), Does.Contain("/api/v1/query").And.Contains("cpu_usage_idle"));
     }
 
     [Test]
-    public async Task Query_Flux_NamesThePromQlWay()
+    public async Task Query_Flux_SuggestsPromQl()
     {
-        Answer answer = await _server.WriteAsync("/api/v2/query?org=o", "from(bucket:\"b\") |> range(start:-1h)");
-        Assert.That((answer.Status, answer.Json.GetProperty("code").GetString()), Is.EqualTo((400, "invalid")));
-        Assert.That(answer.Json.GetProperty("message").GetString(), Does.Contain("/api/v1/query"));
+        Response response = await _server.WriteAsync("/api/v2/query?org=o", "from(bucket:\"b\") |> range(start:-1h)");
+        Assert.That((response.Status, response.Json.GetProperty("code").GetString()), Is.EqualTo((400, "invalid")));
+        Assert.That(response.Json.GetProperty("message").GetString(), Does.Contain("/api/v1/query"));
     }
 
     [Test]
-    public async Task Buckets_ListsThoseWrittenTo_AndOneThatIsAskedFor()
+    public async Task Buckets_ListsWrittenBucketsAndAnyRequestedName()
     {
-        Answer all = await _server.GetAsync("/api/v2/buckets?org=o");
-        Answer one = await _server.GetAsync("/api/v2/buckets?name=later");
+        Response all = await _server.GetAsync("/api/v2/buckets?org=o");
+        Response one = await _server.GetAsync("/api/v2/buckets?name=later");
         IEnumerable<string?> names = all.Json.GetProperty("buckets").EnumerateArray().Select(bucket => bucket.GetProperty("name").GetString());
         Assert.That(names, Is.EqualTo((string[])["b", "c"]));
         Assert.That(one.Json.GetProperty("buckets")[0].GetProperty("name").GetString(), Is.EqualTo("later"));
@@ -71,12 +71,12 @@ public sealed class InfluxSchemaTests
 
     [TestCase("org=marina", "marina")]
     [TestCase("orgID=00000000000000ab", "tsdb")]
-    public async Task Organizations_AnyLookup_FindsTheOwnerOfTheBuckets(string lookup, string name)
+    public async Task Organizations_AnyLookup_ReturnsBucketOwner(string lookup, string name)
     {
         JsonElement organization = (await _server.GetAsync($"/api/v2/orgs?{lookup}")).Json.GetProperty("orgs")[0];
         string id = organization.GetProperty("id").GetString()!;
-        Answer byId = await _server.GetAsync($"/api/v2/orgs/{id}");
-        Answer buckets = await _server.GetAsync($"/api/v2/buckets?{lookup}&name=boat");
+        Response byId = await _server.GetAsync($"/api/v2/orgs/{id}");
+        Response buckets = await _server.GetAsync($"/api/v2/buckets?{lookup}&name=boat");
 
         Assert.That((organization.GetProperty("name").GetString(), id.Length), Is.EqualTo((name, 16)));
         Assert.That(byId.Json.GetProperty("id").GetString(), Is.EqualTo(id));
@@ -86,7 +86,7 @@ public sealed class InfluxSchemaTests
     [Test]
     public async Task Ready_OpenDatabase_IsReady()
     {
-        Answer answer = await _server.GetAsync("/ready");
-        Assert.That((answer.Status, answer.Json.GetProperty("status").GetString()), Is.EqualTo((200, "ready")));
+        Response response = await _server.GetAsync("/ready");
+        Assert.That((response.Status, response.Json.GetProperty("status").GetString()), Is.EqualTo((200, "ready")));
     }
 }

@@ -19,10 +19,10 @@ public sealed class InfluxV3WriteTests
     [TestCase("&precision=us", "1000000")]
     [TestCase("&precision=auto", "1000000000")]
     [TestCase("&no_sync=true&accept_partial=false", "1000000000")]
-    public async Task Write_Line_IsStoredAtItsTime(string parameters, string timestamp)
+    public async Task Write_Line_IsStoredWithItsTimestamp(string parameters, string timestamp)
     {
-        Answer written = await _server.WriteAsync(Path + parameters, $"kiln,id=a temp=20.5 {timestamp}");
-        Answer found = await _server.GetAsync("/api/v1/query?query=kiln_temp&time=1");
+        Response written = await _server.WriteAsync(Path + parameters, $"kiln,id=a temp=20.5 {timestamp}");
+        Response found = await _server.GetAsync("/api/v1/query?query=kiln_temp&time=1");
         Assert.That(written.Status, Is.EqualTo(204), written.Text);
         Assert.That(found.Result, Is.EqualTo("""[{"metric":{"__name__":"kiln_temp","db":"plant","id":"a"},"value":[1,"20.5"]}]"""));
     }
@@ -30,10 +30,10 @@ public sealed class InfluxV3WriteTests
     [TestCase("", 2)]
     [TestCase("&accept_partial=true", 2)]
     [TestCase("&accept_partial=false", 0)]
-    public async Task Write_BadLine_LeavesTheOthersUnlessAllOrNothingIsAsked(string parameters, int series)
+    public async Task Write_BadLine_WritesOtherLinesUnlessAcceptPartialIsFalse(string parameters, int series)
     {
-        Answer written = await _server.WriteAsync(Path + parameters, "a value=1 1000000000\nnonsense\nb value=1 1000000000\n");
-        Answer found = await _server.GetAsync("/api/v1/query?query={db='plant'}&time=1");
+        Response written = await _server.WriteAsync(Path + parameters, "a value=1 1000000000\nnonsense\nb value=1 1000000000\n");
+        Response found = await _server.GetAsync("/api/v1/query?query={db='plant'}&time=1");
         JsonElement line = written.Json.GetProperty("data")[0];
 
         Assert.That(written.Status, Is.EqualTo(400));

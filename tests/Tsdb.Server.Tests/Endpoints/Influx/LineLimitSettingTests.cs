@@ -14,12 +14,12 @@ public sealed class LineLimitSettingTests
     ];
 
     [TestCaseSource(nameof(Limits))]
-    public async Task Post_LineBeyondTheLimit_NamesTheSetting((string Key, string Small, string Line) limit)
+    public async Task Post_LineExceedsLimit_ErrorNamesSetting((string Key, string Small, string Line) limit)
     {
         await using RunningServer server = await RunningServer.StartAsync((limit.Key, limit.Small));
-        Answer answer = await server.WriteAsync("/write", limit.Line);
-        Assert.That(answer.Status, Is.EqualTo(400));
-        Assert.That(limit.Key, Is.EqualTo($"Write:{NamedSetting(answer.Text)}"));
+        Response response = await server.WriteAsync("/write", limit.Line);
+        Assert.That(response.Status, Is.EqualTo(400));
+        Assert.That(limit.Key, Is.EqualTo($"Write:{NamedSetting(response.Text)}"));
     }
 
     [TestCaseSource(nameof(Limits))]
@@ -30,13 +30,13 @@ public sealed class LineLimitSettingTests
     }
 
     [Test]
-    public async Task Post_LargestLimits_TakeTheLargestLine()
+    public async Task Post_MaximumLimits_AcceptLargestLine()
     {
         await using RunningServer server = await RunningServer.StartAsync(
             (Settings.WriteMaxLineBytes.Key, "4MiB"), (Settings.WriteMaxLabels.Key, "1024"), (Settings.WriteMaxLabelValueBytes.Key, "1MiB"));
         string value = new('v', 1 << 20);
         Assert.That((await server.WriteAsync("/write", $"large,a={value},b={value},c={value} value=1 1000000000")).Status, Is.EqualTo(204));
-        Answer query = await server.GetAsync("/api/v1/query?query=count(large)&time=1");
+        Response query = await server.GetAsync("/api/v1/query?query=count(large)&time=1");
         Assert.That(query.Result, Does.Contain("\"1\""));
     }
 

@@ -20,33 +20,33 @@ public sealed class OperationsTests
     [TestCase("/openapi/v1.json", "application/json")]
     [TestCase("/docs", "text/html")]
     [TestCase("/metrics", "text/plain")]
-    public async Task Get_Page_AnswersWithItsType(string path, string contentType)
+    public async Task Get_Page_ReturnsItsContentType(string path, string contentType)
     {
-        Answer answer = await _server.GetAsync(path);
-        Assert.That(answer.Status, Is.EqualTo(200));
-        Assert.That(answer.ContentHeaders.ContentType?.MediaType, Is.EqualTo(contentType));
-        Assert.That(answer.Header("Server"), Is.Null);
+        Response response = await _server.GetAsync(path);
+        Assert.That(response.Status, Is.EqualTo(200));
+        Assert.That(response.ContentHeaders.ContentType?.MediaType, Is.EqualTo(contentType));
+        Assert.That(response.Header("Server"), Is.Null);
     }
 
     [TestCase("/api/v1/rules/test/test")]
     [TestCase("/nothing")]
-    public async Task Get_UnknownPath_Answers404PageNotFound(string path)
+    public async Task Get_UnknownPath_Returns404(string path)
     {
-        Answer answer = await _server.GetAsync(path);
-        Assert.That(answer.Status, Is.EqualTo(404));
-        Assert.That(answer.Text, Does.Contain("page not found"));
+        Response response = await _server.GetAsync(path);
+        Assert.That(response.Status, Is.EqualTo(404));
+        Assert.That(response.Text, Does.Contain("page not found"));
     }
 
     [Test]
-    public async Task Get_WriteEndpoint_Answers405AndNamesTheMethod()
+    public async Task Get_WriteEndpoint_Returns405NamingAllowedMethod()
     {
-        Answer answer = await _server.GetAsync("/write");
-        Assert.That(answer.Status, Is.EqualTo(405));
-        Assert.That(answer.Text, Does.Contain("Method GET is not allowed for /write; use POST."));
+        Response response = await _server.GetAsync("/write");
+        Assert.That(response.Status, Is.EqualTo(405));
+        Assert.That(response.Text, Does.Contain("Method GET is not allowed for /write; use POST."));
     }
 
     [Test]
-    public async Task Compact_Post_Answers204WhenSettled()
+    public async Task Compact_Post_Returns204WhenDone()
     {
         await _server.WriteAsync("/write", "compacted value=1 1000000000");
         Assert.That((await _server.PostFormAsync("/api/v1/admin/tsdb/compact")).Status, Is.EqualTo(204));
@@ -55,33 +55,33 @@ public sealed class OperationsTests
 
     [TestCase("POST", "")]
     [TestCase("PUT", "?skip_head=true")]
-    public async Task Snapshot_Made_AnswersItsName(string method, string parameters)
+    public async Task Snapshot_Created_ReturnsItsName(string method, string parameters)
     {
         await _server.WriteAsync("/write", "kept value=1 1000000000");
         using var request = new HttpRequestMessage(new HttpMethod(method), "/api/v1/admin/tsdb/snapshot" + parameters);
-        Answer answer = await Answer.OfAsync(await _server.Client.SendAsync(request));
-        Assert.That(answer.Status, Is.EqualTo(200));
-        Assert.That(answer.Text, Does.Match("^{\"status\":\"success\",\"data\":{\"name\":\"[0-9]{8}T[0-9]{6}Z-[0-9a-f]{16}\"}}$"));
-        string name = answer.Json.GetProperty("data").GetProperty("name").GetString()!;
+        Response response = await Response.OfAsync(await _server.Client.SendAsync(request));
+        Assert.That(response.Status, Is.EqualTo(200));
+        Assert.That(response.Text, Does.Match("^{\"status\":\"success\",\"data\":{\"name\":\"[0-9]{8}T[0-9]{6}Z-[0-9a-f]{16}\"}}$"));
+        string name = response.Json.GetProperty("data").GetProperty("name").GetString()!;
         Assert.That(File.Exists(Path.Combine(_server.DataDirectory, "snapshots", name, "MANIFEST")));
     }
 
     [Test]
-    public async Task Snapshot_WrongParameter_Answers400()
+    public async Task Snapshot_InvalidParameter_Returns400()
     {
-        Answer answer = await _server.PostFormAsync("/api/v1/admin/tsdb/snapshot", ("skip_head", "perhaps"));
-        Assert.That(answer.Status, Is.EqualTo(400));
-        Assert.That(answer.Text, Does.Contain("skip_head").And.Contain("expected true or false"));
+        Response response = await _server.PostFormAsync("/api/v1/admin/tsdb/snapshot", ("skip_head", "perhaps"));
+        Assert.That(response.Status, Is.EqualTo(400));
+        Assert.That(response.Text, Does.Contain("skip_head").And.Contain("expected true or false"));
     }
 
     [Test]
-    public async Task Options_QueryApi_AnswersCors()
+    public async Task Options_QueryApi_ReturnsCorsHeaders()
     {
         using var request = new HttpRequestMessage(HttpMethod.Options, "/api/v1/query");
         request.Headers.Add("Origin", "https://grafana.example");
-        Answer answer = await Answer.OfAsync(await _server.Client.SendAsync(request));
-        Assert.That(answer.Status, Is.EqualTo(204));
-        Assert.That(answer.Header("Access-Control-Allow-Origin"), Is.EqualTo("*"));
+        Response response = await Response.OfAsync(await _server.Client.SendAsync(request));
+        Assert.That(response.Status, Is.EqualTo(204));
+        Assert.That(response.Header("Access-Control-Allow-Origin"), Is.EqualTo("*"));
     }
 
     [Test]
@@ -129,7 +129,7 @@ public sealed class OperationsTests
     [TestCase("/v1/metrics", "200 400 413 503")]
     [TestCase("/api/v1/admin/tsdb/compact", "204")]
     [TestCase("/api/v1/query", "200")]
-    public async Task OpenApi_Post_NamesTheStatusesItAnswersWith(string path, string expected)
+    public async Task OpenApi_Post_ListsItsStatusCodes(string path, string expected)
     {
         JsonElement paths = (await _server.GetAsync("/openapi/v1.json")).Json.GetProperty("paths");
         JsonElement responses = paths.GetProperty(path).GetProperty("post").GetProperty("responses");
@@ -143,14 +143,14 @@ public sealed class OperationsTests
     [TestCase("/tsdb/openapi/v1.json")]
     [TestCase("/tsdb/metrics")]
     [TestCase("/-/ready")]
-    public async Task Get_BelowThePathPrefix_Answers(string path)
+    public async Task Get_WithPathPrefix_Returns200(string path)
     {
         await using RunningServer server = await RunningServer.StartAsync(("Http:PathPrefix", "/tsdb/"));
         Assert.That((await server.GetAsync(path)).Status, Is.EqualTo(200));
     }
 
     [Test]
-    public async Task AnyEndpoint_UnopenedDatabase_Answers503WithRetryAfter()
+    public async Task AnyEndpoint_UnopenedDatabase_Returns503WithRetryAfter()
     {
         await using RunningServer server = await RunningServer.StartUnopenedAsync();
         using (Assert.EnterMultipleScope())
@@ -165,9 +165,9 @@ public sealed class OperationsTests
         }
     }
 
-    private static void AssertUnavailable(Answer answer)
+    private static void AssertUnavailable(Response response)
     {
-        Assert.That(answer.Status, Is.EqualTo(503));
-        Assert.That(answer.Header("Retry-After"), Is.EqualTo("1"));
+        Assert.That(response.Status, Is.EqualTo(503));
+        Assert.That(response.Header("Retry-After"), Is.EqualTo("1"));
     }
 }

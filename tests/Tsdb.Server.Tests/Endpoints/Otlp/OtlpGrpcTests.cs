@@ -26,10 +26,10 @@ public sealed class OtlpGrpcTests
     public async Task StopAsync() => await _server.DisposeAsync();
 
     [Test]
-    public void Listen_NotSaid_IsWhereExportersSendTo() => Assert.That(OtlpSettings.Listen.DefaultText, Is.EqualTo("127.0.0.1:4317"));
+    public void Listen_Default_IsStandardOtlpPort() => Assert.That(OtlpSettings.Listen.DefaultText, Is.EqualTo("127.0.0.1:4317"));
 
     [Test]
-    public async Task Export_OpenTelemetrySdkWithoutSettings_FindsTheServer()
+    public async Task Export_OpenTelemetrySdkWithDefaults_ReachesServer()
     {
         await using RunningServer server = await RunningServer.StartAsync(("Otlp:Listen", OtlpSettings.Listen.DefaultText));
         if (server.GrpcAddress is null)
@@ -49,7 +49,7 @@ public sealed class OtlpGrpcTests
     // Uses the exporter's defaults except for the port, because the standard port may be in use.
     [TestCase(OtlpExportProtocol.Grpc)]
     [TestCase(OtlpExportProtocol.HttpProtobuf)]
-    public async Task Export_OpenTelemetrySdk_ItsMetricsAreThere(OtlpExportProtocol protocol)
+    public async Task Export_OpenTelemetrySdk_MetricsAreStored(OtlpExportProtocol protocol)
     {
         string name = "shop." + protocol;
         using var meter = new Meter(name);
@@ -68,27 +68,27 @@ public sealed class OtlpGrpcTests
         }
 
         string family = "shop_" + protocol;
-        Answer orders = await _server.GetAsync($"/api/v1/query?query=sum by (till) ({family}_orders_total)");
+        Response orders = await _server.GetAsync($"/api/v1/query?query=sum by (till) ({family}_orders_total)");
         Assert.That(orders.Result, Does.Contain("\"till\":\"2\"").And.Contain("\"3\""));
-        Answer slow = await _server.GetAsync($"/api/v1/query?query={family}_wait_seconds_bucket{{le=\"5\"}}");
+        Response slow = await _server.GetAsync($"/api/v1/query?query={family}_wait_seconds_bucket{{le=\"5\"}}");
         Assert.That(slow.Result, Does.Contain("\"1\""));
         Assert.That((await _server.GetAsync("/api/v1/query?query=target_info")).Result, Does.Contain("\"telemetry_sdk_language\":\"dotnet\""));
     }
 
     [Test]
-    public async Task Call_AnswerOfTheService_IsInAnEnvelope()
+    public async Task Call_Response_IsLengthPrefixed()
     {
-        byte[] refused = OtlpMetricsTests.Encode(OtlpMetricsTests.Request("..."), "application/x-protobuf");
-        (HttpResponseMessage response, byte[] answer) = await CallAsync(Method, Envelope(refused));
+        byte[] invalid = OtlpMetricsTests.Encode(OtlpMetricsTests.Request("..."), "application/x-protobuf");
+        (HttpResponseMessage response, byte[] responseBody) = await CallAsync(Method, Envelope(invalid));
         Assert.That(response.TrailingHeaders.GetValues("grpc-status"), Is.EqualTo(new[] { "0" }));
-        Assert.That(BinaryPrimitives.ReadInt32BigEndian(answer.AsSpan(1)), Is.EqualTo(answer.Length - 5).And.GreaterThan(0));
+        Assert.That(BinaryPrimitives.ReadInt32BigEndian(responseBody.AsSpan(1)), Is.EqualTo(responseBody.Length - 5).And.GreaterThan(0));
     }
 
     [TestCase("/grpc.health.v1.Health/Check", 0, "12", TestName = "another method")]
     [TestCase(Method, 0, "0", TestName = "an empty message")]
     [TestCase(Method, 10, "3", TestName = "zeros")]
     [TestCase(Method, 70_000, "8", TestName = "too many bytes")]
-    public async Task Call_Whatever_EndsWithItsStatus(string method, int zeros, string status)
+    public async Task Call_AnyRequest_EndsWithExpectedGrpcStatus(string method, int zeros, string status)
     {
         (HttpResponseMessage response, _) = await CallAsync(method, Envelope(new byte[zeros]));
         Assert.That((response.StatusCode, response.TrailingHeaders.GetValues("grpc-status").Single()), Is.EqualTo((HttpStatusCode.OK, status)));
@@ -97,7 +97,7 @@ public sealed class OtlpGrpcTests
     [TestCase("gzip", "0")]
     [TestCase("snappy", "12")]
     [TestCase("identity", "3")]
-    public async Task Call_CompressedMessage_EndsWithTheStatusForItsEncoding(string encoding, string status)
+    public async Task Call_CompressedMessage_StatusDependsOnEncoding(string encoding, string status)
     {
         byte[] envelope = Envelope(OtlpMetricsTests.Zip(OtlpMetricsTests.Encode(OtlpMetricsTests.Request(encoding), "application/x-protobuf")));
         envelope[0] = 1;
@@ -108,7 +108,7 @@ public sealed class OtlpGrpcTests
     }
 
     [Test]
-    public async Task Call_BodyThatIsNotOneMessage_IsRefused([Values(0, 3, 14, 16)] int length)
+    public async Task Call_BodyIsNotExactlyOneMessage_IsRejected([Values(0, 3, 14, 16)] int length)
     {
         byte[] body = Envelope(new byte[10]);
         Array.Resize(ref body, length);
@@ -119,7 +119,7 @@ public sealed class OtlpGrpcTests
     }
 
     [Test]
-    public async Task Call_WithoutTheTokenThatIsNeeded_IsRefusedBeforeItsMessageIsRead()
+    public async Task Call_WithoutRequiredToken_IsRejectedBeforeReadingMessage()
     {
         await using RunningServer server = await RunningServer.StartAsync(("Otlp:Listen", "127.0.0.1:0"), ("Anonymous", "none"));
 
@@ -130,7 +130,7 @@ public sealed class OtlpGrpcTests
     }
 
     [Test]
-    public async Task Metrics_RequestsOfAllPorts_AreOneHistogram()
+    public async Task Metrics_RequestsOnAllPorts_ShareOneHistogram()
     {
         await using RunningServer server = await RunningServer.StartAsync(("Otlp:Listen", "127.0.0.1:0"));
         await CallAsync(Method, Envelope(new byte[10]), server.GrpcAddress);
@@ -154,7 +154,7 @@ public sealed class OtlpGrpcTests
     }
 
     [Test]
-    public async Task Start_PortTaken_WarnsAndServesTheRest()
+    public async Task Start_PortInUse_WarnsAndServesOtherPorts()
     {
         using var other = new TcpListener(IPAddress.Loopback, 0);
         other.Start();

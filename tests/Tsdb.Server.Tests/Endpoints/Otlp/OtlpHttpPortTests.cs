@@ -14,7 +14,7 @@ namespace Tsdb.Server.Tests.Endpoints.Otlp;
 public sealed class OtlpHttpPortTests
 {
     [Test]
-    public async Task Export_OpenTelemetrySdk_ItsMetricsAreThere()
+    public async Task Export_OpenTelemetrySdk_MetricsAreStored()
     {
         await using RunningServer server = await RunningServer.StartAsync(("Otlp:Listen", "127.0.0.1:0"));
         using var meter = new Meter("by.http");
@@ -33,22 +33,22 @@ public sealed class OtlpHttpPortTests
     [TestCase("/v1/traces")]
     [TestCase("/write")]
     [TestCase("/api/v1/query")]
-    public async Task Post_AnythingElse_IsNotServedThere(string path)
+    public async Task Post_OtherPath_Returns404(string path)
     {
         await using RunningServer server = await RunningServer.StartAsync(("Otlp:Listen", "127.0.0.1:0"));
-        Answer answer = await PostAsync(server, path);
-        Assert.That((answer.Status, answer.Text), Is.EqualTo((404, $"Unknown path {path}; only /v1/metrics is served.\n")));
+        Response response = await PostAsync(server, path);
+        Assert.That((response.Status, response.Text), Is.EqualTo((404, $"Unknown path {path}; only /v1/metrics is served.\n")));
     }
 
     [Test]
-    public async Task Post_WithoutTheTokenThatIsNeeded_IsRefused()
+    public async Task Post_WithoutRequiredToken_Returns401()
     {
         await using RunningServer server = await RunningServer.StartAsync(("Otlp:Listen", "127.0.0.1:0"), ("Anonymous", "none"));
         Assert.That((await PostAsync(server, "/v1/metrics")).Status, Is.EqualTo(401));
     }
 
     [Test]
-    public async Task Post_ToAnEncryptedPort_IsServedInTheNegotiatedVersion()
+    public async Task Post_TlsPort_UsesNegotiatedHttpVersion()
     {
         using var directory = new TemporaryDirectory();
         using var key = ECDsa.Create();
@@ -71,16 +71,16 @@ public sealed class OtlpHttpPortTests
     }
 
     [Test]
-    public async Task Start_None_ListensNowhere()
+    public async Task Start_ListenNone_OpensNoOtlpPorts()
     {
         await using RunningServer server = await RunningServer.StartAsync(("Otlp:Listen", "none"));
         Assert.That((server.GrpcAddress, server.OtlpHttpAddress), Is.EqualTo(((string?)null, (string?)null)));
     }
 
-    private static async Task<Answer> PostAsync(RunningServer server, string path)
+    private static async Task<Response> PostAsync(RunningServer server, string path)
     {
         using var client = new HttpClient();
         using var content = new StringContent(OtlpMetricsTests.Request("m"), new MediaTypeHeaderValue("application/json"));
-        return await Answer.OfAsync(await client.PostAsync(server.OtlpHttpAddress + path, content));
+        return await Response.OfAsync(await client.PostAsync(server.OtlpHttpAddress + path, content));
     }
 }

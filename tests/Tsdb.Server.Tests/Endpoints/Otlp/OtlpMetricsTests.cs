@@ -27,15 +27,15 @@ public sealed class OtlpMetricsTests
     }
 
     [Test]
-    public async Task Post_GoodPoints_AnswersAnEmptyMessageAndTheyAreThere(
+    public async Task Post_ValidPoints_ReturnsEmptyMessageAndStoresThem(
         [Values("/v1/metrics", "/api/v1/otlp/v1/metrics", "/opentelemetry/v1/metrics")] string path,
         [Values(Protobuf, Json)] string type,
         [Values] bool isZipped)
     {
         string name = $"m{path.Length}_{type.Length}_{isZipped}";
         byte[] body = Encode(Request(name), type);
-        Answer answer = await PostAsync(isZipped ? Zip(body) : body, type, path, isZipped ? "gzip" : null);
-        Assert.That((answer.Status, answer.Text, answer.ContentHeaders.ContentType?.MediaType), Is.EqualTo((200, type == Json ? "{}" : "", type)));
+        Response response = await PostAsync(isZipped ? Zip(body) : body, type, path, isZipped ? "gzip" : null);
+        Assert.That((response.Status, response.Text, response.ContentHeaders.ContentType?.MediaType), Is.EqualTo((200, type == Json ? "{}" : "", type)));
         Assert.That(await ReadAsync(name), Is.EqualTo("7"));
     }
 
@@ -50,7 +50,7 @@ public sealed class OtlpMetricsTests
 
     [TestCase(3000, 200)]
     [TestCase(10_000, 413)]
-    public async Task Post_JsonThatIsLongerAsProtobuf_IsLimitedByThatLength(int counts, int status)
+    public async Task Post_JsonLargerAsProtobuf_IsLimitedByProtobufSize(int counts, int status)
     {
         string point = $"{{\"bucketCounts\":[{string.Join(',', Enumerable.Repeat(0, counts))}],\"timeUnixNano\":1700000000000000000,\"count\":7}}";
         string json = $$$"""
@@ -71,8 +71,8 @@ public sealed class OtlpMetricsTests
             string resource = $$$"""{"resource":{"attributes":[{"key":"host.name","value":{"stringValue":"{{{host}}}"}}]},"scopeMetrics""";
             string json = Request("load").Replace("{\"scopeMetrics", resource).Replace("1700000000", $"170000000{second}");
             using var content = new StringContent(json, new MediaTypeHeaderValue(Json));
-            Answer answer = await Answer.OfAsync(await server.Client.PostAsync("/v1/metrics", content));
-            rejected.Add(answer.Text == "{}" ? "" : answer.Json.GetProperty("partialSuccess").GetProperty("rejectedDataPoints").GetString()!);
+            Response response = await Response.OfAsync(await server.Client.PostAsync("/v1/metrics", content));
+            rejected.Add(response.Text == "{}" ? "" : response.Json.GetProperty("partialSuccess").GetProperty("rejectedDataPoints").GetString()!);
         }
 
         Assert.That(rejected, Is.EqualTo(new[] { "", "1", "0" }));
@@ -80,25 +80,25 @@ public sealed class OtlpMetricsTests
     }
 
     [Test]
-    public async Task Post_ChunkedBody_IsTaken()
+    public async Task Post_ChunkedBody_IsAccepted()
     {
         using var content = new StreamContent(new MemoryStream(Encode(Request("chunked"), Protobuf)));
         content.Headers.ContentType = new MediaTypeHeaderValue(Protobuf);
         using var request = new HttpRequestMessage(HttpMethod.Post, "/v1/metrics") { Content = content };
         request.Headers.TransferEncodingChunked = true;
-        Assert.That((await Answer.OfAsync(await _server.Client.SendAsync(request))).Status, Is.EqualTo(200));
+        Assert.That((await Response.OfAsync(await _server.Client.SendAsync(request))).Status, Is.EqualTo(200));
         Assert.That(await ReadAsync("chunked"), Is.EqualTo("7"));
     }
 
     [Test]
-    public async Task Post_PointThatIsRefused_AnswersAPartialSuccess([Values(Protobuf, Json)] string type)
+    public async Task Post_RejectedPoint_ReturnsPartialSuccess([Values(Protobuf, Json)] string type)
     {
-        Answer answer = await PostAsync(Encode(Request("..."), type), type);
-        Assert.That(answer.Status, Is.EqualTo(200));
-        Assert.That(answer.Text, Does.Contain("rejected data points: 1; ").And.Contain("the metric name is empty after normalization"));
+        Response response = await PostAsync(Encode(Request("..."), type), type);
+        Assert.That(response.Status, Is.EqualTo(200));
+        Assert.That(response.Text, Does.Contain("rejected data points: 1; ").And.Contain("the metric name is empty after normalization"));
         if (type == Json)
         {
-            Assert.That(answer.Json.GetProperty("partialSuccess").GetProperty("rejectedDataPoints").GetString(), Is.EqualTo("1"));
+            Assert.That(response.Json.GetProperty("partialSuccess").GetProperty("rejectedDataPoints").GetString(), Is.EqualTo("1"));
         }
     }
 
@@ -108,26 +108,26 @@ public sealed class OtlpMetricsTests
     [TestCase(Protobuf, "br", "", TestName = "unknown encoding")]
     [TestCase(Json + "; charset=utf-16", null, "{}", TestName = "unsupported charset")]
     [TestCase("text/plain", null, "", TestName = "unsupported content type")]
-    public async Task Post_WhatCannotBeRead_Answers400WithAStatus(string type, string? encoding, string body)
+    public async Task Post_MalformedBody_Returns400WithStatusMessage(string type, string? encoding, string body)
     {
-        Answer answer = await PostAsync(System.Text.Encoding.UTF8.GetBytes(body), type, encoding: encoding);
-        Assert.That(answer.Status, Is.EqualTo(400));
-        string? sentence = type.StartsWith(Json, StringComparison.Ordinal)
-            ? answer.Json.GetProperty("message").GetString()
-            : OtlpMessages.TextOf(System.Text.Encoding.UTF8.GetBytes(answer.Text));
-        Assert.That(sentence, Does.Match("^The [a-zA-Z-]+ .+\\.$"));
+        Response response = await PostAsync(System.Text.Encoding.UTF8.GetBytes(body), type, encoding: encoding);
+        Assert.That(response.Status, Is.EqualTo(400));
+        string? message = type.StartsWith(Json, StringComparison.Ordinal)
+            ? response.Json.GetProperty("message").GetString()
+            : OtlpMessages.TextOf(System.Text.Encoding.UTF8.GetBytes(response.Text));
+        Assert.That(message, Does.Match("^The [a-zA-Z-]+ .+\\.$"));
     }
 
     [Test]
-    public async Task Post_TooLarge_Answers413()
+    public async Task Post_TooLarge_Returns413()
     {
-        Answer answer = await PostAsync(Zip(new byte[70_000]), Protobuf, encoding: "gzip");
-        Assert.That(answer.Status, Is.EqualTo(413));
-        Assert.That(answer.Text, Does.Contain("Otlp:MaxRequestBytes"));
+        Response response = await PostAsync(Zip(new byte[70_000]), Protobuf, encoding: "gzip");
+        Assert.That(response.Status, Is.EqualTo(413));
+        Assert.That(response.Text, Does.Contain("Otlp:MaxRequestBytes"));
     }
 
     [Test]
-    public async Task Post_NothingToStore_Answers200() => Assert.That((await PostAsync([], Protobuf)).Status, Is.EqualTo(200));
+    public async Task Post_NothingToStore_Returns200() => Assert.That((await PostAsync([], Protobuf)).Status, Is.EqualTo(200));
 
     /// <summary>Encodes a JSON request as JSON or protobuf.</summary>
     public static byte[] Encode(string json, string type)
@@ -150,7 +150,7 @@ public sealed class OtlpMetricsTests
     private async Task<string?> ReadAsync(string name) =>
         (await _server.GetAsync($"/api/v1/query?query={name}&time=1700000001")).Data.GetProperty("result")[0].GetProperty("value")[1].GetString();
 
-    private async Task<Answer> PostAsync(byte[] body, string type, string path = "/v1/metrics", string? encoding = null)
+    private async Task<Response> PostAsync(byte[] body, string type, string path = "/v1/metrics", string? encoding = null)
     {
         using var content = new ByteArrayContent(body);
         content.Headers.ContentType = MediaTypeHeaderValue.Parse(type);
@@ -159,6 +159,6 @@ public sealed class OtlpMetricsTests
             content.Headers.ContentEncoding.Add(encoding);
         }
 
-        return await Answer.OfAsync(await _server.Client.PostAsync(path, content));
+        return await Response.OfAsync(await _server.Client.PostAsync(path, content));
     }
 }

@@ -17,7 +17,7 @@ public sealed class ExplainEndpointTests
     public async Task StopAsync() => await _server.DisposeAsync();
 
     [Test]
-    public async Task Get_WithoutAnalyze_AnswersThePlanAlone()
+    public async Task Get_WithoutAnalyze_ReturnsOnlyPlan()
     {
         JsonElement data = (await _server.GetAsync("/api/v1/explain?query=sum(cpu_v)&time=20")).Data;
         Assert.That(data.GetRawText(), Is.EqualTo(
@@ -26,11 +26,11 @@ public sealed class ExplainEndpointTests
     }
 
     [Test]
-    public async Task Post_WithAnalyze_AnswersWhatEachPartTook()
+    public async Task Post_WithAnalyze_ReturnsMeasurementsPerOperator()
     {
-        Answer answer = await _server.PostFormAsync(
+        Response response = await _server.PostFormAsync(
             "/api/v1/explain", ("query", "sum(cpu_v)"), ("start", "10"), ("end", "30"), ("step", "10"), ("analyze", "true"));
-        JsonElement selector = answer.Data.GetProperty("plan").GetProperty("children")[0];
+        JsonElement selector = response.Data.GetProperty("plan").GetProperty("children")[0];
         JsonElement measured = selector.GetProperty("measured");
         Assert.That(selector.GetProperty("steps").GetInt32(), Is.EqualTo(3));
         Assert.That(measured.GetProperty("series").GetInt32(), Is.EqualTo(2));
@@ -42,10 +42,10 @@ public sealed class ExplainEndpointTests
     [TestCase("query=sum(", "query")]
     [TestCase("query=up&analyze=perhaps", "analyze")]
     [TestCase("query=up&start=1&end=2", "step")]
-    public async Task Get_WrongParameter_IsRefusedNamingIt(string parameters, string name)
+    public async Task Get_InvalidParameter_ErrorNamesIt(string parameters, string name)
     {
-        Answer answer = await _server.GetAsync($"/api/v1/explain?{parameters}");
-        Assert.That((int)answer.Status, Is.EqualTo(400));
-        Assert.That(answer.Text, Does.Contain(name));
+        Response response = await _server.GetAsync($"/api/v1/explain?{parameters}");
+        Assert.That((int)response.Status, Is.EqualTo(400));
+        Assert.That(response.Text, Does.Contain(name));
     }
 }

@@ -21,43 +21,43 @@ public sealed partial class FederateTests
     public async Task StopAsync() => await _server.DisposeAsync();
 
     [Test]
-    public async Task Federate_SeveralSelectors_GivesLatestSamplesByFamily()
+    public async Task Federate_SeveralSelectors_ReturnsLatestSamplesByFamily()
     {
-        Answer answer = await _server.GetAsync("/federate?match[]={job=\"b\"}&match[]=up&match[]=old&match[]={__name__=\"my.metric\"}");
-        Assert.That(answer.ContentHeaders.ContentType?.ToString(), Is.EqualTo("text/plain; version=0.0.4; charset=utf-8; escaping=underscores"));
-        Assert.That(Times().Replace(answer.Text, " T\n"), Is.EqualTo(
+        Response response = await _server.GetAsync("/federate?match[]={job=\"b\"}&match[]=up&match[]=old&match[]={__name__=\"my.metric\"}");
+        Assert.That(response.ContentHeaders.ContentType?.ToString(), Is.EqualTo("text/plain; version=0.0.4; charset=utf-8; escaping=underscores"));
+        Assert.That(Times().Replace(response.Text, " T\n"), Is.EqualTo(
             "# TYPE my_metric untyped\nmy_metric{a_b=\"c\",instance=\"\"} 2 T\n" +
             "# TYPE up untyped\nup{instance=\"x \\\"y\\\"\",job=\"a\"} 0.5 T\nup{job=\"b\",instance=\"\"} 1 T\n"));
-        long timeMs = long.Parse(Times().Match(answer.Text).Value, CultureInfo.InvariantCulture);
+        long timeMs = long.Parse(Times().Match(response.Text).Value, CultureInfo.InvariantCulture);
         Assert.That(DateTimeOffset.FromUnixTimeMilliseconds(timeMs), Is.EqualTo(TimeProvider.System.GetUtcNow()).Within(TimeSpan.FromMinutes(2)));
     }
 
     [Test]
-    public async Task Federate_ScraperThatTakesUtf8_GetsQuotedNames()
+    public async Task Federate_ScraperAcceptsUtf8_GetsQuotedNames()
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, "/federate?match[]={__name__=\"my.metric\"}");
         request.Headers.TryAddWithoutValidation("Accept", "text/plain;version=1.0.0;escaping=allow-utf-8;q=0.4,text/plain;version=0.0.4;q=0.3,*/*;q=0.2");
-        Answer answer = await Answer.OfAsync(await _server.Client.SendAsync(request));
-        Assert.That(answer.ContentHeaders.ContentType?.ToString(), Is.EqualTo("text/plain; version=1.0.0; charset=utf-8; escaping=allow-utf-8"));
-        Assert.That(Times().Replace(answer.Text, " T\n"), Is.EqualTo("# TYPE \"my.metric\" untyped\n{\"my.metric\",\"a.b\"=\"c\",instance=\"\"} 2 T\n"));
+        Response response = await Response.OfAsync(await _server.Client.SendAsync(request));
+        Assert.That(response.ContentHeaders.ContentType?.ToString(), Is.EqualTo("text/plain; version=1.0.0; charset=utf-8; escaping=allow-utf-8"));
+        Assert.That(Times().Replace(response.Text, " T\n"), Is.EqualTo("# TYPE \"my.metric\" untyped\n{\"my.metric\",\"a.b\"=\"c\",instance=\"\"} 2 T\n"));
     }
 
     [TestCase("/federate", 200, "")]
     [TestCase("/federate?match[]=nothing", 200, "")]
     [TestCase("/federate?match[]=up[5m]", 400, "not a series selector")]
     [TestCase("/federate?match[]=sum(", 400, "parse error")]
-    public async Task Federate_NothingOrWrongSelector_SaysSo(string path, int status, string text)
+    public async Task Federate_NoMatchOrInvalidSelector_ReturnsEmptyBodyOrError(string path, int status, string text)
     {
-        Answer answer = await _server.GetAsync(path);
-        Assert.That(answer.Status, Is.EqualTo(status));
-        Assert.That(answer.Text, text.Length == 0 ? Is.Empty : Does.Contain(text));
+        Response response = await _server.GetAsync(path);
+        Assert.That(response.Status, Is.EqualTo(status));
+        Assert.That(response.Text, text.Length == 0 ? Is.Empty : Does.Contain(text));
     }
 
     [TestCase("zstd", "zstd")]
     [TestCase("gzip", "gzip")]
     [TestCase("gzip, deflate, br, zstd", "zstd")]
     [TestCase("deflate", null)]
-    public async Task AnyAnswer_AcceptEncoding_IsCompressedAsTheClientLikes(string accept, string? encoding)
+    public async Task AnyResponse_AcceptEncoding_IsHonored(string accept, string? encoding)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, "/api/v1/status/flags");
         request.Headers.TryAddWithoutValidation("Accept-Encoding", accept);

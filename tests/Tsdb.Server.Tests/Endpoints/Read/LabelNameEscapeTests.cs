@@ -14,5 +14,5 @@ public sealed class LabelNameEscapeTests
     [TestCase("U__a_2e", "U__a_2e")]
     [TestCase("U__a_d800_", "U__a_d800_")]
     [TestCase("U__a_1234567_", "U__a_1234567_")]
-    public void Unescape_Name_IsWhatWasMeant(string segment, string name) => Assert.That(LabelNameEscape.Unescape(segment), Is.EqualTo(name));
+    public void Unescape_Name_ReturnsOriginal(string segment, string name) => Assert.That(LabelNameEscape.Unescape(segment), Is.EqualTo(name));
 }

@@ -29,30 +29,30 @@ public sealed class MetadataEndpointTests
     [TestCase("/api/v1/series?match[]=mem&match[]={host=\"a\"}&start=2500", """[{"__name__":"mem","host":"a","service.name":"x"}]""")]
     [TestCase("/api/v1/series?match[]=mem&start=3000&end=3000", """[{"__name__":"mem","host":"a","service.name":"x"}]""")]
     [TestCase("/api/v1/series?match[]=mem&start=3001", "[]")]
-    public async Task Get_Metadata_AnswersSortedOnceEach(string path, string data)
+    public async Task Get_Metadata_IsSortedAndDeduplicated(string path, string data)
     {
-        Answer answer = await _server.GetAsync(path);
-        Assert.That(answer.Status, Is.EqualTo(200), answer.Text);
-        Assert.That(answer.Data.GetRawText(), Is.EqualTo(data));
+        Response response = await _server.GetAsync(path);
+        Assert.That(response.Status, Is.EqualTo(200), response.Text);
+        Assert.That(response.Data.GetRawText(), Is.EqualTo(data));
     }
 
     [TestCase("/api/v1/series")]
     [TestCase("/api/v1/labels")]
-    public async Task PostForm_Metadata_AnswersAsGet(string path)
+    public async Task PostForm_Metadata_MatchesGet(string path)
     {
-        Answer answer = await _server.PostFormAsync(path, ("match[]", "{host=\"b\"}"));
-        Assert.That(answer.Status, Is.EqualTo(200));
-        Assert.That(answer.Data.GetArrayLength(), Is.EqualTo(path.EndsWith("series", StringComparison.Ordinal) ? 1 : 2));
+        Response response = await _server.PostFormAsync(path, ("match[]", "{host=\"b\"}"));
+        Assert.That(response.Status, Is.EqualTo(200));
+        Assert.That(response.Data.GetArrayLength(), Is.EqualTo(path.EndsWith("series", StringComparison.Ordinal) ? 1 : 2));
     }
 
     [TestCase("/api/v1/labels?limit=1")]
     [TestCase("/api/v1/label/host/values?limit=1")]
     [TestCase("/api/v1/series?match[]={host!=\"\"}&limit=1")]
-    public async Task Get_Limit_CutsAndWarns(string path)
+    public async Task Get_Limit_TruncatesAndWarns(string path)
     {
-        Answer answer = await _server.GetAsync(path);
-        Assert.That(answer.Data.GetArrayLength(), Is.EqualTo(1));
-        Assert.That(answer.Json.GetProperty("warnings").GetArrayLength(), Is.EqualTo(1));
+        Response response = await _server.GetAsync(path);
+        Assert.That(response.Data.GetArrayLength(), Is.EqualTo(1));
+        Assert.That(response.Json.GetProperty("warnings").GetArrayLength(), Is.EqualTo(1));
     }
 
     [TestCase("/api/v1/series", "no match[] parameter provided")]
@@ -64,11 +64,11 @@ public sealed class MetadataEndpointTests
     [TestCase("/api/v1/series?match[]=a%20anchored", "is not a series selector")]
     [TestCase("/api/v1/series?match[]=a%20smoothed", "is not a series selector")]
     [TestCase("/api/v1/labels?start=2&end=1", "end timestamp must not be before start timestamp")]
-    public async Task Get_BadRequest_Answers400(string path, string reason)
+    public async Task Get_BadRequest_Returns400(string path, string reason)
     {
-        Answer answer = await _server.GetAsync(path);
-        Assert.That(answer.Status, Is.EqualTo(400));
-        Assert.That(answer.Json.GetProperty("error").GetString(), Does.Contain(reason));
+        Response response = await _server.GetAsync(path);
+        Assert.That(response.Status, Is.EqualTo(400));
+        Assert.That(response.Json.GetProperty("error").GetString(), Does.Contain(reason));
     }
 
     [TestCase("/api/v1/metadata?limit=5")]
@@ -76,18 +76,18 @@ public sealed class MetadataEndpointTests
     [TestCase("/api/v1/rules")]
     [TestCase("/api/v1/alerts")]
     [TestCase("/api/v1/targets?state=active")]
-    public async Task Get_WhatThereIsNot_AnswersNone(string path)
+    public async Task Get_EndpointWithoutData_Succeeds(string path)
     {
-        Answer answer = await _server.GetAsync(path);
-        Assert.That(answer.Status, Is.EqualTo(200));
-        Assert.That(answer.Json.GetProperty("status").GetString(), Is.EqualTo("success"));
+        Response response = await _server.GetAsync(path);
+        Assert.That(response.Status, Is.EqualTo(200));
+        Assert.That(response.Json.GetProperty("status").GetString(), Is.EqualTo("success"));
     }
 
     [Test]
     public async Task BuildInfo_Get_HasAVersionAndNoFeatures()
     {
-        Answer answer = await _server.GetAsync("/api/v1/status/buildinfo");
-        Assert.That(answer.Data.GetProperty("version").GetString(), Is.Not.Empty);
-        Assert.That(answer.Data.TryGetProperty("features", out _), Is.False);
+        Response response = await _server.GetAsync("/api/v1/status/buildinfo");
+        Assert.That(response.Data.GetProperty("version").GetString(), Is.Not.Empty);
+        Assert.That(response.Data.TryGetProperty("features", out _), Is.False);
     }
 }

@@ -27,54 +27,54 @@ public sealed class QueryEndpointTests
     [TestCase(
         "requests{code=\"500\"}[15s]", "1700000016",
         """{"resultType":"matrix","result":[{"metric":{"__name__":"requests","code":"500"},"values":[[1700000010.500,"1"]]}]}""")]
-    public async Task Query_Expression_AnswersAsPrometheusDoes(string query, string time, string data)
+    public async Task Query_Expression_MatchesPrometheusResponse(string query, string time, string data)
     {
-        Answer get = await _server.GetAsync($"/api/v1/query?query={Uri.EscapeDataString(query)}&time={Uri.EscapeDataString(time)}");
+        Response get = await _server.GetAsync($"/api/v1/query?query={Uri.EscapeDataString(query)}&time={Uri.EscapeDataString(time)}");
         Assert.That(get.Text, Is.EqualTo($"{{\"status\":\"success\",\"data\":{data}}}"));
-        Answer post = await _server.PostFormAsync("/api/v1/query", ("query", query), ("time", time));
+        Response post = await _server.PostFormAsync("/api/v1/query", ("query", query), ("time", time));
         Assert.That(post.Text, Is.EqualTo(get.Text));
     }
 
     [Test]
-    public async Task QueryRange_Expression_AnswersEachStep()
+    public async Task QueryRange_Expression_ReturnsEachStep()
     {
-        Answer answer = await _server.PostFormAsync(
+        Response response = await _server.PostFormAsync(
             "/api/v1/query_range", ("query", "requests{code=\"200\"}"), ("start", "1700000000"), ("end", "1700000020.5"), ("step", "10s"));
-        Assert.That(answer.Result, Is.EqualTo(
+        Assert.That(response.Result, Is.EqualTo(
             """[{"metric":{"__name__":"requests","code":"200","path":"/a \"b\""},"values":[[1700000000,"0"],[1700000010,"10"],[1700000020,"20"]]}]"""));
     }
 
     [Test]
-    public async Task QueryRange_AsManyStepsAsTheLimit_IsTaken()
+    public async Task QueryRange_StepsAtLimit_IsAccepted()
     {
-        Answer answer = await _server.GetAsync("/api/v1/query_range?query=vector(1)&start=1&end=101&step=1");
-        Assert.That(answer.Data.GetProperty("result")[0].GetProperty("values").GetArrayLength(), Is.EqualTo(101));
+        Response response = await _server.GetAsync("/api/v1/query_range?query=vector(1)&start=1&end=101&step=1");
+        Assert.That(response.Data.GetProperty("result")[0].GetProperty("values").GetArrayLength(), Is.EqualTo(101));
     }
 
     [Test]
-    public async Task Query_Limit_CutsAndWarns()
+    public async Task Query_Limit_TruncatesAndWarns()
     {
-        Answer answer = await _server.GetAsync("/api/v1/query?query=requests&time=1700000060&limit=1");
-        Assert.That(answer.Data.GetProperty("result").GetArrayLength(), Is.EqualTo(1));
-        Assert.That(answer.Json.GetProperty("warnings")[0].GetString(), Is.EqualTo("results truncated due to limit"));
+        Response response = await _server.GetAsync("/api/v1/query?query=requests&time=1700000060&limit=1");
+        Assert.That(response.Data.GetProperty("result").GetArrayLength(), Is.EqualTo(1));
+        Assert.That(response.Json.GetProperty("warnings")[0].GetString(), Is.EqualTo("results truncated due to limit"));
     }
 
     [Test]
-    public async Task Query_Stats_AreTold()
+    public async Task Query_Stats_AreReturned()
     {
-        Answer answer = await _server.GetAsync("/api/v1/query?query=requests&time=1700000060&stats=all");
-        Assert.That(answer.Data.GetProperty("stats").GetProperty("samples").GetProperty("totalQueryableSamples").GetInt64(), Is.Positive);
-        Assert.That(answer.Data.GetProperty("stats").GetProperty("timings").EnumerateObject().Select(timing => timing.Name), Is.EqualTo(new[]
+        Response response = await _server.GetAsync("/api/v1/query?query=requests&time=1700000060&stats=all");
+        Assert.That(response.Data.GetProperty("stats").GetProperty("samples").GetProperty("totalQueryableSamples").GetInt64(), Is.Positive);
+        Assert.That(response.Data.GetProperty("stats").GetProperty("timings").EnumerateObject().Select(timing => timing.Name), Is.EqualTo(new[]
         {
             "evalTotalTime", "resultSortTime", "queryPreparationTime", "innerEvalTime", "execQueueTime", "execTotalTime",
         }));
     }
 
     [Test]
-    public async Task Query_Lookback_IsTaken()
+    public async Task Query_LookbackDelta_IsApplied()
     {
-        Answer answer = await _server.GetAsync("/api/v1/query?query=requests&time=1700000160&lookback_delta=10s");
-        Assert.That(answer.Result, Is.EqualTo("[]"));
+        Response response = await _server.GetAsync("/api/v1/query?query=requests&time=1700000160&lookback_delta=10s");
+        Assert.That(response.Result, Is.EqualTo("[]"));
     }
 
     [TestCase("/api/v1/query", 400, "bad_data", "invalid parameter \"query\"")]
@@ -91,33 +91,33 @@ public sealed class QueryEndpointTests
     [TestCase("/api/v1/query_range?query=1&start=1&end=102&step=1", 400, "bad_data", "exceeded maximum resolution of 100 points per timeseries")]
     [TestCase("/api/v1/query_range?query=1&start=1&end=2", 400, "bad_data", "invalid parameter \"step\"")]
     [TestCase("/api/v1/query_range?query=1&end=2&step=1", 400, "bad_data", "invalid parameter \"start\"")]
-    public async Task Query_BadRequest_AnswersPrometheusError(string path, int status, string errorType, string reason)
+    public async Task Query_BadRequest_ReturnsPrometheusError(string path, int status, string errorType, string reason)
     {
-        Answer answer = await _server.GetAsync(path);
-        Assert.That(answer.Status, Is.EqualTo(status));
-        Assert.That(answer.Json.GetProperty("status").GetString(), Is.EqualTo("error"));
-        Assert.That(answer.Json.GetProperty("errorType").GetString(), Is.EqualTo(errorType));
-        Assert.That(answer.Json.GetProperty("error").GetString(), Does.Contain(reason));
+        Response response = await _server.GetAsync(path);
+        Assert.That(response.Status, Is.EqualTo(status));
+        Assert.That(response.Json.GetProperty("status").GetString(), Is.EqualTo("error"));
+        Assert.That(response.Json.GetProperty("errorType").GetString(), Is.EqualTo(errorType));
+        Assert.That(response.Json.GetProperty("error").GetString(), Does.Contain(reason));
     }
 
     [Test]
-    public async Task Query_FormOverTheLimit_Answers413AndNamesTheSetting()
+    public async Task Query_FormExceedsLimit_Returns413NamingSetting()
     {
-        Answer answer = await _server.PostFormAsync("/api/v1/query", ("query", new string('x', 5 << 20)));
-        Assert.That(answer.Status, Is.EqualTo(413));
-        Assert.That(answer.Json.GetProperty("error").GetString(), Does.Contain("4194304").And.Contain("Http:MaxRequestBytes"));
+        Response response = await _server.PostFormAsync("/api/v1/query", ("query", new string('x', 5 << 20)));
+        Assert.That(response.Status, Is.EqualTo(413));
+        Assert.That(response.Json.GetProperty("error").GetString(), Does.Contain("4194304").And.Contain("Http:MaxRequestBytes"));
     }
 
     [Test]
-    public async Task Query_ZeroTimeout_Answers503Timeout()
+    public async Task Query_ZeroTimeout_Returns503Timeout()
     {
-        Answer answer = await _server.GetAsync("/api/v1/query?query=1&timeout=0");
-        Assert.That(answer.Status, Is.EqualTo(503));
-        Assert.That(answer.Json.GetProperty("errorType").GetString(), Is.EqualTo("timeout"));
+        Response response = await _server.GetAsync("/api/v1/query?query=1&timeout=0");
+        Assert.That(response.Status, Is.EqualTo(503));
+        Assert.That(response.Json.GetProperty("errorType").GetString(), Is.EqualTo("timeout"));
     }
 
     [Test]
-    public async Task QueryRange_LargeResult_IsCompleteAndCompressedWhenAsked()
+    public async Task QueryRange_LargeResult_IsCompleteAndCompressedOnRequest()
     {
         await _server.WriteAsync("/write", string.Concat(Enumerable.Range(0, 2000).Select(i => $"many,i=i{i} value={i}.25 1700000000000000000\n")));
         const string path = "/api/v1/query_range?query=many&start=1700000000&end=1700000099&step=1";
@@ -125,7 +125,7 @@ public sealed class QueryEndpointTests
         request.Headers.AcceptEncoding.ParseAdd("gzip");
         using HttpResponseMessage compressed = await _server.Client.SendAsync(request);
         Assert.That(compressed.Content.Headers.ContentEncoding, Is.EqualTo(new[] { "gzip" }));
-        Answer plain = await _server.GetAsync(path);
+        Response plain = await _server.GetAsync(path);
         Assert.That(plain.Data.GetProperty("result").GetArrayLength(), Is.EqualTo(2000));
         Assert.That(plain.Data.GetProperty("result")[1999].GetProperty("values").GetArrayLength(), Is.EqualTo(100));
     }

@@ -28,26 +28,26 @@ public sealed class QuerySafetyTests
     [TestCase("label/text/values?match[]={__name__=~\".%2B\"}", 200, null, "success")]
     [TestCase("query?query=long&timeout=0&time=1", 503, "timeout", "setting Query:Timeout")]
     [TestCase("query?query={__name__=~\"(x%2Bx%2B)%2By\"}&time=1", 200, null, "success")]
-    public async Task Get_BeyondALimit_NamesItsValueAndSetting(string path, int status, string? errorType, string text)
+    public async Task Get_LimitExceeded_ErrorNamesValueAndSetting(string path, int status, string? errorType, string text)
     {
-        Answer answer = await _server.GetAsync("/api/v1/" + path);
+        Response response = await _server.GetAsync("/api/v1/" + path);
 
-        Assert.That(answer.Status, Is.EqualTo(status), answer.Text);
-        Assert.That(answer.Json.TryGetProperty("errorType", out JsonElement type) ? type.GetString() : null, Is.EqualTo(errorType));
-        Assert.That(answer.Text, Does.Contain(text));
+        Assert.That(response.Status, Is.EqualTo(status), response.Text);
+        Assert.That(response.Json.TryGetProperty("errorType", out JsonElement type) ? type.GetString() : null, Is.EqualTo(errorType));
+        Assert.That(response.Text, Does.Contain(text));
     }
 
     [Test]
-    public async Task Get_TenThousandNestedParentheses_IsRefusedNamingTheSetting()
+    public async Task Get_TenThousandNestedParentheses_ErrorNamesSetting()
     {
-        Answer answer = await _server.PostFormAsync("/api/v1/query", ("query", new string('(', 10_000) + "1" + new string(')', 10_000)));
+        Response response = await _server.PostFormAsync("/api/v1/query", ("query", new string('(', 10_000) + "1" + new string(')', 10_000)));
 
-        Assert.That(answer.Status, Is.EqualTo(400));
-        Assert.That(answer.Text, Does.Contain("Query:MaxNesting"));
+        Assert.That(response.Status, Is.EqualTo(400));
+        Assert.That(response.Text, Does.Contain("Query:MaxNesting"));
     }
 
     [Test]
-    public async Task Metrics_AfterQueries_ShowThemAndThatNothingIsHeld()
+    public async Task Metrics_AfterQueries_CountThemAndShowNoMemoryHeld()
     {
         await _server.GetAsync("/api/v1/query?query=long&time=1000");
         string metrics = (await _server.GetAsync("/metrics")).Text;
@@ -58,11 +58,11 @@ public sealed class QuerySafetyTests
     }
 
     [Test]
-    public async Task ActiveQueries_NothingRuns_IsAnEmptyList()
+    public async Task ActiveQueries_NoneRunning_ReturnsEmptyList()
     {
-        Answer answer = await _server.GetAsync("/api/v1/status/active_queries");
+        Response response = await _server.GetAsync("/api/v1/status/active_queries");
 
-        Assert.That(answer.Status, Is.EqualTo(200));
-        Assert.That(answer.Data.GetArrayLength(), Is.Zero);
+        Assert.That(response.Status, Is.EqualTo(200));
+        Assert.That(response.Data.GetArrayLength(), Is.Zero);
     }
 }

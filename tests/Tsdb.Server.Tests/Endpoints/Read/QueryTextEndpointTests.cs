@@ -74,10 +74,10 @@ public sealed class QueryTextEndpointTests
     public async Task StopAsync() => await _server.DisposeAsync();
 
     [TestCaseSource(nameof(Trees))]
-    public async Task ParseQuery_Expression_AnswersPrometheusTree(string query, string tree)
+    public async Task ParseQuery_Expression_ReturnsPrometheusAst(string query, string tree)
     {
-        Answer answer = await _server.PostFormAsync("/api/v1/parse_query", ("query", query));
-        JsonNode data = JsonNode.Parse(answer.Data.GetRawText())!;
+        Response response = await _server.PostFormAsync("/api/v1/parse_query", ("query", query));
+        JsonNode data = JsonNode.Parse(response.Data.GetRawText())!;
         RemoveLaterMembers(data);
         Assert.That(JsonNode.DeepEquals(data, JsonNode.Parse(tree)), Is.True, data.ToJsonString());
     }
@@ -87,18 +87,18 @@ public sealed class QueryTextEndpointTests
     [TestCase("quantile without(a) (0.9, {\"http.metric\", a=\"b\"})", "quantile without (a) (0.9, {__name__=\"http.metric\",a=\"b\"})")]
     [TestCase("foo @ 1.5", "foo @ 1.500")]
     [TestCase("foo[5]", "foo[5s]")]
-    public async Task FormatQuery_Expression_AnswersItsCanonicalForm(string query, string text)
+    public async Task FormatQuery_Expression_ReturnsCanonicalForm(string query, string text)
     {
-        Answer answer = await _server.GetAsync($"/api/v1/format_query?query={Uri.EscapeDataString(query)}");
-        Assert.That(answer.Data.GetString(), Is.EqualTo(text));
+        Response response = await _server.GetAsync($"/api/v1/format_query?query={Uri.EscapeDataString(query)}");
+        Assert.That(response.Data.GetString(), Is.EqualTo(text));
     }
 
     [Test]
-    public async Task FormatQuery_LongExpression_BreaksItsLines()
+    public async Task FormatQuery_LongExpression_IsWrapped()
     {
         string query = string.Join(" + ", Enumerable.Repeat("some_rather_long_metric_name", 5));
-        Answer answer = await _server.PostFormAsync("/api/v1/format_query", ("query", query));
-        Assert.That(answer.Data.GetString(), Does.Contain("\n+\n  some_rather_long_metric_name"));
+        Response response = await _server.PostFormAsync("/api/v1/format_query", ("query", query));
+        Assert.That(response.Data.GetString(), Does.Contain("\n+\n  some_rather_long_metric_name"));
     }
 
     [TestCase("", "no expression found in input")]
@@ -107,16 +107,16 @@ public sealed class QueryTextEndpointTests
     [TestCase("rate(up)", "1:6: parse error: expected type range vector in call to function \"rate\", got instant vector")]
     [TestCase("((((((1))))))", "1:6: parse error: brackets are nested too deeply, more than the limit of 5 (setting Query:MaxNesting)")]
     [TestCase("up + fill(0) up", "1:1: parse error: the fill modifier is disabled (setting Query:FillModifiers)")]
-    public async Task AnyEndpoint_BadQuery_SaysWhereAndWhat(string query, string reason)
+    public async Task AnyEndpoint_BadQuery_ReportsPositionAndCause(string query, string reason)
     {
         using (Assert.EnterMultipleScope())
         {
             foreach (string endpoint in (string[])["format_query", "parse_query", "query_exemplars", "query"])
             {
-                Answer answer = await _server.PostFormAsync($"/api/v1/{endpoint}", ("query", query));
-                Assert.That(answer.Status, Is.EqualTo(400));
-                Assert.That(answer.Json.GetProperty("errorType").GetString(), Is.EqualTo("bad_data"));
-                Assert.That(answer.Json.GetProperty("error").GetString(), Does.StartWith("invalid parameter \"query\": ").And.EndsWith(reason));
+                Response response = await _server.PostFormAsync($"/api/v1/{endpoint}", ("query", query));
+                Assert.That(response.Status, Is.EqualTo(400));
+                Assert.That(response.Json.GetProperty("errorType").GetString(), Is.EqualTo("bad_data"));
+                Assert.That(response.Json.GetProperty("error").GetString(), Does.StartWith("invalid parameter \"query\": ").And.EndsWith(reason));
             }
         }
     }
@@ -124,9 +124,9 @@ public sealed class QueryTextEndpointTests
     [Test]
     public async Task Query_LongerThanTheLimit_NamesTheSetting()
     {
-        Answer answer = await _server.PostFormAsync("/api/v1/query", ("query", new string('x', 501)));
+        Response response = await _server.PostFormAsync("/api/v1/query", ("query", new string('x', 501)));
         Assert.That(
-            answer.Json.GetProperty("error").GetString(), Does.EndWith("the query has 501 characters, more than the limit of 500 (setting Query:MaxLength)"));
+            response.Json.GetProperty("error").GetString(), Does.EndWith("the query has 501 characters, more than the limit of 500 (setting Query:MaxLength)"));
     }
 
     private static void RemoveLaterMembers(JsonNode? node)

@@ -30,7 +30,7 @@ public sealed class RemoteReadTests
     public async Task StopAsync() => await _server.DisposeAsync();
 
     [Test]
-    public async Task Read_Samples_AnswersEachQueryWithSortedSeries()
+    public async Task Read_Samples_ReturnsSortedSeriesPerQuery()
     {
         ReadRequest request = Request(("__name__", "cpu"), 10_000, 11_000);
         request.Queries.Add(new ReadQuery { StartTimestampMs = 0, EndTimestampMs = 1 });
@@ -47,7 +47,7 @@ public sealed class RemoteReadTests
     }
 
     [Test]
-    public async Task Read_SeveralSamplesWithinAMillisecond_GivesTheLast()
+    public async Task Read_SeveralSamplesInOneMillisecond_ReturnsLast()
     {
         ReadResponse response = ReadResponse.Parser.ParseFrom(Snappy.DecompressToArray(
             await ReadAsync(Request(("__name__", "fine"), 0, 5), MessageType, "snappy")));
@@ -55,7 +55,7 @@ public sealed class RemoteReadTests
     }
 
     [Test]
-    public async Task Read_Histograms_ComeBackAsTheyWere()
+    public async Task Read_Histograms_RoundTrip()
     {
         ReadResponse response = ReadResponse.Parser.ParseFrom(Snappy.DecompressToArray(
             await ReadAsync(Request(("__name__", "latency"), 0, 10_000), MessageType, "snappy")));
@@ -84,7 +84,7 @@ public sealed class RemoteReadTests
     }
 
     [Test]
-    public async Task Read_ChunksOfFloatsAndHistograms_ComeInTimeOrder()
+    public async Task Read_ChunksOfFloatsAndHistograms_AreInTimeOrder()
     {
         ReadRequest request = Request(("__name__", "latency"), 0, 10_000);
         request.AcceptedResponseTypes.Add(Chunks);
@@ -98,7 +98,7 @@ public sealed class RemoteReadTests
     }
 
     [Test]
-    public async Task Read_MoreSamplesThanTheLimit_Answers422AndNamesTheSetting()
+    public async Task Read_SampleLimitExceeded_Returns422NamingSetting()
     {
         using HttpResponseMessage response = await PostAsync("/api/v1/read", Request(("__name__", "many"), 0, 10_000));
         Assert.That((int)response.StatusCode, Is.EqualTo(422));
@@ -107,7 +107,7 @@ public sealed class RemoteReadTests
 
     [TestCase("no snappy")]
     [TestCase("")]
-    public async Task Read_BadBody_Answers400(string body)
+    public async Task Read_BadBody_Returns400(string body)
     {
         using var content = new ByteArrayContent(System.Text.Encoding.Latin1.GetBytes(body));
         using HttpResponseMessage response = await _server.Client.PostAsync("/api/v1/read", content);

@@ -18,10 +18,10 @@ public sealed class StatusEndpointTests
     public async Task StopAsync() => await _server.DisposeAsync();
 
     [Test]
-    public async Task Tsdb_ThreeSeries_CountsWhatTheyAreMadeOf()
+    public async Task Tsdb_ThreeSeries_ReturnsCardinalityStats()
     {
-        Answer answer = await _server.GetAsync("/api/v1/status/tsdb");
-        Assert.That(answer.Data.GetRawText(), Is.EqualTo(
+        Response response = await _server.GetAsync("/api/v1/status/tsdb");
+        Assert.That(response.Data.GetRawText(), Is.EqualTo(
             """
             {"headStats":{"numSeries":3,"numLabelPairs":4,"chunkCount":3,"minTime":1000,"maxTime":3000},
             "seriesCountByMetricName":[{"name":"cpu","value":2},{"name":"mem","value":1}],
@@ -34,11 +34,11 @@ public sealed class StatusEndpointTests
     }
 
     [Test]
-    public async Task Tsdb_Limit_CutsEachList()
+    public async Task Tsdb_Limit_TruncatesEachList()
     {
-        Answer answer = await _server.GetAsync("/api/v1/status/tsdb?limit=1");
+        Response response = await _server.GetAsync("/api/v1/status/tsdb?limit=1");
         Assert.That(
-            answer.Data.EnumerateObject().Where(list => list.Value.ValueKind == JsonValueKind.Array).Select(list => list.Value.GetArrayLength()),
+            response.Data.EnumerateObject().Where(list => list.Value.ValueKind == JsonValueKind.Array).Select(list => list.Value.GetArrayLength()),
             Is.All.EqualTo(1));
     }
 
@@ -46,14 +46,14 @@ public sealed class StatusEndpointTests
     [TestCase("-1", "limit must be a positive number")]
     [TestCase("x", "limit must be a positive number")]
     [TestCase("10001", "limit must not exceed 10000")]
-    public async Task Tsdb_BadLimit_Answers400(string limit, string reason)
+    public async Task Tsdb_BadLimit_Returns400(string limit, string reason)
     {
-        Answer answer = await _server.GetAsync($"/api/v1/status/tsdb?limit={limit}");
-        Assert.That((answer.Status, answer.Json.GetProperty("error").GetString()), Is.EqualTo((400, reason)));
+        Response response = await _server.GetAsync($"/api/v1/status/tsdb?limit={limit}");
+        Assert.That((response.Status, response.Json.GetProperty("error").GetString()), Is.EqualTo((400, reason)));
     }
 
     [Test]
-    public async Task Config_Get_TellsSettingsInEffectAsYaml()
+    public async Task Config_Get_ReturnsEffectiveSettingsAsYaml()
     {
         string? yaml = (await _server.GetAsync("/api/v1/status/config")).Data.GetProperty("yaml").GetString();
         Assert.That(yaml, Does.StartWith("global: {}\nTsdb:\n  DataDirectory: \"").And.Contain("\n  Listen: [\"http://127.0.0.1:0\"]\n")
@@ -61,7 +61,7 @@ public sealed class StatusEndpointTests
     }
 
     [Test]
-    public async Task Flags_Get_TellsSettingsInEffectByOption()
+    public async Task Flags_Get_ReturnsEffectiveSettingsByFlag()
     {
         JsonElement flags = (await _server.GetAsync("/api/v1/status/flags")).Data;
         Assert.That(flags.GetProperty("query-timeout").GetString(), Is.EqualTo("90s"));
@@ -70,7 +70,7 @@ public sealed class StatusEndpointTests
     }
 
     [Test]
-    public async Task RuntimeInfo_Get_TellsTimesAndRetention()
+    public async Task RuntimeInfo_Get_ReturnsTimesAndRetention()
     {
         JsonElement info = (await _server.GetAsync("/api/v1/status/runtimeinfo")).Data;
         DateTimeOffset start = DateTimeOffset.Parse(info.GetProperty("startTime").GetString()!, CultureInfo.InvariantCulture);

@@ -5,7 +5,7 @@ namespace Tsdb.Server.Tests.Endpoints.Status;
 public sealed class StorageStatusTests
 {
     [Test]
-    public async Task Get_BeforeAndAfterACompaction_TellsTheLogAndThenTheBlock()
+    public async Task Get_BeforeAndAfterCompaction_ReportsWalThenBlock()
     {
         await using RunningServer server = await RunningServer.StartAsync();
         await server.WriteAsync("/write?precision=ms", "kept value=1 1000\nkept value=2 2500");

@@ -11,7 +11,7 @@ public sealed class EventErrorFormTests
         await using RunningServer server = await RunningServer.StartUnopenedAsync();
         using var socket = new ClientWebSocket { Options = { CollectHttpResponseDetails = true } };
 
-        Answer events = await server.GetAsync("/api/v1/stream?query=up");
+        Response events = await server.GetAsync("/api/v1/stream?query=up");
 
         Assert.That((events.Status, events.ContentHeaders.ContentType?.MediaType), Is.EqualTo((200, "text/event-stream")));
         Assert.That(events.Text, Does.StartWith("retry: 1000\ndata: {\"status\":\"error\",\"errorType\":\"unavailable\"").And.EndWith("}\n\n"));
@@ -26,10 +26,10 @@ public sealed class EventErrorFormTests
     [Test]
     public async Task Stream_TooManyQueries_LetsEventSourceReconnect()
     {
-        await using StreamBed bed = await StreamBed.StartAsync(("Stream:MaxQueries", "1"));
-        await using LiveClient first = bed.Watch(Way.WebSocket, "1");
+        await using StreamHarness harness = await StreamHarness.StartAsync(("Stream:MaxQueries", "1"));
+        await using LiveClient first = harness.Watch(StreamTransport.WebSocket, "1");
         await first.NextAsync();
-        using HttpClient browser = bed.ClientWith("Accept", "text/event-stream");
+        using HttpClient browser = harness.ClientWith("Accept", "text/event-stream");
 
         string events = await browser.GetStringAsync("/api/v1/stream?query=2");
 

@@ -8,7 +8,7 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.Server.Tests.Endpoints.Streaming;
 
 /// <summary>The transports for live queries.</summary>
-public enum Way
+public enum StreamTransport
 {
     Events,
     WebSocket,
@@ -16,16 +16,16 @@ public enum Way
 }
 
 /// <summary>A live query client built on the standard .NET clients. It connects when the first message is requested, and reads only on demand.</summary>
-internal sealed class LiveClient(HttpClient client, Way way, string parameters, long? lastId = null) : IAsyncDisposable
+internal sealed class LiveClient(HttpClient client, StreamTransport transport, string parameters, long? lastId = null) : IAsyncDisposable
 {
-    private readonly CancellationTokenSource _patience = new(Eventually.MaxWait);
+    private readonly CancellationTokenSource _timeout = new(Eventually.MaxWait);
     private IAsyncEnumerator<JsonElement>? _messages;
 
     /// <summary>The status with which the server closed the WebSocket.</summary>
     public WebSocketCloseStatus? CloseStatus { get; private set; }
 
     private IAsyncEnumerator<JsonElement> Messages =>
-        _messages ??= (way == Way.Events ? EventsAsync() : way == Way.WebSocket ? FramesAsync() : PollsAsync()).GetAsyncEnumerator(_patience.Token);
+        _messages ??= (transport == StreamTransport.Events ? EventsAsync() : transport == StreamTransport.WebSocket ? FramesAsync() : PollsAsync()).GetAsyncEnumerator(_timeout.Token);
 
     public async Task<JsonElement> NextAsync() => await Messages.MoveNextAsync() ? Messages.Current : throw new EndOfStreamException();
 
@@ -36,7 +36,7 @@ internal sealed class LiveClient(HttpClient client, Way way, string parameters, 
     public async ValueTask DisposeAsync()
     {
         await Messages.DisposeAsync();
-        _patience.Dispose();
+        _timeout.Dispose();
     }
 
     private async IAsyncEnumerable<JsonElement> EventsAsync([EnumeratorCancellation] CancellationToken stop = default)
@@ -74,16 +74,16 @@ internal sealed class LiveClient(HttpClient client, Way way, string parameters, 
 
     private async IAsyncEnumerable<JsonElement> PollsAsync([EnumeratorCancellation] CancellationToken stop = default)
     {
-        Answer answer;
-        while ((answer = await Answer.OfAsync(await client.GetAsync($"/api/v1/stream/poll?{parameters}&last_event_id={lastId}", stop))).Status == 200)
+        Response response;
+        while ((response = await Response.OfAsync(await client.GetAsync($"/api/v1/stream/poll?{parameters}&last_event_id={lastId}", stop))).Status == 200)
         {
-            foreach (JsonElement message in answer.Data.EnumerateArray())
+            foreach (JsonElement message in response.Data.EnumerateArray())
             {
                 lastId = message.GetProperty("id").GetInt64();
                 yield return message;
             }
         }
 
-        yield return answer.Json;
+        yield return response.Json;
     }
 }

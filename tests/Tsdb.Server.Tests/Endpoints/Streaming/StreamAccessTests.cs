@@ -13,7 +13,7 @@ public sealed class StreamAccessTests
     [TestCase("null", HttpStatusCode.Forbidden)]
     [TestCase("https://trusted.example", HttpStatusCode.SwitchingProtocols)]
     [TestCase(null, HttpStatusCode.SwitchingProtocols)]
-    public async Task WebSocket_OfAWebPage_IsForItsOwnAndTrustedOnes(string? origin, HttpStatusCode expected)
+    public async Task WebSocket_FromBrowser_RequiresSameOrTrustedOrigin(string? origin, HttpStatusCode expected)
     {
         await using RunningServer server = await RunningServer.StartAsync(("Http:TrustedOrigins", "https://trusted.example"));
         string address = server.Client.BaseAddress!.Authority;
@@ -24,75 +24,75 @@ public sealed class StreamAccessTests
     }
 
     [Test]
-    public async Task Stream_TokenIsRevokedOrExpires_EndsWithoutAnotherAnswer([Values] Way way, [Values] bool expires)
+    public async Task Stream_TokenRevokedOrExpired_EndsWithoutFurtherResults([Values] StreamTransport transport, [Values] bool expires)
     {
-        await using StreamBed bed = await StreamBed.StartAsync();
-        bed.Server.Client.DefaultRequestHeaders.Authorization = new("Bearer", await CreateTokenAsync(bed, "name=root&allow=read,write,admin"));
-        using HttpClient reader = bed.ClientWith("Authorization", $"Bearer {await CreateTokenAsync(bed, "name=reader&allow=read&expires=1h")}");
-        await using LiveClient client = bed.Watch(way, "1", client: reader);
-        await using LiveClient other = bed.Watch(way, "1");
+        await using StreamHarness harness = await StreamHarness.StartAsync();
+        harness.Server.Client.DefaultRequestHeaders.Authorization = new("Bearer", await CreateTokenAsync(harness, "name=root&allow=read,write,admin"));
+        using HttpClient reader = harness.ClientWith("Authorization", $"Bearer {await CreateTokenAsync(harness, "name=reader&allow=read&expires=1h")}");
+        await using LiveClient client = harness.Watch(transport, "1", client: reader);
+        await using LiveClient other = harness.Watch(transport, "1");
         Assert.That(await client.NextIdAsync(), Is.EqualTo(await other.NextIdAsync()));
         Task<JsonElement> last = client.NextAsync();
         if (expires)
         {
-            bed.Advance(7_200_000 / StreamBed.StepMs);
+            harness.Advance(7_200_000 / StreamHarness.StepMs);
         }
         else
         {
-            (await bed.Server.Client.DeleteAsync("/api/v1/admin/tokens?name=reader")).EnsureSuccessStatusCode();
+            (await harness.Server.Client.DeleteAsync("/api/v1/admin/tokens?name=reader")).EnsureSuccessStatusCode();
         }
 
         Assert.That((await last).GetProperty("status").GetString(), Is.EqualTo("error"));
         Assert.That(await client.HasEndedAsync(), Is.True);
-        Assert.That(client.CloseStatus, Is.EqualTo(way == Way.WebSocket ? WebSocketCloseStatus.PolicyViolation : null));
-        bed.Advance();
+        Assert.That(client.CloseStatus, Is.EqualTo(transport == StreamTransport.WebSocket ? WebSocketCloseStatus.PolicyViolation : null));
+        harness.Advance();
         Assert.That((await other.NextAsync()).GetProperty("status").GetString(), Is.EqualTo("success"), "the other watcher continues");
     }
 
     [Test]
-    public async Task Stream_SameQueryOfTwoTenants_EachHasItsOwnSamplesAndEndsWithItsTenant([Values] Way way)
+    public async Task Stream_SameQueryInTwoTenants_IsIsolatedAndEndsOnTenantDeletion([Values] StreamTransport transport)
     {
-        await using StreamBed bed = await StreamBed.StartAsync(("Stream:MaxQueries", "1"));
-        using HttpClient ofA = await CreateTenantAsync(bed, "a");
-        using HttpClient ofB = await CreateTenantAsync(bed, "b"); // not deleted, because a server without tenants ignores the tenant header
-        await bed.WriteAsync("room value=1");
-        await bed.WriteAsync("room value=2", "/write?tenant=a");
-        await using LiveClient first = bed.Watch(way, "room");
-        await using LiveClient second = bed.Watch(way, "room", client: ofA);
-        await using LiveClient third = bed.Watch(way, "room", client: ofA);
+        await using StreamHarness harness = await StreamHarness.StartAsync(("Stream:MaxQueries", "1"));
+        using HttpClient clientA = await CreateTenantAsync(harness, "a");
+        using HttpClient clientB = await CreateTenantAsync(harness, "b"); // not deleted, because a server without tenants ignores the tenant header
+        await harness.WriteAsync("room value=1");
+        await harness.WriteAsync("room value=2", "/write?tenant=a");
+        await using LiveClient first = harness.Watch(transport, "room");
+        await using LiveClient second = harness.Watch(transport, "room", client: clientA);
+        await using LiveClient third = harness.Watch(transport, "room", client: clientA);
         Assert.That((await first.NextAsync()).GetRawText(), Does.Contain("\"1\"]").And.Not.Contain("\"2\"]"));
         Assert.That((await second.NextAsync()).GetRawText(), Does.Contain("\"2\"]").And.Not.Contain("\"1\"]"));
         Assert.That((await third.NextAsync()).GetRawText(), Does.Contain("\"2\"]"));
 
-        (await bed.Server.Client.DeleteAsync(Tenants + "?name=a")).EnsureSuccessStatusCode();
+        (await harness.Server.Client.DeleteAsync(Tenants + "?name=a")).EnsureSuccessStatusCode();
         Assert.That((await second.NextAsync()).GetProperty("status").GetString(), Is.EqualTo("error"));
         Assert.That(await second.HasEndedAsync(), Is.True);
     }
 
     [Test]
-    public async Task Stream_OfATenant_IsCountedOnceAndKeepsToLimitsThatChange()
+    public async Task Stream_OfTenant_IsCountedOnceAndObeysChangedLimits()
     {
-        await using StreamBed bed = await StreamBed.StartAsync();
-        using HttpClient ofA = await CreateTenantAsync(bed, "a");
+        await using StreamHarness harness = await StreamHarness.StartAsync();
+        using HttpClient clientA = await CreateTenantAsync(harness, "a");
         const string large = "quantile_over_time(0.5, vector(time())[6d:1s])";
-        await using LiveClient first = bed.Watch(Way.Events, large, client: ofA);
-        await using LiveClient second = bed.Watch(Way.WebSocket, large, client: ofA);
+        await using LiveClient first = harness.Watch(StreamTransport.Events, large, client: clientA);
+        await using LiveClient second = harness.Watch(StreamTransport.WebSocket, large, client: clientA);
         await first.NextAsync();
         Assert.That((await second.NextAsync()).GetRawText(), Does.Contain("success"));
-        JsonElement tenant = (await bed.Server.GetAsync(Tenants)).Data.EnumerateArray().Single(entry => entry.GetProperty("name").GetString() == "a");
+        JsonElement tenant = (await harness.Server.GetAsync(Tenants)).Data.EnumerateArray().Single(entry => entry.GetProperty("name").GetString() == "a");
         Assert.That(tenant.GetProperty("usage").GetProperty("queries").GetInt32(), Is.EqualTo(1));
 
-        (await bed.Server.Client.PutAsync(Tenants + "?name=a&query_bytes=1MiB", null)).EnsureSuccessStatusCode();
-        bed.Advance();
+        (await harness.Server.Client.PutAsync(Tenants + "?name=a&query_bytes=1MiB", null)).EnsureSuccessStatusCode();
+        harness.Advance();
         Assert.That((await first.NextAsync()).GetRawText(), Does.Contain("error").And.Contain("1048576"));
     }
 
-    private static async Task<string?> CreateTokenAsync(StreamBed bed, string parameters) =>
-        (await bed.Server.PostFormAsync($"/api/v1/admin/tokens?{parameters}")).Data.GetProperty("secret").GetString();
+    private static async Task<string?> CreateTokenAsync(StreamHarness harness, string parameters) =>
+        (await harness.Server.PostFormAsync($"/api/v1/admin/tokens?{parameters}")).Data.GetProperty("secret").GetString();
 
-    private static async Task<HttpClient> CreateTenantAsync(StreamBed bed, string name)
+    private static async Task<HttpClient> CreateTenantAsync(StreamHarness harness, string name)
     {
-        Assert.That((await bed.Server.PostFormAsync(Tenants, ("name", name))).Status, Is.EqualTo(204));
-        return bed.ClientWith("X-Scope-OrgID", name);
+        Assert.That((await harness.Server.PostFormAsync(Tenants, ("name", name))).Status, Is.EqualTo(204));
+        return harness.ClientWith("X-Scope-OrgID", name);
     }
 }

@@ -28,67 +28,67 @@ public sealed class RequestBodyTests
 
     [TestCase("gzip")]
     [TestCase("zstd")]
-    public async Task Post_DamagedBody_Answers400(string encoding)
+    public async Task Post_CorruptBody_Returns400(string encoding)
     {
         byte[] body = Encode(Lines(500), encoding);
         body.AsSpan(body.Length / 2, 20).Fill(0xA5);
-        Answer answer = await _server.WriteAsync("/write", body, encoding);
-        Assert.That(answer.Status, Is.EqualTo(400));
+        Response response = await _server.WriteAsync("/write", body, encoding);
+        Assert.That(response.Status, Is.EqualTo(400));
     }
 
     [TestCase("gzip")]
     [TestCase("zstd")]
-    public async Task Post_BodyCutOff_Answers400AndWritesNoHalfOfALine(string encoding)
+    public async Task Post_TruncatedBody_Returns400AndWritesNoPartialLine(string encoding)
     {
         // If the body is truncated within the timestamp, the remainder is a valid line with a different time.
         byte[] body = Encode(System.Text.Encoding.UTF8.GetBytes($"cut,by={encoding} value=1 1234567890123456789\n"), encoding);
         for (int kept = 1; kept < body.Length; kept++)
         {
-            Answer answer = await _server.WriteAsync("/write", body[..kept], encoding);
-            Assert.That(answer.Status, Is.EqualTo(400), $"{kept} of {body.Length} bytes");
-            Assert.That(answer.Text, Does.Contain($"The {encoding} body is corrupt"));
+            Response response = await _server.WriteAsync("/write", body[..kept], encoding);
+            Assert.That(response.Status, Is.EqualTo(400), $"{kept} of {body.Length} bytes");
+            Assert.That(response.Text, Does.Contain($"The {encoding} body is corrupt"));
         }
 
-        Answer times = await _server.GetAsync($"/api/v1/query?query=count_over_time(cut{{by=\"{encoding}\"}}[60y])&time=1234567880");
+        Response times = await _server.GetAsync($"/api/v1/query?query=count_over_time(cut{{by=\"{encoding}\"}}[60y])&time=1234567880");
         Assert.That(times.Result, Is.EqualTo("[]"));
     }
 
     [Test]
-    public async Task Post_UnknownEncoding_Answers415AndNamesTheKnown()
+    public async Task Post_UnknownEncoding_Returns415ListingSupportedEncodings()
     {
-        Answer answer = await _server.WriteAsync("/write", "m value=1"u8.ToArray(), "br");
-        Assert.That(answer.Status, Is.EqualTo(415));
-        Assert.That(answer.Text, Does.Contain("br").And.Contain("zstd"));
+        Response response = await _server.WriteAsync("/write", "m value=1"u8.ToArray(), "br");
+        Assert.That(response.Status, Is.EqualTo(415));
+        Assert.That(response.Text, Does.Contain("br").And.Contain("zstd"));
     }
 
     [TestCase("gzip")]
     [TestCase("zstd")]
     [TestCase("identity")]
-    public async Task Post_TooLargeOnceDecoded_Answers413AndNamesTheSetting(string encoding)
+    public async Task Post_TooLargeAfterDecoding_Returns413NamingSetting(string encoding)
     {
         byte[] body = Encode(new byte[LimitBytes + 1].Select(_ => (byte)'\n').ToArray(), encoding);
-        Answer answer = await _server.WriteAsync("/write", body, encoding);
-        Assert.That(answer.Status, Is.EqualTo(413));
-        Assert.That(answer.Text, Does.Contain("65536").And.Contain("Write:MaxLineProtocolBytes"));
+        Response response = await _server.WriteAsync("/write", body, encoding);
+        Assert.That(response.Status, Is.EqualTo(413));
+        Assert.That(response.Text, Does.Contain("65536").And.Contain("Write:MaxLineProtocolBytes"));
     }
 
     [Test]
-    public async Task Post_MuchTooLarge_LetsTheSenderReadTheAnswer()
+    public async Task Post_FarTooLarge_ClientCanReadResponse()
     {
-        Answer answer = await _server.WriteAsync("/write", new byte[20 << 20], null);
-        Assert.That(answer.Status, Is.EqualTo(413));
+        Response response = await _server.WriteAsync("/write", new byte[20 << 20], null);
+        Assert.That(response.Status, Is.EqualTo(413));
     }
 
     [Test]
-    public async Task Post_TooLargeWithoutDeclaredLength_Answers413()
+    public async Task Post_TooLargeWithoutContentLength_Returns413()
     {
         using var content = new StreamContent(new MemoryStream(Enumerable.Repeat((byte)'\n', LimitBytes + 1).ToArray()));
         using var request = new HttpRequestMessage(HttpMethod.Post, "/api/v2/write") { Content = content };
         request.Headers.TransferEncodingChunked = true;
         content.Headers.ContentType = MediaTypeHeaderValue.Parse("text/plain");
-        Answer answer = await Answer.OfAsync(await _server.Client.SendAsync(request));
-        Assert.That(answer.Status, Is.EqualTo(413));
-        Assert.That(answer.Text, Does.Contain("request too large"));
+        Response response = await Response.OfAsync(await _server.Client.SendAsync(request));
+        Assert.That(response.Status, Is.EqualTo(413));
+        Assert.That(response.Text, Does.Contain("request too large"));
     }
 
     private static byte[] Lines(int count) => System.Text.Encoding.UTF8.GetBytes(

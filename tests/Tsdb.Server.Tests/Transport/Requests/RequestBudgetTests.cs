@@ -33,11 +33,11 @@ public sealed class RequestBudgetTests
     [TestCase("/v1/metrics")]
     [TestCase("/api/v1/query")]
     [TestCase("/api/v2/buckets")]
-    public async Task Post_OthersHoldTheBudget_Is503UntilTheyReleaseIt(string path)
+    public async Task Post_BudgetExhausted_Returns503UntilReleased(string path)
     {
         Assert.That(Budget.TryTake(Budget.LimitBytes), Is.True);
-        Answer rejected = await PostAsync(path);
-        Answer small = await _server.WriteAsync("/write", "small value=1");
+        Response rejected = await PostAsync(path);
+        Response small = await _server.WriteAsync("/write", "small value=1");
         Budget.Release(Budget.LimitBytes);
 
         Assert.That($"{rejected.Status} {rejected.Text}", Does.StartWith("503").And.Contain("Http:MaxTotalRequestBytes"));
@@ -47,30 +47,30 @@ public sealed class RequestBudgetTests
     }
 
     [Test]
-    public async Task Post_BodyLargerThanTheWholeBudget_Is413()
+    public async Task Post_BodyExceedsWholeBudget_Returns413()
     {
-        Answer answer = await _server.WriteAsync("/api/v3/write_lp?db=a&accept_partial=false", string.Concat(Enumerable.Repeat(Comments, 20)));
+        Response response = await _server.WriteAsync("/api/v3/write_lp?db=a&accept_partial=false", string.Concat(Enumerable.Repeat(Comments, 20)));
 
-        Assert.That($"{answer.Status} {answer.Text}", Does.StartWith("413").And.Contain("Http:MaxTotalRequestBytes"));
+        Assert.That($"{response.Status} {response.Text}", Does.StartWith("413").And.Contain("Http:MaxTotalRequestBytes"));
         await AllIsReleasedAsync();
     }
 
     [TestCase("/api/v1/import", "text/plain")]
     [TestCase("/api/v1/import/prometheus", "application/vnd.google.protobuf")]
-    public async Task Post_ImportThatMustBeBufferedBeyondTheBudget_Is413(string path, string type)
+    public async Task Post_BufferedImportExceedsBudget_Returns413(string path, string type)
     {
         using HttpContent content = Encoded(Gzip(new string(' ', 5 << 20)), "gzip", type);
 
-        Answer answer = await Answer.OfAsync(await _server.Client.PostAsync(path, content));
+        Response response = await Response.OfAsync(await _server.Client.PostAsync(path, content));
 
-        Assert.That($"{answer.Status} {answer.Text}", Does.StartWith("413").And.Contain("Http:MaxTotalRequestBytes"));
+        Assert.That($"{response.Status} {response.Text}", Does.StartWith("413").And.Contain("Http:MaxTotalRequestBytes"));
         await AllIsReleasedAsync();
     }
 
     private Task AllIsReleasedAsync() =>
         Eventually.HoldsAsync(() => Task.FromResult(Budget.UsedBytes == 0), Eventually.MaxWait, () => $"{Budget.UsedBytes} bytes are still held");
 
-    private async Task<Answer> PostAsync(string path)
+    private async Task<Response> PostAsync(string path)
     {
         using HttpContent content = path switch
         {
@@ -81,7 +81,7 @@ public sealed class RequestBudgetTests
             "/api/v2/buckets" => new StringContent($"{{\"name\":\"a\"{Spaces}}}"),
             _ => Encoded(Gzip(Comments), "gzip", "text/plain"),
         };
-        return await Answer.OfAsync(await _server.Client.PostAsync(path, content));
+        return await Response.OfAsync(await _server.Client.PostAsync(path, content));
     }
 
     private static ByteArrayContent Encoded(byte[] body, string encoding, string type) =>

@@ -38,14 +38,14 @@ public sealed class RequestTimeTests
     [TestCase("2023-13-14T22:13:20Z")]
     [TestCase("14.11.2023")]
     [TestCase(".")]
-    public void TryParse_NoTime_Refuses(string text) => Assert.That(RequestTime.TryParse(text, out _), Is.False);
+    public void TryParse_InvalidTime_ReturnsFalse(string text) => Assert.That(RequestTime.TryParse(text, out _), Is.False);
 
     [TestCase("15", 15_000)]
     [TestCase("0.5", 500)]
     [TestCase("-1", -1_000)]
     [TestCase("1m30s", 90_000)]
     [TestCase("5m", 300_000)]
-    public void TryParseDuration_Duration_ReadsIt(string text, long milliseconds)
+    public void TryParseDuration_ValidDuration_IsParsed(string text, long milliseconds)
     {
         Assert.That(RequestTime.TryParseDuration(text, out TimeSpan duration, out _), Is.True);
         Assert.That(duration.TotalMilliseconds, Is.EqualTo(milliseconds));
@@ -57,7 +57,7 @@ public sealed class RequestTimeTests
     [TestCase("", false)]
     [TestCase("soon", false)]
     [TestCase("1s1m", false)]
-    public void TryParseDuration_NoDuration_Refuses(string text, bool expectedOverflow)
+    public void TryParseDuration_InvalidDuration_ReturnsFalse(string text, bool expectedOverflow)
     {
         Assert.That(RequestTime.TryParseDuration(text, out _, out bool overflows), Is.False);
         Assert.That(overflows, Is.EqualTo(expectedOverflow));

@@ -10,33 +10,33 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Access;
 
-public sealed class EncryptedListenerTests
+public sealed class TlsListenerTests
 {
     [Test]
-    public async Task Listen_Https_TakesTheCertificateOfPemFiles()
+    public async Task Listen_Https_LoadsCertificateFromPemFile()
     {
-        using var folder = new TemporaryDirectory();
-        using X509Certificate2 certificate = Write(folder["server.pem"]);
-        await using RunningServer server = await RunningServer.StartAsync(("Listen", "https://127.0.0.1:0"), ("Tls:Certificate", folder["server.pem"]));
-        string? shown = null;
+        using var directory = new TemporaryDirectory();
+        using X509Certificate2 certificate = Write(directory["server.pem"]);
+        await using RunningServer server = await RunningServer.StartAsync(("Listen", "https://127.0.0.1:0"), ("Tls:Certificate", directory["server.pem"]));
+        string? presented = null;
         using var handler = new SocketsHttpHandler();
         handler.SslOptions.RemoteCertificateValidationCallback = (_, peer, _, errors) =>
         {
-            shown = (peer as X509Certificate2)?.Thumbprint;
+            presented = (peer as X509Certificate2)?.Thumbprint;
             return errors == SslPolicyErrors.RemoteCertificateChainErrors; // the host name matches
         };
         using var client = new HttpClient(handler) { BaseAddress = server.Client.BaseAddress };
 
         Assert.That(await client.GetStringAsync("/-/ready"), Does.Contain("ready"));
-        Assert.That(shown, Is.EqualTo(certificate.Thumbprint));
+        Assert.That(presented, Is.EqualTo(certificate.Thumbprint));
     }
 
     [Test]
-    public async Task Listen_Https_HasWebSocketsOverHttp2AsBrowsersOpenThem()
+    public async Task Listen_Https_SupportsWebSocketsOverHttp2()
     {
-        using var folder = new TemporaryDirectory();
-        using X509Certificate2 certificate = Write(folder["server.pem"]);
-        await using RunningServer server = await RunningServer.StartAsync(("Listen", "https://127.0.0.1:0"), ("Tls:Certificate", folder["server.pem"]));
+        using var directory = new TemporaryDirectory();
+        using X509Certificate2 certificate = Write(directory["server.pem"]);
+        await using RunningServer server = await RunningServer.StartAsync(("Listen", "https://127.0.0.1:0"), ("Tls:Certificate", directory["server.pem"]));
         using var handler = new SocketsHttpHandler();
         handler.SslOptions.RemoteCertificateValidationCallback = (_, _, _, errors) => errors == SslPolicyErrors.RemoteCertificateChainErrors;
         using var client = new HttpClient(handler);
@@ -47,74 +47,74 @@ public sealed class EncryptedListenerTests
     }
 
     [Test]
-    public async Task Listen_FilesChange_TakesTheNewCertificate()
+    public async Task Listen_CertificateFileChanges_ReloadsCertificate()
     {
-        using var folder = new TemporaryDirectory();
-        using X509Certificate2 old = Write(folder["server.pem"]);
+        using var directory = new TemporaryDirectory();
+        using X509Certificate2 old = Write(directory["server.pem"]);
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
         await using RunningServer server = await RunningServer.StartAsync(
-            services => services.AddSingleton<TimeProvider>(time), ("Listen", "https://127.0.0.1:0"), ("Tls:Certificate", folder["server.pem"]));
+            services => services.AddSingleton<TimeProvider>(time), ("Listen", "https://127.0.0.1:0"), ("Tls:Certificate", directory["server.pem"]));
 
-        using X509Certificate2 renewed = Write(folder["server.pem"]);
+        using X509Certificate2 renewed = Write(directory["server.pem"]);
         time.Advance(TimeSpan.FromSeconds(11));
 
-        using var handler = new SocketsHttpHandler { SslOptions = { RemoteCertificateValidationCallback = (_, shown, _, _) => renewed.Equals(shown) } };
+        using var handler = new SocketsHttpHandler { SslOptions = { RemoteCertificateValidationCallback = (_, presented, _, _) => renewed.Equals(presented) } };
         using var client = new HttpClient(handler) { BaseAddress = server.Client.BaseAddress };
         Assert.That(await client.GetStringAsync("/-/healthy"), Does.Contain("healthy"));
     }
 
     [Test]
-    public async Task Listen_HttpsForOpenTelemetryAlone_EncryptsBothItsPorts()
+    public async Task Listen_HttpsForOtlpOnly_UsesTlsOnBothOtlpPorts()
     {
-        using var folder = new TemporaryDirectory();
-        using X509Certificate2 certificate = Write(folder["server.pem"]);
+        using var directory = new TemporaryDirectory();
+        using X509Certificate2 certificate = Write(directory["server.pem"]);
         await using RunningServer server = await RunningServer.StartAsync(
-            ("Otlp:Listen", "https://127.0.0.1:0"), ("Tls:Certificate", folder["server.pem"]));
+            ("Otlp:Listen", "https://127.0.0.1:0"), ("Tls:Certificate", directory["server.pem"]));
         foreach ((string? address, Version version) in new[] { (server.GrpcAddress, HttpVersion.Version20), (server.OtlpHttpAddress, HttpVersion.Version11) })
         {
             using var handler = new SocketsHttpHandler();
             handler.SslOptions.RemoteCertificateValidationCallback = (_, _, _, errors) => errors == SslPolicyErrors.RemoteCertificateChainErrors;
             using var client = new HttpClient(handler) { DefaultRequestVersion = version, DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact };
-            using HttpResponseMessage answer = await client.GetAsync(address);
-            Assert.That((address![..6], answer.Version), Is.EqualTo(("https:", version)));
+            using HttpResponseMessage response = await client.GetAsync(address);
+            Assert.That((address![..6], response.Version), Is.EqualTo(("https:", version)));
         }
     }
 
     [Test]
-    public async Task Listen_ClientAuthority_ServesOnlyClientsItVouchesFor()
+    public async Task Listen_ClientCa_RequiresTrustedClientCertificate()
     {
-        using var folder = new TemporaryDirectory();
-        using X509Certificate2 own = Write(folder["server.pem"]);
-        using X509Certificate2 known = Write(folder["client.pem"]);
-        using X509Certificate2 other = Write(folder["other.pem"]);
+        using var directory = new TemporaryDirectory();
+        using X509Certificate2 serverCertificate = Write(directory["server.pem"]);
+        using X509Certificate2 trusted = Write(directory["client.pem"]);
+        using X509Certificate2 other = Write(directory["other.pem"]);
         await using RunningServer server = await RunningServer.StartAsync(
-            ("Listen", "https://127.0.0.1:0"), ("Tls:Certificate", folder["server.pem"]), ("Tls:ClientAuthority", folder["client.pem"]));
+            ("Listen", "https://127.0.0.1:0"), ("Tls:Certificate", directory["server.pem"]), ("Tls:ClientAuthority", directory["client.pem"]));
 
-        Assert.That(await AskAsync(server, X509Certificate2.CreateFromPemFile(folder["client.pem"])), Does.Contain("ready"));
-        Assert.That(() => AskAsync(server, X509Certificate2.CreateFromPemFile(folder["other.pem"])), Throws.TypeOf<HttpRequestException>());
-        Assert.That(() => AskAsync(server, certificate: null), Throws.TypeOf<HttpRequestException>());
+        Assert.That(await GetReadyAsync(server, X509Certificate2.CreateFromPemFile(directory["client.pem"])), Does.Contain("ready"));
+        Assert.That(() => GetReadyAsync(server, X509Certificate2.CreateFromPemFile(directory["other.pem"])), Throws.TypeOf<HttpRequestException>());
+        Assert.That(() => GetReadyAsync(server, certificate: null), Throws.TypeOf<HttpRequestException>());
     }
 
     [Test]
-    public void Listen_ClientAuthorityWithoutCertificates_SaysSo()
+    public void Listen_ClientCaFileIsEmpty_ErrorNamesFile()
     {
-        using var folder = new TemporaryDirectory();
-        using X509Certificate2 own = Write(folder["server.pem"]);
-        File.WriteAllText(folder["empty.pem"], "");
+        using var directory = new TemporaryDirectory();
+        using X509Certificate2 serverCertificate = Write(directory["server.pem"]);
+        File.WriteAllText(directory["empty.pem"], "");
 
         Assert.That(
             () => RunningServer.StartAsync(
-                ("Listen", "https://127.0.0.1:0"), ("Tls:Certificate", folder["server.pem"]), ("Tls:ClientAuthority", folder["empty.pem"])),
+                ("Listen", "https://127.0.0.1:0"), ("Tls:Certificate", directory["server.pem"]), ("Tls:ClientAuthority", directory["empty.pem"])),
             Throws.TypeOf<SettingException>().With.Message.Contains("empty.pem"));
     }
 
     [Test]
-    public void Listen_HttpsWithoutCertificate_SaysWhatIsMissing() =>
+    public void Listen_HttpsWithoutCertificate_ErrorNamesFlag() =>
         Assert.That(
             () => RunningServer.StartAsync(("Listen", "https://127.0.0.1:0")),
             Throws.TypeOf<SettingException>().With.Message.Contains("--tls-certificate"));
 
-    private static async Task<string> AskAsync(RunningServer server, X509Certificate2? certificate)
+    private static async Task<string> GetReadyAsync(RunningServer server, X509Certificate2? certificate)
     {
         using var handler = new SocketsHttpHandler();
         handler.SslOptions.RemoteCertificateValidationCallback = static (_, _, _, errors) => errors == SslPolicyErrors.RemoteCertificateChainErrors;

@@ -4,7 +4,7 @@ using Tsdb.Testing.Logging;
 namespace Tsdb.Server.Tests.Endpoints.Influx;
 
 /// <summary>Writes without a precision parameter, and files saved by text editors, on both write endpoints.</summary>
-public sealed class UnstatedPrecisionTests
+public sealed class PrecisionDetectionTests
 {
     private RunningServer _server = null!;
 
@@ -21,7 +21,7 @@ public sealed class UnstatedPrecisionTests
     [TestCase("/write?precision=ns", "1700000000000", "1700")]
     [TestCase("/write?precision=n", "1700000000000", "1700")]
     [TestCase("/api/v2/write?precision=ns", "1700000000000", "1700")]
-    public async Task Post_Timestamp_IsWhereItsUnitPutsIt(string path, string timestamp, string seconds)
+    public async Task Post_Timestamp_UsesGivenOrDetectedPrecision(string path, string timestamp, string seconds)
     {
         string metric = $"at_{path.Length}_{timestamp.Length}";
         Assert.That((await _server.WriteAsync(path, $"{metric} value=1 {timestamp}")).Status, Is.EqualTo(204));
@@ -30,7 +30,7 @@ public sealed class UnstatedPrecisionTests
     }
 
     [Test]
-    public async Task Post_UnitsFoundOutAndText_AreLoggedOnceEach()
+    public async Task Post_DetectedPrecisionAndStringFields_AreLoggedOnce()
     {
         using var logging = new ListLoggerFactory();
         await using RunningServer server = await RunningServer.StartLoggedAsync(logging, ("Write:DetectPrecision", "true"));
@@ -49,15 +49,15 @@ public sealed class UnstatedPrecisionTests
     [TestCase("# comment\rm v=1 1700000000\rm v=2 1700000060\r\n")]
     [TestCase("m v=1 1700000000\rm v=2 1700000060\r")]
     [TestCase("m v=1 1700000000\n# comment\rm v=2 1700000060\n")]
-    public async Task Post_CarriageReturnsAlone_AreNamedAsTheCause(string body)
+    public async Task Post_BareCarriageReturns_AreReportedAsCause(string body)
     {
-        Answer answer = await _server.WriteAsync("/write", body);
+        Response response = await _server.WriteAsync("/write", body);
 
-        Assert.That($"{answer.Status} {answer.Text}", Does.StartWith("400").And.Contain("carriage return"));
+        Assert.That($"{response.Status} {response.Text}", Does.StartWith("400").And.Contain("carriage return"));
     }
 
     [Test]
-    public async Task Post_CompressedFileWithAMark_HasNoSecondName()
+    public async Task Post_CompressedFileWithBom_WritesOneSeries()
     {
         var compressed = new MemoryStream();
         await using (var gzip = new GZipStream(compressed, CompressionLevel.Fastest, leaveOpen: true))

@@ -6,7 +6,7 @@ using Tsdb.Testing.Files;
 namespace Tsdb.Server.Tests.Push;
 
 /// <summary>A restartable server whose wall clock advances only when the test advances it. Timers use real time.</summary>
-internal sealed class PushBed((string Key, string Value)[] settings) : TimeProvider, IAsyncDisposable
+internal sealed class PushHarness((string Key, string Value)[] settings) : TimeProvider, IAsyncDisposable
 {
     public const long StartSeconds = 1_700_000_000;
 
@@ -20,11 +20,11 @@ internal sealed class PushBed((string Key, string Value)[] settings) : TimeProvi
     /// <summary>The tenant for requests, or null for the default tenant.</summary>
     public string? Tenant { get; set; }
 
-    public static async Task<PushBed> StartAsync(params (string Key, string Value)[] settings)
+    public static async Task<PushHarness> StartAsync(params (string Key, string Value)[] settings)
     {
-        var bed = new PushBed(settings);
-        await bed.OpenAsync(bed.DataDirectory);
-        return bed;
+        var harness = new PushHarness(settings);
+        await harness.OpenAsync(harness.DataDirectory);
+        return harness;
     }
 
     public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeMilliseconds(Volatile.Read(ref _nowMs));
@@ -45,19 +45,19 @@ internal sealed class PushBed((string Key, string Value)[] settings) : TimeProvi
     }
 
     /// <summary>Sends a request given as "METHOD target".</summary>
-    public async Task<Answer> SendAsync(string request, string? body = null)
+    public async Task<Response> SendAsync(string request, string? body = null)
     {
         string[] parts = request.Split(' ', 2);
         using var message = new HttpRequestMessage(new HttpMethod(parts[0]), parts[1]) { Content = body is null ? null : new StringContent(body) };
         message.Headers.Add("X-Scope-OrgID", Tenant is null ? [] : [Tenant]);
-        return await Answer.OfAsync(await Server.Client.SendAsync(message));
+        return await Response.OfAsync(await Server.Client.SendAsync(message));
     }
 
     /// <summary>Advances the clock by 1 s, sends a request, and asserts that it succeeds.</summary>
-    public async Task<Answer> SucceedAsync(string request, string? body = null)
+    public async Task<Response> SucceedAsync(string request, string? body = null)
     {
         Advance(TimeSpan.FromSeconds(1));
-        Answer response = await SendAsync(request, body);
+        Response response = await SendAsync(request, body);
         Assert.That(response.Status, Is.InRange(200, 204), response.Text);
         return response;
     }
@@ -65,7 +65,7 @@ internal sealed class PushBed((string Key, string Value)[] settings) : TimeProvi
     /// <summary>Returns the sorted values of a query. The default query selects all series except the push timestamps.</summary>
     public async Task<string> ValuesAsync(string query = "{__name__=~'.+',__name__!~'push_.+'}")
     {
-        Answer response = await SendAsync($"GET /api/v1/query?query={Uri.EscapeDataString(query)}");
+        Response response = await SendAsync($"GET /api/v1/query?query={Uri.EscapeDataString(query)}");
         return string.Join(' ', response.Data.GetProperty("result").EnumerateArray().Select(series => series.GetProperty("value")[1].GetString()).Order());
     }
 

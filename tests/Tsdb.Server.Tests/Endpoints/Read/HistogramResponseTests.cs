@@ -6,7 +6,7 @@ using Tsdb.Testing.RemoteWrite.V1;
 namespace Tsdb.Server.Tests.Endpoints.Read;
 
 /// <summary>Native histograms in query responses, in the Prometheus format.</summary>
-public sealed class HistogramAnswerTests
+public sealed class HistogramResponseTests
 {
     private const string Latency =
         """{"count":"7","sum":"12.5","buckets":[[1,"-1","-0.8408964152537144","2"],[3,"-0.001","0.001","1"],"""
@@ -29,7 +29,7 @@ public sealed class HistogramAnswerTests
     public async Task StopAsync() => await _server.DisposeAsync();
 
     [Test]
-    public async Task Query_Vector_GivesEachSampleAsWhatItIs()
+    public async Task Query_Vector_ReturnsFloatOrHistogramPerSample()
     {
         Assert.That((await _server.GetAsync("/api/v1/query?query=latency&time=2")).Text, Does.Contain(
             $$"""{"metric":{"__name__":"latency"},"histogram":[2,{{Latency}}]}"""));
@@ -40,20 +40,20 @@ public sealed class HistogramAnswerTests
 
     [TestCase("query?query=latency[5s]&time=5")]
     [TestCase("query_range?query=latency&start=1&end=4&step=1")]
-    public async Task Query_Matrix_GivesFloatsAndHistogramsApart(string query)
+    public async Task Query_Matrix_ReturnsFloatsAndHistogramsSeparately(string query)
     {
-        Answer answer = await _server.GetAsync($"/api/v1/{query}");
+        Response response = await _server.GetAsync($"/api/v1/{query}");
 
-        Assert.That(answer.Text, Does.Contain(
+        Assert.That(response.Text, Does.Contain(
             $$"""{"metric":{"__name__":"latency"},"values":[[1,"1"],[4,"4"]],"histograms":[[2,{{Latency}}],[3,{{Custom}}]]}"""));
     }
 
     [Test]
     public async Task Explain_Histograms_AreCountedAsSamplesRead()
     {
-        Answer answer = await _server.GetAsync("/api/v1/explain?query=histogram_count(latency)&time=2&analyze=true");
+        Response response = await _server.GetAsync("/api/v1/explain?query=histogram_count(latency)&time=2&analyze=true");
 
-        Assert.That(answer.Text, Does.Contain("\"samples\":2"));
+        Assert.That(response.Text, Does.Contain("\"samples\":2"));
     }
 
     [Test]
@@ -86,7 +86,7 @@ public sealed class HistogramAnswerTests
     // Writes a float, an exponential histogram, a custom-bucket histogram and a float, 1 s apart, and a second series that ends with a histogram.
     private async Task WriteAsync(long timeMs)
     {
-        var powers = new Histogram
+        var exponential = new Histogram
         {
             CountInt = 7,
             Sum = 12.5,
@@ -112,11 +112,11 @@ public sealed class HistogramAnswerTests
         };
         TimeSeries latency = SeriesOf("latency");
         latency.Samples.Add([new Sample { Timestamp = timeMs, Value = 1 }, new Sample { Timestamp = timeMs + 3000, Value = 4 }]);
-        latency.Histograms.Add([powers, custom]);
+        latency.Histograms.Add([exponential, custom]);
         TimeSeries size = SeriesOf("size");
-        powers = powers.Clone();
-        powers.Timestamp = timeMs - 1000;
-        size.Histograms.Add(powers);
+        exponential = exponential.Clone();
+        exponential.Timestamp = timeMs - 1000;
+        size.Histograms.Add(exponential);
         using var content = new ByteArrayContent(Snappy.CompressToArray(new WriteRequest { Timeseries = { latency, size } }.ToByteArray()));
         content.Headers.ContentType = MediaTypeHeaderValue.Parse("application/x-protobuf");
         content.Headers.ContentEncoding.Add("snappy");

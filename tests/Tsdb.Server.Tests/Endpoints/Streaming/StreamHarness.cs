@@ -6,7 +6,7 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.Server.Tests.Endpoints.Streaming;
 
 /// <summary>A server whose wall clock advances only when the test advances it, so that the test controls each evaluation step. Timers use real time.</summary>
-internal sealed class StreamBed : TimeProvider, IAsyncDisposable
+internal sealed class StreamHarness : TimeProvider, IAsyncDisposable
 {
     public const long StepMs = 10;
 
@@ -15,15 +15,15 @@ internal sealed class StreamBed : TimeProvider, IAsyncDisposable
 
     public RunningServer Server { get; private set; } = null!;
 
-    public static async Task<StreamBed> StartAsync(params (string Key, string Value)[] settings)
+    public static async Task<StreamHarness> StartAsync(params (string Key, string Value)[] settings)
     {
-        var bed = new StreamBed();
-        bed.Server = await RunningServer.StartAsync(
-            services => services.AddSingleton<TimeProvider>(bed)
+        var harness = new StreamHarness();
+        harness.Server = await RunningServer.StartAsync(
+            services => services.AddSingleton<TimeProvider>(harness)
                 .Configure<PrometheusAspNetCoreOptions>(metrics => metrics.ScrapeResponseCacheDurationMilliseconds = 0),
             [("Stream:MinStep", "10ms"), ("Stream:Heartbeat", "50ms"), .. settings]);
-        await Eventually.HoldsAsync(async () => (await bed.Server.GetAsync("/-/ready")).Status == 200, Eventually.MaxWait, () => "never ready");
-        return bed;
+        await Eventually.HoldsAsync(async () => (await harness.Server.GetAsync("/-/ready")).Status == 200, Eventually.MaxWait, () => "never ready");
+        return harness;
     }
 
     public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeMilliseconds(Volatile.Read(ref _nowMs));
@@ -37,8 +37,8 @@ internal sealed class StreamBed : TimeProvider, IAsyncDisposable
         Advance();
     }
 
-    public LiveClient Watch(Way way, string query, long? lastId = null, HttpClient? client = null) =>
-        new(client ?? Server.Client, way, $"step=10ms&query={Uri.EscapeDataString(query)}", lastId);
+    public LiveClient Watch(StreamTransport transport, string query, long? lastId = null, HttpClient? client = null) =>
+        new(client ?? Server.Client, transport, $"step=10ms&query={Uri.EscapeDataString(query)}", lastId);
 
     /// <summary>Creates another client that sends the given header with every request.</summary>
     public HttpClient ClientWith(string header, string value) =>

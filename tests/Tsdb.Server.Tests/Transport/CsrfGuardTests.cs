@@ -4,11 +4,11 @@ using Tsdb.Server.Transport;
 namespace Tsdb.Server.Tests.Transport;
 
 /// <summary>CSRF protection: cross-origin pages can read but not modify data. Same-origin pages and non-browser clients can do both.</summary>
-public sealed class ForeignPagesTests
+public sealed class CsrfGuardTests
 {
     private const string Evil = "http://evil.example";
 
-    private static readonly string[] Changing =
+    private static readonly string[] Mutations =
     [
         "POST /write", "POST /api/v2/write", "POST /api/v1/write", "POST /query?q=CREATE%20DATABASE%20x", "GET /query?q=CREATE%20DATABASE%20x",
         "POST /api/v1/admin/tsdb/delete_series", "PUT /api/v1/admin/tsdb/delete_series", "POST /api/v1/admin/tsdb/clean_tombstones",
@@ -24,26 +24,26 @@ public sealed class ForeignPagesTests
     [OneTimeTearDown]
     public async Task StopAsync() => await _server.DisposeAsync();
 
-    [TestCaseSource(nameof(Changing))]
-    public async Task Change_ByAForeignPage_Is403ThatNamesTheSetting(string request)
+    [TestCaseSource(nameof(Mutations))]
+    public async Task Mutation_CrossOrigin_Returns403NamingSetting(string request)
     {
-        Answer answer = await SendAsync(request, ("Origin", Evil));
+        Response response = await SendAsync(request, ("Origin", Evil));
 
-        Assert.That(answer.Status, Is.EqualTo(403));
-        Assert.That(answer.Text, Does.Contain(Evil).And.Contain("Http:TrustedOrigins").And.Contain($"--http-trusted-origins {Evil}"));
+        Assert.That(response.Status, Is.EqualTo(403));
+        Assert.That(response.Text, Does.Contain(Evil).And.Contain("Http:TrustedOrigins").And.Contain($"--http-trusted-origins {Evil}"));
     }
 
-    [TestCaseSource(nameof(Changing))]
-    public async Task Change_ThatABrowserCallsCrossSite_Is403(string request) =>
+    [TestCaseSource(nameof(Mutations))]
+    public async Task Mutation_SecFetchSiteCrossSite_Returns403(string request) =>
         Assert.That((await SendAsync(request, ("Sec-Fetch-Site", "cross-site"))).Status, Is.EqualTo(403));
 
-    [TestCaseSource(nameof(Changing))]
-    public async Task Change_ByADomainThatLeadsHere_Is403(string request)
+    [TestCaseSource(nameof(Mutations))]
+    public async Task Mutation_DnsRebinding_Returns403(string request)
     {
-        Answer answer = await SendAsync(request, ("Host", "evil.example:9201"), ("Origin", "http://evil.example:9201"), ("Sec-Fetch-Site", "same-origin"));
+        Response response = await SendAsync(request, ("Host", "evil.example:9201"), ("Origin", "http://evil.example:9201"), ("Sec-Fetch-Site", "same-origin"));
 
-        Assert.That(answer.Status, Is.EqualTo(403));
-        Assert.That(answer.Text, Does.Contain("evil.example is not a known host name"));
+        Assert.That(response.Status, Is.EqualTo(403));
+        Assert.That(response.Text, Does.Contain("evil.example is not a known host name"));
     }
 
     [TestCase("http://127.0.0.1:1", "", "", 403, Description = "another port of this machine")]
@@ -57,15 +57,15 @@ public sealed class ForeignPagesTests
     [TestCase("https://tsdb.example", "", "tsdb.example", 403, Description = "the same with an untrusted host name")]
     [TestCase("https://app.example", "", "", 204, Description = "trusted origin")]
     [TestCase("https://app.example:8443", "", "", 403, Description = "trusted host, different port")]
-    public async Task Write_ByAPage_DependsOnItsOrigin(string origin, string host, string forwardedHost, int status)
+    public async Task Write_FromBrowser_DependsOnOrigin(string origin, string host, string forwardedHost, int status)
     {
-        Answer answer = await SendAsync("POST /write", ("Origin", origin), ("Host", host), ("X-Forwarded-Host", forwardedHost));
+        Response response = await SendAsync("POST /write", ("Origin", origin), ("Host", host), ("X-Forwarded-Host", forwardedHost));
 
-        Assert.That(answer.Status, Is.EqualTo(status), answer.Text);
+        Assert.That(response.Status, Is.EqualTo(status), response.Text);
     }
 
     [Test]
-    public async Task Write_ByTheMachinesName_IsTaken()
+    public async Task Write_OriginIsMachineName_IsAccepted()
     {
         string host = $"{Environment.MachineName}:9201".ToLowerInvariant();
 
@@ -76,7 +76,7 @@ public sealed class ForeignPagesTests
     [TestCase("tsdb.example", "http://tsdb.example:9201", "tsdb.example:9201", ExpectedResult = 204)]
     [TestCase("tsdb.example", "http://tsdb.example:8000", "tsdb.example:9201", ExpectedResult = 403)]
     [TestCase("HTTPS://Tsdb.Example:443/", "https://tsdb.example", "", ExpectedResult = 204)]
-    public async Task<int> Write_ByAPageOfASetName_IsTaken(string setting, string origin, string host)
+    public async Task<int> Write_TrustedOrigin_IsAccepted(string setting, string origin, string host)
     {
         await using RunningServer server = await RunningServer.StartAsync(("Http:TrustedOrigins", setting));
         return (await SendAsync(server, "POST /write", ("Origin", origin), ("Host", host))).Status;
@@ -87,21 +87,21 @@ public sealed class ForeignPagesTests
     [TestCase("GET /query?q=SHOW%20DATABASES")]
     [TestCase("POST /query?q=SHOW%20RETENTION%20POLICIES%20ON%20x;SHOW%20DATABASES")]
     [TestCase("GET /")]
-    public async Task Read_ByAForeignPage_IsAnswered(string request) =>
+    public async Task Read_CrossOrigin_IsAllowed(string request) =>
         Assert.That((await SendAsync(request, ("Origin", Evil), ("Sec-Fetch-Site", "cross-site"))).Status, Is.EqualTo(200));
 
     [Test]
-    public async Task Answer_ToATrustedPage_CanBeRead()
+    public async Task Response_ToTrustedOrigin_HasCorsHeader()
     {
-        Answer answer = await SendAsync("POST /write", ("Origin", "https://app.example"));
+        Response response = await SendAsync("POST /write", ("Origin", "https://app.example"));
 
-        Assert.That(answer.Header("Access-Control-Allow-Origin"), Is.EqualTo("https://app.example"));
+        Assert.That(response.Header("Access-Control-Allow-Origin"), Is.EqualTo("https://app.example"));
     }
 
     [TestCase("GET /query?q=SHOW%20DATABASES")]
     [TestCase("POST /query?q=SHOW%20RETENTION%20POLICIES")]
     [TestCase("GET /api/v1/query?query=1")]
-    public async Task Answer_ToAForeignPageThatReads_CanBeRead(string request) =>
+    public async Task Response_ToCrossOriginRead_HasCorsHeader(string request) =>
         Assert.That((await SendAsync(request, ("Origin", Evil))).Header("Access-Control-Allow-Origin"), Is.EqualTo("*"));
 
     [TestCase("GET /api/v1/nothing", 404)]
@@ -109,24 +109,24 @@ public sealed class ForeignPagesTests
     [TestCase("GET /api/v1/query?query=(", 400)]
     [TestCase("GET /api/v1/query?query=1&timeout=0", 503)]
     [TestCase("POST /api/v1/admin/tsdb/compact", 403)]
-    public async Task Error_ToAForeignPage_CanBeRead(string request, int status)
+    public async Task Error_ToCrossOriginRequest_HasCorsHeader(string request, int status)
     {
-        Answer answer = await SendAsync(request, ("Origin", Evil));
+        Response response = await SendAsync(request, ("Origin", Evil));
 
-        Assert.That((answer.Status, answer.Header("Access-Control-Allow-Origin")), Is.EqualTo((status, "*")), answer.Text);
+        Assert.That((response.Status, response.Header("Access-Control-Allow-Origin")), Is.EqualTo((status, "*")), response.Text);
     }
 
     [Test]
-    public void Endpoints_ThatTakeABody_ChangeSomethingOrAreKnownToReadOnly()
+    public void Endpoints_AcceptingBody_AreMutatingOrListedAsReadOnly()
     {
-        string[] reading = [.. _server.Endpoints
+        string[] readOnly = [.. _server.Endpoints
             .Where(endpoint => endpoint.Metadata.GetMetadata<ChangingEndpoint>() is null)
             .Where(endpoint => endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods.Any(method => method is not ("GET" or "HEAD")) ?? false)
             .Select(endpoint => endpoint.RoutePattern.RawText!)
             .Order(StringComparer.Ordinal)];
 
         // /query does its own check for statements that create something.
-        Assert.That(reading, Is.EqualTo(new[]
+        Assert.That(readOnly, Is.EqualTo(new[]
         {
             "/api/v1/alertmanagers", "/api/v1/alerts", "/api/v1/explain", "/api/v1/export", "/api/v1/export/csv", "/api/v1/export/native",
             "/api/v1/format_query", "/api/v1/labels", "/api/v1/metadata", "/api/v1/notifications", "/api/v1/parse_query",
@@ -137,9 +137,9 @@ public sealed class ForeignPagesTests
         }));
     }
 
-    private Task<Answer> SendAsync(string request, params (string Name, string Value)[] headers) => SendAsync(_server, request, headers);
+    private Task<Response> SendAsync(string request, params (string Name, string Value)[] headers) => SendAsync(_server, request, headers);
 
-    private static async Task<Answer> SendAsync(RunningServer server, string request, params (string Name, string Value)[] headers)
+    private static async Task<Response> SendAsync(RunningServer server, string request, params (string Name, string Value)[] headers)
     {
         string[] parts = request.Split(' ');
         using var message = new HttpRequestMessage(new HttpMethod(parts[0]), parts[1]);
@@ -148,6 +148,6 @@ public sealed class ForeignPagesTests
             message.Headers.TryAddWithoutValidation(name, value);
         }
 
-        return await Answer.OfAsync(await server.Client.SendAsync(message));
+        return await Response.OfAsync(await server.Client.SendAsync(message));
     }
 }

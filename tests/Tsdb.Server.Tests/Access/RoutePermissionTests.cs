@@ -4,7 +4,7 @@ using Tsdb.Server.Access;
 
 namespace Tsdb.Server.Tests.Access;
 
-public sealed class RouteRightsTests
+public sealed class RoutePermissionTests
 {
     /// <summary>Lists every method and path of a server, with the permission that it requires.</summary>
     internal static IEnumerable<(string Method, string Path, string Permission, RouteScope Scope)> Of(RunningServer server) =>
@@ -27,7 +27,7 @@ public sealed class RouteRightsTests
     }
 
     [Test]
-    public async Task EveryWriteRoute_IsServedByThePrimary()
+    public async Task EveryWriteRoute_IsServedByPrimary()
     {
         await using RunningServer server = await RunningServer.StartAsync();
 
@@ -38,7 +38,7 @@ public sealed class RouteRightsTests
     }
 
     [Test]
-    public async Task EveryRoute_NeedsTheRightThatIsListedHere()
+    public async Task EveryRoute_RequiresListedPermission()
     {
         await using RunningServer server = await RunningServer.StartAsync();
         IEnumerable<string> others =
@@ -100,16 +100,16 @@ public sealed class RouteRightsTests
     }
 
     [Test]
-    public async Task StatusAndAdministration_AreTheWholeServers_ButForWhatIsListedHere()
+    public async Task StatusAndAdminRoutes_HaveServerScopeUnlessListed()
     {
         await using RunningServer server = await RunningServer.StartAsync();
 
-        IEnumerable<string> ofTenants =
+        IEnumerable<string> tenantScoped =
             from route in Of(server)
             where route.Scope != RouteScope.Server
             where route.Permission == "admin" || route.Path == "/metrics" || route.Path.Contains("/status/", StringComparison.Ordinal)
             select route.Path.Split('/')[^1];
 
-        Assert.That(ofTenants.Distinct(), Is.EquivalentTo(["queries", "delete_series", "delete", "access", "active_queries", "buildinfo", "tenant", "tsdb"]));
+        Assert.That(tenantScoped.Distinct(), Is.EquivalentTo(["queries", "delete_series", "delete", "access", "active_queries", "buildinfo", "tenant", "tsdb"]));
     }
 }

@@ -8,25 +8,25 @@ using Tsdb.Testing.Files;
 namespace Tsdb.Server.Tests.Tenants;
 
 /// <summary>A server with an admin token that can be restarted on the same data directory.</summary>
-internal sealed class TenantBed : IAsyncDisposable
+internal sealed class TenantHarness : IAsyncDisposable
 {
     /// <summary>The path of the tenant admin API.</summary>
     public const string Tenants = "/api/v1/admin/tenants";
 
-    private readonly TemporaryDirectory _folder = new();
+    private readonly TemporaryDirectory _directory = new();
     private readonly HttpClient _client = new(new HttpClientHandler { AllowAutoRedirect = false });
 
     public RunningServer Server { get; private set; } = null!;
 
     /// <summary>The secret of the token that has all permissions.</summary>
-    public string Boss { get; private set; } = null!;
+    public string Admin { get; private set; } = null!;
 
-    public static async Task<TenantBed> StartAsync(params (string Key, string Value)[] settings)
+    public static async Task<TenantHarness> StartAsync(params (string Key, string Value)[] settings)
     {
-        var bed = new TenantBed();
-        await bed.OpenAsync(settings);
-        bed.Boss = await bed.TokenAsync("root", "read,write,admin");
-        return bed;
+        var harness = new TenantHarness();
+        await harness.OpenAsync(settings);
+        harness.Admin = await harness.TokenAsync("root", "read,write,admin");
+        return harness;
     }
 
     public async Task RestartAsync()
@@ -51,18 +51,18 @@ internal sealed class TenantBed : IAsyncDisposable
         (await AdministerAsync($"GET {Tenants}")).Data.EnumerateArray().Single(tenant => tenant.GetProperty("name").GetString() == name);
 
     /// <summary>Sends a request with the admin token and asserts that it succeeds.</summary>
-    public async Task<Answer> AdministerAsync(string request)
+    public async Task<Response> AdministerAsync(string request)
     {
-        Answer answer = await SendAsync(Boss, request);
-        Assert.That(answer.Status, Is.AnyOf(200, 204), answer.Text);
-        return answer;
+        Response result = await SendAsync(Admin, request);
+        Assert.That(result.Status, Is.AnyOf(200, 204), result.Text);
+        return result;
     }
 
     /// <summary>Writes line protocol.</summary>
-    public Task<Answer> WriteAsync(string? secret, string lines, string? tenant = null) => SendAsync(secret, "POST /write", new StringContent(lines), tenant);
+    public Task<Response> WriteAsync(string? secret, string lines, string? tenant = null) => SendAsync(secret, "POST /write", new StringContent(lines), tenant);
 
     /// <summary>Sends a request given as "METHOD target". For an event stream, reads only the headers.</summary>
-    public async Task<Answer> SendAsync(string? secret, string request, HttpContent? body = null, string? tenant = null)
+    public async Task<Response> SendAsync(string? secret, string request, HttpContent? body = null, string? tenant = null)
     {
         string[] parts = request.Split(' ', 2);
         using var message = new HttpRequestMessage(new HttpMethod(parts[0]), new Uri(Server.Client.BaseAddress!, parts[1])) { Content = body };
@@ -70,8 +70,8 @@ internal sealed class TenantBed : IAsyncDisposable
         message.Headers.Add("X-Scope-OrgID", tenant is null ? [] : [tenant]);
         using HttpResponseMessage response = await _client.SendAsync(message, HttpCompletionOption.ResponseHeadersRead);
         return response.Content.Headers.ContentType?.MediaType == "text/event-stream"
-            ? new Answer((int)response.StatusCode, "", response.Headers, response.Content.Headers)
-            : await Answer.OfAsync(response);
+            ? new Response((int)response.StatusCode, "", response.Headers, response.Content.Headers)
+            : await Response.OfAsync(response);
     }
 
     /// <inheritdoc/>
@@ -79,15 +79,15 @@ internal sealed class TenantBed : IAsyncDisposable
     {
         _client.Dispose();
         await Server.DisposeAsync();
-        _folder.Dispose();
+        _directory.Dispose();
     }
 
     private async Task OpenAsync((string Key, string Value)[] settings)
     {
         // Each clock read advances 1 h, so failed authentications expire immediately and no request is throttled.
-        var hasty = new Microsoft.Extensions.Time.Testing.FakeTimeProvider { AutoAdvanceAmount = TimeSpan.FromHours(1) };
+        var fastClock = new Microsoft.Extensions.Time.Testing.FakeTimeProvider { AutoAdvanceAmount = TimeSpan.FromHours(1) };
         Server = await RunningServer.StartAsync(
-            services => services.AddSingleton(new FailedAuthThrottle(hasty)), [("DataDirectory", _folder["data"]), .. settings]);
+            services => services.AddSingleton(new FailedAuthThrottle(fastClock)), [("DataDirectory", _directory["data"]), .. settings]);
         await Server.Services.GetRequiredService<DatabaseHost>().WhenReady;
     }
 }

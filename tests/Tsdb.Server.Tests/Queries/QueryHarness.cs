@@ -8,12 +8,12 @@ using Tsdb.Testing.Logging;
 namespace Tsdb.Server.Tests.Queries;
 
 /// <summary>The dependencies of a <c>QueryGate</c>, on an in-memory file system.</summary>
-internal sealed class QueryBed(TimeProvider time) : IDisposable
+internal sealed class QueryHarness(TimeProvider time) : IDisposable
 {
     private QueryLog? _log;
     private QueryMetrics? _metrics;
 
-    public const string Folder = "/data";
+    public const string DirectoryPath = "/data";
 
     public InMemoryFileSystem Files { get; } = new();
 
@@ -34,7 +34,7 @@ internal sealed class QueryBed(TimeProvider time) : IDisposable
             Timeout = TimeSpan.FromMinutes(2),
             LogFile = LogFile,
         };
-        Files.CreateDirectory(Folder);
+        Files.CreateDirectory(DirectoryPath);
         Active = new ActiveQueries(options, Memory, Files, time, NullLogger<ActiveQueries>.Instance);
         _metrics = new QueryMetrics(Memory);
         _log = new QueryLog(Files, LogFile, NullLogger<QueryLog>.Instance);
@@ -42,20 +42,20 @@ internal sealed class QueryBed(TimeProvider time) : IDisposable
     }
 
     /// <summary>Runs a query through the gate, and returns its result after the response callback has run.</summary>
-    public static async Task<int> RunAsync(QueryGate gate, Func<CancellationToken, int> query, TimeSpan? timeout, CancellationToken clientLeft)
+    public static async Task<int> RunAsync(QueryGate gate, Func<CancellationToken, int> query, TimeSpan? timeout, CancellationToken requestAborted)
     {
-        int answer = 0;
+        int output = 0;
         await gate.RunAsync(
             new QueryDescription("q") { Client = "c", Path = "/p" },
             running => query(running.Stop),
             (result, _) =>
             {
-                answer = result;
+                output = result;
                 return Task.CompletedTask;
             },
             timeout,
-            clientLeft);
-        return answer;
+            requestAborted);
+        return output;
     }
 
     public void Dispose()
