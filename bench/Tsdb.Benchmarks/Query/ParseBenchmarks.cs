@@ -24,14 +24,14 @@ public class ParseBenchmarks
     ];
 
     private Expression[] _trees = [];
-    private ParsedQueries _remembered = new(QueryFeatures.Default);
+    private ParsedQueries _cache = new(QueryFeatures.Default);
 
     /// <summary>Parses each query once, for the benchmarks that take syntax trees.</summary>
     [GlobalSetup]
     public void Setup()
     {
         _trees = [.. Queries.Select(PromQlParser.Parse)];
-        _remembered = new ParsedQueries(QueryFeatures.Default);
+        _cache = new ParsedQueries(QueryFeatures.Default);
     }
 
     /// <summary>Parses text into syntax trees.</summary>
@@ -63,6 +63,6 @@ public class ParseBenchmarks
     public void Remembered()
     {
         foreach (string query in Queries)
-            _remembered.Get(query);
+            _cache.Get(query);
     }
 }

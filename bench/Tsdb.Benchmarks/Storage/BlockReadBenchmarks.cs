@@ -19,7 +19,7 @@ public class BlockReadBenchmarks
     private const int SamplesPerSeries = 4_320; // half a day, every 10 s
     private const int SampleCount = SeriesCount * SamplesPerSeries;
 
-    private readonly string _folder = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
+    private readonly string _directory = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
     private long[] _timestampsNs = [];
     private double[] _values = [];
     private StorageEngine? _engine;
@@ -37,7 +37,7 @@ public class BlockReadBenchmarks
     public async Task SetupAsync()
     {
         var services = new StorageServices(new PhysicalFileSystem(), TimeProvider.System, new Random(1), NullLoggerFactory.Instance);
-        _engine = await StorageEngine.OpenAsync(_folder, new StorageOptions { ShardCount = 1 }, services, CancellationToken.None);
+        _engine = await StorageEngine.OpenAsync(_directory, new StorageOptions { ShardCount = 1 }, services, CancellationToken.None);
         for (int s = 0; s < SeriesCount; s++)
         {
             var columns = SeriesColumns.Create(Shape, SamplesPerSeries, seed: s);
@@ -64,7 +64,7 @@ public class BlockReadBenchmarks
     public async Task CleanupAsync()
     {
         await _engine!.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        Directory.Delete(_directory, recursive: true);
     }
 
     /// <summary>Selects all series and reads all their runs.</summary>

@@ -22,7 +22,7 @@ internal sealed class RemoteWriteBodyWriter(bool asHistograms) : IBodyWriter
     private readonly ProtobufBuffer _label = new();
     private readonly ProtobufBuffer _sample = new();
     private readonly List<(string Name, string Value)> _tags = [];
-    private readonly Dictionary<string, CountedHistogram> _histograms = new(StringComparer.Ordinal); // by measurement and tags
+    private readonly Dictionary<string, SyntheticHistogram> _histograms = new(StringComparer.Ordinal); // by measurement and tags
     private byte[] _compressed = [];
 
     /// <inheritdoc/>
@@ -77,9 +77,9 @@ internal sealed class RemoteWriteBodyWriter(bool asHistograms) : IBodyWriter
 
     private void AddHistogram(string key, string name, IEnumerable<double> fields, long timestampMs)
     {
-        if (!_histograms.TryGetValue(key, out CountedHistogram? histogram))
+        if (!_histograms.TryGetValue(key, out SyntheticHistogram? histogram))
         {
-            histogram = new CountedHistogram();
+            histogram = new SyntheticHistogram();
             _histograms.Add(key, histogram);
         }
 

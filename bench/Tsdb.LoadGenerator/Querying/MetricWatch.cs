@@ -7,10 +7,10 @@ namespace Tsdb.LoadGenerator.Querying;
 /// <param name="name">The metric name. Its series are summed.</param>
 internal sealed class MetricWatch(Uri server, string name)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The highest value seen; 0 before the first poll.</summary>
-    public double Most { get; private set; }
+    public double Max { get; private set; }
 
     /// <summary>Polls until canceled.</summary>
     /// <param name="stop">Ends the polling.</param>
@@ -21,8 +21,8 @@ internal sealed class MetricWatch(Uri server, string name)
         using var client = new HttpClient();
         while (!stop.IsCancellationRequested)
         {
-            Most = Math.Max(Most, Sum(await client.GetStringAsync(new Uri(server, "metrics"), CancellationToken.None)));
-            await Task.Delay(Pause, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Max = Math.Max(Max, Sum(await client.GetStringAsync(new Uri(server, "metrics"), CancellationToken.None)));
+            await Task.Delay(PollInterval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

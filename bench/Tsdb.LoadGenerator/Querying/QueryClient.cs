@@ -23,12 +23,12 @@ internal sealed class QueryClient : IDisposable
     }
 
     /// <summary>The last response body, valid until the next query.</summary>
-    public ReadOnlyMemory<byte> Answer => _body.WrittenMemory;
+    public ReadOnlyMemory<byte> ResponseBody => _body.WrittenMemory;
 
     /// <summary>Sends a GET request and reads the whole response.</summary>
     /// <returns>The time from the first byte sent to the last byte received.</returns>
     /// <exception cref="IOException">The connection failed, or the status was not 200.</exception>
-    public TimeSpan Ask(string pathAndQuery)
+    public TimeSpan Get(string pathAndQuery)
     {
         byte[] request = Encoding.ASCII.GetBytes($"GET {_server.AbsolutePath.TrimEnd('/')}{pathAndQuery} HTTP/1.1\r\nHost: {_server.Authority}\r\n\r\n");
         _body.ResetWrittenCount();

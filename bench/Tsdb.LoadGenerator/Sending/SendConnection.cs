@@ -66,9 +66,9 @@ internal sealed class SendConnection : IDisposable
                 return;
             }
 
-            if (Result.FirstRefusal.Length == 0)
+            if (Result.FirstError.Length == 0)
             {
-                Result.FirstRefusal = _responses.BodyStart;
+                Result.FirstError = _responses.BodyStart;
             }
 
             if (status is not (429 or 503) || attempt == MaxAttempts || _stop.IsCancellationRequested)

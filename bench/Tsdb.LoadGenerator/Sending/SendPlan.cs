@@ -24,9 +24,9 @@ internal sealed record SendPlan
     /// <summary>The shift applied to line protocol timestamps on each pass; zero resends them unchanged.</summary>
     public TimeSpan AdvanceBy { get; init; }
 
-    /// <summary>The number of bodies sent per <see cref="TurnInterval"/>. At least 1.</summary>
-    public int TurnBodies { get; init; } = int.MaxValue;
+    /// <summary>The number of bodies sent per <see cref="BurstInterval"/>. At least 1.</summary>
+    public int BurstBodies { get; init; } = int.MaxValue;
 
     /// <summary>The interval between the starts of consecutive bursts; zero sends continuously.</summary>
-    public TimeSpan TurnInterval { get; init; }
+    public TimeSpan BurstInterval { get; init; }
 }

@@ -16,14 +16,14 @@ internal sealed class SendResult
     public long AcceptedBytes { get; set; }
 
     /// <summary>The body of the first error response, or empty.</summary>
-    public string FirstRefusal { get; set; } = "";
+    public string FirstError { get; set; } = "";
 
     public void Merge(SendResult other)
     {
         Latencies.Merge(other.Latencies);
         AcceptedSamples += other.AcceptedSamples;
         AcceptedBytes += other.AcceptedBytes;
-        FirstRefusal = FirstRefusal.Length > 0 ? FirstRefusal : other.FirstRefusal;
+        FirstError = FirstError.Length > 0 ? FirstError : other.FirstError;
         foreach ((int status, long count) in other.Statuses)
         {
             Statuses[status] = Statuses.GetValueOrDefault(status) + count;

@@ -68,7 +68,7 @@ internal sealed class Sender(SendPlan plan) : IDisposable
         long taken = Interlocked.Increment(ref _next);
         body = plan.Bodies.Bodies[(int)(taken % count)];
         repeat = taken / count;
-        TimeSpan early = (plan.TurnInterval * (taken / plan.TurnBodies)) - TimeProvider.System.GetElapsedTime(_startTimestamp);
+        TimeSpan early = (plan.BurstInterval * (taken / plan.BurstBodies)) - TimeProvider.System.GetElapsedTime(_startTimestamp);
         if (early > TimeSpan.Zero && (_endTimestamp != 0 || taken < end))
         {
             _stop.Token.WaitHandle.WaitOne(early);

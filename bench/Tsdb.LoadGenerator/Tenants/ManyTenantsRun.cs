@@ -16,11 +16,11 @@ internal static class ManyTenantsRun
         byte[][] bodies = [.. Enumerable.Range(0, Tenants).Select(tenant => HostLines.Of(tenant * Hosts, Hosts))];
         Pairs.Compare(pairs, ["M samples/s", "M samples per CPU second", "peak memory, MB", "restart after a kill, s"], areMany =>
         {
-            using var server = new OwnServer(program);
+            using var server = new ServerProcess(program);
             string one = server.AddTenant("default");
             RequestHead[] heads = [.. bodies.Select((_, tenant) => server.HeadOf("/write?precision=ms", areMany ? server.AddTenant($"team-{tenant}") : one))];
             server.Restart(); // otherwise creating the tenants would have warmed up the JIT on one side only
-            (double before, var clock) = (server.ProcessorSeconds, Stopwatch.StartNew());
+            (double before, var clock) = (server.CpuSeconds, Stopwatch.StartNew());
             server.OnConnectionsAsync(Connections, (number, connection) =>
             {
                 for (int request = number; request < Rounds * Tenants; request += Connections)
@@ -29,7 +29,7 @@ internal static class ManyTenantsRun
                 }
             }).GetAwaiter().GetResult();
             const double millions = Rounds * Tenants * Hosts * HostLines.Fields / 1e6;
-            return [millions / clock.Elapsed.TotalSeconds, millions / (server.ProcessorSeconds - before), server.PeakMegabytes, server.Restart()];
+            return [millions / clock.Elapsed.TotalSeconds, millions / (server.CpuSeconds - before), server.PeakMegabytes, server.Restart()];
         });
     }
 }

@@ -19,18 +19,18 @@ internal static class TokenRun
 
     private static async Task<(double[], double[])> MeasurePairAsync(string program)
     {
-        using OwnServer open = new(program), guarded = new(program);
-        string secret = guarded.AddTenant("default");
-        await Task.WhenAll(MeasureAsync(open, null), MeasureAsync(guarded, secret));
-        double[] rates = await Task.WhenAll(MeasureAsync(open, null), MeasureAsync(guarded, secret));
+        using ServerProcess anonymous = new(program), authenticated = new(program);
+        string secret = authenticated.AddTenant("default");
+        await Task.WhenAll(MeasureAsync(anonymous, null), MeasureAsync(authenticated, secret));
+        double[] rates = await Task.WhenAll(MeasureAsync(anonymous, null), MeasureAsync(authenticated, secret));
         return ([rates[0]], [rates[1]]);
     }
 
-    private static async Task<double> MeasureAsync(OwnServer server, string? secret)
+    private static async Task<double> MeasureAsync(ServerProcess server, string? secret)
     {
         await Task.Yield(); // starting the threads is slow and must not delay the other server's load
         RequestHead head = server.HeadOf("/write?precision=ms", secret);
-        double before = server.ProcessorSeconds;
+        double before = server.CpuSeconds;
         await server.OnConnectionsAsync(Connections, (number, connection) =>
         {
             for (int i = 0; i < Requests; i++)
@@ -38,6 +38,6 @@ internal static class TokenRun
                 connection.Expect(204, head, Bodies[number]);
             }
         });
-        return Connections * Requests * Lines * HostLines.Fields / 1e6 / (server.ProcessorSeconds - before);
+        return Connections * Requests * Lines * HostLines.Fields / 1e6 / (server.CpuSeconds - before);
     }
 }

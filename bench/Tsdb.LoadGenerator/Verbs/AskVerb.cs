@@ -34,11 +34,11 @@ internal static class AskVerb
         string request = query.PathAndQuery(endSeconds);
         for (int i = 0; i < WarmUpRounds; i++)
         {
-            client.Ask(request);
+            client.Get(request);
         }
 
-        double[] times = [.. Enumerable.Range(0, rounds).Select(_ => client.Ask(request).TotalMilliseconds).Order()];
-        File.WriteAllBytes(Path.Combine(directory, $"{query.Name}.json"), client.Answer.Span);
+        double[] times = [.. Enumerable.Range(0, rounds).Select(_ => client.Get(request).TotalMilliseconds).Order()];
+        File.WriteAllBytes(Path.Combine(directory, $"{query.Name}.json"), client.ResponseBody.Span);
         double median = (times[(rounds - 1) / 2] + times[rounds / 2]) / 2;
         Line($"{query.Name}={median:F3}");
         return median;

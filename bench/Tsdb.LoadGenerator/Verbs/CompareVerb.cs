@@ -19,8 +19,8 @@ internal static class CompareVerb
             int equal = 0;
             foreach (string path in Directory.GetFiles(parsed.GetValue(answers)!, "*.json").Order(StringComparer.Ordinal))
             {
-                Answer one = Answer.Parse(File.ReadAllBytes(path));
-                Answer other = Answer.Parse(File.ReadAllBytes(Path.Combine(parsed.GetValue(with)!, Path.GetFileName(path))));
+                QueryResponse one = QueryResponse.Parse(File.ReadAllBytes(path));
+                QueryResponse other = QueryResponse.Parse(File.ReadAllBytes(Path.Combine(parsed.GetValue(with)!, Path.GetFileName(path))));
                 string? difference = one.FindDifference(other, parsed.GetValue(tolerance));
                 equal += difference is null ? 1 : 0;
                 Console.Out.WriteLine($"{Path.GetFileNameWithoutExtension(path)}: {difference ?? $"equal, {one.SeriesCount} series"}");

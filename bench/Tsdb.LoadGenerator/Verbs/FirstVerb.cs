@@ -7,7 +7,7 @@ namespace Tsdb.LoadGenerator.Verbs;
 /// <summary><c>loadgen first</c>: runs each query of a file once, as soon as a starting server is ready, and prints the latencies.</summary>
 internal static class FirstVerb
 {
-    private static readonly TimeSpan LongestStart = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan StartupTimeout = TimeSpan.FromMinutes(5);
 
     public static Command Create()
     {
@@ -21,9 +21,9 @@ internal static class FirstVerb
             (string Name, string Request)[] requests =
                 [.. QueryCase.ReadFile(parsed.GetValue(queries)!).Select(query => (query.Name, query.PathAndQuery(parsed.GetValue(end))))];
             var server = new Uri(parsed.GetValue(to)!);
-            await new StartingServer(server, parsed.GetValue(ready)!).WaitAsync(LongestStart, cancellationToken);
+            await new ReadinessProbe(server, parsed.GetValue(ready)!).WaitAsync(StartupTimeout, cancellationToken);
             using var client = new QueryClient(server);
-            double[] times = [.. requests.Select(query => client.Ask(query.Request).TotalMilliseconds)];
+            double[] times = [.. requests.Select(query => client.Get(query.Request).TotalMilliseconds)];
             foreach (((string name, _), double time) in requests.Zip(times))
             {
                 Line($"{name}={time:F3}");

@@ -20,21 +20,21 @@ internal static class RepeatVerb
         var answers = new Option<string>("--answers") { Description = "Output file, one line per response", Required = true };
         var watch = new Option<string>("--watch") { Description = "Server metric whose maximum is printed", Required = true };
         var command = new Command("repeat", "Run each query repeatedly, with one client per query.") { queries, to, end, delay, seconds, answers, watch };
-        command.SetAction(async (parsed, canceled) =>
+        command.SetAction(async (parsed, cancellationToken) =>
         {
             IReadOnlyList<RepeatedQuery> cases = RepeatedQuery.ReadFile(parsed.GetValue(queries)!, parsed.GetValue(end));
             var server = new Uri(parsed.GetValue(to)!);
             var metric = new MetricWatch(server, parsed.GetValue(watch)!);
-            await Task.Delay(TimeSpan.FromSeconds(parsed.GetValue(delay)), canceled);
-            using var stop = CancellationTokenSource.CreateLinkedTokenSource(canceled);
+            await Task.Delay(TimeSpan.FromSeconds(parsed.GetValue(delay)), cancellationToken);
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             stop.CancelAfter(TimeSpan.FromSeconds(parsed.GetValue(seconds)));
             await using var lines = TextWriter.Synchronized(new StreamWriter(parsed.GetValue(answers)!));
             IEnumerable<Task> clients = cases.Select((query, index) => new RepeatingClient(server, query).RunAsync(
-                (status, elapsed, beginning) => lines.WriteLine(string.Create(
-                    CultureInfo.InvariantCulture, $"{index + 1} {status:000} {elapsed.TotalSeconds:F3} {beginning}")),
+                (status, elapsed, bodyPrefix) => lines.WriteLine(string.Create(
+                    CultureInfo.InvariantCulture, $"{index + 1} {status:000} {elapsed.TotalSeconds:F3} {bodyPrefix}")),
                 stop.Token));
             await Task.WhenAll([metric.RunAsync(stop.Token), .. clients]);
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"most={metric.Most:F0}"));
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"most={metric.Max:F0}"));
         });
         return command;
     }

@@ -40,8 +40,8 @@ internal static class SendVerb
                 Bodies = bodies,
                 Connections = Math.Max(1, parsed.GetValue(connections)),
                 Headers = parsed.GetValue(headers) ?? [],
-                TurnBodies = Math.Max(1, parsed.GetValue(turnBodies)),
-                TurnInterval = TimeSpan.FromSeconds(parsed.GetValue(turnSeconds)),
+                BurstBodies = Math.Max(1, parsed.GetValue(turnBodies)),
+                BurstInterval = TimeSpan.FromSeconds(parsed.GetValue(turnSeconds)),
                 Times = Math.Max(1, parsed.GetValue(times)),
                 RepeatFor = TimeSpan.FromSeconds(parsed.GetValue(seconds)),
                 AdvanceBy = TimeSpan.FromSeconds(parsed.GetValue(advance)),
@@ -70,9 +70,9 @@ internal static class SendVerb
         Line($"max_ms={latencies.MaxMicros / 1e3:F3}");
         Line($"client_cpu_seconds={clientCpu.TotalSeconds:F3}");
         Line($"statuses={statuses}");
-        if (result.FirstRefusal.Length > 0)
+        if (result.FirstError.Length > 0)
         {
-            Console.Error.WriteLine($"first error: {result.FirstRefusal.Trim()}");
+            Console.Error.WriteLine($"first error: {result.FirstError.Trim()}");
         }
     }
 

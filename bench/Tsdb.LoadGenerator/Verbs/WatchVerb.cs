@@ -14,10 +14,10 @@ internal static class WatchVerb
         var stalled = new Option<int>("--stalled") { Description = "Additional connections that never read", DefaultValueFactory = _ => 1000 };
         var seconds = new Option<int>("--seconds") { Description = "Duration of the measurement", DefaultValueFactory = _ => 60 };
         var command = new Command("watch", "Watch live queries from many connections under a write load.") { to, watchers, queries, stalled, seconds };
-        command.SetAction(async (parsed, canceled) =>
+        command.SetAction(async (parsed, cancellationToken) =>
         {
             using var run = new WatchRun(new Uri(parsed.GetValue(to)!), parsed.GetValue(watchers), parsed.GetValue(queries), parsed.GetValue(stalled));
-            await run.RunAsync(parsed.GetValue(seconds), canceled);
+            await run.RunAsync(parsed.GetValue(seconds), cancellationToken);
         });
         return command;
     }

@@ -7,11 +7,11 @@ namespace Tsdb.LoadGenerator.Watching;
 /// <summary>One run of many live query watchers with a 1 s step. The server must use the same clock as the client.</summary>
 internal sealed class WatchRun(Uri server, int watchers, int queries, int stalled) : IDisposable
 {
-    private const int SeriesOfQuery = 10;
-    private const int SeriesOfStalled = 1000; // enough to fill all buffers of a stalled connection within seconds
+    private const int SeriesPerQuery = 10;
+    private const int StalledQuerySeries = 1000; // enough to fill all buffers of a stalled connection within seconds
     private const int ReportSeconds = 10;
 
-    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan WarmUpTime = TimeSpan.FromSeconds(10);
 
     private readonly HttpClient _client = new() { BaseAddress = server };
     private readonly List<EventWatcher> _connections = [];
@@ -20,27 +20,27 @@ internal sealed class WatchRun(Uri server, int watchers, int queries, int stalle
     private (long FromMs, long ToMs) _measured; // guarded by _gate: the measured range of steps
 
     /// <summary>Connects, warms up, prints the server's memory periodically, and finally prints latencies and evaluation counts.</summary>
-    public async Task RunAsync(int seconds, CancellationToken canceled)
+    public async Task RunAsync(int seconds, CancellationToken cancellationToken)
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(canceled);
-        await WriteAsync(canceled);
-        await ReportAsync("idle", canceled);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        await WriteAsync(cancellationToken);
+        await ReportAsync("idle", cancellationToken);
         List<Task> reading = [];
         for (int i = 0; i < watchers; i++)
         {
-            EventWatcher watcher = await OpenAsync($"avg by (host) (avg_over_time(watched{{group=\"{i % queries}\"}}[1m]))", canceled);
+            EventWatcher watcher = await OpenAsync($"avg by (host) (avg_over_time(watched{{group=\"{i % queries}\"}}[1m]))", cancellationToken);
             reading.Add(watcher.ReadAsync(Arrived, stop.Token));
         }
 
         for (int i = 0; i < stalled; i++)
         {
-            await OpenAsync("unread", canceled);
+            await OpenAsync("unread", cancellationToken);
         }
 
-        await WriteAsync(canceled);
-        await Task.Delay(Settling, canceled);
-        double evaluations = await MeasureAsync(seconds, canceled);
-        await Task.Delay(TimeSpan.FromSeconds(2), canceled); // wait for messages in flight
+        await WriteAsync(cancellationToken);
+        await Task.Delay(WarmUpTime, cancellationToken);
+        double evaluations = await MeasureAsync(seconds, cancellationToken);
+        await Task.Delay(TimeSpan.FromSeconds(2), cancellationToken); // wait for messages in flight
         await stop.CancelAsync();
         await Task.WhenAll(reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Console.WriteLine(string.Create(
@@ -58,9 +58,9 @@ internal sealed class WatchRun(Uri server, int watchers, int queries, int stalle
     }
 
     // Returns the number of evaluations during the measurement.
-    private async Task<double> MeasureAsync(int seconds, CancellationToken canceled)
+    private async Task<double> MeasureAsync(int seconds, CancellationToken cancellationToken)
     {
-        double before = await ReportAsync("0 s", canceled);
+        double before = await ReportAsync("0 s", cancellationToken);
         long fromMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         lock (_gate)
         {
@@ -68,23 +68,23 @@ internal sealed class WatchRun(Uri server, int watchers, int queries, int stalle
         }
 
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
-        for (int second = 1; await timer.WaitForNextTickAsync(canceled) && second < seconds; second++)
+        for (int second = 1; await timer.WaitForNextTickAsync(cancellationToken) && second < seconds; second++)
         {
-            await WriteAsync(canceled);
+            await WriteAsync(cancellationToken);
             if (second % ReportSeconds == 0)
             {
-                await ReportAsync($"{second} s", canceled);
+                await ReportAsync($"{second} s", cancellationToken);
             }
         }
 
-        return await ReportAsync($"{seconds} s", canceled) - before;
+        return await ReportAsync($"{seconds} s", cancellationToken) - before;
     }
 
-    private async Task<EventWatcher> OpenAsync(string query, CancellationToken canceled)
+    private async Task<EventWatcher> OpenAsync(string query, CancellationToken cancellationToken)
     {
         var watcher = new EventWatcher();
         _connections.Add(watcher);
-        await watcher.OpenAsync(new Uri(server, $"api/v1/stream?step=1s&query={Uri.EscapeDataString(query)}"), canceled);
+        await watcher.OpenAsync(new Uri(server, $"api/v1/stream?step=1s&query={Uri.EscapeDataString(query)}"), cancellationToken);
         return watcher;
     }
 
@@ -100,19 +100,19 @@ internal sealed class WatchRun(Uri server, int watchers, int queries, int stalle
         }
     }
 
-    private async Task WriteAsync(CancellationToken canceled)
+    private async Task WriteAsync(CancellationToken cancellationToken)
     {
-        IEnumerable<string> series = Enumerable.Range(0, queries * SeriesOfQuery).Select(i => $"watched,group={i / SeriesOfQuery},host=h{i % SeriesOfQuery}")
-            .Concat(Enumerable.Range(0, SeriesOfStalled).Select(i => $"unread,host=h{i}"));
+        IEnumerable<string> series = Enumerable.Range(0, queries * SeriesPerQuery).Select(i => $"watched,group={i / SeriesPerQuery},host=h{i % SeriesPerQuery}")
+            .Concat(Enumerable.Range(0, StalledQuerySeries).Select(i => $"unread,host=h{i}"));
         using var lines = new StringContent(string.Concat(series.Select(name => $"{name} value={Random.Shared.Next(100)}\n")));
-        using HttpResponseMessage response = await _client.PostAsync("write", lines, canceled);
+        using HttpResponseMessage response = await _client.PostAsync("write", lines, cancellationToken);
         response.EnsureSuccessStatusCode();
     }
 
     // Returns the total number of evaluations.
-    private async Task<double> ReportAsync(string when, CancellationToken canceled)
+    private async Task<double> ReportAsync(string when, CancellationToken cancellationToken)
     {
-        string metrics = await _client.GetStringAsync("metrics", canceled);
+        string metrics = await _client.GetStringAsync("metrics", cancellationToken);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{when}: watchers={Read("stream_watchers")} memory_mb={Read("dotnet_process_memory_working_set_bytes") / 1e6:F0} " +

@@ -23,7 +23,7 @@ public sealed class QueryResponseTests
     [Test]
     public void Parse_VectorResponse_ReadsOnePointPerSeries()
     {
-        Answer response = Parse("""{"metric":{"a":"1"},"value":[10,"2"]}""");
+        QueryResponse response = Parse("""{"metric":{"a":"1"},"value":[10,"2"]}""");
         Assert.That(response.FindDifference(Parse("""{"metric":{"a":"1"},"values":[[10,"2"]]}"""), 0), Is.Null);
     }
 
@@ -32,6 +32,6 @@ public sealed class QueryResponseTests
     public void PathAndQuery_ParsedLine_RequestsItsRange(string line, string expected) =>
         Assert.That(QueryCase.Parse(line).PathAndQuery(10_000), Is.EqualTo(expected));
 
-    private static Answer Parse(string series) => Answer.Parse(Encoding.UTF8.GetBytes(
+    private static QueryResponse Parse(string series) => QueryResponse.Parse(Encoding.UTF8.GetBytes(
         $$$"""{"status":"success","data":{"resultType":"matrix","result":[{{{series}}}]}}"""));
 }

@@ -12,7 +12,7 @@ public sealed class ReadinessProbeTests
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         var server = new Uri($"http://{listener.LocalEndpoint}/");
-        Task waiting = Task.Run(() => new StartingServer(server, "/ready").WaitAsync(TimeSpan.FromMinutes(1), CancellationToken.None));
+        Task waiting = Task.Run(() => new ReadinessProbe(server, "/ready").WaitAsync(TimeSpan.FromMinutes(1), CancellationToken.None));
 
         await RespondAsync(listener, "503 Service Unavailable");
         await RespondAsync(listener, "503 Service Unavailable");
@@ -30,7 +30,7 @@ public sealed class ReadinessProbeTests
         var server = new Uri($"http://{listener.LocalEndpoint}/");
         listener.Stop();
 
-        Assert.That(() => new StartingServer(server, "/ready").WaitAsync(TimeSpan.Zero, CancellationToken.None), Throws.TypeOf<IOException>());
+        Assert.That(() => new ReadinessProbe(server, "/ready").WaitAsync(TimeSpan.Zero, CancellationToken.None), Throws.TypeOf<IOException>());
     }
 
     private static async Task RespondAsync(TcpListener listener, string status)

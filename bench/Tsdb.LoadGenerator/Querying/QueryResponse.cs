@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace Tsdb.LoadGenerator.Querying;
 
 /// <summary>A Prometheus query API result, keyed by series so that their order does not matter.</summary>
-internal sealed class Answer
+internal sealed class QueryResponse
 {
     private readonly Dictionary<string, List<(double Seconds, double Value)>> _series = [];
 
@@ -13,9 +13,9 @@ internal sealed class Answer
     /// <summary>Parses a response.</summary>
     /// <param name="json">The body of a vector or matrix response.</param>
     /// <exception cref="FormatException">The result is neither a vector nor a matrix.</exception>
-    public static Answer Parse(ReadOnlyMemory<byte> json)
+    public static QueryResponse Parse(ReadOnlyMemory<byte> json)
     {
-        var answer = new Answer();
+        var response = new QueryResponse();
         using JsonDocument document = JsonDocument.Parse(json);
         if (!document.RootElement.TryGetProperty("data", out JsonElement data) || data.GetProperty("result").ValueKind != JsonValueKind.Array)
         {
@@ -28,14 +28,14 @@ internal sealed class Answer
             JsonElement[] points = series.TryGetProperty("values", out JsonElement values)
                 ? [.. values.EnumerateArray()]
                 : [series.GetProperty("value")];
-            answer._series.Add(string.Join(',', labels.Order(StringComparer.Ordinal)), [.. points.Select(Point)]);
+            response._series.Add(string.Join(',', labels.Order(StringComparer.Ordinal)), [.. points.Select(Point)]);
         }
 
-        return answer;
+        return response;
     }
 
     /// <summary>Describes the first difference between two results, or returns null if they are equal within the relative tolerance.</summary>
-    public string? FindDifference(Answer other, double tolerance)
+    public string? FindDifference(QueryResponse other, double tolerance)
     {
         if (_series.Count != other._series.Count)
         {

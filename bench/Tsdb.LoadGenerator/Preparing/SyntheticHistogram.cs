@@ -5,7 +5,7 @@ namespace Tsdb.LoadGenerator.Preparing;
 /// Wire format (remote write Histogram): { 1: count, 3: sum, 4: schema, 5: zero threshold, 6: zero count, 11: BucketSpan { 1: offset, 2: length }, 12: packed
 /// deltas, 15: timestamp ms }.
 /// </remarks>
-internal sealed class CountedHistogram
+internal sealed class SyntheticHistogram
 {
     private const int BucketsPerField = 3;
     private const int Schema = 3; // 8 buckets per power of 2
@@ -28,20 +28,20 @@ internal sealed class CountedHistogram
         }
 
         _span.Clear();
-        AppendNumber(_span, 1, Fold(FirstBucket));
+        AppendNumber(_span, 1, ZigZag(FirstBucket));
         AppendNumber(_span, 2, (ulong)_counts.Length);
         _deltas.Clear();
         long before = 0;
         foreach (long count in _counts)
         {
-            _deltas.AppendVarint(Fold(count - before));
+            _deltas.AppendVarint(ZigZag(count - before));
             before = count;
         }
 
         AppendNumber(histogram, 1, (ulong)_counts.Sum());
         histogram.AppendByte((3 << 3) | 1);
         histogram.AppendDouble(_sum);
-        AppendNumber(histogram, 4, Fold(Schema));
+        AppendNumber(histogram, 4, ZigZag(Schema));
         AppendNumber(histogram, 6, 0);
         histogram.AppendNested((11 << 3) | 2, _span.Written);
         histogram.AppendNested((12 << 3) | 2, _deltas.Written);
@@ -54,5 +54,5 @@ internal sealed class CountedHistogram
         message.AppendVarint(number);
     }
 
-    private static ulong Fold(long number) => (ulong)((number << 1) ^ (number >> 63));
+    private static ulong ZigZag(long number) => (ulong)((number << 1) ^ (number >> 63));
 }

@@ -7,34 +7,34 @@ namespace Tsdb.LoadGenerator.Querying;
 /// <summary>Polls a starting server so that it can be queried as soon as it is ready.</summary>
 /// <param name="server">The server.</param>
 /// <param name="readyPath">The path that returns 200 once the server is ready.</param>
-internal sealed class StartingServer(Uri server, string readyPath)
+internal sealed class ReadinessProbe(Uri server, string readyPath)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     /// <summary>Waits until the server is ready.</summary>
-    /// <param name="limit">The maximum time to wait.</param>
+    /// <param name="timeout">The maximum time to wait.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="IOException">The server was not ready in time.</exception>
-    public async Task WaitAsync(TimeSpan limit, CancellationToken cancellationToken)
+    public async Task WaitAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
-        ReadAnAnswer();
+        WarmUpResponseReader();
         long start = TimeProvider.System.GetTimestamp();
         while (!IsReady())
         {
-            if (TimeProvider.System.GetElapsedTime(start) > limit)
+            if (TimeProvider.System.GetElapsedTime(start) > timeout)
             {
-                throw new IOException($"The server was not ready within {limit.TotalSeconds} s.");
+                throw new IOException($"The server was not ready within {timeout.TotalSeconds} s.");
             }
 
-            await Task.Delay(Pause, cancellationToken);
+            await Task.Delay(PollInterval, cancellationToken);
         }
     }
 
     // Warms up the client, so that JIT compilation is not measured. The readiness probe covers the query path, except for chunked responses.
-    private static void ReadAnAnswer()
+    private static void WarmUpResponseReader()
     {
-        using var answer = new MemoryStream([.. "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n"u8]);
-        new ResponseReader(answer.Read) { Body = new ArrayBufferWriter<byte>() }.ReadStatus();
+        using var response = new MemoryStream([.. "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n"u8]);
+        new ResponseReader(response.Read) { Body = new ArrayBufferWriter<byte>() }.ReadStatus();
     }
 
     private bool IsReady()
@@ -42,7 +42,7 @@ internal sealed class StartingServer(Uri server, string readyPath)
         try
         {
             using var client = new QueryClient(server);
-            client.Ask(readyPath);
+            client.Get(readyPath);
             return true;
         }
         catch (Exception notYet) when (notYet is SocketException or IOException)

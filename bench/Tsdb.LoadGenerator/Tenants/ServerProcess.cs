@@ -6,15 +6,15 @@ using Tsdb.LoadGenerator.Sending;
 namespace Tsdb.LoadGenerator.Tenants;
 
 /// <summary>A server process started for a measurement, on a free port and a temporary data directory.</summary>
-internal sealed class OwnServer : IDisposable
+internal sealed class ServerProcess : IDisposable
 {
     private readonly string _program;
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("tsdb-bench-");
+    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("tsdb-bench-");
     private Process _process;
     private string? _admin;
 
     /// <summary>Starts the server and waits until it is ready.</summary>
-    public OwnServer(string program)
+    public ServerProcess(string program)
     {
         using (var free = new TcpListener(IPAddress.Loopback, 0))
         {
@@ -28,12 +28,12 @@ internal sealed class OwnServer : IDisposable
 
     public Uri Address { get; }
 
-    public double ProcessorSeconds => Fresh.TotalProcessorTime.TotalSeconds;
+    public double CpuSeconds => RefreshedProcess.TotalProcessorTime.TotalSeconds;
 
     /// <summary>The peak working set.</summary>
-    public double PeakMegabytes => Fresh.PeakWorkingSet64 / 1e6;
+    public double PeakMegabytes => RefreshedProcess.PeakWorkingSet64 / 1e6;
 
-    private Process Fresh
+    private Process RefreshedProcess
     {
         get
         {
@@ -83,7 +83,7 @@ internal sealed class OwnServer : IDisposable
     public void Dispose()
     {
         Kill();
-        _folder.Delete(recursive: true);
+        _directory.Delete(recursive: true);
     }
 
     private void Kill()
@@ -95,7 +95,7 @@ internal sealed class OwnServer : IDisposable
 
     private Process Start()
     {
-        string[] arguments = ["--data-dir", _folder.FullName, "--listen", Address.GetLeftPart(UriPartial.Authority), "--otlp-listen", "none"];
+        string[] arguments = ["--data-dir", _directory.FullName, "--listen", Address.GetLeftPart(UriPartial.Authority), "--otlp-listen", "none"];
         Process process = Process.Start(new ProcessStartInfo(_program, arguments) { RedirectStandardOutput = true })!;
         for (List<string> awaited = ["Ready: ", Address.Authority]; awaited.Count > 0;)
         {
