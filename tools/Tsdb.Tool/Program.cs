@@ -40,10 +40,10 @@ catch (Exception failure) when (failure is FormatException or HttpRequestExcepti
     LoadProgress.Console.MarkupLineInterpolated($"[red]{failure.Message}[/]");
     return 1;
 }
-catch (TaskCanceledException late) when (late.InnerException is TimeoutException)
+catch (TaskCanceledException timeout) when (timeout.InnerException is TimeoutException)
 {
     LoadProgress.Console.MarkupLineInterpolated(
-        $"[red]The request timed out: {late.InnerException.Message} Check the server log and try again.[/]");
+        $"[red]The request timed out: {timeout.InnerException.Message} Check the server log and try again.[/]");
     return 1;
 }
 catch (OperationCanceledException)

@@ -71,9 +71,9 @@ internal sealed class BackupBed
     public FakeTimeProvider Clock { get; } = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero)) { AutoAdvanceAmount = TimeSpan.FromSeconds(1) };
 
     /// <summary>Backs up the data directory, and prunes old backups if a number to keep is given.</summary>
-    public async Task<(BackupCatalog Catalog, TransferTally Tally)> BackUpAsync(IBackupStore store, IFileSystem? disk = null, int? kept = null)
+    public async Task<(BackupCatalog Catalog, TransferStats Tally)> BackUpAsync(IBackupStore store, IFileSystem? disk = null, int? kept = null)
     {
-        var tally = new TransferTally();
+        var tally = new TransferStats();
         IReadOnlyList<string> earlier = await BackupCatalog.ListAsync(store, CancellationToken.None);
         string name = BackupCatalog.NewName(earlier, Clock, new Random(earlier.Count));
         BackupCatalog catalog = await new BackupWriter(disk ?? Disk, Folder, store, tally, Clock, Damages.Add).WriteAsync(name, CancellationToken.None);
@@ -85,9 +85,9 @@ internal sealed class BackupBed
         return (catalog, tally);
     }
 
-    public async Task<TransferTally> RestoreAsync(IBackupStore store, string folder, string? backup = null, IFileSystem? disk = null)
+    public async Task<TransferStats> RestoreAsync(IBackupStore store, string folder, string? backup = null, IFileSystem? disk = null)
     {
-        var tally = new TransferTally();
+        var tally = new TransferStats();
         string name = await BackupCatalog.FindAsync(store, backup, CancellationToken.None);
         BackupCatalog catalog = await BackupCatalog.ReadAsync(store, name, CancellationToken.None);
         await new BackupRestorer(disk ?? Disk, folder, store, tally).RestoreAsync(catalog, CancellationToken.None);

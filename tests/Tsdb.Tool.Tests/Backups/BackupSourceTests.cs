@@ -51,13 +51,13 @@ public sealed class BackupSourceTests
         {
             Assert.That(source.DirectoryPath, Does.StartWith(_folder["data/snapshots/"]));
             var writer = new BackupWriter(
-                PhysicalFileSystem.Instance, source.DirectoryPath, backups, new TransferTally(), TimeProvider.System, damage => throw damage);
+                PhysicalFileSystem.Instance, source.DirectoryPath, backups, new TransferStats(), TimeProvider.System, damage => throw damage);
             await writer.WriteAsync("first", CancellationToken.None);
         }
 
         Assert.That(Directory.GetDirectories(_folder["data/snapshots"]), Is.Empty);
         BackupCatalog catalog = await BackupCatalog.ReadAsync(backups, "first", CancellationToken.None);
-        await new BackupRestorer(PhysicalFileSystem.Instance, _folder["restored"], backups, new TransferTally()).RestoreAsync(catalog, CancellationToken.None);
+        await new BackupRestorer(PhysicalFileSystem.Instance, _folder["restored"], backups, new TransferStats()).RestoreAsync(catalog, CancellationToken.None);
         await using TimeSeriesDatabase restored = await TimeSeriesDatabase.OpenAsync(_folder["restored"]);
         Assert.That(restored.Statistics.HeadSamples, Is.EqualTo(1));
     }

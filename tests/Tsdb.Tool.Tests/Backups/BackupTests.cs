@@ -37,11 +37,11 @@ public sealed class BackupTests(bool isS3)
         await _bed.BackUpAsync(_store);
         string[] before = await _bed.ReadAsync();
 
-        TransferTally tally = await _bed.RestoreAsync(_store, "/restored");
+        TransferStats tally = await _bed.RestoreAsync(_store, "/restored");
 
         Assert.That(before, Has.Length.EqualTo(202));
         Assert.That(await _bed.ReadAsync("/restored"), Is.EqualTo(before));
-        Assert.That((tally.DoneBytes, tally.MovedBytes), Is.EqualTo((tally.TotalBytes, tally.TotalBytes)));
+        Assert.That((tally.DoneBytes, tally.TransferredBytes), Is.EqualTo((tally.TotalBytes, tally.TotalBytes)));
         Assert.That(_bed.Damages, Is.Empty);
     }
 
@@ -51,9 +51,9 @@ public sealed class BackupTests(bool isS3)
         await _bed.BackUpAsync(_store);
         IReadOnlyList<StoredObject> parts = await _store.ListAsync(BackupCatalog.PartsDirectory, CancellationToken.None);
 
-        (_, TransferTally tally) = await _bed.BackUpAsync(_store);
+        (_, TransferStats tally) = await _bed.BackUpAsync(_store);
 
-        Assert.That((tally.MovedBytes, tally.DoneBytes), Is.EqualTo((0L, tally.TotalBytes)));
+        Assert.That((tally.TransferredBytes, tally.DoneBytes), Is.EqualTo((0L, tally.TotalBytes)));
         Assert.That(await _store.ListAsync(BackupCatalog.PartsDirectory, CancellationToken.None), Is.EqualTo(parts));
         Assert.That(await BackupCatalog.ListAsync(_store, CancellationToken.None), Has.Count.EqualTo(2));
     }
@@ -70,9 +70,9 @@ public sealed class BackupTests(bool isS3)
         }
 
         string[] second = await _bed.ReadAsync();
-        (BackupCatalog later, TransferTally tally) = await _bed.BackUpAsync(_store);
+        (BackupCatalog later, TransferStats tally) = await _bed.BackUpAsync(_store);
 
-        Assert.That(tally.MovedBytes, Is.GreaterThan(0).And.LessThan(tally.TotalBytes));
+        Assert.That(tally.TransferredBytes, Is.GreaterThan(0).And.LessThan(tally.TotalBytes));
         Assert.That(later.Files.Count(file => file.Path.Contains(blocks[0], StringComparison.Ordinal)), Is.EqualTo(4));
         await _bed.RestoreAsync(_store, "/first", earlier.Name);
         await _bed.RestoreAsync(_store, "/second");
@@ -183,7 +183,7 @@ public sealed class BackupTests(bool isS3)
         (BackupCatalog own, _) = await _bed.BackUpAsync(_store);
         (BackupCatalog others, _) = await _bed.BackUpAsync(_store);
 
-        await new BackupPruner(_store, _bed.Clock).PruneAsync(own.Name, earlier, kept: 1, CancellationToken.None);
+        await new BackupPruner(_store, _bed.Clock).PruneAsync(own.Name, earlier, keepCount: 1, CancellationToken.None);
 
         Assert.That(await BackupCatalog.ListAsync(_store, CancellationToken.None), Is.EqualTo(new[] { own.Name, others.Name }));
     }
@@ -209,10 +209,10 @@ public sealed class BackupTests(bool isS3)
         (BackupCatalog first, _) = await _bed.BackUpAsync(_store);
         await _store.WriteAsync(BackupCatalog.PathOf(first.Name), "{}"u8.ToArray(), CancellationToken.None);
 
-        (BackupCatalog second, TransferTally tally) = await _bed.BackUpAsync(_store);
+        (BackupCatalog second, TransferStats tally) = await _bed.BackUpAsync(_store);
 
         Assert.That(_bed.Damages.Select(damage => damage.Path), Is.EqualTo(new[] { $"{_store.Address}/{BackupCatalog.PathOf(first.Name)}" }));
-        Assert.That(tally.MovedBytes, Is.Zero);
+        Assert.That(tally.TransferredBytes, Is.Zero);
         await _bed.RestoreAsync(_store, "/restored", second.Name);
     }
 
@@ -256,7 +256,7 @@ public sealed class BackupTests(bool isS3)
     private async Task<string[]> VerifyAsync()
     {
         var found = new ConcurrentBag<string>();
-        await new BackupVerifier(_store, new TransferTally(), (backup, damage) => found.Add($"{backup}: {damage.Message}")).VerifyAsync(CancellationToken.None);
+        await new BackupVerifier(_store, new TransferStats(), (backup, damage) => found.Add($"{backup}: {damage.Message}")).VerifyAsync(CancellationToken.None);
         return [.. found];
     }
 }

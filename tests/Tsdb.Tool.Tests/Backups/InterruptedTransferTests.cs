@@ -40,10 +40,10 @@ public sealed class InterruptedTransferTests
         Assert.That(await BackupCatalog.ListAsync(_store, CancellationToken.None), Is.Empty);
 
         _server.ShouldAbort = (_, _) => false;
-        (BackupCatalog catalog, TransferTally tally) = await _bed.BackUpAsync(_store);
+        (BackupCatalog catalog, TransferStats tally) = await _bed.BackUpAsync(_store);
 
         Assert.That(arrived, Is.EqualTo(5));
-        Assert.That(tally.MovedBytes, Is.LessThan(tally.TotalBytes));
+        Assert.That(tally.TransferredBytes, Is.LessThan(tally.TotalBytes));
         Assert.That(PutsByKey(), Has.All.EqualTo(1));
         Assert.That(PutsByKey().Count(), Is.EqualTo(catalog.Files.SelectMany(file => file.Parts).Distinct().Count()));
         await _bed.RestoreAsync(_store, "/restored");
@@ -74,9 +74,9 @@ public sealed class InterruptedTransferTests
         Assert.That(async () => await _bed.RestoreAsync(_store, "/restored"), Throws.TypeOf<BackupStoreException>().With.Message.Contains(large.Parts[1]));
 
         _server.ShouldAbort = (_, _) => false;
-        TransferTally tally = await _bed.RestoreAsync(_store, "/restored");
+        TransferStats tally = await _bed.RestoreAsync(_store, "/restored");
 
-        Assert.That(tally.TotalBytes - tally.MovedBytes, Is.GreaterThanOrEqualTo(BackupFile.PartBytes));
+        Assert.That(tally.TotalBytes - tally.TransferredBytes, Is.GreaterThanOrEqualTo(BackupFile.PartBytes));
         Assert.That(_server.Requests.Count(request => request == ("GET", $"db/parts/{large.Parts[0]}")), Is.EqualTo(1));
         Assert.That(_bed.Disk.ReadAllBytes("/restored/wal/0000/0000000099.log").AsSpan().SequenceEqual(content));
     }
@@ -115,7 +115,7 @@ public sealed class InterruptedTransferTests
 
             return false;
         };
-        var writer = new BackupWriter(_bed.Disk, "/same", _store, new TransferTally(), _bed.Clock, damage => throw damage);
+        var writer = new BackupWriter(_bed.Disk, "/same", _store, new TransferStats(), _bed.Clock, damage => throw damage);
         BackupCatalog again = await writer.WriteAsync("again", CancellationToken.None);
 
         Assert.That(isBeside);
@@ -151,7 +151,7 @@ public sealed class InterruptedTransferTests
     {
         await _bed.RunAsync();
         _server.ShouldHang = (method, _) => method == silent;
-        using IBackupStore store = BackupBed.Open(_server, options: new S3Options { MaxSilence = TimeSpan.FromMilliseconds(500), Retries = 0 });
+        using IBackupStore store = BackupBed.Open(_server, options: new S3Options { IdleTimeout = TimeSpan.FromMilliseconds(500), Retries = 0 });
         Assert.That(
             async () => await _bed.BackUpAsync(store),
             Throws.TypeOf<BackupStoreException>().With.Message.Contains("idle for 0.5 s").And.Message.Contains("run the command again"));
@@ -163,7 +163,7 @@ public sealed class InterruptedTransferTests
         await _bed.RunAsync();
         int requests = 0;
         _server.ShouldHang = (_, _) => Interlocked.Increment(ref requests) == 5;
-        using IBackupStore store = BackupBed.Open(_server, options: new S3Options { MaxSilence = TimeSpan.FromSeconds(2) });
+        using IBackupStore store = BackupBed.Open(_server, options: new S3Options { IdleTimeout = TimeSpan.FromSeconds(2) });
         await _bed.BackUpAsync(store);
         await _bed.RestoreAsync(store, "/restored");
         Assert.That(await _bed.ReadAsync("/restored"), Is.EqualTo(await _bed.ReadAsync()));

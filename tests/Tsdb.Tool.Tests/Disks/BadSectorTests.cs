@@ -86,9 +86,9 @@ public sealed class BadSectorTests
         using var store = new DirectoryStore(PhysicalFileSystem.Instance, restored + ".backup");
         try
         {
-            var writer = new BackupWriter(PhysicalFileSystem.Instance, Data, store, new TransferTally(), TimeProvider.System, damages.Add);
+            var writer = new BackupWriter(PhysicalFileSystem.Instance, Data, store, new TransferStats(), TimeProvider.System, damages.Add);
             BackupCatalog catalog = await writer.WriteAsync(BackupCatalog.NewName([], TimeProvider.System, new Random(1)), CancellationToken.None);
-            await new BackupRestorer(PhysicalFileSystem.Instance, restored, store, new TransferTally()).RestoreAsync(catalog, CancellationToken.None);
+            await new BackupRestorer(PhysicalFileSystem.Instance, restored, store, new TransferStats()).RestoreAsync(catalog, CancellationToken.None);
             bool isInBackup = catalog.Files.Any(file => file.Path == damaged);
             string told = string.Join(' ', damages.Select(damage => damage.Message));
             Assert.That(damages.Any(damage => damage.Path == Path.Combine(Data, damaged)), Is.EqualTo(isInBackup), $"{damaged}: {told}");

@@ -11,7 +11,7 @@ public sealed class HttpTargetTests
     public async Task SendAsync_ManyChunks_ArriveWholeAtTheWriteEndpoint()
     {
         var server = new FakeServer(_ => new HttpResponseMessage(HttpStatusCode.NoContent));
-        var tally = new SendTally();
+        var tally = new SendStats();
         await using (HttpTarget target = Connect(server, tally))
         {
             for (int i = 0; i < 20; i++)
@@ -31,7 +31,7 @@ public sealed class HttpTargetTests
     public async Task SendAsync_ServerBusy_SendsTheSameAgain()
     {
         var server = new FakeServer(attempt => attempt > 2 ? new HttpResponseMessage(HttpStatusCode.NoContent) : Busy());
-        var tally = new SendTally();
+        var tally = new SendStats();
         await using HttpTarget target = Connect(server, tally);
 
         await target.SendAsync(Chunk("m v=1\n"), CancellationToken.None);
@@ -46,7 +46,7 @@ public sealed class HttpTargetTests
     {
         const string Body = """{"code":"invalid","message":"partial write: …","errors":[{"line":3,"text":"bad","reason":"a field must follow"}]}""";
         var server = new FakeServer(_ => new HttpResponseMessage(HttpStatusCode.BadRequest) { Content = new StringContent(Body) });
-        var tally = new SendTally();
+        var tally = new SendStats();
         await using HttpTarget target = Connect(server, tally);
 
         await target.SendAsync(Chunk("bad\n"), CancellationToken.None);
@@ -64,7 +64,7 @@ public sealed class HttpTargetTests
     public async Task CompleteAsync_ServerFails_SaysWhatItAnswered()
     {
         var server = new FakeServer(_ => new HttpResponseMessage(HttpStatusCode.RequestEntityTooLarge) { Content = new StringContent("too large") });
-        await using HttpTarget target = Connect(server, new SendTally());
+        await using HttpTarget target = Connect(server, new SendStats());
 
         await target.SendAsync(Chunk("m v=1\n"), CancellationToken.None);
 
@@ -77,7 +77,7 @@ public sealed class HttpTargetTests
     public void Describe_AnotherServersAnswer_IsTheAnswer(string body, string expected) =>
         Assert.That(WriteErrors.Describe(body, origin: null), Is.EqualTo(new[] { expected }));
 
-    private static HttpTarget Connect(FakeServer server, SendTally tally) =>
+    private static HttpTarget Connect(FakeServer server, SendStats tally) =>
         new(new HttpClient(server), new Uri("http://server"), connections: 3, tally, TimeProvider.System);
 
     private static TextChunk Chunk(string text) => TextChunk.Copy(System.Text.Encoding.UTF8.GetBytes(text), lineCount: 1, sampleCount: 2);

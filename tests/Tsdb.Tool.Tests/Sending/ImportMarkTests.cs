@@ -36,7 +36,7 @@ public sealed class ImportMarkTests
         var file = new FileInfo(folder["lines.txt"]);
         File.WriteAllText(file.FullName, "m v=1\n");
         ImportProgress mark = ImportProgress.Of(marks, file, Server, "csv");
-        mark.Begin(0, 1);
+        mark.AddInFlight(0, 1);
         mark.Acknowledge(0);
 
         Assert.That(ImportProgress.Of(marks, file, Server, "csv").Lines, Is.EqualTo(1));
@@ -65,7 +65,7 @@ public sealed class ImportMarkTests
             if (text != lost)
             {
                 Arrived.Add(text);
-                new SendTally().AddSent(chunk);
+                new SendStats().AddSent(chunk);
             }
 
             return ValueTask.CompletedTask;

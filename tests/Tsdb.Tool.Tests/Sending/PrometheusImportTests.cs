@@ -68,9 +68,9 @@ public sealed class PrometheusImportTests
 
     private static async Task<ImportTally> ImportAsync(TemporaryDirectory folder)
     {
-        var tally = new SendTally();
+        var tally = new SendStats();
         using PrometheusFolder source = PrometheusFolder.Open(PhysicalFileSystem.Instance, folder["prometheus"], Strict(), CancellationToken.None);
-        await using var target = new FolderMessageTarget(await TimeSeriesDatabase.OpenAsync(folder["data"]), tally);
+        await using var target = new DirectoryMessageTarget(await TimeSeriesDatabase.OpenAsync(folder["data"]), tally);
         var messages = new ImportMessages(source, samplesPerMessage: 1000);
         await new PrometheusImport(messages, target, tally).RunAsync(2, CancellationToken.None);
         Assert.That(tally.Errors, Is.Empty);

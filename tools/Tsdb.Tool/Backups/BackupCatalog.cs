@@ -45,12 +45,12 @@ internal sealed record BackupCatalog(string Name, IReadOnlyList<BackupFile> File
 
     /// <summary>Returns the name of the requested backup, or of the newest.</summary>
     /// <exception cref="BackupStoreException">There is no such backup.</exception>
-    public static async Task<string> FindAsync(IBackupStore store, string? wanted, CancellationToken cancellationToken)
+    public static async Task<string> FindAsync(IBackupStore store, string? requestedName, CancellationToken cancellationToken)
     {
         IReadOnlyList<string> all = await ListAsync(store, cancellationToken);
-        return all.LastOrDefault(name => wanted is null || name == wanted)
+        return all.LastOrDefault(name => requestedName is null || name == requestedName)
             ?? throw new BackupStoreException(
-                all.Count == 0 ? $"No backups found at {store.Address}." : $"Backup {wanted} not found at {store.Address}; the newest is {all[^1]}.");
+                all.Count == 0 ? $"No backups found at {store.Address}." : $"Backup {requestedName} not found at {store.Address}; the newest is {all[^1]}.");
     }
 
     /// <summary>Reads a catalog.</summary>

@@ -61,8 +61,8 @@ internal static partial class BackupCatalogFile
     private static BackupFile ReadFile(JsonElement member)
     {
         var digest = new FileDigest(member.GetProperty("lengthBytes"u8).GetInt64(), Root(Text(member, "merkleSha256")));
-        string[] parts = member.TryGetProperty("parts"u8, out JsonElement several)
-            ? [.. several.EnumerateArray().Select(part => Root(part.GetString()))]
+        string[] parts = member.TryGetProperty("parts"u8, out JsonElement partArray)
+            ? [.. partArray.EnumerateArray().Select(part => Root(part.GetString()))]
             : [digest.MerkleRoot];
         string path = Text(member, "path");
         if (!RelativePath().IsMatch(path) || path.Contains("..", StringComparison.Ordinal))

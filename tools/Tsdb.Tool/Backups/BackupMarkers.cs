@@ -20,22 +20,22 @@ internal sealed class BackupMarkers(IBackupStore store, TimeProvider time)
 
     private const string DeletionExtension = ".delete";
 
-    private static readonly TimeSpan MaxAgeOfDeletions = TimeSpan.FromMinutes(15); // exceeds MaxDeletionTime, as the last request may be repeated
-    private static readonly TimeSpan MaxAgeOfBackups = TimeSpan.FromDays(1);
+    private static readonly TimeSpan MaxDeletionMarkerAge = TimeSpan.FromMinutes(15); // exceeds MaxDeletionTime, as the last request may be repeated
+    private static readonly TimeSpan MaxBackupMarkerAge = TimeSpan.FromDays(1);
     private static readonly TimeSpan RenewalPeriod = TimeSpan.FromHours(1);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
     private string _backup = ""; // the backup in progress
-    private long _marked; // when its marker was written
+    private long _lastRenewal; // when its marker was written
 
     /// <summary>Marks a backup as in progress, and waits until no deletion is running.</summary>
     public async Task BeginBackupAsync(string name, CancellationToken cancellationToken)
     {
         while (true)
         {
-            (DateTimeOffset now, StoredObject[] others) = await MarkAsync(name, cancellationToken);
-            (_backup, _marked) = (name, time.GetTimestamp());
-            if (!others.Any(other => IsDeletion(other.Name) && IsFresh(other, now, MaxAgeOfDeletions)))
+            (DateTimeOffset now, StoredObject[] others) = await WriteMarkerAsync(name, cancellationToken);
+            (_backup, _lastRenewal) = (name, time.GetTimestamp());
+            if (!others.Any(other => IsDeletion(other.Name) && IsFresh(other, now, MaxDeletionMarkerAge)))
             {
                 return;
             }
@@ -47,9 +47,9 @@ internal sealed class BackupMarkers(IBackupStore store, TimeProvider time)
     /// <summary>Renews the backup's marker if it is 1 h old. Call it repeatedly, from one caller.</summary>
     public async Task RenewBackupAsync(CancellationToken cancellationToken)
     {
-        if (time.GetElapsedTime(_marked) > RenewalPeriod)
+        if (time.GetElapsedTime(_lastRenewal) > RenewalPeriod)
         {
-            _marked = time.GetTimestamp();
+            _lastRenewal = time.GetTimestamp();
             await store.WriteAsync(PathOf(_backup), ReadOnlyMemory<byte>.Empty, cancellationToken);
         }
     }
@@ -74,19 +74,19 @@ internal sealed class BackupMarkers(IBackupStore store, TimeProvider time)
     /// <returns>The store's time, or the minimum time if it has no clock. Null if nothing may be deleted.</returns>
     public async Task<DateTimeOffset?> TryBeginDeletionAsync(string name, IReadOnlyCollection<string> backups, CancellationToken cancellationToken)
     {
-        (DateTimeOffset now, StoredObject[] others) = await MarkAsync(name + DeletionExtension, cancellationToken);
-        bool isAlone = true;
+        (DateTimeOffset now, StoredObject[] others) = await WriteMarkerAsync(name + DeletionExtension, cancellationToken);
+        bool isExclusive = true;
         foreach (StoredObject other in others)
         {
-            bool isOver = IsDeletion(other.Name) || backups.Contains(other.Name);
-            isAlone &= isOver;
-            if (!IsFresh(other, now, isOver ? MaxAgeOfDeletions : MaxAgeOfBackups))
+            bool isNotRunning = IsDeletion(other.Name) || backups.Contains(other.Name);
+            isExclusive &= isNotRunning;
+            if (!IsFresh(other, now, isNotRunning ? MaxDeletionMarkerAge : MaxBackupMarkerAge))
             {
                 await store.DeleteAsync(PathOf(other.Name), cancellationToken);
             }
         }
 
-        if (isAlone)
+        if (isExclusive)
         {
             return now;
         }
@@ -102,13 +102,13 @@ internal sealed class BackupMarkers(IBackupStore store, TimeProvider time)
 
     private static string PathOf(string name) => $"{Directory}/{name}";
 
-    private static bool IsFresh(StoredObject mark, DateTimeOffset now, TimeSpan maxAge) => now != DateTimeOffset.MinValue && now - mark.Written < maxAge;
+    private static bool IsFresh(StoredObject marker, DateTimeOffset now, TimeSpan maxAge) => now != DateTimeOffset.MinValue && now - marker.Written < maxAge;
 
     // Writes or renews a marker and returns the other markers.
-    private async Task<(DateTimeOffset Now, StoredObject[] Others)> MarkAsync(string name, CancellationToken cancellationToken)
+    private async Task<(DateTimeOffset Now, StoredObject[] Others)> WriteMarkerAsync(string name, CancellationToken cancellationToken)
     {
         await store.WriteAsync(PathOf(name), ReadOnlyMemory<byte>.Empty, cancellationToken);
-        IReadOnlyList<StoredObject> marks = await store.ListAsync(Directory, cancellationToken);
-        return (marks.Single(mark => mark.Name == name).Written, [.. marks.Where(mark => mark.Name != name)]);
+        IReadOnlyList<StoredObject> markers = await store.ListAsync(Directory, cancellationToken);
+        return (markers.Single(marker => marker.Name == name).Written, [.. markers.Where(marker => marker.Name != name)]);
     }
 }

@@ -6,29 +6,29 @@ namespace Tsdb.Tool.Backups;
 internal sealed class BackupPruner(IBackupStore store, TimeProvider time)
 {
     // Measured by the store's clock. A younger part may belong to a backup that is running or will resume.
-    private static readonly TimeSpan MinAgeOfParts = TimeSpan.FromDays(1);
+    private static readonly TimeSpan MinPartAge = TimeSpan.FromDays(1);
 
     /// <summary>Keeps the new backup and the most recent earlier ones. Backups created concurrently are kept too.</summary>
-    /// <param name="made">The new backup.</param>
+    /// <param name="newBackup">The new backup.</param>
     /// <param name="earlier">The backups that existed when it started, oldest first.</param>
-    /// <param name="kept">How many to keep, including the new one; at least 1.</param>
+    /// <param name="keepCount">How many to keep, including the new one; at least 1.</param>
     /// <param name="cancellationToken">Cancels pruning; the next backup deletes the rest.</param>
     /// <returns>How many backups were deleted.</returns>
-    public async Task<int> PruneAsync(string made, IReadOnlyList<string> earlier, int kept, CancellationToken cancellationToken)
+    public async Task<int> PruneAsync(string newBackup, IReadOnlyList<string> earlier, int keepCount, CancellationToken cancellationToken)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(kept, 1);
-        string[] old = [.. earlier.SkipLast(kept - 1)];
+        ArgumentOutOfRangeException.ThrowIfLessThan(keepCount, 1);
+        string[] old = [.. earlier.SkipLast(keepCount - 1)];
         foreach (string name in old)
         {
             // The catalog is deleted before its parts, so that there is never a catalog without them.
             await store.DeleteAsync(BackupCatalog.PathOf(name), cancellationToken);
         }
 
-        var marks = new BackupMarkers(store, time);
-        if (await marks.TryBeginDeletionAsync(made, await BackupCatalog.ListAsync(store, cancellationToken), cancellationToken) is { } now)
+        var markers = new BackupMarkers(store, time);
+        if (await markers.TryBeginDeletionAsync(newBackup, await BackupCatalog.ListAsync(store, cancellationToken), cancellationToken) is { } now)
         {
             await DeletePartsAsync(now, cancellationToken);
-            await marks.EndDeletionAsync(made, cancellationToken);
+            await markers.EndDeletionAsync(newBackup, cancellationToken);
         }
 
         return old.Length;
@@ -45,7 +45,7 @@ internal sealed class BackupPruner(IBackupStore store, TimeProvider time)
         }
 
         bool hasTimes = now != DateTimeOffset.MinValue;
-        foreach (StoredObject part in parts.Where(part => !needed.Contains(part.Name) && (!hasTimes || now - part.Written > MinAgeOfParts)))
+        foreach (StoredObject part in parts.Where(part => !needed.Contains(part.Name) && (!hasTimes || now - part.Written > MinPartAge)))
         {
             if (time.GetElapsedTime(start) > BackupMarkers.MaxDeletionTime)
             {

@@ -8,16 +8,16 @@ namespace Tsdb.Tool.Backups;
 /// <summary>Restores a backup to a new data directory. Used once, by one caller.</summary>
 /// <remarks>The MANIFEST is written last, under a temporary name, so the directory is not a data directory until it is complete.</remarks>
 /// <param name="files">The disk.</param>
-/// <param name="folder">The new directory.</param>
+/// <param name="dataDirectory">The new directory.</param>
 /// <param name="store">The backup store.</param>
-/// <param name="tally">Receives progress.</param>
-internal sealed class BackupRestorer(IFileSystem files, string folder, IBackupStore store, TransferTally tally)
+/// <param name="stats">Receives progress.</param>
+internal sealed class BackupRestorer(IFileSystem files, string dataDirectory, IBackupStore store, TransferStats stats)
 {
     private const int MaxConcurrentParts = 4;
-    private const string UnfinishedExtension = ".tmp";
+    private const string TempExtension = ".tmp";
 
     private readonly StoredParts _parts = new(store);
-    private readonly HashSet<string> _directories = new(StringComparer.Ordinal) { folder };
+    private readonly HashSet<string> _directories = new(StringComparer.Ordinal) { dataDirectory };
     private readonly List<byte> _leaves = []; // of the file being written
     private IWritableFile? _file;
 
@@ -27,10 +27,10 @@ internal sealed class BackupRestorer(IFileSystem files, string folder, IBackupSt
     /// <exception cref="BackupStoreException">The store cannot be read.</exception>
     public async Task RestoreAsync(BackupCatalog catalog, CancellationToken cancellationToken)
     {
-        tally.Expect(catalog.LengthBytes);
-        var mark = new RestoreMarker(files, folder);
-        mark.Begin(catalog.Name);
-        if (!mark.IsOnlyLeftover)
+        stats.AddExpected(catalog.LengthBytes);
+        var marker = new RestoreMarker(files, dataDirectory);
+        marker.Begin(catalog.Name);
+        if (!marker.IsRestoreComplete)
         {
             try
             {
@@ -44,7 +44,7 @@ internal sealed class BackupRestorer(IFileSystem files, string folder, IBackupSt
             Publish();
         }
 
-        mark.End();
+        marker.End();
     }
 
     private async Task WriteAsync(BackupCatalog catalog, CancellationToken cancellationToken)
@@ -55,7 +55,7 @@ internal sealed class BackupRestorer(IFileSystem files, string folder, IBackupSt
             for (int part = 0; part < file.Parts.Count; part++)
             {
                 int current = part;
-                await window.BeginAsync(stop => GetAsync(file, current, stop));
+                await window.StartAsync(stop => GetAsync(file, current, stop));
             }
         }
 
@@ -107,7 +107,7 @@ internal sealed class BackupRestorer(IFileSystem files, string folder, IBackupSt
         }
 
         _leaves.AddRange(piece.Leaves);
-        tally.Add(piece.File.LengthOfPart(piece.Part), isMoved: piece.Bytes is not null);
+        stats.Add(piece.File.LengthOfPart(piece.Part), isTransferred: piece.Bytes is not null);
         if (piece.Part == piece.File.Parts.Count - 1)
         {
             Finish(piece.File);
@@ -152,13 +152,13 @@ internal sealed class BackupRestorer(IFileSystem files, string folder, IBackupSt
             files.SyncDirectory(directory);
         }
 
-        string manifest = Path.Combine(folder, ManifestFile.Name);
-        files.Rename(manifest + UnfinishedExtension, manifest);
-        files.SyncDirectory(folder);
+        string manifest = Path.Combine(dataDirectory, ManifestFile.Name);
+        files.Rename(manifest + TempExtension, manifest);
+        files.SyncDirectory(dataDirectory);
     }
 
     private string PathOf(BackupFile file) =>
-        Path.Combine(folder, file.Path == ManifestFile.Name ? file.Path + UnfinishedExtension : file.Path.Replace('/', Path.DirectorySeparatorChar));
+        Path.Combine(dataDirectory, file.Path == ManifestFile.Name ? file.Path + TempExtension : file.Path.Replace('/', Path.DirectorySeparatorChar));
 
     /// <summary>A verified part.</summary>
     /// <param name="File">The file that it belongs to.</param>

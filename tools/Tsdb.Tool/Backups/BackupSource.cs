@@ -15,12 +15,12 @@ internal sealed class BackupSource : IDisposable
     private readonly IDisposable _lock;
     private readonly bool _isTemporary;
 
-    private BackupSource(IFileSystem files, string folder, IDisposable directoryLock, bool isTemporary)
+    private BackupSource(IFileSystem files, string directory, IDisposable directoryLock, bool isTemporary)
     {
         _files = files;
         _lock = directoryLock;
         _isTemporary = isTemporary;
-        DirectoryPath = folder;
+        DirectoryPath = directory;
     }
 
     public string DirectoryPath { get; }
@@ -35,21 +35,21 @@ internal sealed class BackupSource : IDisposable
     public static async Task<BackupSource> OpenAsync(
         IFileSystem files, string path, HttpClient server, bool allowsUnlocked, CancellationToken cancellationToken)
     {
-        var folder = new DataDirectory(path);
+        var directory = new DataDirectory(path);
         if (!files.FileExists(Path.Combine(path, ManifestFile.Name)))
         {
             throw new DataFolderException(path, $"{path} is not a data directory: it has no {ManifestFile.Name}.");
         }
 
-        if (DirectoryLock.TryAcquire(files, folder, allowsUnlocked, NullLogger.Instance) is { } own)
+        if (DirectoryLock.TryAcquire(files, directory, allowsUnlocked, NullLogger.Instance) is { } ownLock)
         {
-            return new BackupSource(files, path, own, isTemporary: false);
+            return new BackupSource(files, path, ownLock, isTemporary: false);
         }
 
-        var snapshots = new ServerSnapshots(files, folder, server);
+        var snapshots = new ServerSnapshots(files, directory, server);
         snapshots.DeleteLeftovers();
-        (string snapshot, IDisposable held) = await snapshots.CreateAsync(cancellationToken);
-        return new BackupSource(files, snapshot, held, isTemporary: true);
+        (string snapshot, IDisposable snapshotLock) = await snapshots.CreateAsync(cancellationToken);
+        return new BackupSource(files, snapshot, snapshotLock, isTemporary: true);
     }
 
     /// <summary>Releases the lock and deletes a temporary snapshot.</summary>

@@ -4,9 +4,9 @@ namespace Tsdb.Tool.Backups;
 
 /// <summary>Reads and verifies every part that the backups in a store reference, without restoring. Used once, by one caller.</summary>
 /// <param name="store">The backup store.</param>
-/// <param name="tally">Receives progress.</param>
+/// <param name="stats">Receives progress.</param>
 /// <param name="onCorrupt">Called for each corrupt part, with the first backup that references it.</param>
-internal sealed class BackupVerifier(IBackupStore store, TransferTally tally, Action<string, Exception> onCorrupt)
+internal sealed class BackupVerifier(IBackupStore store, TransferStats stats, Action<string, Exception> onCorrupt)
 {
     private const int MaxConcurrentParts = 4;
 
@@ -16,25 +16,25 @@ internal sealed class BackupVerifier(IBackupStore store, TransferTally tally, Ac
     /// <exception cref="BackupStoreException">The store cannot be listed.</exception>
     public async Task VerifyAsync(CancellationToken cancellationToken)
     {
-        var wanted = new Dictionary<string, (string Backup, BackupFile File, int Part)>(StringComparer.Ordinal);
+        var referenced = new Dictionary<string, (string Backup, BackupFile File, int Part)>(StringComparer.Ordinal);
         foreach (string backup in await BackupCatalog.ListAsync(store, cancellationToken))
         {
             foreach (BackupFile file in await TryReadCatalogAsync(backup, cancellationToken))
             {
                 for (int part = 0; part < file.Parts.Count; part++)
                 {
-                    if (wanted.TryAdd(file.Parts[part], (backup, file, part)))
+                    if (referenced.TryAdd(file.Parts[part], (backup, file, part)))
                     {
-                        tally.Expect(file.LengthOfPart(part));
+                        stats.AddExpected(file.LengthOfPart(part));
                     }
                 }
             }
         }
 
-        await using var window = new WorkWindow<int>(MaxConcurrentParts, length => tally.Add(length, isMoved: true), cancellationToken);
-        foreach ((string backup, BackupFile file, int part) in wanted.Values)
+        await using var window = new WorkWindow<int>(MaxConcurrentParts, length => stats.Add(length, isTransferred: true), cancellationToken);
+        foreach ((string backup, BackupFile file, int part) in referenced.Values)
         {
-            await window.BeginAsync(stop => CheckAsync(backup, file, part, stop));
+            await window.StartAsync(stop => CheckAsync(backup, file, part, stop));
         }
 
         await window.CompleteAsync();

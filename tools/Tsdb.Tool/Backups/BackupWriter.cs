@@ -13,13 +13,13 @@ namespace Tsdb.Tool.Backups;
 /// Parts already in the store are not uploaded again, even if they come from an interrupted backup. Files in the newest backup are not even read.
 /// </remarks>
 /// <param name="files">The disk; only read.</param>
-/// <param name="folder">The data directory.</param>
+/// <param name="directory">The data directory.</param>
 /// <param name="store">The backup store.</param>
-/// <param name="tally">Receives progress.</param>
+/// <param name="stats">Receives progress.</param>
 /// <param name="time">Measures elapsed time only.</param>
 /// <param name="onCorrupt">Called for corrupt block files, which are backed up as they are, and for a corrupt catalog of the newest backup.</param>
 internal sealed class BackupWriter(
-    IFileSystem files, string folder, IBackupStore store, TransferTally tally, TimeProvider time, Action<CorruptionException> onCorrupt)
+    IFileSystem files, string directory, IBackupStore store, TransferStats stats, TimeProvider time, Action<CorruptionException> onCorrupt)
 {
     private const int MaxConcurrentParts = 4;
 
@@ -33,13 +33,13 @@ internal sealed class BackupWriter(
     /// <exception cref="BackupStoreException">The store cannot be read or written.</exception>
     public async Task<BackupCatalog> WriteAsync(string name, CancellationToken cancellationToken)
     {
-        string[] paths = [.. DirectoryContent.List(files, new DataDirectory(folder), Manifest.Read(files, folder)).Where(CheckExists)];
-        tally.Expect(paths.Sum(LengthOf));
+        string[] paths = [.. DirectoryContent.List(files, new DataDirectory(directory), Manifest.Read(files, directory)).Where(CheckExists)];
+        stats.AddExpected(paths.Sum(LengthOf));
         await _markers.BeginBackupAsync(name, cancellationToken);
         await LoadExistingAsync(cancellationToken);
         Dictionary<string, FileDigest> digests = ReadDigests(paths);
         var written = new List<BackupFile>();
-        await using (var window = new WorkWindow<int>(MaxConcurrentParts, sent => tally.Add(sent, isMoved: true), cancellationToken))
+        await using (var window = new WorkWindow<int>(MaxConcurrentParts, sent => stats.Add(sent, isTransferred: true), cancellationToken))
         {
             foreach (string path in paths)
             {
@@ -101,7 +101,7 @@ internal sealed class BackupWriter(
             string block = Path.GetDirectoryName(path)!;
             try
             {
-                BlockMeta meta = BlockMetaFile.Read(files, Path.Combine(folder, path));
+                BlockMeta meta = BlockMetaFile.Read(files, Path.Combine(directory, path));
                 digests.Add(Path.Combine(block, BlockNames.Chunks), meta.Chunks);
                 digests.Add(Path.Combine(block, BlockNames.Index), meta.Index);
             }
@@ -119,7 +119,7 @@ internal sealed class BackupWriter(
         string name = path.Replace(Path.DirectorySeparatorChar, '/');
         if (expected is { } digest && _known.TryGetValue(digest, out BackupFile? same) && same.Parts.All(_stored.Contains))
         {
-            tally.Add(digest.LengthBytes, isMoved: false);
+            stats.Add(digest.LengthBytes, isTransferred: false);
             return same with { Path = name };
         }
 
@@ -128,7 +128,7 @@ internal sealed class BackupWriter(
             return await WriteTokensAsync(cancellationToken);
         }
 
-        using IReadableFile file = files.OpenForReading(Path.Combine(folder, path));
+        using IReadableFile file = files.OpenForReading(Path.Combine(directory, path));
         var parts = new List<string>();
         var leaves = new List<byte>();
         for (int part = 0; part < BackupFile.PartCountOf(file.LengthBytes); part++)
@@ -145,12 +145,12 @@ internal sealed class BackupWriter(
             parts.Add(root);
             if (_stored.Add(root))
             {
-                await window.BeginAsync(stop => SendAsync(BackupCatalog.PathOfPart(root), buffer, length, stop));
+                await window.StartAsync(stop => SendAsync(BackupCatalog.PathOfPart(root), buffer, length, stop));
             }
             else
             {
                 ArrayPool<byte>.Shared.Return(buffer);
-                tally.Add(length, isMoved: false);
+                stats.Add(length, isTransferred: false);
             }
         }
 
@@ -165,7 +165,7 @@ internal sealed class BackupWriter(
 
     private async Task<BackupFile> WriteTokensAsync(CancellationToken cancellationToken)
     {
-        byte[] content = BackupAccess.ReadTokenFile(files, Path.Combine(folder, DirectoryContent.TokensName), onCorrupt);
+        byte[] content = BackupAccess.ReadTokenFile(files, Path.Combine(directory, DirectoryContent.TokensName), onCorrupt);
         var parts = new List<string>();
         foreach (byte[] part in content.Chunk(BackupFile.PartBytes).DefaultIfEmpty([]))
         {
@@ -176,7 +176,7 @@ internal sealed class BackupWriter(
                 await store.WriteAsync(BackupCatalog.PathOfPart(parts[^1]), part, cancellationToken);
             }
 
-            tally.Add(part.Length, isMoved: isNew);
+            stats.Add(part.Length, isTransferred: isNew);
         }
 
         return new BackupFile(DirectoryContent.TokensName, new FileDigest(content.Length, MerkleTree.RootOf(MerkleTree.LeavesOf(content))), parts);
@@ -191,7 +191,7 @@ internal sealed class BackupWriter(
 
     private bool CheckExists(string path)
     {
-        string full = Path.Combine(folder, path);
+        string full = Path.Combine(directory, path);
         bool exists = files.FileExists(full);
         if (!exists)
         {
@@ -203,7 +203,7 @@ internal sealed class BackupWriter(
 
     private long LengthOf(string path)
     {
-        using IReadableFile file = files.OpenForReading(Path.Combine(folder, path));
+        using IReadableFile file = files.OpenForReading(Path.Combine(directory, path));
         return file.LengthBytes;
     }
 }

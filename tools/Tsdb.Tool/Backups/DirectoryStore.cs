@@ -5,40 +5,40 @@ namespace Tsdb.Tool.Backups;
 /// <summary>A backup store in a directory, which should be on another disk or machine. Safe for concurrent use.</summary>
 /// <remarks>The first write locks the directory until the store is disposed, so that no other process deletes parts that this backup relies on.</remarks>
 /// <param name="files">The disk.</param>
-/// <param name="folder">The directory; created on the first write.</param>
-internal sealed class DirectoryStore(IFileSystem files, string folder) : IBackupStore
+/// <param name="rootPath">The directory; created on the first write.</param>
+internal sealed class DirectoryStore(IFileSystem files, string rootPath) : IBackupStore
 {
-    private const string UnfinishedExtension = ".tmp";
+    private const string TempExtension = ".tmp";
 
     private readonly Lock _gate = new();
     private IDisposable? _lock; // guarded by _gate; held from the first change on
 
     /// <inheritdoc/>
-    public string Address => folder;
+    public string Address => rootPath;
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<StoredObject>> ListAsync(string directory, CancellationToken cancellationToken) => Try(directory, "read", path =>
-        (IReadOnlyList<StoredObject>)[.. NamesIn(path).Where(name => !IsUnfinished(name)).Select(name => new StoredObject(name, DateTimeOffset.MinValue))]);
+        (IReadOnlyList<StoredObject>)[.. NamesIn(path).Where(name => !IsTemporary(name)).Select(name => new StoredObject(name, DateTimeOffset.MinValue))]);
 
     /// <inheritdoc/>
     public Task WriteAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) => Try(name, "written", path =>
     {
         cancellationToken.ThrowIfCancellationRequested();
-        BeginChanges();
+        PrepareForWrites();
         string directory = Path.GetDirectoryName(path)!;
         if (!files.DirectoryExists(directory))
         {
             files.CreateDirectory(directory);
-            files.SyncDirectory(folder);
+            files.SyncDirectory(rootPath);
         }
 
-        using (IWritableFile file = files.CreateFile(path + UnfinishedExtension))
+        using (IWritableFile file = files.CreateFile(path + TempExtension))
         {
             file.Write(0, bytes.Span);
             file.Sync();
         }
 
-        files.Rename(path + UnfinishedExtension, path);
+        files.Rename(path + TempExtension, path);
         files.SyncDirectory(directory);
         return true;
     });
@@ -54,7 +54,7 @@ internal sealed class DirectoryStore(IFileSystem files, string folder) : IBackup
     /// <inheritdoc/>
     public Task DeleteAsync(string name, CancellationToken cancellationToken) => Try(name, "deleted", path =>
     {
-        BeginChanges();
+        PrepareForWrites();
         files.DeleteFile(path);
         return true;
     });
@@ -62,9 +62,9 @@ internal sealed class DirectoryStore(IFileSystem files, string folder) : IBackup
     /// <inheritdoc/>
     public void Dispose() => _lock?.Dispose();
 
-    private static bool IsUnfinished(string name) => name.EndsWith(UnfinishedExtension, StringComparison.Ordinal);
+    private static bool IsTemporary(string name) => name.EndsWith(TempExtension, StringComparison.Ordinal);
 
-    private void BeginChanges()
+    private void PrepareForWrites()
     {
         lock (_gate)
         {
@@ -73,12 +73,12 @@ internal sealed class DirectoryStore(IFileSystem files, string folder) : IBackup
                 return;
             }
 
-            files.CreateDirectory(folder);
-            _lock = TakeLock();
+            files.CreateDirectory(rootPath);
+            _lock = AcquireLock();
             string[] directories = [BackupCatalog.PartsDirectory, BackupCatalog.Directory, BackupMarkers.Directory];
-            foreach (string directory in directories.Select(name => Path.Combine(folder, name)))
+            foreach (string directory in directories.Select(name => Path.Combine(rootPath, name)))
             {
-                foreach (string leftover in NamesIn(directory).Where(IsUnfinished))
+                foreach (string leftover in NamesIn(directory).Where(IsTemporary))
                 {
                     files.DeleteFile(Path.Combine(directory, leftover));
                 }
@@ -87,12 +87,12 @@ internal sealed class DirectoryStore(IFileSystem files, string folder) : IBackup
     }
 
     // Many network shares have no locks, so the user must prevent concurrent backups. At worst, a part that both were writing is lost.
-    private IDisposable TakeLock()
+    private IDisposable AcquireLock()
     {
         try
         {
-            return files.TryLock(Path.Combine(folder, "LOCK"))
-                ?? throw new BackupStoreException($"Another backup to {folder} is in progress: retry when it has finished.");
+            return files.TryLock(Path.Combine(rootPath, "LOCK"))
+                ?? throw new BackupStoreException($"Another backup to {rootPath} is in progress: retry when it has finished.");
         }
         catch (IOException failure) when (failure is not BackupStoreException)
         {
@@ -103,19 +103,19 @@ internal sealed class DirectoryStore(IFileSystem files, string folder) : IBackup
     private IReadOnlyList<string> NamesIn(string directory) => files.DirectoryExists(directory) ? files.List(directory) : [];
 
     // File I/O is synchronous; callers get concurrency by using several threads.
-    private Task<T> Try<T>(string name, string done, Func<string, T> action)
+    private Task<T> Try<T>(string name, string operation, Func<string, T> action)
     {
-        string path = Path.Combine(folder, name.Replace('/', Path.DirectorySeparatorChar));
+        string path = Path.Combine(rootPath, name.Replace('/', Path.DirectorySeparatorChar));
         try
         {
             return Task.FromResult(action(path));
         }
         catch (Exception failure) when (failure is (IOException or UnauthorizedAccessException) and not BackupStoreException)
         {
-            string advice = failure is IOException error && files.IsDiskFull(error)
+            string hint = failure is IOException error && files.IsDiskFull(error)
                 ? "The disk is full: free up space, then run the command again to resume."
                 : failure.Message;
-            throw new BackupStoreException($"{path} could not be {done}. {advice}", failure);
+            throw new BackupStoreException($"{path} could not be {operation}. {hint}", failure);
         }
     }
 

@@ -92,14 +92,14 @@ internal sealed class IdleTimeoutStream : Stream
         _connection.Dispose();
     }
 
-    private async ValueTask<int> WatchAsync(Func<ValueTask<int>> move)
+    private async ValueTask<int> WatchAsync(Func<ValueTask<int>> transfer)
     {
         try
         {
             _timer.Change(_idleTimeout, Timeout.InfiniteTimeSpan); // idle time between requests is allowed, so the timer restarts here
-            int moved = await move();
+            int transferred = await transfer();
             _timer.Change(_idleTimeout, Timeout.InfiniteTimeSpan);
-            return moved;
+            return transferred;
         }
         catch (Exception closed) when (_timedOut && closed is IOException or ObjectDisposedException)
         {

@@ -9,47 +9,47 @@ namespace Tsdb.Tool.Backups;
 /// The marker file <c>RESTORE</c>. It names the backup being restored, so that an interrupted restore can resume and never overwrites other data.
 /// </summary>
 /// <param name="files">The disk.</param>
-/// <param name="folder">The target directory.</param>
-internal sealed class RestoreMarker(IFileSystem files, string folder)
+/// <param name="directory">The target directory.</param>
+internal sealed class RestoreMarker(IFileSystem files, string directory)
 {
-    private readonly string _path = new DataDirectory(folder).RestoreMarker;
-    private readonly string _unfinished = new DataDirectory(folder).RestoreMarker + ".tmp";
+    private readonly string _path = new DataDirectory(directory).RestoreMarker;
+    private readonly string _tempPath = new DataDirectory(directory).RestoreMarker + ".tmp";
 
     /// <summary>Marks an empty directory, creating it if needed, or accepts one with an interrupted restore of the same backup.</summary>
     /// <exception cref="DataFolderException">The directory has other content.</exception>
     public void Begin(string backup)
     {
-        files.CreatePrivateDirectory(folder);
-        files.DeleteFile(_unfinished);
+        files.CreatePrivateDirectory(directory);
+        files.DeleteFile(_tempPath);
         if (files.FileExists(_path) && Read() == backup)
         {
             return;
         }
 
-        if (files.List(folder).Count > 0)
+        if (files.List(directory).Count > 0)
         {
             string content = files.FileExists(_path) ? $"contains an incomplete restore of another backup, {Read()}" : "is not empty";
-            throw new DataFolderException(folder, $"{folder} {content}: restore requires an empty directory. Choose another one, or empty it.");
+            throw new DataFolderException(directory, $"{directory} {content}: restore requires an empty directory. Choose another one, or empty it.");
         }
 
-        using (IWritableFile file = files.CreateFile(_unfinished))
+        using (IWritableFile file = files.CreateFile(_tempPath))
         {
             file.Write(0, System.Text.Encoding.UTF8.GetBytes(backup));
             file.Sync();
         }
 
-        files.Rename(_unfinished, _path);
-        files.SyncDirectory(folder);
+        files.Rename(_tempPath, _path);
+        files.SyncDirectory(directory);
     }
 
     /// <summary>True if the restore completed but was interrupted before it removed the marker.</summary>
-    public bool IsOnlyLeftover => files.FileExists(Path.Combine(folder, ManifestFile.Name));
+    public bool IsRestoreComplete => files.FileExists(Path.Combine(directory, ManifestFile.Name));
 
     /// <summary>Removes the marker.</summary>
     public void End()
     {
         files.DeleteFile(_path);
-        files.SyncDirectory(folder);
+        files.SyncDirectory(directory);
     }
 
     private string Read()

@@ -19,7 +19,7 @@ internal static class S3Client
         var config = new AmazonS3Config
         {
             MaxErrorRetry = options.Retries,
-            HttpClientFactory = new S3HttpClientFactory(options.MaxSilence, Variable("AWS_CA_BUNDLE")),
+            HttpClientFactory = new S3HttpClientFactory(options.IdleTimeout, Variable("AWS_CA_BUNDLE")),
             // Uploads carry Content-MD5, which all services support, unlike the newer checksums.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,

@@ -13,7 +13,7 @@ internal sealed record S3Options
     public string? Profile { get; init; }
 
     /// <summary>How long a connection may be idle during a request before the request is aborted and retried.</summary>
-    public TimeSpan MaxSilence { get; init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>The number of retries after a network or service failure.</summary>
     public int Retries { get; init; } = 5;

@@ -34,7 +34,7 @@ internal sealed class S3Store(IAmazonS3 client, S3Address address) : IBackupStor
             do
             {
                 response = await client.ListObjectsV2Async(request, cancellationToken);
-                found.AddRange((response.S3Objects ?? []).Select(one => new StoredObject(one.Key[prefix.Length..], one.LastModified ?? DateTime.MaxValue)));
+                found.AddRange((response.S3Objects ?? []).Select(item => new StoredObject(item.Key[prefix.Length..], item.LastModified ?? DateTime.MaxValue)));
                 request.ContinuationToken = response.NextContinuationToken;
             }
             while (response.IsTruncated == true);
@@ -94,7 +94,7 @@ internal sealed class S3Store(IAmazonS3 client, S3Address address) : IBackupStor
         ? new MemoryStream(array.Array!, array.Offset, array.Count, writable: false)
         : new MemoryStream(bytes.ToArray(), writable: false);
 
-    private async Task<T> TryAsync<T>(string key, string done, Func<Task<T>> action)
+    private async Task<T> TryAsync<T>(string key, string operation, Func<Task<T>> action)
     {
         try
         {
@@ -104,7 +104,7 @@ internal sealed class S3Store(IAmazonS3 client, S3Address address) : IBackupStor
             or InvalidOperationException or InvalidDataException or ProcessAWSCredentialException) // the last three: a profile that the SDK cannot use
         {
             Exception cause = CauseOf(failure);
-            throw new BackupStoreException($"s3://{address.Bucket}/{key} could not be {done}: {FirstSentenceOf(cause.Message)}. {AdviceOn(cause)}", failure);
+            throw new BackupStoreException($"s3://{address.Bucket}/{key} could not be {operation}: {FirstSentenceOf(cause.Message)}. {HintFor(cause)}", failure);
         }
     }
 
@@ -125,7 +125,7 @@ internal sealed class S3Store(IAmazonS3 client, S3Address address) : IBackupStor
     // Later sentences may fill pages: the client lists every place where it looked for credentials.
     private static string FirstSentenceOf(string message) => message.Split('\n')[0].Split(". ")[0].Trim().TrimEnd('.');
 
-    private static string AdviceOn(Exception failure) => failure switch
+    private static string HintFor(Exception failure) => failure switch
     {
         AmazonSecurityTokenServiceException => "Check the role's ARN and trust policy, and the source credentials or web-identity token.",
         InvalidOperationException or InvalidDataException or ProcessAWSCredentialException or FileNotFoundException =>

@@ -10,9 +10,9 @@ namespace Tsdb.Tool.Backups;
 /// Creates temporary snapshots of a data directory in use, one per backup. A marker file lets the next backup delete those left by a killed one.
 /// </summary>
 /// <param name="files">The disk.</param>
-/// <param name="folder">The data directory.</param>
+/// <param name="directory">The data directory.</param>
 /// <param name="server">A client of the server.</param>
-internal sealed class ServerSnapshots(IFileSystem files, DataDirectory folder, HttpClient server)
+internal sealed class ServerSnapshots(IFileSystem files, DataDirectory directory, HttpClient server)
 {
     private const string MarkerName = "BACKUP";
 
@@ -22,11 +22,11 @@ internal sealed class ServerSnapshots(IFileSystem files, DataDirectory folder, H
     public async Task<(string DirectoryPath, IDisposable Lock)> CreateAsync(CancellationToken cancellationToken)
     {
         string name = await RequestAsync(cancellationToken);
-        var snapshot = new DataDirectory(Path.Combine(folder.Snapshots, name));
-        if (!Names().Contains(name) || files.TryLock(snapshot.LockFile) is not { } held)
+        var snapshot = new DataDirectory(Path.Combine(directory.Snapshots, name));
+        if (!Names().Contains(name) || files.TryLock(snapshot.LockFile) is not { } snapshotLock)
         {
             throw new DataFolderException(
-                folder.Path, $"The server at {server.BaseAddress} does not use the data directory {folder.Path}: specify the right one with --server.");
+                directory.Path, $"The server at {server.BaseAddress} does not use the data directory {directory.Path}: specify the right one with --server.");
         }
 
         files.CreateFile(Path.Combine(snapshot.Path, MarkerName)).Dispose();
@@ -34,10 +34,10 @@ internal sealed class ServerSnapshots(IFileSystem files, DataDirectory folder, H
         // Servers up to release 0.2.0 omit the tokens from their snapshots.
         if (!files.FileExists(Path.Combine(snapshot.Path, DirectoryContent.TokensName)))
         {
-            new SharedFiles(files, cancellationToken).CopyTokens(folder, snapshot);
+            new SharedFiles(files, cancellationToken).CopyTokens(directory, snapshot);
         }
 
-        return (snapshot.Path, held);
+        return (snapshot.Path, snapshotLock);
     }
 
     /// <summary>Deletes the snapshots of backups that were killed before they could do it.</summary>
@@ -45,16 +45,16 @@ internal sealed class ServerSnapshots(IFileSystem files, DataDirectory folder, H
     {
         foreach (string name in Names())
         {
-            var snapshot = new DataDirectory(Path.Combine(folder.Snapshots, name));
-            if (files.FileExists(Path.Combine(snapshot.Path, MarkerName)) && files.TryLock(snapshot.LockFile) is { } held)
+            var snapshot = new DataDirectory(Path.Combine(directory.Snapshots, name));
+            if (files.FileExists(Path.Combine(snapshot.Path, MarkerName)) && files.TryLock(snapshot.LockFile) is { } snapshotLock)
             {
-                held.Dispose();
+                snapshotLock.Dispose();
                 files.DeleteDirectory(snapshot.Path);
             }
         }
     }
 
-    private IReadOnlyList<string> Names() => files.DirectoryExists(folder.Snapshots) ? files.List(folder.Snapshots) : [];
+    private IReadOnlyList<string> Names() => files.DirectoryExists(directory.Snapshots) ? files.List(directory.Snapshots) : [];
 
     private async Task<string> RequestAsync(CancellationToken cancellationToken)
     {
@@ -65,22 +65,22 @@ internal sealed class ServerSnapshots(IFileSystem files, DataDirectory folder, H
             return response.IsSuccessStatusCode
                 ? json.RootElement.GetProperty("data").GetProperty("name").GetString() ?? ""
                 : throw new DataFolderException(
-                    folder.Path,
-                    $"{folder.Path} is in use, and the server at {server.BaseAddress} failed to create a snapshot: {json.RootElement.GetProperty("error")}");
+                    directory.Path,
+                    $"{directory.Path} is in use, and the server at {server.BaseAddress} failed to create a snapshot: {json.RootElement.GetProperty("error")}");
         }
-        catch (TaskCanceledException late) when (late.InnerException is TimeoutException)
+        catch (TaskCanceledException timeout) when (timeout.InnerException is TimeoutException)
         {
             throw new DataFolderException(
-                folder.Path,
-                $"{folder.Path} is in use, and the server at {server.BaseAddress} did not create a snapshot within {server.Timeout}. "
+                directory.Path,
+                $"{directory.Path} is in use, and the server at {server.BaseAddress} did not create a snapshot within {server.Timeout}. "
                 + "Check the server log and try again.",
-                late);
+                timeout);
         }
         catch (Exception failure) when (failure is HttpRequestException or JsonException or KeyNotFoundException or InvalidOperationException)
         {
             throw new DataFolderException(
-                folder.Path,
-                $"{folder.Path} is in use, and the snapshot request to {server.BaseAddress} failed ({failure.Message}). "
+                directory.Path,
+                $"{directory.Path} is in use, and the snapshot request to {server.BaseAddress} failed ({failure.Message}). "
                 + "Specify the server with --server, or back up a snapshot.",
                 failure);
         }

@@ -15,14 +15,14 @@ internal static class LoadProgress
     /// <param name="title">What is being done.</param>
     /// <param name="total">The final value of <paramref name="done"/>; 0 if unknown.</param>
     /// <param name="done">How far the work is.</param>
-    /// <param name="tally">What was sent so far.</param>
+    /// <param name="stats">What was sent so far.</param>
     /// <param name="work">The work.</param>
-    public static async Task RunAsync(string title, double total, Func<double> done, SendTally tally, Func<Task> work)
+    public static async Task RunAsync(string title, double total, Func<double> done, SendStats stats, Func<Task> work)
     {
-        TimeSpan elapsed = await WorkProgress.RunAsync(title, () => total, done, took => Rate(tally, took), work);
-        string retries = tally.Retries > 0 ? $", {tally.Retries} requests retried" : "";
-        Console.WriteLine($"{Quantity(tally)} in {elapsed.TotalSeconds:F1} s: {Rate(tally, elapsed)}{retries}");
-        ShowErrors(tally);
+        TimeSpan elapsed = await WorkProgress.RunAsync(title, () => total, done, took => Rate(stats, took), work);
+        string retries = stats.Retries > 0 ? $", {stats.Retries} requests retried" : "";
+        Console.WriteLine($"{Quantity(stats)} in {elapsed.TotalSeconds:F1} s: {Rate(stats, elapsed)}{retries}");
+        ShowErrors(stats);
     }
 
     private static IAnsiConsole CreateConsole()
@@ -37,29 +37,29 @@ internal static class LoadProgress
         return console;
     }
 
-    private static void ShowErrors(SendTally tally)
+    private static void ShowErrors(SendStats stats)
     {
-        if (tally.PartialRequests == 0)
+        if (stats.PartialRequests == 0)
         {
             return;
         }
 
-        Console.MarkupLine($"[yellow]{tally.PartialRequests} requests had rejected lines; first errors:[/]");
-        foreach (string error in tally.Errors)
+        Console.MarkupLine($"[yellow]{stats.PartialRequests} requests had rejected lines; first errors:[/]");
+        foreach (string error in stats.Errors)
         {
             Console.WriteLine($"  {error}");
         }
     }
 
-    private static string Quantity(SendTally tally) => tally.Samples > 0
-        ? $"{tally.Samples:N0} samples, {Megabytes(tally.Bytes)}"
-        : $"{tally.Lines:N0} lines, {Megabytes(tally.Bytes)}";
+    private static string Quantity(SendStats stats) => stats.Samples > 0
+        ? $"{stats.Samples:N0} samples, {Megabytes(stats.Bytes)}"
+        : $"{stats.Lines:N0} lines, {Megabytes(stats.Bytes)}";
 
-    private static string Rate(SendTally tally, TimeSpan elapsed)
+    private static string Rate(SendStats stats, TimeSpan elapsed)
     {
         double seconds = Math.Max(elapsed.TotalSeconds, 1e-3);
-        string rate = tally.Samples > 0 ? $"{tally.Samples / seconds / 1e6:F2} M samples/s" : $"{tally.Lines / seconds / 1e3:F1} k lines/s";
-        return $"{rate}, {Megabytes((long)(tally.Bytes / seconds))}/s";
+        string rate = stats.Samples > 0 ? $"{stats.Samples / seconds / 1e6:F2} M samples/s" : $"{stats.Lines / seconds / 1e3:F1} k lines/s";
+        return $"{rate}, {Megabytes((long)(stats.Bytes / seconds))}/s";
     }
 
     private static string Megabytes(long bytes) => $"{bytes / 1e6:N1} MB";

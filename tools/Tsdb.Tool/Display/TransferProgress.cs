@@ -11,18 +11,18 @@ internal static class TransferProgress
 
     /// <summary>Runs <paramref name="work"/> with a progress bar, then prints a summary.</summary>
     /// <param name="title">What is being done.</param>
-    /// <param name="moved">The word for bytes that had to be moved, such as "sent".</param>
-    /// <param name="tally">How far it is.</param>
+    /// <param name="transferVerb">The word for bytes that had to be moved, such as "sent".</param>
+    /// <param name="stats">How far it is.</param>
     /// <param name="work">The work.</param>
-    public static async Task RunAsync(string title, string moved, TransferTally tally, Func<Task> work)
+    public static async Task RunAsync(string title, string transferVerb, TransferStats stats, Func<Task> work)
     {
-        TimeSpan took = await WorkProgress.RunAsync(title, () => tally.TotalBytes, () => tally.DoneBytes, elapsed => Rate(tally, elapsed), work);
+        TimeSpan took = await WorkProgress.RunAsync(title, () => stats.TotalBytes, () => stats.DoneBytes, elapsed => Rate(stats, elapsed), work);
         LoadProgress.Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{tally.DoneBytes / Megabyte:N1} MB in {took.TotalSeconds:F1} s, {Rate(tally, took)}; "
-            + $"{tally.MovedBytes / Megabyte:N1} MB {moved}, the rest was already present"));
+            $"{stats.DoneBytes / Megabyte:N1} MB in {took.TotalSeconds:F1} s, {Rate(stats, took)}; "
+            + $"{stats.TransferredBytes / Megabyte:N1} MB {transferVerb}, the rest was already present"));
     }
 
-    private static string Rate(TransferTally tally, TimeSpan elapsed) =>
-        string.Create(CultureInfo.InvariantCulture, $"{tally.DoneBytes / Megabyte / Math.Max(elapsed.TotalSeconds, 1e-3):N1} MB/s");
+    private static string Rate(TransferStats stats, TimeSpan elapsed) =>
+        string.Create(CultureInfo.InvariantCulture, $"{stats.DoneBytes / Megabyte / Math.Max(elapsed.TotalSeconds, 1e-3):N1} MB/s");
 }

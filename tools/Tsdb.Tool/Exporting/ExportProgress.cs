@@ -25,7 +25,7 @@ internal sealed record ExportProgress(string Request, long LengthBytes, string? 
         using StreamReader text = file.OpenText();
         try
         {
-            return JsonSerializer.Deserialize<ExportProgress>(text.ReadToEnd()) is { } mark && mark.Request == request ? mark : null;
+            return JsonSerializer.Deserialize<ExportProgress>(text.ReadToEnd()) is { } progress && progress.Request == request ? progress : null;
         }
         catch (JsonException)
         {

@@ -39,31 +39,31 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
     public async Task<OmittedSamples> RunAsync(CancellationToken cancellationToken)
     {
         string identity = JsonSerializer.Serialize(new { client.BaseAddress, Caller, request.Selectors, request.TypedTimes, request.Format });
-        ExportProgress? found = _part.Exists ? ExportProgress.Read(_progressFile, identity) : null;
-        ExportRequest wanted = found is null ? request : request with { Start = found.Start, End = found.End };
-        string[] metrics = await ListAsync("api/v1/label/__name__/values", wanted, cancellationToken);
+        ExportProgress? saved = _part.Exists ? ExportProgress.Read(_progressFile, identity) : null;
+        ExportRequest effective = saved is null ? request : request with { Start = saved.Start, End = saved.End };
+        string[] metrics = await ListAsync("api/v1/label/__name__/values", effective, cancellationToken);
         Volatile.Write(ref _total, metrics.Length);
-        ExportProgress mark = found ?? new ExportProgress(identity, 0, null, request.Start, request.End, await ColumnsAsync(wanted, cancellationToken));
-        string[] left = mark.LastMetric is { } last ? [.. metrics.Where(metric => string.CompareOrdinal(metric, last) > 0)] : metrics;
-        Volatile.Write(ref _done, metrics.Length - left.Length);
+        ExportProgress progress = saved ?? new ExportProgress(identity, 0, null, request.Start, request.End, await ColumnsAsync(effective, cancellationToken));
+        string[] remaining = progress.LastMetric is { } last ? [.. metrics.Where(metric => string.CompareOrdinal(metric, last) > 0)] : metrics;
+        Volatile.Write(ref _done, metrics.Length - remaining.Length);
         await using (Stream output = _part.Open(FileMode.OpenOrCreate, FileAccess.Write))
         {
-            output.SetLength(mark.LengthBytes);
+            output.SetLength(progress.LengthBytes);
             output.Seek(0, SeekOrigin.End);
-            foreach (string[] some in left.Chunk(MetricsPerRequest))
+            foreach (string[] batch in remaining.Chunk(MetricsPerRequest))
             {
-                OmittedSamples omitted = await AppendAsync(output, wanted, some, mark, cancellationToken);
+                OmittedSamples omitted = await AppendAsync(output, effective, batch, progress, cancellationToken);
                 await output.FlushAsync(cancellationToken);
-                mark = mark with { LengthBytes = output.Length, LastMetric = some[^1], Omitted = mark.Omitted.Plus(omitted) };
-                mark.Write(_progressFile);
-                Interlocked.Add(ref _done, some.Length);
+                progress = progress with { LengthBytes = output.Length, LastMetric = batch[^1], Omitted = progress.Omitted.Plus(omitted) };
+                progress.Write(_progressFile);
+                Interlocked.Add(ref _done, batch.Length);
             }
         }
 
         _part.Refresh(); // it may be new
         _part.MoveTo(file.FullName, overwrite: true);
         _progressFile.Delete();
-        return mark.Omitted;
+        return progress.Omitted;
     }
 
     private static async Task EnsureSuccessAsync(HttpResponseMessage response, CancellationToken cancellationToken)
@@ -76,52 +76,52 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
     }
 
     private async Task<OmittedSamples> AppendAsync(
-        Stream output, ExportRequest wanted, string[] metrics, ExportProgress mark, CancellationToken cancellationToken)
+        Stream output, ExportRequest effective, string[] metrics, ExportProgress progress, CancellationToken cancellationToken)
     {
         KeyValuePair<string, string>[] options = request.Format switch
         {
             ExportFormat.Lossless => [new("lossless", "true"), new("stale", "true")], // stale: for servers up to release 0.2.0
-            ExportFormat.Csv => [new("count_omitted", "true"), new("format", mark.Columns!), new("header", mark.LengthBytes == 0 ? "true" : "false")],
+            ExportFormat.Csv => [new("count_omitted", "true"), new("format", progress.Columns!), new("header", progress.LengthBytes == 0 ? "true" : "false")],
             _ => [new("count_omitted", "true")],
         };
         using var message = new HttpRequestMessage(HttpMethod.Post, request.Format == ExportFormat.Csv ? "api/v1/export/csv" : "api/v1/export");
-        message.Content = new FormUrlEncodedContent([.. wanted.Parameters(metrics), .. options]);
+        message.Content = new FormUrlEncodedContent([.. effective.Parameters(metrics), .. options]);
         using HttpResponseMessage response = await client.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
         await EnsureSuccessAsync(response, cancellationToken);
         await using Stream body = await response.Content.ReadAsStreamAsync(cancellationToken);
 
         // Concatenated gzip members decompress as one stream.
-        await using Stream? packed = file.Extension == ".gz" ? new GZipStream(output, CompressionLevel.Fastest, leaveOpen: true) : null;
+        await using Stream? gzip = file.Extension == ".gz" ? new GZipStream(output, CompressionLevel.Fastest, leaveOpen: true) : null;
         byte[] buffer = new byte[128 << 10];
         int read;
         while ((read = await body.ReadAsync(buffer, cancellationToken)) > 0)
         {
-            await (packed ?? output).WriteAsync(buffer.AsMemory(0, read), cancellationToken);
+            await (gzip ?? output).WriteAsync(buffer.AsMemory(0, read), cancellationToken);
             Interlocked.Add(ref _bytes, read);
         }
 
         return OmittedSamples.Of(response);
     }
 
-    private async Task<string?> ColumnsAsync(ExportRequest wanted, CancellationToken cancellationToken)
+    private async Task<string?> ColumnsAsync(ExportRequest effective, CancellationToken cancellationToken)
     {
-        if (wanted.Format != ExportFormat.Csv)
+        if (effective.Format != ExportFormat.Csv)
         {
             return null;
         }
 
-        string[] labels = await ListAsync("api/v1/labels", wanted, cancellationToken);
+        string[] labels = await ListAsync("api/v1/labels", effective, cancellationToken);
         return labels.FirstOrDefault(label => label.Contains(',', StringComparison.Ordinal)) is { } ambiguous
             ? throw new FormatException($"The label name \"{ambiguous}\" contains a comma and cannot be a CSV column: use --format json.")
             : string.Join(',', [.. labels, "__value__", "__timestamp__:rfc3339"]);
     }
 
-    private async Task<string[]> ListAsync(string path, ExportRequest wanted, CancellationToken cancellationToken)
+    private async Task<string[]> ListAsync(string path, ExportRequest effective, CancellationToken cancellationToken)
     {
-        string query = string.Join('&', wanted.Parameters([]).Select(pair => $"{Uri.EscapeDataString(pair.Key)}={Uri.EscapeDataString(pair.Value)}"));
+        string query = string.Join('&', effective.Parameters([]).Select(pair => $"{Uri.EscapeDataString(pair.Key)}={Uri.EscapeDataString(pair.Value)}"));
         using HttpResponseMessage response = await client.GetAsync(new Uri($"{path}?{query}", UriKind.Relative), cancellationToken);
         await EnsureSuccessAsync(response, cancellationToken);
-        JsonElement answer = await response.Content.ReadFromJsonAsync<JsonElement>(cancellationToken);
-        return [.. answer.GetProperty("data").EnumerateArray().Select(name => name.GetString()!).Order(StringComparer.Ordinal)];
+        JsonElement body = await response.Content.ReadFromJsonAsync<JsonElement>(cancellationToken);
+        return [.. body.GetProperty("data").EnumerateArray().Select(name => name.GetString()!).Order(StringComparer.Ordinal)];
     }
 }

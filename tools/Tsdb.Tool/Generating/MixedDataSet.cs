@@ -68,7 +68,7 @@ internal sealed class MixedDataSet : IDataSet
         buffer.Append(" "u8);
         buffer.AppendInteger(_options.StartNs + (_point * _options.IntervalNs));
         buffer.Append("\n"u8);
-        MoveOn();
+        Advance();
         return isCounter ? 1 : GaugesPerLine;
     }
 
@@ -100,7 +100,7 @@ internal sealed class MixedDataSet : IDataSet
         buffer.Append(_random.Next(1000) == 0 ? "f"u8 : "t"u8);
     }
 
-    private void MoveOn()
+    private void Advance()
     {
         if (++_line <= Requests.Length)
         {

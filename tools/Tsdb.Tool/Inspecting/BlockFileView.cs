@@ -9,75 +9,75 @@ namespace Tsdb.Tool.Inspecting;
 /// <param name="report">The output.</param>
 internal sealed class BlockFileView(IFileSystem files, InspectionReport report)
 {
-    private const string Whole = "intact";
-    private const string Broken = "corrupt";
+    private const string IntactText = "intact";
+    private const string CorruptText = "corrupt";
 
     /// <summary>Shows a file and checks all of it.</summary>
     /// <param name="path">The file.</param>
     /// <param name="magic">What it must begin and end with.</param>
     /// <param name="id">The block it must belong to.</param>
-    /// <param name="written">Its digest in meta.json.</param>
+    /// <param name="expected">Its digest in meta.json.</param>
     /// <returns>False if the header, the footer or a checksummed section is corrupt, which makes the file unreadable.</returns>
-    public bool Show(string path, ulong magic, BlockId id, FileDigest written)
+    public bool Show(string path, ulong magic, BlockId id, FileDigest expected)
     {
         bool isReadable = false;
         report.TryCheck(() =>
         {
             using var file = MappedFrame.Open(files, path);
-            isReadable = Show(file.Frame, magic, id, written);
+            isReadable = Show(file.Frame, magic, id, expected);
         });
         return isReadable;
     }
 
-    private bool Show(BlockFrame frame, ulong magic, BlockId id, FileDigest written)
+    private bool Show(BlockFrame frame, ulong magic, BlockId id, FileDigest expected)
     {
         report.Heading($"{frame.Path}, {FieldText.Count(frame.LengthBytes, "byte", "bytes")}");
-        bool isLengthRight = report.TryCheck(() => CheckLength(frame, written));
-        bool isHeaderWhole = report.TryCheck(() => frame.CheckHeader(magic, id));
+        bool lengthMatches = report.TryCheck(() => CheckLength(frame, expected));
+        bool isHeaderIntact = report.TryCheck(() => frame.CheckHeader(magic, id));
         SectionEntry[] sections = [];
-        bool isFooterWhole = report.TryCheck(() => sections = frame.ReadFooter(magic));
-        using (PagedTable table = report.BeginTable("part", "type", "version", "offset", "length", "CRC-32C", "state"))
+        bool isFooterIntact = report.TryCheck(() => sections = frame.ReadFooter(magic));
+        using (PagedTable table = report.CreateTable("part", "type", "version", "offset", "length", "CRC-32C", "state"))
         {
-            AddPart(table, isHeaderWhole, "header", "", "", "0", FieldText.Number(BlockFileFormat.HeaderBytes), "");
-            bool areSectionsWhole = AddSections(table, frame, sections);
-            AddFooter(table, isFooterWhole, frame, sections.Length);
-            bool isDigestRight = !isLengthRight || report.TryCheck(() => CheckDigest(frame, written));
-            AddPart(table, isLengthRight && isDigestRight, "Merkle root", "", "", "0", FieldText.Number(frame.LengthBytes), "");
-            return isLengthRight && isHeaderWhole && isFooterWhole && areSectionsWhole;
+            AddPart(table, isHeaderIntact, "header", "", "", "0", FieldText.Number(BlockFileFormat.HeaderBytes), "");
+            bool areSectionsIntact = AddSections(table, frame, sections);
+            AddFooter(table, isFooterIntact, frame, sections.Length);
+            bool digestMatches = !lengthMatches || report.TryCheck(() => CheckDigest(frame, expected));
+            AddPart(table, lengthMatches && digestMatches, "Merkle root", "", "", "0", FieldText.Number(frame.LengthBytes), "");
+            return lengthMatches && isHeaderIntact && isFooterIntact && areSectionsIntact;
         }
     }
 
-    private static void CheckLength(BlockFrame frame, FileDigest written)
+    private static void CheckLength(BlockFrame frame, FileDigest expected)
     {
-        if (frame.LengthBytes != written.LengthBytes)
+        if (frame.LengthBytes != expected.LengthBytes)
         {
             throw new CorruptionException(
                 frame.Path,
-                Math.Min(frame.LengthBytes, written.LengthBytes),
-                $"it has {frame.LengthBytes} bytes, but {BlockNames.Meta} has {written.LengthBytes}");
+                Math.Min(frame.LengthBytes, expected.LengthBytes),
+                $"it has {frame.LengthBytes} bytes, but {BlockNames.Meta} has {expected.LengthBytes}");
         }
     }
 
-    private static void CheckDigest(BlockFrame frame, FileDigest written)
+    private static void CheckDigest(BlockFrame frame, FileDigest expected)
     {
         FileDigest found = frame.Digest();
-        if (found != written)
+        if (found != expected)
         {
-            throw new CorruptionException(frame.Path, 0, $"its Merkle root is {found.MerkleRoot}, but {BlockNames.Meta} has {written.MerkleRoot}");
+            throw new CorruptionException(frame.Path, 0, $"its Merkle root is {found.MerkleRoot}, but {BlockNames.Meta} has {expected.MerkleRoot}");
         }
     }
 
     private bool AddSections(PagedTable table, BlockFrame frame, SectionEntry[] sections)
     {
-        bool areWhole = true;
+        bool areIntact = true;
         foreach (SectionEntry section in sections)
         {
-            bool isWhole = report.TryCheck(() => frame.CheckSection(section));
-            areWhole &= isWhole;
+            bool isIntact = report.TryCheck(() => frame.CheckSection(section));
+            areIntact &= isIntact;
             bool isChunks = section.Type == SectionType.Chunks;
             AddPart(
                 table,
-                isWhole,
+                isIntact,
                 isChunks ? "section, each chunk with its own CRC-32C" : "section",
                 $"{(ushort)section.Type} {section.Type}",
                 FieldText.Number(section.Version),
@@ -86,24 +86,24 @@ internal sealed class BlockFileView(IFileSystem files, InspectionReport report)
                 isChunks ? FieldText.None : FieldText.Checksum(section.Checksum));
         }
 
-        return areWhole;
+        return areIntact;
     }
 
-    private static void AddFooter(PagedTable table, bool isWhole, BlockFrame frame, int sectionCount)
+    private static void AddFooter(PagedTable table, bool isIntact, BlockFrame frame, int sectionCount)
     {
         long lengthBytes = (sectionCount * BlockFileFormat.FooterEntryBytes) + BlockFileFormat.FooterTailBytes;
-        AddPart(table, isWhole, "footer", "", "", FieldText.Number(frame.LengthBytes - lengthBytes), FieldText.Number(lengthBytes), "");
+        AddPart(table, isIntact, "footer", "", "", FieldText.Number(frame.LengthBytes - lengthBytes), FieldText.Number(lengthBytes), "");
     }
 
-    private static void AddPart(PagedTable table, bool isWhole, params string[] cells)
+    private static void AddPart(PagedTable table, bool isIntact, params string[] cells)
     {
-        if (isWhole)
+        if (isIntact)
         {
-            table.Add([.. cells, Whole]);
+            table.Add([.. cells, IntactText]);
         }
         else
         {
-            table.AddCorrupt([.. cells, Broken]);
+            table.AddCorrupt([.. cells, CorruptText]);
         }
     }
 }

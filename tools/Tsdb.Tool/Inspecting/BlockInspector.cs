@@ -15,27 +15,27 @@ internal sealed class BlockInspector(IFileSystem files, InspectionReport report,
 
     /// <summary>Shows and verifies a block, omitting what corruption makes unreadable.</summary>
     /// <exception cref="DataFolderException">The directory does not exist.</exception>
-    public void Inspect(string folder)
+    public void Inspect(string directory)
     {
-        if (!files.DirectoryExists(folder))
+        if (!files.DirectoryExists(directory))
         {
-            throw new DataFolderException(folder, $"{folder} is not a directory; a block is a directory with {BlockNames.Meta} and two data files.");
+            throw new DataFolderException(directory, $"{directory} is not a directory; a block is a directory with {BlockNames.Meta} and two data files.");
         }
 
-        report.Heading(folder);
+        report.Heading(directory);
         BlockMeta? meta = null;
-        report.TryCheck(() => meta = BlockMetaFile.Read(files, Path.Combine(folder, BlockNames.Meta)));
+        report.TryCheck(() => meta = BlockMetaFile.Read(files, Path.Combine(directory, BlockNames.Meta)));
         if (meta is null)
         {
             return; // the id and lengths to check the files against are not known
         }
 
         ShowMeta(meta);
-        bool isIndexWhole = _fileView.Show(Path.Combine(folder, BlockNames.Index), BlockFileFormat.IndexMagic, meta.Id, meta.Index);
-        bool isChunksFrameWhole = _fileView.Show(Path.Combine(folder, BlockNames.Chunks), BlockFileFormat.ChunksMagic, meta.Id, meta.Chunks);
-        if (isIndexWhole && isChunksFrameWhole)
+        bool isIndexIntact = _fileView.Show(Path.Combine(directory, BlockNames.Index), BlockFileFormat.IndexMagic, meta.Id, meta.Index);
+        bool isChunksFrameIntact = _fileView.Show(Path.Combine(directory, BlockNames.Chunks), BlockFileFormat.ChunksMagic, meta.Id, meta.Chunks);
+        if (isIndexIntact && isChunksFrameIntact)
         {
-            report.TryCheck(() => ShowSeries(folder));
+            report.TryCheck(() => ShowSeries(directory));
         }
         else
         {
@@ -45,7 +45,7 @@ internal sealed class BlockInspector(IFileSystem files, InspectionReport report,
 
     private void ShowMeta(BlockMeta meta)
     {
-        using PagedTable table = report.BeginTable(BlockNames.Meta, "");
+        using PagedTable table = report.CreateTable(BlockNames.Meta, "");
         table.Add("id", meta.Id.ToString());
         table.Add("format version", FieldText.Number(meta.FormatVersion));
         table.Add("tenant", FieldText.Number(meta.Tenant.Value));
@@ -58,12 +58,12 @@ internal sealed class BlockInspector(IFileSystem files, InspectionReport report,
         table.Add("samples", FieldText.Number(meta.SampleCount));
     }
 
-    private void ShowSeries(string folder)
+    private void ShowSeries(string directory)
     {
-        var block = Block.Open(files, folder);
+        var block = Block.Open(files, directory);
         try
         {
-            using var chunks = MappedFrame.Open(files, Path.Combine(folder, BlockNames.Chunks));
+            using var chunks = MappedFrame.Open(files, Path.Combine(directory, BlockNames.Chunks));
             new BlockSeriesView(block, chunks.Frame, report).Show(showsSeries);
         }
         finally

@@ -22,7 +22,7 @@ internal sealed class BlockSeriesView(Block block, BlockFrame chunks, Inspection
     private readonly ArrayBufferWriter<byte> _labels = new();
     private readonly HashSet<int> _checkedColumns = []; // of timestamps, which sealed chunks share
     private long _chunkCount;
-    private long _damagedCount;
+    private long _corruptCount;
 
     /// <summary>Verifies all series, optionally shows each, and prints a summary.</summary>
     public void Show(bool showsEach)
@@ -32,7 +32,7 @@ internal sealed class BlockSeriesView(Block block, BlockFrame chunks, Inspection
             if (showsEach)
             {
                 report.Heading($"Series {row}: {LabelsOf(row)}");
-                using PagedTable table = report.BeginTable(Columns);
+                using PagedTable table = report.CreateTable(Columns);
                 Check(row, table);
             }
             else
@@ -42,7 +42,7 @@ internal sealed class BlockSeriesView(Block block, BlockFrame chunks, Inspection
         }
 
         report.Heading(
-            $"{FieldText.Number(block.SeriesCount)} series, {FieldText.Count(_chunkCount, "chunk", "chunks")}, {_damagedCount} corrupt.");
+            $"{FieldText.Number(block.SeriesCount)} series, {FieldText.Count(_chunkCount, "chunk", "chunks")}, {_corruptCount} corrupt.");
     }
 
     private void Check(uint row, PagedTable? table)
@@ -59,7 +59,7 @@ internal sealed class BlockSeriesView(Block block, BlockFrame chunks, Inspection
                 continue;
             }
 
-            _damagedCount++;
+            _corruptCount++;
             table?.AddCorrupt(CellsOf(entry, "corrupt"));
             report.AddCorruption(chunks.Path, entry.OffsetBytes, $"the checksum of a chunk of {LabelsOf(row)} does not match");
         }

@@ -24,5 +24,5 @@ internal static class FieldText
     public static string Checksum(uint crc) => crc.ToString("x8", CultureInfo.InvariantCulture);
 
     /// <summary>How many there are of something: "1 record", "2 records".</summary>
-    public static string Count(long count, string one, string many) => $"{Number(count)} {(count == 1 ? one : many)}";
+    public static string Count(long count, string singular, string plural) => $"{Number(count)} {(count == 1 ? singular : plural)}";
 }

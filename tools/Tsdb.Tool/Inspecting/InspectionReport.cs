@@ -8,9 +8,9 @@ namespace Tsdb.Tool.Inspecting;
 /// <param name="console">The output.</param>
 internal sealed class InspectionReport(IAnsiConsole console)
 {
-    private static readonly Style Bad = new(Color.Red);
-    private static readonly Style Good = new(Color.Green);
-    private static readonly Style Notable = new(Color.Yellow);
+    private static readonly Style ErrorStyle = new(Color.Red);
+    private static readonly Style SuccessStyle = new(Color.Green);
+    private static readonly Style NoteStyle = new(Color.Yellow);
 
     private readonly List<string> _problems = [];
 
@@ -28,16 +28,16 @@ internal sealed class InspectionReport(IAnsiConsole console)
     public void Show(IRenderable part) => console.Write(part);
 
     /// <summary>Begins a table whose rows are written from time to time.</summary>
-    public PagedTable BeginTable(params string[] columns) => new(console, columns);
+    public PagedTable CreateTable(params string[] columns) => new(console, columns);
 
     /// <summary>Writes a notice that is not corruption.</summary>
-    public void Note(string text) => WriteLine(text, Notable);
+    public void Note(string text) => WriteLine(text, NoteStyle);
 
     /// <summary>Records corruption at a file offset.</summary>
     public void AddCorruption(string path, long offsetBytes, string detail) => _problems.Add(new CorruptionException(path, offsetBytes, detail).Message);
 
     /// <summary>Records corruption.</summary>
-    public void AddCorruption(CorruptionException damage) => _problems.Add(damage.Message);
+    public void AddCorruption(CorruptionException corruption) => _problems.Add(corruption.Message);
 
     /// <summary>Runs a check and records its failure. Returns false if it failed.</summary>
     public bool TryCheck(Action check)
@@ -61,11 +61,11 @@ internal sealed class InspectionReport(IAnsiConsole console)
         console.WriteLine();
         if (IsIntact)
         {
-            WriteLine("No corruption found.", Good);
+            WriteLine("No corruption found.", SuccessStyle);
             return 0;
         }
 
-        _problems.ForEach(sentence => WriteLine(sentence, Bad));
+        _problems.ForEach(problem => WriteLine(problem, ErrorStyle));
         return 1;
     }
 

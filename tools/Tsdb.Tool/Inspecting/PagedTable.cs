@@ -10,7 +10,7 @@ internal sealed class PagedTable(IAnsiConsole console, string[] columns) : IDisp
 {
     private const int RowsPerPage = 1000;
 
-    private static readonly Style Bad = new(Color.Red);
+    private static readonly Style ErrorStyle = new(Color.Red);
 
     private Table _page = NewPage(columns);
 
@@ -18,7 +18,7 @@ internal sealed class PagedTable(IAnsiConsole console, string[] columns) : IDisp
     public void Add(params string[] cells) => Add(Style.Plain, cells);
 
     /// <summary>Adds a row that reports corruption.</summary>
-    public void AddCorrupt(params string[] cells) => Add(Bad, cells);
+    public void AddCorrupt(params string[] cells) => Add(ErrorStyle, cells);
 
     /// <inheritdoc/>
     public void Dispose()

@@ -15,13 +15,13 @@ internal sealed class WalInspector(IFileSystem files, InspectionReport report, b
     private readonly WalSegmentView _view = new(report);
 
     /// <summary>Shows a WAL, or one of its segments.</summary>
-    public void Inspect(WalLocation log)
+    public void Inspect(WalLocation wal)
     {
-        foreach (long number in log.Segments)
+        foreach (long number in wal.Segments)
         {
-            if (log.Only is null || log.Only == number)
+            if (wal.Only is null || wal.Only == number)
             {
-                using var reader = new WalSegmentReader(files, log.Directory, number);
+                using var reader = new WalSegmentReader(files, wal.Directory, number);
                 _view.ShowHeader(reader);
                 _view.ShowRecords(reader);
                 if (showsSamples)
@@ -31,34 +31,34 @@ internal sealed class WalInspector(IFileSystem files, InspectionReport report, b
             }
         }
 
-        report.TryCheck(() => Replay(log));
+        report.TryCheck(() => Replay(wal));
     }
 
     // A read-only replay distinguishes corruption from a torn write. It starts at the oldest segment present, because the MANIFEST may be unavailable.
-    private void Replay(WalLocation log)
+    private void Replay(WalLocation wal)
     {
         using var metrics = new WalMetrics();
-        int shard = log.Shard ?? ShardInHeader(log);
+        int shard = wal.Shard ?? ShardInHeader(wal);
         WalReplayResult result = WalReplay.Run(
-            files, log.Directory, shard, Math.Max(1, log.Segments[0]), new NoVisitor(), NullLogger.Instance, metrics, repairs: false);
+            files, wal.Directory, shard, Math.Max(1, wal.Segments[0]), new NullWalVisitor(), NullLogger.Instance, metrics, repairs: false);
         foreach (WalQuarantinedRange range in result.Quarantined)
         {
-            if (Shows(log, range.Path))
+            if (Shows(wal, range.Path))
             {
                 report.AddCorruption(range.Path, range.OffsetBytes, $"{range.Reason} (up to byte {range.EndBytes})");
             }
         }
 
-        string last = WalSegmentName.PathOf(log.Directory, log.Segments[^1]);
-        long endBytes = result.LastSegment == log.Segments[^1] ? result.LastSegmentLengthBytes : 0;
-        if (result.FormerBytes > 0 && Shows(log, last))
+        string last = WalSegmentName.PathOf(wal.Directory, wal.Segments[^1]);
+        long endBytes = result.LastSegment == wal.Segments[^1] ? result.LastSegmentLengthBytes : 0;
+        if (result.FormerBytes > 0 && Shows(wal, last))
         {
             report.Note(
                 $"{last} was not closed: its records end at byte {endBytes}; {result.FormerBytes} more bytes are recycled data or a "
                 + "torn write. They are truncated at the next startup.");
         }
 
-        if (result.TornBytes > 0 && Shows(log, last))
+        if (result.TornBytes > 0 && Shows(wal, last))
         {
             report.Note(
                 $"{last} ends in a torn write at byte {endBytes}: {result.TornBytes} bytes, typically left by a crash, "
@@ -66,11 +66,11 @@ internal sealed class WalInspector(IFileSystem files, InspectionReport report, b
         }
     }
 
-    private int ShardInHeader(WalLocation log)
+    private int ShardInHeader(WalLocation wal)
     {
-        using var reader = new WalSegmentReader(files, log.Directory, log.Only ?? log.Segments[0]);
+        using var reader = new WalSegmentReader(files, wal.Directory, wal.Only ?? wal.Segments[0]);
         return WalSegmentHeader.TryRead(reader.Read(0, WalFormat.SegmentHeaderBytes), out WalSegmentHeader header, out _) ? (int)header.Shard : 0;
     }
 
-    private static bool Shows(WalLocation log, string path) => log.Only is not { } only || path == WalSegmentName.PathOf(log.Directory, only);
+    private static bool Shows(WalLocation wal, string path) => wal.Only is not { } only || path == WalSegmentName.PathOf(wal.Directory, only);
 }

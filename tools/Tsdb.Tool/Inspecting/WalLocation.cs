@@ -21,7 +21,7 @@ internal sealed record WalLocation(string Directory, IReadOnlyList<long> Segment
     /// <exception cref="DataFolderException">There are none.</exception>
     public static IReadOnlyList<WalLocation> Find(IFileSystem files, string path)
     {
-        WalLocation[] found = [.. files.FileExists(path) ? OfFile(files, path) : OfFolder(files, path)];
+        WalLocation[] found = [.. files.FileExists(path) ? OfFile(files, path) : OfDirectory(files, path)];
         return found.Length > 0
             ? found
             : throw new DataFolderException(path, $"{path} is not a WAL segment or a directory of segments: segment names are 10 digits plus \".log\".");
@@ -36,17 +36,17 @@ internal sealed record WalLocation(string Directory, IReadOnlyList<long> Segment
             .Select(number => new WalLocation(directory, segments, number));
     }
 
-    private static IEnumerable<WalLocation> OfFolder(IFileSystem files, string path)
+    private static IEnumerable<WalLocation> OfDirectory(IFileSystem files, string path)
     {
         if (WalSegmentName.List(files, path) is { Count: > 0 } segments)
         {
             return [new WalLocation(path, segments)];
         }
 
-        string logs = files.DirectoryExists(new DataDirectory(path).Wal) ? new DataDirectory(path).Wal : path;
-        return from name in files.DirectoryExists(logs) ? files.List(logs) : []
+        string walRoot = files.DirectoryExists(new DataDirectory(path).Wal) ? new DataDirectory(path).Wal : path;
+        return from name in files.DirectoryExists(walRoot) ? files.List(walRoot) : []
                where ShardOf(name) is not null
-               let directory = Path.Combine(logs, name)
+               let directory = Path.Combine(walRoot, name)
                let found = WalSegmentName.List(files, directory)
                where found.Count > 0
                select new WalLocation(directory, found);

@@ -50,7 +50,7 @@ internal sealed class WalRecordContent
         }
     }
 
-    private static string SummaryOf(ReadOnlySpan<long> timestampsNs, string one, string many)
+    private static string SummaryOf(ReadOnlySpan<long> timestampsNs, string singular, string plural)
     {
         long minTimeNs = long.MaxValue;
         long maxTimeNs = long.MinValue;
@@ -60,7 +60,7 @@ internal sealed class WalRecordContent
             maxTimeNs = Math.Max(maxTimeNs, timestampNs);
         }
 
-        string count = FieldText.Count(timestampsNs.Length, one, many);
+        string count = FieldText.Count(timestampsNs.Length, singular, plural);
         return minTimeNs == maxTimeNs ? $"{count} at {FieldText.Time(minTimeNs)}" : $"{count} from {FieldText.Time(minTimeNs)} to {FieldText.Time(maxTimeNs)}";
     }
 }

@@ -21,7 +21,7 @@ internal sealed class WalSegmentView(InspectionReport report)
             return;
         }
 
-        using PagedTable table = report.BeginTable("version", "shard", "segment", "base sequence", "generation", "previous length", "recycled from");
+        using PagedTable table = report.CreateTable("version", "shard", "segment", "base sequence", "generation", "previous length", "recycled from");
         table.Add(
             FieldText.Number(version),
             FieldText.Number(header.Shard),
@@ -35,7 +35,7 @@ internal sealed class WalSegmentView(InspectionReport report)
     /// <summary>Shows the header of each record, and each place where none is intact.</summary>
     public void ShowRecords(WalSegmentReader reader)
     {
-        using PagedTable table = report.BeginTable(
+        using PagedTable table = report.CreateTable(
             "offset", "type", "flags", "tenant", "sequence", "synced up to", "length", "raw length", "content");
         long offsetBytes = WalFormat.SegmentHeaderBytes;
         while (offsetBytes < reader.WrittenBytes)
@@ -120,7 +120,7 @@ internal sealed class WalSegmentView(InspectionReport report)
 
     private void ShowSeries()
     {
-        using PagedTable table = report.BeginTable("slot", "series");
+        using PagedTable table = report.CreateTable("slot", "series");
         for (int i = 0; i < _content.Series.Count; i++)
         {
             table.Add(FieldText.Number(_content.Series.SlotAt(i)), LabelSet.FromTrusted(_content.Series.LabelsAt(i)).ToString());
@@ -129,7 +129,7 @@ internal sealed class WalSegmentView(InspectionReport report)
 
     private void ShowHistograms()
     {
-        using PagedTable table = report.BeginTable("slot", "timestamp", "count", "sum", "bytes");
+        using PagedTable table = report.CreateTable("slot", "timestamp", "count", "sum", "bytes");
         for (int i = 0; i < _content.Histograms.Count; i++)
         {
             bool isReadable = HistogramCodec.TryRead(_content.Histograms.EncodedAt(i), out NativeHistogram? histogram);
@@ -154,7 +154,7 @@ internal sealed class WalSegmentView(InspectionReport report)
 
     private void ShowSamples()
     {
-        using PagedTable table = report.BeginTable("slot", "timestamp", "value");
+        using PagedTable table = report.CreateTable("slot", "timestamp", "value");
         for (int i = 0; i < _content.Samples.Count; i++)
         {
             table.Add(

@@ -20,10 +20,10 @@ internal static class ClusterTable
                 Style.Plain,
                 Address(node, "clusterAddress"),
                 Text(node, "task"),
-                Behind(node),
+                Lag(node),
                 Address(node, "clientAddress"),
                 Text(node, "version"),
-                node.TryGetProperty("lastHeard", out JsonElement heard) ? $"{Seconds(now - heard.GetDouble())} ago" : "never",
+                node.TryGetProperty("lastHeard", out JsonElement lastSeen) ? $"{Seconds(now - lastSeen.GetDouble())} ago" : "never",
                 Text(node, "trouble"));
         }
 
@@ -37,16 +37,16 @@ internal static class ClusterTable
         Table table = new Table().RoundedBorder().AddColumns("#", "node", "role", "data", "lag", "clients", "version");
         foreach (JsonElement member in members.EnumerateArray().OrderBy(member => member.GetProperty("number").GetInt32()))
         {
-            bool isThere = !member.TryGetProperty("trouble", out _);
-            int copies = member.GetProperty("copies").GetInt32();
-            string data = !isThere ? "" : copies == 0 ? "none" : member.GetProperty("copiesInSync").GetInt32() == copies ? "in sync" : "not in sync";
+            bool isReachable = !member.TryGetProperty("trouble", out _);
+            int replicas = member.GetProperty("copies").GetInt32();
+            string data = !isReachable ? "" : replicas == 0 ? "none" : member.GetProperty("copiesInSync").GetInt32() == replicas ? "in sync" : "not in sync";
             table.AddTextRow(
                 Style.Plain,
                 $"{member.GetProperty("number")}",
                 Address(member, "clusterAddress"),
-                isThere ? Text(member, "task") : "unreachable",
+                isReachable ? Text(member, "task") : "unreachable",
                 data,
-                Behind(member),
+                Lag(member),
                 Address(member, "clientAddress"),
                 Text(member, "version"));
         }
@@ -70,7 +70,7 @@ internal static class ClusterTable
         return table;
     }
 
-    private static string Behind(JsonElement node) =>
+    private static string Lag(JsonElement node) =>
         node.TryGetProperty("completeThrough", out JsonElement through) ? Seconds(node.GetProperty("lastHeard").GetDouble() - through.GetDouble()) : "";
 
     private static string Seconds(double seconds) => string.Create(CultureInfo.InvariantCulture, $"{Math.Max(0, seconds):0} s");

@@ -20,28 +20,28 @@ namespace Tsdb.Tool.Repairing;
 /// Repairs a data directory offline: copies the intact chunks of each corrupt block to a new block, and moves the old one to <c>quarantine/</c>.
 /// </summary>
 /// <remarks>Safe to interrupt: one MANIFEST edit adds the new block and removes the old one. Used once, by one thread.</remarks>
-/// <param name="folder">The data directory.</param>
+/// <param name="directory">The data directory.</param>
 /// <param name="services">The file system, clock and random source.</param>
 /// <param name="report">Receives a message for each action.</param>
 /// <param name="allowsUnlocked">As <see cref="StorageOptions.AllowUnlockedFolder"/>.</param>
-internal sealed class DataDirectoryRepairer(DataDirectory folder, StorageServices services, Action<string> report, bool allowsUnlocked = false)
+internal sealed class DataDirectoryRepairer(DataDirectory directory, StorageServices services, Action<string> report, bool allowsUnlocked = false)
 {
     private readonly IFileSystem _files = services.Files;
-    private readonly BlockFiles _blocks = new(folder, services.Files, services.Time, services.Random, NullLogger.Instance);
+    private readonly BlockFiles _blocks = new(directory, services.Files, services.Time, services.Random, NullLogger.Instance);
 
     /// <summary>Repairs all corrupt blocks.</summary>
     /// <returns>The number of repaired blocks.</returns>
     /// <exception cref="DataFolderException">It is not a data directory, or it is in use.</exception>
     public int Repair(CancellationToken cancellationToken)
     {
-        if (Manifest.ReadBytes(_files, folder.Path) is null && !ManifestRebuild.HasData(_files, folder))
+        if (Manifest.ReadBytes(_files, directory.Path) is null && !ManifestRebuild.HasData(_files, directory))
         {
-            throw new DataFolderException(folder.Path, $"{folder.Path} is not a data directory.");
+            throw new DataFolderException(directory.Path, $"{directory.Path} is not a data directory.");
         }
 
-        using LockedDirectory folderLock = DirectoryLock.TryAcquire(_files, folder, allowsUnlocked, NullLogger.Instance)
-            ?? throw new DataFolderException(folder.Path, $"The data directory {folder.Path} is in use by another process: stop it first.");
-        using Manifest manifest = ManifestRecovery.Open(_files, folder, NullLogger.Instance, out ManifestRebuild? rebuild);
+        using LockedDirectory directoryLock = DirectoryLock.TryAcquire(_files, directory, allowsUnlocked, NullLogger.Instance)
+            ?? throw new DataFolderException(directory.Path, $"The data directory {directory.Path} is in use by another process: stop it first.");
+        using Manifest manifest = ManifestRecovery.Open(_files, directory, NullLogger.Instance, out ManifestRebuild? rebuild);
         if (rebuild is not null)
         {
             report("The MANIFEST was corrupt and has been rebuilt from the blocks and the WAL.");
@@ -59,54 +59,54 @@ internal sealed class DataDirectoryRepairer(DataDirectory folder, StorageService
 
     private bool TryRepair(BlockId id, Manifest manifest, CancellationToken cancellationToken)
     {
-        if (FindIntact(id) is { } whole)
+        if (FindIntact(id) is { } intact)
         {
-            return RenewParity(whole);
+            return TryRebuildParity(intact);
         }
 
-        bool isMended = TryRepairInPlace(id);
-        bool isDescribedAnew = _blocks.TryReadMeta(id) is null && _blocks.TryRestoreMeta(id);
-        if (isDescribedAnew)
+        bool isRepaired = TryRepairInPlace(id);
+        bool isMetaRebuilt = _blocks.TryReadMeta(id) is null && _blocks.TryRestoreMeta(id);
+        if (isMetaRebuilt)
         {
             report($"The {BlockNames.Meta} of block {id} was corrupt and has been rebuilt from the block's index.");
         }
 
-        var damages = new List<CorruptionException>();
+        var errors = new List<CorruptionException>();
         Block block;
         try
         {
-            block = _blocks.OpenCorrupt(id, damages.Add);
+            block = _blocks.OpenCorrupt(id, errors.Add);
         }
-        catch (CorruptionException damage)
+        catch (CorruptionException corruption)
         {
-            string loss = new ExcludedBlock(id, _blocks.TryReadMeta(id), damage).Loss;
-            report($"{damage.Message}. The entire block is unreadable. Lost: {loss} is corrupt.");
+            string loss = new ExcludedBlock(id, _blocks.TryReadMeta(id), corruption).Loss;
+            report($"{corruption.Message}. The entire block is unreadable. Lost: {loss} is corrupt.");
             Replace(id, null, manifest);
             return true;
         }
 
-        Block? mended = null;
+        Block? salvaged = null;
         try
         {
-            new BlockScrubber(block, damages.Add).Run();
-            if (damages.Count == 0)
+            new BlockScrubber(block, errors.Add).Run();
+            if (errors.Count == 0)
             {
-                return RenewParity(block.Meta) || isDescribedAnew || isMended;
+                return TryRebuildParity(block.Meta) || isMetaRebuilt || isRepaired;
             }
 
-            mended = CopyIntact(block, cancellationToken);
-            damages.ForEach(damage => report(damage.Message));
-            long lost = block.Meta.SampleCount - (mended?.Meta.SampleCount ?? 0);
-            string rest = mended is null ? "" : $"; the rest were copied to block {mended.Meta.Id}";
+            salvaged = CopyIntact(block, cancellationToken);
+            errors.ForEach(corruption => report(corruption.Message));
+            long lost = block.Meta.SampleCount - (salvaged?.Meta.SampleCount ?? 0);
+            string rest = salvaged is null ? "" : $"; the rest were copied to block {salvaged.Meta.Id}";
             report($"Block {id}: {lost} of {block.Meta.SampleCount} samples are lost{rest}.");
         }
         finally
         {
-            mended?.Release();
+            salvaged?.Release();
             block.Release();
         }
 
-        Replace(id, mended?.Meta.Id, manifest);
+        Replace(id, salvaged?.Meta.Id, manifest);
         return true;
     }
 
@@ -118,9 +118,9 @@ internal sealed class DataDirectoryRepairer(DataDirectory folder, StorageService
             Block block = _blocks.Open(id);
             try
             {
-                bool isWhole = true;
-                new BlockScrubber(block, _ => isWhole = false).Run();
-                return isWhole ? block.Meta : null;
+                bool isIntact = true;
+                new BlockScrubber(block, _ => isIntact = false).Run();
+                return isIntact ? block.Meta : null;
             }
             finally
             {
@@ -137,16 +137,16 @@ internal sealed class DataDirectoryRepairer(DataDirectory folder, StorageService
     {
         try
         {
-            return _blocks.TryRepair(id, damage => report($"{damage.Message}."));
+            return _blocks.TryRepair(id, corruption => report($"{corruption.Message}."));
         }
-        catch (IOException refused)
+        catch (IOException error)
         {
-            report($"Cannot write the reconstructed data of block {id} in place ({refused.Message}).");
+            report($"Cannot write the reconstructed data of block {id} in place ({error.Message}).");
             return false;
         }
     }
 
-    private bool RenewParity(BlockMeta meta)
+    private bool TryRebuildParity(BlockMeta meta)
     {
         if (!_blocks.TryRewriteParity(meta))
         {
@@ -161,41 +161,41 @@ internal sealed class DataDirectoryRepairer(DataDirectory folder, StorageService
     private Block? CopyIntact(Block block, CancellationToken cancellationToken)
     {
         var job = new CompactionJob([block.Meta], [block.Meta.Range], block.Meta.Level) { RolledUp = block.Meta.RolledUp };
-        using var merger = new BlockCompactor(job, [block], new SampleMasks([]), block.Meta.DeletionsThrough, _blocks)
+        using var compactor = new BlockCompactor(job, [block], new SampleMasks([]), block.Meta.DeletionsThrough, _blocks)
         {
             Missing = new MissingChunks(new ReadingNotes()),
         };
-        while (merger.Advance())
+        while (compactor.Advance())
         {
             cancellationToken.ThrowIfCancellationRequested();
         }
 
-        return merger.TakeOutputs().SingleOrDefault();
+        return compactor.TakeOutputs().SingleOrDefault();
     }
 
-    private void Replace(BlockId damaged, BlockId? mended, Manifest manifest)
+    private void Replace(BlockId corrupt, BlockId? salvaged, Manifest manifest)
     {
-        manifest.Append(new ManifestEdit { Removed = [damaged], Added = mended is { } id ? [id] : [] });
-        string path = Path.Combine(folder.Blocks, damaged.ToString());
+        manifest.Append(new ManifestEdit { Removed = [corrupt], Added = salvaged is { } id ? [id] : [] });
+        string path = Path.Combine(directory.Blocks, corrupt.ToString());
         if (!_files.DirectoryExists(path))
         {
             return;
         }
 
-        string kept = Path.Combine(folder.Quarantine, damaged.ToString());
-        _files.CreateDirectory(folder.Quarantine);
+        string quarantinePath = Path.Combine(directory.Quarantine, corrupt.ToString());
+        _files.CreateDirectory(directory.Quarantine);
         try
         {
-            _files.Rename(path, kept);
+            _files.Rename(path, quarantinePath);
         }
         catch (IOException error)
         {
-            report($"The corrupt block is no longer live, but cannot be moved yet: {error.Message} The next startup moves it to {kept}.");
+            report($"The corrupt block is no longer live, but cannot be moved yet: {error.Message} The next startup moves it to {quarantinePath}.");
             return;
         }
 
-        _files.SyncDirectory(folder.Quarantine);
-        _files.SyncDirectory(folder.Blocks);
-        report($"The corrupt block was moved to {kept}.");
+        _files.SyncDirectory(directory.Quarantine);
+        _files.SyncDirectory(directory.Blocks);
+        report($"The corrupt block was moved to {quarantinePath}.");
     }
 }

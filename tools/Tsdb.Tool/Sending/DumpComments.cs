@@ -3,12 +3,12 @@ namespace Tsdb.Tool.Sending;
 /// <summary>The comments in an <c>influx_inspect export</c> dump that name the database of its points.</summary>
 internal static class DumpComments
 {
-    private static ReadOnlySpan<byte> Beginning => "# INFLUXDB EXPORT"u8;
+    private static ReadOnlySpan<byte> DumpHeader => "# INFLUXDB EXPORT"u8;
 
     private static ReadOnlySpan<byte> Database => "# CONTEXT-DATABASE:"u8;
 
     /// <summary>Returns true for the start of a dump, whose timestamps are nanoseconds.</summary>
-    public static bool BeginsDump(ReadOnlySpan<byte> text) => text.StartsWith(Beginning);
+    public static bool HasDumpHeader(ReadOnlySpan<byte> text) => text.StartsWith(DumpHeader);
 
     /// <summary>Finds the next comment that names a database, at the beginning of a line; -1 when there is none.</summary>
     /// <param name="text">Whole lines.</param>

@@ -6,12 +6,12 @@ namespace Tsdb.Tool.Sending;
 internal sealed class FileTarget : ILineTarget
 {
     private readonly Stream _stream;
-    private readonly SendTally _tally;
+    private readonly SendStats _tally;
 
     /// <summary>Creates or replaces the file.</summary>
-    public FileTarget(string path, SendTally tally)
+    public FileTarget(string path, SendStats stats)
     {
-        _tally = tally;
+        _tally = stats;
         Stream file = path == "-" ? Console.OpenStandardOutput() : new FileStream(path, FileMode.Create, FileAccess.Write);
         _stream = path.EndsWith(".gz", StringComparison.OrdinalIgnoreCase) ? new GZipStream(file, CompressionLevel.Fastest) : file;
     }

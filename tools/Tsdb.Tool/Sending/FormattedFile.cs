@@ -26,28 +26,28 @@ internal sealed class FormattedFile
     /// <summary>Determines the layout of a file.</summary>
     /// <param name="name">The file's name, for messages.</param>
     /// <param name="format">Its format.</param>
-    /// <param name="stated">The <see cref="ImportParameters"/> that the user has stated.</param>
+    /// <param name="specified">The <see cref="ImportParameters"/> that the user has stated.</param>
     /// <param name="sample">Its start.</param>
     /// <exception cref="Ingest.RemoteWrite.MalformedMessageException">The file lacks a column or is ambiguous.</exception>
-    public FormattedFile(string name, ImportFormat format, IReadOnlyDictionary<string, string> stated, TextSample sample)
+    public FormattedFile(string name, ImportFormat format, IReadOnlyDictionary<string, string> specified, TextSample sample)
     {
-        (_name, _format, _parameters) = (name, format, new Dictionary<string, string>(stated));
+        (_name, _format, _parameters) = (name, format, new Dictionary<string, string>(specified));
         _parameters.Remove(ImportParameters.TextEncoding); // the chunks are UTF-8
         ImportRequest request = ImportParameters.Read(format, _parameters.GetValueOrDefault);
         _table = format == ImportFormat.Csv ? CsvLayoutDetector.Detect(sample, request) : null;
         DetectedUnit = request.Precision is not null ? null : format == ImportFormat.Csv ? _table?.DetectedUnit : FileFormat.DetectUnit(sample, format);
 
         // Not as the stated unit: that would switch off the rejection of timestamps in another unit further down.
-        Carry(ImportParameters.DefaultPrecision, DetectedUnit is { } unit ? WriteAddress.Spell(unit) : null);
-        Carry(ImportParameters.Delimiter, _table is null ? null : ((char)_table.Delimiter).ToString());
-        Carry(ImportParameters.DecimalSeparator, _table?.DecimalSeparator?.ToString());
-        Carry(ImportParameters.DateOrder, _table?.DateOrder is { } order ? (order == CsvDateOrder.DayFirst ? "dmy" : "mdy") : null);
+        AddParameter(ImportParameters.DefaultPrecision, DetectedUnit is { } unit ? WriteAddress.FormatUnit(unit) : null);
+        AddParameter(ImportParameters.Delimiter, _table is null ? null : ((char)_table.Delimiter).ToString());
+        AddParameter(ImportParameters.DecimalSeparator, _table?.DecimalSeparator?.ToString());
+        AddParameter(ImportParameters.DateOrder, _table?.DateOrder is { } order ? (order == CsvDateOrder.DayFirst ? "dmy" : "mdy") : null);
     }
 
     /// <summary>The unit that the first timestamp shows; null if it shows none, or the unit was stated.</summary>
     public LineProtocolPrecision? DetectedUnit { get; }
 
-    private static ReadOnlySpan<byte> EndMark => "# EOF\n"u8;
+    private static ReadOnlySpan<byte> EofMarker => "# EOF\n"u8;
 
     /// <summary>Reads the lines.</summary>
     /// <exception cref="InvalidDataException">The compressed file is corrupt or truncated, or a line exceeds the server's limit.</exception>
@@ -63,7 +63,7 @@ internal sealed class FormattedFile
             int end = isAtEnd ? count : FindEnd(bytes.AsSpan(0, count));
             if (end > 0)
             {
-                yield return Take(bytes.AsSpan(0, end), isAtEnd);
+                yield return CreateChunk(bytes.AsSpan(0, end), isAtEnd);
                 bytes.AsSpan(end, count - end).CopyTo(bytes);
                 count -= end;
             }
@@ -79,7 +79,7 @@ internal sealed class FormattedFile
         }
     }
 
-    private void Carry(string parameter, string? value)
+    private void AddParameter(string parameter, string? value)
     {
         if (value is not null)
         {
@@ -89,14 +89,14 @@ internal sealed class FormattedFile
 
     private int FindEnd(ReadOnlySpan<byte> text) => _table is null ? text.LastIndexOf((byte)'\n') + 1 : new CsvFields(_table.Delimiter).MeasureRecords(text);
 
-    private TextChunk Take(ReadOnlySpan<byte> text, bool isLast)
+    private TextChunk CreateChunk(ReadOnlySpan<byte> text, bool isLast)
     {
         _text.ResetWrittenCount();
         _text.Write(_context);
         _text.Write(text);
-        if (_format == ImportFormat.OpenMetrics && !isLast && !text.TrimEnd("\r\n"u8).EndsWith(EndMark[..^1]))
+        if (_format == ImportFormat.OpenMetrics && !isLast && !text.TrimEnd("\r\n"u8).EndsWith(EofMarker[..^1]))
         {
-            _text.Write(EndMark);
+            _text.Write(EofMarker);
         }
         else if (_linesBefore > 0 && text[^1] != '\n')
         {

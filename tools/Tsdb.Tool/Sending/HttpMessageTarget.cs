@@ -7,9 +7,9 @@ namespace Tsdb.Tool.Sending;
 /// <summary>Posts messages to a remote-write endpoint, retrying after 429 and 503.</summary>
 /// <param name="client">Owned by the target.</param>
 /// <param name="uri">The server, or the full address of the endpoint.</param>
-/// <param name="tally">Receives counts and rejections.</param>
+/// <param name="stats">Receives counts and rejections.</param>
 /// <param name="time">Waits between attempts.</param>
-internal sealed class HttpMessageTarget(HttpClient client, Uri uri, SendTally tally, TimeProvider time) : IMessageTarget
+internal sealed class HttpMessageTarget(HttpClient client, Uri uri, SendStats stats, TimeProvider time) : IMessageTarget
 {
     private const int MaxAttempts = 30;
     private const string DefaultPath = "/api/v1/write";
@@ -32,20 +32,20 @@ internal sealed class HttpMessageTarget(HttpClient client, Uri uri, SendTally ta
                 return;
             }
 
-            string answer = (await response.Content.ReadAsStringAsync(cancellationToken)).Trim();
+            string responseText = (await response.Content.ReadAsStringAsync(cancellationToken)).Trim();
             if (response.StatusCode == HttpStatusCode.BadRequest)
             {
-                tally.AddPartial([answer]);
+                stats.AddPartial([responseText]);
                 return;
             }
 
             bool isBusy = response.StatusCode is HttpStatusCode.ServiceUnavailable or HttpStatusCode.TooManyRequests;
             if (!isBusy || attempt == MaxAttempts)
             {
-                throw new HttpRequestException($"{_endpoint} returned {(int)response.StatusCode} {response.ReasonPhrase}: {answer}");
+                throw new HttpRequestException($"{_endpoint} returned {(int)response.StatusCode} {response.ReasonPhrase}: {responseText}");
             }
 
-            tally.AddRetry();
+            stats.AddRetry();
             await Task.Delay(RetryDelay.After(response, attempt), time, cancellationToken);
         }
     }

@@ -12,7 +12,7 @@ internal sealed class HttpTarget : ILineTarget
 
     private readonly HttpClient _client;
     private readonly WriteAddress _address;
-    private readonly SendTally _tally;
+    private readonly SendStats _tally;
     private readonly TimeProvider _time;
     private readonly Channel<TextChunk> _chunks;
     private readonly CancellationTokenSource _stop = new();
@@ -22,13 +22,13 @@ internal sealed class HttpTarget : ILineTarget
     /// <param name="client">Owned by the target.</param>
     /// <param name="uri">The server, or the full address of a write endpoint; a bare server gets the v2 endpoint.</param>
     /// <param name="connections">Requests in flight at once.</param>
-    /// <param name="tally">Counts what arrived.</param>
+    /// <param name="stats">Counts what arrived.</param>
     /// <param name="time">Waits between attempts.</param>
-    public HttpTarget(HttpClient client, Uri uri, int connections, SendTally tally, TimeProvider time)
+    public HttpTarget(HttpClient client, Uri uri, int connections, SendStats stats, TimeProvider time)
     {
         _client = client;
         _address = new WriteAddress(uri);
-        _tally = tally;
+        _tally = stats;
         _time = time;
         _chunks = Channel.CreateBounded<TextChunk>(connections);
         _senders = Task.WhenAll(Enumerable.Range(0, connections).Select(_ => Task.Run(SendLoopAsync)));

@@ -12,26 +12,26 @@ internal sealed class ImportProgress
     private readonly SortedSet<long> _inFlight = []; // guarded by _gate: the first lines of the chunks in flight
     private readonly FileInfo _file;
     private long _end; // guarded by _gate: of the last chunk that was sent
-    private long _kept; // guarded by _gate
+    private long _savedLines; // guarded by _gate
 
     private ImportProgress(FileInfo stateFile, long lines)
     {
         _file = stateFile;
-        Lines = _kept = _end = lines;
+        Lines = _savedLines = _end = lines;
     }
 
     /// <summary>The lines that an earlier import has sent.</summary>
     public long Lines { get; }
 
     /// <summary>Loads or creates the state for a file.</summary>
-    /// <param name="folder">The state directory; created on first write.</param>
+    /// <param name="directory">The state directory; created on first write.</param>
     /// <param name="file">The file.</param>
     /// <param name="server">Where it is sent to.</param>
-    /// <param name="reading">The parse options, which are part of the import's identity.</param>
-    public static ImportProgress Of(DirectoryInfo folder, FileInfo file, Uri server, string reading)
+    /// <param name="settings">The parse options, which are part of the import's identity.</param>
+    public static ImportProgress Of(DirectoryInfo directory, FileInfo file, Uri server, string settings)
     {
-        string identity = string.Create(CultureInfo.InvariantCulture, $"{file.FullName}\n{file.Length}\n{file.LastWriteTimeUtc.Ticks}\n{server}\n{reading}");
-        var stateFile = new FileInfo(Path.Combine(folder.FullName, Convert.ToHexStringLower(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(identity)))));
+        string identity = string.Create(CultureInfo.InvariantCulture, $"{file.FullName}\n{file.Length}\n{file.LastWriteTimeUtc.Ticks}\n{server}\n{settings}");
+        var stateFile = new FileInfo(Path.Combine(directory.FullName, Convert.ToHexStringLower(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(identity)))));
         if (!stateFile.Exists)
         {
             return new ImportProgress(stateFile, 0);
@@ -49,7 +49,7 @@ internal sealed class ImportProgress
     }
 
     /// <summary>Records that lines are about to be sent. Chunks must come in file order.</summary>
-    public void Begin(long linesBefore, long linesAfter)
+    public void AddInFlight(long linesBefore, long linesAfter)
     {
         lock (_gate)
         {
@@ -64,11 +64,11 @@ internal sealed class ImportProgress
         lock (_gate)
         {
             _inFlight.Remove(linesBefore);
-            long whole = _inFlight.Count > 0 ? _inFlight.Min : _end;
-            if (whole > _kept)
+            long acknowledged = _inFlight.Count > 0 ? _inFlight.Min : _end;
+            if (acknowledged > _savedLines)
             {
-                _kept = whole;
-                Save(whole);
+                _savedLines = acknowledged;
+                Save(acknowledged);
             }
         }
     }

@@ -6,9 +6,9 @@ namespace Tsdb.Tool.Sending;
 
 /// <summary>Reads a line-protocol file in chunks that carry their position, the file's timestamp unit, and the database that a dump names.</summary>
 /// <param name="name">The file's name, for messages.</param>
-/// <param name="statedUnit">The timestamp unit; null to detect it from the first timestamp.</param>
+/// <param name="specifiedUnit">The timestamp unit; null to detect it from the first timestamp.</param>
 /// <param name="time">The clock, for unit detection.</param>
-internal sealed class LineFile(string name, LineProtocolPrecision? statedUnit, TimeProvider time)
+internal sealed class LineFile(string name, LineProtocolPrecision? specifiedUnit, TimeProvider time)
 {
     private long _linesBefore;
     private string? _database;
@@ -46,19 +46,19 @@ internal sealed class LineFile(string name, LineProtocolPrecision? statedUnit, T
     private TextChunk Describe(TextChunk chunk)
     {
         ReadOnlySpan<byte> text = chunk.Text.Span;
-        if (statedUnit is null)
+        if (specifiedUnit is null)
         {
             DetectedUnit ??= DetectUnit(text);
         }
 
-        chunk.Origin = new ChunkOrigin(name, _linesBefore, statedUnit ?? DetectedUnit ?? LineProtocolPrecision.Nanoseconds, _database);
+        chunk.Origin = new ChunkOrigin(name, _linesBefore, specifiedUnit ?? DetectedUnit ?? LineProtocolPrecision.Nanoseconds, _database);
         _linesBefore += text.Count((byte)'\n');
         return chunk;
     }
 
     private LineProtocolPrecision? DetectUnit(ReadOnlySpan<byte> text)
     {
-        if (_linesBefore == 0 && DumpComments.BeginsDump(text))
+        if (_linesBefore == 0 && DumpComments.HasDumpHeader(text))
         {
             return LineProtocolPrecision.Nanoseconds;
         }

@@ -10,10 +10,10 @@ namespace Tsdb.Tool.Sending;
 /// Sends files of line protocol and of other formats, one after the other. Used by one caller; <see cref="ReadBytes"/> may be read by others meanwhile.
 /// </summary>
 /// <param name="target">Where the lines go; owned by the caller.</param>
-/// <param name="statedUnit">The timestamp unit of line protocol; null to detect it per file.</param>
+/// <param name="specifiedUnit">The timestamp unit of line protocol; null to detect it per file.</param>
 /// <param name="linesPerRequest">Lines in each request.</param>
 /// <param name="note">Receives notices for the user.</param>
-internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? statedUnit, int linesPerRequest, Action<string> note)
+internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? specifiedUnit, int linesPerRequest, Action<string> note)
 {
     private double _readBytes; // written without a lock: a progress bar that reads an old value is right again a moment later
 
@@ -32,13 +32,13 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? stat
     /// <summary>Sends a file.</summary>
     /// <param name="bytes">The file, from its beginning.</param>
     /// <param name="name">Its name, for messages.</param>
-    /// <param name="mark">The resume state; null for none.</param>
+    /// <param name="progress">The resume state; null for none.</param>
     /// <param name="cancellationToken">Cancels the import; lines already sent remain.</param>
     /// <exception cref="IOException">It cannot be read to its end. What comes before is sent.</exception>
-    public async Task ReadAsync(Stream bytes, string name, ImportProgress? mark, CancellationToken cancellationToken)
+    public async Task ReadAsync(Stream bytes, string name, ImportProgress? progress, CancellationToken cancellationToken)
     {
         double before = ReadBytes;
-        var file = new LineFile(name, statedUnit, TimeProvider.System);
+        var file = new LineFile(name, specifiedUnit, TimeProvider.System);
         long lines = 0;
         try
         {
@@ -56,9 +56,9 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? stat
             {
                 long start = lines;
                 lines += chunk.LineCount;
-                if (mark is null || lines > mark.Lines)
+                if (progress is null || lines > progress.Lines)
                 {
-                    Follow(chunk, mark, start, lines);
+                    Track(chunk, progress, start, lines);
                     await target.SendAsync(chunk, cancellationToken);
                 }
                 else
@@ -85,12 +85,12 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? stat
     /// <summary>Completes when everything has arrived.</summary>
     public Task CompleteAsync() => target.CompleteAsync();
 
-    private static void Follow(TextChunk chunk, ImportProgress? mark, long start, long end)
+    private static void Track(TextChunk chunk, ImportProgress? progress, long start, long end)
     {
-        if (mark is not null)
+        if (progress is not null)
         {
-            mark.Begin(start, end);
-            chunk.Arrived = () => mark.Acknowledge(start);
+            progress.AddInFlight(start, end);
+            chunk.OnAcknowledged = () => progress.Acknowledge(start);
         }
     }
 

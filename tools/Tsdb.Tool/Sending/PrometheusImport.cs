@@ -6,8 +6,8 @@ namespace Tsdb.Tool.Sending;
 /// <summary>Reads a Prometheus data directory on one thread and writes its messages concurrently. Used once.</summary>
 /// <param name="messages">The directory's content as messages.</param>
 /// <param name="target">Where they go.</param>
-/// <param name="tally">Counts what arrived.</param>
-internal sealed class PrometheusImport(ImportMessages messages, IMessageTarget target, SendTally tally)
+/// <param name="stats">Counts what arrived.</param>
+internal sealed class PrometheusImport(ImportMessages messages, IMessageTarget target, SendStats stats)
 {
     /// <summary>Imports everything; completes when it is durable.</summary>
     /// <param name="writers">The number of messages in flight.</param>
@@ -47,7 +47,7 @@ internal sealed class PrometheusImport(ImportMessages messages, IMessageTarget t
         await foreach ((byte[] message, long samples) in reader.ReadAllAsync(cancellationToken))
         {
             await target.WriteAsync(message, cancellationToken);
-            tally.AddSent(samples, message.Length);
+            stats.AddSent(samples, message.Length);
         }
     }
 

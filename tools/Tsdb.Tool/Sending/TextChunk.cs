@@ -28,7 +28,7 @@ internal sealed class TextChunk : IDisposable
     public ChunkOrigin? Origin { get; set; }
 
     /// <summary>Called when the chunk is acknowledged; may be null.</summary>
-    public Action? Arrived { get; set; }
+    public Action? OnAcknowledged { get; set; }
 
     /// <summary>Copies text into a chunk.</summary>
     public static TextChunk Copy(ReadOnlySpan<byte> text, int lineCount, long sampleCount)

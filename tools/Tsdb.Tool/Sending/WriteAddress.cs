@@ -4,14 +4,14 @@ using Tsdb.Ingest.LineProtocol;
 namespace Tsdb.Tool.Sending;
 
 /// <summary>Where lines are posted to: a write endpoint with the parameters that its user did not state.</summary>
-/// <param name="given">The server, or the full address of a write endpoint; a bare server gets the v2 endpoint.</param>
-internal sealed class WriteAddress(Uri given)
+/// <param name="baseUri">The server, or the full address of a write endpoint; a bare server gets the v2 endpoint.</param>
+internal sealed class WriteAddress(Uri baseUri)
 {
     private const string V1 = "/write";
     private const string V2 = "/api/v2/write";
 
     /// <summary>A unit as the value of a parameter.</summary>
-    public static string Spell(LineProtocolPrecision unit) => unit switch
+    public static string FormatUnit(LineProtocolPrecision unit) => unit switch
     {
         LineProtocolPrecision.Microseconds => "us",
         LineProtocolPrecision.Milliseconds => "ms",
@@ -31,9 +31,9 @@ internal sealed class WriteAddress(Uri given)
 
         LineProtocolPrecision unit = origin?.Unit ?? LineProtocolPrecision.Nanoseconds;
         bool isOnlyV1 = unit is LineProtocolPrecision.Minutes or LineProtocolPrecision.Hours;
-        var address = new UriBuilder(given.AbsolutePath == "/" ? new Uri(given, isOnlyV1 ? V1 : V2) : given);
+        var address = new UriBuilder(baseUri.AbsolutePath == "/" ? new Uri(baseUri, isOnlyV1 ? V1 : V2) : baseUri);
         bool isV2 = address.Path.EndsWith(V2, StringComparison.Ordinal);
-        Add(address, "precision", unit == LineProtocolPrecision.Microseconds && !isV2 ? "u" : Spell(unit));
+        Add(address, "precision", unit == LineProtocolPrecision.Microseconds && !isV2 ? "u" : FormatUnit(unit));
         if (origin?.Database is { Length: > 0 } database)
         {
             Add(address, isV2 ? "bucket" : "db", database);
@@ -50,7 +50,7 @@ internal sealed class WriteAddress(Uri given)
             ImportFormat.Csv => "/api/v1/import/csv",
             _ => "/api/v1/import",
         };
-        var address = new UriBuilder(given.AbsolutePath == "/" ? new Uri(given, path) : given);
+        var address = new UriBuilder(baseUri.AbsolutePath == "/" ? new Uri(baseUri, path) : baseUri);
         foreach ((string name, string value) in parameters)
         {
             Add(address, name, value);
@@ -61,10 +61,10 @@ internal sealed class WriteAddress(Uri given)
 
     private static void Add(UriBuilder address, string name, string value)
     {
-        string[] stated = address.Query.TrimStart('?').Split('&', StringSplitOptions.RemoveEmptyEntries);
-        if (!stated.Any(parameter => parameter.Split('=')[0] == name))
+        string[] existing = address.Query.TrimStart('?').Split('&', StringSplitOptions.RemoveEmptyEntries);
+        if (!existing.Any(parameter => parameter.Split('=')[0] == name))
         {
-            address.Query = string.Join('&', [.. stated, $"{name}={Uri.EscapeDataString(value)}"]);
+            address.Query = string.Join('&', [.. existing, $"{name}={Uri.EscapeDataString(value)}"]);
         }
     }
 }

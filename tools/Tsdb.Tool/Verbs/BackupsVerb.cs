@@ -13,21 +13,21 @@ internal static class BackupsVerb
 
     public static Command Create()
     {
-        var at = new Argument<string>("at") { Description = $"Backup location: {StoreOptions.AddressForms}" };
+        var at = new Argument<string>("at") { Description = $"Backup location: {StoreOptions.LocationFormats}" };
         var verify = new Option<bool>("--verify") { Description = "Read and check all backups; exit with 1 if any is corrupt" };
         var command = new Command("backups", "List the backups at a location, oldest first.") { at, verify };
         var stores = new StoreOptions(command);
         command.SetAction(async (parsed, cancellationToken) =>
         {
             using IBackupStore store = stores.Open(parsed, parsed.GetValue(at)!);
-            await BackupCatalog.FindAsync(store, wanted: null, cancellationToken); // throws when there is none: an empty list would look like success
-            int damages = parsed.GetValue(verify) ? await VerifyAsync(store, cancellationToken) : 0;
-            if (damages == 0)
+            await BackupCatalog.FindAsync(store, requestedName: null, cancellationToken); // throws when there is none: an empty list would look like success
+            int errorCount = parsed.GetValue(verify) ? await VerifyAsync(store, cancellationToken) : 0;
+            if (errorCount == 0)
             {
                 await ShowAsync(store, ResultConsole.Create(), cancellationToken);
             }
 
-            return damages == 0 ? 0 : 1;
+            return errorCount == 0 ? 0 : 1;
         });
         return command;
     }
@@ -40,16 +40,16 @@ internal static class BackupsVerb
         foreach (string name in await BackupCatalog.ListAsync(store, cancellationToken))
         {
             BackupCatalog catalog = await BackupCatalog.ReadAsync(store, name, cancellationToken);
-            long ownBytes = 0;
+            long addedBytes = 0;
             foreach (BackupFile file in catalog.Files)
             {
                 for (int part = 0; part < file.Parts.Count; part++)
                 {
-                    ownBytes += parts.Add(file.Parts[part]) ? file.LengthOfPart(part) : 0;
+                    addedBytes += parts.Add(file.Parts[part]) ? file.LengthOfPart(part) : 0;
                 }
             }
 
-            table.AddTextRow(Style.Plain, name, $"{catalog.Files.Count}", Megabytes(catalog.LengthBytes), Megabytes(ownBytes));
+            table.AddTextRow(Style.Plain, name, $"{catalog.Files.Count}", Megabytes(catalog.LengthBytes), Megabytes(addedBytes));
         }
 
         console.Write(table);
@@ -57,15 +57,15 @@ internal static class BackupsVerb
 
     private static async Task<int> VerifyAsync(IBackupStore store, CancellationToken cancellationToken)
     {
-        int damages = 0;
-        var tally = new TransferTally();
-        var verifier = new BackupVerifier(store, tally, (backup, damage) =>
+        int errorCount = 0;
+        var stats = new TransferStats();
+        var verifier = new BackupVerifier(store, stats, (backup, corruption) =>
         {
-            Interlocked.Increment(ref damages);
-            LoadProgress.Console.MarkupLineInterpolated($"[red]{backup}: {damage.Message}[/]");
+            Interlocked.Increment(ref errorCount);
+            LoadProgress.Console.MarkupLineInterpolated($"[red]{backup}: {corruption.Message}[/]");
         });
-        await TransferProgress.RunAsync("Verifying", "read", tally, () => verifier.VerifyAsync(cancellationToken));
-        return damages;
+        await TransferProgress.RunAsync("Verifying", "read", stats, () => verifier.VerifyAsync(cancellationToken));
+        return errorCount;
     }
 
     private static string Megabytes(long bytes) => (bytes / Megabyte).ToString("N1", CultureInfo.InvariantCulture);

@@ -10,7 +10,7 @@ namespace Tsdb.Tool.Verbs;
 /// <summary><c>tsdb certificate</c>: creates a self-signed certificate for trying TLS.</summary>
 internal static class CertificateVerb
 {
-    private const int Days = 365;
+    private const int ValidityDays = 365;
 
     public static Command Create()
     {
@@ -45,7 +45,7 @@ internal static class CertificateVerb
         // Marked as a CA, so that clients can trust it as a root.
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, false, 0, critical: true));
         DateTimeOffset now = TimeProvider.System.GetUtcNow();
-        using X509Certificate2 certificate = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(Days));
+        using X509Certificate2 certificate = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(ValidityDays));
         File.WriteAllText("tsdb.crt", certificate.ExportCertificatePem() + "\n");
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows())

@@ -29,9 +29,9 @@ internal static class ClusterVerb
             }
 
             console.Write(ClusterTable.OfMembers(data.GetProperty("nodes")));
-            foreach (JsonElement sentence in missing.EnumerateArray())
+            foreach (JsonElement problem in missing.EnumerateArray())
             {
-                console.WriteLine(sentence.GetString()!);
+                console.WriteLine(problem.GetString()!);
             }
         });
         return command;

@@ -12,7 +12,7 @@ internal static class ExportVerb
     private const double Megabyte = 1e6;
 
     // The time until the response starts: the server queues exports beyond its limit.
-    private static readonly TimeSpan MaxTime = TimeSpan.FromHours(1);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromHours(1);
 
     private static readonly Dictionary<string, ExportFormat> Formats = new()
     {
@@ -23,7 +23,7 @@ internal static class ExportVerb
 
     public static Command Create()
     {
-        const string timeForms = "RFC 3339, Unix seconds, now, or an offset such as -1h";
+        const string timeFormats = "RFC 3339, Unix seconds, now, or an offset such as -1h";
         var file = new Argument<string>("file") { Description = "Output file: JSON lines, or CSV for .csv; add .gz to compress" };
         file.Validators.Add(result =>
         {
@@ -37,7 +37,7 @@ internal static class ExportVerb
         {
             Description = "Series selector, such as up{job=\"a\"}; repeat for a union [default: all series]",
         };
-        var start = new Option<string?>("--start") { Description = $"Start time: {timeForms} [default: earliest]" };
+        var start = new Option<string?>("--start") { Description = $"Start time: {timeFormats} [default: earliest]" };
         var end = new Option<string?>("--end") { Description = "End time, in the same formats as --start [default: latest]" };
         var format = new Option<string?>("--format")
         {
@@ -66,7 +66,7 @@ internal static class ExportVerb
             {
                 TypedTimes = $"{from} {to}",
             };
-            using HttpClient client = ServerOption.Connect(parsed.GetValue(server)!, MaxTime);
+            using HttpClient client = ServerOption.Connect(parsed.GetValue(server)!, RequestTimeout);
             var export = new SeriesExport(client, request, target) { Caller = ServerOption.Caller };
             try
             {

@@ -49,17 +49,17 @@ internal static class GenerateVerb
                 TimeText.ParseDuration(parsed.GetValue(interval)!).Ticks * 100,
                 parsed.GetValue(seed));
             IDataSet dataSet = parsed.GetValue(set) == Mixed ? new MixedDataSet(options) : new CpuOnlyDataSet(options);
-            var tally = new SendTally();
+            var stats = new SendStats();
             await using ILineTarget target = parsed.GetValue(output) is string path
-                ? new FileTarget(path, tally)
-                : sendOptions.Connect(parsed, parsed.GetValue(sendOptions.To)!, tally);
+                ? new FileTarget(path, stats)
+                : sendOptions.Connect(parsed, parsed.GetValue(sendOptions.To)!, stats);
             await LoadProgress.RunAsync(
                 "Generating",
                 dataSet.SampleCount,
-                () => tally.Samples,
-                tally,
+                () => stats.Samples,
+                stats,
                 () => Task.Run(() => WriteAsync(dataSet, target, parsed.GetValue(sendOptions.LinesPerRequest), cancellationToken), cancellationToken));
-            return tally.PartialRequests == 0 ? 0 : 1;
+            return stats.PartialRequests == 0 ? 0 : 1;
         });
         return command;
     }
@@ -67,9 +67,9 @@ internal static class GenerateVerb
     private static async Task WriteAsync(IDataSet dataSet, ILineTarget target, int linesPerRequest, CancellationToken cancellationToken)
     {
         var buffer = new LineBuffer();
-        for (long left = dataSet.LineCount; left > 0;)
+        for (long remaining = dataSet.LineCount; remaining > 0;)
         {
-            int lines = (int)Math.Min(left, linesPerRequest);
+            int lines = (int)Math.Min(remaining, linesPerRequest);
             long samples = 0;
             buffer.Clear();
             for (int i = 0; i < lines; i++)
@@ -78,7 +78,7 @@ internal static class GenerateVerb
             }
 
             await target.SendAsync(TextChunk.Copy(buffer.Text, lines, samples), cancellationToken);
-            left -= lines;
+            remaining -= lines;
         }
 
         await target.CompleteAsync();

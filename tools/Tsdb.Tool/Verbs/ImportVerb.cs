@@ -38,7 +38,7 @@ internal static class ImportVerb
                 result.AddError(new DirectoryInfo(missing).Exists ? $"{missing} is a directory; specify the files in it." : $"File not found: {missing}");
             }
         });
-        var dataFolder = new Option<string?>("--data-dir") { Description = "Data directory to write to without a server; created if missing" };
+        var dataDirectory = new Option<string?>("--data-dir") { Description = "Data directory to write to without a server; created if missing" };
         var format = new Option<string?>("--format")
         {
             Description = "lines, json, prometheus, openmetrics or csv [default: detected per file]",
@@ -57,41 +57,41 @@ internal static class ImportVerb
         };
         var textOptions = new TextOptions(command);
         var sendOptions = new SendOptions(command);
-        command.Options.Add(dataFolder);
+        command.Options.Add(dataDirectory);
         command.Validators.Add(result =>
         {
-            if (result.GetResult(sendOptions.To) is null == result.GetResult(dataFolder) is null)
+            if (result.GetResult(sendOptions.To) is null == result.GetResult(dataDirectory) is null)
             {
                 result.AddError("Specify exactly one of --to and --data-dir.");
             }
         });
-        Option<bool> unlocked = UnlockedFolderOption.AddTo(command);
+        Option<bool> unlocked = UnlockedDirectoryOption.AddTo(command);
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            var tally = new SendTally();
+            var stats = new SendStats();
             Dictionary<string, string> parameters = textOptions.Read(parsed, parsed.GetValue(sendOptions.To));
             LineProtocolPrecision? unit = textOptions.Unit(parsed);
-            await using ILineTarget target = parsed.GetValue(dataFolder) is { } folder
-                ? new FolderLineTarget(await OpenAsync(LocalDirectory.Parse(folder), parsed.GetValue(unlocked), cancellationToken), tally, TimeProvider.System)
-                : sendOptions.Connect(parsed, parsed.GetValue(sendOptions.To)!, tally);
-            string? stated = parsed.GetValue(format);
+            await using ILineTarget target = parsed.GetValue(dataDirectory) is { } directory
+                ? new DirectoryLineTarget(await OpenAsync(LocalDirectory.Parse(directory), parsed.GetValue(unlocked), cancellationToken), stats, TimeProvider.System)
+                : sendOptions.Connect(parsed, parsed.GetValue(sendOptions.To)!, stats);
+            string? formatName = parsed.GetValue(format);
             var import = new LineImport(target, unit, parsed.GetValue(sendOptions.LinesPerRequest), LoadProgress.Console.WriteLine)
             {
-                Format = stated is null or Lines ? null : Formats[stated],
-                IsLineProtocol = stated == Lines,
+                Format = formatName is null or Lines ? null : Formats[formatName],
+                IsLineProtocol = formatName == Lines,
                 Parameters = parameters,
             };
-            string reading = $"{stated} {string.Join(' ', parameters)}{ServerOption.Caller}";
-            Func<string, ImportProgress?> markOf = file => parsed.GetValue(sendOptions.To) is { } server && file != StandardInput
-                ? ImportProgress.Of(ImportProgress.DefaultDirectory(), new FileInfo(file), server, reading)
+            string settings = $"{formatName} {string.Join(' ', parameters)}{ServerOption.Caller}";
+            Func<string, ImportProgress?> progressOf = file => parsed.GetValue(sendOptions.To) is { } server && file != StandardInput
+                ? ImportProgress.Of(ImportProgress.DefaultDirectory(), new FileInfo(file), server, settings)
                 : null;
-            await RunAsync(import, parsed.GetValue(files)!, markOf, parsed.GetValue(again), tally, cancellationToken);
-            return tally.PartialRequests == 0 ? 0 : 1;
+            await RunAsync(import, parsed.GetValue(files)!, progressOf, parsed.GetValue(again), stats, cancellationToken);
+            return stats.PartialRequests == 0 ? 0 : 1;
         });
         return command;
     }
 
-    private static Task<TimeSeriesDatabase> OpenAsync(string folder, bool allowsUnlocked, CancellationToken cancellationToken)
+    private static Task<TimeSeriesDatabase> OpenAsync(string directory, bool allowsUnlocked, CancellationToken cancellationToken)
     {
         ServerOption.RejectTenantForDirectory();
         var lines = new LineProtocolOptions
@@ -100,37 +100,37 @@ internal static class ImportVerb
                 $"Skipping string field {field.Field} of {field.Measurement}: only numeric values are stored."),
         };
         var storage = new StorageOptions { LabelsDatabasesWhenNew = true, AllowUnlockedFolder = allowsUnlocked }; // the server labels them, too
-        return TimeSeriesDatabase.OpenAsync(folder, new TimeSeriesDatabaseOptions { LineProtocol = lines, Storage = storage }, cancellationToken);
+        return TimeSeriesDatabase.OpenAsync(directory, new TimeSeriesDatabaseOptions { LineProtocol = lines, Storage = storage }, cancellationToken);
     }
 
     private static Task RunAsync(
-        LineImport import, string[] files, Func<string, ImportProgress?> markOf, bool again, SendTally tally, CancellationToken cancellationToken)
+        LineImport import, string[] files, Func<string, ImportProgress?> progressOf, bool again, SendStats stats, CancellationToken cancellationToken)
     {
         long lengthBytes = files.Contains(StandardInput) ? 0 : files.Sum(file => new FileInfo(file).Length); // 0: the length is not known
-        return LoadProgress.RunAsync("Importing", lengthBytes, () => import.ReadBytes, tally, async () =>
+        return LoadProgress.RunAsync("Importing", lengthBytes, () => import.ReadBytes, stats, async () =>
         {
-            var marks = new List<ImportProgress>();
+            var trackers = new List<ImportProgress>();
             foreach (string file in files)
             {
-                ImportProgress? mark = markOf(file);
-                if (again && mark is { Lines: > 0 })
+                ImportProgress? progress = progressOf(file);
+                if (again && progress is { Lines: > 0 })
                 {
-                    mark.Delete();
-                    mark = markOf(file);
+                    progress.Delete();
+                    progress = progressOf(file);
                 }
 
-                if (mark is { Lines: > 0 })
+                if (progress is { Lines: > 0 })
                 {
-                    LoadProgress.Console.WriteLine($"{file}: resuming after line {mark.Lines}; use --again to start from the beginning");
+                    LoadProgress.Console.WriteLine($"{file}: resuming after line {progress.Lines}; use --again to start from the beginning");
                 }
 
-                marks.AddRange(mark is null ? [] : [mark]);
+                trackers.AddRange(progress is null ? [] : [progress]);
                 await using Stream bytes = file == StandardInput ? Console.OpenStandardInput() : new FileInfo(file).OpenRead();
-                await import.ReadAsync(bytes, file == StandardInput ? "standard input" : file, mark, cancellationToken);
+                await import.ReadAsync(bytes, file == StandardInput ? "standard input" : file, progress, cancellationToken);
             }
 
             await import.CompleteAsync();
-            marks.ForEach(mark => mark.Delete());
+            trackers.ForEach(progress => progress.Delete());
         });
     }
 }

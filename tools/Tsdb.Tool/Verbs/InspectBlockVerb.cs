@@ -13,25 +13,25 @@ internal static class InspectBlockVerb
 {
     public static Command Create()
     {
-        var folders = new Argument<string[]>("directories")
+        var directories = new Argument<string[]>("directories")
         {
             Description = "Data directories, or block directories such as data/blocks/*",
             Arity = ArgumentArity.OneOrMore,
         };
         var series = new Option<bool>("--series") { Description = "Also show the labels and chunks of each series" };
-        var command = new Command("block", "Show the contents of blocks and verify their checksums.") { folders, series };
-        command.SetAction(parsed => Run(parsed.GetValue(folders)!, parsed.GetValue(series), ResultConsole.Create()));
+        var command = new Command("block", "Show the contents of blocks and verify their checksums.") { directories, series };
+        command.SetAction(parsed => Run(parsed.GetValue(directories)!, parsed.GetValue(series), ResultConsole.Create()));
         return command;
     }
 
     /// <summary>Shows blocks.</summary>
     /// <returns>The exit code: 1 if corruption was found.</returns>
-    public static int Run(IEnumerable<string> folders, bool showsSeries, IAnsiConsole console)
+    public static int Run(IEnumerable<string> directories, bool showsSeries, IAnsiConsole console)
     {
         var report = new InspectionReport(console);
         var files = new PhysicalFileSystem();
         var inspector = new BlockInspector(files, report, showsSeries);
-        foreach (string block in folders.SelectMany(folder => BlocksOf(files, folder)))
+        foreach (string block in directories.SelectMany(directory => BlocksOf(files, directory)))
         {
             inspector.Inspect(block);
         }
@@ -39,13 +39,13 @@ internal static class InspectBlockVerb
         return report.Finish();
     }
 
-    private static IEnumerable<string> BlocksOf(IFileSystem files, string folder)
+    private static IEnumerable<string> BlocksOf(IFileSystem files, string directory)
     {
-        string blocks = new DataDirectory(folder).Blocks;
+        string blocks = new DataDirectory(directory).Blocks;
         return files.DirectoryExists(blocks)
             ? files.List(blocks)
                 .Where(name => !name.StartsWith(BlockNames.TemporaryPrefix, StringComparison.Ordinal))
                 .Select(name => Path.Combine(blocks, name))
-            : [folder];
+            : [directory];
     }
 }

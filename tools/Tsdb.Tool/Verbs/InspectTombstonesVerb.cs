@@ -45,7 +45,7 @@ internal static class InspectTombstonesVerb
     // Both files have the same tombstones, unless one is corrupt.
     private static void Show(TombstoneFileContent[] contents, InspectionReport report)
     {
-        using (PagedTable table = report.BeginTable("sequence", "tenant", "series", "from", "to"))
+        using (PagedTable table = report.CreateTable("sequence", "tenant", "series", "from", "to"))
         {
             IEnumerable<Tombstone> tombstones = contents.SelectMany(content => content.Tombstones).DistinctBy(one => one.Sequence);
             foreach (Tombstone tombstone in tombstones.OrderBy(one => one.Sequence.Value))
@@ -61,9 +61,9 @@ internal static class InspectTombstonesVerb
 
         foreach (TombstoneFileContent content in contents)
         {
-            if (content.CorruptionGiven(contents.FirstOrDefault(other => other != content)) is { } damage)
+            if (content.CorruptionGiven(contents.FirstOrDefault(other => other != content)) is { } corruption)
             {
-                report.AddCorruption(damage);
+                report.AddCorruption(corruption);
             }
             else if (content.HasUnreadEnd)
             {

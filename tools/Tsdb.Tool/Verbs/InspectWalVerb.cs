@@ -25,9 +25,9 @@ internal static class InspectWalVerb
         var files = new PhysicalFileSystem();
         var report = new InspectionReport(console);
         var inspector = new WalInspector(files, report, showsSamples);
-        foreach (WalLocation log in WalLocation.Find(files, path))
+        foreach (WalLocation wal in WalLocation.Find(files, path))
         {
-            inspector.Inspect(log);
+            inspector.Inspect(wal);
         }
 
         return report.Finish();

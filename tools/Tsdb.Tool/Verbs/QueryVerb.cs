@@ -15,14 +15,14 @@ internal static partial class QueryVerb
     private static readonly TimeSpan DefaultLookback = TimeSpan.FromMinutes(5);
 
     // The server ends a query at a time limit of its own; the client only has to wait longer than that.
-    private static readonly TimeSpan MaxTime = TimeSpan.FromHours(1);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromHours(1);
 
     public static Command Create()
     {
-        const string TimeForms = "RFC 3339, Unix seconds, now, or an offset such as -1h";
+        const string TimeFormats = "RFC 3339, Unix seconds, now, or an offset such as -1h";
         var expression = new Argument<string>("expression") { Description = "PromQL expression" };
         Option<Uri?> server = ServerOption.Create("--server", "Server to query", new Uri("http://127.0.0.1:9201"));
-        var at = new Option<string>("--at") { Description = $"Evaluation time: {TimeForms}", DefaultValueFactory = _ => "now" };
+        var at = new Option<string>("--at") { Description = $"Evaluation time: {TimeFormats}", DefaultValueFactory = _ => "now" };
         var start = new Option<string?>("--start") { Description = "Run a range query from this time, in the same formats as --at" };
         var end = new Option<string>("--end") { Description = "End time of a range query", DefaultValueFactory = _ => "now" };
         var step = new Option<string?>("--step") { Description = "Step of a range query, such as 30s [default: 1/60 of the range]" };
@@ -52,7 +52,7 @@ internal static partial class QueryVerb
                 parameters["time"] = Seconds(TimeText.ParseTime(parsed.GetValue(at)!, now));
             }
 
-            using HttpClient client = ServerOption.Connect(parsed.GetValue(server)!, MaxTime);
+            using HttpClient client = ServerOption.Connect(parsed.GetValue(server)!, RequestTimeout);
             using var form = new FormUrlEncodedContent(parameters);
             using HttpResponseMessage response = await client.PostAsync(new Uri(path, UriKind.Relative), form, cancellationToken);
             string body = await response.Content.ReadAsStringAsync(cancellationToken);
@@ -70,17 +70,17 @@ internal static partial class QueryVerb
     private static int Show(string body)
     {
         using var document = JsonDocument.Parse(body);
-        JsonElement answer = document.RootElement;
-        if (answer.GetProperty("status").GetString() != "success")
+        JsonElement root = document.RootElement;
+        if (root.GetProperty("status").GetString() != "success")
         {
-            LoadProgress.Console.MarkupLineInterpolated($"[red]{answer.GetProperty("errorType")}[/]: {answer.GetProperty("error")}");
+            LoadProgress.Console.MarkupLineInterpolated($"[red]{root.GetProperty("errorType")}[/]: {root.GetProperty("error")}");
             return 1;
         }
 
-        ResultConsole.Create().Write(QueryTable.Of(answer.GetProperty("data")));
+        ResultConsole.Create().Write(QueryTable.Of(root.GetProperty("data")));
         foreach (string kind in new[] { "warnings", "infos" })
         {
-            if (answer.TryGetProperty(kind, out JsonElement notes))
+            if (root.TryGetProperty(kind, out JsonElement notes))
             {
                 foreach (JsonElement note in notes.EnumerateArray())
                 {

@@ -14,33 +14,33 @@ internal static class RepairVerb
 {
     public static Command Create()
     {
-        var folder = new Argument<string>("directory") { Description = "Data directory; must not be in use by a server" };
+        var directory = new Argument<string>("directory") { Description = "Data directory; must not be in use by a server" };
         var command = new Command(
             "repair",
             "Repair corrupt blocks and rebuild a corrupt MANIFEST.\nCopies the intact chunks of corrupt blocks to new blocks and reports what is lost.\n"
             + "The corrupt originals are moved to the quarantine directory.")
         {
-            folder,
+            directory,
         };
-        Option<bool> unlocked = UnlockedFolderOption.AddTo(command);
+        Option<bool> unlocked = UnlockedDirectoryOption.AddTo(command);
         command.SetAction((parsed, cancellationToken) => Task.Run(
-            () => Run(parsed.GetValue(folder)!, PhysicalFileSystem.Instance, ResultConsole.Create(), parsed.GetValue(unlocked), cancellationToken),
+            () => Run(parsed.GetValue(directory)!, PhysicalFileSystem.Instance, ResultConsole.Create(), parsed.GetValue(unlocked), cancellationToken),
             cancellationToken));
         return command;
     }
 
     /// <summary>Repairs a data directory.</summary>
-    public static void Run(string folder, IAnsiConsole console, CancellationToken cancellationToken) =>
-        Run(folder, PhysicalFileSystem.Instance, console, cancellationToken);
+    public static void Run(string directory, IAnsiConsole console, CancellationToken cancellationToken) =>
+        Run(directory, PhysicalFileSystem.Instance, console, cancellationToken);
 
     /// <summary>Repairs a data directory on the given file system.</summary>
-    public static void Run(string folder, IFileSystem disk, IAnsiConsole console, CancellationToken cancellationToken) =>
-        Run(folder, disk, console, allowsUnlocked: false, cancellationToken);
+    public static void Run(string directory, IFileSystem disk, IAnsiConsole console, CancellationToken cancellationToken) =>
+        Run(directory, disk, console, allowsUnlocked: false, cancellationToken);
 
-    private static void Run(string folder, IFileSystem disk, IAnsiConsole console, bool allowsUnlocked, CancellationToken cancellationToken)
+    private static void Run(string directory, IFileSystem disk, IAnsiConsole console, bool allowsUnlocked, CancellationToken cancellationToken)
     {
         var services = new StorageServices(disk, TimeProvider.System, Random.Shared, NullLoggerFactory.Instance);
-        int repaired = new DataDirectoryRepairer(new DataDirectory(folder), services, console.WriteLine, allowsUnlocked).Repair(cancellationToken);
+        int repaired = new DataDirectoryRepairer(new DataDirectory(directory), services, console.WriteLine, allowsUnlocked).Repair(cancellationToken);
         console.WriteLine(repaired == 0
             ? "No corrupt blocks found."
             : $"Repaired {repaired} block(s). The server repairs the WAL, checkpoints and other files at its next startup and logs each repair.");

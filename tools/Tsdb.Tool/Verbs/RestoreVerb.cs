@@ -11,12 +11,12 @@ internal static class RestoreVerb
 {
     public static Command Create()
     {
-        var from = new Argument<string>("from") { Description = $"Backup location: {StoreOptions.AddressForms}" };
-        var folder = new Argument<string>("directory") { Description = "New data directory; must be empty or not exist" };
+        var from = new Argument<string>("from") { Description = $"Backup location: {StoreOptions.LocationFormats}" };
+        var directory = new Argument<string>("directory") { Description = "New data directory; must be empty or not exist" };
         var backup = new Option<string?>("--backup") { Description = "Backup name, as shown by tsdb backups [default: newest]" };
         var command = new Command("restore", "Restore data, tenants and access tokens from a backup.\nVerifies all data. Run the command again to resume.")
         {
-            from, folder, backup,
+            from, directory, backup,
         };
         var stores = new StoreOptions(command);
         command.SetAction(async (parsed, cancellationToken) =>
@@ -24,10 +24,10 @@ internal static class RestoreVerb
             using IBackupStore store = stores.Open(parsed, parsed.GetValue(from)!);
             string name = await BackupCatalog.FindAsync(store, parsed.GetValue(backup), cancellationToken);
             BackupCatalog catalog = await BackupCatalog.ReadAsync(store, name, cancellationToken);
-            string path = LocalDirectory.Parse(parsed.GetValue(folder)!);
-            var tally = new TransferTally();
-            var restorer = new BackupRestorer(PhysicalFileSystem.Instance, path, store, tally);
-            await TransferProgress.RunAsync("Restoring", "fetched", tally, () => restorer.RestoreAsync(catalog, cancellationToken));
+            string path = LocalDirectory.Parse(parsed.GetValue(directory)!);
+            var stats = new TransferStats();
+            var restorer = new BackupRestorer(PhysicalFileSystem.Instance, path, store, stats);
+            await TransferProgress.RunAsync("Restoring", "fetched", stats, () => restorer.RestoreAsync(catalog, cancellationToken));
             IAnsiConsole console = ResultConsole.Create();
             console.WriteLine($"Restored backup {name} to {path}.");
             console.WriteLine(BackupAccess.DescribeRestored(PhysicalFileSystem.Instance, path));

@@ -25,9 +25,9 @@ internal sealed class SendOptions
     public Option<int> LinesPerRequest { get; } = Positive("--lines-per-request", 5000, "Number of lines per request");
 
     /// <summary>An option that takes an integer of 1 or more.</summary>
-    public static Option<int> Positive(string name, int byDefault, string description)
+    public static Option<int> Positive(string name, int defaultValue, string description)
     {
-        var option = new Option<int>(name) { Description = description, DefaultValueFactory = _ => byDefault };
+        var option = new Option<int>(name) { Description = description, DefaultValueFactory = _ => defaultValue };
         option.Validators.Add(result =>
         {
             if (result.Tokens.Count > 0 && int.TryParse(result.Tokens[0].Value, out int value) && value < 1)
@@ -39,11 +39,11 @@ internal sealed class SendOptions
     }
 
     /// <summary>Connects to the server.</summary>
-    public HttpTarget Connect(ParseResult parsed, Uri uri, SendTally tally)
+    public HttpTarget Connect(ParseResult parsed, Uri uri, SendStats stats)
     {
         int connections = parsed.GetValue(Connections);
         var handler = new SocketsHttpHandler { MaxConnectionsPerServer = connections };
-        HttpClient client = ServerOption.Authorized(new HttpClient(handler) { Timeout = TimeSpan.FromMinutes(5) });
-        return new HttpTarget(client, uri, connections, tally, TimeProvider.System);
+        HttpClient client = ServerOption.WithCredentials(new HttpClient(handler) { Timeout = TimeSpan.FromMinutes(5) });
+        return new HttpTarget(client, uri, connections, stats, TimeProvider.System);
     }
 }

@@ -7,17 +7,17 @@ namespace Tsdb.Tool.Verbs;
 internal static class ServerCall
 {
     /// <summary>The timeout of an ordinary request.</summary>
-    public static TimeSpan MaxTime { get; } = TimeSpan.FromSeconds(30);
+    public static TimeSpan DefaultTimeout { get; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Sends a request and returns the response's "data" member, if any.</summary>
     /// <exception cref="HttpRequestException">The server returned an error; the message is the server's.</exception>
     public static Task<JsonElement> SendAsync(Uri server, HttpMethod method, string path, CancellationToken cancellationToken) =>
-        SendAsync(server, method, path, MaxTime, cancellationToken);
+        SendAsync(server, method, path, DefaultTimeout, cancellationToken);
 
     /// <summary>Sends a request with a custom timeout.</summary>
-    public static async Task<JsonElement> SendAsync(Uri server, HttpMethod method, string path, TimeSpan maxTime, CancellationToken cancellationToken)
+    public static async Task<JsonElement> SendAsync(Uri server, HttpMethod method, string path, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        using HttpClient client = ServerOption.Connect(server, maxTime);
+        using HttpClient client = ServerOption.Connect(server, timeout);
         using var request = new HttpRequestMessage(method, new Uri(path, UriKind.Relative));
         using HttpResponseMessage response = await client.SendAsync(request, cancellationToken);
         return await ReadAsync(response, cancellationToken);

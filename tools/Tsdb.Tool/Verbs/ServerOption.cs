@@ -12,8 +12,8 @@ internal static class ServerOption
     /// <summary>An option that takes an http or https address.</summary>
     /// <param name="name">The option's name.</param>
     /// <param name="description">What the server is for.</param>
-    /// <param name="byDefault">The address when none is given; null for none.</param>
-    public static Option<Uri?> Create(string name, string description, Uri? byDefault = null)
+    /// <param name="defaultValue">The address when none is given; null for none.</param>
+    public static Option<Uri?> Create(string name, string description, Uri? defaultValue = null)
     {
         var option = new Option<Uri?>(name)
         {
@@ -32,9 +32,9 @@ internal static class ServerOption
                 return null;
             },
         };
-        if (byDefault is not null)
+        if (defaultValue is not null)
         {
-            option.DefaultValueFactory = _ => byDefault;
+            option.DefaultValueFactory = _ => defaultValue;
         }
 
         return option;
@@ -67,35 +67,35 @@ internal static class ServerOption
     }
 
     /// <summary>Identifies the tenant or token, so that one tenant's work is not resumed for another.</summary>
-    public static string Caller => NamedTenant ?? (Environment.GetEnvironmentVariable(TokenVariable) is { Length: > 0 } token
+    public static string Caller => SelectedTenant ?? (Environment.GetEnvironmentVariable(TokenVariable) is { Length: > 0 } token
         ? Convert.ToHexStringLower(PortableSha256.OfText(token))
         : "");
 
     /// <summary>The tenant that was named in either way; null for none.</summary>
-    public static string? NamedTenant => Environment.GetEnvironmentVariable(TenantVariable) is { Length: > 0 } name ? name : null;
+    public static string? SelectedTenant => Environment.GetEnvironmentVariable(TenantVariable) is { Length: > 0 } name ? name : null;
 
     /// <summary>Rejects direct writes to a directory for a tenant: the samples would go to the default tenant.</summary>
     /// <exception cref="FormatException">A tenant is named.</exception>
     public static void RejectTenantForDirectory()
     {
-        if (NamedTenant is not (null or TenantId.DefaultName))
+        if (SelectedTenant is not (null or TenantId.DefaultName))
         {
-            throw new FormatException($"Samples of tenant {NamedTenant} must be sent to a server (--to), which enforces the tenant's limits.");
+            throw new FormatException($"Samples of tenant {SelectedTenant} must be sent to a server (--to), which enforces the tenant's limits.");
         }
     }
 
     /// <summary>The option of verbs that administer a server.</summary>
-    public static Option<Uri?> Administered() => Create("--server", "Server URL", new Uri("http://127.0.0.1:9201"));
+    public static Option<Uri?> CreateForAdmin() => Create("--server", "Server URL", new Uri("http://127.0.0.1:9201"));
 
     /// <summary>Adds the access token and tenant headers to a client.</summary>
-    public static HttpClient Authorized(HttpClient client)
+    public static HttpClient WithCredentials(HttpClient client)
     {
         if (Environment.GetEnvironmentVariable(TokenVariable) is { Length: > 0 } token)
         {
             client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
         }
 
-        if (NamedTenant is { } tenant)
+        if (SelectedTenant is { } tenant)
         {
             client.DefaultRequestHeaders.Add("X-Tsdb-Tenant", Uri.EscapeDataString(tenant));
         }
@@ -105,11 +105,11 @@ internal static class ServerOption
 
     /// <summary>Creates a client for slow requests, with a short connect timeout.</summary>
     /// <param name="server">The server.</param>
-    /// <param name="maxTime">The response timeout.</param>
-    public static HttpClient Connect(Uri server, TimeSpan maxTime) =>
-        Authorized(new HttpClient(new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(15) })
+    /// <param name="timeout">The response timeout.</param>
+    public static HttpClient Connect(Uri server, TimeSpan timeout) =>
+        WithCredentials(new HttpClient(new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(15) })
         {
             BaseAddress = server.AbsolutePath.EndsWith('/') ? server : new Uri(server + "/"),
-            Timeout = maxTime,
+            Timeout = timeout,
         });
 }

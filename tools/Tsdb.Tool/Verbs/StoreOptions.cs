@@ -8,7 +8,7 @@ namespace Tsdb.Tool.Verbs;
 internal sealed class StoreOptions
 {
     /// <summary>How an address of backups is written.</summary>
-    public const string AddressForms = "a directory or s3://bucket/prefix";
+    public const string LocationFormats = "a directory or s3://bucket/prefix";
 
     private readonly Option<Uri?> _endpoint =
         ServerOption.Create("--endpoint", "S3 endpoint [default: AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL, profile]");

@@ -29,7 +29,7 @@ internal static class TenantVerb
 
     private static Command Change(string verb, string description, HttpMethod method)
     {
-        Option<Uri?> server = ServerOption.Administered();
+        Option<Uri?> server = ServerOption.CreateForAdmin();
         Argument<string> name = Name();
         var command = new Command(verb, description) { name, server };
         Func<ParseResult, string> limits = AddLimits(command);
@@ -40,7 +40,7 @@ internal static class TenantVerb
 
     private static Command Defaults()
     {
-        Option<Uri?> server = ServerOption.Administered();
+        Option<Uri?> server = ServerOption.CreateForAdmin();
         var command = new Command("defaults", "Show or change the default tenant limits.") { server };
         Func<ParseResult, string> limits = AddLimits(command);
         command.SetAction(async (parsed, cancellationToken) =>
@@ -57,7 +57,7 @@ internal static class TenantVerb
 
     private static Command List()
     {
-        Option<Uri?> server = ServerOption.Administered();
+        Option<Uri?> server = ServerOption.CreateForAdmin();
         var json = new Option<bool>("--json") { Description = "Print JSON instead of a table" };
         var command = new Command("list", "List tenants with their usage and limits.") { json, server };
         command.SetAction(async (parsed, cancellationToken) =>
@@ -90,7 +90,7 @@ internal static class TenantVerb
 
     private static Command Delete()
     {
-        Option<Uri?> server = ServerOption.Administered();
+        Option<Uri?> server = ServerOption.CreateForAdmin();
         Argument<string> name = Name();
         var command = new Command("delete", "Permanently delete a tenant, its data and its tokens, and reclaim the disk space.") { name, server };
         command.SetAction((parsed, cancellationToken) => ServerCall.SendAsync(

@@ -11,7 +11,7 @@ internal static class TokenCreation
     /// <exception cref="HttpRequestException">The server rejects the request, or the secret cannot be read.</exception>
     public static async Task<JsonElement> RequestAsync(Uri server, string path, CancellationToken cancellationToken)
     {
-        using HttpClient client = ServerOption.Connect(server, ServerCall.MaxTime);
+        using HttpClient client = ServerOption.Connect(server, ServerCall.DefaultTimeout);
         var target = new Uri(path, UriKind.Relative);
         using HttpResponseMessage response = await client.PostAsync(target, content: null, cancellationToken);
         if (!server.IsLoopback || response.StatusCode != HttpStatusCode.Forbidden

@@ -14,7 +14,7 @@ internal static class TokenVerb
 
     private static Command New()
     {
-        Option<Uri?> server = ServerOption.Administered();
+        Option<Uri?> server = ServerOption.CreateForAdmin();
         Argument<string> name = Name();
         var allow = new Option<string>("--allow") { Description = "Comma-separated permissions: read, write, admin", Required = true };
         var expires = new Option<string?>("--expires") { Description = "Lifetime, such as 90d [default: no expiry]" };
@@ -28,7 +28,7 @@ internal static class TokenVerb
         {
             string lifetime = parsed.GetValue(expires) is { } given ? $"&expires={Uri.EscapeDataString(given)}" : "";
             string path = $"{Path}?name={Uri.EscapeDataString(parsed.GetValue(name)!)}&allow={Uri.EscapeDataString(parsed.GetValue(allow)!)}{lifetime}";
-            path += (parsed.GetValue(ServerOption.Tenant) ?? ServerOption.NamedTenant) is { } tenants ? $"&tenant={Uri.EscapeDataString(tenants)}" : "";
+            path += (parsed.GetValue(ServerOption.Tenant) ?? ServerOption.SelectedTenant) is { } tenants ? $"&tenant={Uri.EscapeDataString(tenants)}" : "";
             JsonElement data = await TokenCreation.RequestAsync(parsed.GetValue(server)!, path, cancellationToken);
             ResultConsole.Create().WriteLine(data.GetProperty("secret").GetString()!);
             foreach (JsonElement client in data.GetProperty("withoutToken").EnumerateArray())
@@ -41,7 +41,7 @@ internal static class TokenVerb
 
     private static Command List()
     {
-        Option<Uri?> server = ServerOption.Administered();
+        Option<Uri?> server = ServerOption.CreateForAdmin();
         var command = new Command("list", "List access tokens, without their secrets.") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
@@ -68,7 +68,7 @@ internal static class TokenVerb
 
     private static Command Revoke()
     {
-        Option<Uri?> server = ServerOption.Administered();
+        Option<Uri?> server = ServerOption.CreateForAdmin();
         Argument<string> name = Name();
         var command = new Command("revoke", "Revoke an access token immediately.") { name, server };
         command.SetAction((parsed, cancellationToken) => ServerCall.SendAsync(

@@ -16,47 +16,47 @@ internal static class VerifyVerb
 
     public static Command Create()
     {
-        var folder = new Argument<string>("directory") { Description = "Data directory; may be in use by a server" };
+        var directory = new Argument<string>("directory") { Description = "Data directory; may be in use by a server" };
         var samples = new Option<bool>("--samples") { Description = "Also decode every sample in the blocks (several times slower)" };
         var command = new Command(
             "verify",
             "Verify the checksums and hashes of a data directory.\n"
             + "Reads the MANIFEST, blocks, WAL, checkpoints and all other files. Read-only. Exits with 1 if corruption is found.")
         {
-            folder,
+            directory,
             samples,
         };
         command.SetAction((parsed, cancellationToken) =>
-            RunAsync(parsed.GetValue(folder)!, parsed.GetValue(samples), ResultConsole.Create(), cancellationToken));
+            RunAsync(parsed.GetValue(directory)!, parsed.GetValue(samples), ResultConsole.Create(), cancellationToken));
         return command;
     }
 
     /// <summary>Verifies a data directory.</summary>
     /// <returns>The exit code: 1 if corruption was found.</returns>
-    public static Task<int> RunAsync(string folder, bool readsSamples, IAnsiConsole console, CancellationToken cancellationToken) =>
-        RunAsync(folder, PhysicalFileSystem.Instance, readsSamples, console, cancellationToken);
+    public static Task<int> RunAsync(string directory, bool readsSamples, IAnsiConsole console, CancellationToken cancellationToken) =>
+        RunAsync(directory, PhysicalFileSystem.Instance, readsSamples, console, cancellationToken);
 
     /// <summary>Verifies a data directory on the given file system.</summary>
     /// <returns>The exit code: 1 if corruption was found.</returns>
-    public static async Task<int> RunAsync(string folder, IFileSystem disk, bool readsSamples, IAnsiConsole console, CancellationToken cancellationToken)
+    public static async Task<int> RunAsync(string directory, IFileSystem disk, bool readsSamples, IAnsiConsole console, CancellationToken cancellationToken)
     {
         var report = new InspectionReport(console);
-        var tally = new VerifyTally();
-        var verifier = new DataDirectoryVerifier(disk, new DataDirectory(folder), report, tally, readsSamples);
+        var stats = new VerifyStats();
+        var verifier = new DataDirectoryVerifier(disk, new DataDirectory(directory), report, stats, readsSamples);
         TimeSpan took = await WorkProgress.RunAsync(
             "Verifying",
-            () => tally.ExpectedBytes,
-            () => tally.ReadBytes,
-            elapsed => Rate(tally, elapsed),
+            () => stats.ExpectedBytes,
+            () => stats.ReadBytes,
+            elapsed => Rate(stats, elapsed),
             () => Task.Run(() => verifier.Verify(cancellationToken), cancellationToken));
         console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"Read {tally.CountOf(FileKind.Block)} blocks, {tally.CountOf(FileKind.Segment)} WAL segments, "
-            + $"{tally.CountOf(FileKind.Checkpoint)} checkpoints and {tally.CountOf(FileKind.Other)} other files: "
-            + $"{tally.ReadBytes / Megabyte:N1} MB in {took.TotalSeconds:F1} s, {Rate(tally, took)}"));
+            $"Read {stats.CountOf(FileKind.Block)} blocks, {stats.CountOf(FileKind.Segment)} WAL segments, "
+            + $"{stats.CountOf(FileKind.Checkpoint)} checkpoints and {stats.CountOf(FileKind.Other)} other files: "
+            + $"{stats.ReadBytes / Megabyte:N1} MB in {took.TotalSeconds:F1} s, {Rate(stats, took)}"));
         return report.Finish();
     }
 
-    private static string Rate(VerifyTally tally, TimeSpan elapsed) =>
-        string.Create(CultureInfo.InvariantCulture, $"{tally.ReadBytes / Megabyte / Math.Max(elapsed.TotalSeconds, 1e-3):N0} MB/s");
+    private static string Rate(VerifyStats stats, TimeSpan elapsed) =>
+        string.Create(CultureInfo.InvariantCulture, $"{stats.ReadBytes / Megabyte / Math.Max(elapsed.TotalSeconds, 1e-3):N0} MB/s");
 }

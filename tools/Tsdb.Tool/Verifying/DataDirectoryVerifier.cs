@@ -15,11 +15,11 @@ namespace Tsdb.Tool.Verifying;
 /// A server deletes and overwrites files that the MANIFEST no longer references, so a problem is reported only if the file is still referenced afterwards.
 /// </remarks>
 /// <param name="files">The disk; only read.</param>
-/// <param name="folder">The data directory.</param>
+/// <param name="directory">The data directory.</param>
 /// <param name="report">Receives corruption findings.</param>
-/// <param name="tally">Receives progress.</param>
+/// <param name="stats">Receives progress.</param>
 /// <param name="readsSamples">Whether to decode every sample, too.</param>
-internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory folder, InspectionReport report, VerifyTally tally, bool readsSamples)
+internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory directory, InspectionReport report, VerifyStats stats, bool readsSamples)
 {
     private const int MaxErrorsPerBlock = 20;
 
@@ -31,28 +31,28 @@ internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory fol
     public void Verify(CancellationToken cancellationToken)
     {
         ManifestState? state = null;
-        report.TryCheck(() => state = Manifest.Read(files, folder.Path));
+        report.TryCheck(() => state = Manifest.Read(files, directory.Path));
         VerifyBlocks(state, cancellationToken);
-        new WalVerifier(files, folder, report, tally).Verify(state, cancellationToken);
-        new RecordVerifier(files, folder, report, tally).Verify();
+        new WalVerifier(files, directory, report, stats).Verify(state, cancellationToken);
+        new RecordVerifier(files, directory, report, stats).Verify();
     }
 
     // Verifies the initial blocks, then any that a server has added since.
     private void VerifyBlocks(ManifestState? state, CancellationToken cancellationToken)
     {
         BlockId[] first = [.. state?.Blocks ?? BlocksOnDisk()];
-        tally.Expect(first.Sum(id => BlockMetaFile.TryRead(files, Path.Combine(PathOf(id), BlockNames.Meta))?.SizeBytes ?? 0));
+        stats.AddExpected(first.Sum(id => BlockMetaFile.TryRead(files, Path.Combine(PathOf(id), BlockNames.Meta))?.SizeBytes ?? 0));
         VerifyBlocks(first, cancellationToken);
-        VerifyBlocks([.. (Manifest.TryRead(files, folder.Path)?.Blocks ?? []).Except(first)], cancellationToken);
+        VerifyBlocks([.. (Manifest.TryRead(files, directory.Path)?.Blocks ?? []).Except(first)], cancellationToken);
     }
 
     private void VerifyBlocks(BlockId[] ids, CancellationToken cancellationToken)
     {
         var found = new List<CorruptionException>[ids.Length];
-        var some = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentBlocks, CancellationToken = cancellationToken };
+        var options = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentBlocks, CancellationToken = cancellationToken };
         try
         {
-            Parallel.For(0, ids.Length, some, i => found[i] = VerifyBlock(ids[i]));
+            Parallel.For(0, ids.Length, options, i => found[i] = VerifyBlock(ids[i]));
         }
         catch (AggregateException failures)
         {
@@ -69,7 +69,7 @@ internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory fol
         try
         {
             block = Block.Open(files, PathOf(id));
-            new BlockScrubber(block, found.Add, tally.Read).Run();
+            new BlockScrubber(block, found.Add, stats.Read).Run();
             if (BlockRepairer.FindParityCorruption(files, PathOf(id)) is { } parity)
             {
                 found.Add(parity);
@@ -80,9 +80,9 @@ internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory fol
                 new BlockVerifier(block, found.Add).Verify();
             }
         }
-        catch (CorruptionException damage)
+        catch (CorruptionException corruption)
         {
-            found.Add(damage);
+            found.Add(corruption);
         }
         catch (IOException gone) when (gone is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -93,8 +93,8 @@ internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory fol
             block?.Release();
         }
 
-        tally.Finish(FileKind.Block);
-        return found.Count > 0 && Manifest.TryRead(files, folder.Path)?.Blocks.Contains(id) is not false ? found : [];
+        stats.Finish(FileKind.Block);
+        return found.Count > 0 && Manifest.TryRead(files, directory.Path)?.Blocks.Contains(id) is not false ? found : [];
     }
 
     private void Report(List<CorruptionException> found)
@@ -108,7 +108,7 @@ internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory fol
 
     private IEnumerable<BlockId> BlocksOnDisk()
     {
-        foreach (string name in files.DirectoryExists(folder.Blocks) ? files.List(folder.Blocks) : [])
+        foreach (string name in files.DirectoryExists(directory.Blocks) ? files.List(directory.Blocks) : [])
         {
             if (BlockId.TryParse(name, out BlockId id))
             {
@@ -117,5 +117,5 @@ internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory fol
         }
     }
 
-    private string PathOf(BlockId id) => Path.Combine(folder.Blocks, id.ToString());
+    private string PathOf(BlockId id) => Path.Combine(directory.Blocks, id.ToString());
 }

@@ -14,10 +14,10 @@ namespace Tsdb.Tool.Verifying;
 /// <summary>Verifies the small files next to the MANIFEST. Used by one thread.</summary>
 /// <remarks>A torn final record is not corruption: a server may be writing there.</remarks>
 /// <param name="files">The disk; only read.</param>
-/// <param name="folder">The data directory.</param>
+/// <param name="directory">The data directory.</param>
 /// <param name="report">Receives corruption findings.</param>
-/// <param name="tally">Receives progress.</param>
-internal sealed class RecordVerifier(IFileSystem files, DataDirectory folder, InspectionReport report, VerifyTally tally)
+/// <param name="stats">Receives progress.</param>
+internal sealed class RecordVerifier(IFileSystem files, DataDirectory directory, InspectionReport report, VerifyStats stats)
 {
     /// <summary>Checks each of these files that exists.</summary>
     public void Verify()
@@ -36,30 +36,30 @@ internal sealed class RecordVerifier(IFileSystem files, DataDirectory folder, In
 
     private void Check(string name, Action<byte[], string> check)
     {
-        string path = Path.Combine(folder.Path, name);
+        string path = Path.Combine(directory.Path, name);
         if (files.FileExists(path))
         {
             report.TryCheck(() => check(ReadAll(path), path));
-            tally.Finish(FileKind.Other);
+            stats.Finish(FileKind.Other);
         }
     }
 
     private byte[] ReadAll(string path)
     {
         byte[] bytes = files.ReadWhole(path);
-        tally.Read(bytes.Length);
+        stats.Read(bytes.Length);
         return bytes;
     }
 
     // A server writes the two files in sequence, so they may briefly differ. Real corruption persists on a second read.
     private void CheckTombstones(byte[] bytes, string path, string otherName)
     {
-        string otherPath = Path.Combine(folder.Path, otherName);
+        string otherPath = Path.Combine(directory.Path, otherName);
         TombstoneFileContent? other = files.FileExists(otherPath) ? TombstoneFile.Decode(ReadAll(otherPath), otherPath) : null;
         if (TombstoneFile.Decode(bytes, path).CorruptionGiven(other) is not null
-            && TombstoneFile.Decode(ReadAll(path), path).CorruptionGiven(other) is { } damage)
+            && TombstoneFile.Decode(ReadAll(path), path).CorruptionGiven(other) is { } corruption)
         {
-            throw damage;
+            throw corruption;
         }
     }
 

@@ -15,10 +15,10 @@ namespace Tsdb.Tool.Verifying;
 /// <summary>Verifies the WALs and checkpoints as startup would read them, read-only. Used by one thread.</summary>
 /// <remarks>A torn write at the end of a WAL is not corruption: a server may be writing there.</remarks>
 /// <param name="files">The disk; only read.</param>
-/// <param name="folder">The data directory.</param>
+/// <param name="dataDirectory">The data directory.</param>
 /// <param name="report">Receives corruption findings.</param>
-/// <param name="tally">Receives progress.</param>
-internal sealed class WalVerifier(IFileSystem files, DataDirectory folder, InspectionReport report, VerifyTally tally)
+/// <param name="stats">Receives progress.</param>
+internal sealed class WalVerifier(IFileSystem files, DataDirectory dataDirectory, InspectionReport report, VerifyStats stats)
 {
     private const int Attempts = 5; // an attempt fails when a server deletes a segment that is being read
 
@@ -27,7 +27,7 @@ internal sealed class WalVerifier(IFileSystem files, DataDirectory folder, Inspe
     /// <param name="cancellationToken">Cancels verification.</param>
     public void Verify(ManifestState? state, CancellationToken cancellationToken)
     {
-        int shards = state?.ShardCount ?? (files.DirectoryExists(folder.Wal) ? files.List(folder.Wal).Count : 0);
+        int shards = state?.ShardCount ?? (files.DirectoryExists(dataDirectory.Wal) ? files.List(dataDirectory.Wal).Count : 0);
         for (int shard = 0; shard < shards; shard++)
         {
             for (int attempt = 1; !TryVerify(shard, isLast: attempt == Attempts, cancellationToken) && attempt < Attempts; attempt++)
@@ -62,39 +62,39 @@ internal sealed class WalVerifier(IFileSystem files, DataDirectory folder, Inspe
 
     private void VerifySegments(int shard, long firstSegment, List<CorruptionException> found, CancellationToken cancellationToken)
     {
-        string directory = folder.WalOf(shard);
+        string directory = dataDirectory.WalOf(shard);
         using var metrics = new WalMetrics();
         WalReplayResult result = WalReplay.Run(
-            files, directory, shard, firstSegment, new NoVisitor(), NullLogger.Instance, metrics,
-            repairs: false, onReplayed: tally.Read, cancellationToken: cancellationToken);
+            files, directory, shard, firstSegment, new NullWalVisitor(), NullLogger.Instance, metrics,
+            repairs: false, onReplayed: stats.Read, cancellationToken: cancellationToken);
         found.AddRange(result.Quarantined.Select(range =>
             new CorruptionException(range.Path, range.OffsetBytes, $"{range.Reason} (up to byte {range.EndBytes})")));
         foreach (long _ in DirectoryContent.Segments(files, directory, firstSegment, long.MaxValue))
         {
-            tally.Finish(FileKind.Segment);
+            stats.Finish(FileKind.Segment);
         }
     }
 
     private void VerifyCheckpoints(int shard, long firstSegment, List<CorruptionException> found, CancellationToken cancellationToken)
     {
-        string directory = folder.WalOf(shard);
+        string directory = dataDirectory.WalOf(shard);
         foreach (long tailSegment in DirectoryContent.Checkpoints(files, directory, firstSegment, long.MaxValue))
         {
             try
             {
                 using IReadableFile file = files.OpenDamaged(CheckpointName.PathOf(directory, tailSegment));
                 CheckpointReader.Read(file, shard, firstSegment, tailSegment, new CheckpointCheck(), cancellationToken);
-                tally.Read(file.LengthBytes);
-                tally.Finish(FileKind.Checkpoint);
+                stats.Read(file.LengthBytes);
+                stats.Finish(FileKind.Checkpoint);
             }
-            catch (CorruptionException damage)
+            catch (CorruptionException corruption)
             {
-                found.Add(damage);
+                found.Add(corruption);
             }
         }
     }
 
-    private long FirstSegmentOf(int shard) => Manifest.TryRead(files, folder.Path) is { } state
+    private long FirstSegmentOf(int shard) => Manifest.TryRead(files, dataDirectory.Path) is { } state
         ? Math.Max(1, state.FirstSegmentOf(shard))
-        : WalSegmentName.List(files, folder.WalOf(shard)).FirstOrDefault(defaultValue: 1);
+        : WalSegmentName.List(files, dataDirectory.WalOf(shard)).FirstOrDefault(defaultValue: 1);
 }

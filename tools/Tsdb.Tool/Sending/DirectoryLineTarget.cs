@@ -11,9 +11,9 @@ namespace Tsdb.Tool.Sending;
 
 /// <summary>Writes lines directly to a data directory that is not in use.</summary>
 /// <param name="database">The database; owned by the target.</param>
-/// <param name="tally">Receives counts and rejections.</param>
+/// <param name="stats">Receives counts and rejections.</param>
 /// <param name="time">The clock: lines without a timestamp get the time at which the import began.</param>
-internal sealed class FolderLineTarget(TimeSeriesDatabase database, SendTally tally, TimeProvider time) : ILineTarget
+internal sealed class DirectoryLineTarget(TimeSeriesDatabase database, SendStats stats, TimeProvider time) : ILineTarget
 {
     private readonly long _receivedNs = Timestamps.FromDateTimeOffset(time.GetUtcNow());
 
@@ -27,10 +27,10 @@ internal sealed class FolderLineTarget(TimeSeriesDatabase database, SendTally ta
                 ? await database.ImportAsync(text, RequestFor(format, chunk.Origin), cancellationToken)
                 : await WriteLinesAsync(text, chunk.Origin, cancellationToken);
 
-            tally.AddSent(chunk);
+            stats.AddSent(chunk);
             if (!report.IsComplete)
             {
-                tally.AddPartial(report.Errors.Select(error =>
+                stats.AddPartial(report.Errors.Select(error =>
                     chunk.Origin?.Describe(error.Line, error.Reason, error.Text) ?? $"{error.Reason}: {error.Text}"));
             }
         }
@@ -44,18 +44,18 @@ internal sealed class FolderLineTarget(TimeSeriesDatabase database, SendTally ta
 
     private async Task<WriteReport> WriteLinesAsync(PipeReader text, ChunkOrigin? origin, CancellationToken cancellationToken)
     {
-        string? named = origin?.Database;
+        string? databaseName = origin?.Database;
         var request = new LineProtocolRequest
         {
             ReceivedNs = _receivedNs,
             Precision = origin?.Unit ?? LineProtocolPrecision.Nanoseconds,
-            DatabaseLabel = database.Databases.AreLabels ? named : null,
+            DatabaseLabel = database.Databases.AreLabels ? databaseName : null,
             Durability = Durability.Interval,
         };
         WriteReport report = await database.WriteLineProtocolAsync(text, request, cancellationToken);
-        if (!string.IsNullOrEmpty(named) && report.WrittenLines > 0)
+        if (!string.IsNullOrEmpty(databaseName) && report.WrittenLines > 0)
         {
-            await database.Databases.AddAsync(named);
+            await database.Databases.AddAsync(databaseName);
         }
 
         return report;

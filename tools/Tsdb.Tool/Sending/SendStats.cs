@@ -1,7 +1,7 @@
 namespace Tsdb.Tool.Sending;
 
 /// <summary>Counts sent data and rejections. Safe for concurrent use.</summary>
-internal sealed class SendTally
+internal sealed class SendStats
 {
     private const int MaxErrors = 20;
 
@@ -43,7 +43,7 @@ internal sealed class SendTally
     /// <summary>Counts an acknowledged chunk and invokes its callback.</summary>
     public void AddSent(TextChunk chunk)
     {
-        chunk.Arrived?.Invoke();
+        chunk.OnAcknowledged?.Invoke();
         Interlocked.Add(ref _lines, chunk.LineCount);
         AddSent(chunk.SampleCount, chunk.Text.Length);
     }

@@ -5,7 +5,7 @@ using Tsdb.Storage;
 namespace Tsdb.Tool.Verbs;
 
 /// <summary>The option of verbs that lock a data directory.</summary>
-internal static class UnlockedFolderOption
+internal static class UnlockedDirectoryOption
 {
     /// <summary>Adds it to a verb.</summary>
     public static Option<bool> AddTo(Command command)

@@ -6,7 +6,7 @@ using Tsdb.Storage.Wal.Replay;
 namespace Tsdb.Tool.Inspecting;
 
 /// <summary>A WAL visitor that discards everything, for verification.</summary>
-internal sealed class NoVisitor : IWalVisitor
+internal sealed class NullWalVisitor : IWalVisitor
 {
     /// <inheritdoc/>
     public void OnSeries(TenantId tenant, SequenceNumber sequence, uint slot, ReadOnlySpan<byte> canonicalLabels)

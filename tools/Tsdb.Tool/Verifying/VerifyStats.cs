@@ -1,7 +1,7 @@
 namespace Tsdb.Tool.Verifying;
 
 /// <summary>The progress of a verification. Safe for concurrent use.</summary>
-internal sealed class VerifyTally
+internal sealed class VerifyStats
 {
     private readonly int[] _counts = new int[Enum.GetValues<FileKind>().Length];
     private long _expectedBytes;
@@ -17,7 +17,7 @@ internal sealed class VerifyTally
     public int CountOf(FileKind kind) => Volatile.Read(ref _counts[(int)kind]);
 
     /// <summary>Adds to the total.</summary>
-    public void Expect(long bytes) => Interlocked.Add(ref _expectedBytes, bytes);
+    public void AddExpected(long bytes) => Interlocked.Add(ref _expectedBytes, bytes);
 
     /// <summary>Counts bytes that were read.</summary>
     public void Read(long bytes) => Interlocked.Add(ref _readBytes, bytes);

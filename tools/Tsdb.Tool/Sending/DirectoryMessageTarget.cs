@@ -6,8 +6,8 @@ namespace Tsdb.Tool.Sending;
 
 /// <summary>Writes messages directly to a data directory that is not in use.</summary>
 /// <param name="database">The database; owned by the target.</param>
-/// <param name="tally">Receives counts and rejections.</param>
-internal sealed class FolderMessageTarget(TimeSeriesDatabase database, SendTally tally) : IMessageTarget
+/// <param name="stats">Receives counts and rejections.</param>
+internal sealed class DirectoryMessageTarget(TimeSeriesDatabase database, SendStats stats) : IMessageTarget
 {
     private static readonly RemoteWriteRequest Request = new(RemoteWriteVersion.V1, Durability.Interval);
 
@@ -17,7 +17,7 @@ internal sealed class FolderMessageTarget(TimeSeriesDatabase database, SendTally
         RemoteWriteReport report = await database.WriteRemoteWriteAsync(message, Request, cancellationToken);
         if (!report.IsComplete)
         {
-            tally.AddPartial([report.Message]);
+            stats.AddPartial([report.Message]);
         }
     }
 
