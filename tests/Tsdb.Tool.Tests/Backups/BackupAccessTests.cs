@@ -8,7 +8,7 @@ namespace Tsdb.Tool.Tests.Backups;
 
 public sealed class BackupAccessTests
 {
-    private const string Tokens = $"{BackupBed.Folder}/{TokenFile.Name}";
+    private const string Tokens = $"{BackupHarness.DataPath}/{TokenFile.Name}";
     private const string Restored = "/restored";
 
     private static readonly AccessToken[] Issued =
@@ -17,55 +17,55 @@ public sealed class BackupAccessTests
         new("agents", new string('b', 64), AccessRights.Write, DateTimeOffset.UnixEpoch, null) { Tenants = "shop" },
     ];
 
-    private BackupBed _bed = null!;
+    private BackupHarness _harness = null!;
 
     [SetUp]
-    public Task WriteFolder()
+    public Task CreateDatabase()
     {
-        _bed = new BackupBed();
-        return _bed.RunAsync(samples: 1);
+        _harness = new BackupHarness();
+        return _harness.RunAsync(samples: 1);
     }
 
     [Test]
-    public async Task Restore_TokensAndTenants_AreBackWithoutTheSignInKey()
+    public async Task Restore_TokensAndTenants_RestoresThemWithoutSignInKey()
     {
         byte[] tenants = TenantFile.Encode([new TenantEntry("shop")]);
         Write(Tokens, TokenFile.Encode(Issued, signInKey: "c2VjcmV0"));
-        Write($"{BackupBed.Folder}/{TenantFile.Name}", tenants);
+        Write($"{BackupHarness.DataPath}/{TenantFile.Name}", tenants);
 
         await BackUpAndRestoreAsync();
 
         Assert.That(Read($"{Restored}/{TokenFile.Name}"), Is.EqualTo(TokenFile.Encode(Issued, signInKey: null)));
         Assert.That(Read($"{Restored}/{TenantFile.Name}"), Is.EqualTo(tenants));
-        Assert.That(BackupAccess.DescribeRestored(_bed.Disk, Restored), Does.StartWith("Access tokens restored: 2."));
+        Assert.That(BackupAccess.DescribeRestored(_harness.Disk, Restored), Does.StartWith("Access tokens restored: 2."));
     }
 
     [Test]
-    public async Task Restore_NoTokens_SaysThatNoneIsRequired()
+    public async Task Restore_NoTokens_ReportsThatAuthenticationIsOff()
     {
         await BackUpAndRestoreAsync();
-        Assert.That(BackupAccess.DescribeRestored(_bed.Disk, Restored), Does.Contain("no access tokens").And.Contain("does not require authentication"));
+        Assert.That(BackupAccess.DescribeRestored(_harness.Disk, Restored), Does.Contain("no access tokens").And.Contain("does not require authentication"));
     }
 
     [Test]
-    public async Task Restore_CorruptTokens_LeavesAFileThatNoServerAccepts()
+    public async Task Restore_CorruptTokens_LeavesInvalidTokenFile()
     {
         Write(Tokens, TokenFile.Encode(Issued, signInKey: "c2VjcmV0").AsSpan(..^9).ToArray());
 
         await BackUpAndRestoreAsync();
 
         byte[] restored = Read($"{Restored}/{TokenFile.Name}");
-        Assert.That(_bed.Damages, Has.Count.EqualTo(1));
+        Assert.That(_harness.Corruptions, Has.Count.EqualTo(1));
         Assert.That(restored, Is.Empty);
         Assert.That(() => TokenFile.Decode(restored, ""), Throws.TypeOf<CorruptionException>());
-        Assert.That(() => BackupAccess.DescribeRestored(_bed.Disk, Restored), Throws.TypeOf<CorruptionException>());
+        Assert.That(() => BackupAccess.DescribeRestored(_harness.Disk, Restored), Throws.TypeOf<CorruptionException>());
     }
 
     [Test]
     public async Task Snapshot_Tokens_AreCopied()
     {
         Write(Tokens, TokenFile.Encode(Issued, signInKey: null));
-        await using TimeSeriesDatabase database = await _bed.OpenDatabaseAsync();
+        await using TimeSeriesDatabase database = await _harness.OpenDatabaseAsync();
 
         string snapshot = await database.SnapshotAsync();
 
@@ -74,13 +74,13 @@ public sealed class BackupAccessTests
 
     private void Write(string path, byte[] content)
     {
-        using IWritableFile file = _bed.Disk.CreateFile(path);
+        using IWritableFile file = _harness.Disk.CreateFile(path);
         file.Write(0, content);
     }
 
     private byte[] Read(string path)
     {
-        using IReadableFile file = _bed.Disk.OpenForReading(path);
+        using IReadableFile file = _harness.Disk.OpenForReading(path);
         byte[] content = new byte[file.LengthBytes];
         file.Read(0, content);
         return content;
@@ -88,8 +88,8 @@ public sealed class BackupAccessTests
 
     private async Task BackUpAndRestoreAsync()
     {
-        using IBackupStore store = _bed.OpenFolder();
-        await _bed.BackUpAsync(store);
-        await _bed.RestoreAsync(store, Restored);
+        using IBackupStore store = _harness.OpenDirectoryStore();
+        await _harness.BackUpAsync(store);
+        await _harness.RestoreAsync(store, Restored);
     }
 }

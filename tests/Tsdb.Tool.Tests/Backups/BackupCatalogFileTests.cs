@@ -7,14 +7,14 @@ namespace Tsdb.Tool.Tests.Backups;
 /// <summary>Golden test for the example in docs/formats.md, section Backup: these bytes must be written, and must always remain readable.</summary>
 public sealed class BackupCatalogFileTests
 {
-    private const string Opening = "```json backup\n";
+    private const string CodeFence = "```json backup\n";
 
-    private static readonly byte[] Written = ReadExample();
+    private static readonly byte[] ExampleBytes = ReadExample();
 
-    private static byte[] Example => [.. Written];
+    private static byte[] Example => [.. ExampleBytes];
 
     [Test]
-    public void Decode_ExampleOfTheDocument_IsWrittenTheSame()
+    public void Decode_DocumentedExample_RoundTrips()
     {
         BackupCatalog catalog = BackupCatalogFile.Decode(Example, "example");
 
@@ -31,14 +31,14 @@ public sealed class BackupCatalogFileTests
     [TestCase("MANIFEST", "a//b")]
     [TestCase("20000000", "40000000")]
     [TestCase("\"formatVersion\": 1", "\"formatVersion\": \"1\"")]
-    public void Decode_WhatNoBackupWrites_IsDamage(string found, string replacement)
+    public void Decode_InvalidField_ThrowsCorruption(string found, string replacement)
     {
-        byte[] changed = Resealed(text => text.Replace(found, replacement, StringComparison.Ordinal));
+        byte[] changed = EditExample(text => text.Replace(found, replacement, StringComparison.Ordinal));
         Assert.That(() => BackupCatalogFile.Decode(changed, "example"), Throws.TypeOf<CorruptionException>());
     }
 
     [Test]
-    public void Decode_AnyFlippedBit_IsDamage()
+    public void Decode_AnyFlippedBit_ThrowsCorruption()
     {
         for (int i = 0; i < Example.Length; i++)
         {
@@ -49,21 +49,21 @@ public sealed class BackupCatalogFileTests
     }
 
     [Test]
-    public void Decode_NewerVersion_IsRefusedAsSuch()
+    public void Decode_NewerVersion_ThrowsVersionError()
     {
-        byte[] changed = Resealed(text => text.Replace("\"formatVersion\": 1", "\"formatVersion\": 2", StringComparison.Ordinal));
+        byte[] changed = EditExample(text => text.Replace("\"formatVersion\": 1", "\"formatVersion\": 2", StringComparison.Ordinal));
         Assert.That(() => BackupCatalogFile.Decode(changed, "example"), Throws.TypeOf<DataFolderException>().With.Message.Contains("version 2"));
     }
 
     private static byte[] ReadExample()
     {
         string document = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "docs", "formats.md"));
-        int start = document.IndexOf(Opening, StringComparison.Ordinal) + Opening.Length;
+        int start = document.IndexOf(CodeFence, StringComparison.Ordinal) + CodeFence.Length;
         return System.Text.Encoding.UTF8.GetBytes(document[start..document.IndexOf("```", start, StringComparison.Ordinal)]);
     }
 
     // Edits the example and recomputes its checksum.
-    private static byte[] Resealed(Func<string, string> change)
+    private static byte[] EditExample(Func<string, string> change)
     {
         string text = System.Text.Encoding.UTF8.GetString(Example);
         string members = change(text[..text.LastIndexOf(',')]);

@@ -7,18 +7,18 @@ namespace Tsdb.Tool.Tests.Backups;
 public sealed class BackupCrashTests
 {
     [Test]
-    public async Task BackUp_ToAFolder_LeavesWholeBackupsOrNone([Values] CrashSurvivors survivors)
+    public async Task BackUp_PowerLossAtAnyCall_LeavesOnlyCompleteBackups([Values] CrashSurvivors survivors)
     {
-        var bed = new BackupBed();
-        await bed.RunAsync(samples: 10);
-        string[] samples = await bed.ReadAsync();
+        var harness = new BackupHarness();
+        await harness.RunAsync(samples: 10);
+        string[] samples = await harness.ReadAsync();
         var backups = new InMemoryFileSystem(); // only this separate backup disk loses power
         var images = new List<(string Call, InMemoryFileSystem Disk)>();
         backups.BeforeCall = (call, path) => images.Add(($"{call} {path}", backups.Crash(survivors, images.Count)));
-        using (IBackupStore whole = bed.OpenFolder(backups))
+        using (IBackupStore original = harness.OpenDirectoryStore(backups))
         {
-            await bed.BackUpAsync(whole);
-            await bed.BackUpAsync(whole);
+            await harness.BackUpAsync(original);
+            await harness.BackUpAsync(original);
         }
 
         backups.BeforeCall = null;
@@ -26,36 +26,36 @@ public sealed class BackupCrashTests
         Assert.That(images, Has.Count.GreaterThan(30));
         foreach ((string call, InMemoryFileSystem image) in images)
         {
-            using IBackupStore store = bed.OpenFolder(image);
+            using IBackupStore store = harness.OpenDirectoryStore(image);
             foreach (string backup in await BackupCatalog.ListAsync(store, CancellationToken.None))
             {
                 await RestoreAndCompareAsync(store, backup, call);
             }
 
-            (BackupCatalog next, _) = await bed.BackUpAsync(store);
+            (BackupCatalog next, _) = await harness.BackUpAsync(store);
             await RestoreAndCompareAsync(store, next.Name, call);
         }
 
         async Task RestoreAndCompareAsync(IBackupStore store, string backup, string call)
         {
             var disk = new InMemoryFileSystem();
-            await bed.RestoreAsync(store, "/restored", backup, disk);
-            Assert.That(await BackupBed.ReadAsync(disk, "/restored"), Is.EqualTo(samples), $"{backup} after a crash before: {call}");
+            await harness.RestoreAsync(store, "/restored", backup, disk);
+            Assert.That(await BackupHarness.ReadAsync(disk, "/restored"), Is.EqualTo(samples), $"{backup} after a crash before: {call}");
         }
     }
 
     [Test]
-    public async Task Restore_StoppedAnywhere_GoesOnAndNeverPassesForWhole([Values] CrashSurvivors survivors)
+    public async Task Restore_PowerLossAtAnyCall_ResumesAndNeverExposesPartialData([Values] CrashSurvivors survivors)
     {
-        var bed = new BackupBed();
-        await bed.RunAsync(samples: 10);
-        string[] samples = await bed.ReadAsync();
-        using IBackupStore store = bed.OpenFolder();
-        await bed.BackUpAsync(store);
+        var harness = new BackupHarness();
+        await harness.RunAsync(samples: 10);
+        string[] samples = await harness.ReadAsync();
+        using IBackupStore store = harness.OpenDirectoryStore();
+        await harness.BackUpAsync(store);
         var images = new List<(string Call, InMemoryFileSystem Disk)>();
         var disk = new InMemoryFileSystem();
         disk.BeforeCall = (call, path) => images.Add(($"{call} {path}", disk.Crash(survivors, images.Count)));
-        await bed.RestoreAsync(store, "/restored", disk: disk);
+        await harness.RestoreAsync(store, "/restored", disk: disk);
         disk.BeforeCall = null;
 
         Assert.That(images, Has.Count.GreaterThan(30));
@@ -63,15 +63,15 @@ public sealed class BackupCrashTests
         {
             if (image.FileExists("/restored/MANIFEST"))
             {
-                Assert.That(await BackupBed.ReadAsync(image.Crash(), "/restored"), Is.EqualTo(samples), $"opened after a crash before: {call}");
+                Assert.That(await BackupHarness.ReadAsync(image.Crash(), "/restored"), Is.EqualTo(samples), $"opened after a crash before: {call}");
                 if (!image.FileExists("/restored/RESTORE"))
                 {
                     continue; // the restore had completed
                 }
             }
 
-            await bed.RestoreAsync(store, "/restored", disk: image);
-            Assert.That(await BackupBed.ReadAsync(image, "/restored"), Is.EqualTo(samples), $"restored after a crash before: {call}");
+            await harness.RestoreAsync(store, "/restored", disk: image);
+            Assert.That(await BackupHarness.ReadAsync(image, "/restored"), Is.EqualTo(samples), $"restored after a crash before: {call}");
         }
     }
 }

@@ -6,7 +6,7 @@ namespace Tsdb.Tool.Tests.Backups;
 public sealed class BackupNameTests
 {
     [Test]
-    public void NewName_ClockThatJumps_SortsAfterAllOthers()
+    public void NewName_ClockJumps_SortsAfterEarlierNames()
     {
         var random = new Random(1);
         var clock = new FakeTimeProvider(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
@@ -21,7 +21,7 @@ public sealed class BackupNameTests
     }
 
     [Test]
-    public void NewName_ClockThatIsRight_IsTheTime() => Assert.That(
+    public void NewName_CorrectClock_UsesCurrentTime() => Assert.That(
         BackupCatalog.NewName(
             ["weekly", "20260101T000000.000Z-00000000"], new FakeTimeProvider(new DateTimeOffset(2026, 1, 1, 0, 0, 1, TimeSpan.Zero)), new Random(1)),
         Does.Match("^20260101T000001.000Z-[0-9a-f]{8}$"));

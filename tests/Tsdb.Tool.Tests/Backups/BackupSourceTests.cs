@@ -10,14 +10,14 @@ namespace Tsdb.Tool.Tests.Backups;
 /// <summary>A data directory is backed up directly if it is not in use, and otherwise from a snapshot created by its server.</summary>
 public sealed class BackupSourceTests
 {
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
     private TimeSeriesDatabase _database = null!;
 
     [SetUp]
     public async Task Open()
     {
-        _folder = new TemporaryDirectory();
-        _database = await TimeSeriesDatabase.OpenAsync(_folder["data"]);
+        _directory = new TemporaryDirectory();
+        _database = await TimeSeriesDatabase.OpenAsync(_directory["data"]);
         _database.WriteLineProtocol("up value=1 1\n"u8);
     }
 
@@ -25,92 +25,92 @@ public sealed class BackupSourceTests
     public async Task Close()
     {
         await _database.DisposeAsync();
-        _folder.Dispose();
+        _directory.Dispose();
     }
 
     [Test]
-    public async Task OpenAsync_FolderNobodyHasOpen_IsLockedMeanwhile()
+    public async Task OpenAsync_DirectoryNotInUse_LocksItUntilDisposed()
     {
         await _database.DisposeAsync();
         using (BackupSource source = await OpenAsync(new Server(_database)))
         {
-            Assert.That(source.DirectoryPath, Is.EqualTo(_folder["data"]));
-            Assert.That(async () => await TimeSeriesDatabase.OpenAsync(_folder["data"]), Throws.TypeOf<DataFolderException>().With.Message.Contains("in use"));
+            Assert.That(source.DirectoryPath, Is.EqualTo(_directory["data"]));
+            Assert.That(async () => await TimeSeriesDatabase.OpenAsync(_directory["data"]), Throws.TypeOf<DataFolderException>().With.Message.Contains("in use"));
         }
 
-        await using TimeSeriesDatabase again = await TimeSeriesDatabase.OpenAsync(_folder["data"]);
+        await using TimeSeriesDatabase again = await TimeSeriesDatabase.OpenAsync(_directory["data"]);
         Assert.That(again.IsOpen);
     }
 
     [Test]
-    public async Task OpenAsync_FolderInUse_IsASnapshotThatGoesAfterwards()
+    public async Task OpenAsync_DirectoryInUse_UsesTemporarySnapshot()
     {
-        var backups = new DirectoryStore(PhysicalFileSystem.Instance, _folder["backups"]);
+        var backups = new DirectoryStore(PhysicalFileSystem.Instance, _directory["backups"]);
         using (backups)
         using (BackupSource source = await OpenAsync(new Server(_database)))
         {
-            Assert.That(source.DirectoryPath, Does.StartWith(_folder["data/snapshots/"]));
+            Assert.That(source.DirectoryPath, Does.StartWith(_directory["data/snapshots/"]));
             var writer = new BackupWriter(
-                PhysicalFileSystem.Instance, source.DirectoryPath, backups, new TransferStats(), TimeProvider.System, damage => throw damage);
+                PhysicalFileSystem.Instance, source.DirectoryPath, backups, new TransferStats(), TimeProvider.System, corruption => throw corruption);
             await writer.WriteAsync("first", CancellationToken.None);
         }
 
-        Assert.That(Directory.GetDirectories(_folder["data/snapshots"]), Is.Empty);
+        Assert.That(Directory.GetDirectories(_directory["data/snapshots"]), Is.Empty);
         BackupCatalog catalog = await BackupCatalog.ReadAsync(backups, "first", CancellationToken.None);
-        await new BackupRestorer(PhysicalFileSystem.Instance, _folder["restored"], backups, new TransferStats()).RestoreAsync(catalog, CancellationToken.None);
-        await using TimeSeriesDatabase restored = await TimeSeriesDatabase.OpenAsync(_folder["restored"]);
+        await new BackupRestorer(PhysicalFileSystem.Instance, _directory["restored"], backups, new TransferStats()).RestoreAsync(catalog, CancellationToken.None);
+        await using TimeSeriesDatabase restored = await TimeSeriesDatabase.OpenAsync(_directory["restored"]);
         Assert.That(restored.Statistics.HeadSamples, Is.EqualTo(1));
     }
 
     [Test]
-    public async Task OpenAsync_SnapshotOfAKilledBackup_IsDeletedAndNoOther()
+    public async Task OpenAsync_SnapshotOfKilledBackup_DeletesOnlyThatSnapshot()
     {
         string own = await _database.SnapshotAsync();
         string killed = await _database.SnapshotAsync();
         File.WriteAllText(Path.Combine(killed, "BACKUP"), "");
-        using (BackupSource underWay = await OpenAsync(new Server(_database)))
+        using (BackupSource inProgress = await OpenAsync(new Server(_database)))
         using (BackupSource source = await OpenAsync(new Server(_database)))
         {
-            Assert.That(Directory.GetDirectories(_folder["data/snapshots"]), Is.EquivalentTo(new[] { own, underWay.DirectoryPath, source.DirectoryPath }));
+            Assert.That(Directory.GetDirectories(_directory["data/snapshots"]), Is.EquivalentTo(new[] { own, inProgress.DirectoryPath, source.DirectoryPath }));
         }
 
-        Assert.That(Directory.GetDirectories(_folder["data/snapshots"]), Is.EqualTo(new[] { own }));
+        Assert.That(Directory.GetDirectories(_directory["data/snapshots"]), Is.EqualTo(new[] { own }));
     }
 
     [Test]
-    public async Task OpenAsync_ServerOfAnotherFolder_IsRefused()
+    public async Task OpenAsync_ServerUsesAnotherDirectory_Throws()
     {
-        await using TimeSeriesDatabase other = await TimeSeriesDatabase.OpenAsync(_folder["other"]);
+        await using TimeSeriesDatabase other = await TimeSeriesDatabase.OpenAsync(_directory["other"]);
         Assert.That(async () => await OpenAsync(new Server(other)), Throws.TypeOf<DataFolderException>().With.Message.Contains("--server"));
     }
 
     [Test]
-    public void OpenAsync_NoServer_SaysWhatToDo() => Assert.That(
+    public void OpenAsync_NoServer_SuggestsServerOption() => Assert.That(
         async () => await OpenAsync(new Server(null)),
         Throws.TypeOf<DataFolderException>().With.Message.Contains("is in use").And.Message.Contains("--server"));
 
     [Test]
-    public void OpenAsync_ServerThatNeverAnswers_SaysSoInTheEnd()
+    public void OpenAsync_ServerNeverResponds_TimesOut()
     {
-        using var client = new HttpClient(new SilentServer()) { BaseAddress = new Uri("http://server"), Timeout = TimeSpan.FromMilliseconds(1) };
+        using var client = new HttpClient(new UnresponsiveServer()) { BaseAddress = new Uri("http://server"), Timeout = TimeSpan.FromMilliseconds(1) };
         Assert.That(
-            async () => await BackupSource.OpenAsync(PhysicalFileSystem.Instance, _folder["data"], client, allowsUnlocked: false, CancellationToken.None),
+            async () => await BackupSource.OpenAsync(PhysicalFileSystem.Instance, _directory["data"], client, allowsUnlocked: false, CancellationToken.None),
             Throws.TypeOf<DataFolderException>().With.Message.Contains("did not create a snapshot within"));
     }
 
     [Test]
-    public void OpenAsync_NoDataFolder_SaysSo() => Assert.That(
-        async () => await BackupSource.OpenAsync(PhysicalFileSystem.Instance, _folder.Path, new HttpClient(), allowsUnlocked: false, CancellationToken.None),
+    public void OpenAsync_NotADataDirectory_Throws() => Assert.That(
+        async () => await BackupSource.OpenAsync(PhysicalFileSystem.Instance, _directory.Path, new HttpClient(), allowsUnlocked: false, CancellationToken.None),
         Throws.TypeOf<DataFolderException>().With.Message.Contains("not a data directory"));
 
     private async Task<BackupSource> OpenAsync(Server server)
     {
         using var client = new HttpClient(server) { BaseAddress = new Uri("http://server") };
-        return await BackupSource.OpenAsync(PhysicalFileSystem.Instance, _folder["data"], client, allowsUnlocked: false, CancellationToken.None);
+        return await BackupSource.OpenAsync(PhysicalFileSystem.Instance, _directory["data"], client, allowsUnlocked: false, CancellationToken.None);
     }
 
     /// <summary>A server that accepts requests and never responds.</summary>
-    private sealed class SilentServer : HttpMessageHandler
+    private sealed class UnresponsiveServer : HttpMessageHandler
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
@@ -125,11 +125,11 @@ public sealed class BackupSourceTests
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
             Assert.That((request.Method, request.RequestUri!.AbsolutePath), Is.EqualTo((HttpMethod.Post, "/api/v1/admin/tsdb/snapshot")));
-            string folder = database is null
+            string directory = database is null
                 ? throw new HttpRequestException("Connection refused")
                 : await database.SnapshotAsync(cancellationToken: cancellationToken);
-            string answer = """{"status":"success","data":{"name":"NAME"}}""".Replace("NAME", Path.GetFileName(folder), StringComparison.Ordinal);
-            return new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent(answer) };
+            string body = """{"status":"success","data":{"name":"NAME"}}""".Replace("NAME", Path.GetFileName(directory), StringComparison.Ordinal);
+            return new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent(body) };
         }
     }
 }

@@ -11,17 +11,17 @@ namespace Tsdb.Tool.Tests.Backups;
 [TestFixture(false)]
 public sealed class BackupTests(bool isS3)
 {
-    private BackupBed _bed = null!;
+    private BackupHarness _harness = null!;
     private S3Server? _server;
     private IBackupStore _store = null!;
 
     [SetUp]
     public async Task WriteAndOpenStore()
     {
-        _bed = new BackupBed();
+        _harness = new BackupHarness();
         _server = isS3 ? new S3Server { PageSize = 3 } : null;
-        _store = _server is null ? _bed.OpenFolder() : BackupBed.Open(_server);
-        await _bed.RunAsync();
+        _store = _server is null ? _harness.OpenDirectoryStore() : BackupHarness.Open(_server);
+        await _harness.RunAsync();
     }
 
     [TearDown]
@@ -32,220 +32,220 @@ public sealed class BackupTests(bool isS3)
     }
 
     [Test]
-    public async Task Restore_NewFolder_HasEverySampleBitForBit()
+    public async Task Restore_NewDirectory_RestoresEverySampleBitForBit()
     {
-        await _bed.BackUpAsync(_store);
-        string[] before = await _bed.ReadAsync();
+        await _harness.BackUpAsync(_store);
+        string[] before = await _harness.ReadAsync();
 
-        TransferStats tally = await _bed.RestoreAsync(_store, "/restored");
+        TransferStats stats = await _harness.RestoreAsync(_store, "/restored");
 
         Assert.That(before, Has.Length.EqualTo(202));
-        Assert.That(await _bed.ReadAsync("/restored"), Is.EqualTo(before));
-        Assert.That((tally.DoneBytes, tally.TransferredBytes), Is.EqualTo((tally.TotalBytes, tally.TotalBytes)));
-        Assert.That(_bed.Damages, Is.Empty);
+        Assert.That(await _harness.ReadAsync("/restored"), Is.EqualTo(before));
+        Assert.That((stats.DoneBytes, stats.TransferredBytes), Is.EqualTo((stats.TotalBytes, stats.TotalBytes)));
+        Assert.That(_harness.Corruptions, Is.Empty);
     }
 
     [Test]
-    public async Task BackUp_NothingNew_SendsNothingButTheCatalog()
+    public async Task BackUp_NoChanges_UploadsOnlyCatalog()
     {
-        await _bed.BackUpAsync(_store);
+        await _harness.BackUpAsync(_store);
         IReadOnlyList<StoredObject> parts = await _store.ListAsync(BackupCatalog.PartsDirectory, CancellationToken.None);
 
-        (_, TransferStats tally) = await _bed.BackUpAsync(_store);
+        (_, TransferStats stats) = await _harness.BackUpAsync(_store);
 
-        Assert.That((tally.TransferredBytes, tally.DoneBytes), Is.EqualTo((0L, tally.TotalBytes)));
+        Assert.That((stats.TransferredBytes, stats.DoneBytes), Is.EqualTo((0L, stats.TotalBytes)));
         Assert.That(await _store.ListAsync(BackupCatalog.PartsDirectory, CancellationToken.None), Is.EqualTo(parts));
         Assert.That(await BackupCatalog.ListAsync(_store, CancellationToken.None), Has.Count.EqualTo(2));
     }
 
     [Test]
-    public async Task BackUp_AfterMoreWrites_SendsWhatIsNewAndKeepsTheEarlierOne()
+    public async Task BackUp_AfterMoreWrites_UploadsNewPartsAndKeepsEarlierBackup()
     {
-        string[] first = await _bed.ReadAsync();
-        (BackupCatalog earlier, _) = await _bed.BackUpAsync(_store);
-        string[] blocks = [.. _bed.Disk.List("/data/blocks")];
-        await using (TimeSeriesDatabase database = await _bed.OpenDatabaseAsync())
+        string[] first = await _harness.ReadAsync();
+        (BackupCatalog earlier, _) = await _harness.BackUpAsync(_store);
+        string[] blocks = [.. _harness.Disk.List("/data/blocks")];
+        await using (TimeSeriesDatabase database = await _harness.OpenDatabaseAsync())
         {
             database.WriteLineProtocol("new value=1 1\n"u8);
         }
 
-        string[] second = await _bed.ReadAsync();
-        (BackupCatalog later, TransferStats tally) = await _bed.BackUpAsync(_store);
+        string[] second = await _harness.ReadAsync();
+        (BackupCatalog later, TransferStats stats) = await _harness.BackUpAsync(_store);
 
-        Assert.That(tally.TransferredBytes, Is.GreaterThan(0).And.LessThan(tally.TotalBytes));
+        Assert.That(stats.TransferredBytes, Is.GreaterThan(0).And.LessThan(stats.TotalBytes));
         Assert.That(later.Files.Count(file => file.Path.Contains(blocks[0], StringComparison.Ordinal)), Is.EqualTo(4));
-        await _bed.RestoreAsync(_store, "/first", earlier.Name);
-        await _bed.RestoreAsync(_store, "/second");
-        Assert.That(await _bed.ReadAsync("/first"), Is.EqualTo(first));
-        Assert.That(await _bed.ReadAsync("/second"), Is.EqualTo(second).And.Length.EqualTo(first.Length + 1));
+        await _harness.RestoreAsync(_store, "/first", earlier.Name);
+        await _harness.RestoreAsync(_store, "/second");
+        Assert.That(await _harness.ReadAsync("/first"), Is.EqualTo(first));
+        Assert.That(await _harness.ReadAsync("/second"), Is.EqualTo(second).And.Length.EqualTo(first.Length + 1));
     }
 
     [Test]
-    public async Task Restore_FolderInUseForSomethingElse_IsRefused()
+    public async Task Restore_NonEmptyDirectory_IsRejected()
     {
-        await _bed.BackUpAsync(_store);
-        _bed.Disk.CreateDirectory("/other");
-        _bed.Disk.WriteAllBytes("/other/letter", "Dear"u8);
-        string[] before = await _bed.ReadAsync();
+        await _harness.BackUpAsync(_store);
+        _harness.Disk.CreateDirectory("/other");
+        _harness.Disk.WriteAllBytes("/other/letter", "Dear"u8);
+        string[] before = await _harness.ReadAsync();
 
-        Assert.That(async () => await _bed.RestoreAsync(_store, "/other"), Throws.TypeOf<DataFolderException>().With.Message.Contains("/other is not empty"));
-        Assert.That(async () => await _bed.RestoreAsync(_store, BackupBed.Folder), Throws.TypeOf<DataFolderException>());
-        Assert.That(_bed.Disk.List("/other"), Is.EqualTo(new[] { "letter" }));
-        Assert.That(await _bed.ReadAsync(), Is.EqualTo(before));
+        Assert.That(async () => await _harness.RestoreAsync(_store, "/other"), Throws.TypeOf<DataFolderException>().With.Message.Contains("/other is not empty"));
+        Assert.That(async () => await _harness.RestoreAsync(_store, BackupHarness.DataPath), Throws.TypeOf<DataFolderException>());
+        Assert.That(_harness.Disk.List("/other"), Is.EqualTo(new[] { "letter" }));
+        Assert.That(await _harness.ReadAsync(), Is.EqualTo(before));
     }
 
     [Test]
-    public async Task Restore_NoSuchBackup_NamesTheNewest()
+    public async Task Restore_UnknownBackup_ReportsNewestName()
     {
         Assert.That(
-            async () => await _bed.RestoreAsync(_store, "/restored"),
+            async () => await _harness.RestoreAsync(_store, "/restored"),
             Throws.TypeOf<BackupStoreException>().With.Message.Contains("No backups found at"));
-        (BackupCatalog catalog, _) = await _bed.BackUpAsync(_store);
+        (BackupCatalog catalog, _) = await _harness.BackUpAsync(_store);
         Assert.That(
-            async () => await _bed.RestoreAsync(_store, "/restored", "yesterday's"),
+            async () => await _harness.RestoreAsync(_store, "/restored", "yesterday's"),
             Throws.TypeOf<BackupStoreException>().With.Message.Contains($"the newest is {catalog.Name}"));
     }
 
     [Test]
-    public async Task Restore_DamagedPart_IsNamedAndMakesNoDataFolder()
+    public async Task Restore_CorruptPart_ReportsItAndLeavesDirectoryUnopenable()
     {
-        (BackupCatalog catalog, _) = await _bed.BackUpAsync(_store);
+        (BackupCatalog catalog, _) = await _harness.BackUpAsync(_store);
         string part = BackupCatalog.PathOfPart(catalog.Files[0].Parts[0]);
         using StoredBytes stored = await _store.ReadAsync(part, CancellationToken.None);
         byte[] bytes = stored.Memory.ToArray();
         bytes[^1] ^= 1;
         await _store.WriteAsync(part, bytes, CancellationToken.None);
 
-        Assert.That(async () => await _bed.RestoreAsync(_store, "/restored"), Throws.TypeOf<CorruptionException>().With.Message.Contains(part));
-        Assert.That(async () => await _bed.ReadAsync("/restored"), Throws.TypeOf<DataFolderException>().With.Message.Contains("tsdb restore"));
+        Assert.That(async () => await _harness.RestoreAsync(_store, "/restored"), Throws.TypeOf<CorruptionException>().With.Message.Contains(part));
+        Assert.That(async () => await _harness.ReadAsync("/restored"), Throws.TypeOf<DataFolderException>().With.Message.Contains("tsdb restore"));
 
         // The restore resumes once the corrupt part has been replaced.
         await _store.DeleteAsync(part, CancellationToken.None);
-        await _bed.BackUpAsync(_store);
-        await _bed.RestoreAsync(_store, "/restored", catalog.Name);
-        Assert.That(await _bed.ReadAsync("/restored"), Is.EqualTo(await _bed.ReadAsync()));
+        await _harness.BackUpAsync(_store);
+        await _harness.RestoreAsync(_store, "/restored", catalog.Name);
+        Assert.That(await _harness.ReadAsync("/restored"), Is.EqualTo(await _harness.ReadAsync()));
     }
 
     [Test]
-    public async Task Verify_DamagedAndMissingParts_AreNamedOnceWithABackup()
+    public async Task Verify_CorruptAndMissingParts_ReportsEachOnceWithBackupName()
     {
-        (BackupCatalog catalog, _) = await _bed.BackUpAsync(_store);
-        await _bed.BackUpAsync(_store);
+        (BackupCatalog catalog, _) = await _harness.BackUpAsync(_store);
+        await _harness.BackUpAsync(_store);
         Assert.That(await VerifyAsync(), Is.Empty);
-        string damaged = BackupCatalog.PathOfPart(catalog.Files[0].Parts[0]);
+        string corrupt = BackupCatalog.PathOfPart(catalog.Files[0].Parts[0]);
         string missing = BackupCatalog.PathOfPart(catalog.Files[1].Parts[0]);
-        await _store.WriteAsync(damaged, "any"u8.ToArray(), CancellationToken.None);
+        await _store.WriteAsync(corrupt, "any"u8.ToArray(), CancellationToken.None);
         await _store.DeleteAsync(missing, CancellationToken.None);
 
         string[] found = await VerifyAsync();
 
         Assert.That(found, Has.Length.EqualTo(2).And.All.StartsWith(catalog.Name));
-        Assert.That(found, Has.One.Contains(damaged).And.One.Contains(missing));
+        Assert.That(found, Has.One.Contains(corrupt).And.One.Contains(missing));
     }
 
     [Test]
-    public async Task Prune_KeepingOne_DeletesWhatOnlyOthersNeed()
+    public async Task Prune_KeepOne_DeletesUnreferencedParts()
     {
-        await _bed.BackUpAsync(_store);
-        await _bed.RunAsync();
-        await _bed.BackUpAsync(_store);
+        await _harness.BackUpAsync(_store);
+        await _harness.RunAsync();
+        await _harness.BackUpAsync(_store);
         await _store.WriteAsync(BackupCatalog.PathOfPart("unreferenced"), "any"u8.ToArray(), CancellationToken.None);
-        PassDays(2);
+        AdvanceDays(2);
 
-        (BackupCatalog last, _) = await _bed.BackUpAsync(_store, kept: 1);
+        (BackupCatalog last, _) = await _harness.BackUpAsync(_store, keepCount: 1);
 
         Assert.That(await PartsAsync(), Is.EquivalentTo(last.Files.SelectMany(file => file.Parts).Distinct()));
         Assert.That(await BackupCatalog.ListAsync(_store, CancellationToken.None), Is.EqualTo(new[] { last.Name }));
         Assert.That(await _store.ListAsync(BackupMarkers.Directory, CancellationToken.None), Is.Empty);
-        await _bed.RestoreAsync(_store, "/restored");
-        Assert.That(await _bed.ReadAsync("/restored"), Is.EqualTo(await _bed.ReadAsync()));
+        await _harness.RestoreAsync(_store, "/restored");
+        Assert.That(await _harness.ReadAsync("/restored"), Is.EqualTo(await _harness.ReadAsync()));
     }
 
     [Test]
-    public async Task Prune_ClockBehind_KeepsTheBackupJustMade()
+    public async Task Prune_ClockBehind_KeepsNewBackup()
     {
-        await _bed.BackUpAsync(_store);
-        await _bed.RunAsync();
-        _bed.Clock.AdjustTime(_bed.Clock.GetUtcNow() - TimeSpan.FromDays(4000));
+        await _harness.BackUpAsync(_store);
+        await _harness.RunAsync();
+        _harness.Clock.AdjustTime(_harness.Clock.GetUtcNow() - TimeSpan.FromDays(4000));
 
-        (BackupCatalog last, _) = await _bed.BackUpAsync(_store, kept: 1);
+        (BackupCatalog last, _) = await _harness.BackUpAsync(_store, keepCount: 1);
 
         Assert.That(await BackupCatalog.ListAsync(_store, CancellationToken.None), Is.EqualTo(new[] { last.Name }));
         Assert.That(last.Name, Does.Contain("-20150119T"), "the name includes the actual clock time");
-        await _bed.RestoreAsync(_store, "/restored");
-        Assert.That(await _bed.ReadAsync("/restored"), Is.EqualTo(await _bed.ReadAsync()));
+        await _harness.RestoreAsync(_store, "/restored");
+        Assert.That(await _harness.ReadAsync("/restored"), Is.EqualTo(await _harness.ReadAsync()));
     }
 
     [Test]
-    public async Task Prune_BackupMadeMeanwhile_Stays()
+    public async Task Prune_ConcurrentBackup_KeepsIt()
     {
         IReadOnlyList<string> earlier = await BackupCatalog.ListAsync(_store, CancellationToken.None);
-        (BackupCatalog own, _) = await _bed.BackUpAsync(_store);
-        (BackupCatalog others, _) = await _bed.BackUpAsync(_store);
+        (BackupCatalog own, _) = await _harness.BackUpAsync(_store);
+        (BackupCatalog others, _) = await _harness.BackUpAsync(_store);
 
-        await new BackupPruner(_store, _bed.Clock).PruneAsync(own.Name, earlier, keepCount: 1, CancellationToken.None);
+        await new BackupPruner(_store, _harness.Clock).PruneAsync(own.Name, earlier, keepCount: 1, CancellationToken.None);
 
         Assert.That(await BackupCatalog.ListAsync(_store, CancellationToken.None), Is.EqualTo(new[] { own.Name, others.Name }));
     }
 
     [Test]
-    public async Task Prune_PartsOfAnInterruptedBackup_AreThereWhenItGoesOn()
+    public async Task Prune_InterruptedBackup_KeepsItsPartsUntilMarkerExpires()
     {
-        await new BackupMarkers(_store, _bed.Clock).BeginBackupAsync("interrupted", CancellationToken.None);
+        await new BackupMarkers(_store, _harness.Clock).BeginBackupAsync("interrupted", CancellationToken.None);
         await _store.WriteAsync(BackupCatalog.PathOfPart("sent"), "any"u8.ToArray(), CancellationToken.None);
 
-        await _bed.BackUpAsync(_store, kept: 1);
+        await _harness.BackUpAsync(_store, keepCount: 1);
         Assert.That(await PartsAsync(), Does.Contain("sent"));
 
-        PassDays(2);
-        await _bed.BackUpAsync(_store, kept: 1);
-        await _bed.BackUpAsync(_store, kept: 1);
+        AdvanceDays(2);
+        await _harness.BackUpAsync(_store, keepCount: 1);
+        await _harness.BackUpAsync(_store, keepCount: 1);
         Assert.That(await PartsAsync(), Does.Not.Contain("sent"), "the interrupted backup was never resumed");
     }
 
     [Test]
-    public async Task BackUp_NewestCatalogDamaged_IsToldAndCostsNothingElse()
+    public async Task BackUp_NewestCatalogCorrupt_ReportsItAndReusesParts()
     {
-        (BackupCatalog first, _) = await _bed.BackUpAsync(_store);
+        (BackupCatalog first, _) = await _harness.BackUpAsync(_store);
         await _store.WriteAsync(BackupCatalog.PathOf(first.Name), "{}"u8.ToArray(), CancellationToken.None);
 
-        (BackupCatalog second, TransferStats tally) = await _bed.BackUpAsync(_store);
+        (BackupCatalog second, TransferStats stats) = await _harness.BackUpAsync(_store);
 
-        Assert.That(_bed.Damages.Select(damage => damage.Path), Is.EqualTo(new[] { $"{_store.Address}/{BackupCatalog.PathOf(first.Name)}" }));
-        Assert.That(tally.TransferredBytes, Is.Zero);
-        await _bed.RestoreAsync(_store, "/restored", second.Name);
+        Assert.That(_harness.Corruptions.Select(corruption => corruption.Path), Is.EqualTo(new[] { $"{_store.Address}/{BackupCatalog.PathOf(first.Name)}" }));
+        Assert.That(stats.TransferredBytes, Is.Zero);
+        await _harness.RestoreAsync(_store, "/restored", second.Name);
     }
 
     [Test]
-    public async Task BackUp_MissingFileOfABlock_IsToldAndCostsNoOther()
+    public async Task BackUp_MissingBlockFile_ReportsItAndBacksUpOtherFiles()
     {
-        string index = $"/data/blocks/{_bed.Disk.List("/data/blocks")[0]}/index.dat";
-        _bed.Disk.DeleteFile(index);
+        string index = $"/data/blocks/{_harness.Disk.List("/data/blocks")[0]}/index.dat";
+        _harness.Disk.DeleteFile(index);
 
-        (BackupCatalog catalog, _) = await _bed.BackUpAsync(_store);
+        (BackupCatalog catalog, _) = await _harness.BackUpAsync(_store);
 
-        Assert.That(_bed.Damages.Select(damage => damage.Path), Is.EqualTo(new[] { index }));
+        Assert.That(_harness.Corruptions.Select(corruption => corruption.Path), Is.EqualTo(new[] { index }));
         Assert.That(catalog.Files.Select(file => Path.GetFileName(file.Path)), Does.Contain("chunks.dat").And.Contain("MANIFEST").And.Not.Contain("index.dat"));
     }
 
     [Test]
-    public async Task BackUp_DamagedBlock_IsToldAndKeptAsItIs()
+    public async Task BackUp_CorruptBlock_ReportsItAndCopiesItUnchanged()
     {
-        string chunks = $"/data/blocks/{_bed.Disk.List("/data/blocks")[0]}/chunks.dat";
-        byte[] bytes = _bed.Disk.ReadAllBytes(chunks);
+        string chunks = $"/data/blocks/{_harness.Disk.List("/data/blocks")[0]}/chunks.dat";
+        byte[] bytes = _harness.Disk.ReadAllBytes(chunks);
         bytes[^1] ^= 1;
-        _bed.Disk.WriteAllBytes(chunks, bytes);
+        _harness.Disk.WriteAllBytes(chunks, bytes);
 
-        await _bed.BackUpAsync(_store);
-        await _bed.RestoreAsync(_store, "/restored");
+        await _harness.BackUpAsync(_store);
+        await _harness.RestoreAsync(_store, "/restored");
 
-        Assert.That(_bed.Damages.Select(damage => damage.Path), Is.EqualTo(new[] { chunks }));
-        Assert.That(_bed.Disk.ReadAllBytes(chunks.Replace("/data/", "/restored/", StringComparison.Ordinal)), Is.EqualTo(bytes));
+        Assert.That(_harness.Corruptions.Select(corruption => corruption.Path), Is.EqualTo(new[] { chunks }));
+        Assert.That(_harness.Disk.ReadAllBytes(chunks.Replace("/data/", "/restored/", StringComparison.Ordinal)), Is.EqualTo(bytes));
     }
 
     private async Task<string[]> PartsAsync() => [.. (await _store.ListAsync(BackupCatalog.PartsDirectory, CancellationToken.None)).Select(part => part.Name)];
 
-    private void PassDays(int days)
+    private void AdvanceDays(int days)
     {
         if (_server is not null)
         {
@@ -256,7 +256,7 @@ public sealed class BackupTests(bool isS3)
     private async Task<string[]> VerifyAsync()
     {
         var found = new ConcurrentBag<string>();
-        await new BackupVerifier(_store, new TransferStats(), (backup, damage) => found.Add($"{backup}: {damage.Message}")).VerifyAsync(CancellationToken.None);
+        await new BackupVerifier(_store, new TransferStats(), (backup, corruption) => found.Add($"{backup}: {corruption.Message}")).VerifyAsync(CancellationToken.None);
         return [.. found];
     }
 }

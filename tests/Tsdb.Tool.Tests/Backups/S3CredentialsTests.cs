@@ -12,26 +12,26 @@ public sealed class S3CredentialsTests
     private const string Source = $"[profile source]\naws_access_key_id = {SecurityTokenService.SourceAccessKey}\naws_secret_access_key = x";
     private const string Listed = "No backups found at s3://backups"; // the bucket is empty, so a successful listing ends with this message
 
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
     private S3Server _server = null!;
 
     [SetUp]
     public void Start()
     {
-        _folder = new TemporaryDirectory();
+        _directory = new TemporaryDirectory();
         _server = new S3Server { Region = Region };
-        File.WriteAllText(_folder["token"], SecurityTokenService.WebIdentityToken);
+        File.WriteAllText(_directory["token"], SecurityTokenService.WebIdentityToken);
     }
 
     [TearDown]
     public void Stop()
     {
         _server.Dispose();
-        _folder.Dispose();
+        _directory.Dispose();
     }
 
     [Test]
-    public async Task List_DefaultProfileWithOnlyARegion_SignsForIt()
+    public async Task List_DefaultProfileWithOnlyRegion_SignsForThatRegion()
     {
         string output = await ListAsync(
             $"[default]\nregion = {Region}", [], ("AWS_ACCESS_KEY_ID", S3Server.AccessKey), ("AWS_SECRET_ACCESS_KEY", S3Server.SecretKey));
@@ -51,7 +51,7 @@ public sealed class S3CredentialsTests
     public async Task List_WebIdentityInTheEnvironment_AssumesTheRole()
     {
         string output = await ListAsync(
-            "", ["--region", Region], ("AWS_ROLE_ARN", SecurityTokenService.Role), ("AWS_WEB_IDENTITY_TOKEN_FILE", _folder["token"]));
+            "", ["--region", Region], ("AWS_ROLE_ARN", SecurityTokenService.Role), ("AWS_WEB_IDENTITY_TOKEN_FILE", _directory["token"]));
         Assert.That(output, Does.Contain(Listed));
         Assert.That(_server.Sts.Actions, Is.EqualTo((string[])["AssumeRoleWithWebIdentity"]));
     }
@@ -59,12 +59,12 @@ public sealed class S3CredentialsTests
     [TestCase($"[profile store]\nrole_arn = {SecurityTokenService.Role}-other\nsource_profile = source\n{Source}", "Not authorized to assume the role")]
     [TestCase($"[profile other]\n{Keys}", "profile store was not found")]
     [TestCase("[profile store]\nsso_start_url = http://127.0.0.1:1\nsso_region = x\nsso_account_id = 1\nsso_role_name = r", "credential_process")]
-    public async Task List_UnusableProfile_NamesTheCause(string config, string cause) =>
+    public async Task List_UnusableProfile_ReportsCause(string config, string cause) =>
         Assert.That(await ListAsync(config, ["--profile", "store"]), Does.Contain(cause).And.Not.Contain("Unhandled exception"));
 
     private async Task<string> ListAsync(string config, string[] options, params (string Name, string? Value)[] variables)
     {
-        await File.WriteAllTextAsync(_folder["config"], config + "\n");
+        await File.WriteAllTextAsync(_directory["config"], config + "\n");
         var start = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "tsdb.dll"), "backups", $"s3://{S3Server.Bucket}", .. options])
         {
             RedirectStandardError = true,
@@ -79,7 +79,7 @@ public sealed class S3CredentialsTests
         (string, string?)[] isolation =
         [
             ("AWS_EC2_METADATA_DISABLED", "true"), ("AWS_ENDPOINT_URL_S3", address), ("AWS_ENDPOINT_URL_STS", address), ("HTTPS_PROXY", address),
-            ("AWS_CONFIG_FILE", _folder["config"]), ("AWS_SHARED_CREDENTIALS_FILE", _folder["credentials"]), ("HOME", _folder.Path),
+            ("AWS_CONFIG_FILE", _directory["config"]), ("AWS_SHARED_CREDENTIALS_FILE", _directory["credentials"]), ("HOME", _directory.Path),
         ];
         foreach ((string name, string? value) in isolation.Concat(variables))
         {

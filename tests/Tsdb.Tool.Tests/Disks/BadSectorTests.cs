@@ -22,25 +22,25 @@ public sealed class BadSectorTests
 {
     private const int SeriesCount = 150;
     private const int Requests = 60;
-    private const int RequestsInAPage = 5; // upper bound for one WAL page, since each request takes more than 1 KB
+    private const int MaxRequestsPerPage = 5; // upper bound for one WAL page, since each request takes more than 1 KB
 
     private static readonly int Disks = int.Parse(Environment.GetEnvironmentVariable("TSDB_BAD_SECTORS") ?? "4", CultureInfo.InvariantCulture);
 
     private readonly TextConsole _console = new();
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
 
-    private string Data => Path.Combine(_folder["disk"], "data");
+    private string Data => Path.Combine(_directory["disk"], "data");
 
     [SetUp]
-    public void CreateFolder() => _folder = new TemporaryDirectory();
+    public void CreateTempDirectory() => _directory = new TemporaryDirectory();
 
     [TearDown]
-    public void DeleteFolder() => _folder.Dispose();
+    public void DeleteTempDirectory() => _directory.Dispose();
 
     [Test]
     public async Task OpenVerifyRepair_AnyPageUnreadable_LosesNothingOutsideIt()
     {
-        using (var written = new ChecksummedDisk(_folder["written.img"], _folder["disk"]))
+        using (var written = new ChecksummedDisk(_directory["written.img"], _directory["disk"]))
         {
             if (!written.TryCreate())
             {
@@ -56,12 +56,12 @@ public sealed class BadSectorTests
         for (int i = 0; i < Disks; i++)
         {
             (string path, byte[] page) = i == 0 ? pages.Single(page => page.Path == "LOCK") : pages[random.Next(pages.Length)];
-            using var disk = new ChecksummedDisk(_folder["bad.img"], _folder["disk"]);
-            Assert.That(disk.TryCopy(_folder["written.img"]));
-            disk.Lose(page);
+            using var disk = new ChecksummedDisk(_directory["bad.img"], _directory["disk"]);
+            Assert.That(disk.TryCopy(_directory["written.img"]));
+            disk.CorruptPage(page);
             Assert.That(disk.TryMount());
 
-            string backup = _folder[$"restored{i}"];
+            string backup = _directory[$"restored{i}"];
             if (await TryBackUpAsync(path, backup))
             {
                 await CheckAsync(backup, path, $"backup of disk {i}, {path}");
@@ -80,46 +80,46 @@ public sealed class BadSectorTests
     }
 
     // Backs up and restores the data directory. Corruption must be reported; an unreadable MANIFEST fails the backup.
-    private async Task<bool> TryBackUpAsync(string damaged, string restored)
+    private async Task<bool> TryBackUpAsync(string badFile, string restored)
     {
-        var damages = new List<CorruptionException>();
+        var errors = new List<CorruptionException>();
         using var store = new DirectoryStore(PhysicalFileSystem.Instance, restored + ".backup");
         try
         {
-            var writer = new BackupWriter(PhysicalFileSystem.Instance, Data, store, new TransferStats(), TimeProvider.System, damages.Add);
+            var writer = new BackupWriter(PhysicalFileSystem.Instance, Data, store, new TransferStats(), TimeProvider.System, errors.Add);
             BackupCatalog catalog = await writer.WriteAsync(BackupCatalog.NewName([], TimeProvider.System, new Random(1)), CancellationToken.None);
             await new BackupRestorer(PhysicalFileSystem.Instance, restored, store, new TransferStats()).RestoreAsync(catalog, CancellationToken.None);
-            bool isInBackup = catalog.Files.Any(file => file.Path == damaged);
-            string told = string.Join(' ', damages.Select(damage => damage.Message));
-            Assert.That(damages.Any(damage => damage.Path == Path.Combine(Data, damaged)), Is.EqualTo(isInBackup), $"{damaged}: {told}");
+            bool isInBackup = catalog.Files.Any(file => file.Path == badFile);
+            string warnings = string.Join(' ', errors.Select(corruption => corruption.Message));
+            Assert.That(errors.Any(corruption => corruption.Path == Path.Combine(Data, badFile)), Is.EqualTo(isInBackup), $"{badFile}: {warnings}");
             return true;
         }
-        catch (CorruptionException refusal) when (refusal.Path == Path.Combine(Data, damaged))
+        catch (CorruptionException error) when (error.Path == Path.Combine(Data, badFile))
         {
-            Assert.That(damaged, Is.EqualTo("MANIFEST"));
+            Assert.That(badFile, Is.EqualTo("MANIFEST"));
             return false;
         }
     }
 
     // Reads the data directory and a snapshot of it, then verifies, repairs and compacts it. Returns the number of samples lost permanently.
-    private async Task<int> CheckAsync(string data, string damaged, string place)
+    private async Task<int> CheckAsync(string data, string badFile, string label)
     {
-        (int found, string told) = await CountAsync(data, database => database.SnapshotAsync());
-        bool isTold = told.Contains(Path.Combine(data, damaged), StringComparison.Ordinal);
-        Assert.That(found == 2 * SeriesCount * Requests || isTold, Is.True, $"{place}: the loss was not reported. {told}");
+        (int found, string warnings) = await CountAsync(data, database => database.SnapshotAsync());
+        bool isReported = warnings.Contains(Path.Combine(data, badFile), StringComparison.Ordinal);
+        Assert.That(found == 2 * SeriesCount * Requests || isReported, Is.True, $"{label}: the loss was not reported. {warnings}");
         string snapshot = Directory.GetDirectories(Path.Combine(data, "snapshots")).Single();
-        (int inSnapshot, string toldThere) = await CountAsync(snapshot, _ => Task.CompletedTask);
-        Assert.That(inSnapshot, Is.EqualTo(found), $"snapshot of {place}: {toldThere}");
-        Assert.That(found == 2 * SeriesCount * Requests || toldThere.Length > 0, Is.True, $"snapshot of {place}: loss not reported");
+        (int inSnapshot, string snapshotLog) = await CountAsync(snapshot, _ => Task.CompletedTask);
+        Assert.That(inSnapshot, Is.EqualTo(found), $"snapshot of {label}: {snapshotLog}");
+        Assert.That(found == 2 * SeriesCount * Requests || snapshotLog.Length > 0, Is.True, $"snapshot of {label}: loss not reported");
         Directory.Delete(snapshot, recursive: true);
 
         await VerifyVerb.RunAsync(data, readsSamples: false, _console.Console, CancellationToken.None);
         RepairVerb.Run(data, _console.Console, CancellationToken.None);
-        (found, told) = await CountAsync(data, database => database.CompactAsync());
+        (found, warnings) = await CountAsync(data, database => database.CompactAsync());
         int missing = (2 * SeriesCount * Requests) - found;
-        int most = damaged.EndsWith(".log", StringComparison.Ordinal) ? RequestsInAPage * SeriesCount : 0;
-        Assert.That(missing, Is.LessThanOrEqualTo(most), $"{place}: {told} {_console.Text}");
-        Assert.That(await VerifyVerb.RunAsync(data, readsSamples: true, _console.Console, CancellationToken.None), Is.Zero, $"{place}: {_console.Text}");
+        int maxLost = badFile.EndsWith(".log", StringComparison.Ordinal) ? MaxRequestsPerPage * SeriesCount : 0;
+        Assert.That(missing, Is.LessThanOrEqualTo(maxLost), $"{label}: {warnings} {_console.Text}");
+        Assert.That(await VerifyVerb.RunAsync(data, readsSamples: true, _console.Console, CancellationToken.None), Is.Zero, $"{label}: {_console.Text}");
         return missing;
     }
 
@@ -142,14 +142,14 @@ public sealed class BadSectorTests
     private async Task WriteAsync()
     {
         var options = new TimeSeriesDatabaseOptions { Storage = new StorageOptions { ShardCount = 1 } };
-        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(_folder["data"], options);
+        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(_directory["data"], options);
         await WriteAsync(database, "block");
         await database.CompactAsync();
         await WriteAsync(database, "log");
         await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(Data).FullName, "LOCK"), "The content of this file is unused.");
-        foreach (string path in Directory.GetFiles(_folder["data"], "*", SearchOption.AllDirectories).Where(path => Path.GetFileName(path) != "LOCK"))
+        foreach (string path in Directory.GetFiles(_directory["data"], "*", SearchOption.AllDirectories).Where(path => Path.GetFileName(path) != "LOCK"))
         {
-            string copy = Path.Combine(Data, Path.GetRelativePath(_folder["data"], path));
+            string copy = Path.Combine(Data, Path.GetRelativePath(_directory["data"], path));
             Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
             await using FileStream from = new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             await using FileStream to = File.Create(copy);
@@ -157,15 +157,15 @@ public sealed class BadSectorTests
         }
     }
 
-    private static async Task WriteAsync(TimeSeriesDatabase database, string place)
+    private static async Task WriteAsync(TimeSeriesDatabase database, string label)
     {
-        var random = new Random(place.Length);
+        var random = new Random(label.Length);
         for (int request = 0; request < Requests; request++)
         {
             var batch = new SampleBatch();
             for (int i = 0; i < SeriesCount; i++)
             {
-                batch.Add(LabelSet.OfMetric("m", ("place", place), ("i", $"{i}")), request * Timestamps.NsPerSecond, random.NextDouble());
+                batch.Add(LabelSet.OfMetric("m", ("place", label), ("i", $"{i}")), request * Timestamps.NsPerSecond, random.NextDouble());
             }
 
             await database.WriteAsync(batch);
@@ -176,7 +176,7 @@ public sealed class BadSectorTests
     private (string Path, byte[] Page)[] ReadPages()
     {
         var pages = new List<(string, byte[])>();
-        using var disk = new ChecksummedDisk(_folder["written.img"], _folder["disk"]);
+        using var disk = new ChecksummedDisk(_directory["written.img"], _directory["disk"]);
         Assert.That(disk.TryMount());
         foreach (string path in Directory.GetFiles(Data, "*", SearchOption.AllDirectories))
         {

@@ -7,8 +7,8 @@ namespace Tsdb.Tool.Tests.Disks;
 /// Linux and permission to mount.
 /// </summary>
 /// <param name="image">The path of the image file.</param>
-/// <param name="folder">The mount point.</param>
-internal sealed class ChecksummedDisk(string image, string folder) : IDisposable
+/// <param name="mountPoint">The mount point.</param>
+internal sealed class ChecksummedDisk(string image, string mountPoint) : IDisposable
 {
     public const int PageBytes = 4096;
 
@@ -29,18 +29,18 @@ internal sealed class ChecksummedDisk(string image, string folder) : IDisposable
 
     public bool TryMount()
     {
-        Directory.CreateDirectory(folder);
-        _isMounted = Run("mount", "-o", "loop,max_inline=0", image, folder); // without max_inline=0, btrfs stores small files in its metadata
+        Directory.CreateDirectory(mountPoint);
+        _isMounted = Run("mount", "-o", "loop,max_inline=0", image, mountPoint); // without max_inline=0, btrfs stores small files in its metadata
         return _isMounted;
     }
 
-    public void Unmount() => _isMounted = !Run("umount", folder);
+    public void Unmount() => _isMounted = !Run("umount", mountPoint);
 
     /// <summary>Copies the image of another disk, which must not be mounted.</summary>
     public bool TryCopy(string other) => Run("cp", "--sparse=always", other, image);
 
     /// <summary>Makes the page with the given content unreadable. The disk must not be mounted.</summary>
-    public void Lose(ReadOnlySpan<byte> page)
+    public void CorruptPage(ReadOnlySpan<byte> page)
     {
         using FileStream file = File.Open(image, FileMode.Open);
         byte[] piece = new byte[1 << 20];

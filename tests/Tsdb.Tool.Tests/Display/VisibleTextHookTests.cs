@@ -10,7 +10,7 @@ public sealed class VisibleTextHookTests
     private const string Hostile = "\u001b]0;title\a[red]";
 
     [Test]
-    public void Write_TextOfOthers_StaysText()
+    public void Write_UntrustedText_EscapesControlCharacters()
     {
         var console = new TextConsole();
         console.Console.Pipeline.Attach(new VisibleTextHook());

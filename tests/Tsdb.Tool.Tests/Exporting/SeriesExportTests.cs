@@ -14,10 +14,10 @@ public sealed class SeriesExportTests
 
     [TestCase("out.jsonl")]
     [TestCase("out.jsonl.gz")]
-    public async Task RunAsync_Interrupted_GoesOnAfterTheLastWholeMetrics(string name)
+    public async Task RunAsync_Interrupted_ResumesAfterLastCompleteBatch(string name)
     {
-        using var folder = new TemporaryDirectory();
-        var file = new FileInfo(folder[name]);
+        using var directory = new TemporaryDirectory();
+        var file = new FileInfo(directory[name]);
         var server = new FakeServer { FailingRequest = 2 };
         Assert.That(() => ExportAsync(server, file, Everything), Throws.TypeOf<HttpRequestException>());
         server.FailingRequest = 0;
@@ -28,14 +28,14 @@ public sealed class SeriesExportTests
         Assert.That(before, Is.EqualTo(2));
         Assert.That(server.Selectors, Has.Count.EqualTo(4), "the first 20 metrics are not requested again");
         Assert.That(await ReadAsync(file), Is.EqualTo(string.Concat(server.Selectors.Where((_, i) => i != 1).Select(selector => $"{selector}\n"))));
-        Assert.That(new DirectoryInfo(folder.Path).GetFiles().Select(left => left.Name), Is.EqualTo((string[])[name]));
+        Assert.That(new DirectoryInfo(directory.Path).GetFiles().Select(left => left.Name), Is.EqualTo((string[])[name]));
     }
 
     [Test]
-    public async Task RunAsync_InterruptedWithATimeBeforeNow_GoesOnWithTheTimeItBeganWith()
+    public async Task RunAsync_InterruptedWithRelativeTime_ResumesWithOriginalTime()
     {
-        using var folder = new TemporaryDirectory();
-        var file = new FileInfo(folder["out.jsonl"]);
+        using var directory = new TemporaryDirectory();
+        var file = new FileInfo(directory["out.jsonl"]);
         var server = new FakeServer { FailingRequest = 2 };
         ExportRequest untilNow = Everything with { TypedTimes = " now" };
         Assert.That(() => ExportAsync(server, file, untilNow), Throws.TypeOf<HttpRequestException>());
@@ -46,19 +46,19 @@ public sealed class SeriesExportTests
     }
 
     [Test]
-    public async Task RunAsync_Csv_HasItsColumnsOnce()
+    public async Task RunAsync_Csv_RequestsHeaderOnce()
     {
-        using var folder = new TemporaryDirectory();
+        using var directory = new TemporaryDirectory();
         var server = new FakeServer();
-        await ExportAsync(server, new FileInfo(folder["out.csv"]), Everything with { Format = ExportFormat.Csv });
+        await ExportAsync(server, new FileInfo(directory["out.csv"]), Everything with { Format = ExportFormat.Csv });
         Assert.That(server.Headers, Is.EqualTo((string[])["true", "false", "false"]));
     }
 
     [Test]
-    public async Task RunAsync_Resumed_ReportsWhatBothRunsOmitted()
+    public async Task RunAsync_Resumed_ReportsOmissionsOfBothRuns()
     {
-        using var folder = new TemporaryDirectory();
-        var file = new FileInfo(folder["out.csv"]);
+        using var directory = new TemporaryDirectory();
+        var file = new FileInfo(directory["out.csv"]);
         ExportRequest csv = Everything with { Format = ExportFormat.Csv };
         var server = new FakeServer
         {
@@ -81,8 +81,8 @@ public sealed class SeriesExportTests
     [Test]
     public async Task RunAsync_ServerWithoutReport_WarnsThatItMayHaveOmittedSamples()
     {
-        using var folder = new TemporaryDirectory();
-        OmittedSamples omitted = await ExportAsync(new FakeServer(), new FileInfo(folder["out.jsonl"]), Everything);
+        using var directory = new TemporaryDirectory();
+        OmittedSamples omitted = await ExportAsync(new FakeServer(), new FileInfo(directory["out.jsonl"]), Everything);
         Assert.That(omitted.Describe().Single(), Does.Contain("omits native histograms"));
     }
 

@@ -25,7 +25,7 @@ public sealed partial class DataSetTests
     }
 
     [Test]
-    public void CpuOnly_OneHost_KeepsItsTagsAndWalksBySmallSteps()
+    public void CpuOnly_OneHost_KeepsTagsAndTakesSmallSteps()
     {
         Match[] lines = [.. Lines(new CpuOnlyDataSet(ThreeHosts with { Hosts = 1, Points = 500 })).Select(line => CpuLine().Match(line))];
 
@@ -41,7 +41,7 @@ public sealed partial class DataSetTests
     }
 
     [Test]
-    public void Mixed_Counters_GrowOrStartAgainFromZero()
+    public void Mixed_Counters_IncreaseOrResetToZero()
     {
         string[] lines = Lines(new MixedDataSet(ThreeHosts with { Points = 2000 }));
 
@@ -57,7 +57,7 @@ public sealed partial class DataSetTests
 
     [TestCase("cpu-only")]
     [TestCase("mixed")]
-    public void AppendLine_SameSeed_GivesTheSameBytesAndTheCountsPromised(string set)
+    public void AppendLine_SameSeed_IsDeterministicAndMatchesCounts(string set)
     {
         IDataSet one = Create(set, ThreeHosts);
         long samples = 0;

@@ -19,22 +19,22 @@ internal sealed class SmallDatabase : IDisposable
     private readonly TemporaryDirectory _directory = new();
     private int _runs;
 
-    public string Folder => _directory.Path;
+    public string DataPath => _directory.Path;
 
     /// <summary>The WAL directory of the shard.</summary>
-    public string Log => Path.Combine(Folder, "wal", "0000");
+    public string WalPath => Path.Combine(DataPath, "wal", "0000");
 
     /// <summary>The WAL segments, oldest first.</summary>
-    public string[] Segments => [.. Directory.GetFiles(Log, "*.log").Order(StringComparer.Ordinal)];
+    public string[] Segments => [.. Directory.GetFiles(WalPath, "*.log").Order(StringComparer.Ordinal)];
 
     /// <summary>The directory of the only block.</summary>
-    public string Block => Directory.GetDirectories(Path.Combine(Folder, "blocks")).Single();
+    public string Block => Directory.GetDirectories(Path.Combine(DataPath, "blocks")).Single();
 
     /// <summary>Opens the database, writes a few samples of 2 series, optionally flushes them, and closes it.</summary>
     public async Task RunAsync(bool flushes = false)
     {
         var options = new TimeSeriesDatabaseOptions { Storage = new StorageOptions { ShardCount = 1 } };
-        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(Folder, options);
+        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(DataPath, options);
         long startNs = StartNs + (_runs++ * 3600 * Timestamps.NsPerSecond);
         var batch = new SampleBatch();
         for (int i = 0; i < 4; i++)
@@ -59,14 +59,14 @@ internal sealed class SmallDatabase : IDisposable
     }
 
     /// <summary>Removes bytes from the end of a file.</summary>
-    public static void Cut(string path, int count)
+    public static void Truncate(string path, int count)
     {
         byte[] bytes = File.ReadAllBytes(path);
         File.WriteAllBytes(path, bytes[..^count]);
     }
 
     /// <summary>Returns the content of every file in hex, by path.</summary>
-    public Dictionary<string, string> ReadFiles() => Directory.GetFiles(Folder, "*", SearchOption.AllDirectories)
+    public Dictionary<string, string> ReadFiles() => Directory.GetFiles(DataPath, "*", SearchOption.AllDirectories)
         .ToDictionary(path => path, path => Convert.ToHexString(File.ReadAllBytes(path)));
 
     /// <inheritdoc/>

@@ -14,7 +14,7 @@ public sealed class QueryTableTests
         """{"resultType":"matrix","result":[{"metric":{},"values":[[1,"2"],[2,"+Inf"],[3,"NaN"],[4,"-1.5"]]}]}""",
         "{}", "4", "-1.5", "+Inf", "█")]
     [TestCase("""{"resultType":"matrix","result":[]}""", "series")]
-    public void Of_Data_ShowsItsParts(string data, params string[] parts)
+    public void Of_AnyResultType_ShowsExpectedCells(string data, params string[] parts)
     {
         using var document = JsonDocument.Parse(data);
         var writer = new StringWriter();

@@ -25,31 +25,31 @@ public sealed class FormattedFileTests
     [TestCase("cpu,host=a usage=1\n", "a.txt", null)]
     [TestCase("# DDL\nCREATE DATABASE x\n", "dump", null)]
     [TestCase("", "empty", null)]
-    public void Detect_Beginning_GivesTheFormat(string text, string name, ImportFormat? expected) =>
+    public void Detect_StartOfFile_ReturnsFormat(string text, string name, ImportFormat? expected) =>
         Assert.That(FileFormat.Detect(new TextSample(System.Text.Encoding.UTF8.GetBytes(text), isComplete: true), name, hasColumns: false), Is.EqualTo(expected));
 
     [TestCase(ImportFormat.JsonLines, "", "")]
     [TestCase(ImportFormat.Csv, "__name__,__value__\n", "")]
     [TestCase(ImportFormat.PrometheusText, "# HELP b Sizes.\n# TYPE b histogram\n", "")]
     [TestCase(ImportFormat.OpenMetrics, "# TYPE b histogram\n# UNIT b_bytes bytes\n", "# EOF\n")]
-    public async Task ReadAsync_LongFile_EachChunkCanBeReadAlone(ImportFormat format, string begin, string end)
+    public async Task ReadAsync_LongFile_ProducesSelfContainedChunks(ImportFormat format, string prefix, string suffix)
     {
         string lines = string.Concat(Enumerable.Range(0, LinesOfSeveralChunks).Select(i => $"line {i} of many such lines\n"));
 
-        (string Text, ChunkOrigin Origin, int Lines)[] chunks = await ReadAsync(begin + lines + end, format);
+        (string Text, ChunkOrigin Origin, int Lines)[] chunks = await ReadAsync(prefix + lines + suffix, format);
 
         Assert.That(chunks, Has.Length.GreaterThan(1));
-        Assert.That(chunks.Select(chunk => chunk.Text), Is.All.StartsWith(begin).And.All.EndsWith(end));
-        Assert.That(string.Concat(chunks.Select(chunk => chunk.Text[begin.Length..^end.Length])), Is.EqualTo(lines));
+        Assert.That(chunks.Select(chunk => chunk.Text), Is.All.StartsWith(prefix).And.All.EndsWith(suffix));
+        Assert.That(string.Concat(chunks.Select(chunk => chunk.Text[prefix.Length..^suffix.Length])), Is.EqualTo(lines));
 
         // A rejected line is reported with its line number in the file, not counting the repeated context lines.
-        int context = begin.Count(c => c == '\n');
-        string second = chunks[1].Text[begin.Length..].Split('\n')[0];
+        int context = prefix.Count(c => c == '\n');
+        string second = chunks[1].Text[prefix.Length..].Split('\n')[0];
         Assert.That(chunks[1].Origin.Describe(context + 1, "", ""), Does.Contain($"line {int.Parse(second.Split(' ')[1]) + context + 1}:"));
     }
 
     [Test]
-    public async Task ReadAsync_QuotedLineFeeds_AreNotCutAt()
+    public async Task ReadAsync_QuotedLineFeeds_DoesNotSplitRecords()
     {
         string row = $"\"{new string('\n', 1000)}\",1\n";
         string text = string.Concat(Enumerable.Repeat(row, 6000));

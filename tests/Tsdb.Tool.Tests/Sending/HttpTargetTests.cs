@@ -8,11 +8,11 @@ namespace Tsdb.Tool.Tests.Sending;
 public sealed class HttpTargetTests
 {
     [Test]
-    public async Task SendAsync_ManyChunks_ArriveWholeAtTheWriteEndpoint()
+    public async Task SendAsync_ManyChunks_DeliversAllToWriteEndpoint()
     {
         var server = new FakeServer(_ => new HttpResponseMessage(HttpStatusCode.NoContent));
-        var tally = new SendStats();
-        await using (HttpTarget target = Connect(server, tally))
+        var stats = new SendStats();
+        await using (HttpTarget target = Connect(server, stats))
         {
             for (int i = 0; i < 20; i++)
             {
@@ -24,44 +24,44 @@ public sealed class HttpTargetTests
 
         Assert.That(server.Bodies, Is.EquivalentTo(Enumerable.Range(0, 20).Select(i => $"m v={i}\n")));
         Assert.That(server.Uris.Distinct().Single(), Is.EqualTo("http://server/api/v2/write?precision=ns"));
-        Assert.That((tally.Lines, tally.Samples), Is.EqualTo((20L, 40L)));
+        Assert.That((stats.Lines, stats.Samples), Is.EqualTo((20L, 40L)));
     }
 
     [Test]
-    public async Task SendAsync_ServerBusy_SendsTheSameAgain()
+    public async Task SendAsync_ServerBusy_Retries()
     {
         var server = new FakeServer(attempt => attempt > 2 ? new HttpResponseMessage(HttpStatusCode.NoContent) : Busy());
-        var tally = new SendStats();
-        await using HttpTarget target = Connect(server, tally);
+        var stats = new SendStats();
+        await using HttpTarget target = Connect(server, stats);
 
         await target.SendAsync(Chunk("m v=1\n"), CancellationToken.None);
         await target.CompleteAsync();
 
         Assert.That(server.Bodies, Is.EqualTo(Enumerable.Repeat("m v=1\n", 3)));
-        Assert.That((tally.Retries, tally.Lines), Is.EqualTo((2L, 1L)));
+        Assert.That((stats.Retries, stats.Lines), Is.EqualTo((2L, 1L)));
     }
 
     [Test]
-    public async Task SendAsync_LinesRefused_AreDescribed()
+    public async Task SendAsync_LinesRejected_ReportsErrors()
     {
         const string Body = """{"code":"invalid","message":"partial write: …","errors":[{"line":3,"text":"bad","reason":"a field must follow"}]}""";
         var server = new FakeServer(_ => new HttpResponseMessage(HttpStatusCode.BadRequest) { Content = new StringContent(Body) });
-        var tally = new SendStats();
-        await using HttpTarget target = Connect(server, tally);
+        var stats = new SendStats();
+        await using HttpTarget target = Connect(server, stats);
 
         await target.SendAsync(Chunk("bad\n"), CancellationToken.None);
         await target.CompleteAsync();
 
-        Assert.That(tally.PartialRequests, Is.EqualTo(1));
-        Assert.That(tally.Errors, Is.EqualTo(new[] { "line 3 of the request: a field must follow: bad" }));
+        Assert.That(stats.PartialRequests, Is.EqualTo(1));
+        Assert.That(stats.Errors, Is.EqualTo(new[] { "line 3 of the request: a field must follow: bad" }));
 
-        TextChunk ofAFile = Chunk("bad\n");
-        ofAFile.Origin = new ChunkOrigin("some.txt", LinesBefore: 5000, default, Database: null);
-        Assert.That(WriteErrors.Describe(Body, ofAFile.Origin), Is.EqualTo(new[] { "some.txt, line 5003: a field must follow: bad" }));
+        TextChunk fileChunk = Chunk("bad\n");
+        fileChunk.Origin = new ChunkOrigin("some.txt", LinesBefore: 5000, default, Database: null);
+        Assert.That(WriteErrors.Describe(Body, fileChunk.Origin), Is.EqualTo(new[] { "some.txt, line 5003: a field must follow: bad" }));
     }
 
     [Test]
-    public async Task CompleteAsync_ServerFails_SaysWhatItAnswered()
+    public async Task CompleteAsync_ServerFails_ThrowsWithResponse()
     {
         var server = new FakeServer(_ => new HttpResponseMessage(HttpStatusCode.RequestEntityTooLarge) { Content = new StringContent("too large") });
         await using HttpTarget target = Connect(server, new SendStats());
@@ -74,11 +74,11 @@ public sealed class HttpTargetTests
     [TestCase("unable to parse", "unable to parse")]
     [TestCase("{\"error\":\"x\"}", "{\"error\":\"x\"}")]
     [TestCase("[1]", "[1]")]
-    public void Describe_AnotherServersAnswer_IsTheAnswer(string body, string expected) =>
+    public void Describe_UnknownResponseFormat_ReturnsBody(string body, string expected) =>
         Assert.That(WriteErrors.Describe(body, origin: null), Is.EqualTo(new[] { expected }));
 
-    private static HttpTarget Connect(FakeServer server, SendStats tally) =>
-        new(new HttpClient(server), new Uri("http://server"), connections: 3, tally, TimeProvider.System);
+    private static HttpTarget Connect(FakeServer server, SendStats stats) =>
+        new(new HttpClient(server), new Uri("http://server"), connections: 3, stats, TimeProvider.System);
 
     private static TextChunk Chunk(string text) => TextChunk.Copy(System.Text.Encoding.UTF8.GetBytes(text), lineCount: 1, sampleCount: 2);
 
@@ -89,7 +89,7 @@ public sealed class HttpTargetTests
         return response;
     }
 
-    private sealed class FakeServer(Func<int, HttpResponseMessage> answer) : HttpMessageHandler
+    private sealed class FakeServer(Func<int, HttpResponseMessage> respond) : HttpMessageHandler
     {
         private int _attempts;
 
@@ -101,7 +101,7 @@ public sealed class HttpTargetTests
         {
             Bodies.Enqueue(await request.Content!.ReadAsStringAsync(cancellationToken));
             Uris.Enqueue(request.RequestUri!.ToString());
-            return answer(Interlocked.Increment(ref _attempts));
+            return respond(Interlocked.Increment(ref _attempts));
         }
     }
 }

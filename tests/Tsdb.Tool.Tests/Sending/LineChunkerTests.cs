@@ -13,7 +13,7 @@ public sealed class LineChunkerTests
     [TestCase("a s=\"never closed\nb\n", 1, new[] { "a s=\"never closed\nb\n" })]
     [TestCase("# 5\" wide\na v=1\nb\n", 1, new[] { "# 5\" wide\n", "a v=1\n", "b\n" })]
     [TestCase("disk,size=5\",t=\"x\\ y v=1\na,\\ b=\" s=\"x\n=\"\nb\n", 1, new[] { "disk,size=5\",t=\"x\\ y v=1\n", "a,\\ b=\" s=\"x\n=\"\n", "b\n" })]
-    public async Task ReadAsync_Text_IsCutAfterWholeLines(string text, int linesPerChunk, string[] expected)
+    public async Task ReadAsync_Text_SplitsAtLineEnds(string text, int linesPerChunk, string[] expected)
     {
         foreach (int pieceLength in new[] { 1, 3, 1000 })
         {
@@ -22,7 +22,7 @@ public sealed class LineChunkerTests
     }
 
     [Test]
-    public async Task ReadAsync_StringNeverClosed_CostsNoMoreThanItsLine()
+    public async Task ReadAsync_UnterminatedString_AffectsOnlyItsLine()
     {
         const string Line = "b v=1 1700000000000000000\n";
         string text = "a s=\"never closed\n" + string.Concat(Enumerable.Repeat(Line, 200_000));
@@ -34,7 +34,7 @@ public sealed class LineChunkerTests
     }
 
     [Test]
-    public void ReadAsync_LineBeyondAnyLimit_IsNotCutInTwo() => Assert.That(
+    public void ReadAsync_LineExceedsLimit_Throws() => Assert.That(
         async () => await ChunksAsync(new string('a', 17 << 20), 1, int.MaxValue),
         Throws.TypeOf<InvalidDataException>().With.Message.Contains("16 MiB"));
 

@@ -24,7 +24,7 @@ public sealed class LineFileTests
         """;
 
     [Test]
-    public async Task ReadAsync_NoPrecisionStated_EachChunkHasTheUnitOfTheFirstTimestamp()
+    public async Task ReadAsync_NoPrecision_UsesUnitOfFirstTimestamp()
     {
         ChunkOrigin[] origins = await ReadAsync(Bytes(Milliseconds));
 
@@ -33,12 +33,12 @@ public sealed class LineFileTests
     }
 
     [Test]
-    public async Task ReadAsync_PrecisionStated_IsTakenAtItsWord() => Assert.That(
+    public async Task ReadAsync_ExplicitPrecision_OverridesDetection() => Assert.That(
         (await ReadAsync(Bytes(Milliseconds), LineProtocolPrecision.Nanoseconds)).Select(origin => origin.Unit),
         Is.All.EqualTo(LineProtocolPrecision.Nanoseconds));
 
     [Test]
-    public async Task ReadAsync_Dump_IsNanosecondsOfTheDatabasesItNames([Values(1, 1000)] int linesPerChunk)
+    public async Task ReadAsync_InfluxDump_UsesNanosecondsAndContextDatabase([Values(1, 1000)] int linesPerChunk)
     {
         ChunkOrigin[] origins = await ReadAsync(Bytes(Dump), linesPerChunk: linesPerChunk);
 
@@ -47,29 +47,29 @@ public sealed class LineFileTests
         Assert.That(origins[^1].LinesBefore, Is.EqualTo(linesPerChunk == 1 ? 8 : 7));
     }
 
-    [TestCaseSource(nameof(Savings))]
-    public async Task OpenAsync_TextAsProgramsSaveIt_IsTheText(string how, byte[] bytes)
+    [TestCaseSource(nameof(EncodedFiles))]
+    public async Task OpenAsync_AnyEncodingOrCompression_ReturnsPlainText(string description, byte[] bytes)
     {
         await using ImportText text = await PlainText.OpenAsync(new MemoryStream(bytes), null, CancellationToken.None);
         using var reader = new StreamReader(text.Reader.AsStream(), new System.Text.UTF8Encoding(false), detectEncodingFromByteOrderMarks: false);
 
         Assert.That(await reader.ReadToEndAsync(), Is.EqualTo(Milliseconds));
-        Assert.That(text.SourceEncoding is System.Text.UnicodeEncoding, Is.EqualTo(how.Contains("UTF-16", StringComparison.Ordinal)));
+        Assert.That(text.SourceEncoding is System.Text.UnicodeEncoding, Is.EqualTo(description.Contains("UTF-16", StringComparison.Ordinal)));
     }
 
     [Test]
-    public void OpenAsync_Zip_SaysWhatToDo() => Assert.That(
+    public void OpenAsync_Zip_SuggestsUnpacking() => Assert.That(
         async () => await PlainText.OpenAsync(new MemoryStream("PK\u0003\u0004"u8.ToArray()), null, CancellationToken.None),
         Throws.TypeOf<InvalidDataException>().With.Message.Contains("unpack it first"));
 
-    private static IEnumerable<TestCaseData> Savings()
+    private static IEnumerable<TestCaseData> EncodedFiles()
     {
         byte[] plain = Bytes(Milliseconds);
-        byte[] marked = [0xEF, 0xBB, 0xBF, .. plain];
+        byte[] withBom = [0xEF, 0xBB, 0xBF, .. plain];
         byte[] utf16 = System.Text.Encoding.Unicode.GetBytes(Milliseconds);
         return
         [
-            Named("plain", plain), Named("byte order mark", marked), Named("gzip", Compress(plain)), Named("gzip of a byte order mark", Compress(marked)),
+            Named("plain", plain), Named("byte order mark", withBom), Named("gzip", Compress(plain)), Named("gzip of a byte order mark", Compress(withBom)),
             Named("two gzip members", [.. Compress(plain[..10]), .. Compress(plain[10..])]),
             Named("UTF-16", utf16), Named("UTF-16 with a BOM", [0xFF, 0xFE, .. utf16]),
             Named("UTF-16 BE with a BOM", [0xFE, 0xFF, .. System.Text.Encoding.BigEndianUnicode.GetBytes(Milliseconds)]),
@@ -77,7 +77,7 @@ public sealed class LineFileTests
             Named("gzip of UTF-16", Compress([0xFF, 0xFE, .. utf16])),
         ];
 
-        static TestCaseData Named(string how, byte[] bytes) => new TestCaseData(how, bytes).SetArgDisplayNames(how);
+        static TestCaseData Named(string description, byte[] bytes) => new TestCaseData(description, bytes).SetArgDisplayNames(description);
     }
 
     private static byte[] Bytes(string text) => System.Text.Encoding.UTF8.GetBytes(text.ReplaceLineEndings("\n"));

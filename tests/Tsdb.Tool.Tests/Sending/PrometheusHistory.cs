@@ -39,9 +39,9 @@ internal static class PrometheusHistory
         content.Headers.ContentEncoding.Add("snappy");
         using HttpResponseMessage response = await client.PostAsync("/api/v1/read", content);
         byte[] body = await response.Content.ReadAsByteArrayAsync();
-        ReadResponse answer = ReadResponse.Parser.ParseFrom(Snappier.Snappy.DecompressToArray(body));
+        ReadResponse result = ReadResponse.Parser.ParseFrom(Snappier.Snappy.DecompressToArray(body));
         var lines = new List<string>();
-        foreach (TimeSeries series in answer.Results.Single().Timeseries)
+        foreach (TimeSeries series in result.Results.Single().Timeseries)
         {
             string labels = string.Join(",", series.Labels.Select(label => $"{label.Name}={label.Value}"));
             lines.AddRange(series.Samples.Select(sample => $"{labels} {StoredSamples.Text(sample.Value)} {sample.Timestamp}"));
@@ -83,12 +83,12 @@ internal static class PrometheusHistory
         _ => Math.Sqrt(step),
     };
 
-    private static TimeSeries Histograms(string name, IEnumerable<int> steps, Func<int, Histogram> make)
+    private static TimeSeries Histograms(string name, IEnumerable<int> steps, Func<int, Histogram> create)
     {
         var series = new TimeSeries { Labels = { new Label { Name = "__name__", Value = name } } };
         foreach (int step in steps)
         {
-            Histogram histogram = make(step);
+            Histogram histogram = create(step);
             histogram.Timestamp = TimeOf(step);
             series.Histograms.Add(histogram);
         }

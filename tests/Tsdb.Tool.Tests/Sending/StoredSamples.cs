@@ -17,26 +17,26 @@ internal static class StoredSamples
     public static async Task<(List<string> Lines, ImportTally Tally)> ReadAsync(TimeSeriesDatabase database)
     {
         var lines = new List<string>();
-        var tally = new ImportTally();
+        var stats = new ImportTally();
         LabelMatcher everything = new(MatchType.NotEqual, "__name__", "");
         await foreach (Series series in database.SelectAsync([everything], DateTimeOffset.UnixEpoch, DateTimeOffset.UtcNow))
         {
             string labels = Text(series.Labels);
-            tally.BeginSeries(series.Labels.Canonical);
+            stats.BeginSeries(series.Labels.Canonical);
             foreach (Sample sample in series.Samples)
             {
-                tally.Add(sample.TimestampNs / NsPerMs, sample.Value, histogram: null);
+                stats.Add(sample.TimestampNs / NsPerMs, sample.Value, histogram: null);
                 lines.Add($"{labels} {Text(sample.Value)} {sample.TimestampNs / NsPerMs}");
             }
 
             foreach (HistogramSample sample in series.Histograms)
             {
-                tally.Add(sample.TimestampNs / NsPerMs, 0, sample.Histogram);
+                stats.Add(sample.TimestampNs / NsPerMs, 0, sample.Histogram);
                 lines.Add($"{labels} {Text(sample.Histogram)} {sample.TimestampNs / NsPerMs}");
             }
         }
 
-        return (lines, tally);
+        return (lines, stats);
     }
 
     private static string Text(LabelSet labels) => string.Join(",", labels.Select(label => $"{label.Name}={label.Value}"));

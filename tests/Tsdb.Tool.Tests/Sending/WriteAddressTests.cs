@@ -11,6 +11,6 @@ public sealed class WriteAddressTests
     [TestCase("http://server/write", LineProtocolPrecision.Microseconds, "a", "http://server/write?precision=u&db=a")]
     [TestCase("http://server/write?db=mine&precision=s", LineProtocolPrecision.Milliseconds, "a", "http://server/write?db=mine&precision=s")]
     [TestCase("http://server/below/api/v2/write?org=x", LineProtocolPrecision.Seconds, "a", "http://server/below/api/v2/write?org=x&precision=s&bucket=a")]
-    public void For_WhatTheUserDidNotState_IsAdded(string given, LineProtocolPrecision unit, string? database, string expected) =>
+    public void For_UnspecifiedParameters_AddsThem(string given, LineProtocolPrecision unit, string? database, string expected) =>
         Assert.That(new WriteAddress(new Uri(given)).For(new ChunkOrigin("file", 0, unit, database)).AbsoluteUri, Is.EqualTo(expected));
 }

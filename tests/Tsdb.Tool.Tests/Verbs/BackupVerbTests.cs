@@ -10,13 +10,13 @@ namespace Tsdb.Tool.Tests.Verbs;
 public sealed class BackupVerbTests
 {
     private SmallDatabase _database = null!;
-    private TemporaryDirectory _folder = null!;
+    private TemporaryDirectory _directory = null!;
 
     [SetUp]
-    public async Task WriteFolder()
+    public async Task CreateDatabase()
     {
         _database = new SmallDatabase();
-        _folder = new TemporaryDirectory();
+        _directory = new TemporaryDirectory();
         await _database.RunAsync(flushes: true);
     }
 
@@ -24,46 +24,46 @@ public sealed class BackupVerbTests
     public void Delete()
     {
         _database.Dispose();
-        _folder.Dispose();
+        _directory.Dispose();
     }
 
     [Test]
-    public async Task Invoke_BackupThenRestore_GivesTheSameFiles()
+    public async Task Invoke_BackupThenRestore_ReproducesFiles()
     {
         Dictionary<string, string> before = _database.ReadFiles();
-        Assert.That(await RunAsync(BackupVerb.Create(), _database.Folder, _folder["backups"]), Is.Zero);
-        Assert.That(await RunAsync(RestoreVerb.Create(), _folder["backups"], _folder["restored"]), Is.Zero);
-        foreach ((string path, string content) in before.Where(file => BelongsToABackup(file.Key)))
+        Assert.That(await RunAsync(BackupVerb.Create(), _database.DataPath, _directory["backups"]), Is.Zero);
+        Assert.That(await RunAsync(RestoreVerb.Create(), _directory["backups"], _directory["restored"]), Is.Zero);
+        foreach ((string path, string content) in before.Where(file => IsBackedUp(file.Key)))
         {
-            string restored = Path.Combine(_folder["restored"], Path.GetRelativePath(_database.Folder, path));
+            string restored = Path.Combine(_directory["restored"], Path.GetRelativePath(_database.DataPath, path));
             Assert.That(Convert.ToHexString(File.ReadAllBytes(restored)), Is.EqualTo(content), restored);
         }
     }
 
     [Test]
-    public async Task Invoke_S3WithCredentialsOfTheEnvironment_BacksUpAndRestores()
+    public async Task Invoke_S3WithEnvironmentCredentials_BacksUpAndRestores()
     {
         using var server = new S3Server();
         using var environment = new EnvironmentVariables(
             ("AWS_ACCESS_KEY_ID", S3Server.AccessKey), ("AWS_SECRET_ACCESS_KEY", S3Server.SecretKey), ("AWS_ENDPOINT_URL", server.Address.AbsoluteUri),
             ("AWS_EC2_METADATA_DISABLED", "true"));
         string address = $"s3://{S3Server.Bucket}/some/folder";
-        Assert.That(await RunAsync(BackupVerb.Create(), _database.Folder, address), Is.Zero);
-        Assert.That(await RunAsync(RestoreVerb.Create(), address, _folder["restored"]), Is.Zero);
+        Assert.That(await RunAsync(BackupVerb.Create(), _database.DataPath, address), Is.Zero);
+        Assert.That(await RunAsync(RestoreVerb.Create(), address, _directory["restored"]), Is.Zero);
         Assert.That(server.Objects.Keys, Has.All.StartsWith("some/folder/"));
-        Assert.That(File.ReadAllBytes(_folder["restored/MANIFEST"]), Is.EqualTo(File.ReadAllBytes(Path.Combine(_database.Folder, "MANIFEST"))));
+        Assert.That(File.ReadAllBytes(_directory["restored/MANIFEST"]), Is.EqualTo(File.ReadAllBytes(Path.Combine(_database.DataPath, "MANIFEST"))));
     }
 
     [Test]
-    public async Task Invoke_KeepingTwo_ListsTheNewestTwo()
+    public async Task Invoke_KeepTwo_ListsTwoBackups()
     {
         for (int i = 0; i < 3; i++)
         {
-            Assert.That(await RunAsync(BackupVerb.Create(), _database.Folder, _folder["backups"], "--keep", "2"), Is.Zero);
+            Assert.That(await RunAsync(BackupVerb.Create(), _database.DataPath, _directory["backups"], "--keep", "2"), Is.Zero);
         }
 
         var console = new TextConsole();
-        using var store = new DirectoryStore(Storage.Files.PhysicalFileSystem.Instance, _folder["backups"]);
+        using var store = new DirectoryStore(Storage.Files.PhysicalFileSystem.Instance, _directory["backups"]);
         await BackupsVerb.ShowAsync(store, console.Console, CancellationToken.None);
         Assert.That(console.Rows.Skip(1).Select(row => row.Split('|')[^1]), Is.EqualTo(new[] { "0.0", "0.0" }));
     }
@@ -74,22 +74,22 @@ public sealed class BackupVerbTests
     [TestCase("http://127.0.0.1:9/bucket")]
     [TestCase("nas:/volume")]
     [TestCase("file://elsewhere/x")]
-    public void Invoke_AddressOfNoKnownKind_IsRefusedEverywhere(string address)
+    public void Invoke_UnsupportedScheme_IsRejectedByAllVerbs(string address)
     {
         Assert.That(
-            async () => await RunAsync(BackupVerb.Create(), _database.Folder, address),
+            async () => await RunAsync(BackupVerb.Create(), _database.DataPath, address),
             Throws.TypeOf<FormatException>().With.Message.StartsWith(address));
         Assert.That(async () => await RunAsync(BackupsVerb.Create(), address), Throws.TypeOf<FormatException>());
-        Assert.That(async () => await RunAsync(RestoreVerb.Create(), address, _folder["restored"]), Throws.TypeOf<FormatException>());
-        Assert.That(async () => await RunAsync(BackupVerb.Create(), address, _folder["backups"]), Throws.TypeOf<FormatException>());
+        Assert.That(async () => await RunAsync(RestoreVerb.Create(), address, _directory["restored"]), Throws.TypeOf<FormatException>());
+        Assert.That(async () => await RunAsync(BackupVerb.Create(), address, _directory["backups"]), Throws.TypeOf<FormatException>());
         Assert.That(Directory.Exists(address.Split('/')[0]), Is.False);
     }
 
     [Test]
-    public async Task Invoke_FileAddress_IsTheFolder()
+    public async Task Invoke_FileUrl_UsesLocalDirectory()
     {
-        Assert.That(await RunAsync(BackupVerb.Create(), _database.Folder, new Uri(_folder["some backups"]).AbsoluteUri), Is.Zero);
-        Assert.That(await RunAsync(BackupsVerb.Create(), _folder["some backups"], "--verify"), Is.Zero);
+        Assert.That(await RunAsync(BackupVerb.Create(), _database.DataPath, new Uri(_directory["some backups"]).AbsoluteUri), Is.Zero);
+        Assert.That(await RunAsync(BackupsVerb.Create(), _directory["some backups"], "--verify"), Is.Zero);
     }
 
     [TestCase(@"C:\backups")]
@@ -97,23 +97,23 @@ public sealed class BackupVerbTests
     [TestCase("c:backups")]
     [TestCase("./s3:/x")]
     [TestCase("backups/a:b")]
-    public void LocalFolder_PathsWithColons_AreFolders(string path) => Assert.That(LocalDirectory.Parse(path), Is.EqualTo(Path.GetFullPath(path)));
+    public void LocalDirectory_PathWithColon_IsAccepted(string path) => Assert.That(LocalDirectory.Parse(path), Is.EqualTo(Path.GetFullPath(path)));
 
     [Test]
-    public void Invoke_ListOfAFolderWithoutBackups_Fails()
+    public void Invoke_ListDirectoryWithoutBackups_Fails()
     {
-        foreach (string folder in new[] { _folder["missing"], _folder.Path })
+        foreach (string directory in new[] { _directory["missing"], _directory.Path })
         {
             Assert.That(
-                async () => await RunAsync(BackupsVerb.Create(), folder),
-                Throws.TypeOf<BackupStoreException>().With.Message.Contains($"No backups found at {folder}"));
+                async () => await RunAsync(BackupsVerb.Create(), directory),
+                Throws.TypeOf<BackupStoreException>().With.Message.Contains($"No backups found at {directory}"));
         }
 
-        Assert.That(Directory.Exists(_folder["missing"]), Is.False);
+        Assert.That(Directory.Exists(_directory["missing"]), Is.False);
     }
 
     // The lock file, clock markers and space reservation files are not backed up; the database recreates them when it opens the directory.
-    private static bool BelongsToABackup(string path) =>
+    private static bool IsBackedUp(string path) =>
         Path.GetFileName(path) != "LOCK" && !Path.GetFileName(path).StartsWith("CLOCK-", StringComparison.Ordinal) && Path.GetExtension(path) != ".reserve";
 
     private static Task<int> RunAsync(Command verb, params string[] arguments) =>

@@ -13,7 +13,7 @@ public sealed class CommandTreeTests
 
     [TestCase("-")]
     [TestCase("all.jsonl.zst")]
-    public void Export_NameThatPromisesWhatIsNotWritten_IsRejected(string name) =>
+    public void Export_UnsupportedFileName_IsRejected(string name) =>
         Assert.That(CommandTree.Create().Parse(["export", name]).Errors.Single().Message, Does.StartWith("Cannot export to"));
 
     [TestCaseSource(nameof(Verbs))]
@@ -33,7 +33,7 @@ public sealed class CommandTreeTests
     }
 
     [Test]
-    public void Parse_ToOption_StillNamesTheServer([Values("generate", "import -", "import-prometheus data")] string verb)
+    public void Parse_ToOption_SetsServer([Values("generate", "import -", "import-prometheus data")] string verb)
     {
         ParseResult parsed = CommandTree.Create().Parse($"{verb} --to {Address}");
 

@@ -26,7 +26,7 @@ public sealed class ImportVerbTests
             + """{"metric":{"__name__":"m"},"values":[2],"timestamps":[631152000]}""",
         "",
         "631152000=2 1700000000=1")]
-    public async Task Invoke_File_ReadsEveryRequestAsItsStartShows(string name, string latin1, string options, string expected) =>
+    public async Task Invoke_File_AppliesDetectedSettingsToAllRequests(string name, string latin1, string options, string expected) =>
         Assert.That(await ImportAsync(name, latin1, options), Is.EqualTo((0, expected)));
 
     [Test]
@@ -34,7 +34,7 @@ public sealed class ImportVerbTests
         Assert.That(await ImportAsync("a.txt", "m 1 1700000000000\n" + Padding + "m 2 631152000\n", ""), Is.EqualTo((1, "1700000000=1")));
 
     [Test]
-    public void Invoke_AmbiguousDates_NamesTheFileAndTheOption() => Assert.That(
+    public void Invoke_AmbiguousDates_ReportsFileAndOption() => Assert.That(
         () => ImportAsync("a.csv", "day,m\n03.04.2024,1\n", "--columns day:time,m:metric"),
         Throws.TypeOf<IOException>().With.Message.Contains("a.csv").And.Message.Contains("--date-order"));
 

@@ -11,7 +11,7 @@ public sealed class InspectBlockVerbTests
     private SmallDatabase _database = null!;
     private TextConsole _console = null!;
 
-    private static readonly TestCaseData[] Damages =
+    private static readonly TestCaseData[] CorruptionCases =
     [
         new("index.dat", FirstPayloadOffset, $"index.dat is corrupt at byte {FirstPayloadOffset}: the checksum of section Symbols does not match"),
         new("index.dat", 60, "index.dat is corrupt at byte 0: the header's checksum does not match"),
@@ -34,7 +34,7 @@ public sealed class InspectBlockVerbTests
     public void Delete() => _database.Dispose();
 
     [Test]
-    public void Run_WholeBlock_ShowsMetaAndSections()
+    public void Run_IntactBlock_ShowsMetaAndSections()
     {
         int exitCode = Run(showsSeries: false);
 
@@ -49,9 +49,9 @@ public sealed class InspectBlockVerbTests
     }
 
     [Test]
-    public void Run_DataFolder_ShowsItsBlocks()
+    public void Run_DataDirectory_ShowsItsBlocks()
     {
-        int exitCode = InspectBlockVerb.Run([_database.Folder], showsSeries: false, _console.Console);
+        int exitCode = InspectBlockVerb.Run([_database.DataPath], showsSeries: false, _console.Console);
 
         Assert.That(exitCode, Is.Zero, _console.Text);
         Assert.That(_console.Rows, Does.Contain($"id|{Path.GetFileName(_database.Block)}"));
@@ -70,25 +70,25 @@ public sealed class InspectBlockVerbTests
         Assert.That(_console.Rows, Has.Some.Match(@"^1\|\w+\|.*\|-\|-\|-\|-\|-\|-\|stale\|intact$"));
     }
 
-    [TestCaseSource(nameof(Damages))]
-    public void Run_FlippedByte_NamesFileAndPlace(string file, int offset, string sentence)
+    [TestCaseSource(nameof(CorruptionCases))]
+    public void Run_FlippedByte_ReportsFileAndOffset(string file, int offset, string message)
     {
         SmallDatabase.Flip(Path.Combine(_database.Block, file), offset);
 
         int exitCode = Run(showsSeries: true);
 
         Assert.That(exitCode, Is.EqualTo(1), _console.Text);
-        Assert.That(_console.Text, Does.Contain(sentence));
+        Assert.That(_console.Text, Does.Contain(message));
     }
 
     [TestCase("index.dat", 1)]
     [TestCase("chunks.dat", 200)]
     [TestCase("chunks.dat", int.MaxValue)]
-    public void Run_FileCut_NamesItsEnd(string file, int count)
+    public void Run_TruncatedFile_ReportsEndOffset(string file, int count)
     {
         string path = Path.Combine(_database.Block, file);
         int length = (int)new FileInfo(path).Length;
-        SmallDatabase.Cut(path, Math.Min(count, length));
+        SmallDatabase.Truncate(path, Math.Min(count, length));
 
         int exitCode = Run(showsSeries: false);
 
@@ -99,7 +99,7 @@ public sealed class InspectBlockVerbTests
     [TestCase("meta.json")]
     [TestCase("index.dat")]
     [TestCase("chunks.dat")]
-    public void Run_FileMissing_NamesIt(string file)
+    public void Run_MissingFile_ReportsIt(string file)
     {
         string path = Path.Combine(_database.Block, file);
         File.Delete(path);
@@ -109,7 +109,7 @@ public sealed class InspectBlockVerbTests
     }
 
     [Test]
-    public void Run_DamagedBlock_ChangesNoFile()
+    public void Run_CorruptBlock_ChangesNoFile()
     {
         SmallDatabase.Flip(Path.Combine(_database.Block, "index.dat"), FirstPayloadOffset);
         Dictionary<string, string> before = _database.ReadFiles();
@@ -120,8 +120,8 @@ public sealed class InspectBlockVerbTests
     }
 
     [Test]
-    public void Run_NoFolder_Refuses() => Assert.That(
-        () => InspectBlockVerb.Run([Path.Combine(_database.Folder, "MANIFEST")], false, _console.Console),
+    public void Run_NotADirectory_Throws() => Assert.That(
+        () => InspectBlockVerb.Run([Path.Combine(_database.DataPath, "MANIFEST")], false, _console.Console),
         Throws.TypeOf<DataFolderException>().With.Message.Contains("is not a directory"));
 
     private int Run(bool showsSeries) => InspectBlockVerb.Run([_database.Block], showsSeries, _console.Console);

@@ -11,24 +11,24 @@ namespace Tsdb.Tool.Tests.Verbs;
 public sealed class InspectTombstonesVerbTests
 {
     [Test]
-    public async Task Run_AfterADeletion_ShowsItAndNamesDamage()
+    public async Task Run_AfterDeletion_ShowsTombstoneAndReportsCorruption()
     {
         using var database = new SmallDatabase();
         await database.RunAsync();
-        await using (TimeSeriesDatabase open = await TimeSeriesDatabase.OpenAsync(database.Folder))
+        await using (TimeSeriesDatabase open = await TimeSeriesDatabase.OpenAsync(database.DataPath))
         {
             await open.DeleteAsync([[new LabelMatcher(MatchType.Equal, "host", "b")]], new TimeRange(SmallDatabase.StartNs, long.MaxValue));
         }
 
         var console = new TextConsole();
-        Assert.That(InspectTombstonesVerb.Run(database.Folder, console.Console), Is.Zero, console.Text);
+        Assert.That(InspectTombstonesVerb.Run(database.DataPath, console.Console), Is.Zero, console.Text);
         Assert.That(console.Rows, Has.Some.EndsWith("|0|{host=\"b\"}|2023-11-14T22:13:20Z|-"));
 
-        SmallDatabase.Flip(Path.Combine(database.Folder, "TOMBSTONES"), 3);
-        var damaged = new TextConsole();
-        Assert.That(InspectTombstonesVerb.Run(database.Folder, damaged.Console), Is.EqualTo(1));
-        Assert.That(damaged.Text, Does.Contain("TOMBSTONES is corrupt at byte 0"));
-        Assert.That(damaged.Rows, Has.Some.Contains("{host=\"b\"}"), "the tombstone is read from the copy");
+        SmallDatabase.Flip(Path.Combine(database.DataPath, "TOMBSTONES"), 3);
+        var corrupt = new TextConsole();
+        Assert.That(InspectTombstonesVerb.Run(database.DataPath, corrupt.Console), Is.EqualTo(1));
+        Assert.That(corrupt.Text, Does.Contain("TOMBSTONES is corrupt at byte 0"));
+        Assert.That(corrupt.Rows, Has.Some.Contains("{host=\"b\"}"), "the tombstone is read from the copy");
     }
 
     [Test]
@@ -42,13 +42,13 @@ public sealed class InspectTombstonesVerbTests
     }
 
     [Test]
-    public async Task Run_NothingDeleted_SaysSo()
+    public async Task Run_NoDeletions_ReportsNone()
     {
         using var database = new SmallDatabase();
         await database.RunAsync();
         var console = new TextConsole();
 
-        Assert.That(InspectTombstonesVerb.Run(database.Folder, console.Console), Is.Zero);
+        Assert.That(InspectTombstonesVerb.Run(database.DataPath, console.Console), Is.Zero);
         Assert.That(console.Text, Does.Contain("no deletions are recorded"));
     }
 }

@@ -27,9 +27,9 @@ public sealed class InspectWalVerbTests
     public void Delete() => _database.Dispose();
 
     [Test]
-    public void Run_WholeLog_ShowsHeadersAndRecords()
+    public void Run_IntactWal_ShowsHeadersAndRecords()
     {
-        int exitCode = InspectWalVerb.Run(_database.Folder, false, _console.Console);
+        int exitCode = InspectWalVerb.Run(_database.DataPath, false, _console.Console);
 
         Assert.That(exitCode, Is.Zero, _console.Text);
         Assert.That(_console.Text, Does.Contain("No corruption found."));
@@ -43,7 +43,7 @@ public sealed class InspectWalVerbTests
     [Test]
     public void Run_WithSamples_ShowsLabelsTimestampsAndValues()
     {
-        InspectWalVerb.Run(_database.Log, true, _console.Console);
+        InspectWalVerb.Run(_database.WalPath, true, _console.Console);
 
         string[] rows = [.. _console.Rows];
         Assert.That(rows, Has.Some.EndsWith("|cpu{host=\"a\"}").And.Some.EndsWith("|cpu{host=\"b\"}"));
@@ -51,9 +51,9 @@ public sealed class InspectWalVerbTests
     }
 
     [Test]
-    public void Run_OneSegment_ShowsOnlyThat()
+    public void Run_OneSegment_ShowsOnlyThatSegment()
     {
-        SmallDatabase.Cut(_database.Segments[0], MarkBytes);
+        SmallDatabase.Truncate(_database.Segments[0], MarkBytes);
 
         int exitCode = InspectWalVerb.Run(_database.Segments[1], false, _console.Console);
 
@@ -62,7 +62,7 @@ public sealed class InspectWalVerbTests
     }
 
     [Test]
-    public void Run_OneSegment_NamesWhatAnotherOneLostIt()
+    public void Run_OneSegment_ReportsSamplesOfSeriesLostInEarlierSegment()
     {
         SmallDatabase.Flip(_database.Segments[0], FirstPayloadOffset);
 
@@ -75,12 +75,12 @@ public sealed class InspectWalVerbTests
 
     [TestCase(0)]
     [TestCase(1)]
-    public void Run_FlippedByte_NamesTheRecord(int segment)
+    public void Run_FlippedByte_ReportsRecord(int segment)
     {
         string path = _database.Segments[segment];
         SmallDatabase.Flip(path, FirstPayloadOffset);
 
-        int exitCode = InspectWalVerb.Run(_database.Folder, false, _console.Console);
+        int exitCode = InspectWalVerb.Run(_database.DataPath, false, _console.Console);
 
         Assert.That(exitCode, Is.EqualTo(1), _console.Text);
         Assert.That(_console.Text, Does.Contain($"{path} is corrupt at byte {FirstRecordOffset}: a record's checksum does not match"));
@@ -88,49 +88,49 @@ public sealed class InspectWalVerbTests
     }
 
     [Test]
-    public void Run_FlippedByteOfHeader_NamesTheHeader()
+    public void Run_FlippedHeaderByte_ReportsHeader()
     {
         SmallDatabase.Flip(_database.Segments[0], 20);
 
-        int exitCode = InspectWalVerb.Run(_database.Folder, false, _console.Console);
+        int exitCode = InspectWalVerb.Run(_database.DataPath, false, _console.Console);
 
         Assert.That(exitCode, Is.EqualTo(1), _console.Text);
         Assert.That(_console.Text, Does.Contain($"{_database.Segments[0]} is corrupt at byte 0: the segment header is invalid"));
     }
 
     [Test]
-    public void Run_EarlierSegmentCut_NamesItsEnd()
+    public void Run_EarlierSegmentTruncated_ReportsEndOffset()
     {
         string path = _database.Segments[0];
-        SmallDatabase.Cut(path, MarkBytes); // removes exactly the final MARK record, so the remaining records look intact
+        SmallDatabase.Truncate(path, MarkBytes); // removes exactly the final MARK record, so the remaining records look intact
 
-        int exitCode = InspectWalVerb.Run(_database.Folder, false, _console.Console);
+        int exitCode = InspectWalVerb.Run(_database.DataPath, false, _console.Console);
 
         Assert.That(exitCode, Is.EqualTo(1), _console.Text);
         Assert.That(_console.Text, Does.Contain($"{path} is corrupt at byte {new FileInfo(path).Length}: the file is truncated"));
     }
 
     [Test]
-    public void Run_LastSegmentCut_NamesAnUnfinishedWrite()
+    public void Run_LastSegmentTruncated_ReportsTornWrite()
     {
         string path = _database.Segments[1];
         long markOffset = new FileInfo(path).Length - MarkBytes;
-        SmallDatabase.Cut(path, 1);
+        SmallDatabase.Truncate(path, 1);
 
-        int exitCode = InspectWalVerb.Run(_database.Folder, false, _console.Console);
+        int exitCode = InspectWalVerb.Run(_database.DataPath, false, _console.Console);
 
         Assert.That(exitCode, Is.Zero, "A torn write is expected after a crash and is truncated at startup.");
         Assert.That(_console.Text, Does.Contain($"{path} ends in a torn write at byte {markOffset}:"));
     }
 
     [Test]
-    public void Run_DamagedLog_ChangesNoFile()
+    public void Run_CorruptWal_ChangesNoFile()
     {
         SmallDatabase.Flip(_database.Segments[0], FirstPayloadOffset);
-        SmallDatabase.Cut(_database.Segments[1], 1);
+        SmallDatabase.Truncate(_database.Segments[1], 1);
         Dictionary<string, string> before = _database.ReadFiles();
 
-        InspectWalVerb.Run(_database.Folder, true, _console.Console);
+        InspectWalVerb.Run(_database.DataPath, true, _console.Console);
 
         Assert.That(_database.ReadFiles(), Is.EquivalentTo(before));
     }
@@ -138,7 +138,7 @@ public sealed class InspectWalVerbTests
     [TestCase("blocks")]
     [TestCase("MANIFEST")]
     [TestCase("nothing")]
-    public void Run_NoLog_Refuses(string name) => Assert.That(
-        () => InspectWalVerb.Run(Path.Combine(_database.Folder, name), false, _console.Console),
+    public void Run_NotAWal_Throws(string name) => Assert.That(
+        () => InspectWalVerb.Run(Path.Combine(_database.DataPath, name), false, _console.Console),
         Throws.TypeOf<DataFolderException>().With.Message.Contains("is not a WAL segment"));
 }

@@ -10,17 +10,17 @@ public sealed class QueryVerbTests
     [TestCase("1h", "3600")]
     [TestCase("5m", null)]
     [TestCase(null, "720")]
-    public async Task Invoke_RangeWithLongSteps_LooksBackToTheStepBefore(string? step, string? lookback)
+    public async Task Invoke_RangeWithLongStep_SetsLookbackToStep(string? step, string? lookback)
     {
         string[] stepOption = step is null ? [] : ["--step", step];
-        Dictionary<string, string> asked = await AskAsync(["m", "--start", "1700000000", "--end", "1700043200", .. stepOption]);
+        Dictionary<string, string> form = await QueryAsync(["m", "--start", "1700000000", "--end", "1700043200", .. stepOption]);
 
-        Assert.That(asked.GetValueOrDefault("lookback_delta"), Is.EqualTo(lookback));
-        Assert.That(asked["end"], Is.EqualTo("1700043200"));
+        Assert.That(form.GetValueOrDefault("lookback_delta"), Is.EqualTo(lookback));
+        Assert.That(form["end"], Is.EqualTo("1700043200"));
     }
 
     // Runs the verb against a stub server that returns an empty result, and returns the form fields of the request.
-    private static async Task<Dictionary<string, string>> AskAsync(string[] arguments)
+    private static async Task<Dictionary<string, string>> QueryAsync(string[] arguments)
     {
         string address = string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{PeerProcess.FreePort()}/");
         using var server = new HttpListener();

@@ -18,7 +18,7 @@ public sealed class RepairVerbTests
         _database = new SmallDatabase();
         _console = new TextConsole();
         await _database.RunAsync(flushes: true);
-        _parity = Path.Combine(_database.Folder, "parity.dat");
+        _parity = Path.Combine(_database.DataPath, "parity.dat");
         File.Move(Path.Combine(_database.Block, "parity.dat"), _parity); // simulates a block of an earlier release, which has no parity to repair it from
     }
 
@@ -26,36 +26,36 @@ public sealed class RepairVerbTests
     public void Delete() => _database.Dispose();
 
     [Test]
-    public async Task Run_DamagedChunk_KeepsTheOthersAndSaysWhatIsLost()
+    public async Task Run_CorruptChunk_KeepsOtherChunksAndReportsLoss()
     {
-        string damaged = _database.Block;
-        SmallDatabase.Flip(Path.Combine(damaged, "chunks.dat"), 93);
+        string corrupt = _database.Block;
+        SmallDatabase.Flip(Path.Combine(corrupt, "chunks.dat"), 93);
 
-        RepairVerb.Run(_database.Folder, _console.Console, CancellationToken.None);
+        RepairVerb.Run(_database.DataPath, _console.Console, CancellationToken.None);
 
         Assert.That(_console.Text, Does.Contain("4 samples of cpu{host=\"a\"} from 2023-11-14T22:13:20Z to 2023-11-14T22:13:23Z"));
         Assert.That(_console.Text, Does.Contain(
-            $"Block {Path.GetFileName(damaged)}: 4 of 8 samples are lost; the rest were copied to block {Path.GetFileName(_database.Block)}."));
-        Assert.That(Directory.Exists(Path.Combine(_database.Folder, "quarantine", Path.GetFileName(damaged))));
-        Assert.That(await VerifyVerb.RunAsync(_database.Folder, readsSamples: true, _console.Console, CancellationToken.None), Is.Zero, _console.Text);
+            $"Block {Path.GetFileName(corrupt)}: 4 of 8 samples are lost; the rest were copied to block {Path.GetFileName(_database.Block)}."));
+        Assert.That(Directory.Exists(Path.Combine(_database.DataPath, "quarantine", Path.GetFileName(corrupt))));
+        Assert.That(await VerifyVerb.RunAsync(_database.DataPath, readsSamples: true, _console.Console, CancellationToken.None), Is.Zero, _console.Text);
         Assert.That(await CountSeriesAsync(), Is.EqualTo(1));
     }
 
     [TestCase("chunks.dat")]
     [TestCase("index.dat")]
     [TestCase("meta.json")]
-    public async Task Run_DamagedFileOfABlockWithParity_RestoresIt(string name)
+    public async Task Run_CorruptFileWithParity_RestoresFile(string name)
     {
         string block = _database.Block;
         File.Move(_parity, Path.Combine(block, "parity.dat"));
         byte[] written = File.ReadAllBytes(Path.Combine(block, name));
         File.WriteAllBytes(Path.Combine(block, name), new byte[written.Length]);
 
-        RepairVerb.Run(_database.Folder, _console.Console, CancellationToken.None);
+        RepairVerb.Run(_database.DataPath, _console.Console, CancellationToken.None);
 
         Assert.That(_console.Text, Does.Contain($"{Path.Combine(block, name)} is corrupt at byte 0").And.Contain("restored from parity.dat"));
         Assert.That(File.ReadAllBytes(Path.Combine(block, name)), Is.EqualTo(written));
-        Assert.That(await VerifyVerb.RunAsync(_database.Folder, readsSamples: true, _console.Console, CancellationToken.None), Is.Zero, _console.Text);
+        Assert.That(await VerifyVerb.RunAsync(_database.DataPath, readsSamples: true, _console.Console, CancellationToken.None), Is.Zero, _console.Text);
         Assert.That(await CountSeriesAsync(), Is.EqualTo(2));
     }
 
@@ -65,15 +65,15 @@ public sealed class RepairVerbTests
     [TestCase(4)]
     [TestCase(7)]
     [TestCase(8)]
-    public async Task Run_IndexWithoutWhichNothingCanBeRead_PutsTheBlockAside(int section)
+    public async Task Run_EssentialIndexSectionCorrupt_QuarantinesBlock(int section)
     {
-        string damaged = _database.Block;
-        FlipSection(damaged, section);
+        string corrupt = _database.Block;
+        FlipSection(corrupt, section);
 
-        RepairVerb.Run(_database.Folder, _console.Console, CancellationToken.None);
+        RepairVerb.Run(_database.DataPath, _console.Console, CancellationToken.None);
 
         Assert.That(_console.Text, Does.Contain("index.dat is corrupt").And.Contain("Lost: "));
-        Assert.That(File.Exists(Path.Combine(_database.Folder, "quarantine", Path.GetFileName(damaged), "chunks.dat")));
+        Assert.That(File.Exists(Path.Combine(_database.DataPath, "quarantine", Path.GetFileName(corrupt), "chunks.dat")));
         Assert.That(await CountSeriesAsync(), Is.Zero);
     }
 
@@ -81,20 +81,20 @@ public sealed class RepairVerbTests
     [TestCase(5)]
     [TestCase(6)]
     [TestCase(0x8002)]
-    public async Task Run_PartOfTheIndexThatIsMadeOfOthers_KeepsEverySample(int section)
+    public async Task Run_DerivedIndexSectionCorrupt_KeepsEverySample(int section)
     {
-        string damaged = _database.Block;
-        FlipSection(damaged, section);
+        string corrupt = _database.Block;
+        FlipSection(corrupt, section);
 
-        RepairVerb.Run(_database.Folder, _console.Console, CancellationToken.None);
+        RepairVerb.Run(_database.DataPath, _console.Console, CancellationToken.None);
 
-        Assert.That(_console.Text, Does.Contain($"Block {Path.GetFileName(damaged)}: 0 of 8 samples are lost"));
-        Assert.That(await VerifyVerb.RunAsync(_database.Folder, readsSamples: true, _console.Console, CancellationToken.None), Is.Zero, _console.Text);
+        Assert.That(_console.Text, Does.Contain($"Block {Path.GetFileName(corrupt)}: 0 of 8 samples are lost"));
+        Assert.That(await VerifyVerb.RunAsync(_database.DataPath, readsSamples: true, _console.Console, CancellationToken.None), Is.Zero, _console.Text);
         Assert.That(await CountSeriesAsync(), Is.EqualTo(2));
     }
 
     [Test]
-    public async Task Run_DamagedDescription_WritesItAnew([Values] bool wasInterrupted)
+    public async Task Run_CorruptMeta_RebuildsIt([Values] bool wasInterrupted)
     {
         string path = Path.Combine(_database.Block, "meta.json");
         byte[] before = File.ReadAllBytes(path);
@@ -105,7 +105,7 @@ public sealed class RepairVerbTests
 
         SmallDatabase.Flip(path, 100);
 
-        RepairVerb.Run(_database.Folder, _console.Console, CancellationToken.None);
+        RepairVerb.Run(_database.DataPath, _console.Console, CancellationToken.None);
 
         Assert.That(_console.Text, Does.Contain("has been rebuilt from the block's index"));
         Assert.That(File.ReadAllBytes(path), Is.EqualTo(before));
@@ -113,43 +113,43 @@ public sealed class RepairVerbTests
     }
 
     [Test]
-    public async Task Run_DamagedDescriptionAndCopy_PutsTheBlockAside()
+    public async Task Run_CorruptMetaAndCopy_QuarantinesBlock()
     {
-        string damaged = _database.Block;
-        SmallDatabase.Flip(Path.Combine(damaged, "meta.json"), 100);
-        FlipSection(damaged, 0x8002);
+        string corrupt = _database.Block;
+        SmallDatabase.Flip(Path.Combine(corrupt, "meta.json"), 100);
+        FlipSection(corrupt, 0x8002);
 
-        RepairVerb.Run(_database.Folder, _console.Console, CancellationToken.None);
+        RepairVerb.Run(_database.DataPath, _console.Console, CancellationToken.None);
 
         Assert.That(_console.Text, Does.Contain("meta.json is corrupt").And.Contain("Lost: "));
         Assert.That(await CountSeriesAsync(), Is.Zero);
     }
 
     [Test]
-    public void Run_NothingDamaged_ChangesNothing()
+    public void Run_NoCorruption_ChangesNothing()
     {
         Dictionary<string, string> before = _database.ReadFiles();
 
-        RepairVerb.Run(_database.Folder, _console.Console, CancellationToken.None);
+        RepairVerb.Run(_database.DataPath, _console.Console, CancellationToken.None);
 
         Assert.That(_console.Text, Does.Contain("No corrupt blocks found."));
         Assert.That(_database.ReadFiles(), Is.EqualTo(before));
     }
 
     [Test]
-    public async Task Run_DatabaseInUse_IsRefused()
+    public async Task Run_DatabaseInUse_IsRejected()
     {
-        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(_database.Folder);
+        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(_database.DataPath);
 
         Assert.That(
-            () => RepairVerb.Run(_database.Folder, _console.Console, CancellationToken.None),
+            () => RepairVerb.Run(_database.DataPath, _console.Console, CancellationToken.None),
             Throws.TypeOf<DataFolderException>().With.Message.Contains("in use"));
     }
 
     [Test]
-    public void Run_NoDataFolder_IsRefusedAndLeftAlone()
+    public void Run_NotADataDirectory_IsRejectedWithoutChanges()
     {
-        string other = Path.Combine(_database.Folder, "other");
+        string other = Path.Combine(_database.DataPath, "other");
         Directory.CreateDirectory(other);
 
         Assert.That(
@@ -170,7 +170,7 @@ public sealed class RepairVerbTests
 
     private async Task<int> CountSeriesAsync()
     {
-        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(_database.Folder);
+        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(_database.DataPath);
         int series = 0;
         await foreach (Series _ in database.SelectAsync([], DateTimeOffset.MinValue, DateTimeOffset.MaxValue))
         {

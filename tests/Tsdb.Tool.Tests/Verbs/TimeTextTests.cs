@@ -12,17 +12,17 @@ public sealed class TimeTextTests
     [TestCase("2h", 7200)]
     [TestCase("1d", 86400)]
     [TestCase("1w", 604800)]
-    public void ParseDuration_Text_IsATime(string text, double seconds) => Assert.That(TimeText.ParseDuration(text).TotalSeconds, Is.EqualTo(seconds));
+    public void ParseDuration_ValidText_ReturnsDuration(string text, double seconds) => Assert.That(TimeText.ParseDuration(text).TotalSeconds, Is.EqualTo(seconds));
 
     [TestCase("")]
     [TestCase("10")]
     [TestCase("s")]
     [TestCase("-1h")]
-    public void ParseDuration_Junk_Throws(string text) =>
+    public void ParseDuration_InvalidText_Throws(string text) =>
         Assert.That(() => TimeText.ParseDuration(text), Throws.TypeOf<FormatException>().With.Message.Contains("is not a duration"));
 
     [Test]
-    public void ParseTime_Milliseconds_SaysSo() =>
+    public void ParseTime_Milliseconds_ThrowsWithHint() =>
         Assert.That(() => TimeText.ParseTime("1700000000000", Now), Throws.TypeOf<FormatException>().With.Message.Contains("remove the last 3 digits"));
 
     [TestCase("now", "2026-01-02T03:04:05Z")]
@@ -32,10 +32,10 @@ public sealed class TimeTextTests
     [TestCase("2016-01-01T00:00:00Z", "2016-01-01T00:00:00Z")]
     [TestCase("2016-01-01T01:00:00+01:00", "2016-01-01T00:00:00Z")]
     [TestCase("2016-01-01", "2016-01-01T00:00:00Z")]
-    public void ParseTime_Text_IsATime(string text, string expected) =>
+    public void ParseTime_ValidText_ReturnsTime(string text, string expected) =>
         Assert.That(TimeText.ParseTime(text, Now), Is.EqualTo(DateTimeOffset.Parse(expected, null)));
 
     [Test]
-    public void ParseTime_Junk_Throws() =>
+    public void ParseTime_InvalidText_Throws() =>
         Assert.That(() => TimeText.ParseTime("soon", Now), Throws.TypeOf<FormatException>().With.Message.Contains("is not a time"));
 }

@@ -12,8 +12,8 @@ public sealed class TokenVerbTests
     [Test]
     public async Task Create_ServerBehindAProxy_ReadsTheBootstrapSecret()
     {
-        using var folder = new TemporaryDirectory();
-        await using ServerProcess server = await ServerProcess.StartAsync(folder["dätä 1"], "--http-trusted-origins", "tsdb.example.org");
+        using var directory = new TemporaryDirectory();
+        await using ServerProcess server = await ServerProcess.StartAsync(directory["dätä 1"], "--http-trusted-origins", "tsdb.example.org");
 
         int exitCode = await TokenVerb.Create().Parse(["create", "boss", "--allow", "read,write,admin", "--server", $"{server.Client.BaseAddress}"])
             .InvokeAsync();
@@ -24,10 +24,10 @@ public sealed class TokenVerbTests
 
     [TestCase("id_rsa", "tsdb_bootstrap_x")]
     [TestCase("BOOTSTRAP_SECRET", "a private key")]
-    public async Task Create_ServerAsksForAnotherFile_DoesNotSendIt(string name, string content)
+    public async Task Create_ServerRequestsAnotherFile_DoesNotSendIt(string name, string content)
     {
-        using var folder = new TemporaryDirectory();
-        await File.WriteAllTextAsync(folder[name], content);
+        using var directory = new TemporaryDirectory();
+        await File.WriteAllTextAsync(directory[name], content);
         var address = new Uri($"http://127.0.0.1:{PeerProcess.FreePort()}/");
         using var server = new HttpListener { Prefixes = { address.AbsoluteUri } };
         server.Start();
@@ -35,7 +35,7 @@ public sealed class TokenVerbTests
         Task creating = TokenCreation.RequestAsync(address, Create, CancellationToken.None);
         HttpListenerResponse response = (await server.GetContextAsync()).Response;
         response.StatusCode = (int)HttpStatusCode.Forbidden;
-        response.Headers["X-Tsdb-Bootstrap-File"] = Uri.EscapeDataString(folder[name]);
+        response.Headers["X-Tsdb-Bootstrap-File"] = Uri.EscapeDataString(directory[name]);
         response.Close();
 
         await Assert.ThatAsync(() => creating, Throws.TypeOf<HttpRequestException>().With.Message.Contains("not a bootstrap secret"));

@@ -21,7 +21,7 @@ public sealed class VerifyVerbTests
     public void Delete() => _database.Dispose();
 
     [Test]
-    public async Task Run_WholeFolder_ReadsEveryFileAndChangesNothing([Values] bool readsSamples)
+    public async Task Run_IntactDirectory_ReadsEveryFileAndChangesNothing([Values] bool readsSamples)
     {
         await _database.RunAsync();
         Dictionary<string, string> before = _database.ReadFiles();
@@ -42,19 +42,19 @@ public sealed class VerifyVerbTests
     [TestCase("chunks.dat", 120, "its Merkle root is")]
     [TestCase("index.dat", 90, "the checksum of section Symbols does not match")]
     [TestCase("../../MANIFEST", 20, "MANIFEST is corrupt")]
-    public async Task Run_FlippedByteOfABlock_IsNamed(string file, int offset, string sentence)
+    public async Task Run_FlippedByteInBlock_IsReported(string file, int offset, string message)
     {
         SmallDatabase.Flip(Path.Combine(_database.Block, file), offset);
 
         Assert.That(await RunAsync(), Is.EqualTo(1));
-        Assert.That(_console.Text, Does.Contain(sentence));
+        Assert.That(_console.Text, Does.Contain(message));
     }
 
     [Test]
-    public async Task Run_FlippedByteOfLogOrCheckpoint_IsNamed([Values("*.log", "*.checkpoint")] string pattern)
+    public async Task Run_FlippedByteInWalOrCheckpoint_IsReported([Values("*.log", "*.checkpoint")] string pattern)
     {
         await _database.RunAsync();
-        string path = Directory.GetFiles(_database.Log, pattern).Single();
+        string path = Directory.GetFiles(_database.WalPath, pattern).Single();
         SmallDatabase.Flip(path, 90);
 
         Assert.That(await RunAsync(), Is.EqualTo(1));
@@ -62,22 +62,22 @@ public sealed class VerifyVerbTests
     }
 
     [Test]
-    public async Task Run_FlippedByteOfASmallFile_IsNamed([Values] bool isHeader)
+    public async Task Run_CorruptAuxiliaryFile_IsReported([Values] bool isHeader)
     {
-        byte[] manifest = File.ReadAllBytes(Path.Combine(_database.Folder, "MANIFEST"));
-        File.WriteAllBytes(Path.Combine(_database.Folder, "METADATA"), isHeader ? manifest : [.. "TSDBMETA"u8, 1, 0, 0, 0, .. manifest[12..]]);
+        byte[] manifest = File.ReadAllBytes(Path.Combine(_database.DataPath, "MANIFEST"));
+        File.WriteAllBytes(Path.Combine(_database.DataPath, "METADATA"), isHeader ? manifest : [.. "TSDBMETA"u8, 1, 0, 0, 0, .. manifest[12..]]);
         var server = new byte[16 + 1024];
         "not a list of queries"u8.CopyTo(server);
-        File.WriteAllBytes(Path.Combine(_database.Folder, "QUERIES"), server);
+        File.WriteAllBytes(Path.Combine(_database.DataPath, "QUERIES"), server);
 
         Assert.That(await RunAsync(), Is.EqualTo(1));
         Assert.That(_console.Text, Does.Contain("METADATA is corrupt at byte 0").And.Contain("QUERIES is corrupt at byte 0"));
     }
 
     [Test]
-    public async Task Run_DatabaseInUse_FindsNoDamageWhateverIsDeletedMeanwhile()
+    public async Task Run_ConcurrentCompaction_FindsNoCorruption()
     {
-        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(_database.Folder);
+        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(_database.DataPath);
         Task writing = Task.Run(async () =>
         {
             for (int round = 0; round < 30; round++)
@@ -95,12 +95,12 @@ public sealed class VerifyVerbTests
     }
 
     [Test]
-    public async Task Run_NoDataFolder_SaysSo()
+    public async Task Run_NotADataDirectory_Fails()
     {
-        string noFolder = Path.GetDirectoryName(_database.Block)!;
-        Assert.That(await VerifyVerb.RunAsync(noFolder, readsSamples: false, _console.Console, CancellationToken.None), Is.EqualTo(1));
+        string otherDirectory = Path.GetDirectoryName(_database.Block)!;
+        Assert.That(await VerifyVerb.RunAsync(otherDirectory, readsSamples: false, _console.Console, CancellationToken.None), Is.EqualTo(1));
         Assert.That(_console.Text, Does.Contain("not a data directory"));
     }
 
-    private Task<int> RunAsync(bool readsSamples = false) => VerifyVerb.RunAsync(_database.Folder, readsSamples, _console.Console, CancellationToken.None);
+    private Task<int> RunAsync(bool readsSamples = false) => VerifyVerb.RunAsync(_database.DataPath, readsSamples, _console.Console, CancellationToken.None);
 }

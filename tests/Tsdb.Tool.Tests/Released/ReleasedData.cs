@@ -15,7 +15,7 @@ namespace Tsdb.Tool.Tests.Released;
 /// content.
 /// </summary>
 /// <param name="Version">The release.</param>
-public sealed record ReleasedFolder(string Version)
+public sealed record ReleasedData(string Version)
 {
     // Queries with a 1 d window are served from rollups. The last query reads every series, in blocks and in memory.
     private static readonly string[] Queries =
@@ -24,7 +24,7 @@ public sealed record ReleasedFolder(string Version)
     ];
 
     /// <summary>All releases with recorded data.</summary>
-    public static IEnumerable<ReleasedFolder> All => Directory.GetDirectories(Source).Select(path => new ReleasedFolder(Path.GetFileName(path)));
+    public static IEnumerable<ReleasedData> All => Directory.GetDirectories(Source).Select(path => new ReleasedData(Path.GetFileName(path)));
 
     /// <summary>The content listing that <see cref="DescribeAsync"/> returned in that release.</summary>
     public string Content => File.ReadAllText(Path.Combine(Source, Version, "content.txt")).ReplaceLineEndings("\n");
@@ -57,7 +57,7 @@ public sealed record ReleasedFolder(string Version)
     }
 
     /// <summary>Saves the content listing of this release.</summary>
-    public void Keep(string content) => File.WriteAllText(Path.Combine(Source, Version, "content.txt"), content);
+    public void SaveContent(string content) => File.WriteAllText(Path.Combine(Source, Version, "content.txt"), content);
 
     /// <summary>Lists the content of a database: each series with a bit-exact hash of its samples, the metadata, and query results that use rollups.</summary>
     public static async Task<string> DescribeAsync(TimeSeriesDatabase database)
@@ -82,7 +82,7 @@ public sealed record ReleasedFolder(string Version)
         foreach (string query in Queries)
         {
             using QueryResult result = await database.QueryRangeAsync(
-                query, RecordReleasedFolder.Start.AddDays(2), RecordReleasedFolder.Start.AddDays(9), TimeSpan.FromDays(1));
+                query, ReleasedDataRecorder.Start.AddDays(2), ReleasedDataRecorder.Start.AddDays(9), TimeSpan.FromDays(1));
             foreach (ResultSeries series in result.Series)
             {
                 lines.Add($"{query} {series.Labels} {Points(series)}");

@@ -17,7 +17,7 @@ namespace Tsdb.Tool.Tests.Released;
 /// --filter Name=RecordFolder</c>, with the version in <c>TSDB_RELEASE</c>.
 /// </summary>
 [Explicit]
-public sealed class RecordReleasedFolder
+public sealed class ReleasedDataRecorder
 {
     /// <summary>The time of the first sample.</summary>
     public static readonly DateTimeOffset Start = new(2025, 6, 2, 0, 0, 0, TimeSpan.Zero);
@@ -30,11 +30,11 @@ public sealed class RecordReleasedFolder
     {
         string version = Environment.GetEnvironmentVariable("TSDB_RELEASE")
             ?? throw new InvalidOperationException("Set TSDB_RELEASE to the version.");
-        var release = new ReleasedFolder(version);
-        using var folder = new TemporaryDirectory();
+        var release = new ReleasedData(version);
+        using var directory = new TemporaryDirectory();
 
         // The first run creates compacted blocks that use every codec, with rollups.
-        await using (TimeSeriesDatabase database = await OpenAsync(folder["data"], shards: 1))
+        await using (TimeSeriesDatabase database = await OpenAsync(directory["data"], shards: 1))
         {
             await database.WriteAsync(Days(0, 10));
             await database.CompactAsync();
@@ -43,7 +43,7 @@ public sealed class RecordReleasedFolder
 
         // Starting with a different shard count flushes the samples in the WAL. This run also deletes samples of both runs, adds a histogram and metadata, and
         // writes checkpoints at shutdown.
-        await using (TimeSeriesDatabase database = await OpenAsync(folder["data"], shards: 2))
+        await using (TimeSeriesDatabase database = await OpenAsync(directory["data"], shards: 2))
         {
             await database.WriteAsync(Days(11, 12));
             await database.DeleteAsync([[new LabelMatcher(MatchType.Equal, "pump", "3")]], new TimeRange(StartNs + Hours(30), StartNs + Hours(40)));
@@ -54,20 +54,20 @@ public sealed class RecordReleasedFolder
         }
 
         // The last samples are only in the WAL, as after a kill, because the directory is copied while it is open.
-        await using (TimeSeriesDatabase database = await OpenAsync(folder["data"], shards: 2))
+        await using (TimeSeriesDatabase database = await OpenAsync(directory["data"], shards: 2))
         {
             await database.WriteAsync(Days(12, 13));
             database.Write(LabelSet.OfMetric("valve_seconds", ("site", "south")), Start.AddDays(13), AnyHistogram(8).ToFloat());
             await database.SyncAsync();
-            release.Pack("folder", folder["data"]);
+            release.Pack("folder", directory["data"]);
         }
 
-        release.Unpack("folder", folder["copy"]);
-        Assert.That(await BackupVerb.Create().Parse([folder["copy"], folder["backups"]]).InvokeAsync(), Is.Zero);
-        release.Pack("backups", folder["backups"]);
-        await using (TimeSeriesDatabase database = await OpenAsync(folder["copy"], shards: 2))
+        release.Unpack("folder", directory["copy"]);
+        Assert.That(await BackupVerb.Create().Parse([directory["copy"], directory["backups"]]).InvokeAsync(), Is.Zero);
+        release.Pack("backups", directory["backups"]);
+        await using (TimeSeriesDatabase database = await OpenAsync(directory["copy"], shards: 2))
         {
-            release.Keep(await ReleasedFolder.DescribeAsync(database));
+            release.SaveContent(await ReleasedData.DescribeAsync(database));
         }
     }
 

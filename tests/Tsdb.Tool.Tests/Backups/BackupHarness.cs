@@ -13,13 +13,13 @@ using Tsdb.Tool.Backups;
 namespace Tsdb.Tool.Tests.Backups;
 
 /// <summary>A database on an in-memory file system, with helpers to back it up, restore it and read all samples bit for bit.</summary>
-internal sealed class BackupBed
+internal sealed class BackupHarness
 {
     /// <summary>The data directory.</summary>
-    public const string Folder = "/data";
+    public const string DataPath = "/data";
 
     /// <summary>The backup directory.</summary>
-    public const string BackupFolder = "/backups";
+    public const string BackupPath = "/backups";
 
     private static readonly LabelSet Latency = LabelSet.OfMetric("latency");
     private int _runs;
@@ -27,21 +27,21 @@ internal sealed class BackupBed
     public InMemoryFileSystem Disk { get; init; } = new();
 
     /// <summary>Corruption reported by backups.</summary>
-    public List<CorruptionException> Damages { get; } = [];
+    public List<CorruptionException> Corruptions { get; } = [];
 
     /// <summary>Opens a store on the test S3 server.</summary>
     public static IBackupStore Open(
-        S3Server server, string folder = "db", string secretKey = S3Server.SecretKey, string bucket = S3Server.Bucket, S3Options? options = null)
+        S3Server server, string directory = "db", string secretKey = S3Server.SecretKey, string bucket = S3Server.Bucket, S3Options? options = null)
     {
         var credentials = new BasicAWSCredentials(S3Server.AccessKey, secretKey);
         return new S3Store(
-            S3Client.Create((options ?? new S3Options()) with { Endpoint = server.Address }, credentials), new S3Address(bucket, folder + "/"));
+            S3Client.Create((options ?? new S3Options()) with { Endpoint = server.Address }, credentials), new S3Address(bucket, directory + "/"));
     }
 
     /// <summary>Opens a store in the backup directory.</summary>
-    public IBackupStore OpenFolder(IFileSystem? disk = null) => new DirectoryStore(disk ?? Disk, BackupFolder);
+    public IBackupStore OpenDirectoryStore(IFileSystem? disk = null) => new DirectoryStore(disk ?? Disk, BackupPath);
 
-    public Task<TimeSeriesDatabase> OpenDatabaseAsync(string folder = Folder) => OpenDatabaseAsync(Disk, folder);
+    public Task<TimeSeriesDatabase> OpenDatabaseAsync(string directory = DataPath) => OpenDatabaseAsync(Disk, directory);
 
     /// <summary>Writes new float and histogram samples, and flushes half of them to blocks.</summary>
     public async Task RunAsync(int samples = 100)
@@ -71,36 +71,36 @@ internal sealed class BackupBed
     public FakeTimeProvider Clock { get; } = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero)) { AutoAdvanceAmount = TimeSpan.FromSeconds(1) };
 
     /// <summary>Backs up the data directory, and prunes old backups if a number to keep is given.</summary>
-    public async Task<(BackupCatalog Catalog, TransferStats Tally)> BackUpAsync(IBackupStore store, IFileSystem? disk = null, int? kept = null)
+    public async Task<(BackupCatalog Catalog, TransferStats Tally)> BackUpAsync(IBackupStore store, IFileSystem? disk = null, int? keepCount = null)
     {
-        var tally = new TransferStats();
+        var stats = new TransferStats();
         IReadOnlyList<string> earlier = await BackupCatalog.ListAsync(store, CancellationToken.None);
         string name = BackupCatalog.NewName(earlier, Clock, new Random(earlier.Count));
-        BackupCatalog catalog = await new BackupWriter(disk ?? Disk, Folder, store, tally, Clock, Damages.Add).WriteAsync(name, CancellationToken.None);
-        if (kept is { } count)
+        BackupCatalog catalog = await new BackupWriter(disk ?? Disk, DataPath, store, stats, Clock, Corruptions.Add).WriteAsync(name, CancellationToken.None);
+        if (keepCount is { } count)
         {
             await new BackupPruner(store, Clock).PruneAsync(name, earlier, count, CancellationToken.None);
         }
 
-        return (catalog, tally);
+        return (catalog, stats);
     }
 
-    public async Task<TransferStats> RestoreAsync(IBackupStore store, string folder, string? backup = null, IFileSystem? disk = null)
+    public async Task<TransferStats> RestoreAsync(IBackupStore store, string directory, string? backup = null, IFileSystem? disk = null)
     {
-        var tally = new TransferStats();
+        var stats = new TransferStats();
         string name = await BackupCatalog.FindAsync(store, backup, CancellationToken.None);
         BackupCatalog catalog = await BackupCatalog.ReadAsync(store, name, CancellationToken.None);
-        await new BackupRestorer(disk ?? Disk, folder, store, tally).RestoreAsync(catalog, CancellationToken.None);
-        return tally;
+        await new BackupRestorer(disk ?? Disk, directory, store, stats).RestoreAsync(catalog, CancellationToken.None);
+        return stats;
     }
 
     /// <summary>Returns every sample of a database as bit-exact text.</summary>
-    public Task<string[]> ReadAsync(string folder = Folder) => ReadAsync(Disk, folder);
+    public Task<string[]> ReadAsync(string directory = DataPath) => ReadAsync(Disk, directory);
 
     /// <summary>Returns every sample of a database on the given file system as bit-exact text.</summary>
-    public static async Task<string[]> ReadAsync(IFileSystem disk, string folder)
+    public static async Task<string[]> ReadAsync(IFileSystem disk, string directory)
     {
-        await using TimeSeriesDatabase database = await OpenDatabaseAsync(disk, folder);
+        await using TimeSeriesDatabase database = await OpenDatabaseAsync(disk, directory);
         var lines = new List<string>();
         await foreach (Series series in database.SelectAsync([], DateTimeOffset.MinValue, DateTimeOffset.MaxValue))
         {
@@ -112,6 +112,6 @@ internal sealed class BackupBed
         return [.. lines.Order(StringComparer.Ordinal)];
     }
 
-    private static Task<TimeSeriesDatabase> OpenDatabaseAsync(IFileSystem disk, string folder) =>
-        TimeSeriesDatabase.OpenAsync(folder, new TimeSeriesDatabaseOptions { FileSystem = disk, Storage = new StorageOptions { ShardCount = 2 } });
+    private static Task<TimeSeriesDatabase> OpenDatabaseAsync(IFileSystem disk, string directory) =>
+        TimeSeriesDatabase.OpenAsync(directory, new TimeSeriesDatabaseOptions { FileSystem = disk, Storage = new StorageOptions { ShardCount = 2 } });
 }

@@ -1,0 +1,63 @@
+using Tsdb.Embedded;
+using Tsdb.Testing.Files;
+using Tsdb.Tool.Verbs;
+
+namespace Tsdb.Tool.Tests.Released;
+
+/// <summary>The data of every release must open without loss: bit-exact samples, histograms, metadata and rollups, and no deleted samples.</summary>
+[TestFixtureSource(typeof(ReleasedData), nameof(ReleasedData.All))]
+public sealed class ReleasedDataTests(ReleasedData release)
+{
+    private TemporaryDirectory _directory = null!;
+
+    [SetUp]
+    public void CreateTempDirectory() => _directory = new TemporaryDirectory();
+
+    [TearDown]
+    public void DeleteTempDirectory() => _directory.Dispose();
+
+    [Test]
+    public async Task Open_DirectoryAfterKill_HasAllData()
+    {
+        release.Unpack("folder", _directory["data"]);
+
+        Assert.That(await DescribeAsync(), Is.EqualTo(release.Content));
+        Assert.That(await DescribeAsync(), Is.EqualTo(release.Content), "opened again");
+    }
+
+    [Test]
+    public async Task Compact_ReleasedDirectory_KeepsAllData()
+    {
+        release.Unpack("folder", _directory["data"]);
+        await using (TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(_directory["data"]))
+        {
+            await database.CompactAsync();
+            await database.ReclaimAsync();
+        }
+
+        Assert.That(await DescribeAsync(), Is.EqualTo(release.Content));
+    }
+
+    [Test]
+    public async Task Restore_ReleasedBackup_HasAllData()
+    {
+        release.Unpack("backups", _directory["backups"]);
+
+        Assert.That(await RestoreVerb.Create().Parse([_directory["backups"], _directory["data"]]).InvokeAsync(), Is.Zero);
+        Assert.That(await DescribeAsync(), Is.EqualTo(release.Content));
+    }
+
+    [Test]
+    public async Task Verify_ReleasedDirectory_FindsNoCorruption()
+    {
+        release.Unpack("folder", _directory["data"]);
+
+        Assert.That(await VerifyVerb.Create().Parse([_directory["data"]]).InvokeAsync(), Is.Zero);
+    }
+
+    private async Task<string> DescribeAsync()
+    {
+        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(_directory["data"]);
+        return await ReleasedData.DescribeAsync(database);
+    }
+}
