@@ -9,7 +9,7 @@ public sealed class HostileNameTests : WebPageTest
     private const string Value = "</td><script>alert(2)</script>\"values\":[[ \u202e\u0645\u0631\u062d\u0628\u0627";
 
     [Test]
-    public async Task Names_WithHtmlQuotesAndRightToLeftText_StayTextEverywhere()
+    public async Task Names_WithHtmlQuotesAndRightToLeftText_AreRenderedAsText()
     {
         IEnumerable<string> lines = new[] { Value, "other" }.Select(value => JsonSerializer.Serialize(new
         {
@@ -21,14 +21,14 @@ public sealed class HostileNameTests : WebPageTest
 
         await OpenAsync("?" + HalfHour);
         await Editor.PressSequentiallyAsync("zz");
-        await IsTextAsync(Suggestions, Name);
+        await ExpectPlainTextAsync(Suggestions, Name);
         await Page.Locator(".names").GetByText(Name).ClickAsync();
-        await IsTextAsync(Page.Locator(".common"), Name);
-        await IsTextAsync(Page.Locator("thead"), Label);
-        await IsTextAsync(Rows.First, Value);
-        await PointAsync(0.5f);
-        await IsTextAsync(Tooltip, Value);
-        await CheckLookAsync("hostile");
+        await ExpectPlainTextAsync(Page.Locator(".common"), Name);
+        await ExpectPlainTextAsync(Page.Locator("thead"), Label);
+        await ExpectPlainTextAsync(Rows.First, Value);
+        await HoverAsync(0.5f);
+        await ExpectPlainTextAsync(Tooltip, Value);
+        await CheckAppearanceAsync("hostile");
 
         await Link("Table").ClickAsync();
         await Button("All steps").ClickAsync();
@@ -36,23 +36,23 @@ public sealed class HostileNameTests : WebPageTest
         await Page.Locator(".menu").GetByText("Filter for").ClickAsync();
         await Expect(Status).ToContainTextAsync("1 series");
         await Link("Explain").ClickAsync();
-        await IsTextAsync(Page.Locator(".explain"), "<script>");
+        await ExpectPlainTextAsync(Page.Locator(".explain"), "<script>");
         await Button("History").ClickAsync();
-        await IsTextAsync(Page.Locator(".history"), "<img src=x");
+        await ExpectPlainTextAsync(Page.Locator(".history"), "<img src=x");
         await Link("Explore labels").ClickAsync();
-        await IsTextAsync(Page.Locator(".cards"), Value);
+        await ExpectPlainTextAsync(Page.Locator(".cards"), Value);
         await Link("Storage").First.ClickAsync();
-        await IsTextAsync(Field("Series count by metric name"), Name);
+        await ExpectPlainTextAsync(Field("Series count by metric name"), Name);
 
-        await GoAsync($"?query={Uri.EscapeDataString($"{{`{Name}`, `{Label}`=\"othr\"}}")}");
-        await IsTextAsync(Page.Locator(".empty"), "Did you mean other");
+        await NavigateAsync($"?query={Uri.EscapeDataString($"{{`{Name}`, `{Label}`=\"othr\"}}")}");
+        await ExpectPlainTextAsync(Page.Locator(".empty"), "Did you mean other");
         Assert.That(await Page.EvaluateAsync<bool>("() => { try { document.body.innerHTML = '<b>'; } catch { return true; } }"), "innerHTML must be blocked");
-        Provokes("TrustedHTML");
+        ExpectConsoleErrors("TrustedHTML");
     }
 
-    private async Task IsTextAsync(ILocator place, string text)
+    private async Task ExpectPlainTextAsync(ILocator locator, string text)
     {
-        await Expect(place).ToContainTextAsync(text);
+        await Expect(locator).ToContainTextAsync(text);
         await Expect(Page.Locator("main :is(img[src], script, i)")).ToHaveCountAsync(0);
     }
 }

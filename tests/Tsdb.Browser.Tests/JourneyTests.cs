@@ -8,31 +8,31 @@ namespace Tsdb.Browser.Tests;
 public sealed class JourneyTests : WebPageTest
 {
     [Test]
-    public async Task FirstSample_WrittenAsShownBelowAPathPrefix_OpensItsChart()
+    public async Task FirstSample_WrittenWithDisplayedCommandUnderPathPrefix_OpensGraph()
     {
-        using var folder = new TemporaryDirectory();
-        await using ServerProcess server = await ServerProcess.StartAsync(folder.Path, "--http-path-prefix", "/tsdb");
+        using var directory = new TemporaryDirectory();
+        await using ServerProcess server = await ServerProcess.StartAsync(directory.Path, "--http-path-prefix", "/tsdb");
         await OpenAsync(new Uri(server.Client.BaseAddress!, "/tsdb").AbsoluteUri);
         Match curl = Regex.Match(await Page.Locator("pre").InnerTextAsync(), @"^curl (\S+/tsdb/write) --data-binary '(.+)'$");
-        await CheckLookAsync("first-sample");
+        await CheckAppearanceAsync("first-sample");
 
         (await server.Client.PostAsync(curl.Groups[1].Value, new StringContent(curl.Groups[2].Value))).EnsureSuccessStatusCode();
         await Expect(Page.Locator(".names button")).ToHaveTextAsync("weather_temperature");
         await Expect(Rows).ToContainTextAsync("21.5");
-        await UntilAsync("isPainted('--series-0')");
+        await WaitUntilAsync("isPainted('--series-0')");
         Assert.That(await Page.EvaluateAsync<string[]>("performance.getEntriesByType('resource').map(entry => entry.name)"), Has.All.Contain("/tsdb/"));
-        await LeaveAsync();
+        await ClosePageAsync();
     }
 
     [Test]
-    public async Task Completion_WhileTyping_ChoosesNothingAndFitsTheSelector()
+    public async Task Autocomplete_WhileTyping_PreselectsNothingAndFiltersBySelector()
     {
         await OpenAsync("/");
         await Editor.PressSequentiallyAsync("cpu_sec");
         await Expect(Suggestions).ToHaveTextAsync(["node_cpu_seconds_total"]);
         await Expect(Page.Locator("[aria-selected=true]")).ToHaveCountAsync(0);
         await Editor.PressAsync("Enter");
-        await SeeAsync("No metric named cpu_sec. Did you mean node_cpu_seconds_total");
+        await ExpectTextAsync("No metric named cpu_sec. Did you mean node_cpu_seconds_total");
 
         await Editor.PressAsync("Control+Space");
         await Expect(Suggestions).ToHaveCountAsync(1);
@@ -52,27 +52,27 @@ public sealed class JourneyTests : WebPageTest
     }
 
     [Test]
-    public async Task Legend_OfSixteenSeries_ShowsWhatDiffersAndFollowsTheCursor()
+    public async Task Legend_SixteenSeries_ShowsDifferingLabelsAndCursorValues()
     {
-        await OpenAsync(Processors);
+        await OpenAsync(CpuQuery);
         await Expect(Status).ToContainTextAsync("16 series · step 5 s");
         await Expect(Page.Locator(".chip")).ToHaveTextAsync(["instance=127.0.0.1:19100", "job=node"]);
         await Expect(Page.Locator("th")).ToHaveTextAsync(["Visible", "cpu", "mode", "Min", "Mean", "Max", "Last"]);
-        await UntilAsync("isPainted('--series-0') && isPainted('--series-7')");
+        await WaitUntilAsync("isPainted('--series-0') && isPainted('--series-7')");
 
-        await PointAsync(0.5f);
+        await HoverAsync(0.5f);
         await Expect(Tooltip).ToContainTextAsync(new Regex("^2026-11-24 10:40:00 UTC.*and 8 more$"));
         double idle = await SampleServer.Process.QueryNumberAsync("rate(node_cpu_seconds_total{cpu='0',mode='idle'}[1m])", 1795516800);
         await Expect(Rows.First.Locator("td").Last).ToHaveTextAsync($"{idle:G6}");
 
         await Rows.First.ClickAsync();
-        await UntilAsync("isPainted('--series-0') && !isPainted('--series-7')");
+        await WaitUntilAsync("isPainted('--series-0') && !isPainted('--series-7')");
         await Rows.First.ClickAsync();
-        await UntilAsync("isPainted('--series-7')");
+        await WaitUntilAsync("isPainted('--series-7')");
     }
 
     [Test]
-    public async Task Zoom_ThenBackAndReload_KeepsColoursAndHiddenRows()
+    public async Task Zoom_ThenBackAndReload_KeepsColorsAndHiddenSeries()
     {
         string[] legend = await HideAndZoomAsync();
         Assert.That(await LegendAsync(), Is.EqualTo(legend));
@@ -82,31 +82,31 @@ public sealed class JourneyTests : WebPageTest
         await Page.GoBackAsync();
         await Expect(TimeRange).ToHaveValueAsync("2026-11-24 10:25 to 10:55");
         await Expect(Status).ToContainTextAsync("step 5 s");
-        string picture = await Page.EvaluateAsync<string>("document.querySelector('canvas').toDataURL()");
+        string image = await Page.EvaluateAsync<string>("document.querySelector('canvas').toDataURL()");
         await Page.ReloadAsync();
         Assert.That(await LegendAsync(), Is.EqualTo(legend));
-        await UntilAsync($"document.querySelector('canvas').toDataURL() === '{picture}'");
+        await WaitUntilAsync($"document.querySelector('canvas').toDataURL() === '{image}'");
     }
 
     [Test]
-    public async Task Link_OpenedInAnotherZone_ShowsTheSameByOtherClocks()
+    public async Task Link_OpenedInAnotherTimeZone_ShowsSameDataInLocalTime()
     {
         string[] legend = await HideAndZoomAsync();
         await OpenAsync(await CopyLinkAsync(), new() { TimezoneId = "Asia/Kolkata" });
         Assert.That(await LegendAsync(), Is.EqualTo(legend));
         await Expect(TimeRange).ToHaveValueAsync("2026-11-24 16:05 to 16:15");
-        await UntilAsync("watched.texts.includes('16:10')");
+        await WaitUntilAsync("watched.texts.includes('16:10')");
 
         await Button("UTC+5:30").ClickAsync();
         await Expect(TimeRange).ToHaveValueAsync("2026-11-24 10:35 to 10:45");
-        await UntilAsync("watched.texts.includes('10:40')");
+        await WaitUntilAsync("watched.texts.includes('10:40')");
     }
 
     [Test]
-    public async Task Mistake_MadeAndMended_IsMarkedAboveTheOldChart()
+    public async Task SyntaxError_UntilFixed_IsUnderlinedAboveStaleGraph()
     {
-        Provokes("status of 400");
-        await OpenAsync(Processors);
+        ExpectConsoleErrors("status of 400");
+        await OpenAsync(CpuQuery);
         await Expect(Plot).ToBeVisibleAsync();
         await Editor.PressAsync("End");
         await Editor.PressAsync("Backspace");
@@ -114,7 +114,7 @@ public sealed class JourneyTests : WebPageTest
         await Expect(Notice).ToContainTextAsync("unclosed left parenthesis");
         await Expect(Page.Locator(".query-error")).ToHaveTextAsync("]");
         await Expect(Page.Locator(".canvas")).ToHaveCSSAsync("opacity", "0.35");
-        await CheckLookAsync("syntax-error");
+        await CheckAppearanceAsync("syntax-error");
 
         await Editor.PressSequentiallyAsync(")");
         await Editor.PressAsync("Enter");
@@ -122,25 +122,25 @@ public sealed class JourneyTests : WebPageTest
     }
 
     [Test]
-    public async Task OldData_AskedForTheLastHour_LeadsToItsTime()
+    public async Task Query_DataOutsideTimeRange_LinksToLatestSample()
     {
         await OpenAsync("?query=atmosphere_co2");
-        await SeeAsync("latest sample at 2020-04-01");
+        await ExpectTextAsync("latest sample at 2020-04-01");
         await Button("Go to latest sample").ClickAsync();
-        await UntilAsync("isPainted('--series-0')");
+        await WaitUntilAsync("isPainted('--series-0')");
 
         await TimeRange.FillAsync("1958 to 2020");
         await TimeRange.PressAsync("Enter");
         await Expect(TimeRange).ToHaveValueAsync("1958-01-01 to 2020-01-01");
-        await UntilAsync(@"[/^196\d$/, /^201\d$/].every(year => watched.texts.some(text => year.test(text)))");
+        await WaitUntilAsync(@"[/^196\d$/, /^201\d$/].every(year => watched.texts.some(text => year.test(text)))");
     }
 
     [Test]
-    public async Task TooManySeries_Grouped_AreAFewLinesThatStayWhenTheNextRunIsStopped()
+    public async Task TooManySeries_AggregatedThenRerunStopped_KeepsPreviousResult()
     {
         await OpenAsync("?query=earthquake_mag&range=7d&end=2018-02-08T00:00:00Z");
         await Expect(Status).ToContainTextAsync("more than 500 series");
-        await UntilAsync("isPainted('--series-other')");
+        await WaitUntilAsync("isPainted('--series-other')");
         Assert.That(await Rows.CountAsync(), Is.LessThan(30));
         await Notice.GetByText("avg by (network)").ClickAsync();
         await Expect(Status).ToContainTextAsync(new Regex(@"^1?\d series"));
@@ -153,19 +153,19 @@ public sealed class JourneyTests : WebPageTest
         await Editor.PressAsync("Escape");
         Assert.That(await aborted.Task.WaitAsync(Eventually.MaxWait), Is.EqualTo("net::ERR_ABORTED"));
         await Expect(Status).ToContainTextAsync(new Regex(@"^1?\d series.*Stopped"));
-        await UntilAsync("isPainted('--series-0')");
+        await WaitUntilAsync("isPainted('--series-0')");
         await Link("Activity").ClickAsync();
-        await SeeAsync("No active queries.");
+        await ExpectTextAsync("No active queries.");
     }
 
     [Test]
-    public async Task Histogram_OfBuckets_IsAHeatmapWithLinesOneClickAway()
+    public async Task ClassicHistogram_Queried_ShowsHeatmapAndSwitchesToLines()
     {
         await OpenAsync("?query=rate(prometheus_http_request_duration_seconds_bucket{handler=\"/metrics\"}[1m])" + HalfHour);
-        await UntilAsync("isPainted('--heat-7') && ['100 ms', '2 min', '+Inf'].every(bound => watched.texts.includes(bound))");
-        await PointAsync(0.5f, 0.95f);
+        await WaitUntilAsync("isPainted('--heat-7') && ['100 ms', '2 min', '+Inf'].every(bound => watched.texts.includes(bound))");
+        await HoverAsync(0.5f, 0.95f);
         await Expect(Tooltip).ToContainTextAsync(new Regex(@"0 to 100 ms0\.\d+/s"));
-        await CheckLookAsync("heatmap");
+        await CheckAppearanceAsync("heatmap");
 
         await Button("Lines").ClickAsync();
         await Page.GotoAsync(await CopyLinkAsync());
@@ -173,11 +173,11 @@ public sealed class JourneyTests : WebPageTest
     }
 
     [Test]
-    public async Task Phone_Pinched_Zooms()
+    public async Task Phone_PinchGesture_Zooms()
     {
-        await OpenAsync(Processors, Phone);
-        await UntilAsync("watched.fontPx >= 12");
-        await UntilAsync("[...document.querySelectorAll('button, a')].every(target => !target.offsetHeight || target.offsetHeight >= 44)");
+        await OpenAsync(CpuQuery, Phone);
+        await WaitUntilAsync("watched.fontPx >= 12");
+        await WaitUntilAsync("[...document.querySelectorAll('button, a')].every(target => !target.offsetHeight || target.offsetHeight >= 44)");
         await Plot.TapAsync();
         await Expect(Tooltip).ToBeInViewportAsync(new() { Ratio = 1 });
 
@@ -200,9 +200,9 @@ public sealed class JourneyTests : WebPageTest
     }
 
     [Test]
-    public async Task Keyboard_Alone_ReachesTheChartAndReadsItAloud()
+    public async Task Keyboard_WithoutMouse_FocusesGraphAndAnnouncesValues()
     {
-        await OpenAsync(Processors);
+        await OpenAsync(CpuQuery);
         await Expect(Editor).ToBeVisibleAsync();
         await Page.Keyboard.PressAsync("/");
         await Expect(Editor).ToBeFocusedAsync();
@@ -234,7 +234,7 @@ public sealed class JourneyTests : WebPageTest
 
     private async Task<string[]> HideAndZoomAsync()
     {
-        await OpenAsync(Processors);
+        await OpenAsync(CpuQuery);
         await Rows.Nth(1).GetByRole(AriaRole.Checkbox).UncheckAsync();
         string[] legend = await LegendAsync();
         await DragAsync(1 / 3f, 2 / 3f);

@@ -7,23 +7,23 @@ namespace Tsdb.Browser.Tests;
 public sealed class OtherPagesTests : WebPageTest
 {
     [Test]
-    public async Task Storage_ClickedThrough_LeadsToLabelsAndThenToAChart()
+    public async Task Storage_DrillDown_OpensLabelsThenGraph()
     {
         await OpenAsync("?page=storage" + HalfHour);
         await Field("Series count by metric name").GetByText("node_cpu_seconds_total").ClickAsync();
         await Field("mode").GetByText("user").ClickAsync();
-        await SeeAsync("2 series (all time)");
+        await ExpectTextAsync("2 series (all time)");
         await Button("Graph these series").ClickAsync();
         await Expect(Editor).ToHaveTextAsync("rate(node_cpu_seconds_total{mode=\"user\"}[1m])");
         await Expect(Status).ToContainTextAsync("2 series");
     }
 
     [Test]
-    public async Task Connect_WhenTheClientWrites_TurnsGreen()
+    public async Task Connect_ClientWrites_IndicatorTurnsGreen()
     {
         await OpenAsync("?page=connect&tab=telegraf");
-        await SeeAsync($"urls = [\"http://{SampleServer.Process.Client.BaseAddress!.Authority}\"]");
-        await SeeAsync("Waiting for the first sample");
+        await ExpectTextAsync($"urls = [\"http://{SampleServer.Process.Client.BaseAddress!.Authority}\"]");
+        await ExpectTextAsync("Waiting for the first sample");
         (await SampleServer.Process.Client.PostAsync("/api/v2/write?bucket=telegraf", new StringContent("mem,host=a used=5"))).EnsureSuccessStatusCode();
         await Expect(Page.Locator(".indicator.on")).ToBeVisibleAsync();
         await Button("Graph mem_used").ClickAsync();
@@ -31,31 +31,31 @@ public sealed class OtherPagesTests : WebPageTest
     }
 
     [Test]
-    public async Task Activity_WithAQueryWhoseClientDoesNotRead_ListsAndEndsIt()
+    public async Task Activity_QueryWithStalledClient_IsListedAndCanBeCanceled()
     {
         const string query = "last_over_time(earthquake_mag[30d])";
         await OpenAsync("?page=activity");
-        await SeeAsync("No active queries.");
+        await ExpectTextAsync("No active queries.");
         using HttpResponseMessage unread = await SampleServer.Process.Client.GetAsync(
             $"/api/v1/query_range?query={query}&start=1518048000&end=1518051000&step=1", HttpCompletionOption.ResponseHeadersRead);
         ILocator row = Rows.Filter(new() { HasText = query });
         await Expect(row).ToContainTextAsync("answering");
         await Page.RunAndWaitForResponseAsync(() => row.GetByRole(AriaRole.Button).ClickAsync(), response => response.Status == 204);
         await Expect(row).ToContainTextAsync("finished");
-        await CheckLookAsync("finished-query");
+        await CheckAppearanceAsync("finished-query");
     }
 
     [Test]
-    public async Task TokensAndTenants_MadeInThePage_DecideWhoSeesWhat()
+    public async Task TokensAndTenants_CreatedInUi_ControlAccess()
     {
-        using var folder = new TemporaryDirectory();
-        await using ServerProcess server = await ServerProcess.StartAsync(folder.Path);
+        using var directory = new TemporaryDirectory();
+        await using ServerProcess server = await ServerProcess.StartAsync(directory.Path);
         string address = server.Client.BaseAddress!.AbsoluteUri;
         await OpenAsync(address + "?page=server&tab=tenants");
         await Button("New tenant").ClickAsync();
         await Field("Name").FillAsync("shop");
         await Field("Series").FillAsync("10");
-        await CheckLookAsync("new-tenant");
+        await CheckAppearanceAsync("new-tenant");
         await Button("Create tenant").ClickAsync();
         ILocator shop = Rows.Filter(new() { HasText = "shop" });
         await Expect(shop).ToContainTextAsync("0 of 10");
@@ -64,27 +64,27 @@ public sealed class OtherPagesTests : WebPageTest
         await Field("Series").FillAsync("4");
         await Button("Save").ClickAsync();
         await Expect(shop).ToContainTextAsync("1 of 4");
-        await CheckLookAsync("tenants");
+        await CheckAppearanceAsync("tenants");
 
         await Link("Query").ClickAsync();
-        await SeeAsync("No metrics yet.");
+        await ExpectTextAsync("No metrics yet.");
         await Field("Tenant").SelectOptionAsync("shop");
         await Expect(Page.Locator(".example")).ToContainTextAsync("orders");
-        await GoAsync("?page=server&tab=tokens");
-        string boss = await MakeTokenAsync("boss", tenant: null);
-        string clerk = await MakeTokenAsync("clerk", "shop");
-        await CheckLookAsync("tokens");
+        await NavigateAsync("?page=server&tab=tokens");
+        string adminSecret = await CreateTokenAsync("boss", tenant: null);
+        string tenantSecret = await CreateTokenAsync("clerk", "shop");
+        await CheckAppearanceAsync("tokens");
 
-        await OpenAsync(address + "?query=orders", new() { HttpCredentials = new() { Username = "any", Password = clerk } });
+        await OpenAsync(address + "?query=orders", new() { HttpCredentials = new() { Username = "any", Password = tenantSecret } });
         await Expect(Status).ToContainTextAsync("1 series");
         (string, string)[] pages = [("Storage", "orders"), ("Activity", "No active queries"), ("Connect", "OrgID: shop"), ("Server", "Limit: 4")];
         foreach ((string page, string text) in pages)
         {
             await Link(page).ClickAsync();
-            await SeeAsync(text);
+            await ExpectTextAsync(text);
         }
 
-        await OpenAsync(address + "?page=server&tab=tokens", new() { HttpCredentials = new() { Username = "any", Password = boss } });
+        await OpenAsync(address + "?page=server&tab=tokens", new() { HttpCredentials = new() { Username = "any", Password = adminSecret } });
         await Rows.Filter(new() { HasText = "clerk" }).GetByText("Revoke").ClickAsync();
         await Dialog.Locator("[type=submit]").ClickAsync();
         await Expect(Rows).ToHaveCountAsync(1);
@@ -93,28 +93,28 @@ public sealed class OtherPagesTests : WebPageTest
         await Dialog.Locator("input").FillAsync("shop");
         await Button("Delete tenant").ClickAsync();
         await Expect(Rows).ToHaveCountAsync(1);
-        await LeaveAsync();
+        await ClosePageAsync();
     }
 
     [Test]
-    public async Task Cluster_OfAServerAndItsStandby_IsDrawnWithAnArrow()
+    public async Task Cluster_PrimaryAndStandby_ShowsReplicationArrow()
     {
-        using var folder = new TemporaryDirectory();
-        string first = $"127.0.0.1:{PeerProcess.FreePort()}";
-        await using ServerProcess server = await ServerProcess.StartAsync(folder["first"], "--cluster-listen", first);
-        using HttpResponseMessage made = await server.Client.PostAsync("/api/v1/admin/cluster/token", null);
-        string token = JsonElement.Parse(await made.Content.ReadAsStringAsync()).GetProperty("data").GetProperty("token").GetString()!;
+        using var directory = new TemporaryDirectory();
+        string primary = $"127.0.0.1:{PeerProcess.FreePort()}";
+        await using ServerProcess server = await ServerProcess.StartAsync(directory["first"], "--cluster-listen", primary);
+        using HttpResponseMessage created = await server.Client.PostAsync("/api/v1/admin/cluster/token", null);
+        string token = JsonElement.Parse(await created.Content.ReadAsStringAsync()).GetProperty("data").GetProperty("token").GetString()!;
         await using ServerProcess standby = await ServerProcess.StartAsync(
-            folder["standby"], "--cluster-listen", $"127.0.0.1:{PeerProcess.FreePort()}", "--follow", first, "--cluster-token", token);
+            directory["standby"], "--cluster-listen", $"127.0.0.1:{PeerProcess.FreePort()}", "--follow", primary, "--cluster-token", token);
 
         await OpenAsync(server.Client.BaseAddress + "?page=server&tab=cluster");
-        await Expect(Page.Locator(".cluster g")).ToContainTextAsync([first + "primary", "replica"]);
+        await Expect(Page.Locator(".cluster g")).ToContainTextAsync([primary + "primary", "replica"]);
         await Expect(Page.Locator(".cluster path")).ToHaveCountAsync(1);
-        await CheckLookAsync("standby");
-        await LeaveAsync();
+        await CheckAppearanceAsync("standby");
+        await ClosePageAsync();
     }
 
-    private async Task<string> MakeTokenAsync(string name, string? tenant)
+    private async Task<string> CreateTokenAsync(string name, string? tenant)
     {
         await Button("New token").ClickAsync();
         await Field("Name").FillAsync(name);

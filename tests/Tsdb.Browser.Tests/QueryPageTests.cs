@@ -6,15 +6,15 @@ namespace Tsdb.Browser.Tests;
 public sealed class QueryPageTests : WebPageTest
 {
     [Test]
-    public async Task SeveralQueries_AddedSwitchedOffAndRecalled_ShareTheChart()
+    public async Task MultipleQueries_AddedDisabledAndRecalled_ShareOneGraph()
     {
-        await OpenAsync(Processors);
+        await OpenAsync(CpuQuery);
         await Button("Add query").ClickAsync();
         await Expect(Page.Locator(".cm-content")).ToHaveCountAsync(2);
         await RunAsync("max by(job)(node_memory_MemAvailable_bytes)");
         await Expect(Status).ToContainTextAsync("17 series");
         await Button("A").ClickAsync();
-        await UntilAsync("watched.texts.some(text => text.endsWith('GiB'))");
+        await WaitUntilAsync("watched.texts.some(text => text.endsWith('GiB'))");
 
         await Button("Remove query A").ClickAsync();
         await Button("Format").ClickAsync();
@@ -25,14 +25,14 @@ public sealed class QueryPageTests : WebPageTest
     }
 
     [Test]
-    public async Task Chart_WithItsControls_ChangesAxisStepAndTime()
+    public async Task GraphControls_Used_ChangeAxisStepAndTimeRange()
     {
-        await OpenAsync(Processors);
+        await OpenAsync(CpuQuery);
         await Button("Stacked").ClickAsync();
-        await UntilAsync("watched.texts.includes('2')");
+        await WaitUntilAsync("watched.texts.includes('2')");
         await Button("Stacked").ClickAsync();
         await Button("Log scale").ClickAsync();
-        await UntilAsync("watched.texts.includes('0.01')");
+        await WaitUntilAsync("watched.texts.includes('0.01')");
         await Button("Mean").ClickAsync();
         await Expect(Rows.Nth(1)).ToContainTextAsync("idle");
         await Field("Search series").FillAsync("mode=user");
@@ -58,7 +58,7 @@ public sealed class QueryPageTests : WebPageTest
     }
 
     [Test]
-    public async Task PrometheusLink_ToATable_ShowsAndExportsTheExactValue()
+    public async Task PrometheusLink_ToTable_ShowsAndExportsExactValue()
     {
         await OpenAsync("/graph?g0.expr=count by (job) (node_load1) / 3&g0.range_input=15m&g0.end_input=2026-11-24 10:40:00&g0.tab=1");
         await Expect(TimeRange).ToHaveValueAsync("2026-11-24 10:25 to 10:40");
@@ -69,27 +69,27 @@ public sealed class QueryPageTests : WebPageTest
     }
 
     [Test]
-    public async Task Query_ThatGivesNoChart_IsOfferedAWayOut()
+    public async Task Query_EmptyOrInvalid_SuggestsFix()
     {
-        Provokes("status of 400", "status of 422");
+        ExpectConsoleErrors("status of 400", "status of 422");
         await OpenAsync("?query=node_cpu_seconds_total{mode=\"usr\"}" + HalfHour);
-        await SeeAsync("No series match mode=\"usr\". Did you mean user");
+        await ExpectTextAsync("No series match mode=\"usr\". Did you mean user");
         await Button("user").ClickAsync();
         await Expect(Status).ToContainTextAsync("2 series");
 
         await RunAsync("node_load1[5m]");
         await Button("Show as table").ClickAsync();
         await Expect(Rows.First).ToContainTextAsync("2026-11-24 10:50:0");
-        await GoAsync("?query=rate(node_load1[1m])&step=1ms" + HalfHour);
+        await NavigateAsync("?query=rate(node_load1[1m])&step=1ms" + HalfHour);
         await Button("Use automatic step").ClickAsync();
-        await SeeAsync("1 query notice");
+        await ExpectTextAsync("1 query notice");
     }
 
     [Test]
-    public async Task Server_AwayAndThenBusy_IsAskedAgainAndWhatWasTypedStays()
+    public async Task Server_UnreachableThenOverloaded_RetriesAndKeepsDraft()
     {
-        Provokes("ERR_CONNECTION_REFUSED", "status of 503");
-        await OpenAsync(Processors, prepare: page => page.RouteAsync(RangeQueries, route => route.AbortAsync("connectionrefused")));
+        ExpectConsoleErrors("ERR_CONNECTION_REFUSED", "status of 503");
+        await OpenAsync(CpuQuery, prepare: page => page.RouteAsync(RangeQueries, route => route.AbortAsync("connectionrefused")));
         await Expect(Notice).ToContainTextAsync("Server unreachable. Retrying in");
         await Page.RouteAsync(RangeQueries, route => route.FulfillAsync(new() { Status = 503, Body = "Too busy.", Headers = [new("Retry-After", "1")] }));
         await WriteAsync("half written");
@@ -100,7 +100,7 @@ public sealed class QueryPageTests : WebPageTest
     }
 
     [Test]
-    public async Task Live_WhenASeriesArrives_ShowsItAndTheOtherKeepsItsColour()
+    public async Task AutoRefresh_NewSeries_AppearsAndExistingSeriesKeepsColor()
     {
         await SampleServer.WriteAsync("room,name=b value=1");
         await OpenAsync("?query=room&range=5m&live=1s");
@@ -115,7 +115,7 @@ public sealed class QueryPageTests : WebPageTest
     }
 
     [Test]
-    public async Task NativeHistogram_ClickedInTheList_IsAHeatmapOfItsRate()
+    public async Task NativeHistogram_SelectedInMetricList_ShowsRateHeatmap()
     {
         IEnumerable<string> points = Enumerable.Range(1, 30).Select(i => $$"""
             { "timeUnixNano": "{{1795515900 + (60 * i)}}000000000", "count": {{180 * i}}, "positive": { "bucketCounts": [{{60 * i}}, {{120 * i}}] } }
@@ -132,8 +132,8 @@ public sealed class QueryPageTests : WebPageTest
         await Expect(Page.Locator(".names button")).ToHaveCountAsync(1);
         await Page.Locator(".names button").ClickAsync();
         await Expect(Editor).ToHaveTextAsync("rate(wait_seconds[4m])");
-        await SeeAsync("histogram · Time in the queue.");
-        await PointAsync(0.5f, 0.25f);
+        await ExpectTextAsync("histogram · Time in the queue.");
+        await HoverAsync(0.5f, 0.25f);
         await Expect(Tooltip.Locator(".row span")).ToHaveTextAsync(["2 s to 4 s", "2/s"]);
     }
 }

@@ -13,7 +13,7 @@ public sealed class SampleServer
     // The headless shell is preferred: it draws no browser windows, which saves about 25% of the run time.
     private static readonly string[] BrowserNames = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"];
 
-    private static TemporaryDirectory? _folder;
+    private static TemporaryDirectory? _directory;
     private static ServerProcess? _process;
 
     public static ServerProcess Process => _process!;
@@ -31,8 +31,8 @@ public sealed class SampleServer
             throw new IgnoreException("Chromium was not found; skipping the web UI tests. Set TSDB_CHROMIUM to its path.");
         }
 
-        _folder = new TemporaryDirectory();
-        _process = await ServerProcess.StartAsync(_folder.Path);
+        _directory = new TemporaryDirectory();
+        _process = await ServerProcess.StartAsync(_directory.Path);
         bool isBuilt = (await Process.Client.GetStringAsync("/")).Contains("assets/", StringComparison.Ordinal);
         if (!isBuilt)
         {
@@ -56,7 +56,7 @@ public sealed class SampleServer
             await _process.DisposeAsync();
         }
 
-        _folder?.Dispose();
+        _directory?.Dispose();
     }
 
     internal static async Task WriteAsync(string lines) => Assert.That(await Process.WriteAsync(lines), Is.EqualTo(204));

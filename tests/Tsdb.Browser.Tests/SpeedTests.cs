@@ -8,30 +8,30 @@ public sealed class SpeedTests : WebPageTest
 {
     private static readonly int Rounds = int.Parse(Environment.GetEnvironmentVariable("TSDB_PAGE_ROUNDS") ?? "1", CultureInfo.InvariantCulture);
 
-    private readonly List<(string Name, double Value)> _figures = [];
+    private readonly List<(string Name, double Value)> _measurements = [];
 
     [TearDown]
-    public void PrintFigures()
+    public void PrintMeasurements()
     {
-        foreach (IGrouping<string, double> figure in _figures.GroupBy(figure => figure.Name, figure => figure.Value))
+        foreach (IGrouping<string, double> metric in _measurements.GroupBy(metric => metric.Name, metric => metric.Value))
         {
-            TestContext.Out.WriteLine($"{figure.Key}: median {figure.Order().ElementAt(figure.Count() / 2):F0}, min {figure.Min():F0}, max {figure.Max():F0}");
+            TestContext.Out.WriteLine($"{metric.Key}: median {metric.Order().ElementAt(metric.Count() / 2):F0}, min {metric.Min():F0}, max {metric.Max():F0}");
         }
 
-        _figures.Clear();
+        _measurements.Clear();
     }
 
     [Test]
-    public async Task FirstView_WithAnEmptyCache_TakesAtMost250Kilobytes()
+    public async Task FirstLoad_EmptyCache_TransfersAtMost250Kilobytes()
     {
         for (int round = 0; round < Rounds; round++)
         {
-            await OpenAsync(Processors, prepare: _ => RestAsync());
-            await RestAsync();
-            await UntilAsync("watched.drawnAt.length > 0");
+            await OpenAsync(CpuQuery, prepare: _ => SettleAsync());
+            await SettleAsync();
+            await WaitUntilAsync("watched.drawnAt.length > 0");
             await Expect(Editor).ToBeVisibleAsync();
-            await NoteAsync("first render, ms", "watched.drawnAt[0]");
-            double bytes = await NoteAsync(
+            await MeasureAsync("first render, ms", "watched.drawnAt[0]");
+            double bytes = await MeasureAsync(
                 "page size, bytes",
                 "performance.getEntries().filter(entry => !entry.name.includes('/api/')).reduce((sum, entry) => sum + (entry.encodedBodySize ?? 0), 0)");
             Assert.That(bytes, Is.InRange(100_000, 250_000));
@@ -39,7 +39,7 @@ public sealed class SpeedTests : WebPageTest
     }
 
     [Test]
-    public async Task Chart_Of500SeriesWith1000Points_DrawsAllAndZooms()
+    public async Task Graph_500SeriesWith1000Points_RendersAllAndZooms()
     {
         await WriteRandomWalksAsync();
         for (int round = 0; round < Rounds; round++)
@@ -48,24 +48,24 @@ public sealed class SpeedTests : WebPageTest
             await Expect(Plot).ToBeVisibleAsync();
             await WriteAsync("walk ");
             await DrawAsync(1, () => Button("Run").ClickAsync());
-            await NoteAsync("Run click to render, ms", "watched.drawnAt[0] - watched.inputAt");
-            await NoteAsync(
+            await MeasureAsync("Run click to render, ms", "watched.drawnAt[0] - watched.inputAt");
+            await MeasureAsync(
                 "last response byte to render, ms",
                 "watched.drawnAt[0] - performance.getEntries().findLast(entry => entry.name.endsWith('query_range')).responseEnd");
-            await NoteAsync("longest task while rendering, ms (0 if under 50)", "watched.longestTask");
+            await MeasureAsync("longest task while rendering, ms (0 if under 50)", "watched.longestTask");
             await Expect(Status).ToContainTextAsync("500 k samples read");
             await Expect(Plot).ToHaveAccessibleNameAsync(new System.Text.RegularExpressions.Regex("^Graph of 500 series"));
 
             await DrawAsync(2, () => DragAsync(1 / 3f, 2 / 3f));
-            await NoteAsync("zoom preview, ms", "watched.drawnAt[0] - watched.inputAt");
-            await NoteAsync("zoom with new data, ms", "watched.drawnAt[1] - watched.inputAt");
-            await NoteAsync("longest task while zooming, ms (0 if under 50)", "watched.longestTask");
-            await UntilAsync("isPainted('--series-other') && isPainted('--series-0')");
+            await MeasureAsync("zoom preview, ms", "watched.drawnAt[0] - watched.inputAt");
+            await MeasureAsync("zoom with new data, ms", "watched.drawnAt[1] - watched.inputAt");
+            await MeasureAsync("longest task while zooming, ms (0 if under 50)", "watched.longestTask");
+            await WaitUntilAsync("isPainted('--series-other') && isPainted('--series-0')");
         }
     }
 
     /// <summary>When benchmarking, leaves the CPUs to the page: waits for browser startup to finish, and delays polling by the test.</summary>
-    private static Task RestAsync() => Task.Delay(Rounds > 1 ? 1500 : 0);
+    private static Task SettleAsync() => Task.Delay(Rounds > 1 ? 1500 : 0);
 
     private static async Task WriteRandomWalksAsync()
     {
@@ -80,18 +80,18 @@ public sealed class SpeedTests : WebPageTest
         (await SampleServer.Process.Client.PostAsync("/api/v1/import", new StringContent(string.Join('\n', lines)))).EnsureSuccessStatusCode();
     }
 
-    private async Task DrawAsync(int drawings, Func<Task> input)
+    private async Task DrawAsync(int renderCount, Func<Task> input)
     {
-        await RestAsync();
+        await SettleAsync();
         await Page.EvaluateAsync("Object.assign(watched, { drawnAt: [], longestTask: 0 })");
         await Page.RunAndWaitForResponseAsync(input, RangeQueries);
-        await RestAsync();
-        await UntilAsync($"watched.drawnAt.length >= {drawings}");
+        await SettleAsync();
+        await WaitUntilAsync($"watched.drawnAt.length >= {renderCount}");
     }
 
-    private async Task<double> NoteAsync(string name, string expression)
+    private async Task<double> MeasureAsync(string name, string expression)
     {
-        _figures.Add((name, await Page.EvaluateAsync<double>(expression)));
-        return _figures[^1].Value;
+        _measurements.Add((name, await Page.EvaluateAsync<double>(expression)));
+        return _measurements[^1].Value;
     }
 }

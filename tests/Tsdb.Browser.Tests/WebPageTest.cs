@@ -9,13 +9,13 @@ namespace Tsdb.Browser.Tests;
 public abstract class WebPageTest : BrowserTest
 {
     protected const string HalfHour = "&range=30m&end=2026-11-24T10:55:00Z";
-    protected const string Processors = "?query=rate(node_cpu_seconds_total[1m])" + HalfHour;
+    protected const string CpuQuery = "?query=rate(node_cpu_seconds_total[1m])" + HalfHour;
     protected const string RangeQueries = "**/api/v1/query_range";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
-    private readonly ConcurrentQueue<string> _complaints = [];
-    private string[] _provoked = [];
+    private readonly ConcurrentQueue<string> _errors = [];
+    private string[] _expectedErrors = [];
 
     /// <summary>The most recently opened page.</summary>
     protected IPage Page { get; private set; } = null!;
@@ -46,20 +46,20 @@ public abstract class WebPageTest : BrowserTest
     [TearDown]
     public async Task CheckConsoleAsync()
     {
-        await LeaveAsync();
-        string[] unexpected = [.. _complaints.Where(complaint => !_provoked.Any(complaint.Contains))];
-        _complaints.Clear();
-        _provoked = [];
+        await ClosePageAsync();
+        string[] unexpected = [.. _errors.Where(error => !_expectedErrors.Any(error.Contains))];
+        _errors.Clear();
+        _expectedErrors = [];
         Assert.That(unexpected, Is.Empty);
     }
 
     /// <summary>Declares the console errors that this test expects. The browser logs every failed request to the console.</summary>
-    protected void Provokes(params string[] failures) => _provoked = failures;
+    protected void ExpectConsoleErrors(params string[] failures) => _expectedErrors = failures;
 
     /// <summary>Opens a URL, relative to the shared server by default, in a new browser context with an empty cache.</summary>
     protected async Task OpenAsync(string address, BrowserNewPageOptions? options = null, Func<IPage, Task>? prepare = null)
     {
-        await LeaveAsync();
+        await ClosePageAsync();
         var uri = new Uri(SampleServer.Process.Client.BaseAddress!, address);
         options ??= new();
         options.ViewportSize ??= new() { Width = 1280, Height = 900 };
@@ -67,21 +67,21 @@ public abstract class WebPageTest : BrowserTest
         options.Locale = "en-US";
         options.Permissions = ["clipboard-read", "clipboard-write"];
         Page = await Browser.NewPageAsync(options);
-        Page.SetDefaultTimeout((float)Patience.TotalMilliseconds);
-        SetDefaultExpectTimeout((float)Patience.TotalMilliseconds);
-        Page.PageError += (_, error) => _complaints.Enqueue(error);
-        Page.Console += (_, message) => ComplainIf(message.Type == "error", $"{message.Text} at {message.Location}");
-        Page.Request += (_, request) => ComplainIf(new Uri(request.Url).Authority != uri.Authority, $"Request to another host: {request.Url}");
+        Page.SetDefaultTimeout((float)WaitTimeout.TotalMilliseconds);
+        SetDefaultExpectTimeout((float)WaitTimeout.TotalMilliseconds);
+        Page.PageError += (_, error) => _errors.Enqueue(error);
+        Page.Console += (_, message) => RecordErrorIf(message.Type == "error", $"{message.Text} at {message.Location}");
+        Page.Request += (_, request) => RecordErrorIf(new Uri(request.Url).Authority != uri.Authority, $"Request to another host: {request.Url}");
         await Page.AddInitScriptAsync(scriptPath: SampleServer.PathOf("watch.js"));
         await (prepare?.Invoke(Page) ?? Task.CompletedTask);
         await Page.GotoAsync(uri.AbsoluteUri);
     }
 
     /// <summary>Closes the page. Call this before stopping a server that the test started.</summary>
-    protected Task LeaveAsync() => Page is { IsClosed: false } ? Page.CloseAsync() : Task.CompletedTask;
+    protected Task ClosePageAsync() => Page is { IsClosed: false } ? Page.CloseAsync() : Task.CompletedTask;
 
     /// <summary>Navigates through the History API, as Back and Forward do, which avoids a page load.</summary>
-    protected Task GoAsync(string address) =>
+    protected Task NavigateAsync(string address) =>
         Page.EvaluateAsync("address => { history.pushState(null, '', address); dispatchEvent(new PopStateEvent('popstate')); }", address);
 
     protected ILocator Button(string name) => Page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
@@ -90,7 +90,7 @@ public abstract class WebPageTest : BrowserTest
 
     protected ILocator Field(string label) => Page.GetByLabel(label, new() { Exact = true });
 
-    protected Task SeeAsync(string text) => Expect(Page.Locator("main")).ToContainTextAsync(text);
+    protected Task ExpectTextAsync(string text) => Expect(Page.Locator("main")).ToContainTextAsync(text);
 
     /// <summary>Replaces the text of the last query field.</summary>
     protected async Task WriteAsync(string query)
@@ -107,7 +107,7 @@ public abstract class WebPageTest : BrowserTest
     }
 
     /// <summary>Moves the mouse to a position in the plot, given as fractions of its size from the top left.</summary>
-    protected async Task PointAsync(float x, float y = 0.5f)
+    protected async Task HoverAsync(float x, float y = 0.5f)
     {
         LocatorBoundingBoxResult box = (await Plot.BoundingBoxAsync())!;
         await Page.Mouse.MoveAsync(box.X + (x * box.Width), box.Y + (y * box.Height));
@@ -115,29 +115,29 @@ public abstract class WebPageTest : BrowserTest
 
     protected async Task DragAsync(float from, float to)
     {
-        await PointAsync(from);
+        await HoverAsync(from);
         await Page.Mouse.DownAsync();
-        await PointAsync(to);
+        await HoverAsync(to);
         await Page.Mouse.UpAsync();
     }
 
     protected async Task<string> CopyLinkAsync()
     {
         await Button("Copy link").ClickAsync();
-        await UntilAsync("navigator.clipboard.readText().then(text => text.startsWith(location.href.split('&')[0]))");
+        await WaitUntilAsync("navigator.clipboard.readText().then(text => text.startsWith(location.href.split('&')[0]))");
         return await Page.EvaluateAsync<string>("navigator.clipboard.readText()");
     }
 
     /// <summary>Waits until a JavaScript expression is true in the page. watch.js exposes the canvas contents.</summary>
-    protected Task UntilAsync(string expression) =>
-        Eventually.HoldsAsync(() => Page.EvaluateAsync<bool>(expression), Patience, () => $"Timed out waiting for: {expression}");
+    protected Task WaitUntilAsync(string expression) =>
+        Eventually.HoldsAsync(() => Page.EvaluateAsync<bool>(expression), WaitTimeout, () => $"Timed out waiting for: {expression}");
 
     /// <summary>Asserts that axe reports no violations of any severity, and that the page does not scroll horizontally.</summary>
-    protected async Task CheckLookAsync(string name)
+    protected async Task CheckAppearanceAsync(string name)
     {
-        if (Environment.GetEnvironmentVariable("TSDB_SCREENSHOTS") is { } folder)
+        if (Environment.GetEnvironmentVariable("TSDB_SCREENSHOTS") is { } directory)
         {
-            await Page.ScreenshotAsync(new() { Path = Path.Combine(folder, $"{name}.png") });
+            await Page.ScreenshotAsync(new() { Path = Path.Combine(directory, $"{name}.png") });
         }
 
         if (!await Page.EvaluateAsync<bool>("'axe' in window"))
@@ -153,11 +153,11 @@ public abstract class WebPageTest : BrowserTest
         Assert.That(await Page.EvaluateAsync<int>("document.documentElement.scrollWidth"), Is.LessThanOrEqualTo(Page.ViewportSize!.Width), name);
     }
 
-    private void ComplainIf(bool isWrong, string complaint)
+    private void RecordErrorIf(bool condition, string error)
     {
-        if (isWrong)
+        if (condition)
         {
-            _complaints.Enqueue(complaint);
+            _errors.Enqueue(error);
         }
     }
 }

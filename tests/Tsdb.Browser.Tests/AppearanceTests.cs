@@ -1,13 +1,13 @@
 namespace Tsdb.Browser.Tests;
 
-public sealed class LookTests : WebPageTest
+public sealed class AppearanceTests : WebPageTest
 {
     private static readonly (string Name, string Address, string Text)[] Pages =
     [
         ("welcome", "?", "latest sample"),
-        ("chart", Processors, "iowait"),
-        ("table", Processors + "&view=table&steps=1", "2026-11-24 10:30:00 UTC"),
-        ("explain", Processors + "&view=explain", "The cost of an operator"),
+        ("chart", CpuQuery, "iowait"),
+        ("table", CpuQuery + "&view=table&steps=1", "2026-11-24 10:30:00 UTC"),
+        ("explain", CpuQuery + "&view=explain", "The cost of an operator"),
         ("labels", "?page=storage&match=node_cpu_seconds_total", "8 values"),
         ("storage", "?page=storage", "Series count by metric name"),
         ("activity", "?page=activity", "/s"),
@@ -22,27 +22,27 @@ public sealed class LookTests : WebPageTest
     [TestCase("light", "rgb(246, 247, 249)")]
     [TestCase("dark", "rgb(16, 20, 26)")]
     [TestCase("phone", "rgb(246, 247, 249)")]
-    public async Task EachPage_InALook_FitsAndIsAccessible(string look, string background)
+    public async Task AllPages_InEachThemeAndOnPhone_FitViewportAndAreAccessible(string variant, string background)
     {
-        await OpenAsync("/", look == "phone" ? Phone : new() { ColorScheme = look == "dark" ? ColorScheme.Dark : ColorScheme.Light });
+        await OpenAsync("/", variant == "phone" ? Phone : new() { ColorScheme = variant == "dark" ? ColorScheme.Dark : ColorScheme.Light });
         await Expect(Page.Locator("body")).ToHaveCSSAsync("background-color", background);
         await Expect(Page.Locator(".cm-content")).ToHaveCountAsync(1);
-        foreach ((string name, string address, string text) in Pages)
+        foreach ((string name, string url, string text) in Pages)
         {
-            await GoAsync(address);
-            await SeeAsync(text);
-            await CheckLookAsync($"{look}-{name}");
+            await NavigateAsync(url);
+            await ExpectTextAsync(text);
+            await CheckAppearanceAsync($"{variant}-{name}");
         }
     }
 
     [Test]
-    public async Task Theme_SwitchedInABrowserWithoutStorage_RepaintsTheChart()
+    public async Task Theme_SwitchedWithoutLocalStorage_RepaintsGraph()
     {
         const string noStorage = "Object.defineProperty(window, 'localStorage', { get() { throw new Error('forbidden'); } })";
-        await OpenAsync(Processors, prepare: page => page.AddInitScriptAsync(noStorage));
+        await OpenAsync(CpuQuery, prepare: page => page.AddInitScriptAsync(noStorage));
         await Expect(Plot).ToBeVisibleAsync();
         await Button("Dark theme").ClickAsync();
         await Expect(Page.Locator("body")).ToHaveCSSAsync("background-color", "rgb(16, 20, 26)");
-        await UntilAsync("isPainted('--series-0')");
+        await WaitUntilAsync("isPainted('--series-0')");
     }
 }
