@@ -33,7 +33,8 @@ public sealed class RecordPrometheusResults
         await File.WriteAllTextAsync(directory["prometheus.yml"], "global: {}\n");
         string address = $"127.0.0.1:{FreePort()}";
         using Process prometheus = Start(
-            "prometheus", $"--config.file={directory["prometheus.yml"]}", $"--storage.tsdb.path={directory["prometheus"]}", "--storage.tsdb.retention.time=100y",
+            "prometheus", $"--config.file={directory["prometheus.yml"]}", $"--storage.tsdb.path={directory["prometheus"]}",
+            "--storage.tsdb.retention.time=100y",
             $"--web.listen-address={address}");
         try
         {

@@ -26,7 +26,8 @@ public sealed class ClusterAccessTests
         ServerProcess[] both = [first, second];
         Assert.That((await SendAsync(second, null, Names)).Status, Is.EqualTo(401), "authentication is required immediately after joining");
 
-        string[] secrets = await Task.WhenAll(Enumerable.Range(0, 8).Select(i => CreateAsync(both[i % 2], adminToken, $"name=t{i}&allow=read,write&tenant=t{i}")));
+        string[] secrets = await Task.WhenAll(
+            Enumerable.Range(0, 8).Select(i => CreateAsync(both[i % 2], adminToken, $"name=t{i}&allow=read,write&tenant=t{i}")));
         Assert.That(await StatusesAsync(both, secrets), Has.All.EqualTo(200), "no concurrent change is lost");
         await SendAsync(second, adminToken, $"DELETE {Tokens}?name=t7");
         Assert.That(await StatusesAsync(both, secrets[7]), Has.All.EqualTo(401));

@@ -187,7 +187,8 @@ public sealed class ClusterFaultTests
     }
 
     private double ShareWithin(ClusterFault kind, int seconds, Func<ClusterIncident, TimeSpan> time) =>
-        _incidents.Where(incident => incident.Fault == kind && incident.LeavesQuorum).Select(incident => time(incident).TotalSeconds <= seconds ? 1.0 : 0.0).DefaultIfEmpty(1).Average();
+        _incidents.Where(incident => incident.Fault == kind && incident.LeavesQuorum).Select(incident => time(incident).TotalSeconds <= seconds ? 1.0 : 0.0)
+            .DefaultIfEmpty(1).Average();
 
     private static string Seconds(IEnumerable<TimeSpan> times) =>
         $"{string.Join(' ', times.Order().Select(time => time.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture)).DefaultIfEmpty("-"))} s";

@@ -50,7 +50,8 @@ public sealed class ClusterOtlpTests
             string[] expected = ["heat == 21.5", "calls_total == 5", "scans_total == 7", "wait_bucket{le='1'} == 2", "histogram_count(size) == 3"];
             foreach (string series in expected)
             {
-                Assert.That(await _cluster.Servers[server].QueryNumberAsync($"count({series})", First + 20), Is.EqualTo(programs), $"{series} of server {server}");
+                Assert.That(
+                    await _cluster.Servers[server].QueryNumberAsync($"count({series})", First + 20), Is.EqualTo(programs), $"{series} of server {server}");
             }
 
             await Eventually.HoldsAsync(

@@ -82,7 +82,8 @@ public sealed class ClusterTests
         ];
         foreach ((int start, (string expected, string[] arguments)) in starts.Index())
         {
-            (int exitCode, string output) = await ServerProcess.RunAsync(["--data-dir", _directory[$"{start}"], "--listen", "http://127.0.0.1:0", .. arguments]);
+            (int exitCode, string output) = await ServerProcess.RunAsync(
+                ["--data-dir", _directory[$"{start}"], "--listen", "http://127.0.0.1:0", .. arguments]);
             Assert.That(exitCode, Is.EqualTo(1), output);
             Assert.That(output, Does.Contain(expected).And.Not.Contain("   at "));
         }

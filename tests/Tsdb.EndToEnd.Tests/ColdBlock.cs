@@ -59,7 +59,8 @@ internal sealed class ColdBlock(ClusterHarness cluster)
                 if (response.Number != SeriesCount * SamplesPerSeries)
                 {
                     firstRead ??= started;
-                    Assert.That(response.HasWarnings, Is.True, () => $"Server {number} has {response.Number} cold samples and no warning.\n{cluster.Describe()}");
+                    Assert.That(
+                        response.HasWarnings, Is.True, () => $"Server {number} has {response.Number} cold samples and no warning.\n{cluster.Describe()}");
                 }
 
                 return !response.HasWarnings;

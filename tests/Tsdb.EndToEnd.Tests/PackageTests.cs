@@ -19,7 +19,8 @@ public sealed class PackageTests
         string configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
         foreach (string project in (string[])["src/Tsdb.Embedded", "tools/Tsdb.Tool"])
         {
-            await DotnetCommand.RunAsync(RepositoryPaths.Root, "pack", project, "--no-build", "--configuration", configuration, "--output", _directory[project]);
+            await DotnetCommand.RunAsync(
+                RepositoryPaths.Root, "pack", project, "--no-build", "--configuration", configuration, "--output", _directory[project]);
         }
     }
 

@@ -12,7 +12,8 @@ public sealed class TelemetryTests
     {
         using var directory = new TemporaryDirectory();
         await using ServerProcess receiver = await ServerProcess.StartAsync(directory["receiver"], "--otlp-listen", "none");
-        var environment = new ServerEnvironment(["env", "OTEL_METRIC_EXPORT_INTERVAL=500", "OTEL_RESOURCE_ATTRIBUTES=service.instance.id=watched"], directory["http"]);
+        var environment = new ServerEnvironment(
+            ["env", "OTEL_METRIC_EXPORT_INTERVAL=500", "OTEL_RESOURCE_ATTRIBUTES=service.instance.id=watched"], directory["http"]);
         await using ServerProcess sender = await ServerProcess.StartAsync(
             environment, directory["sender"], "--otlp-listen", "none", "--telemetry-endpoint", receiver.Client.BaseAddress!.ToString());
         await sender.WriteAsync("room a=1,b=2,c=3");

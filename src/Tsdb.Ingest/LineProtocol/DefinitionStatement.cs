@@ -6,7 +6,8 @@ namespace Tsdb.Ingest.LineProtocol;
 internal static class DefinitionStatement
 {
     /// <summary>Returns true if a line starts with <c>CREATE DATABASE</c> or <c>CREATE RETENTION POLICY</c>.</summary>
-    public static bool IsAt(ReadOnlySpan<byte> text, int at) => HasPrefix(text[at..], "CREATE DATABASE "u8) || HasPrefix(text[at..], "CREATE RETENTION POLICY "u8);
+    public static bool IsAt(ReadOnlySpan<byte> text, int at) =>
+        HasPrefix(text[at..], "CREATE DATABASE "u8) || HasPrefix(text[at..], "CREATE RETENTION POLICY "u8);
 
     private static bool HasPrefix(ReadOnlySpan<byte> line, ReadOnlySpan<byte> words) =>
         line.Length >= words.Length && Ascii.EqualsIgnoreCase(line[..words.Length], words);

@@ -43,6 +43,7 @@ internal static class HistogramResets
             }
         }
 
-        return current.ZeroCount < previous.ZeroCount || current.Positive.HasDecreasedSince(previous.Positive) || current.Negative.HasDecreasedSince(previous.Negative);
+        return current.ZeroCount < previous.ZeroCount || current.Positive.HasDecreasedSince(previous.Positive)
+            || current.Negative.HasDecreasedSince(previous.Negative);
     }
 }

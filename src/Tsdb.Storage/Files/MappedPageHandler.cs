@@ -2,7 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace Tsdb.Storage.Files;
 
-/// <summary>The SIGBUS handler of <see cref="MappedPageGuard"/> as machine code. The last 8 bytes receive the address of the guard's table. Linux only.</summary>
+/// <summary>
+/// The SIGBUS handler of <see cref="MappedPageGuard"/> as machine code. The last 8 bytes receive the address of the guard's table. Linux only.
+/// </summary>
 /// <remarks>
 /// A signal can interrupt a thread where it must not enter the runtime, so the handler cannot be managed code. The sources are <c>MappedPageHandler.x64.s</c>
 /// and <c>MappedPageHandler.arm64.s</c>; a test assembles them and compares the result with these bytes.

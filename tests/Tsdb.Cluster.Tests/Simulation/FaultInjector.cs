@@ -44,7 +44,8 @@ internal sealed class FaultInjector(SimulatedCluster cluster)
     /// <summary>Advances time until all crashes and network faults have ended.</summary>
     public void AwaitEnd() => cluster.Run(_busyUntil - cluster.Elapsed);
 
-    private static IEnumerable<(SimulatedServer From, SimulatedServer To)> BothDirections(SimulatedServer one, SimulatedServer other) => [(one, other), (other, one)];
+    private static IEnumerable<(SimulatedServer From, SimulatedServer To)> BothDirections(SimulatedServer one, SimulatedServer other) =>
+        [(one, other), (other, one)];
 
     private SimulatedServer RandomServer() => cluster.Servers[_random.Next(cluster.Servers.Count)];
 

@@ -71,7 +71,8 @@ internal static class Language
     /// <summary>All language features.</summary>
     public static IEnumerable<string> All =>
     [
-        .. VectorFunctions, .. RangeFunctions, .. OtherFunctions, .. ScalarFunctions, .. Aggregations, .. SelectingAggregations, .. Arithmetic, .. Comparisons, .. SetOperators,
+        .. VectorFunctions, .. RangeFunctions, .. OtherFunctions, .. ScalarFunctions, .. Aggregations, .. SelectingAggregations, .. Arithmetic, .. Comparisons,
+        .. SetOperators,
         .. Matchers, .. Modifiers,
     ];
 }

@@ -117,7 +117,8 @@ public sealed class CredentialTests
     public async Task Write_InfluxDbPackage_IsAccepted()
     {
         using var client = new InfluxDBClient(
-            new InfluxDBClientOptions(Address) { Token = _secret, Timeout = Eventually.MaxWait, VerifySslCallback = (_, presented, _, _) => IsServerCertificate(presented) });
+            new InfluxDBClientOptions(Address) { Token = _secret, Timeout = Eventually.MaxWait, VerifySslCallback =
+                (_, presented, _, _) => IsServerCertificate(presented) });
 
         await client.GetWriteApiAsync().WriteRecordAsync("by_package value=1", bucket: "till", org: "any");
 
@@ -134,7 +135,8 @@ public sealed class CredentialTests
             gzip.Write(System.Text.Encoding.UTF8.GetBytes($"by_{scheme} value=1\n"));
         }
 
-        using var client = new HttpClient(new SocketsHttpHandler { SslOptions = { RemoteCertificateValidationCallback = (_, presented, _, _) => IsServerCertificate(presented) } });
+        using var client = new HttpClient(
+            new SocketsHttpHandler { SslOptions = { RemoteCertificateValidationCallback = (_, presented, _, _) => IsServerCertificate(presented) } });
         client.DefaultRequestHeaders.Authorization =
             new(scheme, scheme == "Token" ? _secret : Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes($"telegraf:{_secret}")));
         using var content = new ByteArrayContent(body.ToArray()) { Headers = { ContentEncoding = { "gzip" } } };

@@ -38,7 +38,9 @@ public sealed class ReaderFuzzTests
             byte[] body = Mutate(valid, new Random((Seed * 1_000_003) + i));
             long started = Stopwatch.GetTimestamp();
             Task<(int, string)> sending = SendAsync(server, valid, body);
-            (int status, string text) = await Task.WhenAny(sending, Task.Delay(HangTimeout, CancellationToken.None)) == sending ? await sending : (0, "no response");
+            (int status, string text) = await Task.WhenAny(sending, Task.Delay(HangTimeout, CancellationToken.None)) == sending
+                ? await sending
+                : (0, "no response");
             results[i] = (status, Stopwatch.GetElapsedTime(started));
             Assert.That(status, Is.AnyOf(200, 204, 400, 413, 422, 429, 503), $"seed {Seed}, request {i}, {body.Length} bytes to {valid.Path}: {text}");
         });

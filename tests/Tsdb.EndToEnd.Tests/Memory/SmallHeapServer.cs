@@ -9,6 +9,7 @@ internal static class SmallHeapServer
     public static Task<ServerProcess> StartAsync(TemporaryDirectory directory, int mebibytes)
     {
         File.Delete(directory["socket"]); // a killed server leaves it behind
-        return ServerProcess.StartAsync(new ServerEnvironment(["env", $"DOTNET_GCHeapHardLimit={(long)mebibytes << 20:x}"], directory["socket"]), directory["data"]);
+        return ServerProcess.StartAsync(
+            new ServerEnvironment(["env", $"DOTNET_GCHeapHardLimit={(long)mebibytes << 20:x}"], directory["socket"]), directory["data"]);
     }
 }

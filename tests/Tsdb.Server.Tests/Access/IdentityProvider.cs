@@ -84,7 +84,8 @@ internal sealed class IdentityProvider : IAsyncDisposable
     private string Redeem(IFormCollection form, HttpResponse response)
     {
         string proof = Base64UrlEncoder.Encode(SHA256.HashData(System.Text.Encoding.ASCII.GetBytes($"{form["code_verifier"]}")));
-        if (!_codes.TryRemove($"{form["code"]}", out (string Challenge, string Nonce) pending) || pending.Challenge != proof || form["client_secret"] != "right")
+        if (!_codes.TryRemove($"{form["code"]}", out (string Challenge, string Nonce) pending) || pending.Challenge != proof
+            || form["client_secret"] != "right")
         {
             response.StatusCode = StatusCodes.Status400BadRequest;
             return """{"error":"invalid_client"}""";

@@ -110,6 +110,7 @@ public sealed class RoutePermissionTests
             where route.Permission == "admin" || route.Path == "/metrics" || route.Path.Contains("/status/", StringComparison.Ordinal)
             select route.Path.Split('/')[^1];
 
-        Assert.That(tenantScoped.Distinct(), Is.EquivalentTo(["queries", "delete_series", "delete", "access", "active_queries", "buildinfo", "tenant", "tsdb"]));
+        Assert.That(
+            tenantScoped.Distinct(), Is.EquivalentTo(["queries", "delete_series", "delete", "access", "active_queries", "buildinfo", "tenant", "tsdb"]));
     }
 }

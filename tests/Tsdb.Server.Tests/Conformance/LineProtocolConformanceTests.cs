@@ -18,7 +18,8 @@ public sealed class LineProtocolConformanceTests
     {
         string directory = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
         LineProtocolCase[] corpus = [.. LineProtocolCase.Read(directory, "corpus.jsonl", 0)];
-        LineProtocolCase[] cases = [.. corpus.Where(written => !written.IsDeliberatelyAccepted), .. LineProtocolCase.Read(directory, "real-world.jsonl", corpus.Length)];
+        LineProtocolCase[] cases =
+            [.. corpus.Where(written => !written.IsDeliberatelyAccepted), .. LineProtocolCase.Read(directory, "real-world.jsonl", corpus.Length)];
         await using RunningServer server = await RunningServer.StartAsync(
             ("Write:Durability", "os"), ("Write:AddDatabaseLabel", "true"), ("Write:MaxLabels", "1024"));
         // A line without a timestamp gets the arrival time truncated to the precision, which is at most 1 s.

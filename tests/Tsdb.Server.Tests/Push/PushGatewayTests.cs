@@ -156,7 +156,8 @@ public sealed class PushGatewayTests
     public async Task Push_TimestampsAndOwnPushTime_KeepsTheHistoryAndRepeatsTheNewestValue()
     {
         await using PushHarness harness = await PushHarness.StartAsync();
-        await harness.SucceedAsync($"PUT {Job}", $"m 2 {PushHarness.StartSeconds - 600}000\nm 1 {PushHarness.StartSeconds - 1200}000\npush_time_seconds{{x=\"y\"}} 7\n");
+        await harness.SucceedAsync(
+            $"PUT {Job}", $"m 2 {PushHarness.StartSeconds - 600}000\nm 1 {PushHarness.StartSeconds - 1200}000\npush_time_seconds{{x=\"y\"}} 7\n");
         await harness.RepeatLaterAsync();
 
         Assert.That(await harness.ValuesAsync($"m @ {PushHarness.StartSeconds - 1200}"), Is.EqualTo("1"));

@@ -56,7 +56,8 @@ public sealed class TenantSelectionTests
         Assert.That((await harness.WriteAsync(harness.Admin, "m value=1", "anonymous")).Status, Is.EqualTo(204));
         Assert.That((await harness.SendAsync(harness.Admin, "POST /api/v1/admin/tsdb/delete_series?match[]=m", tenant: "shop")).Status, Is.EqualTo(404));
         Assert.That((await harness.SendAsync(harness.Admin, "POST /api/v2/delete?bucket=b&tenant=shop")).Status, Is.EqualTo(404));
-        Assert.That((await harness.SendAsync(harness.Admin, "POST /write", new StringContent("") { Headers = { { "X-Tsdb-Tenant", "a" } } })).Status, Is.EqualTo(404));
+        Assert.That(
+            (await harness.SendAsync(harness.Admin, "POST /write", new StringContent("") { Headers = { { "X-Tsdb-Tenant", "a" } } })).Status, Is.EqualTo(404));
         await harness.RestartAsync();
         Assert.That(Directory.GetFiles(harness.Server.DataDirectory).Select(Path.GetFileName), Has.None.AnyOf("TENANTS", "USAGE"));
     }

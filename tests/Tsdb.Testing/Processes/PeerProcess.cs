@@ -48,7 +48,8 @@ public sealed class PeerProcess : IAsyncDisposable
             Environment.GetEnvironmentVariable("TSDB_PEERS_DIR"),
             Path.Combine(home, ".cache", "tsdb-peers", "usr", "bin"),
         ];
-        path = directories.Where(directory => !string.IsNullOrEmpty(directory)).Select(directory => Path.Combine(directory!, program)).FirstOrDefault(File.Exists);
+        path = directories.Where(directory => !string.IsNullOrEmpty(directory)).Select(directory => Path.Combine(directory!, program))
+            .FirstOrDefault(File.Exists);
         return path is not null;
     }
 

@@ -38,7 +38,8 @@ internal sealed class S3Signature(string accessKey, string secretKey)
             return "AuthorizationHeaderMalformed";
         }
 
-        if (!DateTimeOffset.TryParseExact(time, "yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset signedAt)
+        if (!DateTimeOffset.TryParseExact(
+            time, "yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset signedAt)
             || (signedAt - now).Duration() > MaxSkew)
         {
             return "RequestTimeTooSkewed";

@@ -35,7 +35,8 @@ public sealed class BackupSourceTests
         using (BackupSource source = await OpenAsync(new Server(_database)))
         {
             Assert.That(source.DirectoryPath, Is.EqualTo(_directory["data"]));
-            Assert.That(async () => await TimeSeriesDatabase.OpenAsync(_directory["data"]), Throws.TypeOf<DataFolderException>().With.Message.Contains("in use"));
+            Assert.That(
+                async () => await TimeSeriesDatabase.OpenAsync(_directory["data"]), Throws.TypeOf<DataFolderException>().With.Message.Contains("in use"));
         }
 
         await using TimeSeriesDatabase again = await TimeSeriesDatabase.OpenAsync(_directory["data"]);
@@ -57,7 +58,8 @@ public sealed class BackupSourceTests
 
         Assert.That(Directory.GetDirectories(_directory["data/snapshots"]), Is.Empty);
         BackupCatalog catalog = await BackupCatalog.ReadAsync(backups, "first", CancellationToken.None);
-        await new BackupRestorer(PhysicalFileSystem.Instance, _directory["restored"], backups, new TransferStats()).RestoreAsync(catalog, CancellationToken.None);
+        await new BackupRestorer(PhysicalFileSystem.Instance, _directory["restored"], backups, new TransferStats())
+            .RestoreAsync(catalog, CancellationToken.None);
         await using TimeSeriesDatabase restored = await TimeSeriesDatabase.OpenAsync(_directory["restored"]);
         Assert.That(restored.Statistics.HeadSamples, Is.EqualTo(1));
     }

@@ -88,7 +88,8 @@ public sealed class BackupTests(bool isS3)
         _harness.Disk.WriteAllBytes("/other/letter", "Dear"u8);
         string[] before = await _harness.ReadAsync();
 
-        Assert.That(async () => await _harness.RestoreAsync(_store, "/other"), Throws.TypeOf<DataFolderException>().With.Message.Contains("/other is not empty"));
+        Assert.That(
+            async () => await _harness.RestoreAsync(_store, "/other"), Throws.TypeOf<DataFolderException>().With.Message.Contains("/other is not empty"));
         Assert.That(async () => await _harness.RestoreAsync(_store, BackupHarness.DataPath), Throws.TypeOf<DataFolderException>());
         Assert.That(_harness.Disk.List("/other"), Is.EqualTo(new[] { "letter" }));
         Assert.That(await _harness.ReadAsync(), Is.EqualTo(before));
@@ -256,7 +257,8 @@ public sealed class BackupTests(bool isS3)
     private async Task<string[]> VerifyAsync()
     {
         var found = new ConcurrentBag<string>();
-        await new BackupVerifier(_store, new TransferStats(), (backup, corruption) => found.Add($"{backup}: {corruption.Message}")).VerifyAsync(CancellationToken.None);
+        await new BackupVerifier(_store, new TransferStats(), (backup, corruption) => found.Add($"{backup}: {corruption.Message}"))
+            .VerifyAsync(CancellationToken.None);
         return [.. found];
     }
 }

@@ -175,7 +175,8 @@ public sealed class InterruptedTransferTests
         await _harness.RunAsync();
         (BackupCatalog first, _) = await _harness.BackUpAsync(_store);
         string part = $"db/{BackupCatalog.PathOfPart(first.Files[0].Parts[0])}";
-        _server.ShouldAbort = (method, key) => method == "GET" && key.StartsWith("db/backups/", StringComparison.Ordinal) && _server.Objects.TryRemove(part, out _);
+        _server.ShouldAbort = (method, key) =>
+            method == "GET" && key.StartsWith("db/backups/", StringComparison.Ordinal) && _server.Objects.TryRemove(part, out _);
 
         Assert.That(async () => await _harness.BackUpAsync(_store), Throws.TypeOf<BackupStoreException>().With.Message.Contains("deleted during the backup"));
 
@@ -189,7 +190,8 @@ public sealed class InterruptedTransferTests
     {
         await _harness.RunAsync();
         using IBackupStore store = BackupHarness.Open(_server, secretKey: secretKey, bucket: bucket);
-        Assert.That(async () => await _harness.BackUpAsync(store), Throws.TypeOf<BackupStoreException>().With.Message.Contains(cause).And.Message.Contains(hint));
+        Assert.That(
+            async () => await _harness.BackUpAsync(store), Throws.TypeOf<BackupStoreException>().With.Message.Contains(cause).And.Message.Contains(hint));
         Assert.That(_server.Objects, Is.Empty);
     }
 

@@ -26,7 +26,8 @@ public sealed class FormattedFileTests
     [TestCase("# DDL\nCREATE DATABASE x\n", "dump", null)]
     [TestCase("", "empty", null)]
     public void Detect_StartOfFile_ReturnsFormat(string text, string name, ImportFormat? expected) =>
-        Assert.That(FileFormat.Detect(new TextSample(System.Text.Encoding.UTF8.GetBytes(text), isComplete: true), name, hasColumns: false), Is.EqualTo(expected));
+        Assert.That(
+            FileFormat.Detect(new TextSample(System.Text.Encoding.UTF8.GetBytes(text), isComplete: true), name, hasColumns: false), Is.EqualTo(expected));
 
     [TestCase(ImportFormat.JsonLines, "", "")]
     [TestCase(ImportFormat.Csv, "__name__,__value__\n", "")]

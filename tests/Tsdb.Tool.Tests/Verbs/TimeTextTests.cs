@@ -12,7 +12,8 @@ public sealed class TimeTextTests
     [TestCase("2h", 7200)]
     [TestCase("1d", 86400)]
     [TestCase("1w", 604800)]
-    public void ParseDuration_ValidText_ReturnsDuration(string text, double seconds) => Assert.That(TimeText.ParseDuration(text).TotalSeconds, Is.EqualTo(seconds));
+    public void ParseDuration_ValidText_ReturnsDuration(string text, double seconds) =>
+        Assert.That(TimeText.ParseDuration(text).TotalSeconds, Is.EqualTo(seconds));
 
     [TestCase("")]
     [TestCase("10")]

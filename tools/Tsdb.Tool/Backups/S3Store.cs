@@ -104,7 +104,8 @@ internal sealed class S3Store(IAmazonS3 client, S3Address address) : IBackupStor
             or InvalidOperationException or InvalidDataException or ProcessAWSCredentialException) // the last three: a profile that the SDK cannot use
         {
             Exception cause = CauseOf(failure);
-            throw new BackupStoreException($"s3://{address.Bucket}/{key} could not be {operation}: {FirstSentenceOf(cause.Message)}. {HintFor(cause)}", failure);
+            throw new BackupStoreException(
+                $"s3://{address.Bucket}/{key} could not be {operation}: {FirstSentenceOf(cause.Message)}. {HintFor(cause)}", failure);
         }
     }
 

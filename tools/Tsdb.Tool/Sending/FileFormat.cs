@@ -34,7 +34,8 @@ internal static partial class FileFormat
         {
             // The end of a long file is not in the sample, and seconds are then the usual sign of OpenMetrics.
             bool isOpenMetrics = ExpositionSample.IsOpenMetrics(sample)
-                || (!sample.IsComplete && DetectUnit(sample, ImportFormat.PrometheusText) == LineProtocolPrecision.Seconds && StartsWithMetadata().IsMatch(text));
+                || (!sample.IsComplete && DetectUnit(sample, ImportFormat.PrometheusText) == LineProtocolPrecision.Seconds
+                    && StartsWithMetadata().IsMatch(text));
             return isOpenMetrics ? ImportFormat.OpenMetrics : ImportFormat.PrometheusText;
         }
 

@@ -72,7 +72,8 @@ internal static class ImportVerb
             Dictionary<string, string> parameters = textOptions.Read(parsed, parsed.GetValue(sendOptions.To));
             LineProtocolPrecision? unit = textOptions.Unit(parsed);
             await using ILineTarget target = parsed.GetValue(dataDirectory) is { } directory
-                ? new DirectoryLineTarget(await OpenAsync(LocalDirectory.Parse(directory), parsed.GetValue(unlocked), cancellationToken), stats, TimeProvider.System)
+                ? new DirectoryLineTarget(
+                    await OpenAsync(LocalDirectory.Parse(directory), parsed.GetValue(unlocked), cancellationToken), stats, TimeProvider.System)
                 : sendOptions.Connect(parsed, parsed.GetValue(sendOptions.To)!, stats);
             string? formatName = parsed.GetValue(format);
             var import = new LineImport(target, unit, parsed.GetValue(sendOptions.LinesPerRequest), LoadProgress.Console.WriteLine)

@@ -37,7 +37,8 @@ internal sealed class Lexer
     public static List<Token> Scan(string text, SyntaxLimits limits, out string? error)
     {
         if (text.Length > limits.MaxLength)
-            throw new QuerySyntaxException(text, default, LimitMessage($"the query has {text.Length} characters", limits.MaxLength, nameof(SyntaxLimits.MaxLength)));
+            throw new QuerySyntaxException(
+                text, default, LimitMessage($"the query has {text.Length} characters", limits.MaxLength, nameof(SyntaxLimits.MaxLength)));
         var lexer = new Lexer(text, limits);
         while (lexer.ScanOne())
         {

@@ -42,7 +42,8 @@ internal sealed class ApiChanges(ApiDocument released, ApiDocument current)
         [
             .. old.Where(part => !hasKeywords || !Wording.Contains(part.Key)).SelectMany(part => Compare(
                 part.Value, parts.GetValueOrDefault(part.Key), $"{location} {part.Key}", isRequest || part.Key is "parameters" or "requestBody")),
-            .. parts.Where(part => !old.ContainsKey(part.Key) && IsConstraint(part.Key, part.Value)).Select(part => $"{location} {part.Key} is a new constraint"),
+            .. parts.Where(part => !old.ContainsKey(part.Key) && IsConstraint(part.Key, part.Value))
+            .Select(part => $"{location} {part.Key} is a new constraint"),
         ];
 
         bool IsConstraint(string name, JsonNode added) => IsRequired(added)

@@ -25,7 +25,8 @@ internal sealed class LiveClient(HttpClient client, StreamTransport transport, s
     public WebSocketCloseStatus? CloseStatus { get; private set; }
 
     private IAsyncEnumerator<JsonElement> Messages =>
-        _messages ??= (transport == StreamTransport.Events ? EventsAsync() : transport == StreamTransport.WebSocket ? FramesAsync() : PollsAsync()).GetAsyncEnumerator(_timeout.Token);
+        _messages ??= (transport == StreamTransport.Events ? EventsAsync() : transport == StreamTransport.WebSocket ? FramesAsync() : PollsAsync())
+            .GetAsyncEnumerator(_timeout.Token);
 
     public async Task<JsonElement> NextAsync() => await Messages.MoveNextAsync() ? Messages.Current : throw new EndOfStreamException();
 

@@ -70,7 +70,8 @@ public sealed class StreamTests
     }
 
     [Test]
-    public async Task Stream_SlowReader_SkipsToNewestWithoutBlockingOthers([Values(StreamTransport.Events, StreamTransport.WebSocket)] StreamTransport transport)
+    public async Task Stream_SlowReader_SkipsToNewestWithoutBlockingOthers(
+        [Values(StreamTransport.Events, StreamTransport.WebSocket)] StreamTransport transport)
     {
         await using StreamHarness harness = await StreamHarness.StartAsync(("Stream:MaxMessageBytes", "4MiB"));
         await using LiveClient slow = harness.Watch(transport, "wide");
