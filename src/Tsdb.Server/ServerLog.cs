@@ -4,6 +4,7 @@ namespace Tsdb.Server;
 internal static partial class ServerLog
 {
     /// <summary>Logs the listen addresses.</summary>
+    // Scripts wait for "listens on".
     [LoggerMessage(3, LogLevel.Information, "TsdbServer {Version} listens on {Urls}")]
     public static partial void Listening(ILogger logger, string urls, string version);
 

@@ -116,9 +116,12 @@ public sealed class CredentialTests
     [Test]
     public async Task Write_InfluxDbPackage_IsAccepted()
     {
-        using var client = new InfluxDBClient(
-            new InfluxDBClientOptions(Address) { Token = _secret, Timeout = Eventually.MaxWait, VerifySslCallback =
-                (_, presented, _, _) => IsServerCertificate(presented) });
+        using var client = new InfluxDBClient(new InfluxDBClientOptions(Address)
+        {
+            Token = _secret,
+            Timeout = Eventually.MaxWait,
+            VerifySslCallback = (_, presented, _, _) => IsServerCertificate(presented),
+        });
 
         await client.GetWriteApiAsync().WriteRecordAsync("by_package value=1", bucket: "till", org: "any");
 
