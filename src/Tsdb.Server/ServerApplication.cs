@@ -52,13 +52,11 @@ internal static class ServerApplication
         typeof(HealthEndpoint), typeof(InstantQueryEndpoint), typeof(RangeQueryEndpoint), typeof(ExplainEndpoint), typeof(SeriesEndpoint),
         typeof(LabelNamesEndpoint), typeof(LabelValuesEndpoint), typeof(MetricMetadataEndpoint), typeof(ActiveQueriesEndpoint), typeof(StreamEndpoints),
         typeof(BuildInfoEndpoint), typeof(EmptyEndpoints), typeof(ExemplarsEndpoint), typeof(QueryTextEndpoints), typeof(RemoteReadEndpoint),
-        typeof(FederateEndpoint), typeof(CardinalityEndpoint), typeof(SettingsEndpoints), typeof(RuntimeInfoEndpoint), typeof(CompactEndpoint),
-        typeof(SnapshotEndpoint), typeof(DeleteSeriesEndpoint), typeof(CleanTombstonesEndpoint), typeof(ClusterStatusEndpoint),
-        typeof(ClusterTokenEndpoint), typeof(ClusterPromoteEndpoint), typeof(ClusterChangeEndpoints), typeof(ClusterSettingsEndpoint),
-        typeof(TokenEndpoints), typeof(ProbeEndpoints), typeof(WebPageEndpoints), typeof(InfluxDeleteEndpoint), typeof(BucketsEndpoint),
+        typeof(FederateEndpoint), typeof(CardinalityEndpoint), typeof(SettingsEndpoints), typeof(RuntimeInfoEndpoint), typeof(DatabaseEndpoints),
+        typeof(ClusterStatusEndpoint), typeof(ClusterEndpoints), typeof(ClusterVerifyEndpoint), typeof(TokenEndpoints), typeof(ProbeEndpoints),
+        typeof(WebPageEndpoints), typeof(InfluxDeleteEndpoint), typeof(BucketsEndpoint), typeof(OrganizationsEndpoint),
         typeof(ReadyEndpoint), typeof(ImportEndpoints), typeof(NativeFormatEndpoints), typeof(ExportEndpoints), typeof(PushEndpoints),
         typeof(StorageStatusEndpoint), typeof(TenantEndpoints), typeof(AccessStatusEndpoint), typeof(SignInEndpoints), typeof(CancelQueryEndpoint),
-        typeof(OrganizationsEndpoint), typeof(ClusterRecoverEndpoint), typeof(ClusterVerifyEndpoint),
     ];
 
     /// <summary>Runs the server until shutdown.</summary>
@@ -275,7 +273,7 @@ internal static class ServerApplication
             compression.MimeTypes = [.. ResponseCompressionDefaults.MimeTypes, JsonLineWriter.Type, CsvWriter.Type];
         });
         services.Configure<GzipCompressionProviderOptions>(gzip => gzip.Level = CompressionLevel.Fastest);
-        services.AddApiDocument();
+        services.AddApiDocument(ErrorJson.Default, OtlpResponseJson.Default, InfluxJson.Default, StatusJson.Default, AdminJson.Default);
         services.ConfigureHttpJsonOptions(json => json.SerializerOptions.NumberHandling = JsonNumberHandling.Strict);
         services.AddOpenTelemetry()
             .ConfigureResource(resource => resource.AddService("tsdb", serviceVersion: ProductVersion.Text, autoGenerateServiceInstanceId: false))

@@ -55,13 +55,7 @@ internal abstract class ErrorForm
     /// <summary>The Prometheus envelope. Subclassed by protocols that send some errors differently.</summary>
     internal class PrometheusForm : ErrorForm
     {
-        private protected override void WriteBody(JsonOutput output, Failure failure)
-        {
-            output.Raw("{\"status\":\"error\",\"errorType\":"u8);
-            output.Text(failure.ErrorType);
-            output.Raw(",\"error\":"u8);
-            output.Text(failure.Message);
-            output.Raw("}"u8);
-        }
+        private protected override void WriteBody(JsonOutput output, Failure failure) =>
+            output.Serialize(new PrometheusError("error", failure.ErrorType, failure.Message), ErrorJson.Default.Error);
     }
 }

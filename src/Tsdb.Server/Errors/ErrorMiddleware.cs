@@ -17,7 +17,7 @@ internal sealed partial class ErrorMiddleware(RequestDelegate next, ILogger<Erro
             }
             else if (context.Response is { StatusCode: StatusCodes.Status405MethodNotAllowed, HasStarted: false })
             {
-                string message = $"{context.Request.Path} does not know {context.Request.Method}, only {context.Response.Headers.Allow}.";
+                string message = $"Method {context.Request.Method} is not allowed for {context.Request.Path}; use {context.Response.Headers.Allow}.";
                 await ErrorForm.Plain.WriteAsync(context, new Failure(StatusCodes.Status405MethodNotAllowed, "method_not_allowed", message));
             }
         }

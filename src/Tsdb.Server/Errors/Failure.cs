@@ -34,14 +34,14 @@ internal sealed record Failure(int Status, string ErrorType, string Message, Tim
     /// <param name="clientLeft">True if the client disconnected, which takes precedence over the exception.</param>
     public static Failure Of(Exception error, bool clientLeft) => error switch
     {
-        _ when clientLeft => new(StatusCodes.Status499ClientClosedRequest, "canceled", "The client left before the answer was ready."),
+        _ when clientLeft => new(StatusCodes.Status499ClientClosedRequest, "canceled", "The client disconnected before the response was ready."),
         RequestException request => new(request.Status, "bad_data", Translated(request.Message), request.RetryAfter),
         MalformedMessageException => new(StatusCodes.Status400BadRequest, "bad_data", error.Message),
         RequestTooLargeException => new(StatusCodes.Status413PayloadTooLarge, "bad_data", error.Message),
         BadHttpRequestException { StatusCode: StatusCodes.Status408RequestTimeout } => new(
             StatusCodes.Status503ServiceUnavailable,
             "timeout",
-            "The body did not arrive in time, and nothing is known of its rest: send the request again.",
+            "The request body did not arrive in time and is incomplete; retry the request.",
             ShortRetryDelay),
         BadHttpRequestException request => new(request.StatusCode, "bad_data", request.Message),
         QuerySyntaxException => new(StatusCodes.Status400BadRequest, "bad_data", Translated(error.Message)),

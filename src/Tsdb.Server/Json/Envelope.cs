@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
 using Tsdb.Model.Reading;
 using Tsdb.Server.Transport;
 
@@ -76,11 +76,11 @@ internal static class Envelope
         output.Raw("]"u8);
     }
 
-    /// <summary>Responds with data that is small or rarely requested.</summary>
-    public static Task WriteAsync(HttpContext context, JsonNode data, params IReadOnlyList<string> warnings)
+    /// <summary>Responds with a record as the data.</summary>
+    public static Task WriteAsync<T>(HttpContext context, T data, JsonTypeInfo<T> type, IReadOnlyList<string>? warnings = null, CancellationToken? stop = null)
     {
         JsonOutput output = Begin(context);
-        output.Raw(System.Text.Encoding.UTF8.GetBytes(data.ToJsonString()));
-        return EndAsync(context, output, warnings, []);
+        output.Serialize(data, type);
+        return EndAsync(output, warnings ?? [], [], stop ?? context.RequestAborted);
     }
 }

@@ -1,4 +1,7 @@
 using System.IO.Pipelines;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Json;
@@ -8,6 +11,9 @@ namespace Tsdb.Server.Json;
 internal sealed class JsonOutput : JsonText
 {
     private const int FlushBytes = 128 << 10;
+
+    // Like Text, this leaves quotes in messages and non-ASCII names readable. Responses are never embedded in HTML.
+    private static readonly JsonWriterOptions WriterOptions = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     private readonly HttpResponse _response;
     private readonly PipeWriter _pipe;
@@ -29,6 +35,25 @@ internal sealed class JsonOutput : JsonText
     }
 
     public HttpContext Context => _response.HttpContext;
+
+    /// <summary>Responds with a record, without the Prometheus envelope. By default a newline follows it, as in InfluxDB.</summary>
+    public static Task RespondAsync<T>(HttpContext context, T body, JsonTypeInfo<T> type, bool newline = true, CancellationToken? stop = null)
+    {
+        context.Response.ContentType = "application/json";
+        var output = new JsonOutput(context.Response);
+        output.Serialize(body, type);
+        output.Raw(newline ? "\n"u8 : ""u8);
+        return output.EndAsync(stop ?? context.RequestAborted).AsTask();
+    }
+
+    /// <summary>Writes a value with System.Text.Json.</summary>
+    public void Serialize<T>(T value, JsonTypeInfo<T> type)
+    {
+        Commit();
+        using var writer = new Utf8JsonWriter(_text, WriterOptions);
+        JsonSerializer.Serialize(writer, value, type);
+        _sinceFlush += (int)writer.BytesCommitted;
+    }
 
     /// <inheritdoc/>
     public override void Commit()

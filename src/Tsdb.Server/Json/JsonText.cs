@@ -16,13 +16,13 @@ internal class JsonText(IBufferWriter<byte> memory)
     private Memory<byte> _chunk;
     private int _used;
 
-    // What must be escaped in a JSON string (RFC 8259, section 7).
+    // The bytes that must be escaped in a JSON string (RFC 8259, section 7).
     private static readonly SearchValues<byte> Escaped = SearchValues.Create([.. Enumerable.Range(0, 0x20).Select(c => (byte)c), (byte)'"', (byte)'\\']);
 
     /// <summary>Bytes written since <see cref="Commit"/>.</summary>
     protected int Uncommitted => _used;
 
-    /// <summary>Writes bytes as they are.</summary>
+    /// <summary>Writes bytes without escaping.</summary>
     public void Raw(ReadOnlySpan<byte> bytes)
     {
         while (bytes.Length > MaxSpanBytes)
@@ -69,7 +69,7 @@ internal class JsonText(IBufferWriter<byte> memory)
         _used += FormatTimestamp(milliseconds, span);
     }
 
-    /// <summary>Writes a point, <c>[1700000000,"1.5"]</c>, with a timestamp that is formatted already.</summary>
+    /// <summary>Writes a point, <c>[1700000000,"1.5"]</c>, with a timestamp that is already formatted.</summary>
     public void Point(ReadOnlySpan<byte> timestamp, double value)
     {
         Span<byte> span = GetSpan(MaxTimestampLength + PrometheusNumber.MaxLength + 5);
@@ -85,7 +85,7 @@ internal class JsonText(IBufferWriter<byte> memory)
         _used += at + 2;
     }
 
-    /// <summary>The longest text of a timestamp in bytes.</summary>
+    /// <summary>The maximum length of a formatted timestamp in bytes.</summary>
     public const int MaxTimestampLength = 24;
 
     /// <summary>Formats a timestamp like <see cref="Timestamp"/> and returns its length. Used for steps that many series share.</summary>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using Tsdb.Server.Access;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Transport.Requests;
@@ -35,9 +34,6 @@ internal sealed record TenantLimit(string Name, string Description, string Range
         text => (long)Quantity.ReadDuration(text).TotalSeconds);
 
     public static IReadOnlyList<TenantLimit> All { get; } = [SamplesPerSecond, Series, Bytes, Queries, QueryBytes, Retention];
-
-    /// <summary>Its name in JSON responses.</summary>
-    public string JsonName => JsonNamingPolicy.CamelCase.ConvertName(string.Concat(Name.Split('_').Select(CultureInfo.InvariantCulture.TextInfo.ToTitleCase)));
 
     /// <summary>Reads a parameter: a value, <c>none</c>, or <c>default</c>, which gives null.</summary>
     /// <exception cref="RequestException">The value is invalid.</exception>

@@ -1,9 +1,7 @@
 using Tsdb.Server.Access;
 using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Endpoints.Documentation;
-using Tsdb.Server.Errors;
 using Tsdb.Server.Queries;
-using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Admin;
@@ -13,20 +11,18 @@ internal sealed class CancelQueryEndpoint(ActiveQueries queries, AccessPolicy ac
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
-        .MapDelete("/api/v1/admin/queries", HandleAsync)
-        .WithMetadata(RoutePolicy.ServerAdmin with { Scope = RouteScope.Tenant }, ErrorForm.Prometheus, ChangingEndpoint.Instance)
+        .MapCommand("/api/v1/admin/queries", CancelAsync, [HttpMethods.Delete], RoutePolicy.ServerAdmin with { Scope = RouteScope.Tenant })
         .Documented(
             "Administration",
-            "Ends a query",
-            "One that waits or runs at this server. Its client is told that it was ended.",
-            new DocumentedParameter("id", "As /api/v1/status/active_queries lists it.") { IsRequired = true });
+            "Cancels a query",
+            "Cancels a query that is queued or running on this node. Its client receives an error.",
+            new DocumentedParameter("id", "The ID from /api/v1/status/active_queries.") { IsRequired = true });
 
-    private async Task HandleAsync(HttpContext context)
+    private async Task CancelAsync(HttpContext context)
     {
         string id = (await RequestParameters.ReadAsync(context)).Text("id");
         RunningQuery running = queries.List().FirstOrDefault(query => $"{query.Id}" == id && access.CanMonitor(context, query.Description.Tenant))
-            ?? throw new RequestException(StatusCodes.Status404NotFound, $"There is no query {id}: it may have ended.");
+            ?? throw new RequestException(StatusCodes.Status404NotFound, $"Query {id} not found; it may have finished.");
         await running.Ended.CancelAsync();
-        context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 }

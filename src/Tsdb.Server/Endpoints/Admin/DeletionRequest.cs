@@ -26,7 +26,7 @@ internal sealed record DeletionRequest(IReadOnlyList<IReadOnlyList<LabelMatcher>
         {
             throw new RequestException(
                 StatusCodes.Status400BadRequest,
-                $"unknown parameter \"{unknown}\": a deletion has {SelectorParameter.Name}, {Start} and {End}. Nothing was deleted.");
+                $"unknown parameter \"{unknown}\": a deletion accepts only {SelectorParameter.Name}, {Start} and {End}. Nothing was deleted.");
         }
 
         CheckTime(parameters, Start);
@@ -39,18 +39,18 @@ internal sealed record DeletionRequest(IReadOnlyList<IReadOnlyList<LabelMatcher>
         IReadOnlyList<string> values = parameters.All(name);
         if (values.Count > 1)
         {
-            throw RequestException.InvalidParameter(name, $"it is given {values.Count} times");
+            throw RequestException.InvalidParameter(name, $"specified {values.Count} times");
         }
 
         if (values is [""])
         {
-            throw RequestException.InvalidParameter(name, "it is empty; without it, the deletion has no such bound");
+            throw RequestException.InvalidParameter(name, "must not be empty; omit it to leave the range unbounded");
         }
 
         // Catches milliseconds passed as seconds, which would be later than any sample.
         if (Math.Abs((decimal)parameters.Time(name, 0)) is var distance && distance > MaxDateMs && distance < EndOfTimeMs)
         {
-            throw RequestException.InvalidParameter(name, $"{values[0]} lies beyond the year 9999; times are seconds since 1970, or RFC 3339");
+            throw RequestException.InvalidParameter(name, $"{values[0]} is beyond the year 9999; expected Unix seconds or RFC 3339");
         }
     }
 }

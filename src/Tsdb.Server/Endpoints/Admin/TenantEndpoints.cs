@@ -1,4 +1,5 @@
-using System.Text.Json.Nodes;
+using System.ComponentModel;
+using System.Text.Json.Serialization.Metadata;
 using Tsdb.Embedded;
 using Tsdb.Model.Placement;
 using Tsdb.Server.Access;
@@ -11,7 +12,6 @@ using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
 using Tsdb.Server.Push;
 using Tsdb.Server.Tenants;
-using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
 using Tsdb.Storage.Statistics;
 
@@ -29,67 +29,61 @@ internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenan
         DocumentedParameter[] limits =
             [name, .. TenantLimit.All.Select(limit => new DocumentedParameter(limit.Name, $"{limit.Description}: {limit.Range}, none or default."))];
         RoutePolicy atDataNode = RoutePolicy.ServerAdmin with { Forwarding = RouteForwarding.ToDataNode }; // only data nodes measure usage
-        routes.MapGet(Path, context => ShowAsync(context, [.. tenants.All], all => new JsonArray(all)))
+        routes.MapGet(Path, context => ShowAsync(context, [.. tenants.All], all => all, AdminJson.Default.Tenants))
             .WithMetadata(atDataNode, ErrorForm.Prometheus)
-            .Documented("Administration", "Lists tenants", "Each with the limits that hold for it and what it has used, in a cluster of all servers together.");
-        routes.MapGet("/api/v1/status/tenant", context => ShowAsync(context, [context.Tenant()], own => own[0]))
+            .Documented("Administration", "Lists tenants", "Each with its effective limits and its usage. In a cluster, usage is summed over all nodes.");
+        routes.MapGet("/api/v1/status/tenant", context => ShowAsync(context, [context.Tenant()], own => own[0], AdminJson.Default.Tenant))
             .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
-            .Documented("Status", "Tells of your tenant", "The limits that hold for it, and what it has used.");
-        routes.MapGet(Path + "/defaults", context => Envelope.WriteAsync(context, Describe(tenants.LimitsOf(new TenantEntry(TenantScope.Any)))))
+            .Documented("Status", "Returns the caller's tenant", "Its effective limits and its usage.");
+        routes.MapGet(Path + "/defaults", ShowDefaultsAsync)
             .WithMetadata(atDataNode, ErrorForm.Prometheus)
-            .Documented("Administration", "Tells the default limits", "They hold where a tenant has none of its own, and not for the tenant default.");
-        routes.MapPost(Path, context => ChangeAsync(context, creates: true))
-            .WithMetadata(atDataNode, ErrorForm.Prometheus, ChangingEndpoint.Instance)
-            .Documented("Administration", "Makes a tenant", "Limits that are left out are the defaults.", limits);
-        routes.MapPut(Path, context => ChangeAsync(context, creates: false))
-            .WithMetadata(atDataNode, ErrorForm.Prometheus, ChangingEndpoint.Instance)
-            .Documented("Administration", "Changes limits", "At once; those that are left out stay. The name * stands for the default limits.", limits);
-        routes.MapDelete(Path, DeleteAsync)
-            .WithMetadata(RoutePolicy.ServerAdmin with { Forwarding = RouteForwarding.ToPrimary }, ErrorForm.Prometheus, ChangingEndpoint.Instance)
-            .Documented(
-                "Administration",
-                "Deletes a tenant",
-                "With all its data, and the tokens that are for it alone. Answers when its room is given back; after an interruption, call it again.",
-                name);
+            .Documented("Administration", "Returns the default limits", "They apply unless a tenant overrides them, but not to the tenant named default.");
+        routes.MapCommand(Path, context => ChangeAsync(context, creates: true), policy: atDataNode).Documented(
+            "Administration", "Creates a tenant", "Omitted limits use the defaults.", limits);
+        routes.MapCommand(Path, context => ChangeAsync(context, creates: false), [HttpMethods.Put], atDataNode).Documented(
+            "Administration", "Changes limits", "Takes effect immediately; omitted limits are unchanged. The name * selects the default limits.", limits);
+        routes.MapCommand(Path, DeleteAsync, [HttpMethods.Delete], RoutePolicy.ServerAdmin with { Forwarding = RouteForwarding.ToPrimary }).Documented(
+            "Administration",
+            "Deletes a tenant",
+            "Also deletes its data and the tokens scoped only to it. Returns when the disk space is reclaimed. Repeat the request if it is interrupted.",
+            name);
     }
 
-    private static JsonObject Describe(IReadOnlyDictionary<TenantLimit, long> limits) => new(limits.Select(limit => KeyValuePair.Create(
-        limit.Key.JsonName, limit.Key == TenantLimit.Retention ? PrometheusDuration.Format(TimeSpan.FromSeconds(limit.Value)) : (JsonNode?)limit.Value)));
-
-    private static JsonObject Describe(Tenant tenant, Usage usage, TenantSize size) => new()
+    private static TenantLimits Describe(IReadOnlyDictionary<TenantLimit, long> limits)
     {
-        ["name"] = tenant.Name,
-        ["isBeingDeleted"] = tenant.IsBeingDeleted,
-        ["limits"] = Describe(tenant.Limits),
-        ["usage"] = new JsonObject
-        {
-            ["samples"] = usage.Samples,
-            ["series"] = size.Series,
-            ["bytes"] = size.Bytes,
-            ["queries"] = usage.Queries,
-            ["querySeconds"] = Math.Round(usage.QueryTime.TotalSeconds, 6),
-        },
-    };
+        return new TenantLimits(
+            Find(TenantLimit.SamplesPerSecond), Find(TenantLimit.Series), Find(TenantLimit.Bytes), Find(TenantLimit.Queries), Find(TenantLimit.QueryBytes),
+            Find(TenantLimit.Retention) is { } seconds ? PrometheusDuration.Format(TimeSpan.FromSeconds(seconds)) : null);
 
-    private async Task ShowAsync(HttpContext context, Tenant[] shown, Func<JsonNode[], JsonNode> wrap)
+        long? Find(TenantLimit limit) => limits.TryGetValue(limit, out long value) ? value : null;
+    }
+
+    private static TenantInfo Describe(Tenant tenant, Usage usage, TenantSize size) => new(
+        tenant.Name, tenant.IsBeingDeleted, Describe(tenant.Limits),
+        new TenantUsage(usage.Samples, size.Series, size.Bytes, usage.Queries, Math.Round(usage.QueryTime.TotalSeconds, 6)));
+
+    private Task ShowDefaultsAsync(HttpContext context) =>
+        Envelope.WriteAsync(context, Describe(tenants.LimitsOf(new TenantEntry(TenantScope.Any))), AdminJson.Default.TenantLimits);
+
+    private async Task ShowAsync<T>(HttpContext context, Tenant[] shown, Func<TenantInfo[], T> select, JsonTypeInfo<T> type)
     {
         _ = host.Database; // throws until the database is open
         (string Address, byte[]? Usage)[] others = await cluster.ReadUsageAsync(context.RequestAborted);
 
-        // This node's usage is rounded as the others' is, so that every node arrives at the same sum.
+        // This node's usage is rounded like that of the other nodes, so that every node computes the same sum.
         (string Address, byte[]? Usage)[] all = [(UsageFile.Name, UsageFile.Encode(shown.Select(tenant => (tenant.Name, tenant.Usage)))), .. others];
         Dictionary<string, Usage>[] usages = [.. from node in all where node.Usage is not null select UsageFile.Decode(node.Usage, node.Address)];
 
         // Measuring is not subject to any tenant limit, so only an administrator can trigger it.
         bool measures = RoutePolicy.Of(context).Permission == AccessRights.Admin || !tenants.AreInUse;
-        JsonNode[] described =
+        TenantInfo[] described =
         [
             .. from tenant in shown
                let usage = usages.Aggregate(default(Usage), (sum, node) => sum + node.GetValueOrDefault(tenant.Name))
                select Describe(tenant, usage, measures ? tenant.Measure(context.RequestAborted) : tenant.Size),
         ];
-        string[] warnings = [.. from other in others where other.Usage is null select $"{other.Address} does not answer: what was used there is missing"];
-        await Envelope.WriteAsync(context, wrap(described), warnings);
+        string[] warnings = [.. from other in others where other.Usage is null select $"{other.Address} is unreachable; its usage is not included"];
+        await Envelope.WriteAsync(context, select(described), type, warnings);
     }
 
     private async Task ChangeAsync(HttpContext context, bool creates)
@@ -99,18 +93,17 @@ internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenan
         string[] known = [.. TenantLimit.All.Select(limit => limit.Name)];
         if (parameters.Names.Except([.. known, "name", "u", "p", TenantRequests.Parameter]).FirstOrDefault() is { } unknown)
         {
-            throw RequestException.InvalidParameter(unknown, $"there is no such limit, but {string.Join(", ", known)}");
+            throw RequestException.InvalidParameter(unknown, $"unknown limit; expected one of {string.Join(", ", known)}");
         }
 
         if (creates && (name == TenantScope.Any || tenants.Find(name) is not null))
         {
-            throw new RequestException(StatusCodes.Status409Conflict, $"There is a tenant {name} already: tsdb tenant set changes its limits.");
+            throw new RequestException(StatusCodes.Status409Conflict, $"Tenant {name} already exists; change its limits with tsdb tenant set.");
         }
 
         (string, long?)[] limits =
             [.. from limit in TenantLimit.All let text = parameters.Find(limit.Name) where text is not null select (limit.Name, limit.Read(text))];
         await changes.ApplyAsync(present => (creates ? present.AddTenant(name) : present).Limit(name, limits), context.RequestAborted);
-        context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
     // Release the name last, so that an interruption leaves no orphaned data that a later tenant of that name would inherit.
@@ -122,6 +115,14 @@ internal sealed class TenantEndpoints(RegistryChanges changes, TenantTable tenan
         await pushes.DeleteTenantAsync(name, context.RequestAborted);
         await database.DeleteTenantAsync(TenantId.OfName(name), context.RequestAborted);
         await changes.ApplyAsync(present => present.EndDeleting(name), context.RequestAborted);
-        context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 }
+
+[Description("A tenant with its limits and usage.")]
+internal sealed record TenantInfo(string Name, bool IsBeingDeleted, TenantLimits Limits, TenantUsage Usage);
+
+[Description("The limits of a tenant. Limits that are not set are omitted.")]
+internal sealed record TenantLimits(
+    long? SamplesPerSecond, long? Series, long? Bytes, [property: Description("Concurrent queries.")] long? Queries, long? QueryBytes, string? Retention);
+
+internal sealed record TenantUsage(long Samples, long Series, long Bytes, long Queries, double QuerySeconds);

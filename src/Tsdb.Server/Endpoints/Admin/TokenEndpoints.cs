@@ -1,4 +1,4 @@
-using System.Text.Json;
+using System.ComponentModel;
 using Tsdb.Server.Access;
 using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Access.Registering;
@@ -6,7 +6,6 @@ using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
-using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Admin;
@@ -20,59 +19,29 @@ internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges cha
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {
-        var name = new DocumentedParameter("name", "What people call it.") { IsRequired = true };
+        var name = new DocumentedParameter("name", "The name of the token.") { IsRequired = true };
         routes.MapGet(Path, ListAsync)
             .WithMetadata(RoutePolicy.ServerAdmin, ErrorForm.Prometheus)
-            .Documented("Administration", "Lists tokens", "Their names, what they allow and until when. Nobody can tell their secrets.");
-        routes.MapPost(Path, CreateAsync)
-            .WithMetadata(RoutePolicy.ServerAdmin with { CreatesTokens = true }, ErrorForm.Prometheus, ChangingEndpoint.Instance)
-            .Documented(
-                "Administration",
-                "Makes a token",
-                "The answer has its secret, once. The first token has to be made on the server's own machine, needs no other, and from then on everybody " +
-                "needs one: the answer names the clients that come without. Where an identity provider or a proxy is configured, the first token also " +
-                $"needs the content of the file {BootstrapSecret.FileName} in the data directory, in the header {BootstrapSecret.Header}.",
-                name,
-                new DocumentedParameter("allow", "read, write and admin, separated by commas.") { IsRequired = true },
-                new DocumentedParameter("expires", "How long it counts, such as 90d; for ever by default."),
-                new DocumentedParameter(
-                    "tenant",
-                    "Whose data it is for: names, separated by commas, or * for all. New ones are made. Default: the tenant default; with admin, all."));
-        routes.MapDelete(Path, RevokeAsync)
-            .WithMetadata(RoutePolicy.ServerAdmin, ErrorForm.Prometheus, ChangingEndpoint.Instance)
-            .Documented("Administration", "Ends a token", "It counts no more from then on.", name);
+            .Documented("Administration", "Lists tokens", "Their names, permissions and expiry times. Secrets cannot be retrieved.");
+        routes.MapAdmin(Path, CreateAsync, policy: RoutePolicy.ServerAdmin with { CreatesTokens = true }).Documented(
+            "Administration",
+            "Creates a token",
+            "The secret is returned only once. The first token must be requested from the server's own host, needs no credentials, and enables " +
+            "authentication for all clients. If an identity provider or a proxy is configured, that request must also send the content of the file " +
+            $"{BootstrapSecret.FileName} in the data directory, in the header {BootstrapSecret.Header}.",
+            name,
+            new DocumentedParameter("allow", "Comma-separated permissions: read, write, admin.") { IsRequired = true },
+            new DocumentedParameter("expires", "The lifetime, such as 90d. Default: no expiry."),
+            new DocumentedParameter(
+                "tenant", "Comma-separated tenants, or * for all. Unknown tenants are created. Default: the tenant named default; with admin, all."));
+        routes.MapCommand(Path, RevokeAsync, [HttpMethods.Delete]).Documented("Administration", "Revokes a token", "Takes effect immediately.", name);
     }
 
-    private Task ListAsync(HttpContext context)
-    {
-        JsonOutput output = Envelope.Begin(context);
-        output.Raw("["u8);
-        foreach ((int i, AccessToken token) in registry.Current.ListTokens().Index())
-        {
-            output.Raw(i == 0 ? "{\"name\":"u8 : ",{\"name\":"u8);
-            output.Text(token.Name);
-            output.Raw(",\"allow\":"u8);
-            output.Text(AccessRightsText.Of(token.Rights));
-            output.Raw(",\"created\":"u8);
-            output.Text($"{token.Created:yyyy-MM-ddTHH:mm:ssZ}");
-            if (token.Expires is { } expires)
-            {
-                output.Raw(",\"expires\":"u8);
-                output.Text($"{expires:yyyy-MM-ddTHH:mm:ssZ}");
-            }
+    private Task ListAsync(HttpContext context) => Envelope.WriteAsync(context, [.. registry.Current.ListTokens().Select(Describe)], AdminJson.Default.Tokens);
 
-            if (token.Tenants is not null)
-            {
-                output.Raw(",\"tenants\":"u8);
-                output.Raw(JsonSerializer.SerializeToUtf8Bytes(token.TenantNames));
-            }
-
-            output.Raw(!token.HasExpired(time) ? "}"u8 : ",\"isExpired\":true}"u8);
-        }
-
-        output.Raw("]"u8);
-        return Envelope.EndAsync(context, output, [], []);
-    }
+    private TokenInfo Describe(AccessToken token) => new(
+        token.Name, AccessRightsText.Of(token.Rights), new Rfc3339Time(token.Created), token.Expires is { } expires ? new Rfc3339Time(expires) : null,
+        token.Tenants is null ? null : token.TenantNames, token.HasExpired(time) ? true : null);
 
     private async Task CreateAsync(HttpContext context)
     {
@@ -80,7 +49,7 @@ internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges cha
         string allow = parameters.Find("allow") ?? "";
         if (!AccessRightsText.TryParse(allow, out AccessRights rights))
         {
-            throw RequestException.InvalidParameter("allow", $"it is \"{allow}\", but must be one or more of read, write and admin, separated by commas");
+            throw RequestException.InvalidParameter("allow", $"expected one or more of read, write and admin, separated by commas, got \"{allow}\"");
         }
 
         bool isFirst = !access.HasTokens;
@@ -97,29 +66,25 @@ internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges cha
         bool mustBeFirst = context.User.Identity is not KnownIdentity && !access.IgnoreTokens;
         await changes.ApplyAsync(
             present => mustBeFirst && !present.Tokens.IsEmpty && !present.Tokens.ContainsKey(token.Hash)
-                ? throw new RequestException(StatusCodes.Status401Unauthorized, "The first token exists already: send it to create another one.")
+                ? throw new RequestException(StatusCodes.Status401Unauthorized, "The first token already exists; authenticate with it to create another.")
                 : present.Add(token),
             context.RequestAborted);
-        JsonOutput output = Envelope.Begin(context);
-        output.Raw("{\"secret\":"u8);
-        output.Text(secret);
-        output.Raw(",\"withoutToken\":["u8);
-        foreach ((int i, string client) in (isFirst ? anonymousClients.All : []).Index())
-        {
-            output.Raw(i == 0 ? ""u8 : ","u8);
-            output.Text(client);
-        }
-
-        output.Raw("]}"u8);
-        await Envelope.EndAsync(context, output, [], []);
+        await Envelope.WriteAsync(context, new NewToken(secret, isFirst ? [.. anonymousClients.All] : []), AdminJson.Default.NewToken);
     }
 
     private async Task RevokeAsync(HttpContext context)
     {
         string name = (await RequestParameters.ReadAsync(context)).Find("name") ?? "";
         AccessToken token = registry.Current.Tokens.Values.FirstOrDefault(token => token.Name == name)
-            ?? throw new RequestException(StatusCodes.Status404NotFound, $"There is no token {name}.");
+            ?? throw new RequestException(StatusCodes.Status404NotFound, $"Token {name} not found.");
         await changes.ApplyAsync(present => present.Revoke(token), context.RequestAborted);
-        context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 }
+
+internal sealed record TokenInfo(
+    string Name, string Allow, Rfc3339Time Created, Rfc3339Time? Expires,
+    [property: Description("The tenants that the token is scoped to.")] IReadOnlyList<string>? Tenants,
+    bool? IsExpired);
+
+[Description("The secret of a new token. It is returned only once.")]
+internal sealed record NewToken(string Secret, [property: Description("Anonymous clients that need a token from now on.")] string[] WithoutToken);

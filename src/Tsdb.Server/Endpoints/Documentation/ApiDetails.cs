@@ -15,8 +15,18 @@ internal sealed class ApiDetails
     /// <summary>Completes a document.</summary>
     public void AddTo(JsonNode document)
     {
+        // For a derived schema, schemas.json has only the example and, for a list or map, the description.
+        foreach ((string name, JsonNode? derived) in document["components"]!["schemas"]!.AsObject())
+        {
+            JsonNode schema = _schemas[name] ?? throw new InvalidOperationException($"schemas.json has no example for {name}.");
+            foreach ((string keyword, JsonNode? value) in derived!.AsObject())
+            {
+                schema[keyword] = value!.DeepClone();
+            }
+        }
+
         // The exporter's route accepts any method, and the generator omits such routes.
-        document["paths"]!["/metrics"] = JsonNode.Parse("""{"get": {"tags": ["Operations"], "summary": "Tells the server's own metrics", "responses": {}}}""");
+        document["paths"]!["/metrics"] = JsonNode.Parse("""{"get": {"tags": ["Operations"], "summary": "Returns the server's metrics", "responses": {}}}""");
         foreach ((string path, JsonNode? methods) in document["paths"]!.AsObject())
         {
             foreach ((string method, JsonNode? operation) in methods!.AsObject())
@@ -87,12 +97,12 @@ internal sealed class ApiDetails
         {
             responses["200"] = Envelope(data);
         }
-        else if (notes.Answers?.ContainsKey("200") == false)
+        else if (notes.Responses?.ContainsKey("200") == false)
         {
             responses.Remove("200"); // added by the generator as a default
         }
 
-        foreach ((string status, string response) in notes.Answers ?? [])
+        foreach ((string status, string response) in notes.Responses ?? [])
         {
             responses[status] = Reference("responses", response);
         }

@@ -14,22 +14,22 @@ internal sealed record DocumentedParameter(string Name, string Description)
 internal static class DocumentedParameters
 {
     public static DocumentedParameter Durability { get; } = new(
-        "durability", "When the write is acknowledged: always, interval or os. Weaker than the server's setting only where that allows it.");
+        "durability", "The durability of the write: always, interval or os. A level below the server's requires Write:AllowWeakerDurability.");
 
     public static DocumentedParameter Start { get; } = new(
-        "start", "Start of the time range: seconds since 1970 with decimals, or RFC 3339. Default: the earliest.");
+        "start", "Start of the time range: Unix seconds with optional decimals, or RFC 3339. Default: unbounded.");
 
     public static DocumentedParameter End { get; } = new(
-        "end", "End of the time range, included: seconds since 1970 with decimals, or RFC 3339. Default: the latest.");
+        "end", "End of the time range, inclusive: Unix seconds with optional decimals, or RFC 3339. Default: unbounded.");
 
-    public static DocumentedParameter Match { get; } = new("match[]", "A series selector such as up{job=\"a\"}; several select what any of them does.")
+    public static DocumentedParameter Match { get; } = new("match[]", "A series selector such as up{job=\"a\"}. Repeat it to select the union.")
     {
         IsRepeatable = true,
     };
 
-    public static DocumentedParameter Limit { get; } = new("limit", "The most results to return; 0, the default, means all.");
+    public static DocumentedParameter Limit { get; } = new("limit", "The maximum number of results. Default: 0, which means no limit.");
 
-    public static DocumentedParameter Timeout { get; } = new("timeout", "How long the query may run, such as 30s; can only shorten the setting Query:Timeout.");
+    public static DocumentedParameter Timeout { get; } = new("timeout", "The query timeout, such as 30s. Capped by the setting Query:Timeout.");
 
     public static DocumentedParameter Lookback { get; } = new(
         "lookback_delta", "How far back an instant selector looks for a sample, such as 5m. Default: the setting Query:LookbackDelta.");

@@ -12,35 +12,35 @@ internal sealed record DocumentedBody(IReadOnlyList<string> Types, string Descri
 {
     public static DocumentedBody LineProtocol { get; } = new(
         ["text/plain", "application/x-www-form-urlencoded", "application/octet-stream"],
-        "Line protocol, whatever the content type says.",
+        "Line protocol, regardless of the content type.",
         "cpu,host=a usage=42.5 1700000000000000000\n");
 
     public static DocumentedBody JsonLines { get; } = new(
         ["application/stream+json", "application/json", "text/plain"],
-        "A JSON object on each line, whatever the content type says: the labels of a series, values, and as many timestamps in milliseconds.",
+        "One JSON object per line, regardless of the content type: the labels of a series, its values, and their timestamps in milliseconds.",
         "{\"metric\":{\"__name__\":\"up\",\"job\":\"a\"},\"values\":[1,0],\"timestamps\":[1700000000000,1700000015000]}\n");
 
     public static DocumentedBody Csv { get; } = new(
         ["text/csv", "text/plain"],
-        "CSV (RFC 4180), also with another delimiter, whatever the content type says.",
+        "CSV (RFC 4180), with any delimiter, regardless of the content type.",
         "__name__,room,__value__,__timestamp__\ntemperature,attic,21.5,2026-01-31T12:00:00Z\n");
 
     /// <summary>The Prometheus text exposition format.</summary>
     public static DocumentedBody PrometheusText { get; } = new(
         ["text/plain", "application/openmetrics-text"],
-        "Prometheus' text format, with times in milliseconds; or OpenMetrics, with times in seconds and # EOF at the end.",
+        "The Prometheus text format, with timestamps in milliseconds, or OpenMetrics, with timestamps in seconds and # EOF at the end.",
         "# TYPE jobs_total counter\njobs_total{queue=\"mail\"} 42\n");
 
-    /// <summary>A message of Prometheus remote write.</summary>
+    /// <summary>A Prometheus remote write message.</summary>
     public static DocumentedBody RemoteWrite { get; } = new(
         ["application/x-protobuf", "application/x-protobuf;proto=io.prometheus.write.v2.Request"],
         "A protobuf message, prometheus.WriteRequest or io.prometheus.write.v2.Request, as a Snappy block or, with Content-Encoding: zstd, as zstd.");
 
     /// <summary>An OTLP metrics request.</summary>
     public static DocumentedBody Otlp { get; } = new(
-        ["application/x-protobuf", "application/json"], "An ExportMetricsServiceRequest, perhaps with Content-Encoding: gzip or zstd.");
+        ["application/x-protobuf", "application/json"], "An ExportMetricsServiceRequest, optionally with Content-Encoding: gzip or zstd.");
 
-    /// <summary>A request of Prometheus remote read.</summary>
+    /// <summary>A Prometheus remote read request.</summary>
     public static DocumentedBody RemoteRead { get; } = new(
         ["application/x-protobuf"], "A protobuf message, prometheus.ReadRequest, as a Snappy block.");
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
 using Tsdb.Server.Access;
@@ -7,7 +8,7 @@ using Tsdb.Server.Tenants;
 
 namespace Tsdb.Server.Endpoints.Documentation;
 
-/// <summary>Builds the OpenAPI document from the endpoints' own documentation, and <see cref="ApiDetails"/>.</summary>
+/// <summary>Builds the OpenAPI document from the endpoints' own documentation, <see cref="RecordSchemas"/> and <see cref="ApiDetails"/>.</summary>
 internal static class OpenApiSetup
 {
     /// <summary>The content type of forms.</summary>
@@ -17,15 +18,17 @@ internal static class OpenApiSetup
 
     private static readonly Dictionary<string, string> PathParts = new()
     {
-        ["name"] = "The label's name.",
+        ["name"] = "The label name.",
         ["orgID"] = "The ID of the organization.",
-        ["job"] = "The label job of all series of the group; after job@base64 in base64url.",
-        ["labels"] = "Further labels of the group, as NAME/VALUE/NAME/VALUE with plain slashes; may be empty.",
+        ["job"] = "The job label of all series in the group; base64url-encoded after job@base64.",
+        ["labels"] = "Additional grouping labels, as NAME/VALUE/NAME/VALUE with unescaped slashes. May be empty.",
     };
 
-    /// <summary>Adds the document's services.</summary>
-    public static void AddApiDocument(this IServiceCollection services) => services.AddOpenApi(Name, options =>
+    /// <summary>Adds the document's services. Response schemas are derived from the types of <paramref name="serializers"/>.</summary>
+    public static void AddApiDocument(this IServiceCollection services, params JsonSerializerContext[] serializers) => services.AddOpenApi(Name, options =>
     {
+        options.CreateSchemaReferenceId = _ => null; // RecordSchemas assigns the names
+        options.AddDocumentTransformer(new RecordSchemas(serializers));
         options.AddDocumentTransformer((document, context, _) =>
         {
             // A relative URL, so that it works behind a reverse proxy.
@@ -35,7 +38,7 @@ internal static class OpenApiSetup
             {
                 Title = "TsdbServer",
                 Version = ProductVersion.Text,
-                Description = "A time series database: Influx line protocol and Prometheus remote write in, PromQL out. The read API is Prometheus'.",
+                Description = "A time series database that ingests InfluxDB line protocol and Prometheus remote write, and serves the Prometheus query API.",
             };
             return Task.CompletedTask;
         });
@@ -92,12 +95,12 @@ internal static class OpenApiSetup
     {
         if (metadata.OfType<RoutePolicy>().Single().Scope == RouteScope.Tenant)
         {
-            const string meaning = "The tenant, where the token does not decide it.";
+            const string meaning = "The tenant, if the token does not determine it.";
             operation.Parameters =
             [
                 .. operation.Parameters ?? [],
                 new OpenApiParameter { Name = TenantRequests.Header, In = ParameterLocation.Header, Description = meaning, Schema = Text() },
-                Parameter(new(TenantRequests.Parameter, $"As {TenantRequests.Header}, for clients that cannot send headers.")),
+                Parameter(new(TenantRequests.Parameter, $"Same as {TenantRequests.Header}, for clients that cannot send headers.")),
             ];
         }
     }

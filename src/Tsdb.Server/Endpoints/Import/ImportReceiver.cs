@@ -1,7 +1,7 @@
 using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
 using Tsdb.Server.Configuration;
-using Tsdb.Server.Endpoints.Influx;
+using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
 using Tsdb.Server.Transport.Requests;
@@ -40,15 +40,10 @@ internal sealed class ImportReceiver(DatabaseHost host, ServerOptions options)
     }
 
     /// <summary>Responds with 400 and the rejected lines.</summary>
-    public static async Task RejectAsync(HttpContext context, WriteReport report)
+    public static Task RejectAsync(HttpContext context, WriteReport report)
     {
         context.Response.StatusCode = StatusCodes.Status400BadRequest;
-        context.Response.ContentType = "application/json";
-        var output = new JsonOutput(context.Response);
-        output.Raw("{\"status\":\"error\",\"errorType\":\"bad_data\",\"error\":"u8);
-        output.Text(report.Message);
-        PartialWriteResponse.WriteDetails(output, report);
-        output.Raw("}\n"u8);
-        await output.EndAsync(context.RequestAborted);
+        var error = new PrometheusError("error", "bad_data", report.Message, report.WrittenSamples, report.Errors);
+        return JsonOutput.RespondAsync(context, error, ErrorJson.Default.Error);
     }
 }

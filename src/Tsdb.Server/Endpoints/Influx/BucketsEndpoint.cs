@@ -1,5 +1,7 @@
+using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Tsdb.Server.Access;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Endpoints.Documentation;
@@ -25,33 +27,24 @@ internal sealed class BucketsEndpoint(DatabaseHost host, IClusterHost cluster) :
             .Documented(
                 "Influx",
                 "Lists buckets",
-                "Those that were written to or created. One that is asked for by name is always there: writing to it creates it.",
-                new DocumentedParameter("name", "The one bucket to return."),
+                "Lists the buckets that were written to or created. A lookup by name always succeeds, because a write creates its bucket.",
+                new DocumentedParameter("name", "The name of the only bucket to return."),
                 new DocumentedParameter("org", "Accepted and ignored."),
                 new DocumentedParameter("orgID", "Returned as the organization of each bucket."));
         routes.MapPost(Path, CreateAsync)
             .WithMetadata(RoutePolicy.TenantWrite, InfluxErrorForm.V2, ChangingEndpoint.Instance)
-            .Documented("Influx", "Creates a bucket", "Its name is remembered; retention rules are ignored: the setting Storage:Retention counts.")
+            .Documented("Influx", "Creates a bucket", "Records its name. Retention rules are ignored; the setting Storage:Retention applies.")
             .WithBody(new DocumentedBody(["application/json"], "The bucket.", "{\"name\":\"telegraf\"}"))
             .WithStatuses(StatusCodes.Status201Created, StatusCodes.Status400BadRequest);
     }
 
-    private async Task ListAsync(HttpContext context)
+    private Task ListAsync(HttpContext context)
     {
         DatabaseNames databases = host.For(context).Databases;
         string? name = context.Request.Query["name"];
         string[] names = string.IsNullOrEmpty(name) ? [.. databases.All.Order(StringComparer.Ordinal)] : [name];
-        context.Response.ContentType = "application/json";
-        var output = new JsonOutput(context.Response);
-        output.Raw("{\"links\":{\"self\":\"/api/v2/buckets\"},\"buckets\":["u8);
-        for (int i = 0; i < names.Length; i++)
-        {
-            output.Raw(i == 0 ? ""u8 : ","u8);
-            Write(output, names[i], InfluxIdentity.OrganizationId(context.Request));
-        }
-
-        output.Raw("]}\n"u8);
-        await output.EndAsync(context.RequestAborted);
+        var list = new BucketList(new InfluxLinks(Path), [.. names.Select(bucket => Describe(context, bucket))]);
+        return JsonOutput.RespondAsync(context, list, InfluxJson.Default.Buckets);
     }
 
     private async Task CreateAsync(HttpContext context)
@@ -65,35 +58,30 @@ internal sealed class BucketsEndpoint(DatabaseHost host, IClusterHost cluster) :
         }
         catch (JsonException error)
         {
-            throw new RequestException(StatusCodes.Status400BadRequest, $"The body is no JSON: {error.Message}");
+            throw new RequestException(StatusCodes.Status400BadRequest, $"The body is not valid JSON: {error.Message}");
         }
 
         if (string.IsNullOrEmpty(name))
         {
-            throw new RequestException(StatusCodes.Status400BadRequest, "The body must be JSON with the bucket's name.");
+            throw new RequestException(StatusCodes.Status400BadRequest, "The body must be a JSON object with the bucket name.");
         }
 
         await host.For(context).Databases.AddAsync(name);
         await cluster.ReplicateAsync(context.RequestAborted);
         context.Response.StatusCode = StatusCodes.Status201Created;
-        context.Response.ContentType = "application/json";
-        var output = new JsonOutput(context.Response);
-        Write(output, name, InfluxIdentity.OrganizationId(context.Request));
-        output.Raw("\n"u8);
-        await output.EndAsync(context.RequestAborted);
+        await JsonOutput.RespondAsync(context, Describe(context, name), InfluxJson.Default.Bucket);
     }
 
-    private static void Write(JsonOutput output, string name, string organizationId)
-    {
-        output.Raw("{\"id\":"u8);
-        output.Text(IdOf(name));
-        output.Raw(",\"orgID\":"u8);
-        output.Text(organizationId);
-        output.Raw(",\"type\":\"user\",\"name\":"u8);
-        output.Text(name);
-        output.Raw(",\"retentionRules\":[],\"labels\":[]}"u8);
-    }
+    private static Bucket Describe(HttpContext context, string name) => new(IdOf(name), InfluxIdentity.OrganizationId(context.Request), "user", name, [], []);
 
     // Clients expect a stable ID of 16 hexadecimal digits.
     private static string IdOf(string name) => Convert.ToHexStringLower(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(name)))[..16];
 }
+
+[Description("A bucket: a value of the label db.")]
+internal sealed record Bucket(string Id, string OrgID, string Type, string Name, JsonObject[] RetentionRules, JsonObject[] Labels);
+
+[Description("The buckets.")]
+internal sealed record BucketList(InfluxLinks Links, Bucket[] Buckets);
+
+internal sealed record InfluxLinks(string Self);

@@ -1,3 +1,6 @@
+using System.ComponentModel;
+using System.ComponentModel.DataAnnotations;
+using System.Text.Json.Nodes;
 using Tsdb.Server.Access;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
@@ -17,7 +20,7 @@ internal sealed class HealthEndpoint(DatabaseHost host, IClusterHost cluster) : 
         .WithMetadata(RoutePolicy.Public)
         .Documented(
             "Influx",
-            "Says whether the database takes requests",
+            "Returns the health of the database",
             "InfluxDB's health document: status is pass, or fail (503) until the database is open. A cluster node that is not ready passes, with the " +
             "reason as message: load balancers should use /ready.");
 
@@ -31,16 +34,12 @@ internal sealed class HealthEndpoint(DatabaseHost host, IClusterHost cluster) : 
             context.Response.Headers.RetryAfter = "1";
         }
 
-        context.Response.ContentType = "application/json";
-        var output = new JsonOutput(context.Response);
-        output.Raw("{\"name\":\"tsdb\",\"message\":"u8);
-        output.Text(unhealthyReason ?? cluster.UnreadyReason ?? "ready for queries and writes");
-        output.Raw(isReady ? ",\"status\":\"pass\""u8 : ",\"status\":\"fail\""u8);
-        output.Raw(",\"checks\":[],\"version\":"u8);
-        output.Text(ProductVersion.Text);
-        output.Raw(",\"commit\":"u8);
-        output.Text(ProductVersion.Revision);
-        output.Raw("}"u8);
-        return output.EndAsync(context.RequestAborted).AsTask();
+        string message = unhealthyReason ?? cluster.UnreadyReason ?? "ready for queries and writes";
+        var health = new Health("tsdb", message, isReady ? "pass" : "fail", [], ProductVersion.Text, ProductVersion.Revision);
+        return JsonOutput.RespondAsync(context, health, InfluxJson.Default.Health, newline: false);
     }
 }
+
+[Description("Whether the server accepts queries and writes.")]
+internal sealed record Health(
+    string Name, string Message, [property: AllowedValues("pass", "fail")] string Status, JsonObject[] Checks, string Version, string Commit);

@@ -19,9 +19,8 @@ internal sealed class InfluxDeleteEndpoint(DatabaseHost host, IClusterHost clust
         .Documented(
             "Influx",
             "Deletes samples (InfluxDB 2)",
-            "Deletes what the bucket has from start to stop, both included, where the predicate holds: conditions such as _measurement=\"cpu\" AND " +
-            "_field=\"usage_idle\" AND host=\"a\". A measurement without a field must be the name of a metric: of others it is not known " +
-            "which fields are theirs.",
+            "Deletes the samples of the bucket from start to stop, inclusive, that match the predicate, such as _measurement=\"cpu\" AND " +
+            "_field=\"usage_idle\" AND host=\"a\". A measurement without a field must be a metric name; otherwise its fields are ambiguous.",
             new DocumentedParameter("bucket", "The bucket.") { IsRequired = true },
             new DocumentedParameter("org", "Accepted and ignored."),
             new DocumentedParameter("orgID", "Accepted and ignored."))
@@ -49,7 +48,7 @@ internal sealed class InfluxDeleteEndpoint(DatabaseHost host, IClusterHost clust
         }
         catch (JsonException error)
         {
-            throw new RequestException(StatusCodes.Status400BadRequest, $"The body is no JSON: {error.Message} Nothing was deleted.");
+            throw new RequestException(StatusCodes.Status400BadRequest, $"The body is not valid JSON: {error.Message} Nothing was deleted.");
         }
 
         await database.DeleteAsync([deletion.Matchers], deletion.Range, context.RequestAborted);

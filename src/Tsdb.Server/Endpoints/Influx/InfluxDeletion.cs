@@ -11,7 +11,7 @@ namespace Tsdb.Server.Endpoints.Influx;
 
 /// <summary>An InfluxDB 2 delete request, translated to label matchers.</summary>
 /// <param name="Matchers">All must match.</param>
-/// <param name="Range">The time of the samples.</param>
+/// <param name="Range">The time range to delete.</param>
 internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, TimeRange Range)
 {
     /// <summary>The label that names a write's database.</summary>
@@ -22,7 +22,7 @@ internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, Time
     private const string NamelessMeasurement = "prometheus"; // with this measurement, the metric name is the field
 
     /// <summary>Reads a deletion.</summary>
-    /// <param name="body">The request's body.</param>
+    /// <param name="body">The request body.</param>
     /// <param name="bucket">The bucket; null if buckets are not stored as labels.</param>
     /// <param name="source">Used to look up metric names.</param>
     /// <param name="cancellationToken">Cancels the lookup.</param>
@@ -45,7 +45,7 @@ internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, Time
         }
 
         return matchers.Count > 0 ? new InfluxDeletion(matchers, range) : throw Rejection(
-            "Buckets are no labels here (Write:AddDatabaseLabel), so a deletion without predicate would delete everything there is.");
+            "Buckets are not stored as labels (Write:AddDatabaseLabel), so a deletion without a predicate would delete all data.");
     }
 
     // Each field of a measurement is a separate metric. A measurement alone is ambiguous: cpu_load_x may belong to cpu or to cpu_load.
@@ -61,7 +61,7 @@ internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, Time
 
         if (measurements is not [{ IsEqual: true, Value: var measurement }] || fields is not ([] or [{ IsEqual: true }]))
         {
-            throw Rejection("A predicate names at most one _measurement and one _field of it, each with an equals sign.");
+            throw Rejection("A predicate may have at most one _measurement and one _field, both with the operator =, and _field requires _measurement.");
         }
 
         if (fields is [var field])
@@ -82,7 +82,7 @@ internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, Time
         string some = string.Join(", ", possible.Take(MaxListedMetrics)) + (possible.Length > MaxListedMetrics ? ", …" : "");
         string first = possible[0][(measurement.Length + 1)..];
         throw Rejection(
-            $"Fields are metrics here, and {possible.Length} could be of {measurement}, or of a measurement whose name begins so: {some}. " +
+            $"Fields are stored as metrics, and {possible.Length} could belong to {measurement} or to another measurement with that prefix: {some}. " +
             $"Add the field to the predicate: _measurement=\"{measurement}\" AND _field=\"{first}\"; or delete all of them with " +
             $"/api/v1/admin/tsdb/delete_series and match[]={{__name__=~\"{measurement}_.+\"}}.");
     }
@@ -95,10 +95,10 @@ internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, Time
     private static long TimeNs(JsonElement body, string name)
     {
         string text = Text(body, name)
-            ?? throw Rejection($"The body has no {name}: it must be JSON with start, stop and, for a part of the bucket, predicate.");
+            ?? throw Rejection($"The body has no {name}: expected a JSON object with start, stop and an optional predicate.");
         if (!RequestTime.TryParse(text, out long milliseconds) || !text.Contains('T', StringComparison.Ordinal))
         {
-            throw Rejection($"{name} is \"{text}\", but must be a time such as 2026-01-31T12:00:00Z.");
+            throw Rejection($"Invalid {name}: expected a time such as 2026-01-31T12:00:00Z, got \"{text}\".");
         }
 
         // The parser above reads only 3 decimals; add the rest, up to 9.

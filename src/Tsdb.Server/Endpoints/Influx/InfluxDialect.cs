@@ -6,6 +6,9 @@ namespace Tsdb.Server.Endpoints.Influx;
 /// <summary>The differences between the write endpoints of InfluxDB 1, 2 and 3. Immutable.</summary>
 internal sealed record InfluxDialect
 {
+    private const string StoredAsLabel = "Stored as the label db, unless Write:AddDatabaseLabel disables that or the data directory predates the label.";
+    private const string DetectedByDefault = "Default: detected from the first timestamp (Write:DetectPrecision).";
+
     /// <summary>Parses a precision; false if the dialect does not support it.</summary>
     public delegate bool PrecisionParser(string? text, out LineProtocolPrecision precision);
 
@@ -21,13 +24,8 @@ internal sealed record InfluxDialect
         NamesFirstLine = false,
         Parameters =
         [
-            new(
-                "precision",
-                "Unit of the timestamps: n, ns, u, us, µ, ms, s, m or h. By default their first one tells it, as the setting Write:DetectPrecision says."),
-            new(
-                "db",
-                "The database; becomes the label db, unless the setting Write:AddDatabaseLabel says otherwise or the data folder is from before there " +
-                "was that."),
+            new("precision", $"The timestamp unit: n, ns, u, us, µ, ms, s, m or h. {DetectedByDefault}"),
+            new("db", $"The database. {StoredAsLabel}"),
             new("rp", "Accepted and ignored."),
             new("consistency", "Accepted and ignored."),
             new("u", "Accepted and ignored."),
@@ -48,12 +46,10 @@ internal sealed record InfluxDialect
         NamesFirstLine = true,
         Parameters =
         [
-            new("precision", "Unit of the timestamps: ns, us, ms or s. By default their first one tells it, as the setting Write:DetectPrecision says."),
+            new("precision", $"The timestamp unit: ns, us, ms or s. {DetectedByDefault}"),
             new("org", "Accepted and ignored."),
             new("orgID", "Accepted and ignored."),
-            new(
-                "bucket",
-                "The bucket; becomes the label db, unless the setting Write:AddDatabaseLabel says otherwise or the data folder is from before there was that."),
+            new("bucket", $"The bucket. {StoredAsLabel}"),
             DocumentedParameters.Durability,
         ],
     };
@@ -72,16 +68,10 @@ internal sealed record InfluxDialect
         HasWriteModes = true,
         Parameters =
         [
-            new(
-                "precision",
-                "Unit of the timestamps: second, millisecond, microsecond or nanosecond. By default (auto) their first one tells it, as the setting " +
-                "Write:DetectPrecision says."),
-            new(
-                "db",
-                "The database; becomes the label db, unless the setting Write:AddDatabaseLabel says otherwise or the data folder is from before there " +
-                "was that."),
-            new(AcceptPartialName, "false to write nothing where a line is refused. Default: true."),
-            new(NoSyncName, "true to be answered before the samples are on disk, where the setting Write:AllowWeakerDurability allows that."),
+            new("precision", $"The timestamp unit: auto, second, millisecond, microsecond or nanosecond. {DetectedByDefault}"),
+            new("db", $"The database. {StoredAsLabel}"),
+            new(AcceptPartialName, "false to write nothing if any line is rejected. Default: true."),
+            new(NoSyncName, "true to respond before fsync, if the setting Write:AllowWeakerDurability allows it."),
             DocumentedParameters.Durability,
         ],
     };

@@ -1,4 +1,7 @@
+using System.ComponentModel;
 using System.Text;
+using System.Text.Json.Serialization;
+using Tsdb.Ingest;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Json;
 
@@ -32,9 +35,8 @@ internal abstract class InfluxErrorForm : ErrorForm
 
         private protected override void WriteBody(JsonOutput output, Failure failure)
         {
-            output.Raw("{\"error\":"u8);
-            output.Text(failure.Message);
-            output.Raw("}\n"u8);
+            output.Serialize(new InfluxError(failure.Message), InfluxJson.Default.InfluxError);
+            output.Raw("\n"u8);
         }
     }
 
@@ -43,24 +45,35 @@ internal abstract class InfluxErrorForm : ErrorForm
         // InfluxDB clients use Retry-After instead of their exponential backoff and drop a batch after a few attempts. Without it they retry for minutes.
         private protected override bool SendsRetryAfter => false;
 
-        private protected override void WriteBody(JsonOutput output, Failure failure)
-        {
-            output.Raw("{\"code\":"u8);
-            output.Text(CodeOf(failure.Status));
-            output.Raw(",\"message\":"u8);
-            output.Text(failure.Message);
-            output.Raw("}"u8);
-        }
+        private protected override void WriteBody(JsonOutput output, Failure failure) =>
+            output.Serialize(new Influx2Error(CodeOf(failure.Status), failure.Message), InfluxJson.Default.Influx2Error);
 
-        private static ReadOnlySpan<byte> CodeOf(int status) => status switch
+        private static string CodeOf(int status) => status switch
         {
-            StatusCodes.Status401Unauthorized => "unauthorized"u8,
-            StatusCodes.Status403Forbidden => "forbidden"u8,
-            StatusCodes.Status429TooManyRequests => "too many requests"u8,
-            StatusCodes.Status413PayloadTooLarge => "request too large"u8,
-            StatusCodes.Status503ServiceUnavailable => "unavailable"u8,
-            StatusCodes.Status500InternalServerError => "internal error"u8,
-            _ => "invalid"u8,
+            StatusCodes.Status401Unauthorized => "unauthorized",
+            StatusCodes.Status403Forbidden => "forbidden",
+            StatusCodes.Status429TooManyRequests => "too many requests",
+            StatusCodes.Status413PayloadTooLarge => "request too large",
+            StatusCodes.Status503ServiceUnavailable => "unavailable",
+            StatusCodes.Status500InternalServerError => "internal error",
+            _ => "invalid",
         };
     }
 }
+
+[Description("An error in the format of InfluxDB 1. InfluxDB 3 also lists the rejected lines as data.")]
+internal sealed record InfluxError(
+    string Error, Influx3Line[]? Data = null,
+    [property: Description("The samples that a partial write stored.")] long? Written = null,
+    IReadOnlyList<WriteError>? Errors = null);
+
+internal sealed record Influx3Line(
+    [property: JsonPropertyName("line_number")] long Line,
+    [property: JsonPropertyName("original_line")] string Text,
+    [property: JsonPropertyName("error_message")] string Reason);
+
+[Description("An error in the format of InfluxDB 2.")]
+internal sealed record Influx2Error(
+    string Code, string Message, long? Line = null,
+    [property: Description("The samples that a partial write stored.")] long? Written = null,
+    IReadOnlyList<WriteError>? Errors = null);

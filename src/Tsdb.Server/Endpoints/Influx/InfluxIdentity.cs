@@ -6,7 +6,7 @@ internal static class InfluxIdentity
     /// <summary>The emulated InfluxDB version: 1.8 has the write endpoints of both 1 and 2.</summary>
     public const string Version = "1.8.10";
 
-    /// <summary>The ID of the only organization. A client that still has the ID from its former InfluxDB gets that one back.</summary>
+    /// <summary>The ID of the only organization. If the client sends an ID, such as that of its former InfluxDB, it is echoed.</summary>
     public static string OrganizationId(HttpRequest request) =>
         (request.RouteValues["orgID"] as string ?? request.Query["orgID"].ToString()) is { Length: > 0 } id ? id : "0000000000000001";
 }

@@ -22,7 +22,7 @@ internal sealed partial record InfluxPredicate(string Key, bool IsEqual, string 
             {
                 throw new RequestException(
                     StatusCodes.Status400BadRequest,
-                    $"The predicate is not understood from \"{rest}\" on: it must be conditions such as host=\"a\" or host!=\"a\", joined by AND. " +
+                    $"Cannot parse the predicate at \"{rest}\": expected conditions such as host=\"a\" or host!=\"a\", joined by AND. " +
                     "Nothing was deleted.");
             }
 

@@ -22,7 +22,7 @@ internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, Csr
     private const string OwnName = "tsdb";
 
     private const string PromQlInstead =
-        "queries are PromQL here, at /api/v1/query: the field usage_idle of the measurement cpu is cpu_usage_idle, with its tags as in " +
+        "use PromQL at /api/v1/query: the field usage_idle of the measurement cpu is cpu_usage_idle, its tags are labels, as in " +
         "cpu_usage_idle{host=\"a\"}, and all fields are {__name__=~\"cpu_.+\"}";
 
     private static readonly string[] Methods = [HttpMethods.Get, HttpMethods.Post];
@@ -34,13 +34,13 @@ internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, Csr
             .WithMetadata(RoutePolicy.TenantRead, InfluxErrorForm.V1)
             .Documented(
                 "Influx",
-                "Answers CREATE DATABASE, SHOW and statements of retention policies",
-                "Enough InfluxQL for clients to connect and to see what there is: SHOW DATABASES, MEASUREMENTS, TAG KEYS, TAG VALUES, FIELD KEYS, SERIES and " +
-                "RETENTION POLICIES, with ON, FROM, WITH KEY and LIMIT. Retention policies are accepted and ignored: the setting Storage:Retention counts. " +
-                "Queries are PromQL: see /api/v1/query.",
+                "Executes CREATE DATABASE, SHOW and retention policy statements",
+                "Enough InfluxQL for clients to connect and explore the schema: SHOW DATABASES, MEASUREMENTS, TAG KEYS, TAG VALUES, FIELD KEYS, SERIES and " +
+                "RETENTION POLICIES, with ON, FROM, WITH KEY and LIMIT. Retention policies are accepted and ignored; the setting Storage:Retention applies. " +
+                "To query samples, use PromQL at /api/v1/query.",
                 new DocumentedParameter("q", "One or more statements, separated by semicolons.") { IsRequired = true },
-                new DocumentedParameter("db", "The database that SHOW asks about."));
-        routes.MapPost("/api/v2/query", _ => throw new RequestException(StatusCodes.Status400BadRequest, $"Flux is not known here: {PromQlInstead}."))
+                new DocumentedParameter("db", "The database for SHOW statements."));
+        routes.MapPost("/api/v2/query", _ => throw new RequestException(StatusCodes.Status400BadRequest, $"Flux is not supported; {PromQlInstead}."))
             .WithMetadata(RoutePolicy.TenantRead, InfluxErrorForm.V2)
             .ExcludeFromDescription();
     }
@@ -54,7 +54,7 @@ internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, Csr
     private static RequestException Unknown() => new(
         StatusCodes.Status400BadRequest,
         "error parsing query: only CREATE DATABASE, CREATE and ALTER RETENTION POLICY, and SHOW DATABASES, MEASUREMENTS, TAG KEYS, TAG VALUES, " +
-        "FIELD KEYS, SERIES and RETENTION POLICIES with ON, FROM, WITH KEY and LIMIT are known here; " + PromQlInstead);
+        "FIELD KEYS, SERIES and RETENTION POLICIES with ON, FROM, WITH KEY and LIMIT are supported; " + PromQlInstead);
 
     private async Task HandleAsync(HttpContext context)
     {
@@ -67,7 +67,7 @@ internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, Csr
             if (!access.RightsOf(context).HasFlag(AccessRights.Write))
             {
                 throw new RequestException(
-                    StatusCodes.Status403Forbidden, $"CREATE and ALTER take a token that allows {AccessRightsText.Of(AccessRights.Write)}.");
+                    StatusCodes.Status403Forbidden, $"CREATE and ALTER require the {AccessRightsText.Of(AccessRights.Write)} permission.");
             }
         }
 
@@ -108,29 +108,13 @@ internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, Csr
             context.RequestAborted);
     }
 
-    private static async Task RespondAsync(HttpContext context, InfluxResult[] results, CancellationToken stop)
+    private static Task RespondAsync(HttpContext context, InfluxResult[] results, CancellationToken stop)
     {
-        context.Response.ContentType = "application/json";
         context.Response.Headers["X-Influxdb-Version"] = InfluxIdentity.Version;
-        var output = new JsonOutput(context.Response);
-        output.Raw("{\"results\":["u8);
-        for (int i = 0; i < results.Length; i++)
-        {
-            output.Raw(i == 0 ? "{\"statement_id\":"u8 : ",{\"statement_id\":"u8);
-            output.Integer(i);
-            results[i].Write(output);
-            if (StaleData.WarningOf(context) is { } stale)
-            {
-                output.Raw(",\"messages\":[{\"level\":\"warning\",\"text\":"u8);
-                output.Text(stale);
-                output.Raw("}]"u8);
-            }
-
-            output.Raw("}"u8);
-        }
-
-        output.Raw("]}\n"u8);
-        await output.EndAsync(stop);
+        InfluxMessage[]? messages = StaleData.WarningOf(context) is { } stale ? [new("warning", stale)] : null;
+        var body = new InfluxResults(
+            [.. results.Select((result, id) => new StatementResult(id, result.Error, result.Tables.Count > 0 ? result.Tables : null, messages))]);
+        return JsonOutput.RespondAsync(context, body, InfluxJson.Default.InfluxResults, stop: stop);
     }
 
     private InfluxResult Execute(DatabaseNames databases, InfluxStatement statement, InfluxSchema? schema, string? database) => statement.Kind switch

@@ -29,8 +29,8 @@ internal sealed partial class InfluxWriteEndpoint(LineProtocolReceiver receiver,
         .Documented(
             "Write",
             $"Writes line protocol ({dialect.Name})",
-            "Writes the good lines of the body and answers 204 when they are durable. Where lines were refused the answer is 400, and its JSON says which, " +
-            "why, and how many samples were written. Bodies may be gzip or zstd.",
+            "Writes the valid lines of the body and returns 204 when they are durable. If lines are rejected, returns 400 with those lines, the reasons " +
+            "and the number of samples written. The body may be compressed with gzip or zstd.",
             dialect.Parameters)
         .WithBody(DocumentedBody.LineProtocol)
         .WithStatuses(
@@ -43,7 +43,7 @@ internal sealed partial class InfluxWriteEndpoint(LineProtocolReceiver receiver,
         string? precision = query["precision"];
         if (!dialect.TryParsePrecision(precision, out LineProtocolPrecision unit))
         {
-            throw RequestException.InvalidParameter("precision", $"it is \"{precision}\", but must be {dialect.Precisions}");
+            throw RequestException.InvalidParameter("precision", $"expected {dialect.Precisions}, got \"{precision}\"");
         }
 
         LineProtocolPrecision? stated = precision is null or "" or "auto" ? null : unit;
@@ -65,6 +65,6 @@ internal sealed partial class InfluxWriteEndpoint(LineProtocolReceiver receiver,
     }
 
     [LoggerMessage(1, LogLevel.Warning,
-        "{Path} does not know the parameter {Name}, and passes over it. Should it be misspelled: there are {Known}. This is told once for each name")]
+        "{Path} ignores the unknown parameter {Name}. Supported parameters: {Known}. This is logged once per name")]
     private static partial void LogUnknownParameter(ILogger logger, string path, string name, string known);
 }

@@ -13,7 +13,7 @@ internal static class LineCheck
 
     /// <summary>Validates lines. The report has zero written samples.</summary>
     /// <param name="text">Complete lines.</param>
-    /// <param name="request">As for the write.</param>
+    /// <param name="request">The options of the write.</param>
     /// <param name="options">The limits.</param>
     /// <param name="appender">Supplies the tenant and the oldest accepted timestamp.</param>
     public static WriteReport Read(ReadOnlySpan<byte> text, LineProtocolRequest request, LineProtocolOptions options, IAppender appender)

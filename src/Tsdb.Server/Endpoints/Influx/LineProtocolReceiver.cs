@@ -22,7 +22,7 @@ internal sealed partial class LineProtocolReceiver(DatabaseHost host, IClusterHo
     /// <param name="context">The request.</param>
     /// <param name="dialect">Determines which parameters apply.</param>
     /// <param name="precision">The timestamp unit; null if the request gives none.</param>
-    /// <param name="database">The database or bucket it names, if any.</param>
+    /// <param name="database">The database or bucket of the request, if any.</param>
     /// <exception cref="RequestException">A parameter or the encoding is invalid.</exception>
     /// <exception cref="RequestTooLargeException">The body exceeds the configured limit.</exception>
     /// <exception cref="Model.Errors.UnavailableException">The database cannot accept writes now.</exception>
@@ -51,7 +51,7 @@ internal sealed partial class LineProtocolReceiver(DatabaseHost host, IClusterHo
         {
             await RememberAsync(open.Databases, database, report.Databases);
 
-            // Only the names from before the write were replicated with it. A concurrent request may have added this one's.
+            // Only the names from before the write were replicated with it. A concurrent request may have added this request's name.
             if (open.Databases.Count != knownNames)
             {
                 await cluster.ReplicateAsync(context.RequestAborted);
@@ -110,7 +110,7 @@ internal sealed partial class LineProtocolReceiver(DatabaseHost host, IClusterHo
     }
 
     [LoggerMessage(1, LogLevel.Information,
-        "Timestamps of a write without the parameter precision are taken for {Unit}, as the first of them gives a date between 2000 and tomorrow so. " +
-        "The setting {Setting} switches that off. This is told once for each unit")]
+        "A write has no precision parameter; interpreting its timestamps as {Unit}, which puts the first one between 2000 and tomorrow. " +
+        "The setting {Setting} disables this detection. This is logged once per unit")]
     private static partial void LogDetectedPrecision(ILogger logger, string unit, string setting);
 }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Json;
@@ -13,29 +14,28 @@ internal sealed class OrganizationsEndpoint : IEndpoint
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet(Path, context => RespondAsync(context, asList: true))
+        routes.MapGet(Path, ListAsync)
             .WithMetadata(RoutePolicy.AnyReader, InfluxErrorForm.V2)
             .Documented(
                 "Influx",
                 "Lists organizations",
-                "There is one, and it has the requested name and ID. Organizations do not separate data; tenants do.",
+                "Returns one organization, with the requested name and ID. Organizations do not separate data; tenants do.",
                 new DocumentedParameter("org", $"The name to return. Default: {DefaultName}."),
                 new DocumentedParameter("orgID", "The ID to return."));
-        routes.MapGet(Path + "/{orgID}", context => RespondAsync(context, asList: false))
+        routes.MapGet(Path + "/{orgID}", context => JsonOutput.RespondAsync(context, Describe(context.Request), InfluxJson.Default.Organization))
             .WithMetadata(RoutePolicy.AnyReader, InfluxErrorForm.V2)
-            .Documented("Influx", "Returns an organization", "Any ID is found.");
+            .Documented("Influx", "Returns an organization", "Succeeds for any ID.");
     }
 
-    private static async Task RespondAsync(HttpContext context, bool asList)
-    {
-        context.Response.ContentType = "application/json";
-        var output = new JsonOutput(context.Response);
-        output.Raw(asList ? "{\"links\":{\"self\":\"/api/v2/orgs\"},\"orgs\":[{\"id\":"u8 : "{\"id\":"u8);
-        output.Text(InfluxIdentity.OrganizationId(context.Request));
-        output.Raw(",\"name\":"u8);
-        output.Text(context.Request.Query["org"].ToString() is { Length: > 0 } name ? name : DefaultName);
-        output.Raw(",\"description\":\"\",\"status\":\"active\"}"u8);
-        output.Raw(asList ? "]}\n"u8 : "\n"u8);
-        await output.EndAsync(context.RequestAborted);
-    }
+    private static Task ListAsync(HttpContext context) =>
+        JsonOutput.RespondAsync(context, new OrganizationList(new InfluxLinks(Path), [Describe(context.Request)]), InfluxJson.Default.Organizations);
+
+    private static Organization Describe(HttpRequest request) =>
+        new(InfluxIdentity.OrganizationId(request), request.Query["org"].ToString() is { Length: > 0 } name ? name : DefaultName, "", "active");
 }
+
+[Description("An InfluxDB 2 organization.")]
+internal sealed record Organization(string Id, string Name, string Description, string Status);
+
+[Description("The organizations.")]
+internal sealed record OrganizationList(InfluxLinks Links, Organization[] Orgs);

@@ -12,7 +12,7 @@ internal sealed class PingEndpoint : IEndpoint
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/ping", Methods, Handle)
         .WithMetadata(RoutePolicy.Public)
-        .Documented("Influx", "Answers 204 while the server runs", "The header X-Influxdb-Version names the InfluxDB version whose write API is spoken.")
+        .Documented("Influx", "Returns 204 while the server is running", "The header X-Influxdb-Version has the emulated InfluxDB version.")
         .WithStatuses(StatusCodes.Status204NoContent);
 
     private static Task Handle(HttpContext context)

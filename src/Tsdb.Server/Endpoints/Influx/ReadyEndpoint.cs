@@ -1,5 +1,6 @@
+using System.ComponentModel;
+using System.ComponentModel.DataAnnotations;
 using System.Diagnostics;
-using System.Globalization;
 using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Hosting;
@@ -16,19 +17,16 @@ internal sealed class ReadyEndpoint(DatabaseHost host, TimeProvider time) : IEnd
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/ready", HandleAsync)
         .WithMetadata(RoutePolicy.Public, InfluxErrorForm.V2)
-        .Documented("Influx", "Says that the database takes requests", "InfluxDB's document, with the time since the start; 503 whenever /-/ready is.");
+        .Documented("Influx", "Returns the readiness of the server", "InfluxDB's readiness document, with the uptime. Returns 503 whenever /-/ready does.");
 
     private Task HandleAsync(HttpContext context)
     {
         host.ThrowIfNotReady();
-        context.Response.ContentType = "application/json";
-        var output = new JsonOutput(context.Response);
-        output.Raw("{\"status\":\"ready\",\"started\":"u8);
-        output.Text(_start.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture));
-        output.Raw(",\"up\":"u8);
         TimeSpan up = time.GetUtcNow() - _start;
-        output.Text(string.Create(CultureInfo.InvariantCulture, $"{(long)up.TotalHours}h{up.Minutes}m{up.Seconds}s"));
-        output.Raw("}\n"u8);
-        return output.EndAsync(context.RequestAborted).AsTask();
+        var readiness = new Readiness("ready", new Rfc3339Time(_start, Decimals: 3), $"{(long)up.TotalHours}h{up.Minutes}m{up.Seconds}s");
+        return JsonOutput.RespondAsync(context, readiness, InfluxJson.Default.Readiness);
     }
 }
+
+[Description("The start time and uptime of the server.")]
+internal sealed record Readiness([property: AllowedValues("ready")] string Status, Rfc3339Time Started, string Up);

@@ -16,15 +16,14 @@ internal sealed class ProbeEndpoints(DatabaseHost host) : IEndpoint
     {
         routes.MapMethods("/-/healthy", Methods, Healthy)
             .WithMetadata(RoutePolicy.Public, ErrorForm.Plain, InlineRequests.Allowed)
-            .Documented("Operations", "Answers 200 while the process runs", "For liveness probes.");
+            .Documented("Operations", "Returns 200 while the process is running", "For liveness probes.");
         routes.MapMethods("/-/ready", Methods, Ready)
             .WithMetadata(RoutePolicy.Public, ErrorForm.Plain, InlineRequests.Allowed)
             .Documented(
                 "Operations",
-                "Answers 200 once requests are served",
-                "503 with Retry-After until the database is open; the text says how much of the log is replayed. Also when " +
-                "writes are refused until somebody acts, and in a cluster while another server should get the requests: the text says why. For readiness " +
-                "probes and load balancers.");
+                "Returns 200 when the server is ready",
+                "For readiness probes and load balancers. Returns 503 with Retry-After and the reason while the WAL is being replayed, while writes are " +
+                "rejected until an operator intervenes, and while another node of the cluster should receive the requests.");
     }
 
     private static Task Healthy(HttpContext context) => RespondAsync(context, "TsdbServer is healthy.\n");

@@ -59,5 +59,5 @@ internal sealed class WebPageFile(string resource)
     }
 
     private static Stream Open(string resource) =>
-        typeof(WebPageFile).Assembly.GetManifestResourceStream(resource) ?? throw new InvalidOperationException($"The assembly lacks its resource {resource}.");
+        typeof(WebPageFile).Assembly.GetManifestResourceStream(resource) ?? throw new InvalidOperationException($"Missing embedded resource {resource}.");
 }

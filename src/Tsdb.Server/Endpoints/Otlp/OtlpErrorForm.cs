@@ -23,13 +23,7 @@ internal abstract class OtlpErrorForm : ErrorForm
 
     private sealed class JsonForm : OtlpErrorForm
     {
-        private protected override void WriteBody(JsonOutput output, Failure failure)
-        {
-            output.Raw("{\"code\":"u8);
-            output.Integer(OtlpMessages.CodeOf(failure.Status));
-            output.Raw(",\"message\":"u8);
-            output.Text(failure.Message);
-            output.Raw("}"u8);
-        }
+        private protected override void WriteBody(JsonOutput output, Failure failure) =>
+            output.Serialize(new OtlpError(OtlpMessages.CodeOf(failure.Status), failure.Message), OtlpResponseJson.Default.OtlpError);
     }
 }

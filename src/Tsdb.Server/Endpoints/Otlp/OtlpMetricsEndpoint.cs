@@ -66,17 +66,10 @@ internal sealed partial class OtlpMetricsEndpoint(DatabaseHost host, ServerOptio
         {
             output.Raw(OtlpMessages.Response(report.RejectedPoints, report.Message));
         }
-        else if (report.Message.Length == 0)
-        {
-            output.Raw("{}"u8);
-        }
         else
         {
-            output.Raw("{\"partialSuccess\":{\"rejectedDataPoints\":\""u8);
-            output.Integer(report.RejectedPoints);
-            output.Raw("\",\"errorMessage\":"u8);
-            output.Text(report.Message);
-            output.Raw("}}"u8);
+            OtlpPartialSuccess? partial = report.Message.Length == 0 ? null : new($"{report.RejectedPoints}", report.Message);
+            output.Serialize(new OtlpResponse(partial), OtlpResponseJson.Default.OtlpAnswer);
         }
 
         await output.EndAsync(context.RequestAborted);

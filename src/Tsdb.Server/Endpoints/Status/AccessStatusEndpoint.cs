@@ -1,4 +1,5 @@
-using System.Text.Json.Nodes;
+using System.ComponentModel;
+using System.Text.Json.Serialization;
 using Tsdb.Server.Access;
 using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Endpoints.Documentation;
@@ -15,21 +16,30 @@ internal sealed class AccessStatusEndpoint(AccessPolicy access, TenantTable tena
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/api/v1/status/access", HandleAsync)
         .WithMetadata(RoutePolicy.AnyReader, ErrorForm.Prometheus)
-        .Documented("Status", "Tells who you are", "The name of your token or account, what it allows, and for which tenants.");
+        .Documented("Status", "Returns the caller's identity", "The name of the caller's token or account, its permissions, and its tenants.");
 
     private Task HandleAsync(HttpContext context)
     {
-        TenantScope reach = access.ScopeOf(context);
-        string[] names = [.. from tenant in tenants.All where !tenant.IsBeingDeleted && reach.Includes(tenant.Name) select tenant.Name];
-        return Envelope.WriteAsync(context, new JsonObject
-        {
-            ["name"] = context.User.Identity?.Name,
-            ["allow"] = AccessRightsText.Of(access.RightsOf(context)),
-            ["tenant"] = context.Request.NamedTenant() is { } named && names.Contains(named) ? named : names.FirstOrDefault(reach.Names[0]),
-            ["tenants"] = new JsonArray([.. names.Select(name => (JsonNode)name)]),
-            ["wholeServer"] = access.SeesWholeServer(context),
-            ["signedIn"] = context.User.Identity?.AuthenticationType == BrowserSignIn.CookieScheme,
-            ["canSignIn"] = browsers.IsEnabled,
-        });
+        TenantScope scope = access.ScopeOf(context);
+        string[] names = [.. from tenant in tenants.All where !tenant.IsBeingDeleted && scope.Includes(tenant.Name) select tenant.Name];
+        var status = new AccessStatus(
+            context.User.Identity?.Name,
+            AccessRightsText.Of(access.RightsOf(context)),
+            context.Request.NamedTenant() is { } named && names.Contains(named) ? named : names.FirstOrDefault(scope.Names[0]),
+            names,
+            access.SeesWholeServer(context),
+            context.User.Identity?.AuthenticationType == BrowserSignIn.CookieScheme,
+            browsers.IsEnabled);
+        return Envelope.WriteAsync(context, status, StatusJson.Default.Access);
     }
 }
+
+[Description("The caller's identity and permissions.")]
+internal sealed record AccessStatus(
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] string? Name,
+    string Allow,
+    string Tenant,
+    string[] Tenants,
+    [property: Description("False if the caller is restricted to specific tenants.")] bool WholeServer,
+    [property: Description("True for a browser that signed in at the identity provider.")] bool SignedIn,
+    [property: Description("True if browsers can sign in at /login.")] bool CanSignIn);

@@ -1,4 +1,4 @@
-using Tsdb.Query.Results;
+using System.ComponentModel.DataAnnotations;
 using Tsdb.Server.Access;
 using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Endpoints.Documentation;
@@ -15,60 +15,25 @@ internal sealed class ActiveQueriesEndpoint(ActiveQueries queries, AccessPolicy 
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/api/v1/status/active_queries", HandleAsync)
         .WithMetadata(RoutePolicy.TenantStatus, ErrorForm.Prometheus)
-        .Documented(
-            "Status",
-            "Lists the queries of the moment",
-            "Each with its text, client and path, when it came and how many seconds ago, whether it is waiting, running or answering, and what it has read " +
-            "and holds. Those that came first are first.");
+        .Documented("Status", "Lists active queries", "Queries that are queued, running or sending their response, oldest first.");
 
-    private async Task HandleAsync(HttpContext context)
-    {
-        JsonOutput output = Envelope.Begin(context);
-        output.Raw("["u8);
-        bool isFirst = true;
-        foreach (RunningQuery query in queries.List().Where(query => access.CanMonitor(context, query.Description.Tenant)))
-        {
-            output.Raw(isFirst ? ""u8 : ","u8);
-            Write(output, query);
-            await output.FlushIfLargeAsync(context.RequestAborted);
-            isFirst = false;
-        }
+    private Task HandleAsync(HttpContext context) => Envelope.WriteAsync(
+        context, [.. queries.List().Where(query => access.CanMonitor(context, query.Description.Tenant)).Select(Describe)], StatusJson.Default.ActiveQueries);
 
-        output.Raw("]"u8);
-        await Envelope.EndAsync(context, output, [], []);
-    }
-
-    private void Write(JsonOutput output, RunningQuery query)
-    {
-        Span<byte> seconds = stackalloc byte[PrometheusNumber.MaxLength];
-        PrometheusNumber.TryFormat((time.GetUtcNow() - query.Admitted).TotalSeconds, seconds, out int length);
-        output.Raw("{\"id\":"u8);
-        output.Integer(query.Id);
-        output.Raw(",\"query\":"u8);
-        output.Text(query.Description.Text);
-        output.Raw(",\"state\":"u8);
-        output.Raw(query.State switch
-        {
-            QueryState.Waiting => "\"waiting\""u8,
-            QueryState.Running => "\"running\""u8,
-            _ => "\"answering\""u8,
-        });
-        output.Raw(",\"tenant\":"u8);
-        output.Text(query.Description.Tenant?.Name ?? "");
-        output.Raw(",\"client\":"u8);
-        output.Text(query.Description.Client);
-        output.Raw(",\"path\":"u8);
-        output.Text(query.Description.Path);
-        output.Raw(",\"start\":"u8);
-        output.Timestamp(query.Admitted.ToUnixTimeMilliseconds());
-        output.Raw(",\"elapsedSeconds\":"u8);
-        output.Raw(seconds[..length]);
-        output.Raw(",\"seriesRead\":"u8);
-        output.Integer(query.Progress.SeriesRead);
-        output.Raw(",\"samplesRead\":"u8);
-        output.Integer(query.Progress.SamplesRead);
-        output.Raw(",\"bytesHeld\":"u8);
-        output.Integer(query.HeldBytes);
-        output.Raw("}"u8);
-    }
+    private ActiveQuery Describe(RunningQuery query) => new(
+        query.Id,
+        query.Description.Text,
+        query.State switch { QueryState.Waiting => "waiting", QueryState.Running => "running", _ => "answering" },
+        query.Description.Tenant?.Name ?? "",
+        query.Description.Client,
+        query.Description.Path,
+        new UnixTime(query.Admitted),
+        (decimal)(time.GetUtcNow() - query.Admitted).TotalSeconds, // a small double would be written with an exponent
+        query.Progress.SeriesRead,
+        query.Progress.SamplesRead,
+        query.HeldBytes);
 }
+
+internal sealed record ActiveQuery(
+    long Id, string Query, [property: AllowedValues("running", "waiting", "answering")] string State, string Tenant, string Client, string Path,
+    UnixTime Start, decimal ElapsedSeconds, long SeriesRead, long SamplesRead, long BytesHeld);

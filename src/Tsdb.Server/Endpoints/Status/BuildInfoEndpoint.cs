@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Tsdb.Server.Access;
 using Tsdb.Server.Configuration;
@@ -17,23 +18,17 @@ internal sealed class BuildInfoEndpoint : IEndpoint
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/api/v1/status/buildinfo", HandleAsync)
         .WithMetadata(RoutePolicy.AnyReader, ErrorForm.Prometheus)
-        .Documented(
-            "Status",
-            "Tells the version",
-            "version is the Prometheus version whose API is spoken, for clients that choose by it; applicationVersion is this server's.");
+        .Documented("Status", "Returns build information", "version is the Prometheus API version; applicationVersion is the version of this server.");
 
-    private static Task HandleAsync(HttpContext context)
-    {
-        JsonOutput output = Envelope.Begin(context);
-        output.Raw("{\"version\":"u8);
-        output.Text(PrometheusApiVersion);
-        output.Raw(",\"revision\":"u8);
-        output.Text(ProductVersion.Revision);
-        output.Raw(",\"branch\":\"\",\"buildUser\":\"\",\"buildDate\":\"\",\"goVersion\":"u8);
-        output.Text(RuntimeInformation.FrameworkDescription);
-        output.Raw(",\"application\":\"TsdbServer\",\"applicationVersion\":"u8);
-        output.Text(ProductVersion.Text);
-        output.Raw("}"u8);
-        return Envelope.EndAsync(context, output, [], []);
-    }
+    private static Task HandleAsync(HttpContext context) => Envelope.WriteAsync(
+        context,
+        new BuildInfo(PrometheusApiVersion, ProductVersion.Revision, "", "", "", RuntimeInformation.FrameworkDescription, "TsdbServer", ProductVersion.Text),
+        StatusJson.Default.BuildInfo);
 }
+
+[Description("Version information.")]
+internal sealed record BuildInfo(
+    [property: Description("The Prometheus version whose API the server implements.")] string Version,
+    string Revision, string Branch, string BuildUser, string BuildDate,
+    [property: Description("The .NET runtime.")] string GoVersion,
+    string Application, string ApplicationVersion);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Tsdb.Embedded;
 using Tsdb.Model.Time;
@@ -25,11 +26,10 @@ internal sealed class CardinalityEndpoint(DatabaseHost host, AccessPolicy access
         .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
         .Documented(
             "Status",
-            "Tells what makes so many series",
-            "Counts of the series in memory, and the metric names, labels and label pairs with the most of them. seriesCountByLabelValuePair names pairs " +
-            "as name=value. blockStats tells the bytes of the blocks' indexes, which are mapped, so that only what is read is in memory, and those that " +
-            "open blocks take besides. Tenants share blocks, so that is for tokens of all tenants alone.",
-            new DocumentedParameter("limit", $"Entries of each list, 1 to {MaxLimit}; {DefaultLimit} when missing."));
+            "Returns cardinality statistics",
+            "The number of series in the head, and the metric names, labels and label pairs (as name=value) with the most series. blockStats has the size " +
+            "of the memory-mapped block indexes, which are resident only where they are read, and the other memory that open blocks use.",
+            new DocumentedParameter("limit", $"The maximum number of entries per list, 1 to {MaxLimit}. Default: {DefaultLimit}."));
 
     private async Task HandleAsync(HttpContext context)
     {
@@ -45,41 +45,18 @@ internal sealed class CardinalityEndpoint(DatabaseHost host, AccessPolicy access
 
     private static Task RespondAsync(HttpContext context, SeriesCardinality found, StorageStatistics? blocks, CancellationToken stop)
     {
-        JsonOutput output = Envelope.Begin(context);
-        output.Raw("{\"headStats\":{\"numSeries\":"u8);
-        output.Integer(found.SeriesCount);
-        output.Raw(",\"numLabelPairs\":"u8);
-        output.Integer(found.LabelPairCount);
-        output.Raw(",\"chunkCount\":"u8);
-        output.Integer(found.ChunkCount);
-
         // Like Prometheus, report the extreme timestamps if there are no samples.
-        bool isEmpty = found.MaxTimeNs < found.MinTimeNs;
-        output.Raw(",\"minTime\":"u8);
-        output.Integer(isEmpty ? long.MaxValue : Timestamps.ToMilliseconds(found.MinTimeNs));
-        output.Raw(",\"maxTime\":"u8);
-        output.Integer(isEmpty ? long.MinValue : Timestamps.ToMilliseconds(found.MaxTimeNs));
-        output.Raw("},\"seriesCountByMetricName\":"u8);
-        Write(output, found.SeriesByMetricName);
-        output.Raw(",\"labelValueCountByLabelName\":"u8);
-        Write(output, found.ValuesByLabelName);
-        output.Raw(",\"memoryInBytesByLabelName\":"u8);
-        Write(output, found.BytesByLabelName);
-        output.Raw(",\"seriesCountByLabelValuePair\":"u8);
-        Write(output, found.SeriesByLabelPair);
-        if (blocks is { } held)
-        {
-            output.Raw(",\"blockStats\":{\"numBlocks\":"u8);
-            output.Integer(held.Blocks);
-            output.Raw(",\"indexBytes\":"u8);
-            output.Integer(held.BlockIndexBytes);
-            output.Raw(",\"memoryBytes\":"u8);
-            output.Integer(held.BlockMemoryBytes);
-            output.Raw("}"u8);
-        }
-
-        output.Raw("}"u8);
-        return Envelope.EndAsync(output, [], [], stop);
+        (long minTime, long maxTime) = found.MaxTimeNs < found.MinTimeNs
+            ? (long.MaxValue, long.MinValue)
+            : (Timestamps.ToMilliseconds(found.MinTimeNs), Timestamps.ToMilliseconds(found.MaxTimeNs));
+        var cardinality = new Cardinality(
+            new HeadStats(found.SeriesCount, found.LabelPairCount, found.ChunkCount, minTime, maxTime),
+            Counts(found.SeriesByMetricName),
+            Counts(found.ValuesByLabelName),
+            Counts(found.BytesByLabelName),
+            Counts(found.SeriesByLabelPair),
+            blocks is { } open ? new BlockStats(open.Blocks, open.BlockIndexBytes, open.BlockMemoryBytes) : null);
+        return Envelope.WriteAsync(context, cardinality, StatusJson.Default.Cardinality, stop: stop);
     }
 
     private static int Limit(RequestParameters parameters)
@@ -97,18 +74,17 @@ internal sealed class CardinalityEndpoint(DatabaseHost host, AccessPolicy access
         return limit <= MaxLimit ? limit : throw new RequestException(StatusCodes.Status400BadRequest, $"limit must not exceed {MaxLimit}");
     }
 
-    private static void Write(JsonOutput output, IReadOnlyList<NamedCount> counts)
-    {
-        output.Raw("["u8);
-        for (int i = 0; i < counts.Count; i++)
-        {
-            output.Raw(i == 0 ? "{\"name\":"u8 : ",{\"name\":"u8);
-            output.Text(counts[i].Name);
-            output.Raw(",\"value\":"u8);
-            output.Integer(counts[i].Count);
-            output.Raw("}"u8);
-        }
-
-        output.Raw("]"u8);
-    }
+    private static NameCount[] Counts(IReadOnlyList<NamedCount> counts) => [.. counts.Select(count => new NameCount(count.Name, count.Count))];
 }
+
+[Description("Cardinality statistics of the head.")]
+internal sealed record Cardinality(
+    HeadStats HeadStats, NameCount[] SeriesCountByMetricName, NameCount[] LabelValueCountByLabelName, NameCount[] MemoryInBytesByLabelName,
+    NameCount[] SeriesCountByLabelValuePair, BlockStats? BlockStats);
+
+internal sealed record HeadStats(long NumSeries, long NumLabelPairs, long ChunkCount, [property: Description("Unix milliseconds.")] long MinTime, long MaxTime);
+
+internal sealed record NameCount(string Name, long Value);
+
+[Description("Only for callers with access to all tenants, because tenants share blocks.")]
+internal sealed record BlockStats(long NumBlocks, long IndexBytes, long MemoryBytes);

@@ -1,5 +1,6 @@
+using System.ComponentModel;
 using System.Diagnostics;
-using System.Globalization;
+using System.Text.Json.Serialization;
 using Tsdb.Server.Access;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
@@ -18,29 +19,16 @@ internal sealed class RuntimeInfoEndpoint(IClusterHost cluster, TimeProvider tim
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/api/v1/status/runtimeinfo", HandleAsync)
         .WithMetadata(RoutePolicy.ServerStatus, ErrorForm.Prometheus)
-        .Documented("Status", "Tells where and since when the server runs", "Times are RFC 3339. GOMAXPROCS is the number of processors in use.");
+        .Documented("Status", "Returns runtime information", "The host, the start time and the retention, in the format of Prometheus.");
 
     private Task HandleAsync(HttpContext context)
     {
-        JsonOutput output = Envelope.Begin(context);
-        output.Raw("{\"startTime\":"u8);
-        output.Text(Text(_start));
-        output.Raw(",\"CWD\":"u8);
-        output.Text(Environment.CurrentDirectory);
-        output.Raw(",\"hostname\":"u8);
-        output.Text(Environment.MachineName);
-        output.Raw(",\"serverTime\":"u8);
-        output.Text(Text(time.GetUtcNow()));
-
-        // The configuration is read once, at startup.
-        output.Raw(",\"reloadConfigSuccess\":true,\"lastConfigTime\":"u8);
-        output.Text(Text(_start));
-        output.Raw(",\"GOMAXPROCS\":"u8);
-        output.Integer(Environment.ProcessorCount);
-        output.Raw(",\"storageRetention\":"u8);
-        output.Text(Retention(cluster.Options.Storage));
-        output.Raw("}"u8);
-        return Envelope.EndAsync(context, output, [], []);
+        var start = new Rfc3339Time(_start, Decimals: 7);
+        var info = new RuntimeInfo(
+            start, Environment.CurrentDirectory, Environment.MachineName, new Rfc3339Time(time.GetUtcNow(), Decimals: 7),
+            ReloadConfigSuccess: true, LastConfigTime: start, // the configuration is read once, at startup
+            Environment.ProcessorCount, Retention(cluster.Options.Storage));
+        return Envelope.WriteAsync(context, info, StatusJson.Default.RuntimeInfo);
     }
 
     private static string Retention(Storage.StorageOptions storage)
@@ -52,6 +40,11 @@ internal sealed class RuntimeInfoEndpoint(IClusterHost cluster, TimeProvider tim
         ];
         return limits.Any(limit => limit is not null) ? string.Join(" or ", limits.Where(limit => limit is not null)) : "forever";
     }
-
-    private static string Text(DateTimeOffset time) => time.ToString("yyyy-MM-dd'T'HH:mm:ss.fffffff'Z'", CultureInfo.InvariantCulture);
 }
+
+[Description("Runtime information.")]
+internal sealed record RuntimeInfo(
+    Rfc3339Time StartTime, [property: JsonPropertyName("CWD")] string WorkingDirectory, string Hostname, Rfc3339Time ServerTime,
+    bool ReloadConfigSuccess, Rfc3339Time LastConfigTime,
+    [property: JsonPropertyName("GOMAXPROCS"), Description("The number of CPUs in use.")] int CpuCount,
+    string StorageRetention);

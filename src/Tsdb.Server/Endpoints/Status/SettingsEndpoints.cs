@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -21,41 +22,15 @@ internal sealed class SettingsEndpoints(IClusterHost cluster) : IEndpoint
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet("/api/v1/status/config", HandleConfigAsync)
+        routes.MapGet("/api/v1/status/config", context => Envelope.WriteAsync(context, new YamlConfiguration(Yaml()), StatusJson.Default.Configuration))
             .WithMetadata(RoutePolicy.ServerStatus, ErrorForm.Prometheus)
-            .Documented("Status", "Tells the settings in effect", "As YAML, in the sections of a configuration file.");
-        routes.MapGet("/api/v1/status/flags", HandleFlagsAsync)
+            .Documented("Status", "Returns the effective settings", "As YAML, with the sections of a configuration file.");
+        routes.MapGet("/api/v1/status/flags", context => Envelope.WriteAsync(context, Flags(), StatusJson.Default.Flags))
             .WithMetadata(RoutePolicy.ServerStatus, ErrorForm.Prometheus)
-            .Documented(
-                "Status", "Tells the settings in effect by option", "As a map from the command line's options, without dashes in front, to their values.");
+            .Documented("Status", "Returns the effective settings by flag", "A map from command-line flags, without leading dashes, to their values.");
     }
 
-    private Task HandleConfigAsync(HttpContext context)
-    {
-        JsonOutput output = Envelope.Begin(context);
-        output.Raw("{\"yaml\":"u8);
-        output.Text(Yaml());
-        output.Raw("}"u8);
-        return Envelope.EndAsync(context, output, [], []);
-    }
-
-    private Task HandleFlagsAsync(HttpContext context)
-    {
-        JsonOutput output = Envelope.Begin(context);
-        output.Raw("{"u8);
-        bool isFirst = true;
-        foreach ((Setting setting, IReadOnlyList<string> values) in Shown)
-        {
-            output.Raw(isFirst ? ""u8 : ","u8);
-            output.Text(setting.Option.TrimStart('-'));
-            output.Raw(":"u8);
-            output.Text(string.Join(',', values));
-            isFirst = false;
-        }
-
-        output.Raw("}"u8);
-        return Envelope.EndAsync(context, output, [], []);
-    }
+    private Dictionary<string, string> Flags() => Shown.ToDictionary(entry => entry.Setting.Option.TrimStart('-'), entry => string.Join(',', entry.Values));
 
     // Any JSON string is a valid YAML string.
     private string Yaml()
@@ -80,3 +55,6 @@ internal sealed class SettingsEndpoints(IClusterHost cluster) : IEndpoint
         return yaml.ToString();
     }
 }
+
+[Description("The effective settings.")]
+internal sealed record YamlConfiguration(string Yaml);

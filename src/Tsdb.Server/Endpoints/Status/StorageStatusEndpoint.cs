@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Tsdb.Model.Files;
 using Tsdb.Model.Time;
 using Tsdb.Server.Access;
@@ -19,59 +20,32 @@ internal sealed class StorageStatusEndpoint(DatabaseHost host, IClusterHost clus
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/api/v1/status/storage", HandleAsync)
         .WithMetadata(RoutePolicy.ServerStatus, ErrorForm.Prometheus)
-        .Documented(
-            "Status",
-            "Tells what lies on this server's disk",
-            $"The {DataDirectorySurvey.MaxBlocks} blocks created last, with their times in milliseconds and level: 0 after a flush, 1 more per compaction. " +
-            "Besides, how many blocks there are and are being written, the bytes of the log and those free, and as outage why writes are refused.");
+        .Documented("Status", "Returns this node's disk usage", $"Lists the {DataDirectorySurvey.MaxBlocks} most recently created blocks.");
 
     private Task HandleAsync(HttpContext context)
     {
         string? outage = cluster.HasSamples ? host.Database.Outage?.Message : null;
         DataDirectorySurvey survey = DataDirectorySurvey.Of(files, new DataDirectory(options.DataDirectory));
-        JsonOutput output = Envelope.Begin(context);
-        output.Raw("{\"blocks\":["u8);
-        foreach ((int i, BlockMeta block) in survey.Blocks.Index())
-        {
-            output.Raw(i == 0 ? ""u8 : ","u8);
-            Write(output, block);
-        }
-
-        Write(output, "],\"blockCount\":"u8, survey.BlockCount);
-        Write(output, ",\"blocksBeingWritten\":"u8, survey.BlocksBeingWritten);
-        Write(output, ",\"logBytes\":"u8, survey.WalBytes);
-        if (survey.FreeBytes is { } freeBytes)
-        {
-            Write(output, ",\"freeBytes\":"u8, freeBytes);
-        }
-
-        if (outage is not null)
-        {
-            output.Raw(",\"outage\":"u8);
-            output.Text(outage);
-        }
-
-        output.Raw("}"u8);
-        return Envelope.EndAsync(context, output, [], []);
+        var status = new StorageStatus(
+            [.. survey.Blocks.Select(Describe)], survey.BlockCount, survey.BlocksBeingWritten, survey.WalBytes, survey.FreeBytes, outage);
+        return Envelope.WriteAsync(context, status, StatusJson.Default.Storage);
     }
 
-    private static void Write(JsonOutput output, BlockMeta block)
-    {
-        output.Raw("{\"id\":"u8);
-        output.Text(block.Id.ToString());
-        Write(output, ",\"level\":"u8, block.Level);
-        Write(output, ",\"minTime\":"u8, Timestamps.ToMilliseconds(block.Range.MinTimeNs));
-        Write(output, ",\"maxTime\":"u8, Timestamps.ToMilliseconds(block.Range.MaxTimeNs));
-        Write(output, ",\"series\":"u8, block.SeriesCount);
-        Write(output, ",\"samples\":"u8, block.SampleCount);
-        Write(output, ",\"bytes\":"u8, block.SizeBytes);
-        Write(output, ",\"rollupMs\":"u8, Timestamps.ToMilliseconds(block.RollupNs));
-        output.Raw("}"u8);
-    }
-
-    private static void Write(JsonOutput output, ReadOnlySpan<byte> name, long value)
-    {
-        output.Raw(name);
-        output.Integer(value);
-    }
+    private static BlockStatus Describe(BlockMeta block) => new(
+        block.Id.ToString(), block.Level, Timestamps.ToMilliseconds(block.Range.MinTimeNs), Timestamps.ToMilliseconds(block.Range.MaxTimeNs),
+        block.SeriesCount, block.SampleCount, block.SizeBytes, Timestamps.ToMilliseconds(block.RollupNs));
 }
+
+[Description("The blocks and the WAL of a node.")]
+internal sealed record StorageStatus(
+    BlockStatus[] Blocks, int BlockCount, int BlocksBeingWritten,
+    [property: Description("The size of the WAL.")] long LogBytes,
+    long? FreeBytes,
+    [property: Description("Why writes are rejected.")] string? Outage);
+
+internal sealed record BlockStatus(
+    string Id,
+    [property: Description("0 after a flush, and 1 more for each compaction.")] long Level,
+    [property: Description("Unix milliseconds.")] long MinTime,
+    long MaxTime, long Series, long Samples, long Bytes,
+    [property: Description("The interval of a rollup block.")] long RollupMs);

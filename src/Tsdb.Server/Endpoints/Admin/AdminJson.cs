@@ -1,0 +1,18 @@
+using System.Text.Json.Serialization;
+
+namespace Tsdb.Server.Endpoints.Admin;
+
+/// <summary>Serializes admin responses. Each entry is also a named schema in the OpenAPI document.</summary>
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(Snapshot))]
+[JsonSerializable(typeof(JoinTokenResponse), TypeInfoPropertyName = "JoinToken")]
+[JsonSerializable(typeof(PromotionResponse), TypeInfoPropertyName = "Promotion")]
+[JsonSerializable(typeof(RecoveryResponse), TypeInfoPropertyName = "Recovery")]
+[JsonSerializable(typeof(SharedSettingsResponse), TypeInfoPropertyName = "SharedSettings")]
+[JsonSerializable(typeof(Verification))]
+[JsonSerializable(typeof(TokenInfo[]), TypeInfoPropertyName = "Tokens")]
+[JsonSerializable(typeof(NewToken))]
+[JsonSerializable(typeof(TenantInfo), TypeInfoPropertyName = "Tenant")]
+[JsonSerializable(typeof(TenantInfo[]), TypeInfoPropertyName = "Tenants")]
+[JsonSerializable(typeof(TenantLimits))]
+internal sealed partial class AdminJson : JsonSerializerContext;
