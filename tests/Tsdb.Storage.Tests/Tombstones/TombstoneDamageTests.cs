@@ -116,7 +116,7 @@ public sealed class TombstoneDamageTests
         }
 
         Assert.That(files.ReadAllBytes(First), Is.EqualTo(files.ReadAllBytes(Second)), what);
-        Assert.That(TombstoneFile.Decode(files.ReadAllBytes(path), path), Has.Property("CorruptionGiven").Null.And.Property("HasUnreadEnd").False, what);
+        Assert.That(TombstoneFile.Decode(files.ReadAllBytes(path), path), Has.Property("Error").Null.And.Property("HasUnreadEnd").False, what);
     }
 
     private static InMemoryFileSystem Write()
