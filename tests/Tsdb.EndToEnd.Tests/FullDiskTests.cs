@@ -91,7 +91,7 @@ public sealed class FullDiskTests
             // Replace the blocks directory with a file, so that every flush fails and is retried.
             Directory.Delete(blocks);
             await File.WriteAllTextAsync(blocks, "");
-            await writer.WriteUntilRejectedAsync(server, "The write rate exceeds the disk's throughput: 2 memtables of this shard are waiting to be flushed");
+            await writer.WriteUntilRejectedAsync(server, "The write rate exceeds disk throughput: 2 memtables of this shard are waiting to be flushed");
             await writer.CheckAsync(server);
 
             File.Delete(blocks);

@@ -1,8 +1,6 @@
 namespace Tsdb.Model.Histograms;
 
-/// <summary>
-/// Whether a counter reset preceded a histogram, as reported by its writer. The values are part of the file formats and of remote write, and must not change.
-/// </summary>
+/// <summary>Whether a counter reset preceded a histogram. The values are part of the file formats and of remote write, and never change meaning.</summary>
 public enum CounterResetHint : byte
 {
     /// <summary>Unknown: compare with the previous histogram.</summary>

@@ -4,7 +4,6 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Query;
 using Tsdb.Server.Access;
-using Tsdb.Server.Queries;
 using Tsdb.Server.Transport.Requests;
 using Tsdb.Storage;
 using Tsdb.Storage.Statistics;

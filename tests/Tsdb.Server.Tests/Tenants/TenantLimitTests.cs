@@ -3,8 +3,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Tsdb.Model.Errors;
 using Tsdb.Query;
-using Tsdb.Server.Queries;
 using Tsdb.Server.Tenants;
+using Tsdb.Server.Transport.Requests;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Tenants;

@@ -47,7 +47,7 @@ public sealed class FailingDiskTests
         Response response = await WriteUntilRejectedAsync(server);
 
         Assert.That(response.Status, Is.EqualTo(503), response.Text);
-        Assert.That(response.Text, Does.Contain("The write rate exceeds the disk's throughput"));
+        Assert.That(response.Text, Does.Contain("The write rate exceeds disk throughput"));
         Assert.That(response.Headers.RetryAfter?.Delta, Is.GreaterThanOrEqualTo(TimeSpan.FromSeconds(1)));
         Assert.That((await server.GetAsync("/api/v1/query?query=count(up)&time=1700000001")).Status, Is.EqualTo(200));
         files.BeforeCall = null;

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Threading.RateLimiting;
 using Tsdb.Model.Errors;
 
-namespace Tsdb.Server.Queries;
+namespace Tsdb.Server.Transport.Requests;
 
 /// <summary>Limits the concurrent queries or exports of the server or of one tenant, with a bounded FIFO queue. Safe for concurrent use.</summary>
 /// <param name="count">The concurrency limit.</param>
