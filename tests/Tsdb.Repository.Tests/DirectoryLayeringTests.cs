@@ -48,7 +48,7 @@ public sealed class DirectoryLayeringTests
         ["Tsdb.Server"] =
         [
             "Access", "Configuration", "Transport/Requests", "Transport", "Json", "Errors", "Access/Registering", "Tenants",
-            "Queries", "Answers", "Clustering/Forwarding", "Clustering", "Hosting", "Push", "Access/Guarding",
+            "Queries", "Responses", "Clustering/Forwarding", "Clustering", "Hosting", "Push", "Access/Guarding",
             "Endpoints/Documentation", "Endpoints", "Endpoints/Read", "Endpoints/RemoteWrite", "Endpoints/Otlp", "Endpoints/Influx", "Endpoints/Status",
             "Endpoints/Admin", "Endpoints/Operations", "Endpoints/Import", "Endpoints/Export", "Live", "Endpoints/Streaming", "Telemetry", TypeUse.Root,
         ],

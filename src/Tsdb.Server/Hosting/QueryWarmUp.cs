@@ -4,9 +4,9 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Time;
 using Tsdb.Query;
 using Tsdb.Query.Results;
-using Tsdb.Server.Answers;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Queries;
+using Tsdb.Server.Responses;
 using Tsdb.Server.Transport.Requests;
 using Tsdb.Storage;
 

@@ -1,10 +1,10 @@
 using System.Globalization;
 using Tsdb.Model.Errors;
 using Tsdb.Query.Results;
-using Tsdb.Server.Answers;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Queries;
+using Tsdb.Server.Responses;
 using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Live;

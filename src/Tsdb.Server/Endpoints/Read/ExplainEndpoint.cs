@@ -3,7 +3,6 @@ using Tsdb.Query;
 using Tsdb.Query.Results;
 using Tsdb.Query.Syntax;
 using Tsdb.Server.Access;
-using Tsdb.Server.Answers;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Endpoints.Documentation;
@@ -11,6 +10,7 @@ using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
 using Tsdb.Server.Queries;
+using Tsdb.Server.Responses;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Read;

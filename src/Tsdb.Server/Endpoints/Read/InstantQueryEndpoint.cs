@@ -2,11 +2,11 @@ using Tsdb.Embedded;
 using Tsdb.Query;
 using Tsdb.Query.Syntax;
 using Tsdb.Server.Access;
-using Tsdb.Server.Answers;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Queries;
+using Tsdb.Server.Responses;
 using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
 

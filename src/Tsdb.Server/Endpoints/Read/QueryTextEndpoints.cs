@@ -3,10 +3,10 @@ using Tsdb.Query.Syntax;
 using Tsdb.Query.Syntax.Printing;
 using Tsdb.Query.Syntax.Tree;
 using Tsdb.Server.Access;
-using Tsdb.Server.Answers;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Json;
+using Tsdb.Server.Responses;
 using Tsdb.Server.Tenants;
 using Tsdb.Server.Transport.Requests;
 

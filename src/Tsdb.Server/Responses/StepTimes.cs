@@ -4,7 +4,7 @@ using Tsdb.Model.Time;
 using Tsdb.Query.Results;
 using Tsdb.Server.Json;
 
-namespace Tsdb.Server.Answers;
+namespace Tsdb.Server.Responses;
 
 /// <summary>
 /// The JSON prefix of a point, <c>,[1700000000,"</c>, for each query step, formatted once for all series. Uses pooled memory. Safe for concurrent use until

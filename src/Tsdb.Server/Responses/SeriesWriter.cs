@@ -1,7 +1,7 @@
 using Tsdb.Query.Results;
 using Tsdb.Server.Json;
 
-namespace Tsdb.Server.Answers;
+namespace Tsdb.Server.Responses;
 
 /// <summary>
 /// Writes the series of one result, <c>{"metric":{…},"values":[[1700000000,"1.5"],…]}</c>, with the commas between them. Safe for concurrent use.

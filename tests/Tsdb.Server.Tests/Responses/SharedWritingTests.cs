@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Tsdb.Server.Tests.Answers;
+namespace Tsdb.Server.Tests.Responses;
 
 /// <summary>Responses that are large enough to be serialized by several threads.</summary>
 public sealed class SharedWritingTests

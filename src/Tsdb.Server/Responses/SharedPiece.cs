@@ -1,7 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Tsdb.Server.Transport.Requests;
 
-namespace Tsdb.Server.Answers;
+namespace Tsdb.Server.Responses;
 
 /// <summary>A batch of serialized series, written by one thread and sent by another. See <see cref="SharedWriting"/>.</summary>
 internal sealed class SharedPiece

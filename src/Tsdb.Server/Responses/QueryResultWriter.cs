@@ -2,7 +2,7 @@ using Tsdb.Query.Results;
 using Tsdb.Server.Json;
 using Tsdb.Server.Queries;
 
-namespace Tsdb.Server.Answers;
+namespace Tsdb.Server.Responses;
 
 /// <summary>Streams query results in the format of the Prometheus HTTP API.</summary>
 internal static class QueryResultWriter

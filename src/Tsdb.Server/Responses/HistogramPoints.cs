@@ -3,7 +3,7 @@ using Tsdb.Query.Histograms;
 using Tsdb.Query.Results;
 using Tsdb.Server.Json;
 
-namespace Tsdb.Server.Answers;
+namespace Tsdb.Server.Responses;
 
 /// <summary>
 /// Writes the points of a series that has native histograms: floats as <c>"values":[…]</c>, and the others as

@@ -4,7 +4,7 @@ using Tsdb.Query.Syntax.Printing;
 using Tsdb.Query.Syntax.Tree;
 using Tsdb.Server.Json;
 
-namespace Tsdb.Server.Answers;
+namespace Tsdb.Server.Responses;
 
 /// <summary>
 /// Writes a query's syntax tree in the format of Prometheus' <c>parse_query</c>, with the member and node type names of its web UI. Durations are in

@@ -1,7 +1,7 @@
 using Tsdb.Query.Results;
 using Tsdb.Server.Json;
 
-namespace Tsdb.Server.Answers;
+namespace Tsdb.Server.Responses;
 
 /// <summary>Writes the plan of a query as nested JSON objects.</summary>
 internal static class PlanWriter

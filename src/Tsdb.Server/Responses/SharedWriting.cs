@@ -4,7 +4,7 @@ using Tsdb.Query.Parallel;
 using Tsdb.Server.Json;
 using Tsdb.Server.Queries;
 
-namespace Tsdb.Server.Answers;
+namespace Tsdb.Server.Responses;
 
 /// <summary>
 /// Serializes a large result in parallel. Helper threads write pieces to memory; the request thread sends the pieces in order and writes any not yet claimed,
