@@ -30,21 +30,21 @@ internal sealed class CrashLoad(int round)
     public static bool IsCausedByKill(Exception error) => error is HttpRequestException or IOException or SocketException or OperationCanceledException;
 
     /// <summary>Writes on every connection, and kills the server at the given moment.</summary>
-    public async Task RunUntilKilledAsync(ServerProcess server, CrashMoment moment, Random random)
+    public async Task RunUntilKilledAsync(ServerProcess server, CrashPoint moment, Random random)
     {
         using var acknowledged = new SemaphoreSlim(0);
         using var deleted = new SemaphoreSlim(0);
         Task[] running = [.. Writers.Select(writer => writer.RunAsync(server, acknowledged)), _deleter.RunAsync(server, deleted)];
-        await WaitAsync(acknowledged, moment == CrashMoment.AfterStartup ? random.Next(0, 3) : random.Next(20, 80));
+        await WaitAsync(acknowledged, moment == CrashPoint.AfterStartup ? random.Next(0, 3) : random.Next(20, 80));
         await PrepareAsync(server, moment, deleted, random);
         Task administration = moment switch
         {
-            CrashMoment.WhileFlushing or CrashMoment.WhileCompacting or CrashMoment.WhileExpiring => PostAdminAsync(server, "compact"),
-            CrashMoment.WhileSnapshotting => PostAdminAsync(server, "snapshot"),
-            CrashMoment.WhileReclaiming => PostAdminAsync(server, "clean_tombstones"),
+            CrashPoint.WhileFlushing or CrashPoint.WhileCompacting or CrashPoint.WhileExpiring => PostAdminAsync(server, "compact"),
+            CrashPoint.WhileSnapshotting => PostAdminAsync(server, "snapshot"),
+            CrashPoint.WhileReclaiming => PostAdminAsync(server, "clean_tombstones"),
             _ => Task.CompletedTask,
         };
-        if (moment is not (CrashMoment.AfterAcknowledgement or CrashMoment.AfterStartup or CrashMoment.WhileDeleting))
+        if (moment is not (CrashPoint.AfterAcknowledgement or CrashPoint.AfterStartup or CrashPoint.WhileDeleting))
         {
             await Task.Delay(random.Next(0, 100)); // randomizes the kill time; does not wait for a condition
         }
@@ -71,18 +71,18 @@ internal sealed class CrashLoad(int round)
     }
 
     // Creates the work that the kill interrupts: deletions, samples in blocks, or expired samples.
-    private static async Task PrepareAsync(ServerProcess server, CrashMoment moment, SemaphoreSlim deleted, Random random)
+    private static async Task PrepareAsync(ServerProcess server, CrashPoint moment, SemaphoreSlim deleted, Random random)
     {
         switch (moment)
         {
-            case CrashMoment.WhileDeleting:
+            case CrashPoint.WhileDeleting:
                 await WaitAsync(deleted, random.Next(1, 40));
                 break;
-            case CrashMoment.WhileReclaiming or CrashMoment.WhileCompacting:
+            case CrashPoint.WhileReclaiming or CrashPoint.WhileCompacting:
                 await PostAdminAsync(server, "compact");
                 await WaitAsync(deleted, 2); // the samples of these series are in a block already
                 break;
-            case CrashMoment.WhileExpiring:
+            case CrashPoint.WhileExpiring:
                 Assert.That(await server.WriteAsync(ExpiredLines()), Is.EqualTo(204));
                 break;
         }

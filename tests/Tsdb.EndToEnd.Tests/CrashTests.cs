@@ -17,7 +17,7 @@ public sealed class CrashTests
     // By default, one round per CrashMoment. See tests/README.md for longer runs.
     private static int Rounds => Environment.GetEnvironmentVariable("TSDB_CRASH_ROUNDS") is { Length: > 0 } text
         ? int.Parse(text, CultureInfo.InvariantCulture)
-        : Enum.GetValues<CrashMoment>().Length;
+        : Enum.GetValues<CrashPoint>().Length;
 
     [SetUp]
     public void CreateDirectory() => _directory = new TemporaryDirectory();
@@ -34,7 +34,7 @@ public sealed class CrashTests
         int unfinished = 0;
         for (int round = 0; round < Rounds; round++)
         {
-            var moment = (CrashMoment)(round % Enum.GetValues<CrashMoment>().Length);
+            var moment = (CrashPoint)(round % Enum.GetValues<CrashPoint>().Length);
             await using (ServerProcess server = await StartCleanAsync())
             {
                 foreach (CrashLoad earlier in loads.TakeLast(2))
@@ -48,7 +48,7 @@ public sealed class CrashTests
             }
 
             unfinished += HasUnfinishedFiles() ? 1 : 0;
-            if (moment == CrashMoment.WhileRecovering)
+            if (moment == CrashPoint.WhileRecovering)
             {
                 await KillWhileRecoveringAsync(random);
             }
@@ -102,7 +102,7 @@ public sealed class CrashTests
         var load = new CrashLoad(0);
         await using (ServerProcess server = await ServerProcess.StartAsync(_directory["data"]))
         {
-            await load.RunUntilKilledAsync(server, CrashMoment.AfterAcknowledgement, new Random(1));
+            await load.RunUntilKilledAsync(server, CrashPoint.AfterAcknowledgement, new Random(1));
         }
 
         TruncateLastSegments();

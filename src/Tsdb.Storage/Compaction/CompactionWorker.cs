@@ -300,7 +300,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
     private void ReportFailure(Exception failure)
     {
         _metrics.CompactionFailed();
-        if (DirectoryGoneException.FindIn(failure) is { } gone)
+        if (DirectoryMissingException.FindIn(failure) is { } gone)
         {
             StorageLog.DirectoryMissing(_log, gone.Message);
         }

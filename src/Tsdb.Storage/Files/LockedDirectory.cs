@@ -19,10 +19,10 @@ internal sealed class LockedDirectory(IFileSystem files, string directoryPath, I
     public bool IsGone => fileLock is IFileLock { IsInPlace: false };
 
     /// <summary>The exception to report if the directory is gone; otherwise null.</summary>
-    public DirectoryGoneException? Loss => IsGone ? new DirectoryGoneException(directoryPath) : null;
+    public DirectoryMissingException? Loss => IsGone ? new DirectoryMissingException(directoryPath) : null;
 
     /// <summary>Throws if the directory is gone.</summary>
-    /// <exception cref="DirectoryGoneException">The directory is gone.</exception>
+    /// <exception cref="DirectoryMissingException">The directory is gone.</exception>
     public void ThrowIfGone()
     {
         if (Loss is { } loss)

@@ -25,7 +25,7 @@ internal sealed class LockedDirectoryFile(LockedDirectory directory, IWritableFi
         if (!file.IsInPlace)
         {
             directory.ThrowIfGone(); // prefer the more informative error
-            throw new DirectoryGoneException(Path);
+            throw new DirectoryMissingException(Path);
         }
     }
 

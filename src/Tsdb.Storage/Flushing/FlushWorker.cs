@@ -211,7 +211,7 @@ internal sealed class FlushWorker : IAsyncDisposable
     private void ReportFailure(Exception failure)
     {
         _metrics.FlushFailed();
-        if (DirectoryGoneException.FindIn(failure) is { } gone)
+        if (DirectoryMissingException.FindIn(failure) is { } gone)
         {
             StorageLog.DirectoryMissing(_log, gone.Message);
         }

@@ -19,13 +19,13 @@ public sealed class BlockCompactorTests
     public void Compact_AnyBlocks_KeepsLatestSamplePerTimestamp(int seed)
     {
         var random = new Random(seed);
-        using var bed = new CompactionBed();
+        using var harness = new CompactionHarness();
         var expected = new Dictionary<LabelSet, SortedDictionary<long, ulong>>();
         List<Block> inputs = [];
         for (int i = 0; i < random.Next(1, 6); i++)
         {
             TestSeries[] series = AnySeries(random);
-            inputs.Add(bed.Write(series, sequence: (ulong)i + 1));
+            inputs.Add(harness.Write(series, sequence: (ulong)i + 1));
             foreach (TestSeries one in series)
             {
                 SortedDictionary<long, ulong> samples = expected.TryGetValue(one.Labels, out SortedDictionary<long, ulong>? known) ? known
@@ -35,7 +35,7 @@ public sealed class BlockCompactorTests
         }
 
         IReadOnlyList<TimeRange> windows = random.Next(2) == 0 ? [TimeRange.All] : [new(long.MinValue, 49_999), new(50_000, long.MaxValue)];
-        IReadOnlyList<Block> outputs = bed.Compact(inputs, windows);
+        IReadOnlyList<Block> outputs = harness.Compact(inputs, windows);
 
         var found = new Dictionary<LabelSet, SortedDictionary<long, ulong>>();
         foreach ((Block output, uint row) in outputs.SelectMany(output => Enumerable.Range(0, output.SeriesCount).Select(row => (output, (uint)row))))
@@ -52,11 +52,11 @@ public sealed class BlockCompactorTests
     [Test]
     public void Compact_OutputMeta_SpansInputs()
     {
-        using var bed = new CompactionBed();
-        Block early = bed.Write([A.Series("a").Values(1, 2)], sequence: 3);
-        Block late = bed.Write([A.Series("b").Values(1, 2, 3)], sequence: 9);
+        using var harness = new CompactionHarness();
+        Block early = harness.Write([A.Series("a").Values(1, 2)], sequence: 3);
+        Block late = harness.Write([A.Series("b").Values(1, 2, 3)], sequence: 9);
 
-        BlockMeta merged = bed.Compact([early, late], [TimeRange.All]).Single().Meta;
+        BlockMeta merged = harness.Compact([early, late], [TimeRange.All]).Single().Meta;
 
         Assert.That((merged.MinSequence.Value, merged.MaxSequence.Value), Is.EqualTo((3ul, 9ul)));
         Assert.That((merged.SeriesCount, merged.SampleCount, merged.Level), Is.EqualTo((2, 5L, 1)));
@@ -65,27 +65,27 @@ public sealed class BlockCompactorTests
     [Test]
     public void Compact_WindowsWithoutSamples_WritesNoBlock()
     {
-        using var bed = new CompactionBed();
-        Block only = bed.Write([A.Series("a").Values(1, 2)], sequence: 1);
+        using var harness = new CompactionHarness();
+        Block only = harness.Write([A.Series("a").Values(1, 2)], sequence: 1);
 
-        Assert.That(bed.Compact([only], [new TimeRange(0, 1)]), Is.Empty);
-        Assert.That(bed.Directories, Is.EqualTo(new[] { only.Meta.Id.ToString() }));
+        Assert.That(harness.Compact([only], [new TimeRange(0, 1)]), Is.Empty);
+        Assert.That(harness.Directories, Is.EqualTo(new[] { only.Meta.Id.ToString() }));
     }
 
     [Test]
     public void Dispose_BeforeTheOutputsAreTaken_DeletesThem()
     {
-        using var bed = new CompactionBed();
-        Block only = bed.Write([A.Series("a").Values(1, 2)], sequence: 1);
+        using var harness = new CompactionHarness();
+        Block only = harness.Write([A.Series("a").Values(1, 2)], sequence: 1);
         using (var merger = new BlockCompactor(
-            new CompactionJob([only.Meta], [TimeRange.All], 1), [only], new SampleMasks([]), deletionsThrough: default, bed.Files))
+            new CompactionJob([only.Meta], [TimeRange.All], 1), [only], new SampleMasks([]), deletionsThrough: default, harness.Files))
         {
             while (merger.Advance())
             {
             }
         }
 
-        Assert.That(bed.Directories, Is.EqualTo(new[] { only.Meta.Id.ToString() }));
+        Assert.That(harness.Directories, Is.EqualTo(new[] { only.Meta.Id.ToString() }));
     }
 
     private static TestSeries[] AnySeries(Random random) => [.. Enumerable.Range(0, 8).Where(_ => random.Next(3) > 0).Select(i =>

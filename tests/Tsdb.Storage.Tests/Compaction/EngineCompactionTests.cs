@@ -20,17 +20,17 @@ public sealed class EngineCompactionTests
     public async Task Compact_SeveralTimes_LeavesOneBlockAndTheLatestSamples()
     {
         var files = new InMemoryFileSystem();
-        await using (EngineBed bed = await EngineBed.OpenAsync(files))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(files))
         {
             for (int round = 0; round < 4; round++)
             {
-                await bed.WriteAsync((CpuA, 5, round), (CpuA, 100 + round, round), (CpuB, 200 - round, round));
-                await bed.Engine.CompactAsync(CancellationToken.None);
-                Assert.That(bed.Engine.Statistics.Blocks, Is.EqualTo(1));
+                await harness.WriteAsync((CpuA, 5, round), (CpuA, 100 + round, round), (CpuB, 200 - round, round));
+                await harness.Engine.CompactAsync(CancellationToken.None);
+                Assert.That(harness.Engine.Statistics.Blocks, Is.EqualTo(1));
             }
         }
 
-        await using EngineBed reopened = await EngineBed.OpenAsync(files);
+        await using EngineHarness reopened = await EngineHarness.OpenAsync(files);
         Assert.That(reopened.ReadAll()[CpuA], Is.EqualTo(new Sample[] { new(5, 3), new(100, 0), new(101, 1), new(102, 2), new(103, 3) }));
         Assert.That(reopened.ReadAll()[CpuB], Is.EqualTo(new Sample[] { new(197, 3), new(198, 2), new(199, 1), new(200, 0) }));
         Assert.That(files.List("/data/blocks"), Has.Count.EqualTo(1), "the input blocks must be deleted");
@@ -40,25 +40,25 @@ public sealed class EngineCompactionTests
     [Test]
     public async Task Compact_LateSamplesOfEarlierDays_LeavesOneBlockAWindow()
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem(), shards: 1);
-        await bed.WriteAsync((CpuA, 100 * 24 * HourNs, 1));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        await bed.WriteAsync((CpuA, 100 * 24 * HourNs, 2), (CpuA, 5 * 24 * HourNs, 3), (CpuA, 3000 * 24 * HourNs, 4));
-        await bed.Engine.CompactAsync(CancellationToken.None);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem(), shards: 1);
+        await harness.WriteAsync((CpuA, 100 * 24 * HourNs, 1));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        await harness.WriteAsync((CpuA, 100 * 24 * HourNs, 2), (CpuA, 5 * 24 * HourNs, 3), (CpuA, 3000 * 24 * HourNs, 4));
+        await harness.Engine.CompactAsync(CancellationToken.None);
 
-        Assert.That(bed.ReadAll()[CpuA].Select(sample => sample.Value), Is.EqualTo(new[] { 3.0, 2, 4 }));
-        Assert.That(bed.Engine.Statistics.Blocks, Is.EqualTo(2));
+        Assert.That(harness.ReadAll()[CpuA].Select(sample => sample.Value), Is.EqualTo(new[] { 3.0, 2, 4 }));
+        Assert.That(harness.Engine.Statistics.Blocks, Is.EqualTo(2));
     }
 
     [Test]
     public async Task Compact_WithOpenCursor_CursorKeepsReading()
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
-        await bed.WriteAsync((CpuA, 1, 1));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        using Model.Reading.ISeriesCursor cursor = bed.Engine.Series.Select(new([], Model.Time.TimeRange.All), CancellationToken.None);
-        await bed.WriteAsync((CpuB, 1, 2));
-        await bed.Engine.CompactAsync(CancellationToken.None);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
+        await harness.WriteAsync((CpuA, 1, 1));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        using Model.Reading.ISeriesCursor cursor = harness.Engine.Series.Select(new([], Model.Time.TimeRange.All), CancellationToken.None);
+        await harness.WriteAsync((CpuB, 1, 2));
+        await harness.Engine.CompactAsync(CancellationToken.None);
 
         Assert.That(cursor.MoveNext() && cursor.Columns.MoveNext(), Is.True);
         var values = new double[1];
@@ -78,16 +78,16 @@ public sealed class EngineCompactionTests
         var files = new FaultyFileSystem(memory);
         Dictionary<LabelSet, Sample[]> before;
         int failures = 0;
-        await using (EngineBed bed = await EngineBed.OpenAsync(files))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(files))
         {
-            await bed.WriteAsync((CpuA, 1, 1), (CpuB, 1, 1));
-            await bed.Engine.CompactAsync(CancellationToken.None);
-            await bed.WriteAsync((CpuA, 2, 2), (CpuB, 1, 2));
-            before = bed.ReadAll();
+            await harness.WriteAsync((CpuA, 1, 1), (CpuB, 1, 1));
+            await harness.Engine.CompactAsync(CancellationToken.None);
+            await harness.WriteAsync((CpuA, 2, 2), (CpuB, 1, 2));
+            before = harness.ReadAll();
             int left = 0;
             files.BeforeCall = (made, path) =>
             {
-                bool isCompactionCall = made == call && !path.Contains("wal", StringComparison.Ordinal) && bed.Engine.Statistics.HeadSamples == 0;
+                bool isCompactionCall = made == call && !path.Contains("wal", StringComparison.Ordinal) && harness.Engine.Statistics.HeadSamples == 0;
                 if (isCompactionCall && Interlocked.Decrement(ref left) == 0)
                 {
                     throw new IOException("injected");
@@ -96,14 +96,14 @@ public sealed class EngineCompactionTests
             do
             {
                 Volatile.Write(ref left, ++failures);
-                Assert.That(bed.ReadAll(), Is.EqualTo(before));
+                Assert.That(harness.ReadAll(), Is.EqualTo(before));
             }
-            while (!await TryCompactAsync(bed));
-            Assert.That(bed.Engine.Statistics.Blocks, Is.EqualTo(1));
+            while (!await TryCompactAsync(harness));
+            Assert.That(harness.Engine.Statistics.Blocks, Is.EqualTo(1));
         }
 
         files.BeforeCall = null;
-        await using EngineBed reopened = await EngineBed.OpenAsync(memory);
+        await using EngineHarness reopened = await EngineHarness.OpenAsync(memory);
         Assert.That(reopened.ReadAll(), Is.EqualTo(before));
         Assert.That(failures, Is.GreaterThan(1), "no failure was injected into the compaction");
     }
@@ -112,49 +112,49 @@ public sealed class EngineCompactionTests
     public async Task Compact_ConcurrentFlush_CompactsOnlyEarlierBlocks()
     {
         var files = new FaultyFileSystem(new InMemoryFileSystem());
-        await using EngineBed bed = await EngineBed.OpenAsync(files, shards: 1);
-        await bed.WriteAsync((CpuA, 0, 0));
+        await using EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1);
+        await harness.WriteAsync((CpuA, 0, 0));
         long last = 0;
         files.BeforeCall = (call, path) =>
         {
             bool isCompactionCall = call == FileCall.CreateFile && path.EndsWith(BlockNames.Chunks, StringComparison.Ordinal)
-                && bed.Engine.Statistics.HeadSamples == 0;
+                && harness.Engine.Statistics.HeadSamples == 0;
             if (isCompactionCall && last == 0)
             {
-                for (int before = bed.Engine.Statistics.Blocks; bed.Engine.Statistics.Blocks == before;)
+                for (int before = harness.Engine.Statistics.Blocks; harness.Engine.Statistics.Blocks == before;)
                 {
-                    bed.WriteAsync([.. Enumerable.Range(0, 10_000).Select(_ => (CpuA, ++last, Math.Sqrt(last)))]).Wait();
+                    harness.WriteAsync([.. Enumerable.Range(0, 10_000).Select(_ => (CpuA, ++last, Math.Sqrt(last)))]).Wait();
                 }
             }
         };
 
-        await bed.Engine.CompactAsync(CancellationToken.None);
+        await harness.Engine.CompactAsync(CancellationToken.None);
 
-        Assert.That(bed.Engine.Statistics.Blocks, Is.GreaterThanOrEqualTo(2), "blocks flushed later are not compacted");
+        Assert.That(harness.Engine.Statistics.Blocks, Is.GreaterThanOrEqualTo(2), "blocks flushed later are not compacted");
     }
 
     [Test]
     public async Task Dispose_CompactionInFlight_WaitsForItToStop()
     {
         var files = new FaultyFileSystem(new InMemoryFileSystem());
-        EngineBed bed = await EngineBed.OpenAsync(files);
-        await bed.WriteAsync((CpuA, 1, 1));
+        EngineHarness harness = await EngineHarness.OpenAsync(files);
+        await harness.WriteAsync((CpuA, 1, 1));
         using var isCompacting = new SemaphoreSlim(0);
         using var mayContinue = new SemaphoreSlim(0);
         int merges = 0;
         files.BeforeCall = (call, path) =>
         {
-            bool isCompactionCall = call == FileCall.CreateFile && path.Contains("tmp-", StringComparison.Ordinal) && bed.Engine.Statistics.HeadSamples == 0;
+            bool isCompactionCall = call == FileCall.CreateFile && path.Contains("tmp-", StringComparison.Ordinal) && harness.Engine.Statistics.HeadSamples == 0;
             if (isCompactionCall && Interlocked.Increment(ref merges) == 1)
             {
                 isCompacting.Release();
                 mayContinue.Wait();
             }
         };
-        Task compacting = bed.Engine.CompactAsync(CancellationToken.None);
+        Task compacting = harness.Engine.CompactAsync(CancellationToken.None);
         await isCompacting.WaitAsync();
 
-        Task closing = bed.DisposeAsync().AsTask();
+        Task closing = harness.DisposeAsync().AsTask();
         for (int i = 0; i < 50_000 && !closing.IsCompleted; i++)
         {
             await Task.Yield();
@@ -172,14 +172,14 @@ public sealed class EngineCompactionTests
     {
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddDays(1));
         var files = new InMemoryFileSystem();
-        await using EngineBed bed = await EngineBed.OpenAsync(files, shards: 1, new StorageOptions { Retention = TimeSpan.FromHours(2) }, time);
-        await bed.WriteAsync((CpuA, 24 * HourNs, 1));
-        await bed.Engine.CompactAsync(CancellationToken.None);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1, new StorageOptions { Retention = TimeSpan.FromHours(2) }, time);
+        await harness.WriteAsync((CpuA, 24 * HourNs, 1));
+        await harness.Engine.CompactAsync(CancellationToken.None);
         time.Advance(TimeSpan.FromHours(3));
 
-        await bed.Engine.CompactAsync(CancellationToken.None);
+        await harness.Engine.CompactAsync(CancellationToken.None);
 
-        Assert.That(bed.Engine.Statistics.Blocks, Is.Zero);
+        Assert.That(harness.Engine.Statistics.Blocks, Is.Zero);
         Assert.That(files.List("/data/blocks"), Is.Empty);
     }
 
@@ -189,18 +189,18 @@ public sealed class EngineCompactionTests
         const int Days = 8;
         var random = new Random(1);
         var options = new StorageOptions { RetentionBytes = 1 << 20 };
-        await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem(), shards: 1, options);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem(), shards: 1, options);
         for (int day = 0; day < Days; day++)
         {
-            await bed.WriteAsync([.. Enumerable.Range(0, 30_000).Select(i => (CpuA, (day * 24 * HourNs) + i, random.NextDouble()))]);
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await harness.WriteAsync([.. Enumerable.Range(0, 30_000).Select(i => (CpuA, (day * 24 * HourNs) + i, random.NextDouble()))]);
+            await harness.Engine.CompactAsync(CancellationToken.None);
         }
 
-        await bed.Engine.CompactAsync(CancellationToken.None); // retention ran before the last block was written
+        await harness.Engine.CompactAsync(CancellationToken.None); // retention ran before the last block was written
 
-        Sample[] kept = bed.ReadAll()[CpuA];
+        Sample[] kept = harness.ReadAll()[CpuA];
         int keptDays = kept.Length / 30_000;
-        Assert.That(bed.Engine.Statistics.BlockBytes, Is.LessThanOrEqualTo(1 << 20));
+        Assert.That(harness.Engine.Statistics.BlockBytes, Is.LessThanOrEqualTo(1 << 20));
         Assert.That(keptDays, Is.InRange(3, Days - 1));
         Assert.That(kept, Has.Length.EqualTo(keptDays * 30_000), "only whole days are retained");
         Assert.That(kept[0].TimestampNs, Is.EqualTo((Days - keptDays) * 24 * HourNs), "the latest days are retained");
@@ -211,29 +211,29 @@ public sealed class EngineCompactionTests
     {
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddDays(1));
         var files = new InMemoryFileSystem();
-        await using EngineBed bed = await EngineBed.OpenAsync(files, shards: 1, new StorageOptions { Retention = TimeSpan.FromHours(2) }, time);
-        await bed.WriteAsync((CpuA, 24 * HourNs, 1));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        await AdvanceUntilAsync(time, () => bed.Engine.Statistics.Blocks == 0);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1, new StorageOptions { Retention = TimeSpan.FromHours(2) }, time);
+        await harness.WriteAsync((CpuA, 24 * HourNs, 1));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        await AdvanceUntilAsync(time, () => harness.Engine.Statistics.Blocks == 0);
 
-        Assert.That(bed.ReadAll(), Is.Empty);
+        Assert.That(harness.ReadAll(), Is.Empty);
     }
 
     [Test]
     public async Task Loop_SeveralFlushes_CompactsWithoutChangingSamples()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddDays(1));
-        await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem(), shards: 1, time: time);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem(), shards: 1, time: time);
         for (int i = 0; i < CompactionPicker.FanIn; i++)
         {
-            await bed.WriteAsync((CpuA, 1, i), (CpuA, 100 + i, i));
-            await AdvanceUntilAsync(time, () => bed.Engine.Statistics.HeadSamples == 0);
+            await harness.WriteAsync((CpuA, 1, i), (CpuA, 100 + i, i));
+            await AdvanceUntilAsync(time, () => harness.Engine.Statistics.HeadSamples == 0);
         }
 
-        await AdvanceUntilAsync(time, () => bed.Engine.Statistics.Blocks == 1);
+        await AdvanceUntilAsync(time, () => harness.Engine.Statistics.Blocks == 1);
 
         Assert.That(
-            bed.ReadAll()[CpuA],
+            harness.ReadAll()[CpuA],
             Is.EqualTo(Enumerable.Range(0, CompactionPicker.FanIn).Select(i => new Sample(100 + i, i)).Prepend(new Sample(1, CompactionPicker.FanIn - 1))));
     }
 
@@ -246,11 +246,11 @@ public sealed class EngineCompactionTests
         }
     }
 
-    private static async Task<bool> TryCompactAsync(EngineBed bed)
+    private static async Task<bool> TryCompactAsync(EngineHarness harness)
     {
         try
         {
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await harness.Engine.CompactAsync(CancellationToken.None);
             return true;
         }
         catch (UnavailableException)

@@ -48,20 +48,20 @@ public sealed partial class DatabaseListTests
     {
         var files = new InMemoryFileSystem();
         string snapshot;
-        await using (EngineBed bed = await EngineBed.OpenAsync(files, options: Labelling with { LabelsDatabasesWhenNew = beginsLabelled }))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(files, options: Labelling with { LabelsDatabasesWhenNew = beginsLabelled }))
         {
             foreach (string name in Two)
             {
-                await bed.Engine.Databases.AddAsync(name);
+                await harness.Engine.Databases.AddAsync(name);
             }
 
-            snapshot = await bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
+            snapshot = await harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
             files = files.Crash();
         }
 
         foreach (string folder in new[] { Folder, snapshot })
         {
-            await using EngineBed opened = await EngineBed.OpenAsync(files, options: Labelling, folder: folder);
+            await using EngineHarness opened = await EngineHarness.OpenAsync(files, options: Labelling, folder: folder);
             Assert.That(opened.Engine.Databases.All, Is.EquivalentTo(Two), folder);
             Assert.That(opened.Engine.Databases.AreLabels, Is.EqualTo(beginsLabelled), "a data directory keeps its initial mode");
         }
@@ -73,7 +73,7 @@ public sealed partial class DatabaseListTests
         var files = new InMemoryFileSystem();
         var images = new List<InMemoryFileSystem>();
         files.BeforeCall = (_, _) => images.Add(files.Crash());
-        await using (EngineBed bed = await EngineBed.OpenAsync(files, options: Labelling))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(files, options: Labelling))
         {
             files.BeforeCall = null;
         }
@@ -81,7 +81,7 @@ public sealed partial class DatabaseListTests
         Assert.That(images, Has.Count.GreaterThan(5));
         foreach (InMemoryFileSystem image in images)
         {
-            await using EngineBed opened = await EngineBed.OpenAsync(image, options: Labelling);
+            await using EngineHarness opened = await EngineHarness.OpenAsync(image, options: Labelling);
             Assert.That(opened.Engine.Databases.AreLabels, Is.True);
         }
     }

@@ -22,18 +22,18 @@ public sealed class DeletionCrashTests
         var disk = new InMemoryFileSystem();
         disk.BeforeCall = (call, path) =>
             images.Add(($"{call} {path}", Volatile.Read(ref begun), Volatile.Read(ref done), disk.Crash(survivors, images.Count)));
-        await using (EngineBed bed = await EngineBed.OpenAsync(disk))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(disk))
         {
             Task compaction = Task.CompletedTask;
             for (int step = 0; step < Steps; step++)
             {
                 Volatile.Write(ref begun, step + 1);
-                await history.RunAsync(bed, step);
+                await history.RunAsync(harness, step);
                 Volatile.Write(ref done, step + 1);
                 if (step % 5 == 4)
                 {
                     await compaction;
-                    compaction = bed.Engine.CompactAsync(CancellationToken.None); // concurrent with the next steps
+                    compaction = harness.Engine.CompactAsync(CancellationToken.None); // concurrent with the next steps
                 }
             }
 
@@ -44,8 +44,8 @@ public sealed class DeletionCrashTests
         Assert.That(images, Has.Count.GreaterThan(100));
         foreach ((string call, int begunThen, int doneThen, InMemoryFileSystem image) in TestSize.Sample(images))
         {
-            await using EngineBed bed = await EngineBed.OpenAsync(image);
-            Check(DeletionHistory.Read(bed), history, begunThen, doneThen, $"after a crash before: {call}, in step {begunThen - 1}, with {survivors}");
+            await using EngineHarness harness = await EngineHarness.OpenAsync(image);
+            Check(DeletionHistory.Read(harness), history, begunThen, doneThen, $"after a crash before: {call}, in step {begunThen - 1}, with {survivors}");
         }
     }
 

@@ -27,12 +27,12 @@ internal sealed class DeletionHistory(int seed)
     public bool IsDeletion(int step) => RandomOf(step).Next(4) == 0;
 
     /// <summary>Runs a step.</summary>
-    public Task RunAsync(EngineBed bed, int step)
+    public Task RunAsync(EngineHarness harness, int step)
     {
         (LabelMatcher[] selector, TimeRange range) = DeletionOf(step);
         return IsDeletion(step)
-            ? bed.Engine.DeleteAsync([selector], range, CancellationToken.None)
-            : bed.WriteAsync(SamplesOf(step));
+            ? harness.Engine.DeleteAsync([selector], range, CancellationToken.None)
+            : harness.WriteAsync(SamplesOf(step));
     }
 
     /// <summary>The expected samples after a number of steps.</summary>
@@ -66,7 +66,7 @@ internal sealed class DeletionHistory(int seed)
     }
 
     /// <summary>Reads all samples of an engine.</summary>
-    public static Dictionary<(LabelSet Labels, long TimestampNs), double> Read(EngineBed bed) => bed.ReadAll()
+    public static Dictionary<(LabelSet Labels, long TimestampNs), double> Read(EngineHarness harness) => harness.ReadAll()
         .SelectMany(series => series.Value.Select(sample => (series.Key, sample)))
         .ToDictionary(found => (found.Key, found.sample.TimestampNs), found => found.sample.Value);
 

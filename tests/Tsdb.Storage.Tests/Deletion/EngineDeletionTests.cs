@@ -35,90 +35,90 @@ public sealed class EngineDeletionTests
         var history = new DeletionHistory(seed);
         var random = new Random(seed);
         var disk = new InMemoryFileSystem();
-        EngineBed bed = await EngineBed.OpenAsync(disk);
+        EngineHarness harness = await EngineHarness.OpenAsync(disk);
         for (int step = 0; step < 40; step++)
         {
-            await history.RunAsync(bed, step);
+            await history.RunAsync(harness, step);
             switch (random.Next(8))
             {
                 case 0:
-                    await bed.Engine.CompactAsync(CancellationToken.None);
+                    await harness.Engine.CompactAsync(CancellationToken.None);
                     break;
                 case 1:
-                    await bed.DisposeAsync();
-                    bed = await EngineBed.OpenAsync(disk, shards: random.Next(1, 4));
+                    await harness.DisposeAsync();
+                    harness = await EngineHarness.OpenAsync(disk, shards: random.Next(1, 4));
                     break;
                 case 2:
                     InMemoryFileSystem crashed = disk.Crash();
-                    await bed.DisposeAsync();
-                    bed = await EngineBed.OpenAsync(disk = crashed, shards: random.Next(1, 4));
+                    await harness.DisposeAsync();
+                    harness = await EngineHarness.OpenAsync(disk = crashed, shards: random.Next(1, 4));
                     break;
             }
 
-            var differences = DeletionHistory.Read(bed).ToHashSet();
+            var differences = DeletionHistory.Read(harness).ToHashSet();
             differences.SymmetricExceptWith(history.After(step + 1));
             Assert.That(differences, Is.Empty, $"found or expected, but not both: seed {seed}, after step {step}");
         }
 
-        await bed.DisposeAsync();
+        await harness.DisposeAsync();
     }
 
     [Test]
     public async Task Delete_Series_IsOmittedFromLabelQueries([Values] Place place)
     {
-        await using EngineBed bed = await BedAsync(place);
+        await using EngineHarness harness = await BedAsync(place);
 
-        await bed.Engine.DeleteAsync([IsDb], TimeRange.All, CancellationToken.None);
+        await harness.Engine.DeleteAsync([IsDb], TimeRange.All, CancellationToken.None);
 
         var everything = new SeriesSelection([], TimeRange.All);
-        Assert.That(bed.ReadAll().Keys, Is.EqualTo(new[] { Web }));
-        Assert.That(bed.Engine.Series.LabelValues("host", everything, CancellationToken.None), Is.EqualTo(new[] { "web" }));
-        Assert.That(bed.Engine.Series.LabelNames(everything, CancellationToken.None), Is.EqualTo(new[] { "__name__", "host" }));
-        Assert.That(bed.Engine.Series.LabelValues("host", new SeriesSelection(IsDb, TimeRange.All), CancellationToken.None), Is.Empty);
+        Assert.That(harness.ReadAll().Keys, Is.EqualTo(new[] { Web }));
+        Assert.That(harness.Engine.Series.LabelValues("host", everything, CancellationToken.None), Is.EqualTo(new[] { "web" }));
+        Assert.That(harness.Engine.Series.LabelNames(everything, CancellationToken.None), Is.EqualTo(new[] { "__name__", "host" }));
+        Assert.That(harness.Engine.Series.LabelValues("host", new SeriesSelection(IsDb, TimeRange.All), CancellationToken.None), Is.Empty);
     }
 
     [Test]
     public async Task Delete_ThenRewrite_ReturnsTheNewSamples([Values] Place place)
     {
-        await using EngineBed bed = await BedAsync(place);
-        await bed.Engine.DeleteAsync([IsDb], new TimeRange(2, long.MaxValue), CancellationToken.None);
+        await using EngineHarness harness = await BedAsync(place);
+        await harness.Engine.DeleteAsync([IsDb], new TimeRange(2, long.MaxValue), CancellationToken.None);
 
-        await bed.WriteAsync((Db, 3, 3), (Db, 2, 7));
+        await harness.WriteAsync((Db, 3, 3), (Db, 2, 7));
 
-        Assert.That(bed.ReadAll()[Db], Is.EqualTo(new Sample[] { new(1, 1), new(2, 7), new(3, 3) }));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        Assert.That(bed.ReadAll()[Db], Is.EqualTo(new Sample[] { new(1, 1), new(2, 7), new(3, 3) }));
+        Assert.That(harness.ReadAll()[Db], Is.EqualTo(new Sample[] { new(1, 1), new(2, 7), new(3, 3) }));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        Assert.That(harness.ReadAll()[Db], Is.EqualTo(new Sample[] { new(1, 1), new(2, 7), new(3, 3) }));
     }
 
     [Test]
     public async Task Delete_Histograms_AreGoneToo([Values] Place place)
     {
-        await using EngineBed bed = await BedAsync(place);
-        await bed.Engine.DeleteAsync([IsDb], new TimeRange(2, 3), CancellationToken.None);
+        await using EngineHarness harness = await BedAsync(place);
+        await harness.Engine.DeleteAsync([IsDb], new TimeRange(2, 3), CancellationToken.None);
 
-        Assert.That(bed.ReadHistograms()[Db].Select(sample => sample.TimestampNs), Is.EqualTo(new long[] { 1 }));
-        Assert.That(bed.ReadHistograms()[Web], Has.Length.EqualTo(3));
+        Assert.That(harness.ReadHistograms()[Db].Select(sample => sample.TimestampNs), Is.EqualTo(new long[] { 1 }));
+        Assert.That(harness.ReadHistograms()[Web], Has.Length.EqualTo(3));
     }
 
     [Test]
     public async Task Delete_SeveralSelectors_DeletesWhatAnyMatches()
     {
-        await using EngineBed bed = await BedAsync(Place.Blocks);
-        await bed.Engine.DeleteAsync([IsDb, [new(MatchType.Equal, "host", "web")]], new TimeRange(1, 2), CancellationToken.None);
+        await using EngineHarness harness = await BedAsync(Place.Blocks);
+        await harness.Engine.DeleteAsync([IsDb, [new(MatchType.Equal, "host", "web")]], new TimeRange(1, 2), CancellationToken.None);
 
-        Assert.That(bed.ReadAll().Values, Has.All.EqualTo(new Sample[] { new(3, 3) }));
+        Assert.That(harness.ReadAll().Values, Has.All.EqualTo(new Sample[] { new(3, 3) }));
     }
 
     [Test]
     public async Task Delete_NothingMatches_WritesNothing([Values] Place place)
     {
         var files = new FaultyFileSystem(new InMemoryFileSystem());
-        await using EngineBed bed = await BedAsync(place, files);
+        await using EngineHarness harness = await BedAsync(place, files);
         int writes = files.Count(FileCall.Write);
 
-        await bed.Engine.DeleteAsync([[new(MatchType.Equal, "host", "other")]], TimeRange.All, CancellationToken.None);
-        await bed.Engine.DeleteAsync([IsDb], new TimeRange(4, 9), CancellationToken.None);
-        await bed.Engine.DeleteAsync([IsDb], new TimeRange(3, 1), CancellationToken.None);
+        await harness.Engine.DeleteAsync([[new(MatchType.Equal, "host", "other")]], TimeRange.All, CancellationToken.None);
+        await harness.Engine.DeleteAsync([IsDb], new TimeRange(4, 9), CancellationToken.None);
+        await harness.Engine.DeleteAsync([IsDb], new TimeRange(3, 1), CancellationToken.None);
 
         Assert.That(files.Count(FileCall.Write), Is.EqualTo(writes));
         Assert.That(files.FileExists($"/data/{TombstoneFile.Name}"), Is.False);
@@ -128,38 +128,38 @@ public sealed class EngineDeletionTests
     [Test]
     public async Task Delete_DuringWritesAndCompaction_RemovesOnlyEarlierSamples()
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
         for (int round = 0; round < 30; round++)
         {
-            await bed.WriteAsync((Db, 1, round), (Db, 100 + round, 1), (Web, round, round));
-            Task compaction = bed.Engine.CompactAsync(CancellationToken.None);
-            Task deletion = bed.Engine.DeleteAsync([IsDb], TimeRange.All, CancellationToken.None);
+            await harness.WriteAsync((Db, 1, round), (Db, 100 + round, 1), (Web, round, round));
+            Task compaction = harness.Engine.CompactAsync(CancellationToken.None);
+            Task deletion = harness.Engine.DeleteAsync([IsDb], TimeRange.All, CancellationToken.None);
             await deletion;
-            Assert.That(bed.ReadAll(IsDb), Is.Empty);
-            await bed.WriteAsync((Db, 1, -round));
+            Assert.That(harness.ReadAll(IsDb), Is.Empty);
+            await harness.WriteAsync((Db, 1, -round));
             await compaction;
-            Assert.That(bed.ReadAll(IsDb)[Db], Is.EqualTo(new Sample[] { new(1, -round) }));
+            Assert.That(harness.ReadAll(IsDb)[Db], Is.EqualTo(new Sample[] { new(1, -round) }));
         }
 
-        Assert.That(bed.ReadAll()[Web], Has.Length.EqualTo(30));
+        Assert.That(harness.ReadAll()[Web], Has.Length.EqualTo(30));
     }
 
-    private static async Task<EngineBed> BedAsync(Place place, Model.Files.IFileSystem? files = null)
+    private static async Task<EngineHarness> BedAsync(Place place, Model.Files.IFileSystem? files = null)
     {
         files ??= new InMemoryFileSystem();
-        EngineBed bed = await EngineBed.OpenAsync(files);
-        await bed.WriteAsync([.. Enumerable.Range(1, 3).SelectMany(i => new[] { (Web, (long)i, (double)i), (Db, i, i) })]);
-        await bed.WriteHistogramsAsync([.. Enumerable.Range(1, 3).SelectMany(i => new[] { (Web, (long)i, AnyHistogram.Of(i)), (Db, i, AnyHistogram.Of(i)) })]);
+        EngineHarness harness = await EngineHarness.OpenAsync(files);
+        await harness.WriteAsync([.. Enumerable.Range(1, 3).SelectMany(i => new[] { (Web, (long)i, (double)i), (Db, i, i) })]);
+        await harness.WriteHistogramsAsync([.. Enumerable.Range(1, 3).SelectMany(i => new[] { (Web, (long)i, AnyHistogram.Of(i)), (Db, i, AnyHistogram.Of(i)) })]);
         switch (place)
         {
             case Place.MergedBlocks:
-                await bed.Engine.CompactAsync(CancellationToken.None);
+                await harness.Engine.CompactAsync(CancellationToken.None);
                 break;
             case Place.Blocks or Place.MemoryAfterRestart:
-                await bed.DisposeAsync();
-                return await EngineBed.OpenAsync(files, shards: place == Place.Blocks ? 3 : 2); // resharding flushes to blocks
+                await harness.DisposeAsync();
+                return await EngineHarness.OpenAsync(files, shards: place == Place.Blocks ? 3 : 2); // resharding flushes to blocks
         }
 
-        return bed;
+        return harness;
     }
 }

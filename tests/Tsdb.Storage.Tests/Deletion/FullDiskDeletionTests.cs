@@ -17,25 +17,25 @@ public sealed class FullDiskDeletionTests
     {
         var disk = new InMemoryFileSystem();
         var files = new FaultyFileSystem(disk) { AllowsOverwritesWhenFull = true };
-        await using EngineBed bed = await EngineBed.OpenAsync(files);
-        await bed.WriteAsync([.. Series.Select(labels => (labels, 1L, 1.0))]);
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        await bed.WriteAsync([.. Series.Select(labels => (labels, 2L, 2.0))]);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(files);
+        await harness.WriteAsync([.. Series.Select(labels => (labels, 1L, 1.0))]);
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        await harness.WriteAsync([.. Series.Select(labels => (labels, 2L, 2.0))]);
         files.IsFull = true;
 
         for (int i = 0; i < Series.Length; i++)
         {
-            await bed.Engine.DeleteAsync([[new(MatchType.Equal, "i", $"{i}")]], TimeRange.All, CancellationToken.None);
-            Assert.That(bed.ReadAll(), Has.Count.EqualTo(Series.Length - i - 1));
+            await harness.Engine.DeleteAsync([[new(MatchType.Equal, "i", $"{i}")]], TimeRange.All, CancellationToken.None);
+            Assert.That(harness.ReadAll(), Has.Count.EqualTo(Series.Length - i - 1));
             if (i == 20)
             {
-                await using EngineBed crashed = await EngineBed.OpenAsync(disk.Crash());
+                await using EngineHarness crashed = await EngineHarness.OpenAsync(disk.Crash());
                 Assert.That(crashed.ReadAll(), Has.Count.EqualTo(Series.Length - i - 1));
             }
         }
 
-        await bed.Engine.ReclaimAsync(CancellationToken.None);
-        Assert.That(bed.Engine.Statistics.Blocks, Is.Zero);
+        await harness.Engine.ReclaimAsync(CancellationToken.None);
+        Assert.That(harness.Engine.Statistics.Blocks, Is.Zero);
     }
 
     [Test]
@@ -43,15 +43,15 @@ public sealed class FullDiskDeletionTests
     {
         var disk = new InMemoryFileSystem();
         var files = new FaultyFileSystem(disk) { AllowsOverwritesWhenFull = true };
-        await using (EngineBed bed = await EngineBed.OpenAsync(files))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(files))
         {
-            await bed.WriteAsync([.. Series.Select(labels => (labels, 1L, 1.0))]);
+            await harness.WriteAsync([.. Series.Select(labels => (labels, 1L, 1.0))]);
             files.IsFull = true;
-            await bed.Engine.DeleteAsync([[new(MatchType.Equal, "i", "0")]], TimeRange.All, CancellationToken.None);
+            await harness.Engine.DeleteAsync([[new(MatchType.Equal, "i", "0")]], TimeRange.All, CancellationToken.None);
             files.IsFull = false;
         }
 
-        await using EngineBed again = await EngineBed.OpenAsync(files);
+        await using EngineHarness again = await EngineHarness.OpenAsync(files);
         files.IsFull = true;
         await again.Engine.DeleteAsync([[new(MatchType.Equal, "i", "1")]], TimeRange.All, CancellationToken.None);
 
@@ -63,17 +63,17 @@ public sealed class FullDiskDeletionTests
     {
         var disk = new InMemoryFileSystem();
         var files = new FaultyFileSystem(disk);
-        await using EngineBed bed = await EngineBed.OpenAsync(files);
-        await bed.WriteAsync([.. Series.Select(labels => (labels, 1L, 1.0))]);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(files);
+        await harness.WriteAsync([.. Series.Select(labels => (labels, 1L, 1.0))]);
         files.Fail(FileCall.CreateFile);
 
         Assert.That(
-            () => bed.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None),
+            () => harness.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None),
             Throws.TypeOf<UnavailableException>().With.Message.Contains("could not be recorded"));
 
-        Assert.That(bed.ReadAll(), Is.Empty);
-        await bed.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None); // the client's retry
-        await using EngineBed crashed = await EngineBed.OpenAsync(disk.Crash());
+        Assert.That(harness.ReadAll(), Is.Empty);
+        await harness.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None); // the client's retry
+        await using EngineHarness crashed = await EngineHarness.OpenAsync(disk.Crash());
         Assert.That(crashed.ReadAll(), Is.Empty);
     }
 }

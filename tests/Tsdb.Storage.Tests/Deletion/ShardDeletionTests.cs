@@ -27,15 +27,15 @@ public sealed class ShardDeletionTests
     public async Task Delete_Shards_StaysDeletedThroughACrashAndCompaction([Values] bool inBlocks, [Values] bool withMatcher)
     {
         var disk = new InMemoryFileSystem();
-        await using EngineBed bed = await BedAsync(disk, inBlocks);
+        await using EngineHarness harness = await BedAsync(disk, inBlocks);
         LabelSet[] expected = [.. All.Where(series => !IsIn(Lower, series) || (withMatcher && series["odd"] == "0"))];
 
-        await DeleteAsync(bed, Lower, TimeRange.All, withMatcher ? IsOdd : []);
+        await DeleteAsync(harness, Lower, TimeRange.All, withMatcher ? IsOdd : []);
 
-        Assert.That(bed.ReadAll().Keys, Is.EquivalentTo(expected));
+        Assert.That(harness.ReadAll().Keys, Is.EquivalentTo(expected));
         LabelSet again = All.Except(expected).First();
-        await bed.WriteAsync((again, 2, 7));
-        await using EngineBed restarted = await EngineBed.OpenAsync(disk.Crash());
+        await harness.WriteAsync((again, 2, 7));
+        await using EngineHarness restarted = await EngineHarness.OpenAsync(disk.Crash());
         Assert.That(restarted.ReadAll().Keys, Is.EquivalentTo(expected.Append(again)));
         await restarted.Engine.CompactAsync(CancellationToken.None);
         await restarted.Engine.ReclaimAsync(CancellationToken.None);
@@ -46,44 +46,44 @@ public sealed class ShardDeletionTests
     [Test]
     public async Task Delete_SeveralSetsAndRanges_AddUp([Values] bool inBlocks)
     {
-        await using EngineBed bed = await BedAsync(new InMemoryFileSystem(), inBlocks);
+        await using EngineHarness harness = await BedAsync(new InMemoryFileSystem(), inBlocks);
 
-        await DeleteAsync(bed, Shards(0, 256), new TimeRange(1, 1));
-        await DeleteAsync(bed, Shards(256, 256), new TimeRange(1, 1));
-        await DeleteAsync(bed, Shards(256, 512), new TimeRange(2, 2));
-        await DeleteAsync(bed, shards: null, new TimeRange(3, 3), IsOdd);
+        await DeleteAsync(harness, Shards(0, 256), new TimeRange(1, 1));
+        await DeleteAsync(harness, Shards(256, 256), new TimeRange(1, 1));
+        await DeleteAsync(harness, Shards(256, 512), new TimeRange(2, 2));
+        await DeleteAsync(harness, shards: null, new TimeRange(3, 3), IsOdd);
 
         IEnumerable<(LabelSet, long)> expected =
             from series in All
             from time in new long[] { 1, 2, 3 }
             where !(time == 1 ? IsIn(Lower, series) : time == 2 ? IsIn(Shards(256, 512), series) : series["odd"] == "1")
             select (series, time);
-        Assert.That(bed.ReadAll().SelectMany(series => series.Value.Select(sample => (series.Key, sample.TimestampNs))), Is.EquivalentTo(expected));
+        Assert.That(harness.ReadAll().SelectMany(series => series.Value.Select(sample => (series.Key, sample.TimestampNs))), Is.EquivalentTo(expected));
     }
 
     [Test]
     public async Task Delete_NothingMatches_IsRecordedOnlyForWholeShards()
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
 
-        await DeleteAsync(bed, Lower, TimeRange.All, IsOdd);
-        await DeleteAsync(bed, Shards(0, 0), TimeRange.All);
-        Assert.That(bed.Engine.Log.Deletions, Is.Empty);
+        await DeleteAsync(harness, Lower, TimeRange.All, IsOdd);
+        await DeleteAsync(harness, Shards(0, 0), TimeRange.All);
+        Assert.That(harness.Engine.Log.Deletions, Is.Empty);
 
-        await DeleteAsync(bed, Lower, TimeRange.All);
-        Assert.That(bed.Engine.Log.Deletions.Single().Shards, Is.EqualTo(Lower));
+        await DeleteAsync(harness, Lower, TimeRange.All);
+        Assert.That(harness.Engine.Log.Deletions.Single().Shards, Is.EqualTo(Lower));
     }
 
     [Test]
     public async Task Delete_Shards_RemovesTheirExemplarsAndCardinality()
     {
-        await using EngineBed bed = await BedAsync(new InMemoryFileSystem(), inBlocks: false);
-        Array.ForEach(All, series => bed.Engine.Stored.Exemplars.Add(series.Canonical, LabelSet.Of(("trace_id", "a")).Canonical, 1, 1));
+        await using EngineHarness harness = await BedAsync(new InMemoryFileSystem(), inBlocks: false);
+        Array.ForEach(All, series => harness.Engine.Stored.Exemplars.Add(series.Canonical, LabelSet.Of(("trace_id", "a")).Canonical, 1, 1));
 
-        await DeleteAsync(bed, Lower, TimeRange.All);
+        await DeleteAsync(harness, Lower, TimeRange.All);
 
-        Assert.That(bed.Engine.Stored.Exemplars.Select([[]], TimeRange.All), Has.Count.EqualTo(Kept.Length));
-        Assert.That(bed.Engine.ReadCardinality(1, CancellationToken.None).SeriesCount, Is.EqualTo(Kept.Length));
+        Assert.That(harness.Engine.Stored.Exemplars.Select([[]], TimeRange.All), Has.Count.EqualTo(Kept.Length));
+        Assert.That(harness.Engine.ReadCardinality(1, CancellationToken.None).SeriesCount, Is.EqualTo(Kept.Length));
     }
 
     [Test]
@@ -92,14 +92,14 @@ public sealed class ShardDeletionTests
         const long hourNs = 3600 * Timestamps.NsPerSecond;
         var disk = new InMemoryFileSystem();
         var options = new StorageOptions { WalSegmentBytes = 1 << 20, RollupRules = [new RollupRule(IsOdd, TimeSpan.FromHours(1), Retention: null)] };
-        await using EngineBed bed = await EngineBed.OpenAsync(disk, options: options, time: new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddDays(3)));
-        await bed.WriteAsync([.. All.SelectMany(series => Enumerable.Range(1, 71).Select(hour => (series, hour * hourNs, (double)hour)))]);
-        await bed.Engine.CompactAsync(CancellationToken.None);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(disk, options: options, time: new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddDays(3)));
+        await harness.WriteAsync([.. All.SelectMany(series => Enumerable.Range(1, 71).Select(hour => (series, hour * hourNs, (double)hour)))]);
+        await harness.Engine.CompactAsync(CancellationToken.None);
         int columns = Enum.GetValues<Model.Rollups.RollupColumn>().Length;
         Assert.That(RollupRows(), Is.Not.Empty.And.All.EqualTo((30 * columns) + 1), "including the row that records rollup coverage");
 
-        await DeleteAsync(bed, Lower, TimeRange.All);
-        await bed.Engine.ReclaimAsync(CancellationToken.None);
+        await DeleteAsync(harness, Lower, TimeRange.All);
+        await harness.Engine.ReclaimAsync(CancellationToken.None);
 
         Assert.That(RollupRows(), Is.Not.Empty.And.All.EqualTo((Kept.Count(series => series["odd"] == "1") * columns) + 1));
 
@@ -122,7 +122,7 @@ public sealed class ShardDeletionTests
     public async Task Delete_Shards_ReachesAReplicaAndTheFootprint()
     {
         var disk = new InMemoryFileSystem();
-        await using EngineBed source = await BedAsync(disk, inBlocks: true);
+        await using EngineHarness source = await BedAsync(disk, inBlocks: true);
         await using Follower follower = await Follower.CreateAsync(disk, source, shards: 3);
         WalPosition[] before = follower.Positions;
 
@@ -138,18 +138,18 @@ public sealed class ShardDeletionTests
 
     private static bool IsIn(ShardSet shards, LabelSet series) => shards.Contains(SeriesPlacement.VirtualShardOf(series.Canonical));
 
-    private static Task DeleteAsync(EngineBed bed, ShardSet? shards, TimeRange range, params LabelMatcher[] matchers) =>
-        bed.Engine.DeleteStoredAsync([matchers], range, shards, CancellationToken.None);
+    private static Task DeleteAsync(EngineHarness harness, ShardSet? shards, TimeRange range, params LabelMatcher[] matchers) =>
+        harness.Engine.DeleteStoredAsync([matchers], range, shards, CancellationToken.None);
 
-    private static async Task<EngineBed> BedAsync(InMemoryFileSystem disk, bool inBlocks)
+    private static async Task<EngineHarness> BedAsync(InMemoryFileSystem disk, bool inBlocks)
     {
-        EngineBed bed = await EngineBed.OpenAsync(disk);
-        await bed.WriteAsync([.. All.SelectMany(series => Enumerable.Range(1, 3).Select(time => (series, (long)time, (double)time)))]);
+        EngineHarness harness = await EngineHarness.OpenAsync(disk);
+        await harness.WriteAsync([.. All.SelectMany(series => Enumerable.Range(1, 3).Select(time => (series, (long)time, (double)time)))]);
         if (inBlocks)
         {
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await harness.Engine.CompactAsync(CancellationToken.None);
         }
 
-        return bed;
+        return harness;
     }
 }

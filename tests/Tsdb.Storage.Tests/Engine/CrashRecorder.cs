@@ -30,14 +30,14 @@ internal sealed class CrashRecorder
     public int ImageCount => _images.Count;
 
     /// <summary>Writes the next request; it counts as acknowledged when its durability survives this kind of crash.</summary>
-    /// <param name="bed">The engine.</param>
+    /// <param name="harness">The engine.</param>
     /// <param name="durability">The durability to wait for.</param>
     /// <param name="attempts">The number of concurrent sends, simulating a client that retries after a timeout.</param>
-    public async Task WriteAsync(EngineBed bed, Durability durability = Durability.Always, int attempts = 1)
+    public async Task WriteAsync(EngineHarness harness, Durability durability = Durability.Always, int attempts = 1)
     {
         int request = _sent++;
         var samples = _samplesOf(request);
-        await Task.WhenAll(Enumerable.Range(0, attempts).Select(_ => bed.WriteAsync(durability, samples)));
+        await Task.WhenAll(Enumerable.Range(0, attempts).Select(_ => harness.WriteAsync(durability, samples)));
         if (durability == Durability.Always || _survivors == CrashSurvivors.Everything)
         {
             _acknowledged = [.. _acknowledged, request];
@@ -50,8 +50,8 @@ internal sealed class CrashRecorder
         Disk.BeforeCall = null;
         foreach ((string call, int[] acknowledged, int sent, InMemoryFileSystem image) in TestSize.Sample(_images))
         {
-            await using EngineBed bed = await EngineBed.OpenAsync(image, shards);
-            var found = bed.ReadAll().SelectMany(series => series.Value.Select(sample => (series.Key, sample.TimestampNs, sample.Value))).ToHashSet();
+            await using EngineHarness harness = await EngineHarness.OpenAsync(image, shards);
+            var found = harness.ReadAll().SelectMany(series => series.Value.Select(sample => (series.Key, sample.TimestampNs, sample.Value))).ToHashSet();
             Assert.That(acknowledged.SelectMany(_samplesOf).Count(sample => !found.Contains(sample)), Is.Zero, $"lost by a crash before: {call}");
             found.ExceptWith(Enumerable.Range(0, sent).SelectMany(_samplesOf));
             Assert.That(found, Is.Empty, $"unexpected samples after a crash before: {call}");

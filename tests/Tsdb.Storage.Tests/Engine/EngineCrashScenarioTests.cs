@@ -14,14 +14,14 @@ public sealed class EngineCrashScenarioTests
     public async Task Crash_WritesWhileAMemtableIsFlushed_LosesNothing([Values] CrashSurvivors survivors)
     {
         var recorder = new CrashRecorder(survivors, Small);
-        await using (EngineBed bed = await EngineBed.OpenAsync(recorder.Disk, Shards))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(recorder.Disk, Shards))
         {
             for (int round = 0; round < 4; round++)
             {
-                await recorder.WriteAsync(bed);
-                Task flush = bed.Engine.CompactAsync(CancellationToken.None);
-                await recorder.WriteAsync(bed);
-                await recorder.WriteAsync(bed);
+                await recorder.WriteAsync(harness);
+                Task flush = harness.Engine.CompactAsync(CancellationToken.None);
+                await recorder.WriteAsync(harness);
+                await recorder.WriteAsync(harness);
                 await flush;
             }
         }
@@ -34,11 +34,11 @@ public sealed class EngineCrashScenarioTests
     public async Task Crash_RequestsSentSeveralTimes_LosesNothing([Values] CrashSurvivors survivors)
     {
         var recorder = new CrashRecorder(survivors, Small);
-        await using (EngineBed bed = await EngineBed.OpenAsync(recorder.Disk, Shards))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(recorder.Disk, Shards))
         {
             for (int request = 0; request < 8; request++)
             {
-                await recorder.WriteAsync(bed, attempts: 3);
+                await recorder.WriteAsync(harness, attempts: 3);
             }
         }
 
@@ -49,11 +49,11 @@ public sealed class EngineCrashScenarioTests
     public async Task Crash_MixedDurabilities_LosesNothingDurable([Values] CrashSurvivors survivors)
     {
         var recorder = new CrashRecorder(survivors, Small);
-        await using (EngineBed bed = await EngineBed.OpenAsync(recorder.Disk, Shards))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(recorder.Disk, Shards))
         {
             for (int request = 0; request < 12; request++)
             {
-                await recorder.WriteAsync(bed, (Durability)(request % 3));
+                await recorder.WriteAsync(harness, (Durability)(request % 3));
             }
         }
 
@@ -64,11 +64,11 @@ public sealed class EngineCrashScenarioTests
     public async Task Crash_WalRollsOverToNewSegments_LosesNothing([Values] CrashSurvivors survivors)
     {
         var recorder = new CrashRecorder(survivors, Large);
-        await using (EngineBed bed = await EngineBed.OpenAsync(recorder.Disk, shards: 1))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(recorder.Disk, shards: 1))
         {
             for (int request = 0; request < 3; request++)
             {
-                await recorder.WriteAsync(bed);
+                await recorder.WriteAsync(harness);
             }
 
             Assert.That(recorder.Disk.List("/data/wal/0000"), Has.Count.GreaterThan(1), "The WAL must have continued in a new segment.");

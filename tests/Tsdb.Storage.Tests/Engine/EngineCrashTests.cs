@@ -31,22 +31,22 @@ public sealed class EngineCrashTests
     // Two flushes with writes before, between and after them; late samples and overwritten ones among them.
     private static async Task RunAsync(InMemoryFileSystem disk, Action acknowledge)
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(disk);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(disk);
         for (int request = 0; request < 12; request++)
         {
-            await bed.WriteAsync(Request(request));
+            await harness.WriteAsync(Request(request));
             acknowledge();
             if (request is 4 or 8)
             {
-                await bed.Engine.CompactAsync(CancellationToken.None);
+                await harness.Engine.CompactAsync(CancellationToken.None);
             }
         }
     }
 
     private static async Task CheckAsync(InMemoryFileSystem image, int acknowledged, string call)
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(image);
-        Dictionary<LabelSet, Sample[]> found = bed.ReadAll();
+        await using EngineHarness harness = await EngineHarness.OpenAsync(image);
+        Dictionary<LabelSet, Sample[]> found = harness.ReadAll();
         foreach (LabelSet labels in Series)
         {
             Sample[] samples = found.GetValueOrDefault(labels, []);

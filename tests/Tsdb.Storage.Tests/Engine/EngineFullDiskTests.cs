@@ -20,27 +20,27 @@ public sealed class EngineFullDiskTests
         {
             var memory = new InMemoryFileSystem();
             var files = new FaultyFileSystem(memory);
-            await using (EngineBed bed = await EngineBed.OpenAsync(files, shards: 1))
+            await using (EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1))
             {
-                await WriteAsync(bed, 0);
-                await bed.Engine.CompactAsync(CancellationToken.None);
-                await WriteAsync(bed, 1);
-                Dictionary<LabelSet, Sample[]> expected = bed.ReadAll();
+                await WriteAsync(harness, 0);
+                await harness.Engine.CompactAsync(CancellationToken.None);
+                await WriteAsync(harness, 1);
+                Dictionary<LabelSet, Sample[]> expected = harness.ReadAll();
                 int left = call;
                 files.BeforeCall = (kind, _) =>
                     files.IsFull |= kind is FileCall.Write or FileCall.CreateFile or FileCall.CreateDirectory && Interlocked.Decrement(ref left) == 0;
-                isReached = await FailsAsync(bed);
+                isReached = await FailsAsync(harness);
                 failures += isReached ? 1 : 0;
-                Assert.That(bed.ReadAll(), Is.EqualTo(expected), $"call {call}: queries still succeed");
+                Assert.That(harness.ReadAll(), Is.EqualTo(expected), $"call {call}: queries still succeed");
 
                 files.BeforeCall = null;
                 files.IsFull = false;
-                await bed.Engine.CompactAsync(CancellationToken.None);
-                Assert.That(bed.ReadAll(), Is.EqualTo(expected), $"call {call}");
-                Assert.That(bed.Engine.Statistics.Blocks, Is.EqualTo(1), $"call {call}");
+                await harness.Engine.CompactAsync(CancellationToken.None);
+                Assert.That(harness.ReadAll(), Is.EqualTo(expected), $"call {call}");
+                Assert.That(harness.Engine.Statistics.Blocks, Is.EqualTo(1), $"call {call}");
             }
 
-            await using EngineBed reopened = await EngineBed.OpenAsync(memory, shards: 1);
+            await using EngineHarness reopened = await EngineHarness.OpenAsync(memory, shards: 1);
             Assert.That(reopened.ReadAll(), Has.Count.EqualTo(Series.Length));
         }
 
@@ -53,26 +53,26 @@ public sealed class EngineFullDiskTests
         var memory = new InMemoryFileSystem();
         var files = new FaultyFileSystem(memory);
         Dictionary<LabelSet, Sample[]> expected;
-        await using (EngineBed bed = await EngineBed.OpenAsync(files))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(files))
         {
-            await WriteAsync(bed, 0);
-            expected = bed.ReadAll();
+            await WriteAsync(harness, 0);
+            expected = harness.ReadAll();
             files.IsFull = true;
         }
 
-        await using EngineBed reopened = await EngineBed.OpenAsync(memory);
+        await using EngineHarness reopened = await EngineHarness.OpenAsync(memory);
         Assert.That(reopened.ReadAll(), Is.EqualTo(expected));
     }
 
-    private static Task WriteAsync(EngineBed bed, int round) =>
-        bed.WriteAsync(
+    private static Task WriteAsync(EngineHarness harness, int round) =>
+        harness.WriteAsync(
             [.. Series.SelectMany((labels, i) => Enumerable.Range(0, 10).Select(t => (labels, (long)((round * 5) + t), (double)((round * 100) + (t * i)))))]);
 
-    private static async Task<bool> FailsAsync(EngineBed bed)
+    private static async Task<bool> FailsAsync(EngineHarness harness)
     {
         try
         {
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await harness.Engine.CompactAsync(CancellationToken.None);
             return false;
         }
         catch (UnavailableException)

@@ -27,21 +27,21 @@ public sealed class EngineHistogramCrashTests
         Assert.That(images, Has.Count.GreaterThan(30));
         foreach ((string call, int written, InMemoryFileSystem image) in TestSize.Sample(images))
         {
-            await using EngineBed bed = await EngineBed.OpenAsync(image);
-            Check(bed.ReadHistograms(), written, call);
+            await using EngineHarness harness = await EngineHarness.OpenAsync(image);
+            Check(harness.ReadHistograms(), written, call);
         }
     }
 
     private static async Task RunAsync(InMemoryFileSystem disk, Action acknowledge)
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(disk);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(disk);
         for (int request = 0; request < RequestCount; request++)
         {
-            await bed.WriteHistogramsAsync(Request(request));
+            await harness.WriteHistogramsAsync(Request(request));
             acknowledge();
             if (request is 3 or 5)
             {
-                await bed.Engine.CompactAsync(CancellationToken.None);
+                await harness.Engine.CompactAsync(CancellationToken.None);
             }
         }
     }

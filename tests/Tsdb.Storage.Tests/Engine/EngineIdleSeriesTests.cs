@@ -23,44 +23,44 @@ public sealed class EngineIdleSeriesTests
     [Test]
     public async Task Rotation_SeriesIdleForTwo_IsEvictedAndFoundInBlocks()
     {
-        await using EngineBed bed = await OpenAsync(new InMemoryFileSystem());
-        await bed.WriteAsync((Idle, 1, 1));
+        await using EngineHarness harness = await OpenAsync(new InMemoryFileSystem());
+        await harness.WriteAsync((Idle, 1, 1));
 
-        await EvictIdleAsync(bed);
+        await EvictIdleAsync(harness);
 
-        Assert.That(bed.ReadAll()[Idle], Is.EqualTo(new Sample[] { new(1, 1) }));
-        Assert.That(bed.ReadAll()[Busy], Has.Length.EqualTo(_writes));
+        Assert.That(harness.ReadAll()[Idle], Is.EqualTo(new Sample[] { new(1, 1) }));
+        Assert.That(harness.ReadAll()[Busy], Has.Length.EqualTo(_writes));
     }
 
     [Test]
     public async Task Append_EvictedSeries_GetsANewSlotAndReadsAsOne()
     {
         var files = new InMemoryFileSystem();
-        await using (EngineBed bed = await OpenAsync(files))
+        await using (EngineHarness harness = await OpenAsync(files))
         {
-            await bed.WriteAsync((Idle, 1, 1));
-            SeriesHandle before = bed.Engine.Appender.Resolve(Idle.Canonical);
-            await EvictIdleAsync(bed);
-            await bed.WriteAsync((Idle, 2, 2));
+            await harness.WriteAsync((Idle, 1, 1));
+            SeriesHandle before = harness.Engine.Appender.Resolve(Idle.Canonical);
+            await EvictIdleAsync(harness);
+            await harness.WriteAsync((Idle, 2, 2));
 
-            Assert.That(bed.Engine.Appender.Resolve(Idle.Canonical), Is.Not.EqualTo(before));
-            Assert.That(bed.ReadAll()[Idle], Is.EqualTo(new Sample[] { new(1, 1), new(2, 2) }));
+            Assert.That(harness.Engine.Appender.Resolve(Idle.Canonical), Is.Not.EqualTo(before));
+            Assert.That(harness.ReadAll()[Idle], Is.EqualTo(new Sample[] { new(1, 1), new(2, 2) }));
         }
 
-        await using EngineBed again = await OpenAsync(files);
+        await using EngineHarness again = await OpenAsync(files);
         Assert.That(again.ReadAll()[Idle], Is.EqualTo(new Sample[] { new(1, 1), new(2, 2) }));
     }
 
     [Test]
     public async Task Append_HandleOfAnEvictedSeries_RejectsTheWholeBatch()
     {
-        await using EngineBed bed = await OpenAsync(new InMemoryFileSystem());
-        IAppender appender = bed.Engine.Appender;
-        await bed.WriteAsync((Idle, 1, 1));
+        await using EngineHarness harness = await OpenAsync(new InMemoryFileSystem());
+        IAppender appender = harness.Engine.Appender;
+        await harness.WriteAsync((Idle, 1, 1));
         SeriesHandle kept = appender.Resolve(Idle.Canonical);
-        await EvictIdleAsync(bed);
+        await EvictIdleAsync(harness);
         long forgettings = appender.Forgettings;
-        Dictionary<LabelSet, Sample[]> before = bed.ReadAll();
+        Dictionary<LabelSet, Sample[]> before = harness.ReadAll();
         var batch = new WriteBatch(appender.ShardCount);
         batch.Add(appender.Resolve(Busy.Canonical), 1000, 1);
         batch.Add(kept, 1000, 1);
@@ -68,20 +68,20 @@ public sealed class EngineIdleSeriesTests
         Assert.That(appender.AreKnown([kept]), Is.False);
         Assert.That(() => appender.Append(batch), Throws.TypeOf<UnavailableException>().With.Message.Contains("was evicted"));
         Assert.That(appender.Forgettings, Is.EqualTo(forgettings + 2));
-        Assert.That(bed.ReadAll(), Is.EqualTo(before));
+        Assert.That(harness.ReadAll(), Is.EqualTo(before));
     }
 
     [Test]
     public async Task Rotation_SeriesResolvedButNotWritten_StaysForTwo()
     {
-        await using EngineBed bed = await OpenAsync(new InMemoryFileSystem());
-        await bed.WriteAsync((Busy, ++_writes, 1), (Idle, 1, 1));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        SeriesHandle handle = bed.Engine.Appender.Resolve(Idle.Canonical);
-        await CompactAsync(bed);
-        await CompactAsync(bed);
+        await using EngineHarness harness = await OpenAsync(new InMemoryFileSystem());
+        await harness.WriteAsync((Busy, ++_writes, 1), (Idle, 1, 1));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        SeriesHandle handle = harness.Engine.Appender.Resolve(Idle.Canonical);
+        await CompactAsync(harness);
+        await CompactAsync(harness);
 
-        Assert.That(bed.Engine.Appender.AreKnown([handle]), Is.True);
+        Assert.That(harness.Engine.Appender.AreKnown([handle]), Is.True);
     }
 
     [Test]
@@ -89,12 +89,12 @@ public sealed class EngineIdleSeriesTests
     {
         const int perTurn = 60_000;
         var options = new StorageOptions { WalSegmentBytes = 64 << 20 };
-        await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem(), shards: 1, options, _time);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem(), shards: 1, options, _time);
         for (int turn = 0; turn < 3; turn++)
         {
             for (int round = 0; round < 3; round++)
             {
-                await WriteTurnAsync(bed, turn, perTurn, timestampNs: (turn * 3) + round);
+                await WriteTurnAsync(harness, turn, perTurn, timestampNs: (turn * 3) + round);
             }
         }
 
@@ -102,10 +102,10 @@ public sealed class EngineIdleSeriesTests
             () =>
             {
                 _time.Advance(MoreThanTheGrace);
-                return bed.Engine.Statistics.HeadSeries;
+                return harness.Engine.Statistics.HeadSeries;
             },
             Is.LessThanOrEqualTo(2 * perTurn).After(30_000, 20));
-        Assert.That(bed.ReadAll(), Has.Count.EqualTo(3 * perTurn));
+        Assert.That(harness.ReadAll(), Has.Count.EqualTo(3 * perTurn));
     }
 
     [TestCase(CrashSurvivors.SyncedOnly)]
@@ -116,13 +116,13 @@ public sealed class EngineIdleSeriesTests
         int acknowledged = 0;
         var disk = new InMemoryFileSystem();
         disk.BeforeCall = (call, path) => images.Add(($"{call} {path}", Volatile.Read(ref acknowledged), disk.Crash(survivors, images.Count)));
-        await using (EngineBed bed = await OpenAsync(disk))
+        await using (EngineHarness harness = await OpenAsync(disk))
         {
             for (int life = 0; life < 3; life++)
             {
-                await bed.WriteAsync((Idle, life, life));
+                await harness.WriteAsync((Idle, life, life));
                 Interlocked.Increment(ref acknowledged);
-                await EvictIdleAsync(bed);
+                await EvictIdleAsync(harness);
             }
         }
 
@@ -130,8 +130,8 @@ public sealed class EngineIdleSeriesTests
         Assert.That(images, Has.Count.GreaterThan(50));
         foreach ((string call, int written, InMemoryFileSystem image) in TestSize.Sample(images))
         {
-            await using EngineBed bed = await OpenAsync(image);
-            Sample[] found = bed.ReadAll().GetValueOrDefault(Idle, []);
+            await using EngineHarness harness = await OpenAsync(image);
+            Sample[] found = harness.ReadAll().GetValueOrDefault(Idle, []);
             Assert.That(found, Is.SupersetOf(Enumerable.Range(0, written).Select(life => new Sample(life, life))), $"after a crash before: {call}");
             Assert.That(found, Has.Length.LessThanOrEqualTo(written + 1), $"after a crash before: {call}");
         }
@@ -140,15 +140,15 @@ public sealed class EngineIdleSeriesTests
     [Test]
     public async Task Read_DuringChurn_SeesEverySampleOnce()
     {
-        await using EngineBed bed = await OpenAsync(new InMemoryFileSystem());
-        await bed.WriteAsync((Idle, 1, 1));
+        await using EngineHarness harness = await OpenAsync(new InMemoryFileSystem());
+        await harness.WriteAsync((Idle, 1, 1));
         bool isDone = false;
         Task[] readers = [.. Enumerable.Range(0, 2).Select(_ => Task.Run(() =>
         {
             int least = 0;
             while (!Volatile.Read(ref isDone))
             {
-                Dictionary<LabelSet, Sample[]> all = bed.ReadAll();
+                Dictionary<LabelSet, Sample[]> all = harness.ReadAll();
                 Assert.That(all[Idle], Is.EqualTo(new Sample[] { new(1, 1) }));
                 int count = all.GetValueOrDefault(Busy, []).Length;
                 Assert.That(count, Is.GreaterThanOrEqualTo(least));
@@ -157,14 +157,14 @@ public sealed class EngineIdleSeriesTests
         }))];
         for (int round = 0; round < 30; round++)
         {
-            await bed.WriteAsync([.. Enumerable.Range(0, 50).Select(i => (LabelSet.OfMetric("brief", ("i", $"{round}-{i}")), 5L, 1.0))]);
-            await CompactAsync(bed);
+            await harness.WriteAsync([.. Enumerable.Range(0, 50).Select(i => (LabelSet.OfMetric("brief", ("i", $"{round}-{i}")), 5L, 1.0))]);
+            await CompactAsync(harness);
         }
 
         Volatile.Write(ref isDone, true);
         await Task.WhenAll(readers);
-        Assert.That(bed.ReadAll()[Busy], Has.Length.EqualTo(_writes));
-        Assert.That(bed.Engine.Statistics.HeadSeries, Is.LessThan(500));
+        Assert.That(harness.ReadAll()[Busy], Has.Length.EqualTo(_writes));
+        Assert.That(harness.Engine.Statistics.HeadSeries, Is.LessThan(500));
     }
 
     [TestCase(true)]
@@ -173,16 +173,16 @@ public sealed class EngineIdleSeriesTests
     {
         var files = new InMemoryFileSystem();
         var options = new StorageOptions { MemtableBytes = 1 << 20, WalSegmentBytes = 1 << 20, NewSeriesHeapLimit = 1 << 20 }; // no process is that small
-        await using (EngineBed bed = await EngineBed.OpenAsync(files, shards: 1, options, _time))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1, options, _time))
         {
-            IAppender appender = bed.Engine.Appender;
-            await bed.WriteAsync(hasSamples ? [(Idle, 1, 1)] : []);
+            IAppender appender = harness.Engine.Appender;
+            await harness.WriteAsync(hasSamples ? [(Idle, 1, 1)] : []);
             SeriesHandle busy = appender.Resolve(Busy.Canonical);
             Action flood = () => Array.ForEach([.. Enumerable.Range(0, 2000)], i => appender.Resolve(LabelSet.OfMetric($"new{i}").Canonical));
             Assert.That(flood, Throws.TypeOf<UnavailableException>().With.Message.Contains(nameof(StorageOptions.NewSeriesHeapLimit)));
-            Assert.That(bed.Engine.Statistics.HeadSeries, Is.GreaterThan(100));
+            Assert.That(harness.Engine.Statistics.HeadSeries, Is.GreaterThan(100));
 
-            for (int step = 0; step < 300 && bed.Engine.Statistics.HeadSeries > 1; step++)
+            for (int step = 0; step < 300 && harness.Engine.Statistics.HeadSeries > 1; step++)
             {
                 Assert.That(appender.Resolve(Busy.Canonical), Is.EqualTo(busy));
                 Assert.That(() => appender.Resolve(LabelSet.OfMetric("another").Canonical), Throws.TypeOf<UnavailableException>());
@@ -190,41 +190,41 @@ public sealed class EngineIdleSeriesTests
                 await Task.Delay(step); // the flush loop runs on its own thread
             }
 
-            Assert.That(bed.Engine.Statistics.HeadSeries, Is.EqualTo(1));
-            await bed.WriteAsync((Busy, 2, 2));
+            Assert.That(harness.Engine.Statistics.HeadSeries, Is.EqualTo(1));
+            await harness.WriteAsync((Busy, 2, 2));
         }
 
-        await using EngineBed again = await OpenAsync(files);
+        await using EngineHarness again = await OpenAsync(files);
         Assert.That(again.ReadAll().Keys, Is.EquivalentTo(hasSamples ? [Idle, Busy] : new[] { Busy }));
     }
 
-    private static async Task WriteTurnAsync(EngineBed bed, int turn, int series, long timestampNs)
+    private static async Task WriteTurnAsync(EngineHarness harness, int turn, int series, long timestampNs)
     {
         const int perBatch = 1000;
         for (int first = 0; first < series; first += perBatch)
         {
-            await bed.WriteAsync(
+            await harness.WriteAsync(
                 Durability.Os, [.. Enumerable.Range(first, perBatch).Select(i => (LabelSet.OfMetric("brief", ("i", $"{turn}-{i}")), timestampNs, 1.0))]);
         }
     }
 
-    private Task<EngineBed> OpenAsync(InMemoryFileSystem files) => EngineBed.OpenAsync(files, shards: 1, time: _time);
+    private Task<EngineHarness> OpenAsync(InMemoryFileSystem files) => EngineHarness.OpenAsync(files, shards: 1, time: _time);
 
-    private async Task EvictIdleAsync(EngineBed bed)
+    private async Task EvictIdleAsync(EngineHarness harness)
     {
         for (int rotation = 0; rotation < 3; rotation++)
         {
-            await CompactAsync(bed);
+            await CompactAsync(harness);
         }
 
-        Assert.That(() => bed.Engine.Statistics.HeadSeries, Is.EqualTo(1).After(10_000, 5), "only the active series remains");
+        Assert.That(() => harness.Engine.Statistics.HeadSeries, Is.EqualTo(1).After(10_000, 5), "only the active series remains");
     }
 
     // Rotates a memtable that contains the busy series, and runs the flush loop.
-    private async Task CompactAsync(EngineBed bed)
+    private async Task CompactAsync(EngineHarness harness)
     {
-        await bed.WriteAsync((Busy, ++_writes, 1));
+        await harness.WriteAsync((Busy, ++_writes, 1));
         _time.Advance(MoreThanTheGrace);
-        await bed.Engine.CompactAsync(CancellationToken.None);
+        await harness.Engine.CompactAsync(CancellationToken.None);
     }
 }

@@ -22,25 +22,25 @@ public sealed class EngineLabelTests
     [TestCaseSource(nameof(Ranges))]
     public async Task NamesAndValues_WithoutMatchers_MatchASeriesScan(TimeRange range)
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
         var random = new Random(1);
         for (int round = 0; round < 4; round++)
         {
             for (int i = 0; i < 60; i++)
             {
                 LabelSet labels = LabelSet.OfMetric($"m{random.Next(5)}", ("host", $"h{random.Next(20)}"), ($"l{random.Next(8)}", $"v{random.Next(3)}"));
-                await bed.WriteAsync((labels, random.Next(100) * Hour / 2, i));
+                await harness.WriteAsync((labels, random.Next(100) * Hour / 2, i));
             }
 
             if (round is 0 or 2)
             {
-                await bed.Engine.CompactAsync(CancellationToken.None);
+                await harness.Engine.CompactAsync(CancellationToken.None);
             }
         }
 
         var direct = new SeriesSelection([], range);
         var walked = new SeriesSelection([Everything], range);
-        ISeriesSource source = bed.Engine.Series;
+        ISeriesSource source = harness.Engine.Series;
         IReadOnlyList<string> names = source.LabelNames(walked, CancellationToken.None);
         Assert.That(source.LabelNames(direct, CancellationToken.None), Is.EqualTo(names));
         foreach (string name in names.Append("none"))
@@ -53,13 +53,13 @@ public sealed class EngineLabelTests
     [Test]
     public async Task ReadCardinality_SeriesOfSeveralShards_CountsEachPairOnce()
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem(), shards: 4);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem(), shards: 4);
         for (int i = 0; i < 100; i++)
         {
-            await bed.WriteAsync((LabelSet.OfMetric(i < 70 ? "many" : "few", ("host", $"h{i % 50}"), ("zone", i < 60 ? "even" : "odd"), ("i", $"{i}")), i, i));
+            await harness.WriteAsync((LabelSet.OfMetric(i < 70 ? "many" : "few", ("host", $"h{i % 50}"), ("zone", i < 60 ? "even" : "odd"), ("i", $"{i}")), i, i));
         }
 
-        SeriesCardinality found = bed.Engine.ReadCardinality(2, CancellationToken.None);
+        SeriesCardinality found = harness.Engine.ReadCardinality(2, CancellationToken.None);
 
         Assert.That((found.SeriesCount, found.LabelPairCount, found.MinTimeNs, found.MaxTimeNs), Is.EqualTo((100L, 154L, 0L, 99L)));
         Assert.That(found.ChunkCount, Is.EqualTo(100));

@@ -30,12 +30,12 @@ public sealed class FilesInUseTests : IDisposable
     [Test]
     public async Task Compact_BlockOpenInAnotherProcess_IsDeletedAfterItIsClosed()
     {
-        await using EngineBed bed = await OpenAsync(_disk);
-        Block read = await CompactWithReaderAsync(bed);
+        await using EngineHarness harness = await OpenAsync(_disk);
+        Block read = await CompactWithReaderAsync(harness);
         Assert.That(_disk.List(Blocks), Has.Some.EqualTo(read.Meta.Id.ToString()));
 
         read.Release();
-        await bed.Engine.ReclaimAsync(CancellationToken.None);
+        await harness.Engine.ReclaimAsync(CancellationToken.None);
 
         Assert.That(_disk.List(Blocks), Has.Count.EqualTo(1));
         Assert.That(CountLogged("cannot be deleted yet"), Is.EqualTo(1));
@@ -45,9 +45,9 @@ public sealed class FilesInUseTests : IDisposable
     public async Task Open_BlockThatCouldNotBeDeleted_IsDeletedNotQuarantined([Values] CrashSurvivors survivors, [Values] bool isManifestLost)
     {
         InMemoryFileSystem image;
-        await using (EngineBed bed = await OpenAsync(_disk))
+        await using (EngineHarness harness = await OpenAsync(_disk))
         {
-            Block read = await CompactWithReaderAsync(bed);
+            Block read = await CompactWithReaderAsync(harness);
             _disk.SyncDirectory(Blocks);
             image = _disk.Crash(survivors);
             read.Release();
@@ -58,7 +58,7 @@ public sealed class FilesInUseTests : IDisposable
             image.DeleteFile("/data/MANIFEST");
         }
 
-        await using EngineBed reopened = await OpenAsync(image);
+        await using EngineHarness reopened = await OpenAsync(image);
         Assert.That(reopened.ReadAll()[CpuA].Select(sample => sample.Value), Is.EqualTo(new[] { 1.0, 2 }));
         Assert.That(image.List(Blocks), Has.Count.EqualTo(1));
         Assert.That(image.DirectoryExists("/data/quarantine"), Is.False);
@@ -67,9 +67,9 @@ public sealed class FilesInUseTests : IDisposable
     [Test]
     public async Task Flush_WalAndCheckpointOpenInAnotherProcess_AreLoggedOnceEach()
     {
-        await using (EngineBed bed = await OpenAsync(_disk))
+        await using (EngineHarness harness = await OpenAsync(_disk))
         {
-            await bed.WriteAsync((CpuA, 1, 1));
+            await harness.WriteAsync((CpuA, 1, 1));
         }
 
         const string log = "/data/wal/0000";
@@ -80,7 +80,7 @@ public sealed class FilesInUseTests : IDisposable
             read.AddRange([file.Map(), file]);
         }
 
-        await using EngineBed again = await OpenAsync(_disk);
+        await using EngineHarness again = await OpenAsync(_disk);
         for (int time = 2; time < 6; time++)
         {
             await again.WriteAsync((CpuA, time, time));
@@ -94,10 +94,10 @@ public sealed class FilesInUseTests : IDisposable
     [Test]
     public async Task Open_LeftoverReadByAnotherProcess_Starts()
     {
-        await using (EngineBed bed = await OpenAsync(_disk))
+        await using (EngineHarness harness = await OpenAsync(_disk))
         {
-            await bed.WriteAsync((CpuA, 1, 1));
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await harness.WriteAsync((CpuA, 1, 1));
+            await harness.Engine.CompactAsync(CancellationToken.None);
         }
 
         string block = Path.Combine(Blocks, _disk.List(Blocks)[0]);
@@ -105,7 +105,7 @@ public sealed class FilesInUseTests : IDisposable
         _disk.WriteAllBytes("/data/MANIFEST", ManifestWithoutBlocks());
         Block read = Block.Open(_disk, block);
 
-        await using EngineBed reopened = await OpenAsync(_disk);
+        await using EngineHarness reopened = await OpenAsync(_disk);
         Assert.That(CountLogged("delete the orphaned"), Is.EqualTo(1));
         Assert.That(_disk.DirectoryExists(block));
         read.Release();
@@ -118,7 +118,7 @@ public sealed class FilesInUseTests : IDisposable
         _disk.CreateDirectory(Leftover);
         using IDisposable? held = _disk.TryLock(Leftover + "/LOCK");
 
-        await using EngineBed bed = await OpenAsync(_disk);
+        await using EngineHarness harness = await OpenAsync(_disk);
 
         Assert.That(CountLogged(Leftover), Is.EqualTo(1));
     }
@@ -144,9 +144,9 @@ public sealed class FilesInUseTests : IDisposable
     public async Task Delete_AccessDenied_KeepsTheSetsConsistentAndBlocksNothing()
     {
         var files = new FaultyFileSystem(_disk);
-        await using EngineBed bed = await OpenAsync(files);
-        await bed.WriteAsync((CpuA, 1, 1), (CpuA, TimeSpan.FromDays(5000).Ticks * 100, 1));
-        await bed.Engine.CompactAsync(CancellationToken.None);
+        await using EngineHarness harness = await OpenAsync(files);
+        await harness.WriteAsync((CpuA, 1, 1), (CpuA, TimeSpan.FromDays(5000).Ticks * 100, 1));
+        await harness.Engine.CompactAsync(CancellationToken.None);
         string[] blocks = [.. _disk.List(Blocks)];
         files.BeforeCall = (call, path) =>
         {
@@ -156,22 +156,22 @@ public sealed class FilesInUseTests : IDisposable
             }
         };
 
-        await bed.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None);
+        await harness.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None);
         for (int i = 0; i < 3; i++)
         {
-            await bed.Engine.ReclaimAsync(CancellationToken.None);
+            await harness.Engine.ReclaimAsync(CancellationToken.None);
         }
 
         Assert.That(blocks, Has.Length.EqualTo(2));
-        Assert.That(bed.Engine.Statistics.Blocks, Is.Zero);
+        Assert.That(harness.Engine.Statistics.Blocks, Is.Zero);
         Assert.That(CountLogged("cannot be deleted yet"), Is.EqualTo(2), "once per block");
-        Assert.That(await bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None), Is.Not.Empty);
-        await bed.WriteAsync((CpuA, 3, 3));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        Assert.That(bed.ReadAll()[CpuA].Select(sample => sample.Value), Is.EqualTo(new[] { 3.0 }));
+        Assert.That(await harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None), Is.Not.Empty);
+        await harness.WriteAsync((CpuA, 3, 3));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        Assert.That(harness.ReadAll()[CpuA].Select(sample => sample.Value), Is.EqualTo(new[] { 3.0 }));
 
         files.BeforeCall = null;
-        await bed.Engine.ReclaimAsync(CancellationToken.None);
+        await harness.Engine.ReclaimAsync(CancellationToken.None);
         Assert.That(_disk.List(Blocks), Has.Count.EqualTo(1));
     }
 
@@ -180,8 +180,8 @@ public sealed class FilesInUseTests : IDisposable
     {
         var files = new FaultyFileSystem(_disk);
         // The fake clock never advances, so no retry interferes.
-        await using EngineBed bed = await EngineBed.OpenAsync(files, shards: 1, time: new FakeTimeProvider());
-        await bed.WriteAsync((CpuA, 1, 1));
+        await using EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1, time: new FakeTimeProvider());
+        await harness.WriteAsync((CpuA, 1, 1));
         files.BeforeCall = (call, path) =>
         {
             if (call == FileCall.Open && path.EndsWith(BlockNames.Chunks, StringComparison.Ordinal))
@@ -190,23 +190,23 @@ public sealed class FilesInUseTests : IDisposable
             }
         };
 
-        Assert.That(async () => await bed.Engine.CompactAsync(CancellationToken.None), Throws.InstanceOf<UnavailableException>());
+        Assert.That(async () => await harness.Engine.CompactAsync(CancellationToken.None), Throws.InstanceOf<UnavailableException>());
 
         Assert.That(_disk.List(Blocks), Is.Empty);
         files.BeforeCall = null;
     }
 
-    private Task<EngineBed> OpenAsync(IFileSystem files) => EngineBed.OpenAsync(files, shards: 1, logging: _logging);
+    private Task<EngineHarness> OpenAsync(IFileSystem files) => EngineHarness.OpenAsync(files, shards: 1, logging: _logging);
 
     // The block held open has one sample, the compacted block two.
-    private async Task<Block> CompactWithReaderAsync(EngineBed bed)
+    private async Task<Block> CompactWithReaderAsync(EngineHarness harness)
     {
-        await bed.WriteAsync((CpuA, 1, 1));
-        await bed.Engine.CompactAsync(CancellationToken.None);
+        await harness.WriteAsync((CpuA, 1, 1));
+        await harness.Engine.CompactAsync(CancellationToken.None);
         Block read = Block.Open(_disk, Path.Combine(Blocks, _disk.List(Blocks)[0]));
-        await bed.WriteAsync((CpuA, 2, 2));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        Assert.That(bed.Engine.Statistics.Blocks, Is.EqualTo(1));
+        await harness.WriteAsync((CpuA, 2, 2));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        Assert.That(harness.Engine.Statistics.Blocks, Is.EqualTo(1));
         return read;
     }
 

@@ -20,10 +20,10 @@ public sealed class StorageEngineTests
     [Test]
     public async Task Append_Samples_AreThereInTheNextRead()
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
-        await bed.WriteAsync((CpuA, 1, 1), (CpuA, 2, 2), (CpuB, 1, 3));
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
+        await harness.WriteAsync((CpuA, 1, 1), (CpuA, 2, 2), (CpuB, 1, 3));
 
-        Dictionary<LabelSet, Sample[]> all = bed.ReadAll();
+        Dictionary<LabelSet, Sample[]> all = harness.ReadAll();
 
         Assert.That(all, Has.Count.EqualTo(2));
         Assert.That(all[CpuA], Is.EqualTo(new Sample[] { new(1, 1), new(2, 2) }));
@@ -33,62 +33,62 @@ public sealed class StorageEngineTests
     [Test]
     public async Task Compact_SamplesWithLateOnes_ReadTheSameFromBlocks()
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
         for (int i = 0; i < 1000; i++)
         {
-            await bed.WriteAsync((CpuA, i * Timestamps.NsPerSecond, i), (CpuB, -i * Hour, i));
+            await harness.WriteAsync((CpuA, i * Timestamps.NsPerSecond, i), (CpuB, -i * Hour, i));
         }
 
-        Dictionary<LabelSet, Sample[]> before = bed.ReadAll();
-        await bed.Engine.CompactAsync(CancellationToken.None);
+        Dictionary<LabelSet, Sample[]> before = harness.ReadAll();
+        await harness.Engine.CompactAsync(CancellationToken.None);
 
-        Assert.That(bed.Engine.Statistics.HeadSamples, Is.Zero);
-        Assert.That(bed.Engine.Statistics.BlockSamples, Is.EqualTo(2000));
-        AssertSame(bed.ReadAll(), before);
+        Assert.That(harness.Engine.Statistics.HeadSamples, Is.Zero);
+        Assert.That(harness.Engine.Statistics.BlockSamples, Is.EqualTo(2000));
+        AssertSame(harness.ReadAll(), before);
     }
 
     [Test]
     public async Task Statistics_OpenBlocks_ReportIndexSizes()
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
-        await bed.WriteAsync([.. Enumerable.Range(0, 100).Select(i => (CpuA, (long)i, (double)(i * i % 7)))]);
-        Assert.That((bed.Engine.Statistics.BlockIndexBytes, bed.Engine.Statistics.BlockMemoryBytes), Is.EqualTo((0, 0)));
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
+        await harness.WriteAsync([.. Enumerable.Range(0, 100).Select(i => (CpuA, (long)i, (double)(i * i % 7)))]);
+        Assert.That((harness.Engine.Statistics.BlockIndexBytes, harness.Engine.Statistics.BlockMemoryBytes), Is.EqualTo((0, 0)));
 
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        StorageStatistics unread = bed.Engine.Statistics;
-        bed.ReadAll();
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        StorageStatistics unread = harness.Engine.Statistics;
+        harness.ReadAll();
 
         Assert.That(unread.BlockIndexBytes, Is.Positive.And.LessThan(unread.BlockBytes));
         Assert.That(unread.BlockMemoryBytes, Is.Positive.And.LessThan(10_000));
         Assert.That(
-            bed.Engine.Statistics.BlockMemoryBytes, Is.InRange(unread.BlockMemoryBytes, 64 * 21_000), "column decoders are created on first read");
+            harness.Engine.Statistics.BlockMemoryBytes, Is.InRange(unread.BlockMemoryBytes, 64 * 21_000), "column decoders are created on first read");
     }
 
     [Test]
     public async Task Append_SameTimestampAgain_LastWriteWinsInMemoryAndAcrossBlocks()
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
-        await bed.WriteAsync((CpuA, 1, 1), (CpuA, 2, 2), (CpuA, 1, 10));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        await bed.WriteAsync((CpuA, 2, 20));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        await bed.WriteAsync((CpuA, 3, 3), (CpuA, 3, 30));
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
+        await harness.WriteAsync((CpuA, 1, 1), (CpuA, 2, 2), (CpuA, 1, 10));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        await harness.WriteAsync((CpuA, 2, 20));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        await harness.WriteAsync((CpuA, 3, 3), (CpuA, 3, 30));
 
-        Assert.That(bed.ReadAll()[CpuA], Is.EqualTo(new Sample[] { new(1, 10), new(2, 20), new(3, 30) }));
+        Assert.That(harness.ReadAll()[CpuA], Is.EqualTo(new Sample[] { new(1, 10), new(2, 20), new(3, 30) }));
     }
 
     [Test]
     public async Task Open_AfterACleanStop_HoldsEverything()
     {
         var files = new InMemoryFileSystem();
-        await using (EngineBed first = await EngineBed.OpenAsync(files))
+        await using (EngineHarness first = await EngineHarness.OpenAsync(files))
         {
             await first.WriteAsync((CpuA, 1, 1));
             await first.Engine.CompactAsync(CancellationToken.None);
             await first.WriteAsync((CpuA, 2, 2), (MemA, 1, StalenessMarker.Value));
         }
 
-        await using EngineBed second = await EngineBed.OpenAsync(files);
+        await using EngineHarness second = await EngineHarness.OpenAsync(files);
         await second.WriteAsync((CpuA, 3, 3));
 
         Assert.That(second.ReadAll()[CpuA], Is.EqualTo(new Sample[] { new(1, 1), new(2, 2), new(3, 3) }));
@@ -102,17 +102,17 @@ public sealed class StorageEngineTests
     {
         var files = new InMemoryFileSystem();
         LabelSet[] series = [.. Enumerable.Range(0, 50).Select(i => LabelSet.OfMetric("m", ("i", $"{i}")))];
-        await using (EngineBed first = await EngineBed.OpenAsync(files, before))
+        await using (EngineHarness first = await EngineHarness.OpenAsync(files, before))
         {
             await first.WriteAsync([.. series.Select((labels, i) => (labels, 1L, (double)i))]);
         }
 
-        await using (EngineBed second = await EngineBed.OpenAsync(files, after))
+        await using (EngineHarness second = await EngineHarness.OpenAsync(files, after))
         {
             await second.WriteAsync([.. series.Select((labels, i) => (labels, 2L, (double)i))]);
         }
 
-        await using EngineBed third = await EngineBed.OpenAsync(files, after);
+        await using EngineHarness third = await EngineHarness.OpenAsync(files, after);
         Dictionary<LabelSet, Sample[]> all = third.ReadAll();
         for (int i = 0; i < series.Length; i++)
         {
@@ -124,22 +124,22 @@ public sealed class StorageEngineTests
     public async Task Open_DirectoryInUse_IsRejectedWithAClearMessage()
     {
         var files = new InMemoryFileSystem();
-        await using EngineBed first = await EngineBed.OpenAsync(files);
+        await using EngineHarness first = await EngineHarness.OpenAsync(files);
 
         Assert.That(
-            async () => await EngineBed.OpenAsync(files),
+            async () => await EngineHarness.OpenAsync(files),
             Throws.InstanceOf<DataFolderException>().With.Message.EqualTo("The data directory /data is in use by another process."));
     }
 
     [Test]
     public async Task Select_Matchers_ApplyInMemoryAndInBlocks()
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
-        await bed.WriteAsync((CpuA, 1, 1), (MemA, 1, 1));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        await bed.WriteAsync((CpuA, 2, 2), (CpuB, 2, 2));
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
+        await harness.WriteAsync((CpuA, 1, 1), (MemA, 1, 1));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        await harness.WriteAsync((CpuA, 2, 2), (CpuB, 2, 2));
 
-        Dictionary<LabelSet, Sample[]> found = bed.ReadAll(
+        Dictionary<LabelSet, Sample[]> found = harness.ReadAll(
             new LabelMatcher(MatchType.Equal, "__name__", "cpu"), new LabelMatcher(MatchType.Matches, "host", "a|c"));
 
         Assert.That(found.Keys, Is.EqualTo(new[] { CpuA }));
@@ -149,17 +149,17 @@ public sealed class StorageEngineTests
     [Test]
     public async Task LabelNamesAndValues_OnlyOfSeriesWithDataInTheRange()
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
-        await bed.WriteAsync((CpuA, 1, 1));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        await bed.WriteAsync((LabelSet.OfMetric("disk", ("device", "sda")), 100 * Hour, 1));
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
+        await harness.WriteAsync((CpuA, 1, 1));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        await harness.WriteAsync((LabelSet.OfMetric("disk", ("device", "sda")), 100 * Hour, 1));
         var early = new SeriesSelection([], new TimeRange(0, Hour));
         var all = new SeriesSelection([], TimeRange.All);
 
-        Assert.That(bed.Engine.Series.LabelNames(early, CancellationToken.None), Is.EqualTo(new[] { "__name__", "host" }));
-        Assert.That(bed.Engine.Series.LabelNames(all, CancellationToken.None), Is.EqualTo(new[] { "__name__", "device", "host" }));
-        Assert.That(bed.Engine.Series.LabelValues("__name__", all, CancellationToken.None), Is.EqualTo(new[] { "cpu", "disk" }));
-        Assert.That(bed.Engine.Series.LabelValues("device", early, CancellationToken.None), Is.Empty);
+        Assert.That(harness.Engine.Series.LabelNames(early, CancellationToken.None), Is.EqualTo(new[] { "__name__", "host" }));
+        Assert.That(harness.Engine.Series.LabelNames(all, CancellationToken.None), Is.EqualTo(new[] { "__name__", "device", "host" }));
+        Assert.That(harness.Engine.Series.LabelValues("__name__", all, CancellationToken.None), Is.EqualTo(new[] { "cpu", "disk" }));
+        Assert.That(harness.Engine.Series.LabelValues("device", early, CancellationToken.None), Is.Empty);
     }
 
     [Test]
@@ -167,11 +167,11 @@ public sealed class StorageEngineTests
     {
         var files = new InMemoryFileSystem();
         IReadOnlyList<string> before;
-        await using (EngineBed bed = await EngineBed.OpenAsync(files, shards: 1))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1))
         {
-            await bed.WriteAsync((CpuA, 1, 1));
+            await harness.WriteAsync((CpuA, 1, 1));
             before = files.List("/data/wal/0000");
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await harness.Engine.CompactAsync(CancellationToken.None);
         }
 
         Assert.That(before, Is.Not.Empty);
@@ -184,11 +184,11 @@ public sealed class StorageEngineTests
         var files = new InMemoryFileSystem();
         long now = Timestamps.FromDateTimeOffset(TimeProvider.System.GetUtcNow());
         var options = new StorageOptions { Retention = TimeSpan.FromHours(1) };
-        await using EngineBed bed = await EngineBed.OpenAsync(files, options: options);
-        await bed.WriteAsync((CpuA, now - (2 * Hour), 1), (CpuA, now, 2));
+        await using EngineHarness harness = await EngineHarness.OpenAsync(files, options: options);
+        await harness.WriteAsync((CpuA, now - (2 * Hour), 1), (CpuA, now, 2));
 
-        Assert.That(bed.ReadAll()[CpuA], Is.EqualTo(new Sample[] { new(now, 2) }));
-        Assert.That(bed.Engine.Appender.OldestAcceptedTimestampNs, Is.GreaterThanOrEqualTo(now - Hour));
+        Assert.That(harness.ReadAll()[CpuA], Is.EqualTo(new Sample[] { new(now, 2) }));
+        Assert.That(harness.Engine.Appender.OldestAcceptedTimestampNs, Is.GreaterThanOrEqualTo(now - Hour));
     }
 
     private static void AssertSame(Dictionary<LabelSet, Sample[]> actual, Dictionary<LabelSet, Sample[]> expected)

@@ -28,8 +28,8 @@ public sealed class SampleMasksTests
     [Test]
     public void Select_PartiallyMasked_ReturnsRemainingSamplesInOrder()
     {
-        using var bed = new CompactionBed();
-        EngineSeriesSource source = SourceOf(bed, new TestOrigin(IsWeb, Seconds(2, 4)), new TestOrigin(IsWeb, Seconds(7, 8)));
+        using var harness = new CompactionHarness();
+        EngineSeriesSource source = SourceOf(harness, new TestOrigin(IsWeb, Seconds(2, 4)), new TestOrigin(IsWeb, Seconds(7, 8)));
 
         Assert.That(ValuesOf(source, Web.Labels), Is.EqualTo(new double[] { 0, 1, 5, 6, 9 }));
         Assert.That(ValuesOf(source, Db.Labels), Has.Count.EqualTo(10));
@@ -38,8 +38,8 @@ public sealed class SampleMasksTests
     [Test]
     public void Labels_SeriesMaskedInRange_AreOmitted()
     {
-        using var bed = new CompactionBed();
-        EngineSeriesSource source = SourceOf(bed, new TestOrigin(IsWeb, Seconds(0, 5)));
+        using var harness = new CompactionHarness();
+        EngineSeriesSource source = SourceOf(harness, new TestOrigin(IsWeb, Seconds(0, 5)));
         var hidden = new SeriesSelection([], Seconds(0, 5));
         var all = new SeriesSelection([], TimeRange.All);
 
@@ -52,8 +52,8 @@ public sealed class SampleMasksTests
     [Test]
     public void Compact_MaskedSamples_AreDropped()
     {
-        using var bed = new CompactionBed();
-        Block merged = bed.Compact([bed.Write([Web, Db], sequence: 1)], [TimeRange.All], new TestOrigin(IsWeb, Seconds(1, 9))).Single();
+        using var harness = new CompactionHarness();
+        Block merged = harness.Compact([harness.Write([Web, Db], sequence: 1)], [TimeRange.All], new TestOrigin(IsWeb, Seconds(1, 9))).Single();
 
         Assert.That(merged.Meta.SampleCount, Is.EqualTo(11));
         Assert.That(TestBlock.SamplesOf(merged, 1).Select(sample => sample.Value), Is.EqualTo(new double[] { 0 }));
@@ -62,17 +62,17 @@ public sealed class SampleMasksTests
     [Test]
     public void Compact_FullyMaskedSeries_IsDropped()
     {
-        using var bed = new CompactionBed();
-        Block merged = bed.Compact([bed.Write([Web, Db], sequence: 1)], [TimeRange.All], new TestOrigin(IsWeb, TimeRange.All)).Single();
+        using var harness = new CompactionHarness();
+        Block merged = harness.Compact([harness.Write([Web, Db], sequence: 1)], [TimeRange.All], new TestOrigin(IsWeb, TimeRange.All)).Single();
 
         Assert.That(merged.SeriesCount, Is.EqualTo(1));
         Assert.That(merged.Names().Select(System.Text.Encoding.UTF8.GetString), Does.Not.Contain("zone"));
     }
 
-    private static EngineSeriesSource SourceOf(CompactionBed bed, params IMaskOrigin[] origins)
+    private static EngineSeriesSource SourceOf(CompactionHarness harness, params IMaskOrigin[] origins)
     {
         var blocks = new BlockSet();
-        blocks.Add([bed.Write([Web, Db], sequence: 1)]);
+        blocks.Add([harness.Write([Web, Db], sequence: 1)]);
         return new EngineSeriesSource(
             [], blocks, new SampleMasks(origins), new RetentionPolicy(null, [], new RetentionClock(TimeProvider.System, new InMemoryFileSystem(), "/data",
                 NullLogger.Instance)), new RollupSet([], new BlockSet(), new SampleMasks([])));

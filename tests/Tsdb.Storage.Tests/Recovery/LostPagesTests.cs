@@ -27,8 +27,8 @@ public sealed class LostPagesTests
     [OneTimeSetUp]
     public static async Task WriteFolder()
     {
-        _written = await FullFolder.WriteAsync(WriteAsync);
-        _expected = (await FullFolder.ReadAsync(Disk(), new ReadingNotes())).Found;
+        _written = await PopulatedDirectory.WriteAsync(WriteAsync);
+        _expected = (await PopulatedDirectory.ReadAsync(Disk(), new ReadingNotes())).Found;
         Assert.That(_expected, Has.Count.EqualTo(4 * SeriesCount * Requests));
     }
 
@@ -40,7 +40,7 @@ public sealed class LostPagesTests
     public async Task Open_AnyPageLost_LosesOnlyThatPagesDataAndReportsIt(string kind)
     {
         int tried = 0;
-        foreach (string path in FullFolder.FilesIn(_written, "/data").Where(path => path.StartsWith($"/data/{kind}", StringComparison.Ordinal)))
+        foreach (string path in PopulatedDirectory.FilesIn(_written, "/data").Where(path => path.StartsWith($"/data/{kind}", StringComparison.Ordinal)))
         {
             for (int offset = 0; offset < _written.ReadAllBytes(path).Length && offset < 128 << 10; offset += BadSectorFileSystem.PageBytes, tried++)
             {
@@ -48,7 +48,7 @@ public sealed class LostPagesTests
                 disk.Lose(path, offset);
                 var notes = new ReadingNotes();
 
-                (Dictionary<(LabelSet, long), double> found, ListLogger log) = await FullFolder.ReadAsync(disk, notes);
+                (Dictionary<(LabelSet, long), double> found, ListLogger log) = await PopulatedDirectory.ReadAsync(disk, notes);
 
                 string place = $"byte {offset} of {path}";
                 Assert.That(found.Where(sample => !_expected.TryGetValue(sample.Key, out double value) || !value.Equals(sample.Value)), Is.Empty, place);
@@ -58,7 +58,7 @@ public sealed class LostPagesTests
                 if (path.EndsWith(BlockNames.Chunks, StringComparison.Ordinal))
                 {
                     BlockRepairer.Repair(disk, Path.GetDirectoryName(path)!);
-                    Assert.That((await FullFolder.ReadAsync(disk, new ReadingNotes())).Found, Has.Count.EqualTo(_expected.Count), $"{place}: it has parity");
+                    Assert.That((await PopulatedDirectory.ReadAsync(disk, new ReadingNotes())).Found, Has.Count.EqualTo(_expected.Count), $"{place}: it has parity");
                 }
                 else if (path.EndsWith(".log", StringComparison.Ordinal))
                 {
@@ -79,21 +79,21 @@ public sealed class LostPagesTests
     [Test]
     public async Task Read_PageLostSinceItWasChecked_IsNeverReadAsZeros([Values(BlockNames.Chunks, BlockNames.Index)] string name)
     {
-        string path = FullFolder.FilesIn(_written, "/data/blocks").First(path => path.EndsWith(name, StringComparison.Ordinal));
+        string path = PopulatedDirectory.FilesIn(_written, "/data/blocks").First(path => path.EndsWith(name, StringComparison.Ordinal));
         for (int offset = 0; offset < _written.ReadAllBytes(path).Length; offset += BadSectorFileSystem.PageBytes)
         {
             BadSectorFileSystem disk = Disk();
-            await using (EngineBed bed = await EngineBed.OpenAsync(disk, shards: 1))
+            await using (EngineHarness harness = await EngineHarness.OpenAsync(disk, shards: 1))
             {
-                bed.Notes = new ReadingNotes();
-                Assert.That(FullFolder.ReadAll(bed), Has.Count.EqualTo(_expected.Count));
+                harness.Notes = new ReadingNotes();
+                Assert.That(PopulatedDirectory.ReadAll(harness), Has.Count.EqualTo(_expected.Count));
 
                 disk.Lose(path, offset);
 
-                Dictionary<(LabelSet, long), double> found = FullFolder.ReadAll(bed);
+                Dictionary<(LabelSet, long), double> found = PopulatedDirectory.ReadAll(harness);
                 Assert.That(found.Where(sample => !_expected[sample.Key].Equals(sample.Value)), Is.Empty, $"byte {offset}");
-                Assert.That(found.Count == _expected.Count || bed.Notes.Warnings.Count > 0, Is.True, $"byte {offset}: missing samples were not reported");
-                await bed.Engine.CompactAsync(CancellationToken.None); // must not spread it
+                Assert.That(found.Count == _expected.Count || harness.Notes.Warnings.Count > 0, Is.True, $"byte {offset}: missing samples were not reported");
+                await harness.Engine.CompactAsync(CancellationToken.None); // must not spread it
             }
 
             foreach (string block in disk.List("/data/blocks"))
@@ -101,7 +101,7 @@ public sealed class LostPagesTests
                 BlockRepairer.Repair(disk, $"/data/blocks/{block}");
             }
 
-            Assert.That((await FullFolder.ReadAsync(disk, new ReadingNotes())).Found, Has.Count.EqualTo(_expected.Count), $"byte {offset}");
+            Assert.That((await PopulatedDirectory.ReadAsync(disk, new ReadingNotes())).Found, Has.Count.EqualTo(_expected.Count), $"byte {offset}");
         }
     }
 
@@ -110,33 +110,33 @@ public sealed class LostPagesTests
     {
         BadSectorFileSystem disk = Disk();
         string snapshot;
-        await using (EngineBed bed = await EngineBed.OpenAsync(disk, shards: 1))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(disk, shards: 1))
         {
             for (int family = 0; family < 3; family++)
             {
-                bed.Engine.Metadata.Set([(byte)('a' + family)], MetricType.Gauge, new byte[3000], default);
-                await bed.Engine.Metadata.SaveAsync(CancellationToken.None);
+                harness.Engine.Metadata.Set([(byte)('a' + family)], MetricType.Gauge, new byte[3000], default);
+                await harness.Engine.Metadata.SaveAsync(CancellationToken.None);
             }
 
             disk.Lose("/data/METADATA", BadSectorFileSystem.PageBytes);
-            snapshot = await bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
+            snapshot = await harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
         }
 
         using var logging = new ListLoggerFactory();
-        await using EngineBed copy = await EngineBed.OpenAsync(disk, shards: 1, folder: snapshot, logging: logging);
-        Assert.That(FullFolder.ReadAll(copy), Has.Count.EqualTo(_expected.Count));
+        await using EngineHarness copy = await EngineHarness.OpenAsync(disk, shards: 1, folder: snapshot, logging: logging);
+        Assert.That(PopulatedDirectory.ReadAll(copy), Has.Count.EqualTo(_expected.Count));
         Assert.That(logging.Logger.Messages.Select(entry => entry.Message), Has.One.StartsWith("The metric metadata"));
     }
 
     private static BadSectorFileSystem Disk() => new(_written.Crash(CrashSurvivors.Everything));
 
-    private static async Task WriteAsync(EngineBed bed, string place)
+    private static async Task WriteAsync(EngineHarness harness, string place)
     {
         var random = new Random(place.Length);
-        await bed.WriteAsync((LabelSet.OfMetric("m", ("place", place), ("i", "deleted")), 0, 1));
+        await harness.WriteAsync((LabelSet.OfMetric("m", ("place", place), ("i", "deleted")), 0, 1));
         for (int request = 0; request < Requests; request++)
         {
-            await bed.WriteAsync([.. Enumerable.Range(0, SeriesCount)
+            await harness.WriteAsync([.. Enumerable.Range(0, SeriesCount)
                 .Select(i => (LabelSet.OfMetric("m", ("place", place), ("i", $"{i}")), request * SecondNs, random.NextDouble()))]);
         }
     }

@@ -52,10 +52,10 @@ public sealed class ManifestRecoveryTests
         written.DeleteFile(ManifestPath);
         using var logging = new ListLoggerFactory();
 
-        await using (EngineBed bed = await EngineBed.OpenAsync(written, logging: logging))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(written, logging: logging))
         {
-            Assert.That(bed.ReadAll(), Is.EqualTo(expected));
-            await bed.WriteAsync((Series[0], 5, -5));
+            Assert.That(harness.ReadAll(), Is.EqualTo(expected));
+            await harness.WriteAsync((Series[0], 5, -5));
         }
 
         Assert.That(logging.Logger.Messages.Count(message => message.Message.Contains("MANIFEST is missing")), Is.EqualTo(1));
@@ -73,11 +73,11 @@ public sealed class ManifestRecoveryTests
         for (int start = 0; start < 2; start++)
         {
             using var logging = new ListLoggerFactory();
-            await using EngineBed bed = await EngineBed.OpenAsync(written, logging: logging);
-            bed.Notes = new ReadingNotes();
-            bed.ReadAll();
+            await using EngineHarness harness = await EngineHarness.OpenAsync(written, logging: logging);
+            harness.Notes = new ReadingNotes();
+            harness.ReadAll();
 
-            Assert.That(bed.Notes.Warnings.Single(), Does.StartWith("samples may be missing: ").And.Contain(lost));
+            Assert.That(harness.Notes.Warnings.Single(), Does.StartWith("samples may be missing: ").And.Contain(lost));
             Assert.That(logging.Logger.Messages.Count(message => message.Level == LogLevel.Error && message.Message.Contains(lost)), Is.EqualTo(1));
         }
     }
@@ -86,17 +86,17 @@ public sealed class ManifestRecoveryTests
     [Test]
     public async Task Open_AnyByteFlippedAfterBlocksWereDropped_MissesNothing()
     {
-        await using (EngineBed bed = await EngineBed.OpenAsync(_files, shards: 1))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(_files, shards: 1))
         {
             for (int round = 0; round < 3; round++)
             {
-                await bed.WriteAsync((Series[0], round, round));
-                await bed.Engine.CompactAsync(CancellationToken.None);
-                await bed.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None);
-                await bed.Engine.ReclaimAsync(CancellationToken.None);
+                await harness.WriteAsync((Series[0], round, round));
+                await harness.Engine.CompactAsync(CancellationToken.None);
+                await harness.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None);
+                await harness.Engine.ReclaimAsync(CancellationToken.None);
             }
 
-            await bed.WriteAsync((Series[1], 7, 7));
+            await harness.WriteAsync((Series[1], 7, 7));
         }
 
         byte[] manifest = _files.ReadAllBytes(ManifestPath);
@@ -106,11 +106,11 @@ public sealed class ManifestRecoveryTests
             byte[] damaged = [.. manifest];
             damaged[i] ^= (byte)(1 << (i % 8));
             disk.WriteAllBytes(ManifestPath, damaged);
-            await using EngineBed bed = await EngineBed.OpenAsync(disk, shards: 1);
-            bed.Notes = new ReadingNotes();
+            await using EngineHarness harness = await EngineHarness.OpenAsync(disk, shards: 1);
+            harness.Notes = new ReadingNotes();
 
-            Assert.That(bed.ReadAll().Keys, Is.EqualTo(new[] { Series[1] }), $"byte {i}");
-            Assert.That(bed.Notes.Warnings, Is.Empty, $"byte {i}");
+            Assert.That(harness.ReadAll().Keys, Is.EqualTo(new[] { Series[1] }), $"byte {i}");
+            Assert.That(harness.Notes.Warnings, Is.Empty, $"byte {i}");
         }
     }
 
@@ -121,7 +121,7 @@ public sealed class ManifestRecoveryTests
         written.DeleteFile(ManifestPath);
         written.WriteAllBytes("/data/RESTORE", "backup"u8);
 
-        Assert.That(() => EngineBed.OpenAsync(written), Throws.TypeOf<DataFolderException>().With.Message.Contains("run `tsdb restore` again"));
+        Assert.That(() => EngineHarness.OpenAsync(written), Throws.TypeOf<DataFolderException>().With.Message.Contains("run `tsdb restore` again"));
     }
 
     // Crashes before each call of a compaction and deletes the MANIFEST: either the inputs or the outputs are live, never both or a part.
@@ -130,14 +130,14 @@ public sealed class ManifestRecoveryTests
     {
         var images = new List<(string Call, InMemoryFileSystem Disk)>();
         Dictionary<LabelSet, Sample[]> expected;
-        await using (EngineBed bed = await EngineBed.OpenAsync(_files, shards: 1))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(_files, shards: 1))
         {
-            await bed.WriteAsync([.. Series.SelectMany((labels, i) => Days(labels, i, first: 0))]);
-            await bed.Engine.CompactAsync(CancellationToken.None);
-            await bed.WriteAsync([.. Series.SelectMany((labels, i) => Days(labels, i, first: 1))]);
-            expected = bed.ReadAll();
+            await harness.WriteAsync([.. Series.SelectMany((labels, i) => Days(labels, i, first: 0))]);
+            await harness.Engine.CompactAsync(CancellationToken.None);
+            await harness.WriteAsync([.. Series.SelectMany((labels, i) => Days(labels, i, first: 1))]);
+            expected = harness.ReadAll();
             _files.BeforeCall = (call, path) => images.Add(($"{call} {path}", _files.Crash(CrashSurvivors.Everything)));
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await harness.Engine.CompactAsync(CancellationToken.None);
             _files.BeforeCall = null;
         }
 
@@ -145,9 +145,9 @@ public sealed class ManifestRecoveryTests
         foreach ((string call, InMemoryFileSystem disk) in images)
         {
             disk.DeleteFile(ManifestPath);
-            await using (EngineBed bed = await EngineBed.OpenAsync(disk, shards: 1))
+            await using (EngineHarness harness = await EngineHarness.OpenAsync(disk, shards: 1))
             {
-                Assert.That(bed.ReadAll(), Is.EqualTo(expected), $"stopped before {call}");
+                Assert.That(harness.ReadAll(), Is.EqualTo(expected), $"stopped before {call}");
             }
 
             string[] blocks = [.. disk.List("/data/blocks")];
@@ -164,15 +164,15 @@ public sealed class ManifestRecoveryTests
     private async Task<InMemoryFileSystem> WriteAsync(int rounds, bool isStopped)
     {
         InMemoryFileSystem killed;
-        await using (EngineBed bed = await EngineBed.OpenAsync(_files))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(_files))
         {
             for (int round = 0; round < rounds; round++)
             {
-                await bed.WriteAsync([.. Series.Select((labels, i) => (labels, 10L * round, (10.0 * round) + i)), (Series[0], 5, round)]);
-                await bed.Engine.CompactAsync(CancellationToken.None);
+                await harness.WriteAsync([.. Series.Select((labels, i) => (labels, 10L * round, (10.0 * round) + i)), (Series[0], 5, round)]);
+                await harness.Engine.CompactAsync(CancellationToken.None);
             }
 
-            await bed.WriteAsync((Series[1], 1000, 1), (Series[0], 5, rounds));
+            await harness.WriteAsync((Series[1], 1000, 1), (Series[0], 5, rounds));
             killed = _files.Crash(CrashSurvivors.Everything);
         }
 
@@ -181,7 +181,7 @@ public sealed class ManifestRecoveryTests
 
     private static async Task<Dictionary<LabelSet, Sample[]>> ReadAsync(InMemoryFileSystem disk)
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(disk);
-        return bed.ReadAll();
+        await using EngineHarness harness = await EngineHarness.OpenAsync(disk);
+        return harness.ReadAll();
     }
 }

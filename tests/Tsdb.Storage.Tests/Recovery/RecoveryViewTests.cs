@@ -64,16 +64,16 @@ public sealed class RecoveryViewTests
     private static async Task<InMemoryFileSystem> WithBlockAndLogAsync(bool hasHistograms = false)
     {
         var files = new InMemoryFileSystem();
-        await using EngineBed bed = await EngineBed.OpenAsync(files, shards: 1);
-        await bed.WriteAsync((CpuA, 1, 1));
-        await bed.Engine.CompactAsync(CancellationToken.None);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1);
+        await harness.WriteAsync((CpuA, 1, 1));
+        await harness.Engine.CompactAsync(CancellationToken.None);
         if (hasHistograms)
         {
-            await bed.WriteHistogramsAsync((CpuB, 1000, AnyHistogram.Of(1)));
+            await harness.WriteHistogramsAsync((CpuB, 1000, AnyHistogram.Of(1)));
         }
         else
         {
-            await bed.WriteAsync((CpuB, 1000, 1));
+            await harness.WriteAsync((CpuB, 1000, 1));
         }
 
         return files.Crash();

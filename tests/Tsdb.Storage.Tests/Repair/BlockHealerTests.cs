@@ -27,10 +27,10 @@ public sealed class BlockHealerTests
     {
         _pair = new ReplicaPair();
         await _pair.OpenAsync();
-        await _pair.OnBothAsync(async bed =>
+        await _pair.OnBothAsync(async harness =>
         {
-            await bed.WriteAsync((Host("a"), 10, 1), (Host("a"), 20, 2), (Host("a"), 30, 3), (Host("b"), 5, 4), (Host("b"), 40, 5));
-            await bed.WriteHistogramsAsync((Host("c"), 10, AnyHistogram.Of(1)), (Host("c"), 20, AnyHistogram.Of(2)));
+            await harness.WriteAsync((Host("a"), 10, 1), (Host("a"), 20, 2), (Host("a"), 30, 3), (Host("b"), 5, 4), (Host("b"), 40, 5));
+            await harness.WriteHistogramsAsync((Host("c"), 10, AnyHistogram.Of(1)), (Host("c"), 20, AnyHistogram.Of(2)));
         });
         await _pair.Local.Engine.CompactAsync(CancellationToken.None); // the peer keeps them in memory
         _block = _pair.LocalBlock;
@@ -60,10 +60,10 @@ public sealed class BlockHealerTests
     public async Task Heal_OverwritesAndDeletionsBeforeAndDuringTheRepair_StillApply([Values] bool wholeBlock)
     {
         await _pair.CorruptAsync(_block, wholeBlock);
-        await _pair.OnBothAsync(async bed =>
+        await _pair.OnBothAsync(async harness =>
         {
-            await DeleteAsync(bed, "a", new TimeRange(10, 20));
-            await bed.WriteAsync((Host("a"), 20, 22), (Host("a"), 25, 25), (Host("b"), 5, 44));
+            await DeleteAsync(harness, "a", new TimeRange(10, 20));
+            await harness.WriteAsync((Host("a"), 20, 22), (Host("a"), 25, 25), (Host("b"), 5, 44));
         });
 
         await _pair.HealAsync(FetchThenChangeAsync);
@@ -78,10 +78,10 @@ public sealed class BlockHealerTests
                 yield return part;
             }
 
-            await _pair.OnBothAsync(async bed =>
+            await _pair.OnBothAsync(async harness =>
             {
-                await DeleteAsync(bed, "a", new TimeRange(25, 25));
-                await bed.WriteAsync((Host("a"), 30, 33));
+                await DeleteAsync(harness, "a", new TimeRange(25, 25));
+                await harness.WriteAsync((Host("a"), 30, 33));
             });
 
             // Compaction would drop a tombstone that matches no live block, although it matches the extract.
@@ -94,7 +94,7 @@ public sealed class BlockHealerTests
     public async Task Heal_EverythingWasDeleted_RemovesTheBlock([Values] bool wholeBlock)
     {
         await _pair.CorruptAsync(_block, wholeBlock);
-        await _pair.OnBothAsync(bed => bed.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None));
+        await _pair.OnBothAsync(harness => harness.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None));
 
         await _pair.HealAsync();
 
@@ -106,14 +106,14 @@ public sealed class BlockHealerTests
     public async Task Heal_TenantSeries_KeepsItsTenant([Values] bool wholeBlock)
     {
         var tenant = new TenantId(7);
-        await _pair.OnBothAsync(async bed =>
+        await _pair.OnBothAsync(async harness =>
         {
-            await bed.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None);
-            IAppender appender = bed.Engine.Tenant(tenant).Appender;
+            await harness.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None);
+            IAppender appender = harness.Engine.Tenant(tenant).Appender;
             var batch = new WriteBatch(appender.ShardCount);
             batch.Add(appender.Resolve(Host("t").Canonical), 10, 7);
             appender.Append(batch);
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await harness.Engine.CompactAsync(CancellationToken.None);
         });
         await _pair.CorruptAsync(_pair.LocalBlock, wholeBlock);
 
@@ -229,7 +229,7 @@ public sealed class BlockHealerTests
 
         foreach (InMemoryFileSystem image in TestSize.Sample(images))
         {
-            await using EngineBed restarted = await EngineBed.OpenAsync(image);
+            await using EngineHarness restarted = await EngineHarness.OpenAsync(image);
             Assert.That(image.List("/data/blocks"), Has.Count.EqualTo(1));
             RepairTools tools = restarted.Engine.Repair;
             await tools.Detector.ScrubAsync(CancellationToken.None);

@@ -17,10 +17,10 @@ public sealed class ContentDigesterTests
     {
         _pair = new ReplicaPair();
         await _pair.OpenAsync();
-        await _pair.OnBothAsync(async bed =>
+        await _pair.OnBothAsync(async harness =>
         {
-            await bed.WriteAsync((Host("a"), -1, 0.0), (Host("a"), 0, BitConverter.UInt64BitsToDouble(0x7FF0000000000002)), (Host("b"), 30 * DayNs, -0.0));
-            await bed.WriteHistogramsAsync((Host("c"), DayNs - 1, AnyHistogram.Of(1)), (Host("c"), DayNs, AnyHistogram.Of(2)));
+            await harness.WriteAsync((Host("a"), -1, 0.0), (Host("a"), 0, BitConverter.UInt64BitsToDouble(0x7FF0000000000002)), (Host("b"), 30 * DayNs, -0.0));
+            await harness.WriteHistogramsAsync((Host("c"), DayNs - 1, AnyHistogram.Of(1)), (Host("c"), DayNs, AnyHistogram.Of(2)));
         });
     }
 
@@ -46,12 +46,12 @@ public sealed class ContentDigesterTests
     public async Task Digest_AnyChange_Differs()
     {
         var roots = new List<UInt128> { DigestOf(_pair.Local).Root };
-        foreach (Func<EngineBed, Task> change in new Func<EngineBed, Task>[]
+        foreach (Func<EngineHarness, Task> change in new Func<EngineHarness, Task>[]
         {
-            bed => bed.WriteAsync((Host("a"), -1, -0.0)),
-            bed => bed.WriteHistogramsAsync((Host("c"), DayNs, AnyHistogram.Of(4))),
-            bed => DeleteAsync(bed, "b", TimeRange.All),
-            bed => bed.WriteAsync((Host("d"), 30 * DayNs, -0.0)),
+            harness => harness.WriteAsync((Host("a"), -1, -0.0)),
+            harness => harness.WriteHistogramsAsync((Host("c"), DayNs, AnyHistogram.Of(4))),
+            harness => DeleteAsync(harness, "b", TimeRange.All),
+            harness => harness.WriteAsync((Host("d"), 30 * DayNs, -0.0)),
         })
         {
             await change(_pair.Local);
@@ -65,15 +65,15 @@ public sealed class ContentDigesterTests
     public async Task Digest_TenantRetention_HidesSamplesInMemoryAndInBlocks()
     {
         await _pair.Local.Engine.CompactAsync(CancellationToken.None);
-        foreach (EngineBed bed in new[] { _pair.Local, _pair.Peer })
+        foreach (EngineHarness harness in new[] { _pair.Local, _pair.Peer })
         {
-            bed.Engine.Tenant(default).Retention = TimeSpan.FromDays(1);
+            harness.Engine.Tenant(default).Retention = TimeSpan.FromDays(1);
 
-            ContentDigest digest = DigestOf(bed);
+            ContentDigest digest = DigestOf(harness);
 
             Assert.That((digest.Days.Count, digest.RetentionEdges.Count), Is.EqualTo((0, 1)));
         }
     }
 
-    private static ContentDigest DigestOf(EngineBed bed) => bed.Engine.Repair.Digester.Digest(TimeRange.All, CancellationToken.None);
+    private static ContentDigest DigestOf(EngineHarness harness) => harness.Engine.Repair.Digester.Digest(TimeRange.All, CancellationToken.None);
 }

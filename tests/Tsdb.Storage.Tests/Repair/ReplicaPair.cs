@@ -17,9 +17,9 @@ internal sealed class ReplicaPair(StorageOptions? options = null, TimeProvider? 
 
     public InMemoryFileSystem PeerDisk { get; } = new();
 
-    public EngineBed Local { get; private set; } = null!;
+    public EngineHarness Local { get; private set; } = null!;
 
-    public EngineBed Peer { get; private set; } = null!;
+    public EngineHarness Peer { get; private set; } = null!;
 
     /// <summary>The directory of the local engine's only block.</summary>
     public string LocalBlock => OnlyBlockOf(LocalDisk);
@@ -30,16 +30,16 @@ internal sealed class ReplicaPair(StorageOptions? options = null, TimeProvider? 
 
     public static LabelSet Host(string name) => LabelSet.OfMetric("m", ("host", name));
 
-    public static Task DeleteAsync(EngineBed bed, string host, TimeRange range) =>
-        bed.Engine.DeleteAsync([[new LabelMatcher(MatchType.Equal, "host", host)]], range, CancellationToken.None);
+    public static Task DeleteAsync(EngineHarness harness, string host, TimeRange range) =>
+        harness.Engine.DeleteAsync([[new LabelMatcher(MatchType.Equal, "host", host)]], range, CancellationToken.None);
 
     public async Task OpenAsync()
     {
-        Local = await EngineBed.OpenAsync(LocalDisk, shards: 2, options, time);
-        Peer = await EngineBed.OpenAsync(PeerDisk, shards: 1, options, time);
+        Local = await EngineHarness.OpenAsync(LocalDisk, shards: 2, options, time);
+        Peer = await EngineHarness.OpenAsync(PeerDisk, shards: 1, options, time);
     }
 
-    public async Task OnBothAsync(Func<EngineBed, Task> change)
+    public async Task OnBothAsync(Func<EngineHarness, Task> change)
     {
         await change(Local);
         await change(Peer);
@@ -51,7 +51,7 @@ internal sealed class ReplicaPair(StorageOptions? options = null, TimeProvider? 
         await Local.DisposeAsync();
         LocalDisk.DeleteFile($"{block}/parity.dat");
         corrupt();
-        Local = await EngineBed.OpenAsync(LocalDisk, shards: 2, options, time);
+        Local = await EngineHarness.OpenAsync(LocalDisk, shards: 2, options, time);
         await Local.Engine.Repair.Detector.ScrubAsync(CancellationToken.None);
     }
 
@@ -77,7 +77,7 @@ internal sealed class ReplicaPair(StorageOptions? options = null, TimeProvider? 
         Assert.That(LocalDisk.List("/data/blocks").Concat(PeerDisk.List("/data/blocks")), Has.None.StartsWith("tmp-"));
         AssertEqual();
         await Local.DisposeAsync();
-        Local = await EngineBed.OpenAsync(LocalDisk, shards: 2, options, time);
+        Local = await EngineHarness.OpenAsync(LocalDisk, shards: 2, options, time);
         AssertEqual();
         await Local.Engine.CompactAsync(CancellationToken.None);
         AssertEqual();

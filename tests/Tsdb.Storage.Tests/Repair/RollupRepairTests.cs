@@ -28,10 +28,10 @@ public sealed class RollupRepairTests
         };
         _pair = new ReplicaPair(options, _time);
         await _pair.OpenAsync();
-        await _pair.OnBothAsync(async bed =>
+        await _pair.OnBothAsync(async harness =>
         {
-            await bed.WriteAsync([.. Enumerable.Range(1, 71).Select(hour => (Host("a"), hour * HourNs, (double)hour))]);
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await harness.WriteAsync([.. Enumerable.Range(1, 71).Select(hour => (Host("a"), hour * HourNs, (double)hour))]);
+            await harness.Engine.CompactAsync(CancellationToken.None);
         });
     }
 

@@ -8,7 +8,7 @@ namespace Tsdb.Storage.Tests.Replication;
 /// <summary>A replica that applies another database's WAL in process.</summary>
 internal sealed class Follower(InMemoryFileSystem disk, string directory, int shards, WalPosition[] positions) : IAsyncDisposable
 {
-    private EngineBed? _bed;
+    private EngineHarness? _harness;
     private WalFeed? _feed;
     private WalApplier? _applier;
     private WalPosition[] _saved = positions; // the durably applied position
@@ -16,10 +16,10 @@ internal sealed class Follower(InMemoryFileSystem disk, string directory, int sh
     /// <summary>The resume position.</summary>
     public WalPosition[] Positions { get; private set; } = positions;
 
-    public EngineBed Bed => _bed ?? throw new InvalidOperationException("The follower is not open.");
+    public EngineHarness Bed => _harness ?? throw new InvalidOperationException("The follower is not open.");
 
     /// <summary>Creates a replica from a snapshot of the source.</summary>
-    public static async Task<Follower> CreateAsync(InMemoryFileSystem disk, EngineBed source, int shards)
+    public static async Task<Follower> CreateAsync(InMemoryFileSystem disk, EngineHarness source, int shards)
     {
         IReadOnlyList<IDisposable> holds = source.Engine.Log.Hold(from: null);
         (string snapshot, WalPosition[] ends) = await source.Engine.Log.SnapshotAsync(CancellationToken.None);
@@ -35,10 +35,10 @@ internal sealed class Follower(InMemoryFileSystem disk, string directory, int sh
         return follower;
     }
 
-    public async Task OpenAsync() => _bed = await EngineBed.OpenAsync(disk, shards, folder: directory);
+    public async Task OpenAsync() => _harness = await EngineHarness.OpenAsync(disk, shards, folder: directory);
 
     /// <summary>Opens the source's WAL at the current position.</summary>
-    public void Connect(EngineBed source)
+    public void Connect(EngineHarness source)
     {
         _feed?.Dispose();
         _feed = source.Engine.Log.Read(Positions);
@@ -71,7 +71,7 @@ internal sealed class Follower(InMemoryFileSystem disk, string directory, int sh
     }
 
     /// <summary>Restarts the replica at the last saved position.</summary>
-    public async Task RestartAsync(EngineBed source)
+    public async Task RestartAsync(EngineHarness source)
     {
         await Bed.DisposeAsync();
         await OpenAsync();

@@ -29,7 +29,7 @@ public sealed class FollowingTests
     [Test]
     public async Task Follow_Histograms_AreKeptBitForBit()
     {
-        await using EngineBed source = await EngineBed.OpenAsync(_disk);
+        await using EngineHarness source = await EngineHarness.OpenAsync(_disk);
         await using Follower follower = await Follower.CreateAsync(_disk, source, shards: 1);
         await source.WriteHistogramsAsync((LabelSet.OfMetric("latency"), 1, AnyHistogram.Of(1)), (LabelSet.OfMetric("latency"), 2, AnyHistogram.Of(2)));
 
@@ -41,7 +41,7 @@ public sealed class FollowingTests
     [Test]
     public async Task Read_WalReleasedByFlush_ThrowsWalGone()
     {
-        await using EngineBed source = await EngineBed.OpenAsync(_disk, shards: 1);
+        await using EngineHarness source = await EngineHarness.OpenAsync(_disk, shards: 1);
         await source.WriteAsync((LabelSet.OfMetric("a"), 1, 1));
         WalPosition[] positions = [new WalPosition(1, 0)];
         await source.Engine.CompactAsync(CancellationToken.None);
@@ -55,7 +55,7 @@ public sealed class FollowingTests
     [Test]
     public async Task Read_RetainedWal_SurvivesFlush()
     {
-        await using EngineBed source = await EngineBed.OpenAsync(_disk, shards: 1);
+        await using EngineHarness source = await EngineHarness.OpenAsync(_disk, shards: 1);
         IReadOnlyList<IDisposable> holds = source.Engine.Log.Hold(from: null);
         await source.WriteAsync((LabelSet.OfMetric("a"), 1, 1));
         await source.Engine.CompactAsync(CancellationToken.None);
@@ -70,7 +70,7 @@ public sealed class FollowingTests
     [Test]
     public async Task Read_RetainedWal_KeepsOtherwiseObsoleteTombstone()
     {
-        await using EngineBed source = await EngineBed.OpenAsync(_disk, shards: 1);
+        await using EngineHarness source = await EngineHarness.OpenAsync(_disk, shards: 1);
         await source.WriteAsync((LabelSet.OfMetric("a"), 1, 1));
         WalPosition[] positions = source.Engine.Log.Ends;
         IReadOnlyList<IDisposable> holds = source.Engine.Log.Hold(positions);
@@ -100,7 +100,7 @@ public sealed class FollowingTests
             calls++;
             crashed = null;
             var disk = new InMemoryFileSystem();
-            EngineBed source = await EngineBed.OpenAsync(disk, shards: 1);
+            EngineHarness source = await EngineHarness.OpenAsync(disk, shards: 1);
             await source.WriteAsync((LabelSet.OfMetric("a"), 1, 1));
             WalPosition[] positions = source.Engine.Log.Ends;
             int left = calls;
@@ -108,7 +108,7 @@ public sealed class FollowingTests
             await source.DisposeAsync();
             if (crashed is not null)
             {
-                await using EngineBed again = await EngineBed.OpenAsync(crashed, shards: 1);
+                await using EngineHarness again = await EngineHarness.OpenAsync(crashed, shards: 1);
                 using WalFeed feed = again.Engine.Log.Read(positions);
                 await again.WriteAsync((LabelSet.OfMetric("a"), 2, 2));
                 Assert.That(feed.TryRead(), Is.Not.Null, $"stopped before call {calls}");
@@ -126,7 +126,7 @@ public sealed class FollowingTests
         for (int calls = 1; ; calls++)
         {
             var disk = new InMemoryFileSystem();
-            EngineBed source = await EngineBed.OpenAsync(disk);
+            EngineHarness source = await EngineHarness.OpenAsync(disk);
             await WriteAsync(source, 1);
             InMemoryFileSystem? crashed = null;
             int left = calls;
@@ -141,9 +141,9 @@ public sealed class FollowingTests
                 return;
             }
 
-            await using EngineBed again = await EngineBed.OpenAsync(crashed);
+            await using EngineHarness again = await EngineHarness.OpenAsync(crashed);
             await WriteAsync(again, 2);
-            await using EngineBed copy = await EngineBed.OpenAsync(new InMemoryFileSystem());
+            await using EngineHarness copy = await EngineHarness.OpenAsync(new InMemoryFileSystem());
             if (await TryCopyAsync(again, copy))
             {
                 copied++;
@@ -151,14 +151,14 @@ public sealed class FollowingTests
             }
         }
 
-        static Task WriteAsync(EngineBed bed, long timeNs) =>
-            bed.WriteAsync([.. Enumerable.Range(0, SeriesCount).Select(i => (LabelSet.OfMetric("m", ("i", $"{i}")), timeNs, (double)i))]);
+        static Task WriteAsync(EngineHarness harness, long timeNs) =>
+            harness.WriteAsync([.. Enumerable.Range(0, SeriesCount).Select(i => (LabelSet.OfMetric("m", ("i", $"{i}")), timeNs, (double)i))]);
     }
 
     [Test]
     public async Task WaitAsync_NothingNew_CompletesWithTheNextWrite()
     {
-        await using EngineBed source = await EngineBed.OpenAsync(_disk);
+        await using EngineHarness source = await EngineHarness.OpenAsync(_disk);
         using WalFeed feed = source.Engine.Log.Read(source.Engine.Log.Ends);
         Assert.That(feed.TryRead(), Is.Null);
         Task more = feed.WaitAsync();
@@ -174,10 +174,10 @@ public sealed class FollowingTests
     public async Task ReturnedSamples_FillOnlyGaps_EvenWhileWritesAreRejected()
     {
         LabelSet cpu = LabelSet.OfMetric("cpu");
-        await using EngineBed former = await EngineBed.OpenAsync(_disk);
+        await using EngineHarness former = await EngineHarness.OpenAsync(_disk);
         await former.WriteAsync((cpu, 1, 1), (cpu, 2, 2), (LabelSet.OfMetric("cpu", ("host", "a")), 1, 5));
         await former.WriteHistogramsAsync((cpu, 3, AnyHistogram.Of(3)), (cpu, 4, AnyHistogram.Of(4)));
-        await using EngineBed now = await EngineBed.OpenAsync(_disk, shards: 1, folder: "/now");
+        await using EngineHarness now = await EngineHarness.OpenAsync(_disk, shards: 1, folder: "/now");
         await now.WriteAsync((cpu, 2, 7), (cpu, 3, 8));
         now.Engine.Replicas = new TooFewReplicas(); // until the returning node is in sync
         using WalFeed feed = former.Engine.Log.Read([new WalPosition(1, 0), new WalPosition(1, 0)]);
@@ -195,9 +195,9 @@ public sealed class FollowingTests
     {
         LabelSet cpu = LabelSet.OfMetric("cpu", ("host", "a"));
         LabelSet other = LabelSet.OfMetric("cpu", ("host", "b"));
-        await using EngineBed former = await EngineBed.OpenAsync(_disk, shards: 1);
+        await using EngineHarness former = await EngineHarness.OpenAsync(_disk, shards: 1);
         await former.WriteAsync((cpu, 1, 1), (cpu, 9, 9), (other, 1, 1));
-        await using EngineBed now = await EngineBed.OpenAsync(_disk, shards: 1, folder: "/now");
+        await using EngineHarness now = await EngineHarness.OpenAsync(_disk, shards: 1, folder: "/now");
         await now.WriteAsync((cpu, 1, 1)); // retried by a client that got no response
         await now.Engine.DeleteAsync([[new LabelMatcher(MatchType.Equal, "host", "a")]], new TimeRange(0, 5), CancellationToken.None);
         await now.WriteAsync((cpu, 2, 2));
@@ -213,7 +213,7 @@ public sealed class FollowingTests
     public async Task TryRewriteAsync_SamplesDeletedOnlyOnReplica_AreRestored()
     {
         LabelSet cpu = LabelSet.OfMetric("cpu");
-        await using EngineBed source = await EngineBed.OpenAsync(_disk, shards: 1);
+        await using EngineHarness source = await EngineHarness.OpenAsync(_disk, shards: 1);
         await source.WriteAsync((cpu, 1, 1), (cpu, 2, 2), (LabelSet.OfMetric("other"), 1, 1));
         await source.WriteHistogramsAsync((cpu, 3, AnyHistogram.Of(3)));
         await source.Engine.CompactAsync(CancellationToken.None);
@@ -233,7 +233,7 @@ public sealed class FollowingTests
     [Test]
     public async Task DeleteAsync_WithReplicas_WaitsForAcknowledgment()
     {
-        await using EngineBed source = await EngineBed.OpenAsync(_disk);
+        await using EngineHarness source = await EngineHarness.OpenAsync(_disk);
         await source.WriteAsync((LabelSet.OfMetric("a"), 1, 1));
         var copies = new SlowReplicas();
         source.Engine.Replicas = copies;
@@ -262,7 +262,7 @@ public sealed class FollowingTests
     private static async Task<bool> FollowAsync(Random random)
     {
         var disk = new InMemoryFileSystem();
-        EngineBed source = await EngineBed.OpenAsync(disk, shards: 2);
+        EngineHarness source = await EngineHarness.OpenAsync(disk, shards: 2);
         await WriteAsync(random, source, 20);
         int shards = random.Next(1, 4);
         Follower follower = await Follower.CreateAsync(disk, source, shards);
@@ -285,7 +285,7 @@ public sealed class FollowingTests
                 case 3:
                     follower.Disconnect();
                     await source.DisposeAsync();
-                    source = await EngineBed.OpenAsync(disk, shards: 2);
+                    source = await EngineHarness.OpenAsync(disk, shards: 2);
                     follower.Connect(source);
                     break;
                 case 4:
@@ -315,7 +315,7 @@ public sealed class FollowingTests
     }
 
     // Returns false if a full resync is needed, because a marker's deletion was never recorded.
-    private static async Task<bool> TryCopyAsync(EngineBed source, EngineBed copy)
+    private static async Task<bool> TryCopyAsync(EngineHarness source, EngineHarness copy)
     {
         try
         {
@@ -328,7 +328,7 @@ public sealed class FollowingTests
         }
     }
 
-    private static async Task CopyAsync(EngineBed source, EngineBed copy)
+    private static async Task CopyAsync(EngineHarness source, EngineHarness copy)
     {
         using WalFeed feed = source.Engine.Log.Read([new WalPosition(1, 0), new WalPosition(1, 0)]);
         var applier = new WalApplier(copy.Engine.Appender, feed.Positions.Length);
@@ -347,7 +347,7 @@ public sealed class FollowingTests
     }
 
     // Runs a full resync if the WAL is no longer available.
-    private static async Task<Follower> CatchUpAsync(InMemoryFileSystem disk, EngineBed source, Follower follower, int shards, int maxParts)
+    private static async Task<Follower> CatchUpAsync(InMemoryFileSystem disk, EngineHarness source, Follower follower, int shards, int maxParts)
     {
         try
         {
@@ -364,11 +364,11 @@ public sealed class FollowingTests
         }
     }
 
-    private static async Task WriteAsync(Random random, EngineBed bed, int writes)
+    private static async Task WriteAsync(Random random, EngineHarness harness, int writes)
     {
         for (; writes > 0; writes--)
         {
-            await bed.WriteAsync([.. Enumerable.Range(0, random.Next(1, 6)).Select(_ =>
+            await harness.WriteAsync([.. Enumerable.Range(0, random.Next(1, 6)).Select(_ =>
                 (LabelSet.OfMetric("m", ("i", $"{random.Next(SeriesCount)}")), (long)random.Next(100), (double)random.Next(1000)))]);
         }
     }

@@ -20,55 +20,55 @@ public sealed class RetentionClockTests
     {
         _time = new JumpingClock();
         _files = new InMemoryFileSystem();
-        await using EngineBed bed = await OpenAsync();
-        await bed.WriteAsync((Cpu, 80 * DayNs, 80));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        await bed.WriteAsync((Cpu, 99 * DayNs, 99));
-        await bed.Engine.CompactAsync(CancellationToken.None);
+        await using EngineHarness harness = await OpenAsync();
+        await harness.WriteAsync((Cpu, 80 * DayNs, 80));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        await harness.WriteAsync((Cpu, 99 * DayNs, 99));
+        await harness.Engine.CompactAsync(CancellationToken.None);
     }
 
     [Test]
     public async Task Compact_ClockJumpsForward_DeletesNothingFor24Hours()
     {
-        await using EngineBed bed = await OpenAsync();
+        await using EngineHarness harness = await OpenAsync();
         _time.Ahead = TimeSpan.FromDays(3650);
-        Assert.That(await DaysAfterCompactionAsync(bed), Is.EqualTo(new[] { 80, 99 }));
+        Assert.That(await DaysAfterCompactionAsync(harness), Is.EqualTo(new[] { 80, 99 }));
         _time.Advance(TimeSpan.FromHours(23));
-        Assert.That(await DaysAfterCompactionAsync(bed), Is.EqualTo(new[] { 80, 99 }));
+        Assert.That(await DaysAfterCompactionAsync(harness), Is.EqualTo(new[] { 80, 99 }));
 
         _time.Advance(TimeSpan.FromHours(2));
-        Assert.That(await DaysAfterCompactionAsync(bed), Is.Empty);
+        Assert.That(await DaysAfterCompactionAsync(harness), Is.Empty);
     }
 
     [Test]
     public async Task Compact_ClockJumpsAndIsCorrected_DeletesNothing()
     {
-        await using EngineBed bed = await OpenAsync();
+        await using EngineHarness harness = await OpenAsync();
         _time.Ahead = TimeSpan.FromDays(3650);
-        await DaysAfterCompactionAsync(bed);
+        await DaysAfterCompactionAsync(harness);
         _time.Ahead = TimeSpan.Zero;
         _time.Advance(TimeSpan.FromHours(25));
-        Assert.That(await DaysAfterCompactionAsync(bed), Is.EqualTo(new[] { 80, 99 }));
+        Assert.That(await DaysAfterCompactionAsync(harness), Is.EqualTo(new[] { 80, 99 }));
     }
 
     [Test]
     public async Task Open_ClockIsFarAhead_CountsFromTheNewestSampleForADay()
     {
         _time.Ahead = TimeSpan.FromDays(3650);
-        await using EngineBed bed = await OpenAsync();
-        Assert.That(await DaysAfterCompactionAsync(bed), Is.EqualTo(new[] { 80, 99 }));
+        await using EngineHarness harness = await OpenAsync();
+        Assert.That(await DaysAfterCompactionAsync(harness), Is.EqualTo(new[] { 80, 99 }));
         _time.Advance(TimeSpan.FromHours(25));
-        Assert.That(await DaysAfterCompactionAsync(bed), Is.Empty);
+        Assert.That(await DaysAfterCompactionAsync(harness), Is.Empty);
     }
 
     [Test]
     public async Task Compact_TimeAdvances_DeletesExpiredSamples()
     {
-        await using EngineBed bed = await OpenAsync();
+        await using EngineHarness harness = await OpenAsync();
         _time.Advance(TimeSpan.FromDays(11));
-        Assert.That(await DaysAfterCompactionAsync(bed), Is.EqualTo(new[] { 99 }));
+        Assert.That(await DaysAfterCompactionAsync(harness), Is.EqualTo(new[] { 99 }));
         _time.Advance(TimeSpan.FromDays(20));
-        Assert.That(await DaysAfterCompactionAsync(bed), Is.Empty);
+        Assert.That(await DaysAfterCompactionAsync(harness), Is.Empty);
     }
 
     [Test]
@@ -78,11 +78,11 @@ public sealed class RetentionClockTests
         for (int day = 0; day < 32; day++)
         {
             _time.Advance(TimeSpan.FromHours(24.5));
-            await using EngineBed bed = await OpenAsync();
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await using EngineHarness harness = await OpenAsync();
+            await harness.Engine.CompactAsync(CancellationToken.None);
         }
 
-        await using EngineBed last = await OpenAsync();
+        await using EngineHarness last = await OpenAsync();
         Assert.That(await DaysAfterCompactionAsync(last), Is.Empty);
     }
 
@@ -90,21 +90,21 @@ public sealed class RetentionClockTests
     public async Task Open_SamplesAndClockFarAhead_DeletesNothingFor24Hours()
     {
         _time.Ahead = TimeSpan.FromDays(3650);
-        await using (EngineBed bed = await OpenAsync())
+        await using (EngineHarness harness = await OpenAsync())
         {
-            await bed.WriteAsync((Cpu, 3750 * DayNs, 3750));
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await harness.WriteAsync((Cpu, 3750 * DayNs, 3750));
+            await harness.Engine.CompactAsync(CancellationToken.None);
         }
 
         for (int start = 0; start < 3; start++)
         {
             _time.Advance(TimeSpan.FromHours(7));
-            await using EngineBed bed = await OpenAsync();
-            Assert.That(await DaysAfterCompactionAsync(bed), Is.EqualTo(new[] { 80, 99, 3750 }), $"start {start}");
+            await using EngineHarness harness = await OpenAsync();
+            Assert.That(await DaysAfterCompactionAsync(harness), Is.EqualTo(new[] { 80, 99, 3750 }), $"start {start}");
         }
 
         _time.Advance(TimeSpan.FromHours(7));
-        await using EngineBed confirmed = await OpenAsync();
+        await using EngineHarness confirmed = await OpenAsync();
         Assert.That(await DaysAfterCompactionAsync(confirmed), Is.EqualTo(new[] { 3750 }));
     }
 
@@ -114,20 +114,20 @@ public sealed class RetentionClockTests
         for (int start = 1; start < 5; start++)
         {
             _time.Ahead = TimeSpan.FromDays(365 * start);
-            await using EngineBed bed = await OpenAsync();
-            Assert.That(await DaysAfterCompactionAsync(bed), Is.EqualTo(new[] { 80, 99 }));
+            await using EngineHarness harness = await OpenAsync();
+            Assert.That(await DaysAfterCompactionAsync(harness), Is.EqualTo(new[] { 80, 99 }));
         }
     }
 
     // Reads a copy without retention, which shows the samples that are still on disk.
-    private async Task<int[]> DaysAfterCompactionAsync(EngineBed bed)
+    private async Task<int[]> DaysAfterCompactionAsync(EngineHarness harness)
     {
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        await using EngineBed keeping = await EngineBed.OpenAsync(_files.Crash());
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        await using EngineHarness keeping = await EngineHarness.OpenAsync(_files.Crash());
         return keeping.ReadAll().TryGetValue(Cpu, out Model.Samples.Sample[]? samples) ? [.. samples.Select(sample => (int)(sample.TimestampNs / DayNs))] : [];
     }
 
-    private Task<EngineBed> OpenAsync() => EngineBed.OpenAsync(_files, options: _options, time: _time);
+    private Task<EngineHarness> OpenAsync() => EngineHarness.OpenAsync(_files, options: _options, time: _time);
 
     private sealed class JumpingClock() : FakeTimeProvider(DateTimeOffset.UnixEpoch.AddDays(100))
     {

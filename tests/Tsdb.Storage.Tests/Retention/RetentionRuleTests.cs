@@ -42,36 +42,36 @@ public sealed class RetentionRuleTests
     [TestCase(true)]
     public async Task Read_SamplesOfSeveralAges_ReturnsWhatEachRuleRetains(bool isInBlocks)
     {
-        await using EngineBed bed = await WriteAsync(isInBlocks);
+        await using EngineHarness harness = await WriteAsync(isInBlocks);
 
-        Assert.That(Days(bed, KeptDev), Is.EqualTo(new long[] { 50, 80, 95, 99 }));
-        Assert.That(Days(bed, Dev), Is.EqualTo(new long[] { 95, 99 }));
-        Assert.That(Days(bed, Prod), Is.EqualTo(new long[] { 80, 95, 99 }));
+        Assert.That(Days(harness, KeptDev), Is.EqualTo(new long[] { 50, 80, 95, 99 }));
+        Assert.That(Days(harness, Dev), Is.EqualTo(new long[] { 95, 99 }));
+        Assert.That(Days(harness, Prod), Is.EqualTo(new long[] { 80, 95, 99 }));
     }
 
     [Test]
     public async Task Read_TimeAdvances_MasksExpiredSamplesAndCompactionDropsThem()
     {
-        await using EngineBed bed = await WriteAsync(isInBlocks: true);
+        await using EngineHarness harness = await WriteAsync(isInBlocks: true);
         _time.Advance(TimeSpan.FromDays(10));
-        Assert.That(Days(bed, Dev), Is.Empty);
+        Assert.That(Days(harness, Dev), Is.Empty);
         Assert.That(
-            bed.Engine.Series.LabelValues("env", new([], TimeRange.All), CancellationToken.None), Is.EqualTo(new[] { "dev", "prod" }), "one is kept forever");
+            harness.Engine.Series.LabelValues("env", new([], TimeRange.All), CancellationToken.None), Is.EqualTo(new[] { "dev", "prod" }), "one is kept forever");
 
-        await bed.WriteAsync((Prod, 99 * DayNs, 7), (Prod, 95 * DayNs, 7));
-        await bed.Engine.CompactAsync(CancellationToken.None);
+        await harness.WriteAsync((Prod, 99 * DayNs, 7), (Prod, 95 * DayNs, 7));
+        await harness.Engine.CompactAsync(CancellationToken.None);
 
-        Assert.That(Days(bed, Prod), Is.EqualTo(new long[] { 80, 95, 99 }));
-        Assert.That(bed.Engine.Statistics.BlockSamples, Is.EqualTo(Days(bed, Prod).Length + Days(bed, KeptDev).Length));
+        Assert.That(Days(harness, Prod), Is.EqualTo(new long[] { 80, 95, 99 }));
+        Assert.That(harness.Engine.Statistics.BlockSamples, Is.EqualTo(Days(harness, Prod).Length + Days(harness, KeptDev).Length));
     }
 
     [Test]
     public async Task Open_ChangedRules_ApplyImmediately()
     {
         await (await WriteAsync(isInBlocks: false)).DisposeAsync();
-        await using EngineBed bed = await EngineBed.OpenAsync(_files, options: Options with { RetentionRules = [] }, time: _time);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(_files, options: Options with { RetentionRules = [] }, time: _time);
 
-        Assert.That(Days(bed, Dev), Is.EqualTo(new long[] { 80, 95, 99 }), "no compaction has dropped samples");
+        Assert.That(Days(harness, Dev), Is.EqualTo(new long[] { 80, 95, 99 }), "no compaction has dropped samples");
     }
 
     [TestCase(0, "at least one matcher")]
@@ -85,22 +85,22 @@ public sealed class RetentionRuleTests
         Assert.That(options.Validate, Throws.InstanceOf<ArgumentOutOfRangeException>().With.Message.Contains(expected));
     }
 
-    private async Task<EngineBed> WriteAsync(bool isInBlocks)
+    private async Task<EngineHarness> WriteAsync(bool isInBlocks)
     {
-        EngineBed bed = await EngineBed.OpenAsync(_files, options: Options, time: _time);
+        EngineHarness harness = await EngineHarness.OpenAsync(_files, options: Options, time: _time);
         foreach (long day in (long[])[50, 80, 95, 99])
         {
-            await bed.WriteAsync((Dev, day * DayNs, 1), (KeptDev, day * DayNs, 2), (Prod, day * DayNs, 3));
+            await harness.WriteAsync((Dev, day * DayNs, 1), (KeptDev, day * DayNs, 2), (Prod, day * DayNs, 3));
         }
 
         if (isInBlocks)
         {
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await harness.Engine.CompactAsync(CancellationToken.None);
         }
 
-        return bed;
+        return harness;
     }
 
-    private static long[] Days(EngineBed bed, LabelSet labels) =>
-        bed.ReadAll().TryGetValue(labels, out Sample[]? samples) ? [.. samples.Select(sample => sample.TimestampNs / DayNs)] : [];
+    private static long[] Days(EngineHarness harness, LabelSet labels) =>
+        harness.ReadAll().TryGetValue(labels, out Sample[]? samples) ? [.. samples.Select(sample => sample.TimestampNs / DayNs)] : [];
 }

@@ -22,8 +22,8 @@ public sealed class RollupFormatTests
     [Test]
     public void Rows_Example_AreInTheDocument()
     {
-        using var bed = new CompactionBed();
-        Block samples = bed.Write(
+        using var harness = new CompactionHarness();
+        Block samples = harness.Write(
             [
                 new TestSeries(
                     LabelSet.OfMetric("up", ("job", "a")),
@@ -32,7 +32,7 @@ public sealed class RollupFormatTests
             ],
             sequence: 9);
 
-        Block rollups = bed.RollUp(samples, EveryMinute);
+        Block rollups = harness.RollUp(samples, EveryMinute);
 
         string document = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "docs", "formats.md")).ReplaceLineEndings("\n");
         Assert.That(

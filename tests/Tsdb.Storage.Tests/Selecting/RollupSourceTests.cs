@@ -43,21 +43,21 @@ public sealed class RollupSourceTests
     [Test]
     public async Task Select_CompletedDays_AreReadAsRollups()
     {
-        await using EngineBed bed = await WriteAsync(Options);
+        await using EngineHarness harness = await WriteAsync(Options);
 
-        Assert.That(CountsOf(bed, HourNs), Is.EqualTo(Enumerable.Repeat(60.0, 5 * 24)));
-        Assert.That(bed.Engine.Statistics.RollupBlocks, Is.EqualTo(1));
-        Assert.That(bed.Engine.Series.Rollups!.Select(new SeriesSelection(Prod, TimeRange.All),
+        Assert.That(CountsOf(harness, HourNs), Is.EqualTo(Enumerable.Repeat(60.0, 5 * 24)));
+        Assert.That(harness.Engine.Statistics.RollupBlocks, Is.EqualTo(1));
+        Assert.That(harness.Engine.Series.Rollups!.Select(new SeriesSelection(Prod, TimeRange.All),
             new RollupWish(HourNs / 2, new RollupColumns(RollupColumn.Count)), default), Is.Null);
     }
 
     [Test]
     public async Task Select_WithShards_FindsRollupsInTheShardOfTheirSeries([Values] bool isOwnShard)
     {
-        await using EngineBed bed = await WriteAsync(Options);
+        await using EngineHarness harness = await WriteAsync(Options);
         var shard = new VirtualShard((ushort)(SeriesPlacement.VirtualShardOf(Series.Canonical).Value ^ (isOwnShard ? 0 : 1)));
 
-        using IRollupCursor cursor = SelectCounts(bed, HourNs, ShardSet.Of([shard]))!;
+        using IRollupCursor cursor = SelectCounts(harness, HourNs, ShardSet.Of([shard]))!;
 
         Assert.That(cursor.MoveNext() ? cursor.Rollups.Length : 0, Is.EqualTo(isOwnShard ? 5 * 24 : 0));
     }
@@ -65,17 +65,17 @@ public sealed class RollupSourceTests
     [Test]
     public async Task Select_WithHistograms_UsesRawSamplesUntilTheyExpire()
     {
-        await using EngineBed bed = await WriteAsync(Options with { Retention = TimeSpan.FromDays(6) });
-        await bed.WriteHistogramsAsync((LabelSet.OfMetric("h", ("env", "prod")), ((FirstDay + 4) * DayNs) + 1, AnyHistogram.Of(1)));
-        using (IRollupCursor? exact = SelectCounts(bed, HourNs))
+        await using EngineHarness harness = await WriteAsync(Options with { Retention = TimeSpan.FromDays(6) });
+        await harness.WriteHistogramsAsync((LabelSet.OfMetric("h", ("env", "prod")), ((FirstDay + 4) * DayNs) + 1, AnyHistogram.Of(1)));
+        using (IRollupCursor? exact = SelectCounts(harness, HourNs))
         {
             Assert.That(exact, Is.Null);
         }
 
         _time.Advance(TimeSpan.FromDays(4));
-        await bed.Engine.CompactAsync(CancellationToken.None);
+        await harness.Engine.CompactAsync(CancellationToken.None);
 
-        using IRollupCursor? left = SelectCounts(bed, HourNs);
+        using IRollupCursor? left = SelectCounts(harness, HourNs);
         Assert.That(left, Is.Not.Null, "only float rollups remain of the first days");
     }
 
@@ -83,42 +83,42 @@ public sealed class RollupSourceTests
     [TestCase(true)]
     public async Task Select_SomeDeleted_CountsRemainingSamples(bool isMerged)
     {
-        await using EngineBed bed = await WriteAsync(Options);
+        await using EngineHarness harness = await WriteAsync(Options);
         var deleted = new TimeRange((FirstDay * DayNs) + (90 * HourNs / 60) + 1, (FirstDay * DayNs) + (150 * HourNs / 60));
-        await bed.Engine.DeleteAsync([Prod], deleted, CancellationToken.None);
+        await harness.Engine.DeleteAsync([Prod], deleted, CancellationToken.None);
         if (isMerged)
         {
-            await bed.WriteAsync((Series, (FirstDay * DayNs) + 1, 0));
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await harness.WriteAsync((Series, (FirstDay * DayNs) + 1, 0));
+            await harness.Engine.CompactAsync(CancellationToken.None);
         }
 
-        Assert.That(CountsOf(bed, HourNs).Take(4), Is.EqualTo(new[] { isMerged ? 61.0 : 60, 30, 30, 60 }));
+        Assert.That(CountsOf(harness, HourNs).Take(4), Is.EqualTo(new[] { isMerged ? 61.0 : 60, 30, 30, 60 }));
     }
 
     [Test]
     public async Task Select_SamplesExpired_UsesRollupsUntilTheyExpire()
     {
-        await using EngineBed bed = await WriteAsync(Options with { Retention = TimeSpan.FromDays(6) });
+        await using EngineHarness harness = await WriteAsync(Options with { Retention = TimeSpan.FromDays(6) });
         _time.Advance(TimeSpan.FromDays(10));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        Assert.That(bed.Engine.Statistics.Blocks, Is.Zero);
-        Assert.That(CountsOf(bed, HourNs).Take(4 * 24), Is.EqualTo(Enumerable.Repeat(60.0, 4 * 24)));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        Assert.That(harness.Engine.Statistics.Blocks, Is.Zero);
+        Assert.That(CountsOf(harness, HourNs).Take(4 * 24), Is.EqualTo(Enumerable.Repeat(60.0, 4 * 24)));
 
-        await bed.Engine.DeleteAsync([Prod], new TimeRange((FirstDay * DayNs) + HourNs + 1, (FirstDay * DayNs) + HourNs + 1), CancellationToken.None);
-        Assert.That(CountsOf(bed, HourNs), Has.Count.EqualTo((4 * 24) - 1), "a rollup with deleted samples is dropped if it cannot be rebuilt");
+        await harness.Engine.DeleteAsync([Prod], new TimeRange((FirstDay * DayNs) + HourNs + 1, (FirstDay * DayNs) + HourNs + 1), CancellationToken.None);
+        Assert.That(CountsOf(harness, HourNs), Has.Count.EqualTo((4 * 24) - 1), "a rollup with deleted samples is dropped if it cannot be rebuilt");
 
         _time.Advance(TimeSpan.FromDays(20));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        Assert.That(bed.Engine.Statistics.RollupBlocks, Is.Zero);
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        Assert.That(harness.Engine.Statistics.RollupBlocks, Is.Zero);
         Assert.That(_files.List("/data/blocks"), Is.Empty);
     }
 
     [Test]
     public async Task Select_ExpiredSamplesWith1MsLookback_HitsMemoryLimit()
     {
-        await using EngineBed bed = await WriteAsync(Options with { Retention = TimeSpan.FromDays(6) });
+        await using EngineHarness harness = await WriteAsync(Options with { Retention = TimeSpan.FromDays(6) });
         _time.Advance(TimeSpan.FromDays(10));
-        await bed.Engine.CompactAsync(CancellationToken.None);
+        await harness.Engine.CompactAsync(CancellationToken.None);
         var account = new SmallAccount(1 << 20);
         var selection = new SeriesSelection(Prod, new TimeRange((FirstDay * DayNs) + 1, (FirstDay + 4) * DayNs))
         {
@@ -127,7 +127,7 @@ public sealed class RollupSourceTests
             Memory = account,
         };
 
-        using (ISeriesCursor cursor = bed.Engine.Series.Select(selection, CancellationToken.None))
+        using (ISeriesCursor cursor = harness.Engine.Series.Select(selection, CancellationToken.None))
         {
             Assert.That(cursor.MoveNext, Throws.TypeOf<LimitExceededException>(), "there are 86 million such steps per day");
         }
@@ -138,32 +138,32 @@ public sealed class RollupSourceTests
     [Test]
     public async Task Select_SamplesExpiredByRuleAndReclaimed_UsesRollups()
     {
-        await using EngineBed bed = await WriteAsync(Options with { RetentionRules = [new RetentionRule(Prod, TimeSpan.FromDays(6))] });
-        await bed.WriteAsync((LabelSet.OfMetric("other"), (FirstDay * DayNs) + 1, 0));
+        await using EngineHarness harness = await WriteAsync(Options with { RetentionRules = [new RetentionRule(Prod, TimeSpan.FromDays(6))] });
+        await harness.WriteAsync((LabelSet.OfMetric("other"), (FirstDay * DayNs) + 1, 0));
         _time.Advance(TimeSpan.FromDays(10));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        Assert.That(bed.Engine.Statistics.BlockSamples, Is.EqualTo(1));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        Assert.That(harness.Engine.Statistics.BlockSamples, Is.EqualTo(1));
 
-        await bed.WriteAsync((LabelSet.OfMetric("other"), (FirstDay * DayNs) + 2, 0));
-        await bed.Engine.CompactAsync(CancellationToken.None);
+        await harness.WriteAsync((LabelSet.OfMetric("other"), (FirstDay * DayNs) + 2, 0));
+        await harness.Engine.CompactAsync(CancellationToken.None);
 
-        Assert.That(CountsOf(bed, HourNs), Is.EqualTo(Enumerable.Repeat(60.0, 4 * 24)));
+        Assert.That(CountsOf(harness, HourNs), Is.EqualTo(Enumerable.Repeat(60.0, 4 * 24)));
     }
 
     [Test]
     public async Task Crash_DuringRollupAndAfterLateSamples_CountsAllWrites([Values] CrashSurvivors survivors)
     {
         var images = new List<(string Call, double FirstHour, InMemoryFileSystem Disk)>();
-        await using (EngineBed bed = await WriteAsync(Options, isCompacted: false))
+        await using (EngineHarness harness = await WriteAsync(Options, isCompacted: false))
         {
             double firstHour = 60;
             _files.BeforeCall = (call, path) => images.Add(($"{call} {path}", firstHour, _files.Crash(survivors, images.Count)));
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await harness.Engine.CompactAsync(CancellationToken.None);
             _files.BeforeCall = null;
-            await bed.WriteAsync((Series, (FirstDay * DayNs) + 1, 0));
+            await harness.WriteAsync((Series, (FirstDay * DayNs) + 1, 0));
             firstHour++;
             _files.BeforeCall = (call, path) => images.Add(($"{call} {path}", firstHour, _files.Crash(survivors, images.Count)));
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await harness.Engine.CompactAsync(CancellationToken.None);
             _files.BeforeCall = null;
         }
 
@@ -171,34 +171,34 @@ public sealed class RollupSourceTests
         foreach ((string call, double firstHour, InMemoryFileSystem disk) in TestSize.Sample(images))
         {
             _time.Advance(TimeSpan.FromMilliseconds(1)); // avoids block id collisions: the random seed restarts on each open
-            await using EngineBed bed = await EngineBed.OpenAsync(disk, shards: 1, Options, _time);
+            await using EngineHarness harness = await EngineHarness.OpenAsync(disk, shards: 1, Options, _time);
             IEnumerable<double> expected = Enumerable.Repeat(60.0, (5 * 24) - 1).Prepend(firstHour);
-            if (bed.Engine.Statistics.RollupBlocks > 0)
+            if (harness.Engine.Statistics.RollupBlocks > 0)
             {
-                Assert.That(CountsOf(bed, HourNs), Is.EqualTo(expected), $"after a crash before: {call}");
+                Assert.That(CountsOf(harness, HourNs), Is.EqualTo(expected), $"after a crash before: {call}");
             }
 
-            await bed.Engine.CompactAsync(CancellationToken.None);
-            Assert.That(CountsOf(bed, HourNs), Is.EqualTo(expected), $"after a crash before: {call}, and a compaction");
-            Assert.That(bed.Engine.Statistics.RollupBlocks, Is.EqualTo(1), $"after a crash before: {call}");
+            await harness.Engine.CompactAsync(CancellationToken.None);
+            Assert.That(CountsOf(harness, HourNs), Is.EqualTo(expected), $"after a crash before: {call}, and a compaction");
+            Assert.That(harness.Engine.Statistics.RollupBlocks, Is.EqualTo(1), $"after a crash before: {call}");
         }
     }
 
-    private async Task<EngineBed> WriteAsync(StorageOptions options, bool isCompacted = true)
+    private async Task<EngineHarness> WriteAsync(StorageOptions options, bool isCompacted = true)
     {
-        EngineBed bed = await EngineBed.OpenAsync(_files, shards: 1, options, _time);
-        await bed.WriteAsync([.. Enumerable.Range(1, 5 * 24 * 60).Select(minute => (Series, (FirstDay * DayNs) + (minute * HourNs / 60), (double)minute))]);
+        EngineHarness harness = await EngineHarness.OpenAsync(_files, shards: 1, options, _time);
+        await harness.WriteAsync([.. Enumerable.Range(1, 5 * 24 * 60).Select(minute => (Series, (FirstDay * DayNs) + (minute * HourNs / 60), (double)minute))]);
         if (isCompacted)
         {
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await harness.Engine.CompactAsync(CancellationToken.None);
         }
 
-        return bed;
+        return harness;
     }
 
-    private static List<double> CountsOf(EngineBed bed, long edgeNs)
+    private static List<double> CountsOf(EngineHarness harness, long edgeNs)
     {
-        using IRollupCursor cursor = SelectCounts(bed, edgeNs)!;
+        using IRollupCursor cursor = SelectCounts(harness, edgeNs)!;
         var counts = new List<double>();
         while (cursor.MoveNext())
         {
@@ -211,7 +211,7 @@ public sealed class RollupSourceTests
         return counts;
     }
 
-    private static IRollupCursor? SelectCounts(EngineBed bed, long edgeNs, ShardSet? shards = null) => bed.Engine.Series.Rollups!.Select(
+    private static IRollupCursor? SelectCounts(EngineHarness harness, long edgeNs, ShardSet? shards = null) => harness.Engine.Series.Rollups!.Select(
         new SeriesSelection(Prod, new TimeRange((FirstDay * DayNs) + 1, (FirstDay + 5) * DayNs)) { Shards = shards },
         new RollupWish(edgeNs, new RollupColumns(RollupColumn.Count)),
         CancellationToken.None);

@@ -13,8 +13,8 @@ public sealed class SeriesCursorTests
     [Test]
     public async Task Fork_CursorsOfOneSelection_ShowTheSameSeriesAtEachPosition([Values] bool isCompacted)
     {
-        await using EngineBed bed = await BedAsync(isCompacted);
-        ISeriesCursor cursor = bed.Engine.Series.Select(new SeriesSelection([], new TimeRange(0, 100)), CancellationToken.None);
+        await using EngineHarness harness = await BedAsync(isCompacted);
+        ISeriesCursor cursor = harness.Engine.Series.Select(new SeriesSelection([], new TimeRange(0, 100)), CancellationToken.None);
         string[] inOrder = [.. Enumerable.Range(0, cursor.CountEstimate).Select(position => LabelsAt(cursor, position))];
         ISeriesCursor fork = cursor.Fork()!;
         cursor.Dispose();
@@ -31,19 +31,19 @@ public sealed class SeriesCursorTests
     [TestCase(SeriesCount + 1)]
     public async Task Seek_OutOfRange_Throws(int position)
     {
-        await using EngineBed bed = await BedAsync(isCompacted: false);
-        using ISeriesCursor cursor = bed.Engine.Series.Select(new SeriesSelection([], new TimeRange(0, 100)), CancellationToken.None);
+        await using EngineHarness harness = await BedAsync(isCompacted: false);
+        using ISeriesCursor cursor = harness.Engine.Series.Select(new SeriesSelection([], new TimeRange(0, 100)), CancellationToken.None);
         Assert.That(() => cursor.Seek(position), Throws.TypeOf<ArgumentOutOfRangeException>());
     }
 
     [Test]
     public async Task Select_HeadHasNoSamplesInRange_ReturnsEachSeriesOnce()
     {
-        await using EngineBed bed = await BedAsync(isCompacted: true);
-        await bed.WriteAsync((LabelSet.OfMetric("cpu", ("host", "h1")), 1_000_000, 7));
+        await using EngineHarness harness = await BedAsync(isCompacted: true);
+        await harness.WriteAsync((LabelSet.OfMetric("cpu", ("host", "h1")), 1_000_000, 7));
         int samples = 0;
         int series = 0;
-        using ISeriesCursor cursor = bed.Engine.Series.Select(new SeriesSelection([], new TimeRange(0, 100)), CancellationToken.None);
+        using ISeriesCursor cursor = harness.Engine.Series.Select(new SeriesSelection([], new TimeRange(0, 100)), CancellationToken.None);
         while (cursor.MoveNext())
         {
             series++;
@@ -56,20 +56,20 @@ public sealed class SeriesCursorTests
         Assert.That((series, samples), Is.EqualTo((SeriesCount, SeriesCount)));
     }
 
-    private static async Task<EngineBed> BedAsync(bool isCompacted)
+    private static async Task<EngineHarness> BedAsync(bool isCompacted)
     {
-        EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
+        EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
         for (int i = 0; i < SeriesCount; i++)
         {
-            await bed.WriteAsync((LabelSet.OfMetric("cpu", ("host", $"h{i}")), i, i));
+            await harness.WriteAsync((LabelSet.OfMetric("cpu", ("host", $"h{i}")), i, i));
         }
 
         if (isCompacted)
         {
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await harness.Engine.CompactAsync(CancellationToken.None);
         }
 
-        return bed;
+        return harness;
     }
 
     private static string LabelsAt(ISeriesCursor cursor, int position)

@@ -18,15 +18,15 @@ public sealed class ShardSelectionTests
     [Test]
     public async Task Select_OneShard_ReturnsOnlyItsSeriesAndLabels([Values] bool isInBlock)
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
-        await bed.WriteAsync((A, 1, 1), (B, 1, 2));
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
+        await harness.WriteAsync((A, 1, 1), (B, 1, 2));
         if (isInBlock)
         {
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await harness.Engine.CompactAsync(CancellationToken.None);
         }
 
         var selection = new SeriesSelection([], TimeRange.All) { Shards = ShardSet.Of([SeriesPlacement.VirtualShardOf(A.Canonical)]) };
-        ISeriesSource source = bed.Engine.Series;
+        ISeriesSource source = harness.Engine.Series;
 
         using ISeriesCursor cursor = source.Select(selection, CancellationToken.None);
         Assert.That(cursor.MoveNext() && cursor.Labels.SequenceEqual(A.Canonical) && !cursor.MoveNext());
@@ -37,14 +37,14 @@ public sealed class ShardSelectionTests
     [Test]
     public async Task LabelNames_WithShards_OmitsOtherTenants()
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
-        await bed.WriteAsync((A, 1, 1));
-        IAppender other = bed.Engine.Tenant(new TenantId(7)).Appender;
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
+        await harness.WriteAsync((A, 1, 1));
+        IAppender other = harness.Engine.Tenant(new TenantId(7)).Appender;
         var batch = new WriteBatch(other.ShardCount);
         batch.Add(other.Resolve(B.Canonical), 1, 2);
         other.Append(batch);
 
-        IReadOnlyList<string> names = bed.Engine.Series.LabelNames(new SeriesSelection([], TimeRange.All) { Shards = ShardSet.All }, CancellationToken.None);
+        IReadOnlyList<string> names = harness.Engine.Series.LabelNames(new SeriesSelection([], TimeRange.All) { Shards = ShardSet.All }, CancellationToken.None);
 
         Assert.That(names, Is.EqualTo(new[] { "__name__", "host" }));
     }

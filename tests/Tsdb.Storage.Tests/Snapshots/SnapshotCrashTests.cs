@@ -19,20 +19,20 @@ public sealed class SnapshotCrashTests
         var disk = new InMemoryFileSystem();
         disk.BeforeCall = (call, path) => images.Add(($"{call} {path}", Volatile.Read(ref acknowledged), disk.Crash(survivors, images.Count)));
         var leastIn = new Dictionary<string, int>(); // requests that a snapshot must have
-        await using (EngineBed bed = await EngineBed.OpenAsync(disk))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(disk))
         {
             for (int request = 0; request < 6; request++)
             {
-                await bed.WriteAsync([.. Series.Select(labels => (labels, (long)request, (double)request))]);
+                await harness.WriteAsync([.. Series.Select(labels => (labels, (long)request, (double)request))]);
                 Interlocked.Increment(ref acknowledged);
                 if (request == 1)
                 {
-                    await bed.Engine.CompactAsync(CancellationToken.None);
+                    await harness.Engine.CompactAsync(CancellationToken.None);
                 }
 
                 if (request is 2 or 4)
                 {
-                    leastIn.Add(Path.GetFileName(await bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None)), request + 1);
+                    leastIn.Add(Path.GetFileName(await harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None)), request + 1);
                 }
             }
         }
@@ -55,8 +55,8 @@ public sealed class SnapshotCrashTests
 
     private static async Task CheckAsync(InMemoryFileSystem image, string folder, int least, string call)
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(image, folder: folder);
-        Dictionary<LabelSet, Sample[]> found = bed.ReadAll();
+        await using EngineHarness harness = await EngineHarness.OpenAsync(image, folder: folder);
+        Dictionary<LabelSet, Sample[]> found = harness.ReadAll();
         foreach (LabelSet labels in Series)
         {
             Sample[] samples = found.GetValueOrDefault(labels, []);

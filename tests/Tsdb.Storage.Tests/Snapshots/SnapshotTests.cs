@@ -29,20 +29,20 @@ public sealed class SnapshotTests
     public async Task Snapshot_BlocksAndMemory_OpensWithAllOfIt()
     {
         string snapshot;
-        await using (EngineBed bed = await EngineBed.OpenAsync(_disk))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(_disk))
         {
-            bed.Engine.Metadata.Set("cpu"u8, MetricType.Gauge, "Load."u8, ""u8);
-            await bed.Engine.Metadata.SaveAsync(CancellationToken.None);
-            await bed.WriteAsync((CpuA, 1, 1), (CpuA, 2, double.NaN), (CpuB, 1, -0.0));
-            await bed.WriteHistogramsAsync((Latency, 1, AnyHistogram.Of(1)));
-            await bed.Engine.CompactAsync(CancellationToken.None);
-            await bed.WriteAsync((CpuA, 1, 7), (CpuB, 3, 3));
-            await bed.WriteHistogramsAsync((Latency, 2, AnyHistogram.Of(2)));
+            harness.Engine.Metadata.Set("cpu"u8, MetricType.Gauge, "Load."u8, ""u8);
+            await harness.Engine.Metadata.SaveAsync(CancellationToken.None);
+            await harness.WriteAsync((CpuA, 1, 1), (CpuA, 2, double.NaN), (CpuB, 1, -0.0));
+            await harness.WriteHistogramsAsync((Latency, 1, AnyHistogram.Of(1)));
+            await harness.Engine.CompactAsync(CancellationToken.None);
+            await harness.WriteAsync((CpuA, 1, 7), (CpuB, 3, 3));
+            await harness.WriteHistogramsAsync((Latency, 2, AnyHistogram.Of(2)));
 
-            snapshot = await bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
+            snapshot = await harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
         }
 
-        await using EngineBed opened = await EngineBed.OpenAsync(_disk, folder: snapshot);
+        await using EngineHarness opened = await EngineHarness.OpenAsync(_disk, folder: snapshot);
         Dictionary<LabelSet, Sample[]> floats = opened.ReadAll();
         Assert.That(floats[CpuA], Is.EqualTo(new Sample[] { new(1, 7), new(2, double.NaN) }));
         Assert.That(floats[CpuB]
@@ -55,16 +55,16 @@ public sealed class SnapshotTests
     [Test]
     public async Task Snapshot_AfterDeletions_OmitsThemAndAcceptsRewrites()
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(_disk);
-        await bed.WriteAsync((CpuA, 1, 1), (CpuA, 2, 2), (CpuB, 1, 1));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        await bed.WriteAsync((CpuA, 3, 3), (CpuB, 3, 3));
+        await using EngineHarness harness = await EngineHarness.OpenAsync(_disk);
+        await harness.WriteAsync((CpuA, 1, 1), (CpuA, 2, 2), (CpuB, 1, 1));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        await harness.WriteAsync((CpuA, 3, 3), (CpuB, 3, 3));
         LabelMatcher ofA = new(MatchType.Equal, "host", "a");
-        await bed.Engine.DeleteAsync([[ofA]], new TimeRange(2, 3), CancellationToken.None);
-        Dictionary<LabelSet, Sample[]> before = bed.ReadAll();
-        string snapshot = await bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
+        await harness.Engine.DeleteAsync([[ofA]], new TimeRange(2, 3), CancellationToken.None);
+        Dictionary<LabelSet, Sample[]> before = harness.ReadAll();
+        string snapshot = await harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
 
-        await using EngineBed opened = await EngineBed.OpenAsync(_disk, folder: snapshot);
+        await using EngineHarness opened = await EngineHarness.OpenAsync(_disk, folder: snapshot);
         Assert.That(before[CpuA], Is.EqualTo(new Sample[] { new(1, 1) }));
         Assert.That(opened.ReadAll(), Is.EqualTo(before));
         await opened.WriteAsync((CpuA, 3, 7));
@@ -77,38 +77,38 @@ public sealed class SnapshotTests
     {
         string snapshot;
         Dictionary<LabelSet, Sample[]> before;
-        await using (EngineBed bed = await EngineBed.OpenAsync(_disk, shards: 1))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(_disk, shards: 1))
         {
-            await bed.WriteAsync((CpuA, 1, 1));
-            await bed.Engine.CompactAsync(CancellationToken.None);
-            await WriteMuchAsync(bed, from: 2);
-            before = bed.ReadAll();
-            snapshot = await bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
+            await harness.WriteAsync((CpuA, 1, 1));
+            await harness.Engine.CompactAsync(CancellationToken.None);
+            await WriteMuchAsync(harness, from: 2);
+            before = harness.ReadAll();
+            snapshot = await harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
             for (int round = 1; round <= 3; round++)
             {
-                await WriteMuchAsync(bed, from: round * 1_000_000);
-                await bed.Engine.CompactAsync(CancellationToken.None);
+                await WriteMuchAsync(harness, from: round * 1_000_000);
+                await harness.Engine.CompactAsync(CancellationToken.None);
             }
         }
 
-        await using EngineBed opened = await EngineBed.OpenAsync(_disk, folder: snapshot, shards: 1);
+        await using EngineHarness opened = await EngineHarness.OpenAsync(_disk, folder: snapshot, shards: 1);
         Assert.That(opened.ReadAll(), Is.EqualTo(before));
     }
 
     [Test]
     public async Task Snapshot_OpenedAndWrittenTo_LeavesTheSourceUnchanged()
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(_disk);
-        await bed.WriteAsync((CpuA, 1, 1));
-        string snapshot = await bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
-        await using (EngineBed opened = await EngineBed.OpenAsync(_disk, folder: snapshot))
+        await using EngineHarness harness = await EngineHarness.OpenAsync(_disk);
+        await harness.WriteAsync((CpuA, 1, 1));
+        string snapshot = await harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
+        await using (EngineHarness opened = await EngineHarness.OpenAsync(_disk, folder: snapshot))
         {
             await opened.WriteAsync((CpuA, 1, 2), (CpuB, 1, 1));
             await opened.Engine.CompactAsync(CancellationToken.None);
         }
 
-        await bed.WriteAsync((CpuA, 2, 2));
-        await using EngineBed crashed = await EngineBed.OpenAsync(_disk.Crash());
+        await harness.WriteAsync((CpuA, 2, 2));
+        await using EngineHarness crashed = await EngineHarness.OpenAsync(_disk.Crash());
         Assert.That(crashed.ReadAll()[CpuA], Is.EqualTo(new Sample[] { new(1, 1), new(2, 2) }));
         Assert.That(crashed.ReadAll(), Has.Count.EqualTo(1));
     }
@@ -116,13 +116,13 @@ public sealed class SnapshotTests
     [Test]
     public async Task Snapshot_IdleDatabase_AddsNothingToIt()
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(_disk);
-        await bed.WriteAsync((CpuA, 1, 1), (CpuB, 1, 1));
-        await bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(_disk);
+        await harness.WriteAsync((CpuA, 1, 1), (CpuB, 1, 1));
+        await harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
         string[] before = [.. Files("/data")];
         for (int i = 0; i < 3; i++)
         {
-            await bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
+            await harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
         }
 
         Assert.That(Files("/data"), Is.EqualTo(before));
@@ -132,13 +132,13 @@ public sealed class SnapshotTests
     [Test]
     public async Task Snapshot_WithoutMemory_HoldsTheBlocksAlone()
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(_disk);
-        await bed.WriteAsync((CpuA, 1, 1));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        await bed.WriteAsync((CpuA, 2, 2), (CpuB, 2, 2));
-        string snapshot = await bed.Engine.SnapshotAsync(withMemory: false, CancellationToken.None);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(_disk);
+        await harness.WriteAsync((CpuA, 1, 1));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        await harness.WriteAsync((CpuA, 2, 2), (CpuB, 2, 2));
+        string snapshot = await harness.Engine.SnapshotAsync(withMemory: false, CancellationToken.None);
 
-        await using EngineBed opened = await EngineBed.OpenAsync(_disk, folder: snapshot);
+        await using EngineHarness opened = await EngineHarness.OpenAsync(_disk, folder: snapshot);
         await opened.WriteAsync((CpuA, 3, 3));
         Assert.That(opened.ReadAll()[CpuA], Is.EqualTo(new Sample[] { new(1, 1), new(3, 3) }));
         Assert.That(opened.ReadAll(), Has.Count.EqualTo(1));
@@ -148,13 +148,13 @@ public sealed class SnapshotTests
     public async Task Snapshot_DiskWithoutLinks_HoldsCopies()
     {
         var files = new FaultyFileSystem(_disk) { HasLinks = false };
-        await using EngineBed bed = await EngineBed.OpenAsync(files);
-        await bed.WriteAsync((CpuA, 1, 1));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        await bed.WriteAsync((CpuA, 2, 2));
-        string snapshot = await bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(files);
+        await harness.WriteAsync((CpuA, 1, 1));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        await harness.WriteAsync((CpuA, 2, 2));
+        string snapshot = await harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
 
-        await using EngineBed opened = await EngineBed.OpenAsync(_disk.Crash(), folder: snapshot);
+        await using EngineHarness opened = await EngineHarness.OpenAsync(_disk.Crash(), folder: snapshot);
         Assert.That(opened.ReadAll()[CpuA], Is.EqualTo(new Sample[] { new(1, 1), new(2, 2) }));
     }
 
@@ -162,9 +162,9 @@ public sealed class SnapshotTests
     public async Task Snapshot_ConcurrentCompaction_KeepsTheOriginalBlocks()
     {
         var files = new FaultyFileSystem(_disk);
-        await using EngineBed bed = await EngineBed.OpenAsync(files, shards: 1);
-        await bed.WriteAsync((CpuA, 1, 1));
-        await bed.Engine.CompactAsync(CancellationToken.None);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1);
+        await harness.WriteAsync((CpuA, 1, 1));
+        await harness.Engine.CompactAsync(CancellationToken.None);
         string block = "/data/blocks/" + _disk.List("/data/blocks")[0];
         int links = 0;
         files.BeforeCall = (call, path) =>
@@ -174,31 +174,31 @@ public sealed class SnapshotTests
                 // On another thread, as in production. The snapshot has chosen its blocks, and none of them may be deleted.
                 Task.Run(async () =>
                 {
-                    await bed.WriteAsync((CpuA, 2, 2));
-                    await bed.Engine.CompactAsync(CancellationToken.None);
+                    await harness.WriteAsync((CpuA, 2, 2));
+                    await harness.Engine.CompactAsync(CancellationToken.None);
                 }).GetAwaiter().GetResult();
             }
         };
-        string snapshot = await bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
+        string snapshot = await harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
         files.BeforeCall = null;
 
         Assert.That(links, Is.EqualTo(4));
         Assert.That(_disk.DirectoryExists(block), Is.False, "compaction must eventually delete the block");
-        await using EngineBed opened = await EngineBed.OpenAsync(_disk, folder: snapshot, shards: 1);
+        await using EngineHarness opened = await EngineHarness.OpenAsync(_disk, folder: snapshot, shards: 1);
         Assert.That(opened.ReadAll()[CpuA], Is.EqualTo(new Sample[] { new(1, 1) }));
     }
 
     [Test]
     public async Task Snapshot_WhileOthersWriteFlushAndMerge_HoldsAllThatWasAcknowledged()
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(_disk);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(_disk);
         using var stop = new CancellationTokenSource();
         int acknowledged = 0;
         Task writer = Task.Run(async () =>
         {
             for (int i = 1; !stop.IsCancellationRequested; i++)
             {
-                await bed.WriteAsync((CpuA, i, i), (CpuB, i, i));
+                await harness.WriteAsync((CpuA, i, i), (CpuB, i, i));
                 Volatile.Write(ref acknowledged, i);
             }
         });
@@ -206,21 +206,21 @@ public sealed class SnapshotTests
         {
             while (!stop.IsCancellationRequested)
             {
-                await bed.Engine.CompactAsync(CancellationToken.None);
+                await harness.Engine.CompactAsync(CancellationToken.None);
             }
         });
         var snapshots = new List<(string Folder, int Acknowledged)>();
         for (int i = 0; i < 30; i++)
         {
             int before = Volatile.Read(ref acknowledged);
-            snapshots.Add((await bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None), before));
+            snapshots.Add((await harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None), before));
         }
 
         await stop.CancelAsync();
         await Task.WhenAll(writer, merger);
         foreach ((string folder, int least) in snapshots)
         {
-            await using EngineBed opened = await EngineBed.OpenAsync(_disk, folder: folder);
+            await using EngineHarness opened = await EngineHarness.OpenAsync(_disk, folder: folder);
             Dictionary<LabelSet, Sample[]> found = opened.ReadAll();
             foreach (LabelSet labels in (LabelSet[])[CpuA, CpuB])
             {
@@ -241,11 +241,11 @@ public sealed class SnapshotTests
     public async Task Snapshot_AnyCallFails_ThrowsAndLeavesNothing(FileCall call)
     {
         var files = new FaultyFileSystem(_disk);
-        await using EngineBed bed = await EngineBed.OpenAsync(files);
-        await bed.WriteAsync((CpuA, 1, 1), (CpuB, 1, 1));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        await bed.WriteAsync((CpuA, 2, 2), (CpuB, 2, 2));
-        await bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(files);
+        await harness.WriteAsync((CpuA, 1, 1), (CpuB, 1, 1));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        await harness.WriteAsync((CpuA, 2, 2), (CpuB, 2, 2));
+        await harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
         int left = 0;
         int failures = 0;
         files.BeforeCall = (made, path) =>
@@ -256,7 +256,7 @@ public sealed class SnapshotTests
             }
         };
         Volatile.Write(ref left, ++failures);
-        while (await TrySnapshotAsync(bed) is { } failure)
+        while (await TrySnapshotAsync(harness) is { } failure)
         {
             Assert.That(failure.Message, Does.Contain("The snapshot could not be created"));
             Assert.That(_disk.List("/data/snapshots"), Has.Count.EqualTo(1));
@@ -270,12 +270,12 @@ public sealed class SnapshotTests
     public async Task Snapshot_FullDisk_FailsAndTheEngineRecovers()
     {
         var files = new FaultyFileSystem(_disk);
-        await using EngineBed bed = await EngineBed.OpenAsync(files);
-        await bed.WriteAsync((CpuA, 1, 1));
+        await using EngineHarness harness = await EngineHarness.OpenAsync(files);
+        await harness.WriteAsync((CpuA, 1, 1));
         files.IsFull = true;
         Assert.That(async () =>
-            await bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None), Throws.TypeOf<UnavailableException>().With.Message.Contains("full"));
-        Assert.That(bed.ReadAll()[CpuA], Has.Length.EqualTo(1));
+            await harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None), Throws.TypeOf<UnavailableException>().With.Message.Contains("full"));
+        Assert.That(harness.ReadAll()[CpuA], Has.Length.EqualTo(1));
 
         files.IsFull = false;
         string? snapshot = null;
@@ -283,7 +283,7 @@ public sealed class SnapshotTests
         {
             try
             {
-                snapshot = await bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
+                snapshot = await harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
             }
             catch (UnavailableException)
             {
@@ -291,8 +291,8 @@ public sealed class SnapshotTests
             }
         }
 
-        await bed.WriteAsync((CpuA, 2, 2));
-        await using EngineBed opened = await EngineBed.OpenAsync(_disk, folder: snapshot);
+        await harness.WriteAsync((CpuA, 2, 2));
+        await using EngineHarness opened = await EngineHarness.OpenAsync(_disk, folder: snapshot);
         Assert.That(opened.ReadAll()[CpuA], Has.Length.EqualTo(1));
     }
 
@@ -300,11 +300,11 @@ public sealed class SnapshotTests
     public async Task Snapshot_LastWalSegmentCorrupt_IsCorruptionNotATornTail()
     {
         string snapshot;
-        await using (EngineBed bed = await EngineBed.OpenAsync(_disk, shards: 1))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(_disk, shards: 1))
         {
-            await bed.WriteAsync((CpuA, 1, 1));
-            Task<string> making = bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
-            await bed.WriteAsync((CpuA, 2, 2));
+            await harness.WriteAsync((CpuA, 1, 1));
+            Task<string> making = harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
+            await harness.WriteAsync((CpuA, 2, 2));
             snapshot = await making;
         }
 
@@ -317,11 +317,11 @@ public sealed class SnapshotTests
         Assert.That((result.Quarantined.Count, result.TornBytes), Is.EqualTo((1, 0L)));
     }
 
-    private static async Task<UnavailableException?> TrySnapshotAsync(EngineBed bed)
+    private static async Task<UnavailableException?> TrySnapshotAsync(EngineHarness harness)
     {
         try
         {
-            await bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
+            await harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
             return null;
         }
         catch (UnavailableException failure)
@@ -331,10 +331,10 @@ public sealed class SnapshotTests
     }
 
     // About 90 KB of WAL, with incompressible values.
-    private static Task WriteMuchAsync(EngineBed bed, long from)
+    private static Task WriteMuchAsync(EngineHarness harness, long from)
     {
         var random = new Random(3);
-        return bed.WriteAsync([.. Enumerable.Range(0, 10_000).Select(i => (CpuB, from + i, random.NextDouble()))]);
+        return harness.WriteAsync([.. Enumerable.Range(0, 10_000).Select(i => (CpuB, from + i, random.NextDouble()))]);
     }
 
     // Name and length of every file, snapshots aside.

@@ -38,8 +38,8 @@ public sealed class BackgroundLoopTests
     {
         var files = new FaultyFileSystem(new InMemoryFileSystem());
         using var logging = new ThrowingLoggerFactory();
-        await using EngineBed bed = await EngineBed.OpenAsync(files, logging: logging);
-        await FailOnceThenCompactAsync(files, bed);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(files, logging: logging);
+        await FailOnceThenCompactAsync(files, harness);
     }
 
     [Test]
@@ -47,15 +47,15 @@ public sealed class BackgroundLoopTests
     {
         var files = new FaultyFileSystem(new InMemoryFileSystem());
         var time = new TimeWithoutTimers();
-        await using EngineBed bed = await EngineBed.OpenAsync(files, time: time);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(files, time: time);
         time.FailingTimers = 1;
-        await FailOnceThenCompactAsync(files, bed);
+        await FailOnceThenCompactAsync(files, harness);
         Assert.That(time.FailingTimers, Is.Zero);
     }
 
-    private static async Task FailOnceThenCompactAsync(FaultyFileSystem files, EngineBed bed)
+    private static async Task FailOnceThenCompactAsync(FaultyFileSystem files, EngineHarness harness)
     {
-        await bed.WriteAsync((LabelSet.OfMetric("cpu"), 1, 1));
+        await harness.WriteAsync((LabelSet.OfMetric("cpu"), 1, 1));
         files.BeforeCall = (call, path) =>
         {
             if (call == FileCall.CreateFile && path.Contains("/blocks/", StringComparison.Ordinal))
@@ -64,10 +64,10 @@ public sealed class BackgroundLoopTests
                 throw new InsufficientMemoryException();
             }
         };
-        await Assert.ThrowsAsync<UnavailableException>(() => bed.Engine.CompactAsync(CancellationToken.None));
+        await Assert.ThrowsAsync<UnavailableException>(() => harness.Engine.CompactAsync(CancellationToken.None));
 
-        await bed.Engine.CompactAsync(CancellationToken.None).WaitAsync(TimeSpan.FromSeconds(60));
-        Assert.That(bed.Engine.Statistics.Blocks, Is.EqualTo(1));
+        await harness.Engine.CompactAsync(CancellationToken.None).WaitAsync(TimeSpan.FromSeconds(60));
+        Assert.That(harness.Engine.Statistics.Blocks, Is.EqualTo(1));
     }
 
     private sealed class TimeWithoutTimers : TimeProvider

@@ -24,7 +24,7 @@ public sealed class DedicatedThreadTests
                 }
             },
         };
-        await using (EngineBed bed = await EngineBed.OpenAsync(files, shards: 1))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1))
         {
             lock (onPool)
             {
@@ -33,11 +33,11 @@ public sealed class DedicatedThreadTests
 
             for (int round = 0; round < 2; round++)
             {
-                await bed.WriteAsync((LabelSet.OfMetric("cpu"), round, round));
-                await bed.Engine.CompactAsync(CancellationToken.None); // the second round has two blocks to compact
+                await harness.WriteAsync((LabelSet.OfMetric("cpu"), round, round));
+                await harness.Engine.CompactAsync(CancellationToken.None); // the second round has two blocks to compact
             }
 
-            await bed.WriteAsync((LabelSet.OfMetric("cpu"), 2, 2)); // forces a checkpoint at shutdown
+            await harness.WriteAsync((LabelSet.OfMetric("cpu"), 2, 2)); // forces a checkpoint at shutdown
         }
 
         Assert.That(onPool.Keys, Has.Some.Contains("/blocks/").And.Some.Contains("checkpoint"));

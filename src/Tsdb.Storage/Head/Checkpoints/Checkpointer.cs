@@ -58,7 +58,7 @@ internal sealed class Checkpointer(
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
             metrics.CheckpointFailed();
-            if (DirectoryGoneException.FindIn(failure) is { } gone)
+            if (DirectoryMissingException.FindIn(failure) is { } gone)
             {
                 StorageLog.DirectoryMissing(log, gone.Message);
             }

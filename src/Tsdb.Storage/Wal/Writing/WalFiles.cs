@@ -34,7 +34,7 @@ internal sealed class WalFiles(
     /// <summary>Returns the outage for a transient error that can be retried; null for any other.</summary>
     public WalOutage? OutageOf(IOException error) => error switch
     {
-        DirectoryGoneException gone => WalOutage.Gone(gone),
+        DirectoryMissingException gone => WalOutage.Gone(gone),
         _ when files.IsDiskFull(error) => WalOutage.DiskFull(directory, error),
         _ => null,
     };

@@ -14,13 +14,13 @@ internal sealed record WalOutage(string Message, TimeSpan RetryAfter, Exception?
     private static readonly TimeSpan PoisonedRetry = TimeSpan.FromMinutes(1); // needs an operator
 
     /// <summary>True if the directory or file was moved or deleted.</summary>
-    public bool IsGone => Cause is DirectoryGoneException;
+    public bool IsGone => Cause is DirectoryMissingException;
 
     /// <summary>True if an operator must intervene: the directory is gone, or the disk failed.</summary>
     public bool NeedsOperator => IsGone || (IsFinal && Cause is not null);
 
     /// <summary>The directory or file was moved or deleted. Ends when it is restored.</summary>
-    public static WalOutage Gone(DirectoryGoneException cause) => new(cause.Message, DiskFullRetry, cause, IsFinal: false);
+    public static WalOutage Gone(DirectoryMissingException cause) => new(cause.Message, DiskFullRetry, cause, IsFinal: false);
 
     /// <summary>The disk is full; it ends when there is space.</summary>
     public static WalOutage DiskFull(string directory, Exception cause) => new(

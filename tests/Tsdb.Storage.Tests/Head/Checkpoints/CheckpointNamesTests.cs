@@ -17,14 +17,14 @@ public sealed class CheckpointNamesTests
         var disk = new InMemoryFileSystem();
         InMemoryFileSystem? afterPowerLoss = null;
         var files = new FaultyFileSystem(disk);
-        await using (EngineBed bed = await EngineBed.OpenAsync(files, shards: 1))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1))
         {
-            await bed.WriteAsync((Old, 1, 1));
+            await harness.WriteAsync((Old, 1, 1));
             files.BeforeCall = (call, path) =>
             {
                 if (call == FileCall.CreateFile && path.Contains("checkpoint", StringComparison.Ordinal))
                 {
-                    Append(bed, New); // only in memory and in the WAL buffer
+                    Append(harness, New); // only in memory and in the WAL buffer
                 }
                 else if (call is FileCall.SetLength or FileCall.Sync or FileCall.Delete && HasCheckpoint(disk))
                 {
@@ -34,9 +34,9 @@ public sealed class CheckpointNamesTests
         }
 
         files.BeforeCall = null;
-        await using (EngineBed bed = await EngineBed.OpenAsync(afterPowerLoss!, shards: 1))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(afterPowerLoss!, shards: 1))
         {
-            await bed.WriteAsync((New, 2, 2));
+            await harness.WriteAsync((New, 2, 2));
             afterPowerLoss = afterPowerLoss!.Crash();
         }
 
@@ -45,17 +45,17 @@ public sealed class CheckpointNamesTests
             afterPowerLoss.WriteAllBytes($"{Wal}/{name}", "damaged"u8);
         }
 
-        await using EngineBed last = await EngineBed.OpenAsync(afterPowerLoss, shards: 1);
+        await using EngineHarness last = await EngineHarness.OpenAsync(afterPowerLoss, shards: 1);
         Assert.That(last.ReadAll()[New].Select(sample => sample.TimestampNs), Does.Contain(2));
     }
 
     private static bool HasCheckpoint(InMemoryFileSystem disk) =>
         disk.List(Wal).Any(name => name.Contains("checkpoint", StringComparison.Ordinal) && !name.EndsWith(".tmp", StringComparison.Ordinal));
 
-    private static void Append(EngineBed bed, LabelSet series)
+    private static void Append(EngineHarness harness, LabelSet series)
     {
         var batch = new Model.Writing.WriteBatch(1);
-        batch.Add(bed.Engine.Appender.Resolve(series.Canonical), 1, 1);
-        bed.Engine.Appender.Append(batch);
+        batch.Add(harness.Engine.Appender.Resolve(series.Canonical), 1, 1);
+        harness.Engine.Appender.Append(batch);
     }
 }

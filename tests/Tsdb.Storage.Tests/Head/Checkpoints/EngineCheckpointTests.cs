@@ -40,9 +40,9 @@ public sealed class EngineCheckpointTests
     public async Task Dispose_EverythingFlushed_LeavesNoCheckpoint()
     {
         InMemoryFileSystem files = await StoppedTwiceAsync();
-        await using (EngineBed bed = await EngineBed.OpenAsync(files, shards: 1))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1))
         {
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await harness.Engine.CompactAsync(CancellationToken.None);
         }
 
         Assert.That(files.List(Wal), Is.Empty);
@@ -95,23 +95,23 @@ public sealed class EngineCheckpointTests
         var options = new StorageOptions { MemtableBytes = 256 << 20, MaxReplayBytes = 8 << 20 };
         LabelSet[] series = [.. Enumerable.Range(0, 500).Select(i => LabelSet.OfMetric("m", ("i", $"{i}")))];
         var random = new Random(3);
-        await using (EngineBed bed = await EngineBed.OpenAsync(files, shards: 1, options))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1, options))
         {
             int checkpointsSeen = 0;
             files.BeforeCall = (call, path) => checkpointsSeen += call == FileCall.Rename && path.EndsWith(".tmp", StringComparison.Ordinal) ? 1 : 0;
             for (int request = 0; request < 800; request++)
             {
-                await bed.WriteAsync(
+                await harness.WriteAsync(
                     [.. series.SelectMany((labels, i) => Enumerable.Range(0, 10).Select(k => (labels, (long)((request * 10) + k), random.NextDouble())))]);
             }
 
             files.BeforeCall = null;
             Assert.That(checkpointsSeen, Is.GreaterThan(2));
             await Eventually.HoldsAsync(
-                () => Task.FromResult(bed.Engine.Statistics.BlockSamples > 0), TimeSpan.FromMinutes(1), () => "the WAL does not bound the memtable's age");
+                () => Task.FromResult(harness.Engine.Statistics.BlockSamples > 0), TimeSpan.FromMinutes(1), () => "the WAL does not bound the memtable's age");
         }
 
-        await using EngineBed reopened = await EngineBed.OpenAsync(files, shards: 1, options);
+        await using EngineHarness reopened = await EngineHarness.OpenAsync(files, shards: 1, options);
         Dictionary<LabelSet, Sample[]> found = reopened.ReadAll();
         Assert.That(found.Values.Select(samples => samples.Length), Has.All.EqualTo(8000));
     }
@@ -122,9 +122,9 @@ public sealed class EngineCheckpointTests
         var files = new InMemoryFileSystem();
         for (int run = 0; run < 2; run++)
         {
-            await using EngineBed bed = await EngineBed.OpenAsync(files, shards: 1);
-            await bed.WriteAsync((CpuA, (run * 10) + 1, 1), (CpuA, (run * 10) + 3, 3), (CpuB, 7, run));
-            await bed.WriteAsync((CpuA, (run * 10) + 2, 2));
+            await using EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1);
+            await harness.WriteAsync((CpuA, (run * 10) + 1, 1), (CpuA, (run * 10) + 3, 3), (CpuB, 7, run));
+            await harness.WriteAsync((CpuA, (run * 10) + 2, 2));
         }
 
         return files;
@@ -140,8 +140,8 @@ public sealed class EngineCheckpointTests
 
     private static async Task CheckAsync(InMemoryFileSystem files)
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(files, shards: 1);
-        Dictionary<LabelSet, Sample[]> found = bed.ReadAll();
+        await using EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1);
+        Dictionary<LabelSet, Sample[]> found = harness.ReadAll();
         Assert.That(found[CpuA], Is.EqualTo(new Sample[] { new(1, 1), new(2, 2), new(3, 3), new(11, 1), new(12, 2), new(13, 3) }));
         Assert.That(found[CpuB], Is.EqualTo(new Sample[] { new(7, 1) }));
     }

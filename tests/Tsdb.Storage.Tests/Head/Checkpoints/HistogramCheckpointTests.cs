@@ -50,7 +50,7 @@ public sealed class HistogramCheckpointTests
         var files = new InMemoryFileSystem();
         var options = new StorageOptions { MemtableBytes = 256 << 20, MaxReplayBytes = 8 << 20 };
         NativeHistogram large = LargeHistogram();
-        await using (EngineBed bed = await EngineBed.OpenAsync(files, shards: 1, options))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1, options))
         {
             var isWritten = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             files.BeforeCall = (call, path) =>
@@ -62,15 +62,15 @@ public sealed class HistogramCheckpointTests
             };
             for (int request = 0; request < 100; request++)
             {
-                await bed.WriteHistogramsAsync((A, request, large), (B, request, AnyHistogram.Of(request)));
+                await harness.WriteHistogramsAsync((A, request, large), (B, request, AnyHistogram.Of(request)));
             }
 
             await isWritten.Task.WaitAsync(Eventually.MaxWait);
             files.BeforeCall = null;
-            Assert.That(bed.Engine.Statistics.BlockSamples, Is.Zero, "a checkpoint is enough: no small block is written");
+            Assert.That(harness.Engine.Statistics.BlockSamples, Is.Zero, "a checkpoint is enough: no small block is written");
         }
 
-        await using EngineBed reopened = await EngineBed.OpenAsync(files, shards: 1, options);
+        await using EngineHarness reopened = await EngineHarness.OpenAsync(files, shards: 1, options);
         Assert.That(reopened.ReadHistograms()[A].Select(sample => sample.TimestampNs), Is.EqualTo(Enumerable.Range(0, 100)));
         Assert.That(reopened.ReadHistograms()[B].Select(sample => sample.Histogram), Is.EqualTo(Enumerable.Range(0, 100).Select(AnyHistogram.Of)));
     }
@@ -80,9 +80,9 @@ public sealed class HistogramCheckpointTests
     public async Task Append_WhileACheckpointIsWritten_IsReplayedToTheSameSamples(FileCall during)
     {
         var files = new InMemoryFileSystem();
-        await using (EngineBed bed = await EngineBed.OpenAsync(files, shards: 1))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1))
         {
-            await bed.WriteHistogramsAsync((A, 10, AnyHistogram.Of(1)), (A, 20, AnyHistogram.Of(2)));
+            await harness.WriteHistogramsAsync((A, 10, AnyHistogram.Of(1)), (A, 20, AnyHistogram.Of(2)));
             Task written = Task.CompletedTask;
             bool isDone = false;
             files.BeforeCall = (call, path) =>
@@ -90,15 +90,15 @@ public sealed class HistogramCheckpointTests
                 if (call == during && path.EndsWith(".tmp", StringComparison.Ordinal) && !isDone)
                 {
                     isDone = true;
-                    written = bed.WriteHistogramsAsync((A, 20, AnyHistogram.Of(22)), (A, 15, AnyHistogram.Of(15)), (B, 10, AnyHistogram.Of(9)));
+                    written = harness.WriteHistogramsAsync((A, 20, AnyHistogram.Of(22)), (A, 15, AnyHistogram.Of(15)), (B, 10, AnyHistogram.Of(9)));
                 }
             };
-            await bed.DisposeAsync();
+            await harness.DisposeAsync();
             await written;
         }
 
         files.BeforeCall = null;
-        await using EngineBed reopened = await EngineBed.OpenAsync(files, shards: 1);
+        await using EngineHarness reopened = await EngineHarness.OpenAsync(files, shards: 1);
         Dictionary<LabelSet, HistogramSample[]> found = reopened.ReadHistograms();
         Assert.That(found[A], Is.EqualTo(Samples((10, 1), (15, 15), (20, 22))));
         Assert.That(found[B], Is.EqualTo(Samples((10, 9))));
@@ -107,19 +107,19 @@ public sealed class HistogramCheckpointTests
     private static async Task<InMemoryFileSystem> StoppedAsync()
     {
         var files = new InMemoryFileSystem();
-        await using EngineBed bed = await EngineBed.OpenAsync(files, shards: 1);
-        await bed.WriteHistogramsAsync((A, 30, AnyHistogram.Of(3)), (A, 10, AnyHistogram.Of(1)), (B, 5, AnyHistogram.Of(9)));
-        await bed.WriteHistogramsAsync((A, 10, AnyHistogram.Of(11)), (A, 20, AnyHistogram.Of(2)));
-        await bed.WriteAsync((A, 40, 1));
+        await using EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1);
+        await harness.WriteHistogramsAsync((A, 30, AnyHistogram.Of(3)), (A, 10, AnyHistogram.Of(1)), (B, 5, AnyHistogram.Of(9)));
+        await harness.WriteHistogramsAsync((A, 10, AnyHistogram.Of(11)), (A, 20, AnyHistogram.Of(2)));
+        await harness.WriteAsync((A, 40, 1));
         return files;
     }
 
     private static async Task CheckAsync(InMemoryFileSystem files)
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(files, shards: 1);
-        Assert.That(bed.ReadHistograms()[A], Is.EqualTo(Samples((10, 11), (20, 2), (30, 3))));
-        Assert.That(bed.ReadHistograms()[B], Is.EqualTo(Samples((5, 9))));
-        Assert.That(bed.ReadAll()[A], Is.EqualTo(new Sample[] { new(40, 1) }));
+        await using EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1);
+        Assert.That(harness.ReadHistograms()[A], Is.EqualTo(Samples((10, 11), (20, 2), (30, 3))));
+        Assert.That(harness.ReadHistograms()[B], Is.EqualTo(Samples((5, 9))));
+        Assert.That(harness.ReadAll()[A], Is.EqualTo(new Sample[] { new(40, 1) }));
     }
 
     private static NativeHistogram LargeHistogram()

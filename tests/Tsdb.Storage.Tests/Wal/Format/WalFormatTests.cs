@@ -34,7 +34,7 @@ internal sealed class WalFormatTests
                 new SequenceNumber(2), TenantId.Default, [7, 7], [1_700_000_000_000_000_000, 1_700_000_010_000_000_000], [1.5, -2]);
         }
 
-        Assert.That(files.ReadAllBytes(DamagedLog.PathOf(1)), Is.EqualTo(Example()), () => Convert.ToHexStringLower(files.ReadAllBytes(DamagedLog.PathOf(1))));
+        Assert.That(files.ReadAllBytes(CorruptWal.PathOf(1)), Is.EqualTo(Example()), () => Convert.ToHexStringLower(files.ReadAllBytes(CorruptWal.PathOf(1))));
     }
 
     [TestCase(2)]
@@ -43,7 +43,7 @@ internal sealed class WalFormatTests
     {
         var files = new InMemoryFileSystem();
         files.CreateDirectory(TestLog.Directory);
-        files.WriteAllBytes(DamagedLog.PathOf(1), version == 2 ? Example() : [.. HeaderOfVersion1, .. Example().AsSpan(WalFormat.SegmentHeaderBytes)]);
+        files.WriteAllBytes(CorruptWal.PathOf(1), version == 2 ? Example() : [.. HeaderOfVersion1, .. Example().AsSpan(WalFormat.SegmentHeaderBytes)]);
         (WalReplayResult result, RecordingVisitor visitor, _) = TestLog.Look(files);
         Assert.That(visitor.Series[7], Is.EqualTo(Labels));
         Assert.That(visitor.Samples, Is.EqualTo(new[]

@@ -17,13 +17,13 @@ internal sealed class WalFormerUseTests(int shiftBytes)
     [Test]
     public async Task Replay_TornAtEachByteOfTheLastTwoRecords_KeepsEveryWholeRecord()
     {
-        DamagedLog healthy = await DamagedLog.CreateAsync(isClosed: false);
+        CorruptWal healthy = await CorruptWal.CreateAsync(isClosed: false);
         List<int> offsets = healthy.RecordOffsets(3);
         byte[] former = healthy.UseFileAgain(shiftBytes);
         byte[] bytes = healthy.Read(3);
         for (int end = offsets[^3]; end < offsets[^1]; end++)
         {
-            DamagedLog log = healthy.Copy();
+            CorruptWal log = healthy.Copy();
             log.Replace(3, [.. bytes.AsSpan(0, end), .. former.AsSpan(end)]);
             int whole = end < offsets[^2] ? 13 : 14;
             int wholeEnd = end < offsets[^2] ? offsets[^3] : offsets[^2];
@@ -38,31 +38,31 @@ internal sealed class WalFormerUseTests(int shiftBytes)
     [Test]
     public async Task Replay_StaleRecordsAfterTheLast_AreTruncatedAndLogged()
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: false);
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: false);
         int end = log.RecordOffsets(3)[^1];
         log.UseFileAgain(shiftBytes);
         int formerBytes = log.Read(3).Length - end;
         (WalReplayResult result, RecordingVisitor visitor, ListLogger logger) = TestLog.Look(log.Files, repairs: true);
         Assert.That(visitor.Sequences, Is.EqualTo(AllBatches));
         Assert.That((result.FormerBytes, result.TornBytes, result.Quarantined.Count), Is.EqualTo(((long)formerBytes, 0L, 0)));
-        Assert.That(log.Files.Crash().ReadAllBytes(DamagedLog.PathOf(3)), Has.Length.EqualTo(end));
+        Assert.That(log.Files.Crash().ReadAllBytes(CorruptWal.PathOf(3)), Has.Length.EqualTo(end));
         Assert.That(logger.Messages, Has.Member((
             LogLevel.Information,
-            $"{DamagedLog.PathOf(3)} was not closed cleanly: its records end at byte {end}; truncating {formerBytes} bytes left by its former use "
+            $"{CorruptWal.PathOf(3)} was not closed cleanly: its records end at byte {end}; truncating {formerBytes} bytes left by its former use "
             + "as segment 2 or by an incomplete write.")));
     }
 
     [Test]
     public async Task Replay_FlippedBitInAnyDurableRecord_LosesThatRecordOnly()
     {
-        DamagedLog healthy = await DamagedLog.CreateAsync(isClosed: false);
+        CorruptWal healthy = await CorruptWal.CreateAsync(isClosed: false);
         List<int> offsets = healthy.RecordOffsets(3);
         healthy.UseFileAgain(shiftBytes);
         for (int record = 1; record < offsets.Count - 2; record++)
         {
             for (int offset = offsets[record]; offset < offsets[record + 1]; offset += TestSize.Of(quick: 3, full: 1))
             {
-                DamagedLog log = healthy.Copy();
+                CorruptWal log = healthy.Copy();
                 log.FlipBit(3, offset, offset % 8);
                 (WalReplayResult result, RecordingVisitor visitor, _) = TestLog.Look(log.Files);
                 Assert.That(visitor.Sequences, Is.EqualTo(AllBatches.Where(batch => batch != (ulong)(10 + record))));
@@ -76,7 +76,7 @@ internal sealed class WalFormerUseTests(int shiftBytes)
     [Test]
     public async Task Replay_ZerosBehindTheFormerRecords_AreCutWithThem([Values(1, 4096)] int zeros)
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: false);
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: false);
         int end = log.RecordOffsets(3)[^1];
         log.UseFileAgain(shiftBytes);
         log.Append(3, new byte[zeros]);
@@ -87,7 +87,7 @@ internal sealed class WalFormerUseTests(int shiftBytes)
     [Test]
     public async Task Replay_CorruptHeaderOfARecycledFile_KeepsDurableRecords()
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: false);
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: false);
         log.UseFileAgain(shiftBytes);
         log.FlipBit(3, 20);
         (WalReplayResult result, RecordingVisitor visitor, _) = TestLog.Look(log.Files);
@@ -98,7 +98,7 @@ internal sealed class WalFormerUseTests(int shiftBytes)
     [FsCheck.NUnit.Property(MaxTest = 100)]
     public bool Replay_AnyBytesInPlaceOfAny_NeverFailsNorInvents((ushort Offset, byte Value)[] edits)
     {
-        DamagedLog log = Task.Run(() => DamagedLog.CreateAsync(isClosed: false)).GetAwaiter().GetResult();
+        CorruptWal log = Task.Run(() => CorruptWal.CreateAsync(isClosed: false)).GetAwaiter().GetResult();
         log.UseFileAgain(shiftBytes);
         byte[] bytes = log.Read(3);
         foreach ((ushort offset, byte value) in edits)

@@ -12,12 +12,12 @@ internal sealed class WalTornTailTests
     [Test]
     public async Task Replay_CutAtEachByteOfTheLastTwoRecords_KeepsEveryWholeRecord()
     {
-        DamagedLog healthy = await DamagedLog.CreateAsync(isClosed: false);
+        CorruptWal healthy = await CorruptWal.CreateAsync(isClosed: false);
         byte[] bytes = healthy.Read(3);
         List<int> offsets = healthy.RecordOffsets(3);
         for (int end = offsets[^3]; end < bytes.Length; end++)
         {
-            DamagedLog log = healthy.Copy();
+            CorruptWal log = healthy.Copy();
             log.Replace(3, bytes.AsSpan(0, end));
             int wholeEnd = end < offsets[^2] ? offsets[^3] : offsets[^2];
             int tornBytes = bytes.AsSpan(wholeEnd..end).LastIndexOfAnyExcept((byte)0) + 1; // trailing zeros are indistinguishable from preallocated space
@@ -28,14 +28,14 @@ internal sealed class WalTornTailTests
     [Test]
     public async Task Replay_TornTail_IsTruncatedOnceAndLogged()
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: false);
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: false);
         int end = log.Read(3).Length;
         log.Append(3, 1, 2, 3);
         ListLogger logger = TestLog.Look(log.Files, repairs: true).Logger;
         Assert.That(logger.Messages, Has.Member((
             LogLevel.Warning,
-            $"{DamagedLog.PathOf(3)} ends in an incomplete write at byte {end}; truncating 3 bytes that were never acknowledged as durable.")));
-        Assert.That(log.Files.Crash().ReadAllBytes(DamagedLog.PathOf(3)), Has.Length.EqualTo(end));
+            $"{CorruptWal.PathOf(3)} ends in an incomplete write at byte {end}; truncating 3 bytes that were never acknowledged as durable.")));
+        Assert.That(log.Files.Crash().ReadAllBytes(CorruptWal.PathOf(3)), Has.Length.EqualTo(end));
         Require(log, lastBatch: 15, lastSegment: 3, tornBytes: 0);
     }
 
@@ -46,7 +46,7 @@ internal sealed class WalTornTailTests
     [TestCase(5 << 20)]
     public async Task Replay_ZeroTail_IsCutAndNotCalledTorn(int zeros)
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: false);
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: false);
         log.Append(3, new byte[zeros]);
         int end = log.Read(3).Length - zeros;
         Require(log, lastBatch: 15, lastSegment: 3, tornBytes: 0);
@@ -57,7 +57,7 @@ internal sealed class WalTornTailTests
     [Test]
     public async Task Replay_TailClaimsFourGigabytes_IsCutWithoutAllocatingThem()
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: false);
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: false);
         byte[] claim = Enumerable.Repeat((byte)0xFF, 100).ToArray();
         log.Append(3, claim);
         long before = GC.GetTotalAllocatedBytes();
@@ -68,11 +68,11 @@ internal sealed class WalTornTailTests
     [Test]
     public async Task Replay_NewestSegmentStoppedInCreation_IsRemovedAndItsNumberUsedAgain([Values(0, 10, 63, 64, 200)] int lengthBytes)
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: false);
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: false);
         log.Replace(4, new byte[lengthBytes]);
         WalReplayResult result = TestLog.Look(log.Files, repairs: true).Result;
         Assert.That((result.LastSegment, result.TornBytes, result.Quarantined.Count), Is.EqualTo((3L, 0L, 0)));
-        Assert.That(log.Files.FileExists(DamagedLog.PathOf(4)), Is.False);
+        Assert.That(log.Files.FileExists(CorruptWal.PathOf(4)), Is.False);
         await using (var next = new TestLog(log.Files))
         {
             await next.WriteAsync(16, slot: 1);
@@ -84,7 +84,7 @@ internal sealed class WalTornTailTests
     [Test]
     public async Task Replay_ReadOnly_ChangesNothing()
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: false);
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: false);
         log.Append(3, 1, 2, 3);
         byte[] before = log.Read(3);
         TestLog.Look(log.Files, repairs: false);
@@ -94,8 +94,8 @@ internal sealed class WalTornTailTests
     [Test]
     public async Task Replay_AfterAKilledProcess_SyncsWhatOnlyTheSystemHeld()
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: false);
-        using (IWritableFile file = log.Files.OpenForWriting(DamagedLog.PathOf(3)))
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: false);
+        using (IWritableFile file = log.Files.OpenForWriting(CorruptWal.PathOf(3)))
         {
             // The last record again, as if written but never synced.
             List<int> offsets = log.RecordOffsets(3);
@@ -104,10 +104,10 @@ internal sealed class WalTornTailTests
         }
 
         TestLog.Look(log.Files, repairs: true);
-        Assert.That(log.Files.Crash().ReadAllBytes(DamagedLog.PathOf(3)), Has.Length.EqualTo(log.Read(3).Length));
+        Assert.That(log.Files.Crash().ReadAllBytes(CorruptWal.PathOf(3)), Has.Length.EqualTo(log.Read(3).Length));
     }
 
-    private static void Require(DamagedLog log, ulong lastBatch, long lastSegment, long tornBytes)
+    private static void Require(CorruptWal log, ulong lastBatch, long lastSegment, long tornBytes)
     {
         (WalReplayResult result, RecordingVisitor visitor, _) = TestLog.Look(log.Files);
         Assert.That(visitor.Sequences, Is.EqualTo(Enumerable.Range(1, (int)lastBatch).Select(batch => (ulong)batch)));

@@ -22,7 +22,7 @@ internal sealed class SpareSegmentsTests
         await log.WriteAsync(1);
 
         Assert.That(_disk.List(TestLog.Directory), Is.EqualTo(new[] { "0000000002.log" }));
-        Assert.That(_disk.ReadAllBytes(DamagedLog.PathOf(2)), Has.Length.EqualTo(lengthBytes));
+        Assert.That(_disk.ReadAllBytes(CorruptWal.PathOf(2)), Has.Length.EqualTo(lengthBytes));
         using var segment = new WalSegmentReader(_disk, TestLog.Directory, 2);
         Assert.That(segment.FormerNumber, Is.EqualTo(1));
         Assert.That(TestLog.Look(_disk.Crash(), firstSegment: 2).Visitor.Sequences, Is.EqualTo(new ulong[] { 1 }));
@@ -69,7 +69,7 @@ internal sealed class SpareSegmentsTests
         await log.Writer.TrimAsync(CancellationToken.None);
 
         Assert.That(_disk.List(TestLog.Directory), Is.EqualTo(new[] { "0000000003.log" }));
-        byte[] bytes = _disk.Crash().ReadAllBytes(DamagedLog.PathOf(3));
+        byte[] bytes = _disk.Crash().ReadAllBytes(CorruptWal.PathOf(3));
         (WalReplayResult result, _, _) = TestLog.Look(_disk, firstSegment: 3);
         Assert.That((result.LastSegmentLengthBytes, result.FormerBytes), Is.EqualTo(((long)bytes.Length, 0L)));
 
@@ -128,10 +128,10 @@ internal sealed class SpareSegmentsTests
         }
 
         Assert.That(await log.Writer.SealAsync(log.Writer.StartSegment(), CancellationToken.None));
-        _disk.TryLink(DamagedLog.PathOf(1), "/data/shared");
+        _disk.TryLink(CorruptWal.PathOf(1), "/data/shared");
         byte[] before = _disk.ReadAllBytes("/data/shared");
         log.Writer.Release(log.StartGeneration());
-        while (_disk.FileExists(DamagedLog.PathOf(1)))
+        while (_disk.FileExists(CorruptWal.PathOf(1)))
         {
             await Task.Yield();
         }
@@ -164,7 +164,7 @@ internal sealed class SpareSegmentsTests
         foreach (long number in new long[] { 1, 2, 3, 4, 5 })
         {
             _disk.CreateDirectory(TestLog.Directory);
-            _disk.WriteAllBytes(DamagedLog.PathOf(number), new byte[number == 2 ? 99 : 100]);
+            _disk.WriteAllBytes(CorruptWal.PathOf(number), new byte[number == 2 ? 99 : 100]);
         }
 
         var spares = new SpareSegments(_disk, TestLog.Directory, firstOwnNumber: 2, minBytes: 100);
@@ -178,7 +178,7 @@ internal sealed class SpareSegmentsTests
     public void Take_NumberThatSeedsTheChecksumAlike_DeletesTheFileInstead()
     {
         _disk.CreateDirectory(TestLog.Directory);
-        _disk.WriteAllBytes(DamagedLog.PathOf(5), new byte[100]);
+        _disk.WriteAllBytes(CorruptWal.PathOf(5), new byte[100]);
         var spares = new SpareSegments(_disk, TestLog.Directory, firstOwnNumber: 1, minBytes: 100);
         Assert.That(spares.TryKeep(5));
         Assert.That(spares.Take(5 + (1L << 32)), Is.Zero);

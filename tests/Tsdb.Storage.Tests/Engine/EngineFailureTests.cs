@@ -10,7 +10,7 @@ using Tsdb.Testing.Files;
 namespace Tsdb.Storage.Tests.Engine;
 
 /// <summary>Failures are reported and lose no acknowledged data.</summary>
-public sealed class EngineTroubleTests
+public sealed class EngineFailureTests
 {
     private static readonly LabelSet CpuA = LabelSet.OfMetric("cpu", ("host", "a"));
     private static readonly LabelSet CpuB = LabelSet.OfMetric("cpu", ("host", "b"));
@@ -20,25 +20,25 @@ public sealed class EngineTroubleTests
     [TestCase("a\xFF1", TestName = "Resolve_UnfinishedLabel_IsRefused")]
     public async Task Resolve_NotCanonical_IsRejected(string latin1)
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
 
-        Assert.That(() => bed.Engine.Appender.Resolve(System.Text.Encoding.Latin1.GetBytes(latin1)), Throws.InstanceOf<ArgumentException>());
+        Assert.That(() => harness.Engine.Appender.Resolve(System.Text.Encoding.Latin1.GetBytes(latin1)), Throws.InstanceOf<ArgumentException>());
     }
 
     [Test]
     public async Task Append_BatchWithAForeignHandle_IsRejectedAndItsSeriesAreLoggedByTheNext()
     {
         var files = new InMemoryFileSystem();
-        await using (EngineBed bed = await EngineBed.OpenAsync(files, shards: 1))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1))
         {
             var batch = new WriteBatch(1);
-            batch.Add(bed.Engine.Appender.Resolve(CpuA.Canonical), 1, 1);
+            batch.Add(harness.Engine.Appender.Resolve(CpuA.Canonical), 1, 1);
             batch.Add(new SeriesHandle(0, new SeriesRef(12345)), 1, 1);
-            Assert.That(() => bed.Engine.Appender.Append(batch), Throws.ArgumentException);
-            await bed.WriteAsync((CpuA, 1, 1));
+            Assert.That(() => harness.Engine.Appender.Append(batch), Throws.ArgumentException);
+            await harness.WriteAsync((CpuA, 1, 1));
         }
 
-        await using EngineBed reopened = await EngineBed.OpenAsync(files, shards: 1);
+        await using EngineHarness reopened = await EngineHarness.OpenAsync(files, shards: 1);
         Assert.That(reopened.ReadAll()[CpuA], Is.EqualTo(new Sample[] { new(1, 1) }));
     }
 
@@ -49,9 +49,9 @@ public sealed class EngineTroubleTests
     {
         var memory = new InMemoryFileSystem();
         var files = new FaultyFileSystem(memory);
-        await using (EngineBed bed = await EngineBed.OpenAsync(files))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(files))
         {
-            await bed.WriteAsync((CpuA, 1, 1), (CpuB, 1, 1));
+            await harness.WriteAsync((CpuA, 1, 1), (CpuB, 1, 1));
             bool fails = true; // keep failing: a background round may consume the first failure
             files.BeforeCall = (made, path) => // blocks only: the WAL makes the same calls concurrently and retries them itself
             {
@@ -60,15 +60,15 @@ public sealed class EngineTroubleTests
                     throw new IOException($"{call} of {path} fails.");
                 }
             };
-            Assert.That(async () => await bed.Engine.CompactAsync(CancellationToken.None), Throws.InstanceOf<UnavailableException>());
-            Assert.That(bed.ReadAll(), Has.Count.EqualTo(2));
+            Assert.That(async () => await harness.Engine.CompactAsync(CancellationToken.None), Throws.InstanceOf<UnavailableException>());
+            Assert.That(harness.ReadAll(), Has.Count.EqualTo(2));
 
             Volatile.Write(ref fails, false);
-            await bed.Engine.CompactAsync(CancellationToken.None);
-            Assert.That(bed.Engine.Statistics.BlockSamples, Is.EqualTo(2));
+            await harness.Engine.CompactAsync(CancellationToken.None);
+            Assert.That(harness.Engine.Statistics.BlockSamples, Is.EqualTo(2));
         }
 
-        await using EngineBed reopened = await EngineBed.OpenAsync(memory);
+        await using EngineHarness reopened = await EngineHarness.OpenAsync(memory);
         Assert.That(reopened.ReadAll(), Has.Count.EqualTo(2));
         Assert.That(memory.DirectoryExists("/data/quarantine"), Is.False, "a failed flush leaves no blocks behind");
     }
@@ -76,9 +76,9 @@ public sealed class EngineTroubleTests
     [Test]
     public async Task Select_AfterDispose_IsRejected()
     {
-        EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
-        ISeriesSource series = bed.Engine.Series;
-        await bed.DisposeAsync();
+        EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
+        ISeriesSource series = harness.Engine.Series;
+        await harness.DisposeAsync();
 
         Assert.That(
             () => series.Select(new SeriesSelection([], TimeRange.All), CancellationToken.None), Throws.InstanceOf<ObjectDisposedException>());
@@ -87,19 +87,19 @@ public sealed class EngineTroubleTests
     [Test]
     public async Task Append_AfterDispose_IsRejected()
     {
-        EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
-        await bed.DisposeAsync();
+        EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
+        await harness.DisposeAsync();
 
-        Assert.That(async () => await bed.WriteAsync((CpuA, 1, 1)), Throws.InstanceOf<UnavailableException>());
+        Assert.That(async () => await harness.WriteAsync((CpuA, 1, 1)), Throws.InstanceOf<UnavailableException>());
     }
 
     [Test]
     public async Task Open_WalOfANewerVersion_ReportsTheVersion()
     {
         var files = new InMemoryFileSystem();
-        await using (EngineBed bed = await EngineBed.OpenAsync(files, shards: 1))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1))
         {
-            await bed.WriteAsync((CpuA, 1, 1));
+            await harness.WriteAsync((CpuA, 1, 1));
             files = files.Crash(); // without a checkpoint
         }
 
@@ -109,7 +109,7 @@ public sealed class EngineTroubleTests
         BitConverter.TryWriteBytes(bytes.AsSpan(60), Tsdb.Encoding.Checksums.Crc32C.Compute(bytes.AsSpan(0, 60)));
         files.WriteAllBytes(segment, bytes);
 
-        Assert.That(async () => await EngineBed.OpenAsync(files, shards: 1), Throws.InstanceOf<DataFolderException>().With.Message.Contains("99"));
+        Assert.That(async () => await EngineHarness.OpenAsync(files, shards: 1), Throws.InstanceOf<DataFolderException>().With.Message.Contains("99"));
     }
 
     [Test]
@@ -120,25 +120,25 @@ public sealed class EngineTroubleTests
     [Test]
     public async Task Compact_DuringWrites_Completes()
     {
-        await using EngineBed bed = await EngineBed.OpenAsync(new InMemoryFileSystem());
-        await bed.WriteAsync((CpuA, 0, 0));
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
+        await harness.WriteAsync((CpuA, 0, 0));
         using var stop = new CancellationTokenSource();
         Task writer = Task.Run(async () =>
         {
             for (long i = 1; !stop.IsCancellationRequested; i++)
             {
-                await bed.WriteAsync((CpuA, i, i), (CpuB, i, i));
+                await harness.WriteAsync((CpuA, i, i), (CpuB, i, i));
             }
         });
 
         for (int i = 0; i < 5; i++)
         {
-            await bed.Engine.CompactAsync(CancellationToken.None);
+            await harness.Engine.CompactAsync(CancellationToken.None);
         }
 
         await stop.CancelAsync();
         await writer;
-        Sample[] samples = bed.ReadAll()[CpuA];
+        Sample[] samples = harness.ReadAll()[CpuA];
         Assert.That(samples.Select(sample => sample.TimestampNs), Is.EqualTo(Enumerable.Range(0, samples.Length).Select(i => (long)i)));
     }
 }

@@ -11,7 +11,7 @@ namespace Tsdb.Storage.Tests.Recovery;
 /// <summary>
 /// Flips single bits anywhere in a data directory: it opens, returns no wrong or deleted sample, and loses and reports only data of the corrupt file.
 /// </summary>
-public sealed class FolderFlipTests
+public sealed class DirectoryBitFlipTests
 {
     private const long SecondNs = 1_000_000_000;
     private static readonly string Flipped = Environment.GetEnvironmentVariable("TSDB_FLIPPED_FILES") ?? ""; // part of their names
@@ -21,9 +21,9 @@ public sealed class FolderFlipTests
     public async Task Open_AnyBitFlipped_LosesOnlyThatFilesDataAndReportsIt()
     {
         var random = new Random(5);
-        InMemoryFileSystem written = await FullFolder.WriteAsync(WriteAsync);
-        string[] paths = [.. FullFolder.FilesIn(written, "/data").Where(path => path.Contains(Flipped, StringComparison.Ordinal))];
-        (Dictionary<(LabelSet, long), double> expected, _) = await FullFolder.ReadAsync(written.Crash(CrashSurvivors.Everything), new ReadingNotes());
+        InMemoryFileSystem written = await PopulatedDirectory.WriteAsync(WriteAsync);
+        string[] paths = [.. PopulatedDirectory.FilesIn(written, "/data").Where(path => path.Contains(Flipped, StringComparison.Ordinal))];
+        (Dictionary<(LabelSet, long), double> expected, _) = await PopulatedDirectory.ReadAsync(written.Crash(CrashSurvivors.Everything), new ReadingNotes());
         Assert.That(expected, Has.Count.EqualTo(400));
         var lossy = new SortedDictionary<string, int>(StringComparer.Ordinal);
         for (int flip = 0; flip < Flips; flip++)
@@ -37,7 +37,7 @@ public sealed class FolderFlipTests
             disk.WriteAllBytes(path, bytes);
             var notes = new ReadingNotes();
 
-            (Dictionary<(LabelSet, long), double> found, ListLogger log) = await FullFolder.ReadAsync(disk, notes);
+            (Dictionary<(LabelSet, long), double> found, ListLogger log) = await PopulatedDirectory.ReadAsync(disk, notes);
 
             string place = $"byte {at} of {path}";
             Assert.That(found.Where(sample => !expected.TryGetValue(sample.Key, out double value) || !value.Equals(sample.Value)), Is.Empty, place);
@@ -55,14 +55,14 @@ public sealed class FolderFlipTests
             + $"{string.Join(", ", lossy.Select(kind => $"{kind.Value} in {kind.Key}"))}");
     }
 
-    private static async Task WriteAsync(EngineBed bed, string place)
+    private static async Task WriteAsync(EngineHarness harness, string place)
     {
         for (int request = 0; request < 4; request++)
         {
             int first = request * 5;
-            await bed.WriteAsync([.. Enumerable.Range(0, 25).Select(i =>
+            await harness.WriteAsync([.. Enumerable.Range(0, 25).Select(i =>
                 (LabelSet.OfMetric("m", ("place", place), ("i", $"{i % 5}")), (first + (i / 5)) * SecondNs, (i % 5) == 0 ? (first + i) / 7.0 : first + i))]);
-            await bed.WriteAsync((LabelSet.OfMetric("m", ("place", place), ("i", "deleted")), first * SecondNs, 1));
+            await harness.WriteAsync((LabelSet.OfMetric("m", ("place", place), ("i", "deleted")), first * SecondNs, 1));
         }
     }
 }

@@ -5,11 +5,11 @@ using Tsdb.Testing.Logging;
 
 namespace Tsdb.Storage.Tests.Recovery;
 
-public sealed class FolderLockTests
+public sealed class DirectoryLockTests
 {
     [Test]
     public void Open_LocksUnsupported_IsRejectedWithAdvice() => Assert.That(
-        () => EngineBed.OpenAsync(new FaultyFileSystem(new InMemoryFileSystem()) { HasLocks = false }),
+        () => EngineHarness.OpenAsync(new FaultyFileSystem(new InMemoryFileSystem()) { HasLocks = false }),
         Throws.TypeOf<DataFolderException>().With.Message.Contains("cannot be locked").And.Message.Contains("AllowUnlockedFolder"));
 
     [Test]
@@ -19,7 +19,7 @@ public sealed class FolderLockTests
         disk.Lose("/data/LOCK", 0);
 
         Assert.That(
-            () => EngineBed.OpenAsync(disk, options: new StorageOptions { AllowUnlockedFolder = allowsNone }),
+            () => EngineHarness.OpenAsync(disk, options: new StorageOptions { AllowUnlockedFolder = allowsNone }),
             Throws.TypeOf<DataFolderException>().With.Message.Contains("/data/LOCK cannot be read").And.Message.Contains("delete or rename the file"));
     }
 
@@ -29,20 +29,20 @@ public sealed class FolderLockTests
         var disk = new InMemoryFileSystem(OpenFileRules.Unix);
         var logging = new ListLoggerFactory();
         var options = new StorageOptions { AllowUnlockedFolder = true };
-        await using EngineBed bed = await EngineBed.OpenAsync(new FaultyFileSystem(disk) { HasLocks = false }, options: options, logging: logging);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new FaultyFileSystem(disk) { HasLocks = false }, options: options, logging: logging);
         Assert.That(logging.Logger.Messages.Select(entry => entry.Message), Has.One.StartsWith("/data is open without a lock"));
 
         disk.Rename("/data", "/elsewhere");
-        Assert.That(bed.Engine.Outage, Is.Not.Null, "A missing directory must be detected without a lock, too.");
+        Assert.That(harness.Engine.Outage, Is.Not.Null, "A missing directory must be detected without a lock, too.");
     }
 
     [Test]
     public async Task Open_LockedByAnotherProcess_IsRejectedEvenIfUnlockedIsAllowed()
     {
         var disk = new InMemoryFileSystem();
-        await using EngineBed first = await EngineBed.OpenAsync(disk);
+        await using EngineHarness first = await EngineHarness.OpenAsync(disk);
         Assert.That(
-            () => EngineBed.OpenAsync(disk, options: new StorageOptions { AllowUnlockedFolder = true }),
+            () => EngineHarness.OpenAsync(disk, options: new StorageOptions { AllowUnlockedFolder = true }),
             Throws.TypeOf<DataFolderException>().With.Message.Contains("in use by another process"));
     }
 }

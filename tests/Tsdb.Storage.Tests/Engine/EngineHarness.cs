@@ -12,22 +12,22 @@ using Tsdb.Model.Writing;
 namespace Tsdb.Storage.Tests.Engine;
 
 /// <summary>An engine under test, with helpers to write and read.</summary>
-internal sealed class EngineBed : IAsyncDisposable
+internal sealed class EngineHarness : IAsyncDisposable
 {
-    private EngineBed(StorageEngine engine) => Engine = engine;
+    private EngineHarness(StorageEngine engine) => Engine = engine;
 
     public StorageEngine Engine { get; }
 
     /// <summary>Collects the warnings of every read; if null, corruption fails the read.</summary>
     public ReadingNotes? Notes { get; set; }
 
-    public static async Task<EngineBed> OpenAsync(
+    public static async Task<EngineHarness> OpenAsync(
         IFileSystem files, int shards = 2, StorageOptions? options = null, TimeProvider? time = null, string folder = "/data",
         ILoggerFactory? logging = null)
     {
         var services = new StorageServices(files, time ?? TimeProvider.System, new Random(7), logging ?? NullLoggerFactory.Instance);
         StorageOptions settings = (options ?? new StorageOptions { MemtableBytes = 1 << 20, WalSegmentBytes = 1 << 20 }) with { ShardCount = shards };
-        return new EngineBed(await StorageEngine.OpenAsync(folder, settings, services, CancellationToken.None));
+        return new EngineHarness(await StorageEngine.OpenAsync(folder, settings, services, CancellationToken.None));
     }
 
     /// <summary>Writes samples as one request and waits until they are durable.</summary>

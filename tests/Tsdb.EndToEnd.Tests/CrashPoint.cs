@@ -1,7 +1,7 @@
 namespace Tsdb.EndToEnd.Tests;
 
 /// <summary>When a crash test kills the server.</summary>
-internal enum CrashMoment
+internal enum CrashPoint
 {
     /// <summary>Under load, right after an acknowledgement.</summary>
     AfterAcknowledgement,

@@ -5,14 +5,14 @@ using Tsdb.Testing.Files;
 namespace Tsdb.Storage.Tests.Wal.Replay;
 
 /// <summary>A healthy WAL with one series and one sample per batch, for corruption tests.</summary>
-internal sealed class DamagedLog
+internal sealed class CorruptWal
 {
-    private DamagedLog(InMemoryFileSystem files) => Files = files;
+    private CorruptWal(InMemoryFileSystem files) => Files = files;
 
     public InMemoryFileSystem Files { get; }
 
     /// <summary>Segment 1: batches 1 to 5, segment 2: 6 to 10, segment 3: 11 to 15. All synced; the last is as a crash or a clean stop leaves it.</summary>
-    public static async Task<DamagedLog> CreateAsync(bool isClosed)
+    public static async Task<CorruptWal> CreateAsync(bool isClosed)
     {
         var files = new InMemoryFileSystem();
         files.CreateDirectory("/data");
@@ -29,13 +29,13 @@ internal sealed class DamagedLog
 
         InMemoryFileSystem crashed = files.Crash();
         await log.DisposeAsync();
-        return new DamagedLog(isClosed ? files : crashed);
+        return new CorruptWal(isClosed ? files : crashed);
     }
 
     public static string PathOf(long segment) => WalSegmentName.PathOf(TestLog.Directory, segment);
 
     /// <summary>Returns a copy to corrupt.</summary>
-    public DamagedLog Copy() => new(Files.Crash(CrashSurvivors.Everything));
+    public CorruptWal Copy() => new(Files.Crash(CrashSurvivors.Everything));
 
     public byte[] Read(long segment) => Files.ReadAllBytes(PathOf(segment));
 

@@ -16,12 +16,12 @@ using Tsdb.Testing.Samples;
 namespace Tsdb.Storage.Tests.Compaction;
 
 /// <summary>Writes and compacts blocks on an in-memory file system.</summary>
-internal sealed class CompactionBed : IDisposable
+internal sealed class CompactionHarness : IDisposable
 {
     private readonly InMemoryFileSystem _disk = TestBlock.NewDisk();
     private readonly List<Block> _blocks = [];
 
-    public CompactionBed() => Files = new BlockFiles(
+    public CompactionHarness() => Files = new BlockFiles(
         new DataDirectory("/data"), _disk, TimeProvider.System, new Random(7), NullLogger.Instance);
 
     public BlockFiles Files { get; }

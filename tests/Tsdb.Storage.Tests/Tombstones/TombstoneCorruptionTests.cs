@@ -8,7 +8,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 namespace Tsdb.Storage.Tests.Tombstones;
 
 /// <summary>Tombstones are stored in two files: after any corruption of one, all are recovered, the corruption is reported, and the file is repaired.</summary>
-public sealed class TombstoneDamageTests
+public sealed class TombstoneCorruptionTests
 {
     private const string First = "/data/TOMBSTONES";
     private const string Second = "/data/TOMBSTONES.copy";

@@ -2,7 +2,7 @@ using Tsdb.Storage.Head.Shards;
 
 namespace Tsdb.Storage.Tests.Head.Shards;
 
-public sealed class MemtableRoomTests
+public sealed class MemtableBudgetTests
 {
     private const long GiB = 1L << 30;
     private const int MemtablesOfShard = 3; // one active, two being flushed

@@ -11,21 +11,21 @@ namespace Tsdb.Storage.Tests.Wal.Replay;
 
 /// <summary>Corruption of durable data is skipped and reported in logs and metrics. Everything else is kept.</summary>
 [TestFixture]
-internal sealed class WalDamageTests
+internal sealed class WalCorruptionTests
 {
     private static readonly ulong[] AllBatches = [.. Enumerable.Range(1, 15).Select(batch => (ulong)batch)];
 
     [Test]
     public async Task Replay_FlippedBitInAnyRecord_LosesThatRecordOnly([Values(1, 3)] int segment)
     {
-        DamagedLog healthy = await DamagedLog.CreateAsync(isClosed: true);
+        CorruptWal healthy = await CorruptWal.CreateAsync(isClosed: true);
         List<int> offsets = healthy.RecordOffsets(segment);
         int sampleRecords = segment == 3 ? offsets.Count - 2 : offsets.Count - 1; // a mark ends the last segment
         for (int record = 1; record < sampleRecords; record++)
         {
             for (int offset = offsets[record]; offset < offsets[record + 1]; offset += TestSize.Of(quick: 3, full: 1))
             {
-                DamagedLog log = healthy.Copy();
+                CorruptWal log = healthy.Copy();
                 log.FlipBit(segment, offset, offset % 8);
                 ulong lost = (ulong)((5 * (segment - 1)) + record);
                 (WalReplayResult result, RecordingVisitor visitor, _) = TestLog.Look(log.Files);
@@ -33,7 +33,7 @@ internal sealed class WalDamageTests
                 Assert.That(result.Quarantined, Has.Count.EqualTo(1));
                 Assert.That(
                     (result.Quarantined[0].Path, result.Quarantined[0].OffsetBytes, result.Quarantined[0].EndBytes, result.TornBytes),
-                    Is.EqualTo((DamagedLog.PathOf(segment), (long)offsets[record], (long)offsets[record + 1], 0L)));
+                    Is.EqualTo((CorruptWal.PathOf(segment), (long)offsets[record], (long)offsets[record + 1], 0L)));
             }
         }
     }
@@ -41,7 +41,7 @@ internal sealed class WalDamageTests
     [Test]
     public async Task Replay_FlippedBitInASeriesRecord_KeepsSamplesThatAnotherGenerationExplains()
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: true);
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: true);
         log.FlipBit(2, log.RecordOffsets(2)[0] + WalFormat.RecordHeaderBytes);
         (WalReplayResult result, RecordingVisitor visitor, _) = TestLog.Look(log.Files);
         Assert.That(visitor.Sequences, Is.EqualTo(AllBatches));
@@ -51,7 +51,7 @@ internal sealed class WalDamageTests
     [Test]
     public async Task Replay_FlippedBitInASeriesRecord_FindsTheSeriesInALaterOne()
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: true);
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: true);
         log.FlipBit(1, log.RecordOffsets(1)[0] + WalFormat.RecordHeaderBytes);
         (WalReplayResult result, RecordingVisitor visitor, _) = TestLog.Look(log.Files);
         Assert.That(visitor.Sequences, Is.EqualTo(AllBatches));
@@ -61,7 +61,7 @@ internal sealed class WalDamageTests
     [Test]
     public async Task Replay_FlippedBitInEverySeriesRecord_QuarantinesTheSamples()
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: true);
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: true);
         for (int segment = 1; segment <= 3; segment++)
         {
             log.FlipBit(segment, log.RecordOffsets(segment)[0] + WalFormat.RecordHeaderBytes);
@@ -80,7 +80,7 @@ internal sealed class WalDamageTests
     [TestCase(3, 9)]
     public async Task Replay_FlippedBitInASegmentHeader_KeepsEveryRecord(int segment, int offset)
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: true);
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: true);
         log.FlipBit(segment, offset);
         (WalReplayResult result, RecordingVisitor visitor, _) = TestLog.Look(log.Files);
         Assert.That(visitor.Sequences, Is.EqualTo(AllBatches));
@@ -92,19 +92,19 @@ internal sealed class WalDamageTests
     [Test]
     public async Task Replay_MissingMiddleSegment_IsNamedAndTheRestKept()
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: true);
-        log.Files.DeleteFile(DamagedLog.PathOf(2));
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: true);
+        log.Files.DeleteFile(CorruptWal.PathOf(2));
         (WalReplayResult result, RecordingVisitor visitor, _) = TestLog.Look(log.Files);
         Assert.That(visitor.Sequences, Is.EqualTo(AllBatches[..5].Concat(AllBatches[10..])));
-        Assert.That(result.Quarantined, Is.EqualTo(new[] { new WalQuarantinedRange(DamagedLog.PathOf(2), 0, 0, "the file is missing") }));
+        Assert.That(result.Quarantined, Is.EqualTo(new[] { new WalQuarantinedRange(CorruptWal.PathOf(2), 0, 0, "the file is missing") }));
     }
 
     [Test]
     public async Task Replay_MissingFirstSegments_AreNamedTogether()
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: true);
-        log.Files.DeleteFile(DamagedLog.PathOf(1));
-        log.Files.DeleteFile(DamagedLog.PathOf(2));
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: true);
+        log.Files.DeleteFile(CorruptWal.PathOf(1));
+        log.Files.DeleteFile(CorruptWal.PathOf(2));
         WalReplayResult result = TestLog.Look(log.Files).Result;
         Assert.That(result.Quarantined.Single().Reason, Is.EqualTo("this segment and the next 1 are missing"));
         Assert.That(TestLog.Look(log.Files, firstSegment: 3).Result.Quarantined, Is.Empty);
@@ -113,20 +113,20 @@ internal sealed class WalDamageTests
     [Test]
     public async Task Replay_EarlierSegmentCutAtARecordsEdge_IsNoticed()
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: true);
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: true);
         byte[] bytes = log.Read(1);
         int end = log.RecordOffsets(1)[^2];
         log.Replace(1, bytes.AsSpan(0, end));
         (WalReplayResult result, RecordingVisitor visitor, _) = TestLog.Look(log.Files);
         Assert.That(visitor.Sequences, Is.EqualTo(AllBatches.Where(batch => batch != 5)));
         Assert.That(
-            result.Quarantined, Is.EqualTo(new[] { new WalQuarantinedRange(DamagedLog.PathOf(1), end, bytes.Length, "the file is truncated") }));
+            result.Quarantined, Is.EqualTo(new[] { new WalQuarantinedRange(CorruptWal.PathOf(1), end, bytes.Length, "the file is truncated") }));
     }
 
     [Test]
     public async Task Replay_SegmentUnderAnotherName_IsQuarantinedWhole()
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: true);
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: true);
         log.Replace(2, log.Read(1));
         (WalReplayResult result, RecordingVisitor visitor, _) = TestLog.Look(log.Files);
         Assert.That(visitor.Sequences, Is.EqualTo(AllBatches[..5].Concat(AllBatches[10..])));
@@ -136,7 +136,7 @@ internal sealed class WalDamageTests
     [Test]
     public async Task Replay_BytesOfAnotherSegmentInPlaceOfRecords_DoNotPass()
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: true);
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: true);
         byte[] bytes = log.Read(2);
         log.Read(1).AsSpan(64).CopyTo(bytes.AsSpan(64)); // both hold the same kinds of record, so they are of one length
         log.Replace(2, bytes);
@@ -146,7 +146,7 @@ internal sealed class WalDamageTests
     [Test]
     public async Task Replay_Corruption_IsReportedInLogAndMetric()
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: true);
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: true);
         List<int> offsets = log.RecordOffsets(1);
         log.FlipBit(1, offsets[2] + 40);
         var counts = new Dictionary<string, long>();
@@ -156,7 +156,7 @@ internal sealed class WalDamageTests
         ListLogger logger = TestLog.Look(log.Files).Logger;
         Assert.That(logger.Messages, Has.Member((
             LogLevel.Error,
-            $"{DamagedLog.PathOf(1)} is corrupt from byte {offsets[2]} to {offsets[3]} (a record's checksum does not match); "
+            $"{CorruptWal.PathOf(1)} is corrupt from byte {offsets[2]} to {offsets[3]} (a record's checksum does not match); "
             + "the records in that range are lost, and replay continues.")));
         Assert.That(counts["wal_quarantined_ranges"], Is.GreaterThanOrEqualTo(1));
         Assert.That(counts["wal_quarantined_bytes"], Is.GreaterThanOrEqualTo(offsets[3] - offsets[2]));
@@ -166,7 +166,7 @@ internal sealed class WalDamageTests
     [TestCase(9, 4, "a record with flags 4")]
     public async Task Replay_UnknownTypeOrFlag_RejectsTheWal(int offsetInRecord, byte value, string expected)
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: true);
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: true);
         byte[] bytes = log.Read(1);
         List<int> offsets = log.RecordOffsets(1);
         bytes[offsets[1] + offsetInRecord] = value;
@@ -174,13 +174,13 @@ internal sealed class WalDamageTests
         log.Replace(1, bytes);
         Assert.That(
             () => TestLog.Look(log.Files),
-            Throws.InstanceOf<DataFolderException>().With.Message.StartsWith($"{DamagedLog.PathOf(1)} contains {expected} at byte {offsets[1]}, "));
+            Throws.InstanceOf<DataFolderException>().With.Message.StartsWith($"{CorruptWal.PathOf(1)} contains {expected} at byte {offsets[1]}, "));
     }
 
     [Test]
     public async Task Replay_NewerVersion_RejectsTheWal()
     {
-        DamagedLog log = await DamagedLog.CreateAsync(isClosed: true);
+        CorruptWal log = await CorruptWal.CreateAsync(isClosed: true);
         byte[] bytes = log.Read(2);
         bytes[8] = (byte)WalFormat.Version + 1;
         uint crc = Encoding.Checksums.Crc32C.Compute(bytes.AsSpan(0, 60));
@@ -192,7 +192,7 @@ internal sealed class WalDamageTests
     [FsCheck.NUnit.Property(MaxTest = 100)]
     public bool Replay_AnyBytesInPlaceOfAny_NeverFailsNorInvents((ushort Offset, byte Value)[] edits, byte segment)
     {
-        DamagedLog log = Healthy.Copy();
+        CorruptWal log = Healthy.Copy();
         int number = (segment % 3) + 1;
         byte[] bytes = log.Read(number);
         foreach ((ushort offset, byte value) in edits)
@@ -205,7 +205,7 @@ internal sealed class WalDamageTests
         return visitor.Samples.TrueForAll(sample => sample.Sample == TestLog.SampleOf(sample.Sequence));
     }
 
-    private static DamagedLog Healthy { get; } = Task.Run(() => DamagedLog.CreateAsync(isClosed: true)).GetAwaiter().GetResult();
+    private static CorruptWal Healthy { get; } = Task.Run(() => CorruptWal.CreateAsync(isClosed: true)).GetAwaiter().GetResult();
 
     private static void Enable(Instrument instrument, MeterListener listener)
     {

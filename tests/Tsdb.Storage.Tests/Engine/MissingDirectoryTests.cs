@@ -8,7 +8,7 @@ using Tsdb.Testing.Logging;
 namespace Tsdb.Storage.Tests.Engine;
 
 /// <summary>The data directory is removed while open: no write is acknowledged that would be lost, and a replacement directory is not modified.</summary>
-public sealed class GoneFolderTests
+public sealed class MissingDirectoryTests
 {
     private static readonly LabelSet Cpu = LabelSet.OfMetric("cpu");
 
@@ -23,22 +23,22 @@ public sealed class GoneFolderTests
     [TestCase(Durability.Os)]
     public async Task Write_DirectoryMovedAway_IsRejectedUntilItIsBack(Durability durability)
     {
-        await using (EngineBed bed = await OpenAsync())
+        await using (EngineHarness harness = await OpenAsync())
         {
-            await bed.WriteAsync(durability, (Cpu, 1, 1));
-            Assert.That(bed.Engine.Outage, Is.Null);
+            await harness.WriteAsync(durability, (Cpu, 1, 1));
+            Assert.That(harness.Engine.Outage, Is.Null);
 
             _files.Rename("/data", "/elsewhere");
-            UnavailableException rejected = (await Assert.ThrowsAsync<UnavailableException>(() => bed.WriteAsync(durability, (Cpu, 2, 2))))!;
+            UnavailableException rejected = (await Assert.ThrowsAsync<UnavailableException>(() => harness.WriteAsync(durability, (Cpu, 2, 2))))!;
             Assert.That(rejected.Message, Does.StartWith("/data was deleted, moved, replaced or hidden"));
-            Assert.That(bed.Engine.Outage?.Message, Is.EqualTo(rejected.Message));
+            Assert.That(harness.Engine.Outage?.Message, Is.EqualTo(rejected.Message));
 
             _files.Rename("/elsewhere", "/data");
-            await WriteWithRetryAsync(bed, durability);
-            Assert.That(bed.Engine.Outage, Is.Null);
+            await WriteWithRetryAsync(harness, durability);
+            Assert.That(harness.Engine.Outage, Is.Null);
         }
 
-        await using EngineBed again = await EngineBed.OpenAsync(_files.Crash(), shards: 1);
+        await using EngineHarness again = await EngineHarness.OpenAsync(_files.Crash(), shards: 1);
         Assert.That(again.ReadAll()[Cpu].Select(sample => sample.TimestampNs), Is.SupersetOf(new long[] { 1, 3 }));
     }
 
@@ -46,47 +46,47 @@ public sealed class GoneFolderTests
     [TestCase("/data")]
     public async Task Write_DirectoryDeleted_IsRejected(string deleted)
     {
-        await using EngineBed bed = await OpenAsync();
-        await bed.WriteAsync((Cpu, 1, 1));
+        await using EngineHarness harness = await OpenAsync();
+        await harness.WriteAsync((Cpu, 1, 1));
         _files.DeleteDirectory(deleted);
 
-        await Assert.ThrowsAsync<UnavailableException>(() => bed.WriteAsync((Cpu, 2, 2)));
-        Assert.That(bed.Engine.Outage?.Message, Does.Contain("was deleted, moved, replaced or hidden"));
+        await Assert.ThrowsAsync<UnavailableException>(() => harness.WriteAsync((Cpu, 2, 2)));
+        Assert.That(harness.Engine.Outage?.Message, Does.Contain("was deleted, moved, replaced or hidden"));
     }
 
     [Test]
     public async Task AllWrites_DirectoryReplaced_FailAndLeaveItUnchanged()
     {
         await (await OpenAsync()).DisposeAsync();
-        EngineBed bed = await OpenAsync();
-        await bed.WriteAsync((Cpu, 1, 1));
-        await bed.Engine.CompactAsync(CancellationToken.None);
-        await bed.WriteAsync((Cpu, 2, 2));
+        EngineHarness harness = await OpenAsync();
+        await harness.WriteAsync((Cpu, 1, 1));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        await harness.WriteAsync((Cpu, 2, 2));
         _files.Rename("/data", "/elsewhere");
-        await (await EngineBed.OpenAsync(_files, shards: 1)).DisposeAsync(); // as if restored from a backup
+        await (await EngineHarness.OpenAsync(_files, shards: 1)).DisposeAsync(); // as if restored from a backup
         string[] restored = Everything("/data");
         _files.BeforeCall = (call, path) =>
             Assert.That(path.StartsWith("/data", StringComparison.Ordinal) && call is not FileCall.Write and not FileCall.Sync, Is.False, $"{call} {path}");
 
-        await Assert.ThrowsAsync<UnavailableException>(() => bed.Engine.CompactAsync(CancellationToken.None));
+        await Assert.ThrowsAsync<UnavailableException>(() => harness.Engine.CompactAsync(CancellationToken.None));
         await Assert.ThrowsAsync<UnavailableException>(
-            () => bed.Engine.DeleteAsync([[new(Model.Matching.MatchType.Equal, "__name__", "cpu")]], TimeRange.All, CancellationToken.None));
-        await Assert.ThrowsAsync<UnavailableException>(() => bed.Engine.SnapshotAsync(withMemory: true, CancellationToken.None));
-        await bed.DisposeAsync();
+            () => harness.Engine.DeleteAsync([[new(Model.Matching.MatchType.Equal, "__name__", "cpu")]], TimeRange.All, CancellationToken.None));
+        await Assert.ThrowsAsync<UnavailableException>(() => harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None));
+        await harness.DisposeAsync();
 
         _files.BeforeCall = null;
         Assert.That(Everything("/data"), Is.EqualTo(restored));
-        Assert.That(bed.Engine.Outage?.Message, Does.StartWith("/data was deleted, moved, replaced or hidden"));
+        Assert.That(harness.Engine.Outage?.Message, Does.StartWith("/data was deleted, moved, replaced or hidden"));
         Assert.That(_logging.Logger.Messages.Select(entry => entry.Message), Has.None.Contains("no data is lost").IgnoreCase);
     }
 
-    private static async Task WriteWithRetryAsync(EngineBed bed, Durability durability)
+    private static async Task WriteWithRetryAsync(EngineHarness harness, Durability durability)
     {
         while (true)
         {
             try
             {
-                await bed.WriteAsync(durability, (Cpu, 3, 3));
+                await harness.WriteAsync(durability, (Cpu, 3, 3));
                 return;
             }
             catch (UnavailableException)
@@ -96,7 +96,7 @@ public sealed class GoneFolderTests
         }
     }
 
-    private Task<EngineBed> OpenAsync() => EngineBed.OpenAsync(_files, shards: 1, logging: _logging);
+    private Task<EngineHarness> OpenAsync() => EngineHarness.OpenAsync(_files, shards: 1, logging: _logging);
 
     private string[] Everything(string folder) =>
     [

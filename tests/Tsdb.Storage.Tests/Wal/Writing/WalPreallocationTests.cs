@@ -10,7 +10,7 @@ namespace Tsdb.Storage.Tests.Wal.Writing;
 /// <summary>Preallocated zeros after a segment's records are never mistaken for data or corruption.</summary>
 [TestFixture]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
-internal sealed class WalRoomTests
+internal sealed class WalPreallocationTests
 {
     private const int RoomBytes = 16 << 10;
     private const string FirstSegment = TestLog.Directory + "/0000000001.log";

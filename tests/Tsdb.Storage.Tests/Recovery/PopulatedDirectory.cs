@@ -15,32 +15,32 @@ namespace Tsdb.Storage.Tests.Recovery;
 /// A data directory with every kind of file, for corruption tests: a compacted block, a flushed block, a checkpoint, a WAL tail, metadata, and tombstones that
 /// affect each.
 /// </summary>
-internal static class FullFolder
+internal static class PopulatedDirectory
 {
     /// <summary>Writes the directory /data.</summary>
     /// <param name="writeAsync">Writes series whose place label names where they will be stored. Series with i="deleted" are deleted.</param>
-    public static async Task<InMemoryFileSystem> WriteAsync(Func<EngineBed, string, Task> writeAsync)
+    public static async Task<InMemoryFileSystem> WriteAsync(Func<EngineHarness, string, Task> writeAsync)
     {
         var files = new InMemoryFileSystem();
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddDays(1));
-        await using (EngineBed bed = await EngineBed.OpenAsync(files, shards: 1, time: time))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(files, shards: 1, time: time))
         {
-            await writeAsync(bed, "merged");
-            await bed.Engine.CompactAsync(CancellationToken.None);
-            await writeAsync(bed, "flushed");
-            while (bed.Engine.Statistics.HeadSamples > 0)
+            await writeAsync(harness, "merged");
+            await harness.Engine.CompactAsync(CancellationToken.None);
+            await writeAsync(harness, "flushed");
+            while (harness.Engine.Statistics.HeadSamples > 0)
             {
                 time.Advance(TimeSpan.FromHours(1));
                 await Task.Yield();
             }
 
-            Assert.That(bed.Engine.Statistics.Blocks, Is.EqualTo(2));
-            await writeAsync(bed, "checkpoint");
-            bed.Engine.Metadata.Set("m"u8, MetricType.Gauge, "What it is."u8, "seconds"u8);
-            await bed.Engine.Metadata.SaveAsync(CancellationToken.None);
+            Assert.That(harness.Engine.Statistics.Blocks, Is.EqualTo(2));
+            await writeAsync(harness, "checkpoint");
+            harness.Engine.Metadata.Set("m"u8, MetricType.Gauge, "What it is."u8, "seconds"u8);
+            await harness.Engine.Metadata.SaveAsync(CancellationToken.None);
         }
 
-        await using EngineBed again = await EngineBed.OpenAsync(files, shards: 1);
+        await using EngineHarness again = await EngineHarness.OpenAsync(files, shards: 1);
         await writeAsync(again, "log");
         await again.Engine.DeleteAsync([[new(MatchType.Equal, "i", "deleted")]], TimeRange.All, CancellationToken.None);
         await again.Engine.DeleteAsync(
@@ -57,14 +57,14 @@ internal static class FullFolder
     public static async Task<(Dictionary<(LabelSet, long), double> Found, ListLogger Log)> ReadAsync(IFileSystem disk, ReadingNotes notes)
     {
         using var logging = new ListLoggerFactory();
-        await using EngineBed bed = await EngineBed.OpenAsync(disk, shards: 1, logging: logging);
-        bed.Notes = notes;
-        return (ReadAll(bed), logging.Logger);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(disk, shards: 1, logging: logging);
+        harness.Notes = notes;
+        return (ReadAll(harness), logging.Logger);
     }
 
     /// <summary>All samples of an open engine, by series and time.</summary>
-    public static Dictionary<(LabelSet, long), double> ReadAll(EngineBed bed) =>
-        bed.ReadAll()
+    public static Dictionary<(LabelSet, long), double> ReadAll(EngineHarness harness) =>
+        harness.ReadAll()
             .SelectMany(one => one.Value.Select(sample => ((one.Key, sample.TimestampNs), sample.Value)))
             .ToDictionary(sample => sample.Item1, sample => sample.Value);
 }

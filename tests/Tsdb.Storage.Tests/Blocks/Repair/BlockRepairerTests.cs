@@ -6,7 +6,7 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Blocks.Repair;
 
-public sealed class BlockMenderTests
+public sealed class BlockRepairerTests
 {
     private const string Folder = "/block";
 
