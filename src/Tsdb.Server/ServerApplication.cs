@@ -201,7 +201,7 @@ internal static class ServerApplication
         }
 
         application.Use(application.Services.GetRequiredService<OtlpListener>().CapturePipeline);
-        SilentTimeouts.Watch(application.Services.GetRequiredService<DiagnosticListener>());
+        HeaderTimeoutObserver.Subscribe(application.Services.GetRequiredService<DiagnosticListener>());
         application.UseMiddleware<CorsMiddleware>();
         application.UseResponseCompression();
         application.UseRouting();

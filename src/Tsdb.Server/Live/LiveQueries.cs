@@ -16,7 +16,7 @@ internal sealed class LiveQueries : IDisposable
 
     private readonly Lock _gate = new();
     private readonly Dictionary<LiveRequest, Entry> _entries = []; // guarded by _gate
-    private readonly ConditionalWeakTable<TimeSeriesDatabase, StrongBox<int>> _watchersOfTenants = []; // counted under _gate
+    private readonly ConditionalWeakTable<TimeSeriesDatabase, StrongBox<int>> _watchersByTenant = []; // counted under _gate
     private readonly StreamOptions _options;
     private readonly QueryGate _queries;
     private readonly IClusterHost _cluster;
@@ -52,19 +52,19 @@ internal sealed class LiveQueries : IDisposable
                     RetryAfter);
             }
 
-            StrongBox<int> ofTenant = _watchersOfTenants.GetOrCreateValue(request.Database);
-            if (description.Tenant is { IsDefault: false } && ofTenant.Value >= _maxWatchers / 2)
+            StrongBox<int> tenantWatchers = _watchersByTenant.GetOrCreateValue(request.Database);
+            if (description.Tenant is { IsDefault: false } && tenantWatchers.Value >= _maxWatchers / 2)
             {
                 throw new UnavailableException(
-                    $"Too many watchers for this tenant: {ofTenant.Value}, half of the server's limit (setting {Settings.HttpMaxConnections.Key}).",
+                    $"Too many watchers for this tenant: {tenantWatchers.Value}, half of the server's limit (setting {Settings.HttpMaxConnections.Key}).",
                     RetryAfter);
             }
 
             Entry entry = _entries.GetValueOrDefault(request) ?? Add(request, description);
             entry.Watchers++;
             _watchers++;
-            ofTenant.Value++;
-            return new Watcher(entry.Query, lastId, _metrics, () => Leave(entry, ofTenant, linger));
+            tenantWatchers.Value++;
+            return new Watcher(entry.Query, lastId, _metrics, () => Leave(entry, tenantWatchers, linger));
         }
     }
 
@@ -95,12 +95,12 @@ internal sealed class LiveQueries : IDisposable
             _time.CreateTimer(_ => RemoveIfUnwatched(request), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan));
     }
 
-    private void Leave(Entry entry, StrongBox<int> ofTenant, TimeSpan linger)
+    private void Leave(Entry entry, StrongBox<int> tenantWatchers, TimeSpan linger)
     {
         lock (_gate)
         {
             _watchers--;
-            ofTenant.Value--;
+            tenantWatchers.Value--;
             if (--entry.Watchers == 0)
             {
                 entry.Removal.Change(linger, Timeout.InfiniteTimeSpan);

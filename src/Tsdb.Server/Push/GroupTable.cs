@@ -47,8 +47,8 @@ internal sealed class GroupTable(PushOptions options)
     public void Set(PushedGroup group)
     {
         (string tenant, LabelSet key) = group.Id;
-        PushedGroup former = Find(group.Id);
-        foreach (LabelSet series in former.Series.Keys)
+        PushedGroup previous = Find(group.Id);
+        foreach (LabelSet series in previous.Series.Keys)
         {
             _owners.Remove((tenant, series));
         }
@@ -58,7 +58,7 @@ internal sealed class GroupTable(PushOptions options)
             _owners[(tenant, series)] = key;
         }
 
-        long growth = group.SizeBytes - former.SizeBytes;
+        long growth = group.SizeBytes - previous.SizeBytes;
         _sizeBytes += growth;
         _tenantBytes[tenant] = _tenantBytes.GetValueOrDefault(tenant) + growth;
         _groups.Remove(group.Id);

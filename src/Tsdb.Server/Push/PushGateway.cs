@@ -35,10 +35,10 @@ internal sealed partial class PushGateway(DatabaseHost host, TenantTable tenants
 
         PushedGroup Change(GroupTable table, IAppender appender, WriteBatch batch, long nowNs)
         {
-            PushedGroup former = table.Find(id);
-            PushedGroup group = former.AfterPush(pushed, replacesAll, nowNs);
+            PushedGroup previous = table.Find(id);
+            PushedGroup group = previous.AfterPush(pushed, replacesAll, nowNs);
             table.Check(group);
-            foreach (LabelSet series in group.Series.Keys.Where(series => pushed.ContainsKey(series) || !former.Series.ContainsKey(series)))
+            foreach (LabelSet series in group.Series.Keys.Where(series => pushed.ContainsKey(series) || !previous.Series.ContainsKey(series)))
             {
                 Resolve(appender, series);
             }
@@ -96,7 +96,7 @@ internal sealed partial class PushGateway(DatabaseHost host, TenantTable tenants
         await Engine.Appender.WaitAsync(batch, Durability.Always, cancellationToken); // replicas receive only what is on disk
         if (skipped > 0)
         {
-            LogSkipped(log, skipped);
+            LogSeriesSkipped(log, skipped);
         }
 
         if (failure is not null)
@@ -148,10 +148,10 @@ internal sealed partial class PushGateway(DatabaseHost host, TenantTable tenants
             : throw new RequestException(StatusCodes.Status400BadRequest, $"The series {series} is rejected: {reason}.");
 
     // Appends the group's series, and a staleness marker for each that it lost. Returns how many the tenant's series limit rejected.
-    private static int Append(IAppender appender, PushedGroup former, PushedGroup group, long nowNs, WriteBatch batch)
+    private static int Append(IAppender appender, PushedGroup previous, PushedGroup group, long nowNs, WriteBatch batch)
     {
         int rejected = 0;
-        foreach (LabelSet series in group.Series.Keys.Concat(former.Series.Keys.Where(series => !group.Series.ContainsKey(series))))
+        foreach (LabelSet series in group.Series.Keys.Concat(previous.Series.Keys.Where(series => !group.Series.ContainsKey(series))))
         {
             if (appender.TryResolve(series.Canonical, out SeriesHandle handle, out _))
             {
@@ -177,15 +177,15 @@ internal sealed partial class PushGateway(DatabaseHost host, TenantTable tenants
                 IAppender appender = tenants.Find(id.Tenant)?.Database?.Appender
                     ?? throw new UnavailableException("The tenant was deleted.", TimeSpan.FromSeconds(1));
                 long nowNs = NowNs;
-                PushedGroup former = state.Table.Find(id);
+                PushedGroup previous = state.Table.Find(id);
                 PushedGroup group = change(state.Table, appender, batch, nowNs);
-                if (!former.Exists && !group.Exists)
+                if (!previous.Exists && !group.Exists)
                 {
                     return false;
                 }
 
                 // In this order, a retry after a failure still finds the series that need a staleness marker.
-                Append(appender, former, group, nowNs, batch);
+                Append(appender, previous, group, nowNs, batch);
                 state.Store.Save(group, nowNs, batch);
                 state.Table.Set(group);
                 return true;
@@ -241,17 +241,17 @@ internal sealed partial class PushGateway(DatabaseHost host, TenantTable tenants
         state.Store.Load(notes, cancellationToken).ForEach(state.Table.Set);
         foreach (string warning in notes.Warnings)
         {
-            LogIncomplete(log, warning);
+            LogGroupsIncomplete(log, warning);
         }
 
         return state;
     }
 
     [LoggerMessage(1, LogLevel.Warning, "{Count} pushed series were not appended again: their tenant is unknown or has reached its series or bytes limit")]
-    private static partial void LogSkipped(ILogger logger, long count);
+    private static partial void LogSeriesSkipped(ILogger logger, long count);
 
     [LoggerMessage(2, LogLevel.Warning, "Pushed groups may be missing or outdated until they are pushed again: {Reason}")]
-    private static partial void LogIncomplete(ILogger logger, string reason);
+    private static partial void LogGroupsIncomplete(ILogger logger, string reason);
 
     /// <param name="Term">The engine's replica set, which is new each time this node becomes the primary: another may have changed the groups.</param>
     /// <param name="Store">The groups on disk.</param>

@@ -25,12 +25,12 @@ internal sealed partial class ActiveQueries(
             _journal = ActiveQueryJournal.Open(files, directory, 2 * options.MaxConcurrency, out IReadOnlyList<AbandonedQuery> abandoned);
             foreach (AbandonedQuery query in abandoned)
             {
-                LogAbandoned(logger, query.Text, query.Client, Timestamps.ToDateTimeOffset(query.StartNs));
+                LogInterruptedQuery(logger, query.Text, query.Client, Timestamps.ToDateTimeOffset(query.StartNs));
             }
         }
         catch (IOException error)
         {
-            LogNoJournal(logger, error);
+            LogJournalOpenFailed(logger, error);
         }
     }
 
@@ -54,7 +54,7 @@ internal sealed partial class ActiveQueries(
     public void Remove(RunningQuery query) => _queries.TryRemove(query.Id, out _);
 
     /// <summary>Evaluates a query, recording it in the journal while it runs.</summary>
-    public T Journaled<T>(RunningQuery query, Func<RunningQuery, T> evaluate)
+    public T RunJournaled<T>(RunningQuery query, Func<RunningQuery, T> evaluate)
     {
         ActiveQueryJournal? journal = _journal;
         int slot = journal?.Enter(query) ?? -1;
@@ -73,8 +73,8 @@ internal sealed partial class ActiveQueries(
     public void Dispose() => CloseJournal();
 
     [LoggerMessage(40, LogLevel.Warning, "Query from {Client}, started at {Start:O}, was running when the server shut down uncleanly: {Query}")]
-    private static partial void LogAbandoned(ILogger logger, string query, string client, DateTimeOffset start);
+    private static partial void LogInterruptedQuery(ILogger logger, string query, string client, DateTimeOffset start);
 
     [LoggerMessage(41, LogLevel.Warning, "Cannot open the active query journal; queries interrupted by a crash will not be logged")]
-    private static partial void LogNoJournal(ILogger logger, Exception error);
+    private static partial void LogJournalOpenFailed(ILogger logger, Exception error);
 }

@@ -22,19 +22,19 @@ internal sealed class LongQueryThrottle(TimeProvider time, Func<TimeSpan> cpuTim
 
     private readonly Lock _gate = new();
     private readonly long _start = time.GetTimestamp();
-    private long _workEndsTicks = (Period - MinPhase).Ticks; // accessed with Volatile; the other fields are guarded by _gate
+    private long _workEndTicks = (Period - MinPhase).Ticks; // accessed with Volatile; the other fields are guarded by _gate
     private TimeSpan _work = Period - MinPhase;
     private TimeSpan _pause = MinPhase;
     private Phase _phase;
-    private TimeSpan _phaseEnds = Period - MinPhase;
-    private TimeSpan _settled;
-    private TimeSpan _usedBefore;
+    private TimeSpan _phaseEnd = Period - MinPhase;
+    private TimeSpan _pauseStart;
+    private TimeSpan _cpuTimeAtPause;
 
     private enum Phase
     {
         Work,
         Settle,
-        Rest,
+        Pause,
     }
 
     /// <summary>Blocks during the pause phase. Long-query threads call it every few milliseconds.</summary>
@@ -51,50 +51,50 @@ internal sealed class LongQueryThrottle(TimeProvider time, Func<TimeSpan> cpuTim
     internal TimeSpan RemainingPause()
     {
         TimeSpan now = time.GetElapsedTime(_start);
-        if (now.Ticks < Volatile.Read(ref _workEndsTicks))
+        if (now.Ticks < Volatile.Read(ref _workEndTicks))
         {
             return TimeSpan.Zero;
         }
 
         lock (_gate)
         {
-            if (now >= _phaseEnds)
+            if (now >= _phaseEnd)
             {
-                BeginNext(now);
+                StartNextPhase(now);
             }
 
-            return _phase == Phase.Work ? TimeSpan.Zero : _phaseEnds - now;
+            return _phase == Phase.Work ? TimeSpan.Zero : _phaseEnd - now;
         }
     }
 
-    private void BeginNext(TimeSpan now)
+    private void StartNextPhase(TimeSpan now)
     {
         switch (_phase)
         {
-            case Phase.Work when now - _phaseEnds < Period:
+            case Phase.Work when now - _phaseEnd < Period:
                 _phase = Phase.Settle;
-                _phaseEnds = now + SettleTime;
+                _phaseEnd = now + SettleTime;
                 break;
             case Phase.Settle:
-                _phase = Phase.Rest;
-                _phaseEnds = now + _pause;
-                _settled = now;
-                _usedBefore = cpuTime();
+                _phase = Phase.Pause;
+                _phaseEnd = now + _pause;
+                _pauseStart = now;
+                _cpuTimeAtPause = cpuTime();
                 break;
-            case Phase.Rest:
-                Plan(busy: (cpuTime() - _usedBefore) / ((now - _settled) * processors));
+            case Phase.Pause:
+                PlanNextCycle(busy: (cpuTime() - _cpuTimeAtPause) / ((now - _pauseStart) * processors));
                 goto default;
             default: // also if no long query was running during the pause
                 _phase = Phase.Work;
-                _phaseEnds = now + _work;
-                Volatile.Write(ref _workEndsTicks, _phaseEnds.Ticks);
+                _phaseEnd = now + _work;
+                Volatile.Write(ref _workEndTicks, _phaseEnd.Ticks);
                 break;
         }
     }
 
     // The load is squared, because a little other work needs no protection. A pause grows at most 4-fold per cycle, because a short one may only have measured
     // a thread that paused late.
-    private void Plan(double busy)
+    private void PlanNextCycle(double busy)
     {
         double load = busy / FullLoad;
         double share = Math.Clamp(1 - load * load, MinPhase / Period, 1 - MinPhase / Period);

@@ -30,7 +30,7 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
     /// <param name="evaluate">Evaluates the query, on a dedicated thread or inline. Must observe <see cref="RunningQuery.Stop"/>.</param>
     /// <param name="respond">Sends the response. It owns the result, so it is called even if <see cref="RunningQuery.Stop"/> is already canceled.</param>
     /// <param name="timeout">The client's timeout, which can only shorten the configured one.</param>
-    /// <param name="clientLeft">Canceled when the client disconnects.</param>
+    /// <param name="clientDisconnected">Canceled when the client disconnects.</param>
     /// <exception cref="UnavailableException">The queue is full.</exception>
     /// <exception cref="TimeoutException">The query timed out while queued, running or sending its response.</exception>
     /// <exception cref="OperationCanceledException">The client disconnected.</exception>
@@ -39,14 +39,14 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         Func<RunningQuery, T> evaluate,
         Func<T, RunningQuery, Task> respond,
         TimeSpan? timeout,
-        CancellationToken clientLeft)
+        CancellationToken clientDisconnected)
     {
         long start = time.GetTimestamp();
         TimeSpan allowed = timeout < options.Timeout ? timeout.Value : options.Timeout;
         using var stop = new CancellationTokenSource(allowed, time);
-        using CancellationTokenRegistration leaving = clientLeft.UnsafeRegister(Cancel, stop);
+        using CancellationTokenRegistration onDisconnect = clientDisconnected.UnsafeRegister(Cancel, stop);
         using RunningQuery query = active.Add(description);
-        using CancellationTokenRegistration ending = query.Ended.Token.UnsafeRegister(Cancel, stop);
+        using CancellationTokenRegistration onAdminCancel = query.AdminCancellation.Token.UnsafeRegister(Cancel, stop);
         query.Stop = stop.Token;
         recorder.Metrics.Queued();
         Exception? failure = null;
@@ -54,9 +54,9 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         {
             await respond(await EvaluateAsync(query, evaluate, start), query);
         }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested && !clientLeft.IsCancellationRequested)
+        catch (OperationCanceledException) when (stop.IsCancellationRequested && !clientDisconnected.IsCancellationRequested)
         {
-            failure = query.Ended.IsCancellationRequested
+            failure = query.AdminCancellation.IsCancellationRequested
                 ? new RequestException(StatusCodes.Status422UnprocessableEntity, "The query was canceled by an administrator.")
                 : TimedOut(query.State, allowed);
             throw failure;
@@ -69,7 +69,7 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         finally
         {
             active.Remove(query);
-            recorder.Record(EndOf(query, time.GetElapsedTime(start), failure, clientLeft.IsCancellationRequested));
+            recorder.Record(EndOf(query, time.GetElapsedTime(start), failure, clientDisconnected.IsCancellationRequested));
         }
     }
 
@@ -90,9 +90,9 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
             $"query timed out in {phase}: it took longer than {PrometheusDuration.Format(allowed)} (setting {Settings.QueryTimeout.Key}).");
     }
 
-    private static QueryEnd EndOf(RunningQuery query, TimeSpan elapsed, Exception? failure, bool clientLeft)
+    private static QueryEnd EndOf(RunningQuery query, TimeSpan elapsed, Exception? failure, bool clientDisconnected)
     {
-        var response = failure is null ? null : Failure.Of(failure, clientLeft);
+        var response = failure is null ? null : Failure.Of(failure, clientDisconnected);
         return new QueryEnd(query, elapsed, response?.ErrorType ?? "ok", response?.Message);
     }
 
@@ -105,8 +105,8 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         using var slot = new Slot(await _slots.AcquireAsync(query.Stop), _longSlots);
         try
         {
-            query.Waited = time.GetElapsedTime(start);
-            recorder.Metrics.Started(query.Waited);
+            query.QueueTime = time.GetElapsedTime(start);
+            recorder.Metrics.Started(query.QueueTime);
             long started = time.GetTimestamp();
             if (isThrottled)
             {
@@ -114,26 +114,26 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
             }
 
             query.IsLong = () =>
-                isThrottled || (query.State == QueryState.Answering && time.GetElapsedTime(started) - query.Evaluated > QueryThreads.FullSpeed);
-            query.CallHelper = work => _threads.Help(work, isSlow: query.IsLong());
+                isThrottled || (query.State == QueryState.Responding && time.GetElapsedTime(started) - query.EvaluationTime > QueryThreads.ThrottleAfter);
+            query.CallHelper = work => _threads.RunHelper(work, isThrottled: query.IsLong());
             if (isThrottled || !_quick.Contains(query.Description) || !TryInline(query, evaluate, out T? result))
             {
-                result = await _threads.RunAsync(() => active.Journaled(query, evaluate), () =>
+                result = await _threads.RunAsync(() => active.RunJournaled(query, evaluate), () =>
                 {
                     isThrottled = true;
                     slot.MarkLong();
                 }, isThrottled);
             }
 
-            query.Evaluated = time.GetElapsedTime(started);
-            _quick.Record(query.Description, query.Evaluated);
+            query.EvaluationTime = time.GetElapsedTime(started);
+            _quick.Record(query.Description, query.EvaluationTime);
             recorder.Metrics.Evaluated();
-            query.State = QueryState.Answering;
+            query.State = QueryState.Responding;
             return result;
         }
         finally
         {
-            query.Description.Tenant?.Count(new Usage(Samples: 0, Queries: 1, time.GetElapsedTime(start) - query.Waited));
+            query.Description.Tenant?.Count(new Usage(Samples: 0, Queries: 1, time.GetElapsedTime(start) - query.QueueTime));
         }
     }
 

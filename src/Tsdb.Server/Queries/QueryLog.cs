@@ -70,7 +70,7 @@ internal sealed partial class QueryLog : IDisposable
             }
             catch (IOException error)
             {
-                LogEnded(_logger, error, _path);
+                LogWriteFailed(_logger, error, _path);
                 _file?.Dispose();
                 _file = null;
             }
@@ -105,8 +105,8 @@ internal sealed partial class QueryLog : IDisposable
             json.WriteEndObject();
             json.WriteStartObject("stats");
             json.WriteStartObject("timings");
-            json.WriteNumber("evalTotalTime", query.Evaluated.TotalSeconds);
-            json.WriteNumber("execQueueTime", query.Waited.TotalSeconds);
+            json.WriteNumber("evalTotalTime", query.EvaluationTime.TotalSeconds);
+            json.WriteNumber("execQueueTime", query.QueueTime.TotalSeconds);
             json.WriteNumber("execTotalTime", end.Elapsed.TotalSeconds);
             json.WriteEndObject();
             json.WriteStartObject("samples");
@@ -163,7 +163,7 @@ internal sealed partial class QueryLog : IDisposable
             _file = _files.OpenForWriting(_path);
             if (_rotateAtBytes == MaxFileBytes)
             {
-                LogGoesOn(_logger, _path, former, error.Message);
+                LogRotationFailed(_logger, _path, former, error.Message);
             }
 
             _rotateAtBytes = _lengthBytes + RetryBytes;
@@ -177,8 +177,8 @@ internal sealed partial class QueryLog : IDisposable
 
     [LoggerMessage(44, LogLevel.Warning,
         "Cannot rotate query log {Path} to {Former}, which another process may have open; the log grows until a retry succeeds: {Reason}")]
-    private static partial void LogGoesOn(ILogger logger, string path, string former, string reason);
+    private static partial void LogRotationFailed(ILogger logger, string path, string former, string reason);
 
     [LoggerMessage(43, LogLevel.Error, "Cannot write to query log {Path}; query logging is disabled until restart")]
-    private static partial void LogEnded(ILogger logger, Exception error, string path);
+    private static partial void LogWriteFailed(ILogger logger, Exception error, string path);
 }

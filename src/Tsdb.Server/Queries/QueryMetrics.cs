@@ -12,7 +12,7 @@ internal sealed class QueryMetrics : IDisposable
     private readonly Meter _meter;
     private readonly UpDownCounter<int> _waiting;
     private readonly UpDownCounter<int> _running;
-    private readonly UpDownCounter<int> _answering;
+    private readonly UpDownCounter<int> _responding;
     private readonly Counter<long> _ended;
     private readonly Counter<long> _slow;
     private readonly Counter<long> _samplesRead;
@@ -26,7 +26,7 @@ internal sealed class QueryMetrics : IDisposable
         _meter = new Meter(meterName);
         _waiting = _meter.CreateUpDownCounter<int>("query_waiting", "{query}", "Queries waiting for a concurrency slot.");
         _running = _meter.CreateUpDownCounter<int>("query_running", "{query}", "Queries being evaluated.");
-        _answering = _meter.CreateUpDownCounter<int>("query_answering", "{query}", "Queries whose response is being sent.");
+        _responding = _meter.CreateUpDownCounter<int>("query_answering", "{query}", "Queries whose response is being sent.");
         _ended = _meter.CreateCounter<long>("query_ended", "{query}", "Finished queries, by outcome: ok, or the API error type.");
         _slow = _meter.CreateCounter<long>("query_slow", "{query}", "Queries that took longer than Query:SlowLogThreshold.");
         _samplesRead = _meter.CreateCounter<long>("query_samples_read", "{sample}", "Samples read by queries.");
@@ -50,7 +50,7 @@ internal sealed class QueryMetrics : IDisposable
     public void Evaluated()
     {
         _running.Add(-1);
-        _answering.Add(1);
+        _responding.Add(1);
     }
 
     /// <summary>Counts a query that has ended.</summary>
@@ -60,7 +60,7 @@ internal sealed class QueryMetrics : IDisposable
         {
             QueryState.Waiting => _waiting,
             QueryState.Running => _running,
-            _ => _answering,
+            _ => _responding,
         };
         state.Add(-1);
         _slow.Add(isSlow ? 1 : 0);

@@ -17,17 +17,17 @@ internal sealed partial class QueryRecorder(QueryOptions options, QueryMetrics m
         log.Write(end);
         if (isSlow && logger.IsEnabled(LogLevel.Warning))
         {
-            LogSlow(
-                logger, end.Elapsed.TotalSeconds, end.Query.Waited.TotalSeconds, end.Outcome, end.Query.Progress.SamplesRead, end.Query.Progress.SeriesRead,
-                end.Query.Description.Client, end.Query.Description.Path, Shortened(end.Query.Description.Text));
+            LogSlowQuery(
+                logger, end.Elapsed.TotalSeconds, end.Query.QueueTime.TotalSeconds, end.Outcome, end.Query.Progress.SamplesRead, end.Query.Progress.SeriesRead,
+                end.Query.Description.Client, end.Query.Description.Path, Truncate(end.Query.Description.Text));
         }
     }
 
-    private static string Shortened(string text) => text.Length <= MaxLoggedText ? text : string.Concat(text.AsSpan(0, MaxLoggedText), "…");
+    private static string Truncate(string text) => text.Length <= MaxLoggedText ? text : string.Concat(text.AsSpan(0, MaxLoggedText), "…");
 
     [LoggerMessage(42, LogLevel.Warning,
         "Slow query: {Seconds:0.000} s ({WaitedSeconds:0.000} s queued), {Outcome}, " +
         "{Samples} samples in {Series} series, from {Client} to {Path}: {Query}")]
-    private static partial void LogSlow(
+    private static partial void LogSlowQuery(
         ILogger logger, double seconds, double waitedSeconds, string outcome, long samples, long series, string client, string path, string query);
 }

@@ -12,40 +12,40 @@ namespace Tsdb.Server.Queries;
 internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null) : IDisposable
 {
     /// <summary>How long a query runs before it is throttled. Dashboard queries take less.</summary>
-    public static readonly TimeSpan FullSpeed = TimeSpan.FromMilliseconds(100);
+    public static readonly TimeSpan ThrottleAfter = TimeSpan.FromMilliseconds(100);
 
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     private readonly LongQueryThrottle _throttle = new(time, static () => Environment.CpuUsage.TotalTime, Environment.ProcessorCount);
     private readonly Lock _gate = new();
     private readonly Stack<QueryThread> _idle = new();     // guarded by _gate
-    private readonly Stack<QueryThread> _idleSlow = new(); // guarded by _gate; these run only throttled work
+    private readonly Stack<QueryThread> _idleThrottled = new(); // guarded by _gate; these run only throttled work
     private bool _isDisposed; // guarded by _gate
 
     /// <summary>Runs work on a dedicated thread.</summary>
     /// <param name="work">The work.</param>
-    /// <param name="becomesLong">Called, on any thread, when the work has taken longer than <see cref="FullSpeed"/>.</param>
-    /// <param name="isSlow">True to throttle the work from the start.</param>
+    /// <param name="onLongRunning">Called, on any thread, when the work has taken longer than <see cref="ThrottleAfter"/>.</param>
+    /// <param name="isThrottled">True to throttle the work from the start.</param>
     /// <returns>A task with the work's result or exception.</returns>
     /// <exception cref="UnavailableException">No thread can be started.</exception>
-    public Task<T> RunAsync<T>(Func<T> work, Action becomesLong, bool isSlow = false)
+    public Task<T> RunAsync<T>(Func<T> work, Action onLongRunning, bool isThrottled = false)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        QueryThread thread = TryTake(isSlow, out Exception? failure) ?? throw new UnavailableException(
+        QueryThread thread = TryRent(isThrottled, out Exception? failure) ?? throw new UnavailableException(
             "Cannot start a query thread: the thread limit of the process, user or container is reached, or the system is out of memory.",
             RetryAfter,
             failure);
         Activity? trace = Activity.Current;
-        thread.Start(() => Complete(work, done, trace), becomesLong);
+        thread.Start(() => Complete(work, done, trace), onLongRunning);
         return done.Task;
     }
 
     /// <summary>Starts part of a query's work on another query thread, or on the thread pool if none is available.</summary>
     /// <param name="work">The work; it must not throw.</param>
-    /// <param name="isSlow">True if the query is throttled.</param>
-    public void Help(IThreadPoolWorkItem work, bool isSlow)
+    /// <param name="isThrottled">True if the query is throttled.</param>
+    public void RunHelper(IThreadPoolWorkItem work, bool isThrottled)
     {
-        if (TryTake(isSlow, out _) is { } thread)
+        if (TryRent(isThrottled, out _) is { } thread)
         {
             thread.Start(work.Execute);
         }
@@ -62,9 +62,9 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
         lock (_gate)
         {
             _isDisposed = true;
-            idle = [.. _idle, .. _idleSlow];
+            idle = [.. _idle, .. _idleThrottled];
             _idle.Clear();
-            _idleSlow.Clear();
+            _idleThrottled.Clear();
         }
 
         foreach (QueryThread thread in idle)
@@ -91,13 +91,13 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
     }
 
     // The most recently used thread has the warmest caches.
-    private QueryThread? TryTake(bool isSlow, out Exception? failure)
+    private QueryThread? TryRent(bool isThrottled, out Exception? failure)
     {
         failure = null;
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
-            if ((isSlow ? _idleSlow : _idle).TryPop(out QueryThread? idle))
+            if ((isThrottled ? _idleThrottled : _idle).TryPop(out QueryThread? idle))
             {
                 return idle;
             }
@@ -105,7 +105,7 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
 
         try
         {
-            return new QueryThread(time, isSlow, _throttle, TryKeep, clock);
+            return new QueryThread(time, isThrottled, _throttle, TryKeep, clock);
         }
         catch (Exception error) when (error is OutOfMemoryException or ThreadStartException) // which one is thrown depends on the OS
         {
@@ -118,7 +118,7 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
     {
         lock (_gate)
         {
-            Stack<QueryThread> idle = thread.IsSlow ? _idleSlow : _idle;
+            Stack<QueryThread> idle = thread.IsThrottled ? _idleThrottled : _idle;
             if (_isDisposed || idle.Count >= 2 * Environment.ProcessorCount)
             {
                 return false;

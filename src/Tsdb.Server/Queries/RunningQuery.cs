@@ -38,16 +38,16 @@ internal sealed class RunningQuery : IDisposable
     }
 
     /// <summary>The time spent queued; set when it starts running.</summary>
-    public TimeSpan Waited { get; set; }
+    public TimeSpan QueueTime { get; set; }
 
     /// <summary>The evaluation time; set when evaluation ends.</summary>
-    public TimeSpan Evaluated { get; set; }
+    public TimeSpan EvaluationTime { get; set; }
 
     /// <summary>Canceled on disconnect, on timeout, or by an administrator.</summary>
     public CancellationToken Stop { get; set; }
 
     /// <summary>Canceled when an administrator cancels the query.</summary>
-    public CancellationTokenSource Ended { get; } = new(); // has no timer or wait handle, so it is never disposed and can be canceled at any time
+    public CancellationTokenSource AdminCancellation { get; } = new(); // has no timer or wait handle, so it is never disposed and can be canceled at any time
 
     /// <summary>Returns true once the query is throttled; set when it starts running.</summary>
     public Func<bool> IsLong { get; set; } = static () => false;
@@ -73,14 +73,14 @@ internal sealed class RunningQuery : IDisposable
         Progress = Progress,
         Memory = Description.Tenant?.QueryMemory,
         CallHelper = CallHelper,
-        GiveWay = InlineTimeout is { } timeout ? EndAfter(timeout) : QueryThread.Throttle,
+        GiveWay = InlineTimeout is { } timeout ? ThrowAfter(timeout) : QueryThread.Throttle,
     };
 
     /// <inheritdoc/>
     public void Dispose() => _memory?.Dispose();
 
     // Polls the clock: such a short timer would wake 2 threads per query, which costs 10% of a small one.
-    private static Action<CancellationToken> EndAfter(TimeSpan timeout)
+    private static Action<CancellationToken> ThrowAfter(TimeSpan timeout)
     {
         long start = Stopwatch.GetTimestamp();
         return _ =>
@@ -103,5 +103,5 @@ internal enum QueryState
     Running,
 
     /// <summary>Sending its response.</summary>
-    Answering,
+    Responding,
 }

@@ -18,7 +18,7 @@ internal partial class ThreadClock
 
     /// <summary>Returns a thread's work time; null if the OS does not report it.</summary>
     /// <param name="threadId">The <see cref="ThreadNiceness.CurrentThreadId"/> of a live thread.</param>
-    public virtual unsafe TimeSpan? WorkOf(int threadId)
+    public virtual unsafe TimeSpan? GetWorkTime(int threadId)
     {
         nint* time = stackalloc nint[2]; // seconds and nanoseconds
         return threadId != 0 && GetTime((~threadId << KindBits) | ScheduledThread, time) == 0

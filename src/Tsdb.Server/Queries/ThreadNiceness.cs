@@ -22,7 +22,7 @@ internal static partial class ThreadNiceness
         {
             return OperatingSystem.IsLinux() && int.TryParse(Path.GetFileName(new FileInfo(CurrentThread).LinkTarget), out int number) ? number : 0;
         }
-        catch (Exception hidden) when (hidden is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             return 0;
         }

@@ -72,17 +72,17 @@ internal static class QueryResultWriter
 
     private static void WriteStatistics(JsonOutput output, QueryStatistics statistics, RunningQuery query)
     {
-        TimeSpan evaluation = query.Evaluated - statistics.PlanningTime;
+        TimeSpan evaluation = query.EvaluationTime - statistics.PlanningTime;
         output.Raw(",\"stats\":{\"timings\":{\"evalTotalTime\":"u8);
-        WriteSeconds(output, query.Evaluated);
+        WriteSeconds(output, query.EvaluationTime);
         output.Raw(",\"resultSortTime\":0,\"queryPreparationTime\":"u8); // series are sorted as they are evaluated
         WriteSeconds(output, statistics.PlanningTime);
         output.Raw(",\"innerEvalTime\":"u8);
         WriteSeconds(output, evaluation > TimeSpan.Zero ? evaluation : TimeSpan.Zero);
         output.Raw(",\"execQueueTime\":"u8);
-        WriteSeconds(output, query.Waited);
+        WriteSeconds(output, query.QueueTime);
         output.Raw(",\"execTotalTime\":"u8);
-        WriteSeconds(output, query.Waited + query.Evaluated);
+        WriteSeconds(output, query.QueueTime + query.EvaluationTime);
         output.Raw("},\"samples\":{\"totalQueryableSamples\":"u8);
         output.Integer(statistics.SamplesRead);
         output.Raw(",\"peakSamples\":"u8);

@@ -61,15 +61,15 @@ internal sealed class CsrfGuard
             throw Rejection($"Cross-origin request rejected: a page with an opaque origin (Origin: {origin}), such as a local file, may not {action}.");
         }
 
-        bool isCalledByItsOwnName = site switch
+        bool isSameOrigin = site switch
         {
             "same-origin" => true,
             "" or "none" => IsAddressOf(request.Host, page) || request.Headers["X-Forwarded-Host"].Any(hosts => IsForwardedFor(hosts, page)),
             _ => false,
         };
-        if (!isCalledByItsOwnName || !IsOwnName(page.Host))
+        if (!isSameOrigin || !IsOwnName(page.Host))
         {
-            string reason = isCalledByItsOwnName ? $"{page.Host} is not a known host name of this server" : "it is not this server's origin";
+            string reason = isSameOrigin ? $"{page.Host} is not a known host name of this server" : "it is not this server's origin";
             throw Rejection(
                 $"Cross-origin request rejected: {origin} may not {action}, because {reason}. To allow it, set {Settings.HttpTrustedOrigins.Key} to {origin} " +
                 $"({Settings.HttpTrustedOrigins.Option} {origin}).");

@@ -18,22 +18,22 @@ internal static class HalfClosedConnections
     /// <summary>Wraps a connection handler.</summary>
     public static ConnectionDelegate Serve(ConnectionDelegate next) => async connection =>
     {
-        using var gone = new CancellationTokenSource();
-        await using CancellationTokenRegistration registration = connection.ConnectionClosed.UnsafeRegister(_ => OnClosed(connection, gone), null);
-        connection.ConnectionClosed = gone.Token;
+        using var aborted = new CancellationTokenSource();
+        await using CancellationTokenRegistration registration = connection.ConnectionClosed.UnsafeRegister(_ => OnClosed(connection, aborted), null);
+        connection.ConnectionClosed = aborted.Token;
         connection.Transport = new Duplex(new LateEndPipeReader(connection.Transport.Input), connection.Transport.Output);
         await next(connection);
     };
 
-    private static void OnClosed(ConnectionContext connection, CancellationTokenSource gone)
+    private static void OnClosed(ConnectionContext connection, CancellationTokenSource aborted)
     {
         if (CanSend(connection.Features.Get<IConnectionSocketFeature>()?.Socket))
         {
-            gone.CancelAfter(GracePeriod);
+            aborted.CancelAfter(GracePeriod);
         }
         else
         {
-            gone.Cancel();
+            aborted.Cancel();
         }
     }
 

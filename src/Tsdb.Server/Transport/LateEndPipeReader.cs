@@ -9,7 +9,7 @@ namespace Tsdb.Server.Transport;
 /// <param name="transport">The connection's input.</param>
 internal sealed class LateEndPipeReader(PipeReader transport) : PipeReader
 {
-    private long _leftBytes = long.MaxValue; // bytes buffered when the end was last withheld
+    private long _remainingBytes = long.MaxValue; // bytes buffered when the end was last withheld
 
     /// <inheritdoc/>
     public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
@@ -47,12 +47,12 @@ internal sealed class LateEndPipeReader(PipeReader transport) : PipeReader
     // A reader that consumed nothing since the last read needs more bytes than will arrive, so it sees the end.
     private ReadResult WithoutEarlyEnd(ReadResult read)
     {
-        if (!read.IsCompleted || (!read.IsCanceled && read.Buffer.Length >= _leftBytes) || read.Buffer.IsEmpty)
+        if (!read.IsCompleted || (!read.IsCanceled && read.Buffer.Length >= _remainingBytes) || read.Buffer.IsEmpty)
         {
             return read;
         }
 
-        _leftBytes = read.IsCanceled ? _leftBytes : read.Buffer.Length;
+        _remainingBytes = read.IsCanceled ? _remainingBytes : read.Buffer.Length;
         return new ReadResult(read.Buffer, read.IsCanceled, isCompleted: false);
     }
 }

@@ -17,9 +17,9 @@ internal static partial class OpenFileLimit
 
     /// <summary>Returns the connection limit that leaves enough descriptors for everything else; half of them if the file limit is low.</summary>
     /// <param name="files">The open-file limit.</param>
-    /// <param name="wanted">The configured connection limit.</param>
-    public static long ConnectionsOf(long? files, long wanted) =>
-        files is { } limit ? Math.Min(wanted, Math.Max(limit - Math.Max(ReservedFiles, limit / 4), limit / 2)) : wanted;
+    /// <param name="configured">The configured connection limit.</param>
+    public static long ConnectionsOf(long? files, long configured) =>
+        files is { } limit ? Math.Min(configured, Math.Max(limit - Math.Max(ReservedFiles, limit / 4), limit / 2)) : configured;
 
     [LibraryImport("libc", EntryPoint = "getrlimit")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -17,7 +17,7 @@ internal sealed partial class PemCertificate
     private readonly ILogger _log;
     private readonly Lock _gate = new();
     private volatile SslServerAuthenticationOptions _current;
-    private DateTime _written; // guarded by _gate, as is _lastCheck
+    private DateTime _lastWriteUtc; // guarded by _gate, as is _lastCheck
     private long _lastCheck;
 
     /// <summary>Reads the files.</summary>
@@ -37,7 +37,7 @@ internal sealed partial class PemCertificate
         _lastCheck = time.GetTimestamp();
         try
         {
-            _written = files.LastWrittenUtc();
+            _lastWriteUtc = files.LastWrittenUtc();
             _current = Read();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException)
@@ -50,9 +50,9 @@ internal sealed partial class PemCertificate
     private string KeyPath => _files.Key.Length > 0 ? _files.Key : _files.Certificate;
 
     /// <summary>Enables TLS on a listener.</summary>
-    public void Apply(ListenOptions listener) => listener.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(Find()) });
+    public void Apply(ListenOptions listener) => listener.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(GetCurrent()) });
 
-    private SslServerAuthenticationOptions Find()
+    private SslServerAuthenticationOptions GetCurrent()
     {
         if (_time.GetElapsedTime(Volatile.Read(ref _lastCheck)) < CheckInterval)
         {
@@ -64,17 +64,17 @@ internal sealed partial class PemCertificate
             Volatile.Write(ref _lastCheck, _time.GetTimestamp());
             try
             {
-                DateTime written = _files.LastWrittenUtc();
-                if (written != _written)
+                DateTime lastWriteUtc = _files.LastWrittenUtc();
+                if (lastWriteUtc != _lastWriteUtc)
                 {
                     _current = Read();
-                    _written = written;
-                    LogRead(_log, _files.Certificate);
+                    _lastWriteUtc = lastWriteUtc;
+                    LogReloaded(_log, _files.Certificate);
                 }
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException)
             {
-                LogUnusable(_log, _files.Certificate, error.Message); // the other file may still be being written
+                LogReloadFailed(_log, _files.Certificate, error.Message); // the other file may still be being written
             }
         }
 
@@ -85,20 +85,20 @@ internal sealed partial class PemCertificate
     {
         var all = new X509Certificate2Collection();
         all.ImportFromPemFile(_files.Certificate);
-        using var own = X509Certificate2.CreateFromPemFile(_files.Certificate, KeyPath);
+        using var ephemeral = X509Certificate2.CreateFromPemFile(_files.Certificate, KeyPath);
 
         // Windows does not accept ephemeral keys for TLS.
-        X509Certificate2 usable = X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pkcs12), password: null);
+        X509Certificate2 usable = X509CertificateLoader.LoadPkcs12(ephemeral.Export(X509ContentType.Pkcs12), password: null);
         return new SslServerAuthenticationOptions
         {
             ServerCertificateContext = SslStreamCertificateContext.Create(usable, [.. all.Skip(1)], offline: true),
             ApplicationProtocols = [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11],
             ClientCertificateRequired = _files.ClientAuthority.Length > 0,
-            CertificateChainPolicy = _files.ClientAuthority.Length > 0 ? PolicyForClients() : null,
+            CertificateChainPolicy = _files.ClientAuthority.Length > 0 ? ClientChainPolicy() : null,
         };
     }
 
-    private X509ChainPolicy PolicyForClients()
+    private X509ChainPolicy ClientChainPolicy()
     {
         var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         policy.CustomTrustStore.ImportFromPemFile(_files.ClientAuthority);
@@ -106,8 +106,8 @@ internal sealed partial class PemCertificate
     }
 
     [LoggerMessage(1, LogLevel.Information, "Reloaded TLS certificate {Path}")]
-    private static partial void LogRead(ILogger logger, string path);
+    private static partial void LogReloaded(ILogger logger, string path);
 
     [LoggerMessage(2, LogLevel.Warning, "Cannot reload TLS certificate {Path}; keeping the previous certificate: {Reason}")]
-    private static partial void LogUnusable(ILogger logger, string path, string reason);
+    private static partial void LogReloadFailed(ILogger logger, string path, string reason);
 }

@@ -27,18 +27,18 @@ internal static class WarningHeader
     private static string Quote(string text)
     {
         var quoted = new StringBuilder();
-        foreach (byte one in Text.UTF8.GetBytes(text))
+        foreach (byte octet in Text.UTF8.GetBytes(text))
         {
             if (quoted.Length >= MaxLength)
             {
                 return quoted.Append("...").ToString();
             }
 
-            _ = one switch
+            _ = octet switch
             {
-                (byte)'"' or (byte)'\\' => quoted.Append('\\').Append((char)one),
-                >= 0x20 and < 0x7F => quoted.Append((char)one),
-                _ => quoted.Append(CultureInfo.InvariantCulture, $"%{one:X2}"),
+                (byte)'"' or (byte)'\\' => quoted.Append('\\').Append((char)octet),
+                >= 0x20 and < 0x7F => quoted.Append((char)octet),
+                _ => quoted.Append(CultureInfo.InvariantCulture, $"%{octet:X2}"),
             };
         }
 

@@ -13,7 +13,7 @@ public sealed class ReplayBufferTests
     public void Append_Body_IsKeptWithinItsLimitAndHalfOfTheBudget(long maxBytes, long takenBytes, bool isKept)
     {
         using var budget = new RequestBudget(SettingTests.Read(("Http:MaxTotalRequestBytes", "1MiB")));
-        budget.TryTake(takenBytes);
+        budget.TryReserve(takenBytes);
         byte[] body = new byte[300_000];
         new Random(1).NextBytes(body);
 

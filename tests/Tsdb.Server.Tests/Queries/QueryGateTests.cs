@@ -142,7 +142,7 @@ public sealed class QueryGateTests
             null,
             CancellationToken.None);
         await started.WaitAsync();
-        _time.Advance(QueryThreads.FullSpeed);
+        _time.Advance(QueryThreads.ThrottleAfter);
         return query;
     }
 

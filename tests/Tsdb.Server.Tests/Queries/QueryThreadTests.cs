@@ -9,8 +9,8 @@ public sealed class QueryThreadTests
     {
         var time = new ManualTimerProvider();
         using var idle = new SemaphoreSlim(0);
-        using var thread = new QueryThread(time, isSlow: false, new LongQueryThrottle(time, static () => TimeSpan.Zero, 2), _ => idle.Release() >= 0);
-        thread.Start(() => time.Elapsed = QueryThreads.FullSpeed);
+        using var thread = new QueryThread(time, isThrottled: false, new LongQueryThrottle(time, static () => TimeSpan.Zero, 2), _ => idle.Release() >= 0);
+        thread.Start(() => time.Elapsed = QueryThreads.ThrottleAfter);
         idle.Wait();
         using var release = new ManualResetEventSlim();
         using var started = new ManualResetEventSlim();
@@ -22,10 +22,10 @@ public sealed class QueryThreadTests
         started.Wait();
 
         time.Fire();
-        bool isSlowImmediately = thread.IsSlow;
-        time.Elapsed = 2 * QueryThreads.FullSpeed;
+        bool isSlowImmediately = thread.IsThrottled;
+        time.Elapsed = 2 * QueryThreads.ThrottleAfter;
         time.Fire();
-        bool isSlowEventually = thread.IsSlow;
+        bool isSlowEventually = thread.IsThrottled;
         release.Set();
         idle.Wait();
 

@@ -23,7 +23,7 @@ public sealed class QueryThreadsTests
         using var threads = new QueryThreads(new ExhaustedSystem());
         using var work = new Work();
 
-        threads.Help(work, isSlow);
+        threads.RunHelper(work, isSlow);
 
         Assert.That(work.IsDone.Wait(Eventually.MaxWait));
     }

@@ -12,15 +12,15 @@ public sealed class ThreadClockTests
     {
         var clock = new ThreadClock();
         int thread = ThreadNiceness.CurrentThreadId();
-        TimeSpan? before = clock.WorkOf(thread);
+        TimeSpan? before = clock.GetWorkTime(thread);
         Assert.That(before, Is.Not.Null);
         long started = Stopwatch.GetTimestamp();
-        while (clock.WorkOf(thread) <= before + TimeSpan.FromMilliseconds(20) && Stopwatch.GetElapsedTime(started) < Eventually.MaxWait)
+        while (clock.GetWorkTime(thread) <= before + TimeSpan.FromMilliseconds(20) && Stopwatch.GetElapsedTime(started) < Eventually.MaxWait)
         {
             // Polling is the CPU work. A SpinWait would mostly sleep, while JIT time caused by other tests is subtracted.
         }
 
-        Assert.That(clock.WorkOf(thread) > before, Is.True);
+        Assert.That(clock.GetWorkTime(thread) > before, Is.True);
     }
 
     [Test]
@@ -47,7 +47,7 @@ public sealed class ThreadClockTests
         var time = new Microsoft.Extensions.Time.Testing.FakeTimeProvider();
         var clock = new FixedClock();
         using var idle = new SemaphoreSlim(0);
-        using var thread = new QueryThread(time, isSlow: false, new LongQueryThrottle(time, static () => TimeSpan.Zero, 2), _ => idle.Release() >= 0, clock);
+        using var thread = new QueryThread(time, isThrottled: false, new LongQueryThrottle(time, static () => TimeSpan.Zero, 2), _ => idle.Release() >= 0, clock);
         using var release = new ManualResetEventSlim();
         using var started = new ManualResetEventSlim();
         thread.Start(() =>
@@ -58,10 +58,10 @@ public sealed class ThreadClockTests
         started.Wait();
 
         time.Advance(TimeSpan.FromMinutes(1));
-        bool isSlowAfterWaiting = thread.IsSlow;
-        clock.Work = QueryThreads.FullSpeed;
+        bool isSlowAfterWaiting = thread.IsThrottled;
+        clock.Work = QueryThreads.ThrottleAfter;
         time.Advance(TimeSpan.FromMinutes(1));
-        bool isSlowAfterWork = thread.IsSlow;
+        bool isSlowAfterWork = thread.IsThrottled;
         release.Set();
         idle.Wait();
 
@@ -72,6 +72,6 @@ public sealed class ThreadClockTests
     {
         public TimeSpan Work { get; set; }
 
-        public override TimeSpan? WorkOf(int threadId) => Work;
+        public override TimeSpan? GetWorkTime(int threadId) => Work;
     }
 }

@@ -120,7 +120,7 @@ public sealed class CsrfGuardTests
     public void Endpoints_AcceptingBody_AreMutatingOrListedAsReadOnly()
     {
         string[] readOnly = [.. _server.Endpoints
-            .Where(endpoint => endpoint.Metadata.GetMetadata<ChangingEndpoint>() is null)
+            .Where(endpoint => endpoint.Metadata.GetMetadata<MutatingEndpoint>() is null)
             .Where(endpoint => endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods.Any(method => method is not ("GET" or "HEAD")) ?? false)
             .Select(endpoint => endpoint.RoutePattern.RawText!)
             .Order(StringComparer.Ordinal)];

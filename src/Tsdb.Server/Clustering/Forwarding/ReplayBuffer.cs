@@ -62,7 +62,7 @@ internal sealed class ReplayBuffer(RequestBudget budget, long maxBytes) : IDispo
         if (_segments.Count > 0)
         {
             length = Math.Min(2 * _segments[^1].Length, MaxSegmentBytes);
-            if (!budget.TryTakeSpare(length))
+            if (!budget.TryReserveSpare(length))
             {
                 return false;
             }

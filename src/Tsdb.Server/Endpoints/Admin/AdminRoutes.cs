@@ -16,7 +16,7 @@ internal static class AdminRoutes
     public static IEndpointConventionBuilder MapAdmin(
         this IEndpointRouteBuilder routes, string path, RequestDelegate handler, string[]? methods = null, RoutePolicy? policy = null) => routes
         .MapMethods(path, methods ?? [HttpMethods.Post], context => handler(context))
-        .WithMetadata(policy ?? RoutePolicy.ServerAdmin, ErrorForm.Prometheus, ChangingEndpoint.Instance);
+        .WithMetadata(policy ?? RoutePolicy.ServerAdmin, ErrorForm.Prometheus, MutatingEndpoint.Instance);
 
     /// <summary>Maps a command, and responds with 204 when it completes.</summary>
     public static IEndpointConventionBuilder MapCommand(

@@ -23,6 +23,6 @@ internal sealed class CancelQueryEndpoint(ActiveQueries queries, AccessPolicy ac
         string id = (await RequestParameters.ReadAsync(context)).Text("id");
         RunningQuery running = queries.List().FirstOrDefault(query => $"{query.Id}" == id && access.CanMonitor(context, query.Description.Tenant))
             ?? throw new RequestException(StatusCodes.Status404NotFound, $"Query {id} not found; it may have finished.");
-        await running.Ended.CancelAsync();
+        await running.AdminCancellation.CancelAsync();
     }
 }

@@ -88,10 +88,10 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
         ISeriesSource source = host.For(context).SeriesSource;
         long started = time.GetTimestamp();
         using RunningQuery query = active.Add(QueryDescription.Of(context));
-        using CancellationTokenRegistration ending = query.Ended.Token.Register(context.Abort);
+        using CancellationTokenRegistration onAdminCancel = query.AdminCancellation.Token.Register(context.Abort);
         try
         {
-            query.State = QueryState.Answering;
+            query.State = QueryState.Responding;
             SeriesSelection[] selections =
                 [.. selectors.Select(matchers => new SeriesSelection(matchers, range) { Memory = query.Memory, AsWritten = true })];
             ISampleWriter writer = writerFor(parameters, () => MetadataRange.Union(selections, selection => source.LabelNames(selection, stop)));
@@ -140,7 +140,7 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
     private static JsonLineWriter JsonWriterFor(RequestParameters parameters)
     {
         bool isLossless = parameters.Flag(LosslessName);
-        return new JsonLineWriter(new JsonValues(isLossless, NamesMarkers: isLossless || parameters.Flag(StaleName)));
+        return new JsonLineWriter(new JsonValues(isLossless, WritesStaleAsText: isLossless || parameters.Flag(StaleName)));
     }
 
     private static CsvWriter CsvWriterFor(RequestParameters parameters, Func<IReadOnlyList<string>> labelNames) =>

@@ -48,7 +48,7 @@ internal sealed class ExportLosses
 
             if (cursor.MayHaveHistograms && cursor.Histograms is var histograms && histograms.MoveNext())
             {
-                Name(LabelSet.FromTrusted(cursor.Labels)[LabelNames.MetricName]);
+                AddHistogramMetric(LabelSet.FromTrusted(cursor.Labels)[LabelNames.MetricName]);
                 do
                 {
                     _histograms++;
@@ -130,7 +130,7 @@ internal sealed class ExportLosses
         }
     }
 
-    private void Name(string metric)
+    private void AddHistogramMetric(string metric)
     {
         if (_histogramMetrics.Count < MaxMetrics)
         {

@@ -10,7 +10,7 @@ internal static class JsonHistogramWriter
 {
     private const int MaxCountBytes = 20;
 
-    private static readonly JsonValues Doubles = new(IsLossless: true, NamesMarkers: true);
+    private static readonly JsonValues Doubles = new(IsLossless: true, WritesStaleAsText: true);
 
     /// <summary>Writes a histogram.</summary>
     public static void Write(JsonText output, NativeHistogram histogram)

@@ -113,7 +113,7 @@ internal sealed class JsonLineWriter : ISampleWriter
         }
 
         // The importer detects the unit and could mistake milliseconds near 1970 for seconds. Timestamps ascend, so checking the first is enough.
-        bool isUnitEvident = timestampsNs[0] >= Year2000Ns;
-        output.Raw(isUnitEvident ? "]}\n"u8 : "],\"precision\":\"ms\"}\n"u8);
+        bool isUnitUnambiguous = timestampsNs[0] >= Year2000Ns;
+        output.Raw(isUnitUnambiguous ? "]}\n"u8 : "],\"precision\":\"ms\"}\n"u8);
     }
 }

@@ -24,16 +24,16 @@ internal sealed class JsonTimes
     /// <summary>Writes ascending timestamps.</summary>
     public void Write(JsonOutput output, ReadOnlySpan<long> timestampsNs)
     {
-        byte before = (byte)'[';
+        byte separator = (byte)'[';
         while (!timestampsNs.IsEmpty)
         {
             int count = Math.Min(TimesPerBuffer, timestampsNs.Length);
             Span<byte> buffer = output.GetSpan(MaxTimeBytes * count);
             int length = Write(timestampsNs[..count], buffer);
-            buffer[0] = before;
+            buffer[0] = separator;
             output.Advance(length);
             timestampsNs = timestampsNs[count..];
-            before = (byte)',';
+            separator = (byte)',';
         }
     }
 

@@ -9,8 +9,8 @@ namespace Tsdb.Server.Endpoints.Export;
 
 /// <summary>Writes doubles for JSON lines, including NaN and infinities, which JSON numbers cannot represent.</summary>
 /// <param name="IsLossless">Whether the payload of a NaN is kept.</param>
-/// <param name="NamesMarkers">Whether a staleness marker is <c>"stale"</c> instead of <c>null</c>, as VictoriaMetrics writes it.</param>
-internal sealed record JsonValues(bool IsLossless, bool NamesMarkers)
+/// <param name="WritesStaleAsText">Whether a staleness marker is <c>"stale"</c> instead of <c>null</c>, as VictoriaMetrics writes it.</param>
+internal sealed record JsonValues(bool IsLossless, bool WritesStaleAsText)
 {
     private const int MaxValueBytes = PrometheusNumber.MaxLength + 1; // including the leading comma
     private const int ValuesPerBuffer = JsonText.MaxSpanBytes / MaxValueBytes;
@@ -21,7 +21,7 @@ internal sealed record JsonValues(bool IsLossless, bool NamesMarkers)
     /// <summary>Writes an array of at least one value.</summary>
     public void Write(JsonText output, ReadOnlySpan<double> values)
     {
-        byte before = (byte)'[';
+        byte separator = (byte)'[';
         while (!values.IsEmpty)
         {
             int count = Math.Min(ValuesPerBuffer, values.Length);
@@ -29,8 +29,8 @@ internal sealed record JsonValues(bool IsLossless, bool NamesMarkers)
             int at = 0;
             foreach (double value in values[..count])
             {
-                buffer[at++] = before;
-                before = (byte)',';
+                buffer[at++] = separator;
+                separator = (byte)',';
                 at += Format(value, buffer[at..]);
             }
 
@@ -63,7 +63,7 @@ internal sealed record JsonValues(bool IsLossless, bool NamesMarkers)
             return length;
         }
 
-        ReadOnlySpan<byte> word = isMarker ? NamesMarkers ? "\"stale\""u8 : "null"u8
+        ReadOnlySpan<byte> word = isMarker ? WritesStaleAsText ? "\"stale\""u8 : "null"u8
             : double.IsNaN(value) ? "\"NaN\""u8
             : value > 0 ? "\"Infinity\""u8 : "\"-Infinity\""u8;
         word.CopyTo(text);

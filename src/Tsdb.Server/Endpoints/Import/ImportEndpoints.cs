@@ -73,7 +73,7 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time
         Func<HttpRequest, ImportFormat> formatOf,
         params DocumentedParameter[] parameters) =>
         routes.MapPost(path, context => ReceiveAsync(context, formatOf(context.Request)))
-            .WithMetadata(RoutePolicy.TenantWrite, ErrorForm.Prometheus, ChangingEndpoint.Instance)
+            .WithMetadata(RoutePolicy.TenantWrite, ErrorForm.Prometheus, MutatingEndpoint.Instance)
             .Documented(
                 "Write", summary, ResponseDescription, [.. parameters, .. TextParameters, ExtraLabelParameter.Documented, DocumentedParameters.Durability])
             .WithBody(body)

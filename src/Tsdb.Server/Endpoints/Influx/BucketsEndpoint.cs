@@ -32,7 +32,7 @@ internal sealed class BucketsEndpoint(DatabaseHost host, IClusterHost cluster) :
                 new DocumentedParameter("org", "Accepted and ignored."),
                 new DocumentedParameter("orgID", "Returned as the organization of each bucket."));
         routes.MapPost(Path, CreateAsync)
-            .WithMetadata(RoutePolicy.TenantWrite, InfluxErrorForm.V2, ChangingEndpoint.Instance)
+            .WithMetadata(RoutePolicy.TenantWrite, InfluxErrorForm.V2, MutatingEndpoint.Instance)
             .Documented("Influx", "Creates a bucket", "Records its name. Retention rules are ignored; the setting Storage:Retention applies.")
             .WithBody(new DocumentedBody(["application/json"], "The bucket.", "{\"name\":\"telegraf\"}"))
             .WithStatuses(StatusCodes.Status201Created, StatusCodes.Status400BadRequest);

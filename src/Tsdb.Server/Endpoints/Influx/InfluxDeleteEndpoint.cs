@@ -15,7 +15,7 @@ internal sealed class InfluxDeleteEndpoint(DatabaseHost host, IClusterHost clust
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapPost("/api/v2/delete", HandleAsync)
-        .WithMetadata(RoutePolicy.TenantDeletion, InfluxErrorForm.V2, ChangingEndpoint.Instance)
+        .WithMetadata(RoutePolicy.TenantDeletion, InfluxErrorForm.V2, MutatingEndpoint.Instance)
         .Documented(
             "Influx",
             "Deletes samples (InfluxDB 2)",

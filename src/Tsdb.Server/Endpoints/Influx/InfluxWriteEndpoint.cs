@@ -25,7 +25,7 @@ internal sealed partial class InfluxWriteEndpoint(LineProtocolReceiver receiver,
 
     private void Map(IEndpointRouteBuilder routes, InfluxDialect dialect) => routes
         .MapPost(dialect.Path, context => HandleAsync(context, dialect))
-        .WithMetadata(RoutePolicy.TenantWrite, dialect.Errors, ChangingEndpoint.Instance)
+        .WithMetadata(RoutePolicy.TenantWrite, dialect.Errors, MutatingEndpoint.Instance)
         .Documented(
             "Write",
             $"Writes line protocol ({dialect.Name})",

@@ -16,7 +16,7 @@ internal sealed class SignInEndpoints(BrowserSignIn browsers) : IEndpoint
         {
             routes.MapGet("/login", context => browsers.SendToProviderAsync(context, "/")).WithMetadata(RoutePolicy.Public).ExcludeFromDescription();
             routes.MapGet(ReturnLink.Route, ReturnLink.RedirectAsync).WithMetadata(RoutePolicy.Public).ExcludeFromDescription();
-            routes.MapPost("/logout", SignOutAsync).WithMetadata(RoutePolicy.Public, ErrorForm.Prometheus, ChangingEndpoint.Instance).ExcludeFromDescription();
+            routes.MapPost("/logout", SignOutAsync).WithMetadata(RoutePolicy.Public, ErrorForm.Prometheus, MutatingEndpoint.Instance).ExcludeFromDescription();
         }
     }
 

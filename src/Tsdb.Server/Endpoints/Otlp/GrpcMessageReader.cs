@@ -11,7 +11,7 @@ namespace Tsdb.Server.Endpoints.Otlp;
 internal sealed class GrpcMessageReader(PipeReader body, long length) : PipeReader, IRequestBodyPipeFeature
 {
     /// <summary>The error for a body that is shorter or longer than one message.</summary>
-    public const string NotOneMessage = "The request body must be exactly one length-prefixed gRPC message.";
+    public const string InvalidFramingMessage = "The request body must be exactly one length-prefixed gRPC message.";
 
     private ReadOnlySequence<byte> _buffer; // of the last read
     private long _remaining = length;
@@ -52,7 +52,7 @@ internal sealed class GrpcMessageReader(PipeReader body, long length) : PipeRead
         if (_buffer.Length > _remaining || (result.IsCompleted && _buffer.Length < _remaining))
         {
             body.AdvanceTo(_buffer.Start);
-            throw new RequestException(StatusCodes.Status400BadRequest, NotOneMessage);
+            throw new RequestException(StatusCodes.Status400BadRequest, InvalidFramingMessage);
         }
 
         return result;

@@ -37,7 +37,7 @@ internal static class OtlpGrpcCall
         request.Path = OtlpMetricsEndpoint.Path;
         if (await ReadPrefixAsync(context) is not [0 or 1, ..] prefix)
         {
-            return End(context.Response, StatusCodes.Status400BadRequest, GrpcMessageReader.NotOneMessage);
+            return End(context.Response, StatusCodes.Status400BadRequest, GrpcMessageReader.InvalidFramingMessage);
         }
 
         string encoding = prefix[0] == 0 ? "" : request.Headers["grpc-encoding"].ToString();
@@ -87,18 +87,18 @@ internal static class OtlpGrpcCall
         request.Body = message.AsStream(leaveOpen: true);
         context.Features.Set<IRequestBodyPipeFeature>(message);
 
-        IHttpResponseBodyFeature own = context.Features.GetRequiredFeature<IHttpResponseBodyFeature>();
+        IHttpResponseBodyFeature original = context.Features.GetRequiredFeature<IHttpResponseBodyFeature>();
         using var reply = new MemoryStream();
-        var held = new StreamResponseBodyFeature(reply);
-        context.Features.Set<IHttpResponseBodyFeature>(held);
+        var buffered = new StreamResponseBodyFeature(reply);
+        context.Features.Set<IHttpResponseBodyFeature>(buffered);
         try
         {
             await requests(context);
-            await held.CompleteAsync();
+            await buffered.CompleteAsync();
         }
         finally
         {
-            context.Features.Set(own);
+            context.Features.Set(original);
         }
 
         int status = context.Response.StatusCode;

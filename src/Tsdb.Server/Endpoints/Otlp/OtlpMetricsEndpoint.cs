@@ -29,7 +29,7 @@ internal sealed partial class OtlpMetricsEndpoint(DatabaseHost host, ServerOptio
         foreach (string path in Paths)
         {
             routes.MapPost(path, HandleAsync)
-                .WithMetadata(RoutePolicy.TenantWrite, OtlpErrorForm.Instance, ChangingEndpoint.Instance)
+                .WithMetadata(RoutePolicy.TenantWrite, OtlpErrorForm.Instance, MutatingEndpoint.Instance)
                 .Documented(
                     "Write",
                     "Writes OpenTelemetry metrics (OTLP)",

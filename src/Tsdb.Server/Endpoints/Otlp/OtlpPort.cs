@@ -50,7 +50,7 @@ internal sealed partial class OtlpPort(
         }
         catch (Exception error) when (error is IOException or SocketException or UnauthorizedAccessException or SettingException)
         {
-            LogNotListening(logger, protocol, address.Text, error.Message.TrimEnd('.'));
+            LogListenFailed(logger, protocol, address.Text, error.Message.TrimEnd('.'));
         }
     }
 
@@ -75,5 +75,5 @@ internal sealed partial class OtlpPort(
     [LoggerMessage(2, LogLevel.Warning,
         "OTLP/{Protocol} receiver disabled: cannot listen on {Address}: {Reason}. " +
         "Set --otlp-listen to another address, or to none")]
-    private static partial void LogNotListening(ILogger logger, string protocol, string address, string reason);
+    private static partial void LogListenFailed(ILogger logger, string protocol, string address, string reason);
 }

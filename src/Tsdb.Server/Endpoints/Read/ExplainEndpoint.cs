@@ -39,7 +39,7 @@ internal sealed class ExplainEndpoint(DatabaseHost host, QueryGate gate, ICluste
     private async Task HandleAsync(HttpContext context)
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
-        QueryParameters wanted = QueryRequest.Parameters(parameters) with { Explain = parameters.Flag("analyze") ? ExplainMode.Measure : ExplainMode.Plan };
+        QueryParameters queryParameters = QueryRequest.Parameters(parameters) with { Explain = parameters.Flag("analyze") ? ExplainMode.Measure : ExplainMode.Plan };
         bool isInstant = parameters.Find("start") is null;
         long timestampMs = isInstant ? parameters.Time("time", time.GetUtcNow().ToUnixTimeMilliseconds()) : 0;
         (long startMs, long endMs, long stepMs) = isInstant
@@ -52,8 +52,8 @@ internal sealed class ExplainEndpoint(DatabaseHost host, QueryGate gate, ICluste
             await gate.RunAsync(
                 QueryDescription.Of(context, query, startMs, endMs, stepMs),
                 running => isInstant
-                    ? database.Query(query, timestampMs, running.Adapt(wanted), running.Stop)
-                    : database.QueryRange(query, startMs, endMs, stepMs, running.Adapt(wanted), running.Stop),
+                    ? database.Query(query, timestampMs, running.Adapt(queryParameters), running.Stop)
+                    : database.QueryRange(query, startMs, endMs, stepMs, running.Adapt(queryParameters), running.Stop),
                 async (result, running) =>
                 {
                     using (result)
@@ -61,7 +61,7 @@ internal sealed class ExplainEndpoint(DatabaseHost host, QueryGate gate, ICluste
                         await WriteAsync(context, query, result, running.Stop);
                     }
                 },
-                wanted.Timeout,
+                queryParameters.Timeout,
                 context.RequestAborted);
         }
         catch (QuerySyntaxException error)

@@ -113,14 +113,14 @@ internal sealed class FederateEndpoint(DatabaseHost host, QueryGate gate, Server
         var families = new MetricFamilies();
         foreach ((LabelSet labels, FederatedSample sample) in ByFamily(latest))
         {
-            IEnumerable<Label> shown = labels.Where(static label => label.Name != LabelNames.MetricName)
-                .Select(label => allowsUtf8 || IsPlain(label.Name, allowsColon: false)
+            IEnumerable<Label> escaped = labels.Where(static label => label.Name != LabelNames.MetricName)
+                .Select(label => allowsUtf8 || IsLegacyName(label.Name, allowsColon: false)
                     ? label
                     : label with { Name = Underscored(label.Name, allowsColon: false) });
             string name = labels[LabelNames.MetricName];
             families.Add(
-                allowsUtf8 || IsPlain(name, allowsColon: true) ? name : Underscored(name, allowsColon: true),
-                labels[Instance].Length > 0 ? shown : shown.Append(new Label(Instance, "")),
+                allowsUtf8 || IsLegacyName(name, allowsColon: true) ? name : Underscored(name, allowsColon: true),
+                labels[Instance].Length > 0 ? escaped : escaped.Append(new Label(Instance, "")),
                 sample);
         }
 
@@ -140,17 +140,17 @@ internal sealed class FederateEndpoint(DatabaseHost host, QueryGate gate, Server
         foreach ((LabelSet labels, FederatedSample sample) in ByFamily(latest).Where(static series => series.Value.Histogram is null))
         {
             string name = labels[LabelNames.MetricName];
-            bool isPlain = IsPlain(name, allowsColon: true);
-            string shownName = isPlain ? name : allowsUtf8 ? $"\"{Escape(name)}\"" : Underscored(name, allowsColon: true);
+            bool isLegacyName = IsLegacyName(name, allowsColon: true);
+            string escapedName = isLegacyName ? name : allowsUtf8 ? $"\"{Escape(name)}\"" : Underscored(name, allowsColon: true);
             if (name != lastName)
             {
-                text.Append("# TYPE ").Append(shownName).Append(" untyped\n");
+                text.Append("# TYPE ").Append(escapedName).Append(" untyped\n");
                 lastName = name;
             }
 
             // A quoted name goes inside the braces.
-            bool isInside = !isPlain && allowsUtf8;
-            text.Append(isInside ? "{" + shownName + "," : shownName + "{");
+            bool isInside = !isLegacyName && allowsUtf8;
+            text.Append(isInside ? "{" + escapedName + "," : escapedName + "{");
             AppendLabels(text, labels, allowsUtf8);
             text.Append("} ").Append(PrometheusNumber.ToText(sample.Value));
             text.Append(CultureInfo.InvariantCulture, $" {Timestamps.ToMilliseconds(sample.TimestampNs)}\n");
@@ -164,7 +164,7 @@ internal sealed class FederateEndpoint(DatabaseHost host, QueryGate gate, Server
         bool hasInstance = false;
         foreach (Label label in labels.Where(label => label.Name != LabelNames.MetricName))
         {
-            string name = IsPlain(label.Name, allowsColon: false) ? label.Name
+            string name = IsLegacyName(label.Name, allowsColon: false) ? label.Name
                 : allowsUtf8 ? $"\"{Escape(label.Name)}\"" : Underscored(label.Name, allowsColon: false);
             text.Append(name).Append("=\"").Append(Escape(label.Value)).Append("\",");
             hasInstance |= label.Name == Instance;
@@ -177,7 +177,7 @@ internal sealed class FederateEndpoint(DatabaseHost host, QueryGate gate, Server
         }
     }
 
-    private static bool IsPlain(string name, bool allowsColon) =>
+    private static bool IsLegacyName(string name, bool allowsColon) =>
         !char.IsAsciiDigit(name[0]) && name.All(c => c == '_' || char.IsAsciiLetterOrDigit(c) || (allowsColon && c == ':'));
 
     private static string Underscored(string name, bool allowsColon)
@@ -185,9 +185,9 @@ internal sealed class FederateEndpoint(DatabaseHost host, QueryGate gate, Server
         var text = new StringBuilder(name.Length);
         foreach (Rune rune in name.EnumerateRunes())
         {
-            bool stays = rune.Value is '_' || (allowsColon && rune.Value == ':')
+            bool isValid = rune.Value is '_' || (allowsColon && rune.Value == ':')
                 || (rune.IsAscii && char.IsAsciiLetterOrDigit((char)rune.Value) && (text.Length > 0 || !char.IsAsciiDigit((char)rune.Value)));
-            text.Append(stays ? (char)rune.Value : '_');
+            text.Append(isValid ? (char)rune.Value : '_');
         }
 
         return text.ToString();

@@ -33,7 +33,7 @@ internal sealed class InstantQueryEndpoint(DatabaseHost host, QueryGate gate, Ti
     private async Task HandleAsync(HttpContext context)
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
-        QueryParameters wanted = QueryRequest.Parameters(parameters);
+        QueryParameters queryParameters = QueryRequest.Parameters(parameters);
         long timestampMs = parameters.Time("time", time.GetUtcNow().ToUnixTimeMilliseconds());
         string query = parameters.Find("query") ?? "";
         TimeSeriesDatabase database = host.ReadableFor(context);
@@ -41,7 +41,7 @@ internal sealed class InstantQueryEndpoint(DatabaseHost host, QueryGate gate, Ti
         {
             await gate.RunAsync(
                 QueryDescription.Of(context, query, timestampMs, timestampMs, stepMs: 0),
-                running => database.Query(query, timestampMs, running.Adapt(wanted), running.Stop),
+                running => database.Query(query, timestampMs, running.Adapt(queryParameters), running.Stop),
                 async (result, running) =>
                 {
                     using (result)
@@ -49,7 +49,7 @@ internal sealed class InstantQueryEndpoint(DatabaseHost host, QueryGate gate, Ti
                         await QueryResultWriter.WriteAsync(context, result, QueryRequest.WantsStatistics(parameters), running);
                     }
                 },
-                wanted.Timeout,
+                queryParameters.Timeout,
                 context.RequestAborted);
         }
         catch (QuerySyntaxException error)

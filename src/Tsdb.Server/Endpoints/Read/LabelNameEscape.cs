@@ -25,7 +25,7 @@ internal static class LabelNameEscape
             {
                 text.Append(name[position++]);
             }
-            else if (!TryTakeEscape(name, ref position, text))
+            else if (!TryReadEscape(name, ref position, text))
             {
                 return name;
             }
@@ -34,7 +34,7 @@ internal static class LabelNameEscape
         return text.ToString();
     }
 
-    private static bool TryTakeEscape(string name, ref int position, StringBuilder text)
+    private static bool TryReadEscape(string name, ref int position, StringBuilder text)
     {
         int end = name.IndexOf('_', position + 1);
         if (end < 0)

@@ -36,7 +36,7 @@ internal sealed class RangeQueryEndpoint(DatabaseHost host, QueryGate gate, Serv
     private async Task HandleAsync(HttpContext context)
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
-        QueryParameters wanted = QueryRequest.Parameters(parameters);
+        QueryParameters queryParameters = QueryRequest.Parameters(parameters);
         (long startMs, long endMs, long stepMs) = QueryRequest.Grid(parameters, options.Query.MaxPointsPerSeries);
         string query = parameters.Find("query") ?? "";
         TimeSeriesDatabase database = host.ReadableFor(context);
@@ -44,7 +44,7 @@ internal sealed class RangeQueryEndpoint(DatabaseHost host, QueryGate gate, Serv
         {
             await gate.RunAsync(
                 QueryDescription.Of(context, query, startMs, endMs, stepMs),
-                running => database.QueryRange(query, startMs, endMs, stepMs, running.Adapt(wanted), running.Stop),
+                running => database.QueryRange(query, startMs, endMs, stepMs, running.Adapt(queryParameters), running.Stop),
                 async (result, running) =>
                 {
                     using (result)
@@ -52,7 +52,7 @@ internal sealed class RangeQueryEndpoint(DatabaseHost host, QueryGate gate, Serv
                         await QueryResultWriter.WriteAsync(context, result, QueryRequest.WantsStatistics(parameters), running);
                     }
                 },
-                wanted.Timeout,
+                queryParameters.Timeout,
                 context.RequestAborted);
         }
         catch (QuerySyntaxException error)

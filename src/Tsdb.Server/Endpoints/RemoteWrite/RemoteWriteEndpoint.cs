@@ -16,7 +16,7 @@ internal sealed class RemoteWriteEndpoint(DatabaseHost host, ServerOptions optio
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapPost("/api/v1/write", HandleAsync)
-        .WithMetadata(RoutePolicy.TenantWrite, RemoteWriteErrorForm.Instance, ChangingEndpoint.Instance)
+        .WithMetadata(RoutePolicy.TenantWrite, RemoteWriteErrorForm.Instance, MutatingEndpoint.Instance)
         .Documented(
             "Write",
             "Writes samples with Prometheus remote write 1.0 or 2.0",

@@ -20,8 +20,8 @@ internal abstract class Delivery(HttpContext context)
     protected HttpContext Context => context;
 
     /// <summary>Starts the response.</summary>
-    /// <param name="clientLeft">Called if the client closes the stream at the protocol level.</param>
-    public abstract Task BeginAsync(Action clientLeft);
+    /// <param name="onDisconnect">Called if the client closes the stream at the protocol level.</param>
+    public abstract Task StartAsync(Action onDisconnect);
 
     /// <summary>Sends a message, waiting while the client does not read.</summary>
     public abstract ValueTask SendAsync(LiveMessage message, CancellationToken cancellationToken);

@@ -11,7 +11,7 @@ internal sealed class EventDelivery(HttpContext context) : Delivery(context)
     private static readonly byte[] Heartbeat = [.. ": heartbeat\n\n"u8];
 
     /// <inheritdoc/>
-    public override async Task BeginAsync(Action clientLeft)
+    public override async Task StartAsync(Action onDisconnect)
     {
         KeepSocketBufferSmall();
         Context.Response.ContentType = MediaType;

@@ -23,7 +23,7 @@ internal sealed class StreamEndpoints(ServerOptions options, DatabaseHost host, 
 
     private static readonly TimeSpan DefaultStep = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxStep = TimeSpan.FromDays(1);
-    private static readonly TimeSpan BetweenPolls = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollLinger = TimeSpan.FromSeconds(5);
 
     private static readonly DocumentedParameter[] Parameters =
     [
@@ -89,7 +89,7 @@ internal sealed class StreamEndpoints(ServerOptions options, DatabaseHost host, 
             new LiveRequest(host.For(context), expression, stepMs, limits),
             QueryDescription.Of(context, expression, startMs: 0, endMs: 0, stepMs: 0),
             lastId,
-            delivery.IsPoll ? BetweenPolls : TimeSpan.Zero);
+            delivery.IsPoll ? PollLinger : TimeSpan.Zero);
         await pump.RunAsync(context, watcher, delivery);
     }
 

@@ -20,11 +20,11 @@ internal sealed class StreamPump(ServerOptions options, AccessPolicy access, IHo
     public async Task RunAsync(HttpContext context, Watcher watcher, Delivery delivery)
     {
         var ended = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time); // not disposed: a WebSocket may cancel it later, and canceling stops its timer
-        await using CancellationTokenRegistration left = context.RequestAborted.Register(ended.Cancel);
+        await using CancellationTokenRegistration onDisconnect = context.RequestAborted.Register(ended.Cancel);
         await using CancellationTokenRegistration stopping = lifetime.ApplicationStopping.Register(ended.Cancel);
         try
         {
-            await delivery.BeginAsync(ended.Cancel);
+            await delivery.StartAsync(ended.Cancel);
             Failure? reason = await SendAllAsync(context, watcher, delivery, ended);
             using var closeTimeout = new CancellationTokenSource(CloseTimeout, time);
             await delivery.EndAsync(reason, closeTimeout.Token);

@@ -11,11 +11,11 @@ internal sealed class WebSocketDelivery(HttpContext context) : Delivery(context)
     private Task _receiving = Task.CompletedTask; // started with the response, awaited by DisposeAsync
 
     /// <inheritdoc/>
-    public override async Task BeginAsync(Action clientLeft)
+    public override async Task StartAsync(Action onDisconnect)
     {
         KeepSocketBufferSmall();
         _socket = await Context.WebSockets.AcceptWebSocketAsync();
-        _receiving = ReceiveAsync(_socket, clientLeft);
+        _receiving = ReceiveAsync(_socket, onDisconnect);
     }
 
     /// <inheritdoc/>
@@ -55,7 +55,7 @@ internal sealed class WebSocketDelivery(HttpContext context) : Delivery(context)
         _socket?.Dispose();
     }
 
-    private static async Task ReceiveAsync(WebSocket socket, Action clientLeft)
+    private static async Task ReceiveAsync(WebSocket socket, Action onDisconnect)
     {
         Memory<byte> dropped = new byte[128];
         try
@@ -68,7 +68,7 @@ internal sealed class WebSocketDelivery(HttpContext context) : Delivery(context)
         }
         finally
         {
-            clientLeft();
+            onDisconnect();
         }
     }
 }

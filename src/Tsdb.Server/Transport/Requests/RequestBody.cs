@@ -56,10 +56,10 @@ internal sealed class RequestBody : IAsyncDisposable
             return new RequestBody(new MeteredReader(context.Request.BodyReader, RequestMemory.Of(context), StreamingBytes), null);
         }
 
-        var explained = new DecoderStream(decoder, encoding);
-        var decoded = PipeReader.Create(explained, new StreamPipeReaderOptions(bufferSize: DecodedChunkBytes));
+        var wrapped = new DecoderStream(decoder, encoding);
+        var decoded = PipeReader.Create(wrapped, new StreamPipeReaderOptions(bufferSize: DecodedChunkBytes));
         long windowBytes = decoder is DecompressionStream ? 1 << MaxZstdWindowLog : 0;
-        return new RequestBody(new MeteredReader(decoded, RequestMemory.Of(context), StreamingBytes + windowBytes), explained);
+        return new RequestBody(new MeteredReader(decoded, RequestMemory.Of(context), StreamingBytes + windowBytes), wrapped);
     }
 
     /// <summary>Reserves memory for a parser that buffers the entire body, until the request ends.</summary>

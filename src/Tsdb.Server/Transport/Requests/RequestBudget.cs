@@ -26,7 +26,7 @@ internal sealed class RequestBudget : IDisposable
     public long UsedBytes => Volatile.Read(ref _usedBytes);
 
     /// <summary>Reserves bytes; returns false, and reserves nothing, if the budget would be exceeded.</summary>
-    public bool TryTake(long bytes)
+    public bool TryReserve(long bytes)
     {
         if (Interlocked.Add(ref _usedBytes, bytes) <= LimitBytes)
         {
@@ -39,7 +39,7 @@ internal sealed class RequestBudget : IDisposable
     }
 
     /// <summary>Reserves bytes for an optional buffer; returns false if less than half of the budget would remain free.</summary>
-    public bool TryTakeSpare(long bytes)
+    public bool TryReserveSpare(long bytes)
     {
         if (Interlocked.Add(ref _usedBytes, bytes) <= LimitBytes / 2)
         {

@@ -44,7 +44,7 @@ internal sealed class RequestMemory(HttpContext context) : IDisposable
                 $"(setting {MemorySettings.MaxTotalRequestBytes.Key}). Split it into smaller requests.");
         }
 
-        if (charged > 0 && !Budget.TryTake(charged - Charged(_heldBytes)))
+        if (charged > 0 && !Budget.TryReserve(charged - Charged(_heldBytes)))
         {
             throw new UnavailableException(
                 $"Request bodies in flight exceed the limit of {Budget.LimitBytes} bytes (setting {MemorySettings.MaxTotalRequestBytes.Key}). Retry later.",

@@ -37,8 +37,8 @@ internal sealed class RequestParameters
         {
             var parameters = new RequestParameters(context.Request.Query, await FormBody.ReadAsync(context));
             context.Features.Set(parameters);
-            return context.Features.Get<UrlOnlyParameter>() is { } early && parameters._form?.ContainsKey(early.Name) == true
-                ? throw RequestException.InvalidParameter(early.Name, "must be in the URL, not in the body")
+            return context.Features.Get<UrlOnlyParameter>() is { } urlOnly && parameters._form?.ContainsKey(urlOnly.Name) == true
+                ? throw RequestException.InvalidParameter(urlOnly.Name, "must be in the URL, not in the body")
                 : parameters;
         }
         catch (BadHttpRequestException error) when (error.StatusCode == StatusCodes.Status413PayloadTooLarge)
@@ -74,8 +74,8 @@ internal sealed class RequestParameters
     /// <summary>Returns a required parameter.</summary>
     public string Text(string name) => Find(name) ?? throw RequestException.InvalidParameter(name, "it is missing or empty");
 
-    /// <summary>Returns a time in milliseconds, or <paramref name="missing"/> if the parameter is absent.</summary>
-    public long Time(string name, long missing) => Find(name) is { } text ? ParseTime(name, text) : missing;
+    /// <summary>Returns a time in milliseconds, or <paramref name="defaultMs"/> if the parameter is absent.</summary>
+    public long Time(string name, long defaultMs) => Find(name) is { } text ? ParseTime(name, text) : defaultMs;
 
     /// <summary>Returns a required time in milliseconds.</summary>
     public long Time(string name) => ParseTime(name, Find(name) ?? "");

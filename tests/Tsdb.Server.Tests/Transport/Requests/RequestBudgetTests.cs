@@ -35,7 +35,7 @@ public sealed class RequestBudgetTests
     [TestCase("/api/v2/buckets")]
     public async Task Post_BudgetExhausted_Returns503UntilReleased(string path)
     {
-        Assert.That(Budget.TryTake(Budget.LimitBytes), Is.True);
+        Assert.That(Budget.TryReserve(Budget.LimitBytes), Is.True);
         Response rejected = await PostAsync(path);
         Response small = await _server.WriteAsync("/write", "small value=1");
         Budget.Release(Budget.LimitBytes);

@@ -1,7 +1,7 @@
 namespace Tsdb.Server.Transport;
 
 /// <summary>Marks endpoints that change state, which need CSRF protection. See <see cref="CsrfGuard"/>.</summary>
-internal sealed class ChangingEndpoint
+internal sealed class MutatingEndpoint
 {
-    public static ChangingEndpoint Instance { get; } = new();
+    public static MutatingEndpoint Instance { get; } = new();
 }

@@ -7,12 +7,12 @@ namespace Tsdb.Server.Transport;
 /// Closes the connection when request headers time out, instead of Kestrel's 408: writers drop their data after a 408, but retry after a closed connection.
 /// Stateless.
 /// </summary>
-internal sealed class SilentTimeouts : IObserver<KeyValuePair<string, object?>>
+internal sealed class HeaderTimeoutObserver : IObserver<KeyValuePair<string, object?>>
 {
     private const string BadRequest = "Microsoft.AspNetCore.Server.Kestrel.BadRequest"; // raised before the response is written
 
     /// <summary>Subscribes for the lifetime of the server.</summary>
-    public static void Watch(DiagnosticListener server) => server.Subscribe(new SilentTimeouts(), static name => name == BadRequest);
+    public static void Subscribe(DiagnosticListener server) => server.Subscribe(new HeaderTimeoutObserver(), static name => name == BadRequest);
 
     /// <inheritdoc/>
     public void OnNext(KeyValuePair<string, object?> value)
