@@ -83,21 +83,21 @@ internal static class ServerApplication
     {
         string expected = Path.GetFullPath(options.DataDirectory);
         options = options with { DataDirectory = DataDirectoryResolver.Find(options.DataDirectory, Environment.CurrentDirectory, AppContext.BaseDirectory) };
-        bool isToBeMember = options.Cluster.IsMember;
+        bool hasMemberFlags = options.Cluster.IsMember;
         if (StoredMembership.IsRelevant(options, PhysicalFileSystem.Instance))
         {
             options = options with { Cluster = StoredMembership.Apply(options, PhysicalFileSystem.Instance) };
         }
 
         await using WebApplication application = Create(options, configFile, adjust);
-        if (isToBeMember && !options.Cluster.IsMember)
+        if (hasMemberFlags && !options.Cluster.IsMember)
         {
             ServerLog.LeftCluster(application.Logger, Path.Combine(options.DataDirectory, "cluster"));
         }
 
         if (options.DataDirectory != expected)
         {
-            ServerLog.DataElsewhere(application.Logger, options.DataDirectory, expected);
+            ServerLog.UsingLegacyDataDirectory(application.Logger, options.DataDirectory, expected);
         }
 
         application.Services.GetRequiredService<MeterProvider>(); // earlier measurements, such as corruption found while opening, would be lost
@@ -235,8 +235,8 @@ internal static class ServerApplication
     {
         if (OpenFileLimit.Read() is { } files && OpenFileLimit.ConnectionsOf(files, wanted) is var connections && connections < wanted)
         {
-            bool isPlenty = wanted == Settings.HttpMaxConnections.Default && connections >= wanted / 2; // at least half of an unchanged default
-            ServerLog.FewConnections(logger, isPlenty ? LogLevel.Debug : LogLevel.Warning, connections, wanted, files);
+            bool isSufficient = wanted == Settings.HttpMaxConnections.Default && connections >= wanted / 2; // at least half of an unchanged default
+            ServerLog.ConnectionLimitLowered(logger, isSufficient ? LogLevel.Debug : LogLevel.Warning, connections, wanted, files);
         }
     }
 

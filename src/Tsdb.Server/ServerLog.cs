@@ -10,7 +10,7 @@ internal static partial class ServerLog
 
     /// <summary>Warns that the data is in the location of an earlier version.</summary>
     [LoggerMessage(4, LogLevel.Warning, "Using data directory {Folder} because {Expected} has no data: move the data there, or set --data-dir")]
-    public static partial void DataElsewhere(ILogger logger, string folder, string expected);
+    public static partial void UsingLegacyDataDirectory(ILogger logger, string folder, string expected);
 
     /// <summary>Warns that the cluster settings are ignored.</summary>
     [LoggerMessage(6, LogLevel.Warning,
@@ -21,5 +21,5 @@ internal static partial class ServerLog
     [LoggerMessage(EventId = 5, Message =
         "Connections are limited to {Connections} instead of {Wanted} (setting Http:MaxConnections) because the open-file limit is {Files}. "
             + "Raise it with ulimit -n, systemd's LimitNOFILE= or Docker's --ulimit nofile=.")]
-    public static partial void FewConnections(ILogger logger, LogLevel level, long connections, long wanted, long files);
+    public static partial void ConnectionLimitLowered(ILogger logger, LogLevel level, long connections, long wanted, long files);
 }

@@ -133,7 +133,7 @@ internal sealed partial class NodeRuntime(
                     Follow = options.Cluster.Follow,
                     Join = options.Cluster.Join,
                     Token = options.Cluster.Token,
-                    Host = new BoardHost(registry, tenants),
+                    Host = new RegistrySettingsHost(registry, tenants),
                     Dispatcher = dispatcher,
                     Version = ProductVersion.Text,
                 },

@@ -17,7 +17,7 @@ internal sealed record ListenAddress(string Text, IPAddress? Address, int Port, 
     public bool IsLoopback => Address is null || IPAddress.IsLoopback(Address);
 
     /// <summary>True for an HTTPS address.</summary>
-    public bool IsEncrypted => Text.StartsWith("https:", StringComparison.OrdinalIgnoreCase);
+    public bool IsHttps => Text.StartsWith("https:", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Returns the same address with the next port, or null if there is no next port. Port 0 stays 0.</summary>
     public ListenAddress? Next()
@@ -29,7 +29,7 @@ internal sealed record ListenAddress(string Text, IPAddress? Address, int Port, 
 
         int port = Port == 0 ? 0 : Port + 1;
         string host = Address is null ? $"localhost:{port}" : new IPEndPoint(Address, port).ToString();
-        return this with { Text = (IsEncrypted ? "https://" : "http://") + host, Port = port };
+        return this with { Text = (IsHttps ? "https://" : "http://") + host, Port = port };
     }
 
     /// <summary>Reads <c>http://host:port</c>, or https, with an IP address, <c>localhost</c> or <c>*</c> as host, or <c>http://unix:/path</c>.</summary>
@@ -65,10 +65,10 @@ internal sealed record ListenAddress(string Text, IPAddress? Address, int Port, 
 
     /// <summary>Adds this address to Kestrel's listeners.</summary>
     /// <param name="kestrel">The server.</param>
-    /// <param name="encrypt">Sets up TLS; called for HTTPS addresses.</param>
-    public void Apply(KestrelServerOptions kestrel, Action<ListenOptions> encrypt)
+    /// <param name="useTls">Sets up TLS; called for HTTPS addresses.</param>
+    public void Apply(KestrelServerOptions kestrel, Action<ListenOptions> useTls)
     {
-        Action<ListenOptions> configure = IsEncrypted ? encrypt : _ => { };
+        Action<ListenOptions> configure = IsHttps ? useTls : _ => { };
         if (SocketPath is not null)
         {
             kestrel.ListenUnixSocket(SocketPath, configure);

@@ -10,12 +10,12 @@ internal sealed record OtlpReceiverOptions(ListenAddress? Listen, long MaxReques
 {
     /// <summary>Reads the OTLP settings.</summary>
     /// <param name="reader">The source of the settings.</param>
-    /// <param name="mayListenOpenly">Whether access control is configured, which non-loopback addresses require.</param>
+    /// <param name="allowsNonLoopback">Whether access control is configured, which non-loopback addresses require.</param>
     /// <exception cref="SettingException">The address is not a loopback address, and access control is not configured.</exception>
-    public static OtlpReceiverOptions Read(SettingReader reader, bool mayListenOpenly)
+    public static OtlpReceiverOptions Read(SettingReader reader, bool allowsNonLoopback)
     {
         ListenAddress? listen = reader.Get(OtlpSettings.Listen);
-        if (listen is { IsLoopback: false } && !mayListenOpenly)
+        if (listen is { IsLoopback: false } && !allowsNonLoopback)
         {
             throw new SettingException(
                 $"{OtlpSettings.Listen.Key} is {listen.Text}, which is not a loopback address, and no authentication is configured: any remote client could " +

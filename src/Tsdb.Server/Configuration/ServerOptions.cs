@@ -15,7 +15,7 @@ internal sealed record ServerOptions
     public required bool AllowAnonymous { get; init; }
 
     /// <summary>Whether non-loopback addresses are allowed, because a token exists or a setting configures access.</summary>
-    public required bool MayListenOpenly { get; init; }
+    public required bool AllowsNonLoopback { get; init; }
 
     /// <summary>The permissions of anonymous requests; null if not configured.</summary>
     public AccessRights? Anonymous { get; init; }
@@ -58,10 +58,10 @@ internal sealed record ServerOptions
     {
         var reader = new SettingReader(layers);
         IReadOnlyList<ListenAddress> listen = reader.GetAll(Settings.Listen);
-        bool mayListenOpenly = reader.Get(Settings.AllowAnonymous) || reader.Get(AccessSettings.Anonymous) is not null
+        bool allowsNonLoopback = reader.Get(Settings.AllowAnonymous) || reader.Get(AccessSettings.Anonymous) is not null
             || reader.Get(ProviderSettings.Authority) is not null
             || HasTokens(Path.Combine(reader.Get(Settings.DataDirectory), TokenFile.Name));
-        if (!mayListenOpenly && listen.FirstOrDefault(address => !address.IsLoopback) is { } open)
+        if (!allowsNonLoopback && listen.FirstOrDefault(address => !address.IsLoopback) is { } open)
         {
             throw new SettingException(
                 $"{Settings.Listen.Key} is {open.Text}, which is not a loopback address, and no authentication is configured: any remote client could " +
@@ -74,14 +74,14 @@ internal sealed record ServerOptions
             DataDirectory = reader.Get(Settings.DataDirectory),
             Listen = listen,
             AllowAnonymous = reader.Get(Settings.AllowAnonymous),
-            MayListenOpenly = mayListenOpenly,
+            AllowsNonLoopback = allowsNonLoopback,
             Anonymous = reader.Get(AccessSettings.Anonymous),
             Provider = ProviderOptions.Read(reader),
             Tls = new TlsFiles(reader.Get(AccessSettings.TlsCertificate), reader.Get(AccessSettings.TlsKey), reader.Get(AccessSettings.TlsClientAuthority)),
             Cluster = ClusterOptions.Read(reader),
             Http = HttpOptions.Read(reader),
             Write = WriteOptions.Read(reader),
-            Otlp = OtlpReceiverOptions.Read(reader, mayListenOpenly),
+            Otlp = OtlpReceiverOptions.Read(reader, allowsNonLoopback),
             Query = QueryOptions.Read(reader),
             Push = PushOptions.Read(reader),
             Stream = StreamOptions.Read(reader),
@@ -95,8 +95,8 @@ internal sealed record ServerOptions
     // If only one of shard count and memtable size is set, the other is derived from it.
     private static Storage.StorageOptions WithMemtables(Storage.StorageOptions options, SettingReader reader)
     {
-        options = reader.IsGiven(Settings.StorageShardCount) ? options with { ShardCount = (int)reader.Get(Settings.StorageShardCount) } : options;
-        return reader.IsGiven(Settings.StorageMemtableBytes) ? options with { MemtableBytes = reader.Get(Settings.StorageMemtableBytes) } : options;
+        options = reader.IsSet(Settings.StorageShardCount) ? options with { ShardCount = (int)reader.Get(Settings.StorageShardCount) } : options;
+        return reader.IsSet(Settings.StorageMemtableBytes) ? options with { MemtableBytes = reader.Get(Settings.StorageMemtableBytes) } : options;
     }
 
     private static Storage.StorageOptions ReadStorage(SettingReader reader) => new()

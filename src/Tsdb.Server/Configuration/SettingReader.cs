@@ -21,7 +21,7 @@ internal sealed class SettingReader
     }
 
     /// <summary>Returns true if any layer sets the setting.</summary>
-    public bool IsGiven(Setting setting) => Find(setting).Layer is not null;
+    public bool IsSet(Setting setting) => Find(setting).Layer is not null;
 
     /// <summary>Returns the value of a single-valued setting.</summary>
     /// <exception cref="SettingException">The value is invalid, out of range, or given more than once.</exception>

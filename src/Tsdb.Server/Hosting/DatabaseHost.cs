@@ -160,7 +160,7 @@ internal sealed partial class DatabaseHost(
         }
         catch (Exception error) when (!_stopping.IsCancellationRequested)
         {
-            LogNotWarm(logger, error);
+            LogWarmUpFailed(logger, error);
         }
         catch (OperationCanceledException)
         {
@@ -182,7 +182,7 @@ internal sealed partial class DatabaseHost(
     {
         DataDirectory = options.DataDirectory,
         Durability = options.Write.Durability,
-        LineProtocol = cluster.Options.Write.Lines with { StringFieldSkipped = field => LogStringField(logger, field.Field, field.Measurement) },
+        LineProtocol = cluster.Options.Write.Lines with { StringFieldSkipped = field => LogStringFieldSkipped(logger, field.Field, field.Measurement) },
         Otlp = cluster.Options.Otlp.Translation,
         Storage = cluster.Options.Storage,
         Query = options.Query.ToEngineOptions(queryMemory),
@@ -196,10 +196,10 @@ internal sealed partial class DatabaseHost(
 
     [LoggerMessage(4, LogLevel.Warning,
         "Skipping string field {Field} of {Measurement}: only numeric values are stored (logged once per field)")]
-    private static partial void LogStringField(ILogger logger, string field, string measurement);
+    private static partial void LogStringFieldSkipped(ILogger logger, string field, string measurement);
 
     [LoggerMessage(5, LogLevel.Warning, "Query warm-up failed; the first queries may be slower")]
-    private static partial void LogNotWarm(ILogger logger, Exception error);
+    private static partial void LogWarmUpFailed(ILogger logger, Exception error);
 
     [LoggerMessage(2, LogLevel.Information, "Closed: everything is on disk")]
     private static partial void LogClosed(ILogger logger);

@@ -29,8 +29,8 @@ internal sealed partial class TenantAccounting(
     public override Task StartAsync(CancellationToken cancellationToken)
     {
         Load();
-        registry.Changing += ShowMetrics;
-        ShowMetrics(registry.Current);
+        registry.Changing += EnableMetrics;
+        EnableMetrics(registry.Current);
         return base.StartAsync(cancellationToken);
     }
 
@@ -87,7 +87,7 @@ internal sealed partial class TenantAccounting(
         }
     });
 
-    private void ShowMetrics(Registry changed) => _ = changed.Tenants.IsEmpty ? null : _metrics.Value;
+    private void EnableMetrics(Registry changed) => _ = changed.Tenants.IsEmpty ? null : _metrics.Value;
 
     private void Load()
     {
@@ -101,7 +101,7 @@ internal sealed partial class TenantAccounting(
         }
         catch (CorruptionException error)
         {
-            LogDamaged(log, error.Message);
+            LogUsageCorrupt(log, error.Message);
         }
     }
 
@@ -128,7 +128,7 @@ internal sealed partial class TenantAccounting(
     }
 
     [LoggerMessage(1, LogLevel.Error, "Cannot read tenant usage; counting restarts from 0: {Damage}")]
-    private static partial void LogDamaged(ILogger logger, string damage);
+    private static partial void LogUsageCorrupt(ILogger logger, string damage);
 
     [LoggerMessage(2, LogLevel.Warning, "Cannot measure or save tenant usage; will retry: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);

@@ -21,9 +21,9 @@ internal static class TenantRequests
     /// <summary>Returns the tenant that a request names, before authorization; null for none.</summary>
     /// <exception cref="RequestException">It names two different tenants.</exception>
     public static string? NamedTenant(this HttpRequest request) =>
-        Agree(Agree(request.Headers[Header], request.Headers[OwnHeader]), request.Query[Parameter]) is { Length: > 0 } name ? name : null;
+        Reconcile(Reconcile(request.Headers[Header], request.Headers[OwnHeader]), request.Query[Parameter]) is { Length: > 0 } name ? name : null;
 
-    private static string? Agree(string? one, string? other) =>
+    private static string? Reconcile(string? one, string? other) =>
         string.IsNullOrEmpty(one) ? other
         : string.IsNullOrEmpty(other) || one == other ? one
         : throw new RequestException(StatusCodes.Status400BadRequest, $"The request specifies conflicting tenants: {one} and {other}.");

@@ -136,10 +136,10 @@ internal sealed partial class TenantTable
         }
         catch (UnavailableException error)
         {
-            LogNotForgotten(_log, deleted.Name, error.Message);
+            LogMetadataNotRemoved(_log, deleted.Name, error.Message);
         }
     }
 
     [LoggerMessage(1, LogLevel.Warning, "Cannot remove the metadata of deleted tenant {Tenant}; it stays on disk until the next metadata write: {Reason}")]
-    private static partial void LogNotForgotten(ILogger logger, string tenant, string reason);
+    private static partial void LogMetadataNotRemoved(ILogger logger, string tenant, string reason);
 }

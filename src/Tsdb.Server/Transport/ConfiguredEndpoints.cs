@@ -20,7 +20,7 @@ internal static class ConfiguredEndpoints
                 throw new SettingException($"{endpoint.Path}:Url: {reason}");
             }
 
-            if (endpoint["Url"] is { Length: > 0 } url && !options.MayListenOpenly && !IsLoopback(url))
+            if (endpoint["Url"] is { Length: > 0 } url && !options.AllowsNonLoopback && !IsLoopback(url))
             {
                 throw new SettingException(
                     $"{endpoint.Path}:Url is {url}, a non-loopback address, but no authentication is configured: any client could read and write. " +

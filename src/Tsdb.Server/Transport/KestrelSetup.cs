@@ -34,7 +34,7 @@ internal static class KestrelSetup
         // Listeners are validated once, here. Neither the host's environment URLs nor a reloaded file may override them.
         ConfiguredEndpoints.Check(builder.Configuration, options);
         builder.WebHost.UseSetting(WebHostDefaults.PreferHostingUrlsKey, "false");
-        if (options.Listen.Any(address => address.IsEncrypted))
+        if (options.Listen.Any(address => address.IsHttps))
         {
             builder.WebHost.UseKestrelHttpsConfiguration();
         }

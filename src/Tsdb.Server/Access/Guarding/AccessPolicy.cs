@@ -35,7 +35,7 @@ internal sealed class AccessPolicy(ServerOptions options, RegistryStore registry
         : TenantScope.All;
 
     /// <summary>Returns true if a request may read server-wide status, which discloses all tenants.</summary>
-    public bool SeesWholeServer(HttpContext context) =>
+    public bool CanReadServerStatus(HttpContext context) =>
         !IsEnforced || ScopeOf(context).IsAll || (!tenants.AreInUse && ScopeOf(context).Includes(tenants.Default.Name));
 
     /// <summary>Returns true if a request may see a tenant's activity: its own tenant's, or any if its scope is all tenants and it names none.</summary>
@@ -48,7 +48,7 @@ internal sealed class AccessPolicy(ServerOptions options, RegistryStore registry
         AccessRights needed = RoutePolicy.Of(context).Permission;
         return RightsOf(context).HasFlag(needed)
             && (RoutePolicy.Of(context).Scope != RouteScope.Server
-                || (needed == AccessRights.Admin ? ScopeOf(context).IsAll : SeesWholeServer(context)));
+                || (needed == AccessRights.Admin ? ScopeOf(context).IsAll : CanReadServerStatus(context)));
     }
 
     /// <summary>Returns true if a long-running request, such as a live stream, is still authorized.</summary>

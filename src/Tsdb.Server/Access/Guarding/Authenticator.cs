@@ -25,16 +25,16 @@ internal sealed class Authenticator(
             return token.HasExpired(time) ? throw Rejection($"Token {token.Name} expired at {token.Expires:u}.") : new KnownIdentity(token);
         }
 
-        (KnownIdentity? person, string? reason) = provider is not null && ProviderTokens.LooksLikeToken(secret)
+        (KnownIdentity? user, string? reason) = provider is not null && ProviderTokens.LooksLikeToken(secret)
             ? await provider.ValidateAsync(secret, context.RequestAborted)
             : (null, "The token is unknown or has been revoked.");
-        if (person is null)
+        if (user is null)
         {
             await throttle.DelayAsync(context.Connection.RemoteIpAddress, context.RequestAborted);
             throw Rejection(reason!);
         }
 
-        return person;
+        return user;
     }
 
     private static RequestException Rejection(string message) => new(StatusCodes.Status401Unauthorized, message);

@@ -34,8 +34,8 @@ internal sealed class BrowserSignIn(ServerOptions options, RegistryStore registr
 
     /// <summary>Returns the user who signed in at this or another node of the cluster; null without a valid cookie.</summary>
     public async Task<KnownIdentity?> AuthenticateAsync(HttpContext context) =>
-        registry.Current.SignInKey is not null && (await context.AuthenticateAsync(CookieScheme)).Ticket is { } person
-            ? new KnownIdentity(person.Principal, CookieScheme, person.Properties.ExpiresUtc, options.Provider!, tenants.AreInUse)
+        registry.Current.SignInKey is not null && (await context.AuthenticateAsync(CookieScheme)).Ticket is { } ticket
+            ? new KnownIdentity(ticket.Principal, CookieScheme, ticket.Properties.ExpiresUtc, options.Provider!, tenants.AreInUse)
             : null;
 
     /// <summary>Redirects a page request to the provider. Returns false for any other request, which the caller must reject.</summary>
@@ -66,7 +66,7 @@ internal sealed class BrowserSignIn(ServerOptions options, RegistryStore registr
         {
             await PoolThread.Entered; // the key is synced to disk
             string key = Convert.ToBase64String(RandomNumberGenerator.GetBytes(KeyBytes));
-            await changes.ApplyAsync(present => present with { SignInKey = present.SignInKey ?? key }, context.RequestAborted);
+            await changes.ApplyAsync(current => current with { SignInKey = current.SignInKey ?? key }, context.RequestAborted);
         }
 
         try

@@ -10,9 +10,9 @@ internal static class ClaimPath
     private const string JsonValueType = "JSON"; // how the token library marks an object; a string that looks like one is not followed
 
     /// <summary>The values in the claims of a token.</summary>
-    public static IEnumerable<string> ValuesOf(ClaimsPrincipal person, string path) => SplitScopes(path, person.Claims.SelectMany(claim =>
+    public static IEnumerable<string> ValuesOf(ClaimsPrincipal user, string path) => SplitScopes(path, user.Claims.SelectMany(claim =>
         claim.Type.Equals(path, StringComparison.OrdinalIgnoreCase) ? [claim.Value]
-        : claim.ValueType == JsonValueType && Below(path, claim.Type) is { } rest ? Find(JsonSerializer.Deserialize<JsonElement>(claim.Value), rest)
+        : claim.ValueType == JsonValueType && RemainderAfter(path, claim.Type) is { } rest ? Find(JsonSerializer.Deserialize<JsonElement>(claim.Value), rest)
         : []));
 
     /// <summary>The values in a JSON object, such as the UserInfo response.</summary>
@@ -24,7 +24,7 @@ internal static class ClaimPath
 
     private static IEnumerable<string> Find(JsonElement element, string path) => element.ValueKind != JsonValueKind.Object ? []
         : element.EnumerateObject().SelectMany(member =>
-            member.Name == path ? Flatten(member.Value) : Below(path, member.Name) is { } rest ? Find(member.Value, rest) : []);
+            member.Name == path ? Flatten(member.Value) : RemainderAfter(path, member.Name) is { } rest ? Find(member.Value, rest) : []);
 
     private static IEnumerable<string> Flatten(JsonElement value) => value.ValueKind switch
     {
@@ -34,6 +34,6 @@ internal static class ClaimPath
         _ => [],
     };
 
-    private static string? Below(string path, string name) =>
+    private static string? RemainderAfter(string path, string name) =>
         path.Length > name.Length && path[name.Length] == '.' && path.StartsWith(name, StringComparison.Ordinal) ? path[(name.Length + 1)..] : null;
 }

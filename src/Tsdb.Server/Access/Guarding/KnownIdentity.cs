@@ -21,12 +21,12 @@ internal sealed class KnownIdentity : ClaimsIdentity
 
     /// <summary>A user, identified by the claims of a provider's token or of a sign-in.</summary>
     /// <exception cref="RequestException">The provider omitted the user's tenants from the token.</exception>
-    public KnownIdentity(ClaimsPrincipal person, string scheme, DateTimeOffset? expires, ProviderOptions provider, bool tenantsExist)
-        : base([new Claim(ClaimTypes.Name, NameOf(person))], scheme)
+    public KnownIdentity(ClaimsPrincipal user, string scheme, DateTimeOffset? expires, ProviderOptions provider, bool tenantsExist)
+        : base([new Claim(ClaimTypes.Name, NameOf(user))], scheme)
     {
-        string[] granted = [.. ClaimPath.ValuesOf(person, provider.RightsClaim)];
-        string[] tenants = [.. ClaimPath.ValuesOf(person, provider.TenantsClaim).Where(name => name.Length > 0).Distinct()];
-        if (tenantsExist && tenants.Length == 0 && OverageClaims(person, provider).Any())
+        string[] granted = [.. ClaimPath.ValuesOf(user, provider.RightsClaim)];
+        string[] tenants = [.. ClaimPath.ValuesOf(user, provider.TenantsClaim).Where(name => name.Length > 0).Distinct()];
+        if (tenantsExist && tenants.Length == 0 && OverageClaims(user, provider).Any())
         {
             throw new RequestException(
                 StatusCodes.Status403Forbidden,
@@ -34,13 +34,13 @@ internal sealed class KnownIdentity : ClaimsIdentity
                 $"Configure it to send only the groups assigned to this application, or choose another claim with {ProviderSettings.TenantsClaim.Option}.");
         }
 
-        Rights = If(provider.ReadValue, AccessRights.Read) | If(provider.WriteValue, AccessRights.Write) | If(provider.AdminValue, AccessRights.Admin);
+        Rights = RightIfGranted(provider.ReadValue, AccessRights.Read) | RightIfGranted(provider.WriteValue, AccessRights.Write) | RightIfGranted(provider.AdminValue, AccessRights.Admin);
 
         // A claim can go missing by accident, as when a user leaves their last team. Once tenants exist, that must not grant access to all of them.
         Scope = tenantsExist && tenants.Length == 0 ? TenantScope.Default : TenantScope.Of(tenants, Rights);
         (Expires, _provider) = (expires, provider);
 
-        AccessRights If(string value, AccessRights right) => value == "*" || granted.Contains(value) ? right : AccessRights.None;
+        AccessRights RightIfGranted(string value, AccessRights right) => value == "*" || granted.Contains(value) ? right : AccessRights.None;
     }
 
     /// <summary>The token; null for a user from the identity provider.</summary>
@@ -54,21 +54,21 @@ internal sealed class KnownIdentity : ClaimsIdentity
     public DateTimeOffset? Expires { get; }
 
     /// <summary>Returns the claims that determine a user's identity, flattened. The full list of groups may not fit in a cookie.</summary>
-    /// <param name="person">The claims of a sign-in.</param>
+    /// <param name="user">The claims of a sign-in.</param>
     /// <param name="provider">Names the relevant claims.</param>
     /// <param name="isTenant">Returns true for the name of an existing tenant.</param>
-    public static IEnumerable<Claim> EssentialClaims(ClaimsPrincipal person, ProviderOptions provider, Func<string, bool> isTenant)
+    public static IEnumerable<Claim> EssentialClaims(ClaimsPrincipal user, ProviderOptions provider, Func<string, bool> isTenant)
     {
         const int maxUnknownTenants = 8; // some are kept, since no tenant at all would mean the default tenant
-        ILookup<bool, string> tenants = ClaimPath.ValuesOf(person, provider.TenantsClaim).Distinct()
+        ILookup<bool, string> tenants = ClaimPath.ValuesOf(user, provider.TenantsClaim).Distinct()
             .ToLookup(name => name == TenantScope.Any || isTenant(name));
         return
         [
-            new Claim(Names[0], NameOf(person)),
-            .. ClaimPath.ValuesOf(person, provider.RightsClaim).Intersect([provider.ReadValue, provider.WriteValue, provider.AdminValue])
+            new Claim(Names[0], NameOf(user)),
+            .. ClaimPath.ValuesOf(user, provider.RightsClaim).Intersect([provider.ReadValue, provider.WriteValue, provider.AdminValue])
                 .Select(value => new Claim(provider.RightsClaim, value)),
             .. tenants[true].Concat(tenants[false].Take(maxUnknownTenants)).Select(name => new Claim(provider.TenantsClaim, name)),
-            .. OverageClaims(person, provider),
+            .. OverageClaims(user, provider),
         ];
     }
 
@@ -88,11 +88,11 @@ internal sealed class KnownIdentity : ClaimsIdentity
         return $"Permission denied for {(Token is null ? "user" : "token")} {Name}: {reason}.";
     }
 
-    private static string NameOf(ClaimsPrincipal person) => Names.Select(person.FindFirstValue).FirstOrDefault(name => name is not null) ?? "unknown";
+    private static string NameOf(ClaimsPrincipal user) => Names.Select(user.FindFirstValue).FirstOrDefault(name => name is not null) ?? "unknown";
 
     // The markers for a claim that must be fetched separately (OpenID Connect Core, 5.6.2). Entra ID sends one, or "hasgroups", above 200 groups.
-    private static IEnumerable<Claim> OverageClaims(ClaimsPrincipal person, ProviderOptions provider) =>
+    private static IEnumerable<Claim> OverageClaims(ClaimsPrincipal user, ProviderOptions provider) =>
         from path in (string[])[$"_claim_names.{provider.TenantsClaim}", $"has{provider.TenantsClaim}"]
-        from value in ClaimPath.ValuesOf(person, path)
+        from value in ClaimPath.ValuesOf(user, path)
         select new Claim(path, value);
 }

@@ -95,7 +95,7 @@ internal sealed partial class RegistryStore
         }
         catch (UnavailableException error)
         {
-            LogUnsaved(_log, _isUnsaved ? LogLevel.Debug : LogLevel.Warning, error.Message);
+            LogSaveFailed(_log, _isUnsaved ? LogLevel.Debug : LogLevel.Warning, error.Message);
             _isUnsaved = true;
         }
     }
@@ -116,7 +116,7 @@ internal sealed partial class RegistryStore
 
     private void Save(string name, byte[] content, bool isEmpty)
     {
-        if (TryRead(name) is { } present ? !present.AsSpan().SequenceEqual(content) : !isEmpty)
+        if (TryRead(name) is { } existing ? !existing.AsSpan().SequenceEqual(content) : !isEmpty)
         {
             _files.CreatePrivateDirectory(_directory);
             _files.Replace(PathOf(name), content);
@@ -128,5 +128,5 @@ internal sealed partial class RegistryStore
     private string PathOf(string name) => Path.Combine(_directory, name);
 
     [LoggerMessage(EventId = 1, Message = "{Reason} The changes are in effect, and saving them will be retried")]
-    private static partial void LogUnsaved(ILogger logger, LogLevel level, string reason);
+    private static partial void LogSaveFailed(ILogger logger, LogLevel level, string reason);
 }

@@ -34,8 +34,8 @@ internal static class TenantChanges
         TenantId id = TenantId.OfName(name);
         return registry.Tenants.Count >= MaxTenants ? throw Conflict($"The limit of {MaxTenants} tenants has been reached.")
             : id == TenantEntry.ReservedId ? throw Conflict($"The name {name} hashes to a reserved tenant ID: choose another name.")
-            : registry.Tenants.Keys.FirstOrDefault(other => TenantId.OfName(other) == id) is { } twin
-                ? throw Conflict($"The name {name} hashes to the same ID as tenant {twin}: choose another name.")
+            : registry.Tenants.Keys.FirstOrDefault(other => TenantId.OfName(other) == id) is { } colliding
+                ? throw Conflict($"The name {name} hashes to the same ID as tenant {colliding}: choose another name.")
             : registry.Set(tenant);
     }
 

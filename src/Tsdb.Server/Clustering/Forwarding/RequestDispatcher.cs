@@ -16,7 +16,7 @@ internal sealed class RequestDispatcher(IServer kestrel, ServerOptions options) 
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
-    private readonly string _scheme = options.Listen.Any(address => address.IsEncrypted) ? Uri.UriSchemeHttps : Uri.UriSchemeHttp;
+    private readonly string _scheme = options.Listen.Any(address => address.IsHttps) ? Uri.UriSchemeHttps : Uri.UriSchemeHttp;
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Func<IFeatureCollection, DispatchedResponse, Task>? _application; // null unless the server is running
     private int _inFlight;

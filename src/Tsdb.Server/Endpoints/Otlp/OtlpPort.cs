@@ -39,7 +39,7 @@ internal sealed partial class OtlpPort(
         kestrel.Limits.MaxConcurrentConnections = options.Http.MaxConnections;
 
         // The TLS handshake offers both versions (ALPN), so a TLS port must support both.
-        kestrel.ConfigureEndpointDefaults(endpoint => endpoint.Protocols = address.IsEncrypted ? HttpProtocols.Http1AndHttp2 : cleartextVersion);
+        kestrel.ConfigureEndpointDefaults(endpoint => endpoint.Protocols = address.IsHttps ? HttpProtocols.Http1AndHttp2 : cleartextVersion);
         try
         {
             address.Apply(kestrel, listener => new PemCertificate(options.Tls, time, logging.CreateLogger<PemCertificate>()).Apply(listener));

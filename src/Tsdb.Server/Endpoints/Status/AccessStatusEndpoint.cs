@@ -27,7 +27,7 @@ internal sealed class AccessStatusEndpoint(AccessPolicy access, TenantTable tena
             AccessRightsText.Of(access.RightsOf(context)),
             context.Request.NamedTenant() is { } named && names.Contains(named) ? named : names.FirstOrDefault(scope.Names[0]),
             names,
-            access.SeesWholeServer(context),
+            access.CanReadServerStatus(context),
             context.User.Identity?.AuthenticationType == BrowserSignIn.CookieScheme,
             browsers.IsEnabled);
         return Envelope.WriteAsync(context, status, StatusJson.Default.Access);

@@ -38,7 +38,7 @@ internal sealed class CardinalityEndpoint(DatabaseHost host, AccessPolicy access
         await gate.RunAsync(
             QueryDescription.Of(context),
             running => database.ReadCardinality(limit, running.Stop),
-            (found, running) => RespondAsync(context, found, access.SeesWholeServer(context) ? host.Database.Statistics : null, running.Stop),
+            (found, running) => RespondAsync(context, found, access.CanReadServerStatus(context) ? host.Database.Statistics : null, running.Stop),
             timeout: null,
             context.RequestAborted);
     }

@@ -7,7 +7,7 @@ using Tsdb.Server.Tenants;
 namespace Tsdb.Server.Clustering;
 
 /// <summary>Exposes this server's registry and usage to other nodes. Created only in a cluster.</summary>
-internal sealed class BoardHost(RegistryStore store, TenantTable tenants) : ISettingsHost
+internal sealed class RegistrySettingsHost(RegistryStore store, TenantTable tenants) : ISettingsHost
 {
     private readonly ConditionalWeakTable<Registry, ClusterSetting[]> _settings = [];
 
