@@ -14,7 +14,7 @@ public sealed class CrashTests
 
     private TemporaryDirectory _directory = null!;
 
-    // By default, one round per CrashMoment. See tests/README.md for longer runs.
+    // By default, one round per CrashPoint. See tests/README.md for longer runs.
     private static int Rounds => Environment.GetEnvironmentVariable("TSDB_CRASH_ROUNDS") is { Length: > 0 } text
         ? int.Parse(text, CultureInfo.InvariantCulture)
         : Enum.GetValues<CrashPoint>().Length;

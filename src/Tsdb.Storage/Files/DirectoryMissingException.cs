@@ -8,5 +8,6 @@ internal sealed class DirectoryMissingException(string path) : IOException(
     $"{path} was deleted, moved, replaced or hidden by a mount. Writes are suspended until it is restored; a restart uses whatever is then at that path.")
 {
     /// <summary>Returns the exception or its inner exception if it is of this type; otherwise null.</summary>
-    public static DirectoryMissingException? FindIn(Exception failure) => failure as DirectoryMissingException ?? failure.InnerException as DirectoryMissingException;
+    public static DirectoryMissingException? FindIn(Exception failure) =>
+        failure as DirectoryMissingException ?? failure.InnerException as DirectoryMissingException;
 }

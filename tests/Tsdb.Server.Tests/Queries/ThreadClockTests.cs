@@ -47,7 +47,8 @@ public sealed class ThreadClockTests
         var time = new Microsoft.Extensions.Time.Testing.FakeTimeProvider();
         var clock = new FixedClock();
         using var idle = new SemaphoreSlim(0);
-        using var thread = new QueryThread(time, isThrottled: false, new LongQueryThrottle(time, static () => TimeSpan.Zero, 2), _ => idle.Release() >= 0, clock);
+        using var thread = new QueryThread(
+            time, isThrottled: false, new LongQueryThrottle(time, static () => TimeSpan.Zero, 2), _ => idle.Release() >= 0, clock);
         using var release = new ManualResetEventSlim();
         using var started = new ManualResetEventSlim();
         thread.Start(() =>

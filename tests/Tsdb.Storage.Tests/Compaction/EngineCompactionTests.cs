@@ -144,7 +144,8 @@ public sealed class EngineCompactionTests
         int merges = 0;
         files.BeforeCall = (call, path) =>
         {
-            bool isCompactionCall = call == FileCall.CreateFile && path.Contains("tmp-", StringComparison.Ordinal) && harness.Engine.Statistics.HeadSamples == 0;
+            bool isCompactionCall = call == FileCall.CreateFile && path.Contains("tmp-", StringComparison.Ordinal)
+                && harness.Engine.Statistics.HeadSamples == 0;
             if (isCompactionCall && Interlocked.Increment(ref merges) == 1)
             {
                 isCompacting.Release();

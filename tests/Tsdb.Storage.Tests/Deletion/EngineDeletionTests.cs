@@ -149,7 +149,8 @@ public sealed class EngineDeletionTests
         files ??= new InMemoryFileSystem();
         EngineHarness harness = await EngineHarness.OpenAsync(files);
         await harness.WriteAsync([.. Enumerable.Range(1, 3).SelectMany(i => new[] { (Web, (long)i, (double)i), (Db, i, i) })]);
-        await harness.WriteHistogramsAsync([.. Enumerable.Range(1, 3).SelectMany(i => new[] { (Web, (long)i, AnyHistogram.Of(i)), (Db, i, AnyHistogram.Of(i)) })]);
+        await harness.WriteHistogramsAsync(
+            [.. Enumerable.Range(1, 3).SelectMany(i => new[] { (Web, (long)i, AnyHistogram.Of(i)), (Db, i, AnyHistogram.Of(i)) })]);
         switch (place)
         {
             case Place.MergedBlocks:

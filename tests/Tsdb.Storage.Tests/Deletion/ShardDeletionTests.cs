@@ -92,7 +92,8 @@ public sealed class ShardDeletionTests
         const long hourNs = 3600 * Timestamps.NsPerSecond;
         var disk = new InMemoryFileSystem();
         var options = new StorageOptions { WalSegmentBytes = 1 << 20, RollupRules = [new RollupRule(IsOdd, TimeSpan.FromHours(1), Retention: null)] };
-        await using EngineHarness harness = await EngineHarness.OpenAsync(disk, options: options, time: new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddDays(3)));
+        await using EngineHarness harness = await EngineHarness.OpenAsync(
+            disk, options: options, time: new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddDays(3)));
         await harness.WriteAsync([.. All.SelectMany(series => Enumerable.Range(1, 71).Select(hour => (series, hour * hourNs, (double)hour)))]);
         await harness.Engine.CompactAsync(CancellationToken.None);
         int columns = Enum.GetValues<Model.Rollups.RollupColumn>().Length;

@@ -145,7 +145,8 @@ public sealed class EngineCorruptionTests
         Assert.That(harness.ReadAll()[A], Is.EqualTo(new Sample[] { new(OtherWindowNs, 5) }));
         Assert.That(
             harness.Notes.Warnings.Single(), Does.StartWith("samples may be missing: ").And.EndWith($"because block {Path.GetFileName(damaged)} is corrupt"));
-        Assert.That(harness.Engine.Series.LabelValues("host", new SeriesSelection([], TimeRange.All) { Notes = harness.Notes }, CancellationToken.None), Is.EqualTo(
+        Assert.That(
+            harness.Engine.Series.LabelValues("host", new SeriesSelection([], TimeRange.All) { Notes = harness.Notes }, CancellationToken.None), Is.EqualTo(
             new[] { "a" }));
         Assert.That(
             logging.Logger.Messages.Count(message => message.Level == LogLevel.Error && message.Message.Contains(Path.Combine(damaged, name))), Is.EqualTo(1));

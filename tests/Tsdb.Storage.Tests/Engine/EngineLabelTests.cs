@@ -56,7 +56,8 @@ public sealed class EngineLabelTests
         await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem(), shards: 4);
         for (int i = 0; i < 100; i++)
         {
-            await harness.WriteAsync((LabelSet.OfMetric(i < 70 ? "many" : "few", ("host", $"h{i % 50}"), ("zone", i < 60 ? "even" : "odd"), ("i", $"{i}")), i, i));
+            await harness.WriteAsync(
+                (LabelSet.OfMetric(i < 70 ? "many" : "few", ("host", $"h{i % 50}"), ("zone", i < 60 ? "even" : "odd"), ("i", $"{i}")), i, i));
         }
 
         SeriesCardinality found = harness.Engine.ReadCardinality(2, CancellationToken.None);

@@ -58,7 +58,8 @@ public sealed class LostPagesTests
                 if (path.EndsWith(BlockNames.Chunks, StringComparison.Ordinal))
                 {
                     BlockRepairer.Repair(disk, Path.GetDirectoryName(path)!);
-                    Assert.That((await PopulatedDirectory.ReadAsync(disk, new ReadingNotes())).Found, Has.Count.EqualTo(_expected.Count), $"{place}: it has parity");
+                    Assert.That(
+                        (await PopulatedDirectory.ReadAsync(disk, new ReadingNotes())).Found, Has.Count.EqualTo(_expected.Count), $"{place}: it has parity");
                 }
                 else if (path.EndsWith(".log", StringComparison.Ordinal))
                 {

@@ -56,7 +56,8 @@ public sealed class RetentionRuleTests
         _time.Advance(TimeSpan.FromDays(10));
         Assert.That(Days(harness, Dev), Is.Empty);
         Assert.That(
-            harness.Engine.Series.LabelValues("env", new([], TimeRange.All), CancellationToken.None), Is.EqualTo(new[] { "dev", "prod" }), "one is kept forever");
+            harness.Engine.Series.LabelValues("env", new([], TimeRange.All), CancellationToken.None), Is.EqualTo(new[] { "dev", "prod" }),
+            "one is kept forever");
 
         await harness.WriteAsync((Prod, 99 * DayNs, 7), (Prod, 95 * DayNs, 7));
         await harness.Engine.CompactAsync(CancellationToken.None);

@@ -44,7 +44,8 @@ public sealed class ShardSelectionTests
         batch.Add(other.Resolve(B.Canonical), 1, 2);
         other.Append(batch);
 
-        IReadOnlyList<string> names = harness.Engine.Series.LabelNames(new SeriesSelection([], TimeRange.All) { Shards = ShardSet.All }, CancellationToken.None);
+        IReadOnlyList<string> names = harness.Engine.Series.LabelNames(
+            new SeriesSelection([], TimeRange.All) { Shards = ShardSet.All }, CancellationToken.None);
 
         Assert.That(names, Is.EqualTo(new[] { "__name__", "host" }));
     }

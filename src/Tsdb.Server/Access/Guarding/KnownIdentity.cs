@@ -34,7 +34,8 @@ internal sealed class KnownIdentity : ClaimsIdentity
                 $"Configure it to send only the groups assigned to this application, or choose another claim with {ProviderSettings.TenantsClaim.Option}.");
         }
 
-        Rights = RightIfGranted(provider.ReadValue, AccessRights.Read) | RightIfGranted(provider.WriteValue, AccessRights.Write) | RightIfGranted(provider.AdminValue, AccessRights.Admin);
+        Rights = RightIfGranted(provider.ReadValue, AccessRights.Read) | RightIfGranted(provider.WriteValue, AccessRights.Write) | RightIfGranted(
+            provider.AdminValue, AccessRights.Admin);
 
         // A claim can go missing by accident, as when a user leaves their last team. Once tenants exist, that must not grant access to all of them.
         Scope = tenantsExist && tenants.Length == 0 ? TenantScope.Default : TenantScope.Of(tenants, Rights);
