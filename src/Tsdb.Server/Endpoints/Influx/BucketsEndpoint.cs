@@ -53,8 +53,7 @@ internal sealed class BucketsEndpoint(DatabaseHost host, IClusterHost cluster) :
         try
         {
             using JsonDocument body = await RequestBody.ReadJsonAsync(context);
-            name = body.RootElement.ValueKind == JsonValueKind.Object && body.RootElement.TryGetProperty("name", out JsonElement member)
-                && member.ValueKind == JsonValueKind.String ? member.GetString() : null;
+            name = RequestBody.TextOf(body.RootElement, "name");
         }
         catch (JsonException error)
         {

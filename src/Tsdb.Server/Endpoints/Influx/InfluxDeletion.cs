@@ -30,7 +30,7 @@ internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, Time
     public static InfluxDeletion Read(JsonElement body, string? bucket, ISeriesSource source, CancellationToken cancellationToken)
     {
         var range = new TimeRange(TimeNs(body, "start"), TimeNs(body, "stop"));
-        IReadOnlyList<InfluxPredicate> conditions = InfluxPredicate.Parse(Text(body, "predicate") ?? "");
+        IReadOnlyList<InfluxPredicate> conditions = InfluxPredicate.Parse(RequestBody.TextOf(body, "predicate") ?? "");
         List<LabelMatcher> matchers =
         [
             .. bucket is null ? (LabelMatcher[])[] : [new LabelMatcher(MatchType.Equal, DatabaseLabel, bucket)],
@@ -87,14 +87,9 @@ internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, Time
             $"/api/v1/admin/tsdb/delete_series and match[]={{__name__=~\"{measurement}_.+\"}}.");
     }
 
-    private static string? Text(JsonElement body, string name) =>
-        body.ValueKind == JsonValueKind.Object && body.TryGetProperty(name, out JsonElement member) && member.ValueKind == JsonValueKind.String
-            ? member.GetString()
-            : null;
-
     private static long TimeNs(JsonElement body, string name)
     {
-        string text = Text(body, name)
+        string text = RequestBody.TextOf(body, name)
             ?? throw Rejection($"The body has no {name}: expected a JSON object with start, stop and an optional predicate.");
         if (!RequestTime.TryParse(text, out long milliseconds) || !text.Contains('T', StringComparison.Ordinal))
         {

@@ -80,6 +80,22 @@ internal sealed class RequestBody : IAsyncDisposable
         return JsonDocument.ParseAsync(context.Request.Body, cancellationToken: context.RequestAborted);
     }
 
+    /// <summary>Returns a string member of a JSON body; null if the body has none of that name.</summary>
+    /// <exception cref="JsonException">The string is not valid Unicode, which the parser does not check.</exception>
+    public static string? TextOf(JsonElement body, string name)
+    {
+        try
+        {
+            return body.ValueKind == JsonValueKind.Object && body.TryGetProperty(name, out JsonElement member) && member.ValueKind == JsonValueKind.String
+                ? member.GetString()
+                : null;
+        }
+        catch (InvalidOperationException error)
+        {
+            throw new JsonException(error.Message, error);
+        }
+    }
+
     /// <summary>Rejects a body whose declared length exceeds a limit. Otherwise the reader must enforce the limit.</summary>
     /// <param name="context">The request.</param>
     /// <param name="maxBodyBytes">The maximum encoded length.</param>

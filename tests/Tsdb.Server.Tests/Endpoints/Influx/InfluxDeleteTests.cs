@@ -53,6 +53,16 @@ public sealed class InfluxDeleteTests
         Assert.That(await RemainingAsync(), Is.EqualTo("1 2 3 4 5"));
     }
 
+    [TestCase("/api/v2/delete?org=o&bucket=b")]
+    [TestCase("/api/v2/buckets")]
+    public async Task Post_LoneSurrogate_IsABadRequest(string path)
+    {
+        using var content = new StringContent("""{"start":"\ud83d","name":"\ud83d"}""", MediaTypeHeaderValue.Parse("application/json"));
+        Response response = await Response.OfAsync(await _server.Client.PostAsync(path, content));
+        Assert.That(response.Status, Is.EqualTo(400));
+        Assert.That(response.Text, Does.Contain("not valid JSON"));
+    }
+
     private async Task<Response> DeleteAsync(string predicate, string start = "1970-01-01T00:00:00Z", string stop = "1970-01-01T00:00:01Z")
     {
         using var content = new StringContent(JsonSerializer.Serialize(new { start, stop, predicate }));
