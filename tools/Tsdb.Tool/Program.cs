@@ -30,7 +30,9 @@ try
 }
 catch (HttpRequestException failure) when (failure.HttpRequestError == HttpRequestError.SecureConnectionError)
 {
-    Console.Error.WriteLine($"TLS connection failed: {failure.InnerException?.Message}. On Linux, set SSL_CERT_FILE to the certificate to trust.");
+    Console.Error.WriteLine(
+        $"TLS connection failed: {failure.InnerException?.Message.TrimEnd('.')}. Check that the port serves https. "
+        + "On Linux, set SSL_CERT_FILE to the certificate to trust.");
     return 1;
 }
 catch (Exception failure) when (failure is FormatException or HttpRequestException or IOException or JsonException or TsdbException

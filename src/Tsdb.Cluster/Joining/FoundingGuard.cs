@@ -33,9 +33,9 @@ public static class FoundingGuard
         if (await FindPeerAsync(new IPEndPoint(listen.Address, listen.Port + 1), time).ConfigureAwait(false) is { } peer)
         {
             throw new ClusterException(
-                $"--cluster-init would found a second cluster: {dataDirectory} belongs to none, but the node at {peer} treats this address as a member of " +
+                $"--cluster-init would create a second cluster: {dataDirectory} belongs to none, but the node at {peer} treats this address as a member of " +
                 "its own. To replace that member, run tsdb cluster status, tsdb cluster remove and tsdb cluster token at a running node, then start this " +
-                "server with --cluster-join and --cluster-token instead of --cluster-init. To found a new cluster, stop the nodes of the old one first.");
+                "server with --cluster-join and --cluster-token instead of --cluster-init. To create a new cluster, stop the nodes of the old one first.");
         }
     }
 

@@ -41,7 +41,9 @@ internal sealed class RaftLeaderClient(LatestMap latest, Func<Uri[]> seeds, Clus
                 }
             }
 
-            _lastFailure = failures.Count > 0 ? string.Join(' ', failures) : "No Raft leader is elected: the Raft port (the cluster port + 1) may be blocked.";
+            _lastFailure = failures.Count > 0
+                ? string.Join(' ', failures)
+                : "No Raft leader is elected: too many voting members are down, or the Raft port (the cluster port + 1) may be blocked.";
             await Task.Delay(RetryDelay, time, cancellationToken).ConfigureAwait(false);
         }
     }

@@ -20,7 +20,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     : IAsyncDisposable
 {
     private const string NumberFile = "member";
-    private const string ForeignCluster = "This node has founded a new cluster (--cluster-init), but another cluster treats it as a member. "
+    private const string ForeignCluster = "This node has created a new cluster (--cluster-init), but another cluster treats it as a member. "
         + "To replace that member, remove it there, and join this server with an empty data directory, --cluster-join and --cluster-token.";
 
     private static readonly TimeSpan ForeignPeerTimeout = TimeSpan.FromSeconds(10);

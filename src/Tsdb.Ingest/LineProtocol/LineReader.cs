@@ -64,7 +64,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
     /// <summary>Why the last line was rejected.</summary>
     public LineFault Fault { get; private set; }
 
-    /// <summary>Where the fault was noticed.</summary>
+    /// <summary>The offset at which the error was detected.</summary>
     public int FaultAt { get; private set; }
 
     /// <summary>Where the last line's timestamp begins; its measurement when it has none.</summary>

@@ -74,5 +74,7 @@ internal sealed class SingleNodeHost(ServerOptions options) : IClusterHost
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     private static RequestException NoCluster() =>
-        new(StatusCodes.Status400BadRequest, $"This server is not in a cluster: start it with {Settings.ClusterListen.Option} 0.0.0.0:9202.");
+        new(
+            StatusCodes.Status400BadRequest,
+            $"This server is not in a cluster: start it with --cluster-init or, to add a standby, with {Settings.ClusterListen.Option} 0.0.0.0:9202.");
 }

@@ -11,8 +11,8 @@ internal static class TransferProgress
 
     /// <summary>Runs <paramref name="work"/> with a progress bar, then prints a summary.</summary>
     /// <param name="title">What is being done.</param>
-    /// <param name="transferVerb">The word for bytes that had to be moved, such as "sent".</param>
-    /// <param name="stats">How far it is.</param>
+    /// <param name="transferVerb">The verb for transferred bytes, such as "sent".</param>
+    /// <param name="stats">The progress so far.</param>
     /// <param name="work">The work.</param>
     public static async Task RunAsync(string title, string transferVerb, TransferStats stats, Func<Task> work)
     {
@@ -20,7 +20,7 @@ internal static class TransferProgress
         LoadProgress.Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{stats.DoneBytes / Megabyte:N1} MB in {took.TotalSeconds:F1} s, {Rate(stats, took)}; "
-            + $"{stats.TransferredBytes / Megabyte:N1} MB {transferVerb}, the rest was already present"));
+            + $"{stats.TransferredBytes / Megabyte:N1} MB {transferVerb}"));
     }
 
     private static string Rate(TransferStats stats, TimeSpan elapsed) =>

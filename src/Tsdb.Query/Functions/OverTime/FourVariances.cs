@@ -9,7 +9,7 @@ internal struct FourVariances
     private FourSums _mean;
     private FourSums _squares;
 
-    /// <summary>Adds a value to each run.</summary>
+    /// <summary>Adds a value to each lane.</summary>
     /// <param name="value">The values.</param>
     /// <param name="count">The count of each lane, including this value.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -20,6 +20,6 @@ internal struct FourVariances
         _squares.Add(delta * (value - _mean.Total));
     }
 
-    /// <summary>The variance of each run.</summary>
+    /// <summary>The variance of each lane.</summary>
     public readonly Vector256<double> Variance(int count) => _squares.Total / Vector256.Create((double)count);
 }
