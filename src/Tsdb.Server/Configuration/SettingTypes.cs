@@ -91,7 +91,7 @@ internal static class SettingTypes
     public static Setting<T> Choice<T>(string key, T defaultValue, string description)
         where T : struct, Enum
     {
-        string names = string.Join(", ", Enum.GetNames<T>().Select(name => name.ToLowerInvariant()));
+        string names = string.Join(", ", Enum.GetNames<T>().Select(name => name.Count(char.IsUpper) > 1 ? name : name.ToLowerInvariant()));
         return new(key, "NAME", $"one of {names}", defaultValue.ToString().ToLowerInvariant(), description)
         {
             Default = defaultValue,

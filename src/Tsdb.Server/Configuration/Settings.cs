@@ -32,7 +32,7 @@ internal static class Settings
 
     public static Setting<IPEndPoint?> ClusterListen { get; } = new(
         "Cluster:Listen", "ADDRESS:PORT", "an IP address, localhost or *, and a port, such as 0.0.0.0:9202, or none", "none",
-        "Address for connections from other nodes. It uses TLS, and serves only nodes of the same cluster.")
+        "Address for connections from other nodes. It uses TLS, and serves only nodes of the same cluster. A cluster member defaults to 0.0.0.0:9202.")
     {
         Default = null,
         Parse = ClusterOptions.TryParseListen,

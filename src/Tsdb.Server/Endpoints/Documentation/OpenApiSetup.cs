@@ -38,7 +38,7 @@ internal static class OpenApiSetup
             {
                 Title = "TsdbServer",
                 Version = ProductVersion.Text,
-                Description = "A time series database that ingests InfluxDB line protocol and Prometheus remote write, and serves the Prometheus query API.",
+                Description = "A time series database that ingests InfluxDB line protocol, Prometheus remote write and OTLP, and serves the Prometheus API.",
             };
             return Task.CompletedTask;
         });

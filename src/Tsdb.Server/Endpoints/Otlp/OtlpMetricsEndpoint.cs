@@ -32,7 +32,7 @@ internal sealed partial class OtlpMetricsEndpoint(DatabaseHost host, ServerOptio
                 .WithMetadata(RoutePolicy.TenantWrite, OtlpErrorForm.Instance, MutatingEndpoint.Instance)
                 .Documented(
                     "Write",
-                    "Writes OpenTelemetry metrics (OTLP)",
+                    path == Path ? "Writes OpenTelemetry metrics (OTLP)" : $"Alias of {Path}",
                     "Writes the valid data points of an ExportMetricsServiceRequest and returns 200 once they are durable. The " +
                     "ExportMetricsServiceResponse reports how many points were rejected and why. Errors are returned as google.rpc.Status.",
                     DocumentedParameters.Durability)
