@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using Tsdb.Query;
 using Tsdb.Query.Results;
 
 namespace Tsdb.Embedded;
@@ -22,6 +23,14 @@ internal sealed class DatabaseTelemetry : IDisposable
 
     /// <summary>The meter, shared with components that create their own instruments.</summary>
     public Meter Meter { get; } = new(Name);
+
+    /// <summary>Publishes the statistics of an engine's result cache.</summary>
+    public void ObserveCache(QueryEngine queries)
+    {
+        Meter.CreateObservableCounter("query_cache_hits", () => queries.CacheStatistics.Hits, description: "Range queries that reused cached steps.");
+        Meter.CreateObservableCounter("query_cache_misses", () => queries.CacheStatistics.Misses, description: "Large range queries evaluated in full.");
+        Meter.CreateObservableGauge("query_cache", () => queries.CacheStatistics.HeldBytes, "By", "Memory held by cached results of range queries.");
+    }
 
     /// <summary>Evaluates a query, recording its duration and a trace span.</summary>
     public QueryResult Measure(string kind, string query, Func<QueryResult> evaluate)

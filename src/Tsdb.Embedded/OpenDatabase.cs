@@ -19,6 +19,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         Tenant = storage.Tenant(TenantId.Default);
         Telemetry = telemetry;
         Queries = new QueryEngine(storage.Series, options.Query, options.TimeProvider);
+        telemetry.ObserveCache(Queries);
         var metrics = new IngestMetrics(telemetry.Meter);
         LineProtocol = new LineProtocolWriter(storage.Appender, options.LineProtocol, metrics);
         RemoteWrite = new RemoteWriter(storage.Appender, storage.Metadata, RemoteWriteOptions(options.LineProtocol), metrics) { Exemplars = storage.Exemplars };

@@ -1,6 +1,7 @@
 using Tsdb.Model.Errors;
 using Tsdb.Model.Reading;
 using Tsdb.Query.Analysis;
+using Tsdb.Query.Caching;
 using Tsdb.Query.Errors;
 using Tsdb.Query.Evaluation;
 using Tsdb.Query.Evaluation.Memory;
@@ -22,6 +23,7 @@ public sealed class QueryEngine
     private readonly QueryEngineOptions _options;
     private readonly TimeProvider _timeProvider;
     private readonly ParsedQueries _parsed;
+    private readonly ResultCache? _cache;
 
     /// <summary>Creates an engine.</summary>
     /// <param name="source">The source of series.</param>
@@ -37,7 +39,11 @@ public sealed class QueryEngine
         _options = options;
         _timeProvider = timeProvider;
         _parsed = new ParsedQueries(options.Features, options.Syntax);
+        _cache = options.CacheBytes > 0 && !options.Features.DelayedNameRemoval ? new ResultCache(options.CacheBytes) : null;
     }
+
+    /// <summary>The statistics of the result cache; all 0 if it is disabled.</summary>
+    public QueryCacheStatistics CacheStatistics => _cache?.Statistics ?? new QueryCacheStatistics(0, 0, 0);
 
     /// <summary>Evaluates a query at one time.</summary>
     /// <param name="query">The PromQL text.</param>
@@ -124,6 +130,15 @@ public sealed class QueryEngine
         return Run(query, grid, end, isRangeQuery: true, parameters ?? QueryParameters.Default, cancellationToken);
     }
 
+    private QueryBudget NewBudget(QueryParameters parameters, CancellationToken stop) =>
+        new(_options.MaxSamplesPerQuery, (parameters.Memory ?? _options.Memory).Open(_options.MaxBytesPerQuery), stop, parameters.GiveWay);
+
+    private CachedRun? CachedRunOf(QueryContext context, QueryParameters parameters) =>
+        _cache is not null && !parameters.BypassCache && context.QueryGrid is { Count: > 2, Start.FractionNs: 0, Step.FractionNs: 0 }
+        && _source.Changes is { } changes
+            ? new CachedRun(_cache, changes, context, () => NewBudget(parameters, context.CancellationToken), parameters.Limit, _timeProvider)
+            : null;
+
     private QueryResult Run(
         string query, StepGrid grid, QueryTime end, bool isRangeQuery, QueryParameters parameters, CancellationToken cancellationToken)
     {
@@ -131,8 +146,7 @@ public sealed class QueryEngine
         TimeSpan timeout = parameters.Timeout is { } requested && requested < _options.Timeout ? requested : _options.Timeout;
         using var deadline = new CancellationTokenSource(timeout, _timeProvider);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
-        MemoryAccount memory = (parameters.Memory ?? _options.Memory).Open(_options.MaxBytesPerQuery);
-        var budget = new QueryBudget(_options.MaxSamplesPerQuery, memory, either.Token, parameters.GiveWay);
+        QueryBudget budget = NewBudget(parameters, either.Token);
         var context = new QueryContext
         {
             Source = _source,
@@ -158,7 +172,9 @@ public sealed class QueryEngine
         QueryResult? result = null;
         try
         {
-            result = new QueryRun(context, recorder, parameters.Limit, _timeProvider).Execute(expression);
+            result = recorder is null && CachedRunOf(context, parameters) is { } cached
+                ? cached.Execute(expression)
+                : new QueryRun(context, recorder, parameters.Limit, _timeProvider).Execute(expression);
             context.ReportProgress();
             return result;
         }

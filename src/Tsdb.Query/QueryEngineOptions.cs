@@ -18,6 +18,12 @@ public sealed record QueryEngineOptions
     /// <summary>The memory budget of all queries, shared by every engine that uses the same instance. Default: a new 2 GiB budget.</summary>
     public QueryMemory Memory { get; init; } = new(2L << 30);
 
+    /// <summary>
+    /// The memory for cached results of range queries over a storage engine, so that a repeated query evaluates only its new or changed steps. Default 0, which
+    /// disables the cache. Has no effect with <see cref="QueryFeatures.DelayedNameRemoval"/>, where a series' name can depend on other steps.
+    /// </summary>
+    public long CacheBytes { get; init; }
+
     /// <summary>The query timeout; a request may set a shorter one. Must be positive. Default 2 minutes.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(2);
 
@@ -53,6 +59,7 @@ public sealed record QueryEngineOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxPointsPerSeries, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxSamplesPerQuery, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(Parallelism, 1);
+        ArgumentOutOfRangeException.ThrowIfNegative(CacheBytes);
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxBytesPerQuery, 1 << 20);
         ArgumentOutOfRangeException.ThrowIfLessThan(Timeout, TimeSpan.FromMilliseconds(1));
         ArgumentOutOfRangeException.ThrowIfLessThan(Lookback, TimeSpan.FromMilliseconds(1));

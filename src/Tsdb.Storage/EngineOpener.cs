@@ -1,7 +1,9 @@
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
+using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks;
+using Tsdb.Storage.Changes;
 using Tsdb.Storage.Compaction;
 using Tsdb.Storage.Databases;
 using Tsdb.Storage.Deletion;
@@ -41,6 +43,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
 
     private readonly ILogger _log = new SafeLogger(services.Logging.CreateLogger("Tsdb.Storage"));
     private readonly List<IDisposable> _opened = []; // in disposal order: last opened first
+    private readonly ChangeJournal _changes = new();
 
     /// <summary>Opens the directory and starts the engine.</summary>
     public Task<StorageEngine> OpenAsync(CancellationToken cancellationToken) => Task.Run(() => Open(cancellationToken), cancellationToken);
@@ -74,7 +77,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         DatabaseList databases = OpenDatabases(files, manifest);
         var deleted = new DeletedSamples(tombstones);
         var retention = new RetentionPolicy(options.Retention, options.RetentionRules, new RetentionClock(services.Time, files, directory.Path, _log));
-        var tenantRetention = new TenantRetention(retention.Clock);
+        var tenantRetention = new TenantRetention(retention.Clock, _changes);
         PublishedBlocks published = Own(OpenBlocks(files, manifest, new SampleMasks([deleted, tenantRetention])));
         SnapshotNames.DeleteUnfinished(files, directory, _log);
         var masks = new SampleMasks([deleted, tenantRetention, new RetentionOrigin(retention)]);
@@ -98,7 +101,8 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             RecoverShards(published, tombstones, sequence, work, walMetrics, started, cancellationToken);
         retention.Clock.Initialize(NewestSampleNs(published.Samples, shards));
 
-        var series = new EngineSeriesSource(shards, published.Samples, masks, retention, published.Rollups);
+        var changes = new EngineChanges(_changes, retention, tenantRetention, published.Rollups);
+        var series = new EngineSeriesSource(shards, published.Samples, masks, retention, published.Rollups) { Changes = changes };
         var deletedSeries = new DeletedSeries(shards, series, tombstones.All);
         var statistics = new StatisticsReader(shards, published, tombstones, deletedSeries, new BlockShares(published, masks, tombstones, services.Time));
         StorageMetrics metrics = Own(new StorageMetrics(statistics.Read, statistics.ReadCorruption));
@@ -113,7 +117,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var obsolete = new ObsoleteTombstones(tombstones, deleted, shards, [.. published.Sets]);
         var snapshots = new SnapshotWriter(directory, published, shards, sequence, services.Time, _log);
         SeriesAdmission? admission = options.NewSeriesHeapLimit is { } limit ? new SeriesAdmission(limit, services.Time, _log) : null;
-        var appender = new EngineAppender(shards, () => retention.OldestKeptTimestampNs, manifest.AdmitTenants) { Admission = admission };
+        var appender = new EngineAppender(shards, () => retention.OldestKeptTimestampNs, manifest.AdmitTenants, _changes) { Admission = admission };
         metrics.ObserveRejectedWrites(() => admission?.Rejections ?? 0);
         var flushing = new FlushWorker(shards, work, flusher, checkpointer, options.MemtableAge, options.CollectGarbage, services.Time, metrics, _log)
         {
@@ -122,7 +126,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var compaction = new CompactionWorker(
             published, shards, masks, deleted, tombstones, obsolete, retention, options.RetentionBytes, sequence, services.Time, metrics, _log);
         var digester = new ContentDigester(series, published.Samples, retention, tenantRetention, hasSizeLimit: options.RetentionBytes is not null);
-        var deleter = new SampleDeleter(shards, series, deletedSeries, tombstones, sequence);
+        var deleter = new SampleDeleter(shards, series, deletedSeries, tombstones, sequence, _changes);
         var recovered = new RecoveredWal(replayed, rebuild?.Gone.Count ?? 0);
         return new StorageEngine(
             new StoredData(appender, series, metadata, exemplars, databases, tenantRetention),
@@ -163,6 +167,8 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var blockFiles = new BlockFiles(directory, files, services.Time, services.Random, _log);
         BlockSet samples = BlockRecovery.Open(directory, manifest.State.Blocks, blockFiles, _log);
         BlockSet rollups = samples.Split(block => block.RollupNs > 0);
+        samples.OnChanged = _changes.Record;
+        rollups.OnChanged = _ => _changes.Record(TimeRange.All); // rollups also affect how the days around them are read
         return new PublishedBlocks(blockFiles, manifest, samples, new RollupSet(options.RollupRules, rollups, rollupMasks));
     }
 

@@ -24,7 +24,8 @@ public sealed class DirectoryLayeringTests
         ],
         ["Tsdb.Storage"] =
         [
-            "Files", "Threads", "Telemetry", "Records", "Postings", "Chunks", "Chunks/Reading", "Tombstones", "Metadata", "Exemplars", "Databases",
+            "Files", "Threads", "Changes",
+            "Telemetry", "Records", "Postings", "Chunks", "Chunks/Reading", "Tombstones", "Metadata", "Exemplars", "Databases",
             "Blocks/Format",
             "Blocks/Columns", "Blocks/Lookup", "Blocks/Reading", "Blocks/Writing/Files", "Blocks/Writing/Columns", "Blocks/Writing/Lookup",
             "Blocks/Writing", "Blocks/Rewriting", "Blocks/Repair", "Blocks", "Wal/Format", "Wal/Replay", "Wal/Writing", "Head/Series",
@@ -38,7 +39,7 @@ public sealed class DirectoryLayeringTests
             "BinaryOperators", "BinaryOperators/Matching", "Parallel",
             "Functions/Windows", "Functions", "Functions/Rates", "Functions/OverTime", "Functions/Trends", "Functions/Mathematics", "Functions/Scalars",
             "Functions/Calendar", "Functions/Histograms", "Functions/Relabeling", "Functions/Info", "Functions/Sorting", "Functions/Absence",
-            "Aggregations", "Analysis", "Explaining", "Results", "Planning", TypeUse.Root,
+            "Aggregations", "Analysis", "Explaining", "Results", "Planning", "Caching", TypeUse.Root,
         ],
         ["Tsdb.Ingest"] = ["SeriesKeys", "Writing", "Protobuf", "LineProtocol", "RemoteWrite", "Otlp", "RemoteRead", "PrometheusData",
             "Importing/Lines", "Importing/JsonLines", "Importing/Exposition", "Importing/Csv", "Importing"],

@@ -15,6 +15,9 @@ public interface ISeriesSource
     /// <summary>The rollups of the same series; null if the source has none.</summary>
     IRollupSource? Rollups => null;
 
+    /// <summary>Reports changes to the samples; null if the source does not track them, so that results cannot be cached.</summary>
+    internal ISourceChanges? Changes => null;
+
     /// <summary>Collects the distinct label names of the matching series that have data in the range, sorted bytewise.</summary>
     IReadOnlyList<string> LabelNames(SeriesSelection selection, CancellationToken cancellationToken);
 

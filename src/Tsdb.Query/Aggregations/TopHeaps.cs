@@ -12,11 +12,12 @@ namespace Tsdb.Query.Aggregations;
 internal sealed class TopHeaps
 {
     private const int BytesPerSlot = sizeof(double) + sizeof(int);
-    private const int BytesPerStep = sizeof(int) + sizeof(double);
+    private const int BytesPerStep = sizeof(int) + sizeof(double) + sizeof(bool);
     private readonly QueryBudget _budget;
     private readonly bool _keepsLargest;
     private readonly int[] _counts;
     private readonly double[] _thresholds; // per step: the value to beat (the root of a full heap), or NaN
+    private readonly bool[] _isTied; // per step: a series that is not kept has the value of the root
     private double[] _values = [];
     private int[] _series = [];
     private int _capacity; // slots per step
@@ -27,9 +28,13 @@ internal sealed class TopHeaps
         _keepsLargest = keepsLargest;
         budget.Take(0, (long)steps * BytesPerStep);
         _counts = new int[steps];
+        _isTied = new bool[steps];
         _thresholds = new double[steps];
         _thresholds.AsSpan().Fill(double.NaN);
     }
+
+    /// <summary>True if, at some step, another order of the series might keep other ones.</summary>
+    public bool HasTies => _isTied.AsSpan().Contains(true);
 
     /// <summary>The number of series kept at a step.</summary>
     public int CountAt(int step) => _counts[step];
@@ -93,12 +98,15 @@ internal sealed class TopHeaps
         if (count >= k)
         {
             int root = step * _capacity;
-            if (!IsWorse(_values[root], value))
+            double worst = _values[root];
+            if (!IsWorse(worst, value))
             {
+                _isTied[step] |= !IsWorse(value, worst);
                 return false;
             }
 
             SiftDown(root, count, value, series);
+            _isTied[step] = !IsWorse(worst, _values[root]);
             return true;
         }
 
@@ -112,7 +120,7 @@ internal sealed class TopHeaps
         return true;
     }
 
-    // A bitmask of the values that cannot enter their heap, which is most of them when there are many series.
+    // A bitmask of the values that are worse than all in their heap, which is most of them when there are many series.
     private ulong Beaten(ReadOnlySpan<double> values, ReadOnlySpan<double> thresholds)
     {
         ReadOnlySpan<Vector128<double>> lower = MemoryMarshal.Cast<double, Vector128<double>>(_keepsLargest ? values : thresholds);
@@ -120,7 +128,7 @@ internal sealed class TopHeaps
         ulong bits = 0;
         for (int i = 0; i < lower.Length; i++)
         {
-            bits |= (ulong)Vector128.LessThanOrEqual(lower[i], higher[i]).ExtractMostSignificantBits() << (2 * i);
+            bits |= (ulong)Vector128.LessThan(lower[i], higher[i]).ExtractMostSignificantBits() << (2 * i);
         }
 
         return bits;

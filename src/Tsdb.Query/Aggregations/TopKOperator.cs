@@ -87,6 +87,11 @@ internal sealed class TopKOperator : VectorOperator
                 _candidates.Add(new Candidate(series.Labels.Span.ToArray(), series.DropsName, _groups.IndexOf(_key.Span), _candidates.Count));
             }
         }
+
+        for (int i = 0; i < _groups.Count; i++)
+        {
+            Context.Statistics.HasBrokenTies |= _groups.ValueAt(i).HasTies;
+        }
     }
 
     // Groups are in arrival order. Within a group of an instant query: best series first, NaN last, ties by arrival.

@@ -18,11 +18,18 @@ public sealed class QueryStatistics
     /// <summary>The planning time, including series lookup.</summary>
     public TimeSpan PlanningTime { get; internal set; }
 
+    /// <summary>True if any sample read was a native histogram.</summary>
+    internal bool HasReadHistograms { get; set; }
+
+    /// <summary>True if <c>topk</c> or <c>bottomk</c> chose among equal values, which it does by the order of the series.</summary>
+    internal bool HasBrokenTies { get; set; }
+
     /// <summary>Adds the read counts of another instance and resets them there.</summary>
     internal void MoveFrom(QueryStatistics other)
     {
         SamplesRead += other.SamplesRead;
         SeriesRead += other.SeriesRead;
+        HasReadHistograms |= other.HasReadHistograms;
         other.SamplesRead = 0;
         other.SeriesRead = 0;
     }

@@ -86,7 +86,8 @@ internal sealed class QueryRun
     private QueryResult Text(Expression expression) =>
         new(QueryResultKind.String, _context.QueryGrid, [], _context) { Text = Parentheses.TextOf(expression), Plan = _recorder?.Root };
 
-    private QueryResult Result(QueryResultKind kind, List<ResultSeries> series, KeptColumns? columns = null)
+    /// <summary>Builds the result from sorted series, applying the limit.</summary>
+    public QueryResult Result(QueryResultKind kind, List<ResultSeries> series, KeptColumns? columns = null)
     {
         CloseStatistics();
         bool isTruncated = _limit > 0 && series.Count > _limit;

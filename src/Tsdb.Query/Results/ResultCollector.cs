@@ -12,7 +12,9 @@ namespace Tsdb.Query.Results;
 /// <summary>Runs a plan to completion and collects the result series, applying delayed metric name removal.</summary>
 internal sealed class ResultCollector
 {
-    private const int BytesPerResult = 160; // the result's object, its label set, its entries in the list and the dictionary
+    /// <summary>The memory of a series besides its labels and values: its object, its label set, its entries in the list and the dictionary.</summary>
+    public const int BytesPerResult = 160;
+
     private const int MaxUncharged = 256; // samples; charges are batched because one costs as much as a short series
 
     private readonly QueryContext _context;

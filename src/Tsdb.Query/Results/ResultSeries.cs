@@ -53,6 +53,9 @@ public sealed class ResultSeries : IEnumerable<ResultPoint>
     /// <summary>The histograms, indexed by step or raw sample index; null if all points are floats.</summary>
     internal Histogram?[]? Histograms => _column.Histograms;
 
+    /// <summary>The value of each step; not for raw samples. Valid until the result is disposed.</summary>
+    internal KeptColumn Column => _column;
+
     /// <summary>The points in time order: <c>foreach (ResultPoint point in series)</c> allocates nothing; LINQ does.</summary>
     public PointEnumerator GetEnumerator() => new(this);
 

@@ -114,6 +114,7 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
         if (Count > 0)
         {
             context.Statistics.SamplesRead += Count;
+            context.Statistics.HasReadHistograms = true;
             Charge(uncharged);
             floats.RemoveAt(TimestampsNs);
             FindFloatsBetween(floats.TimestampsNs);

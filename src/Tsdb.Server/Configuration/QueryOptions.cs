@@ -33,6 +33,9 @@ internal sealed record QueryOptions(
     /// <summary>Whether startup runs sample queries.</summary>
     public bool WarmUp { get; init; }
 
+    /// <summary>The memory limit of the result cache; 0 disables it.</summary>
+    public long CacheBytes { get; init; }
+
     public static QueryOptions Read(SettingReader reader) => new(
         reader.Get(Settings.QueryTimeout),
         (int)reader.Get(Settings.QueryMaxConcurrency),
@@ -61,6 +64,7 @@ internal sealed record QueryOptions(
         })
     {
         WarmUp = reader.Get(Settings.QueryWarmUp),
+        CacheBytes = reader.Get(Settings.QueryCacheBytes),
     };
 
     /// <summary>Returns the options of the query engine.</summary>
@@ -72,6 +76,7 @@ internal sealed record QueryOptions(
         MaxSamplesPerQuery = MaxSamples,
         MaxBytesPerQuery = MaxBytes,
         Memory = memory,
+        CacheBytes = CacheBytes,
         Features = Features,
         Syntax = Syntax,
 

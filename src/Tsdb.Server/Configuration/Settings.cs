@@ -194,6 +194,9 @@ internal static class Settings
         DefaultRule = "1/4 of memory",
     };
 
+    public static Setting<long> QueryCacheBytes { get; } = SettingTypes.Size(
+        "Query:CacheBytes", 64L << 20, 0, 1L << 40, "Maximum memory of cached range query results. 0 disables the cache.");
+
     public static Setting<TimeSpan> QuerySlowLogThreshold { get; } = SettingTypes.Duration(
         "Query:SlowLogThreshold", TimeSpan.FromSeconds(5), TimeSpan.FromMilliseconds(1), TimeSpan.FromDays(365),
         "Log slower queries as warnings. The time includes queuing and sending the response.");
@@ -326,7 +329,7 @@ internal static class Settings
             WriteMaxLabelNameBytes, WriteMaxLabelValueBytes, WriteDetectPrecision, WriteAddDatabaseLabel]),
         ("OpenTelemetry receiver", OtlpSettings.All),
         ("Queries", [
-            QueryTimeout, QueryMaxConcurrency, QueryQueueLength, QueryLookbackDelta, QueryMaxSamples, QueryMaxBytes, QueryMaxTotalBytes,
+            QueryTimeout, QueryMaxConcurrency, QueryQueueLength, QueryLookbackDelta, QueryMaxSamples, QueryMaxBytes, QueryMaxTotalBytes, QueryCacheBytes,
             QueryMaxPointsPerSeries, QueryMaxLength, QueryMaxNesting, QueryMaxOperators, QuerySlowLogThreshold, QueryLogFile, QueryWarmUp,
             QueryExperimentalFunctions, QueryDurationExpressions, QueryExtendedRangeSelectors, QueryFillModifiers, QueryDelayedNameRemoval,
             QueryStartTimestamps]),

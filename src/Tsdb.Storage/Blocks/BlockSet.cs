@@ -21,6 +21,9 @@ internal sealed class BlockSet(params IEnumerable<ExcludedBlock> excluded) : IDi
     /// <summary>Called when a block's index becomes unreadable.</summary>
     public Action<ExcludedBlock>? OnExcluded { private get; init; }
 
+    /// <summary>Called with the range of each block that was replaced, removed or excluded. A flush only moves samples, so it is not reported.</summary>
+    public Action<TimeRange>? OnChanged { private get; set; }
+
     /// <summary>The current blocks, in ascending order of their last sequence number.</summary>
     public ImmutableArray<Block> All => _blocks.Items;
 
@@ -90,6 +93,11 @@ internal sealed class BlockSet(params IEnumerable<ExcludedBlock> excluded) : IDi
             _blocks = new ImmutableBlocks([.. _blocks.Items.Where(block => !removed.Contains(block)).Concat(added).OrderBy(block => block.Meta.MaxSequence)]);
             _excluded = [.. _excluded.Where(excluded => !removed.Any(block => block.Meta.Id == excluded.Id))];
             _lost = _lost.RemoveRange(removed);
+        }
+
+        foreach (Block block in removed.Concat(added))
+        {
+            OnChanged?.Invoke(block.Meta.Range);
         }
 
         foreach (Block block in removed)
@@ -165,6 +173,7 @@ internal sealed class BlockSet(params IEnumerable<ExcludedBlock> excluded) : IDi
             _lost = _lost.Add(block);
         }
 
+        OnChanged?.Invoke(block.Meta.Range);
         OnExcluded?.Invoke(excluded);
     }
 

@@ -3,6 +3,7 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
+using Tsdb.Storage.Changes;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Selecting;
 using Tsdb.Storage.Tombstones;
@@ -16,7 +17,9 @@ namespace Tsdb.Storage.Deletion;
 /// <param name="deleted">Notified of the selectors.</param>
 /// <param name="tombstones">Where deletions are recorded.</param>
 /// <param name="sequence">Orders deletions relative to writes.</param>
-internal sealed class SampleDeleter(Shard[] shards, EngineSeriesSource series, DeletedSeries deleted, TombstoneStore tombstones, SequenceCounter sequence)
+/// <param name="changes">Records the range of each deletion.</param>
+internal sealed class SampleDeleter(
+    Shard[] shards, EngineSeriesSource series, DeletedSeries deleted, TombstoneStore tombstones, SequenceCounter sequence, ChangeJournal changes)
 {
     private const int MaxMatcherBytes = 1 << 20; // per selector; a record can hold slightly more
 
@@ -57,7 +60,15 @@ internal sealed class SampleDeleter(Shard[] shards, EngineSeriesSource series, D
                 wanted, selection => Array.ConvertAll(shards, shard => new HeadMatches(shard.Series, selection.Matchers, virtualShards, cancellationToken)));
             if (wanted.Length > 0)
             {
-                WithoutWrites(0, () => Delete(wanted, matches, range));
+                try
+                {
+                    WithoutWrites(0, () => Delete(wanted, matches, range));
+                }
+                finally
+                {
+                    changes.Record(range); // the samples are hidden even if the WAL then rejects the marker
+                }
+
                 Array.ForEach(wanted, deleted.Add);
             }
         }

@@ -22,9 +22,10 @@ internal sealed class RetentionClock(TimeProvider clock, IFileSystem files, stri
     private static readonly TimeSpan SaveInterval = TimeSpan.FromHours(1);
 
     private readonly Lock _gate = new();
-    private DateTimeOffset _trusted = clock.GetUtcNow(); // guarded by _gate, as are the next two
+    private DateTimeOffset _trusted = clock.GetUtcNow(); // guarded by _gate, as are the next three
     private long _trustedAt = clock.GetTimestamp();
     private long? _aheadSince;
+    private DateTimeOffset _latest;
     private ClockState? _state; // as stored; used at startup, then only by the thread that removes blocks
 
     /// <summary>Resumes from the state stored in the data directory.</summary>
@@ -85,15 +86,31 @@ internal sealed class RetentionClock(TimeProvider clock, IFileSystem files, stri
 
                 if (clock.GetElapsedTime(_aheadSince.Value, at) < Margin)
                 {
-                    return expected;
+                    return Observe(expected);
                 }
             }
 
             _aheadSince = null;
             _trusted = now;
             _trustedAt = at;
-            return now;
+            return Observe(now);
         }
+    }
+
+    /// <summary>The latest time that this clock has shown. Samples that had expired by then may be visible again if the clock was set back.</summary>
+    public DateTimeOffset ReadLatest()
+    {
+        _ = GetUtcNow();
+        lock (_gate)
+        {
+            return _latest;
+        }
+    }
+
+    private DateTimeOffset Observe(DateTimeOffset now)
+    {
+        _latest = now > _latest ? now : _latest;
+        return now;
     }
 
     private ClockState CaptureState()

@@ -17,6 +17,9 @@ internal sealed class RetentionPolicy(TimeSpan? retention, IReadOnlyList<Retenti
     /// <summary>The longest retention period of any series; null for unlimited.</summary>
     public TimeSpan? Longest { get; } = LongestOf(retention, rules);
 
+    /// <summary>The shortest retention period of any series; null for unlimited.</summary>
+    public TimeSpan? Shortest => rules.Select(rule => rule.Retention).Append(retention).Min();
+
     /// <summary>
     /// The oldest timestamp currently retained for any series. Older samples are rejected on write and omitted from reads, and their blocks are deleted.
     /// </summary>

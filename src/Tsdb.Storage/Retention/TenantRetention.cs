@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Reading;
+using Tsdb.Storage.Changes;
 using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Masking;
@@ -12,7 +13,8 @@ namespace Tsdb.Storage.Retention;
 /// <summary>Per-tenant retention limits, which take precedence over the rules and can change at runtime. Safe for concurrent use.</summary>
 /// <remarks>Reads are clamped to the limit separately. The masks are for compaction, which drops the expired samples and reclaims their space.</remarks>
 /// <param name="clock">The retention clock.</param>
-internal sealed class TenantRetention(TimeProvider clock) : IMaskOrigin
+/// <param name="changes">Records each change of a limit.</param>
+internal sealed class TenantRetention(TimeProvider clock, ChangeJournal changes) : IMaskOrigin
 {
     private readonly Lock _gate = new(); // guards changes
     private readonly ConditionalWeakTable<Block, TenantRows> _rows = [];
@@ -31,6 +33,7 @@ internal sealed class TenantRetention(TimeProvider clock) : IMaskOrigin
             {
                 _kept = retention is { } kept ? _kept.SetItem(tenant, kept) : _kept.Remove(tenant);
                 Volatile.Write(ref _shortestTicks, _kept.Values.DefaultIfEmpty().Min().Ticks);
+                changes.Record(TimeRange.All);
             }
         }
     }

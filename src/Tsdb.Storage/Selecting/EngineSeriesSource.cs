@@ -26,6 +26,9 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     public IRollupSource? Rollups => rollups.Blocks.All.IsEmpty ? null : _rollups;
 
     /// <inheritdoc/>
+    public ISourceChanges? Changes { get; init; }
+
+    /// <inheritdoc/>
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken) =>
         Open(selection, selection.Notes, readsSamples: true, cancellationToken);
 

@@ -15,6 +15,9 @@ internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention r
     public IRollupSource? Rollups => stored.Rollups is null ? null : this;
 
     /// <inheritdoc/>
+    ISourceChanges? ISeriesSource.Changes => only is null ? stored.Changes : null; // a cache would ask for the retention of the wrong tenant
+
+    /// <inheritdoc/>
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken)
     {
         TenantLabels labels = LabelsOf(selection);

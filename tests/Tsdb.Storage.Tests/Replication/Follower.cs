@@ -42,7 +42,7 @@ internal sealed class Follower(InMemoryFileSystem disk, string directory, int sh
     {
         _feed?.Dispose();
         _feed = source.Engine.Log.Read(Positions);
-        _applier = new WalApplier(Bed.Engine.Appender, source.Engine.Appender.ShardCount);
+        _applier = new WalApplier(Bed.Engine.UnreplicatedAppender, source.Engine.Appender.ShardCount);
     }
 
     /// <summary>Applies the source's durable WAL, up to a maximum number of parts.</summary>

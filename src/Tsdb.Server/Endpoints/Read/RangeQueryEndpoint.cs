@@ -31,12 +31,13 @@ internal sealed class RangeQueryEndpoint(DatabaseHost host, QueryGate gate, Serv
             DocumentedParameters.Timeout,
             DocumentedParameters.Limit,
             DocumentedParameters.Lookback,
+            new("nocache", "1 or true evaluates every step, without the result cache. So do stats and the header Cache-Control: no-store or no-cache."),
             new("stats", "Any non-empty value includes query statistics in the response."));
 
     private async Task HandleAsync(HttpContext context)
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
-        QueryParameters queryParameters = QueryRequest.Parameters(parameters);
+        QueryParameters queryParameters = QueryRequest.Parameters(parameters) with { BypassCache = QueryRequest.BypassesCache(parameters, context.Request) };
         (long startMs, long endMs, long stepMs) = QueryRequest.Grid(parameters, options.Query.MaxPointsPerSeries);
         string query = parameters.Find("query") ?? "";
         TimeSeriesDatabase database = host.ReadableFor(context);

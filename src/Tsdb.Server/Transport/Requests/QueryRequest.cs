@@ -50,6 +50,12 @@ internal static class QueryRequest
 
     /// <summary>Whether the response should include query statistics.</summary>
     public static bool WantsStatistics(RequestParameters parameters) => parameters.Find("stats") is not null;
+
+    /// <summary>Whether every step must be evaluated. Statistics describe a full evaluation, so they bypass the result cache too.</summary>
+    public static bool BypassesCache(RequestParameters parameters, HttpRequest request) =>
+        parameters.Find("nocache") is not (null or "0" or "false")
+        || WantsStatistics(parameters)
+        || (request.Headers.CacheControl.Count > 0 && request.GetTypedHeaders().CacheControl is { NoStore: true } or { NoCache: true });
 }
 
 /// <summary>The HTTP methods of the read endpoints.</summary>

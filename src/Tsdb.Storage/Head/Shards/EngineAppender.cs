@@ -1,5 +1,6 @@
 using Tsdb.Model.Placement;
 using Tsdb.Model.Writing;
+using Tsdb.Storage.Changes;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Telemetry;
 
@@ -10,7 +11,8 @@ namespace Tsdb.Storage.Head.Shards;
 /// <param name="shards">All shards.</param>
 /// <param name="oldestAcceptedNs">Returns the oldest accepted timestamp.</param>
 /// <param name="admitTenants">Called before each series that is not the default tenant's.</param>
-internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs, Action admitTenants) : IAppender
+/// <param name="changes">Records the time range of each batch.</param>
+internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs, Action admitTenants, ChangeJournal changes) : IAppender
 {
     private int _writesInFlight;
 
@@ -24,7 +26,7 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
     public SeriesAdmission? Admission { get; init; }
 
     /// <summary>An appender for the same shards that does not wait for replicas.</summary>
-    public EngineAppender Unreplicated => new(shards, oldestAcceptedNs, admitTenants);
+    public EngineAppender Unreplicated => new(shards, oldestAcceptedNs, admitTenants, changes);
 
     /// <inheritdoc/>
     public TenantId Tenant => TenantId.Default;
@@ -108,6 +110,7 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
         }
         finally
         {
+            changes.Record(batch); // also after a failure, since some shards may have applied their part
             EndWrite();
         }
 
