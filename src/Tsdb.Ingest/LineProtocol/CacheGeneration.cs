@@ -14,7 +14,7 @@ internal sealed class CacheGeneration : ICacheGeneration
     private const int MaxTemplates = 4096;
     private const int MaxTemplateBytes = 16 << 10;
     private const int MaxTemplateFields = 1024;
-    private const int GroupHeaderBytes = 16; // id u64, template i32, length of the scope's suffix i32
+    private const int GroupHeaderBytes = 16; // id u64, template i64
 
     private readonly KeyTable _groups = new();
     private readonly KeyTable _looseFields = new();
@@ -26,9 +26,9 @@ internal sealed class CacheGeneration : ICacheGeneration
     public long SizeBytes => _groups.SizeBytes + _looseFields.SizeBytes + _templateIndexes.SizeBytes + _templateBytes;
 
     /// <summary>Finds the group of a prefix, and its table position.</summary>
-    public bool TryFindGroup(ulong hash, ReadOnlySpan<byte> prefix, CacheScope scope, out SeriesGroup group, out uint position)
+    public bool TryFindGroup(KeyDigest prefix, out SeriesGroup group, out uint position)
     {
-        bool isFound = _groups.TryFind(hash, prefix, scope.Suffix, out ReadOnlySpan<byte> payload, out position);
+        bool isFound = _groups.TryFind(prefix, out ReadOnlySpan<byte> payload, out position);
         group = isFound ? GroupOf(payload) : SeriesGroup.None;
         return isFound;
     }
@@ -38,31 +38,22 @@ internal sealed class CacheGeneration : ICacheGeneration
     /// </summary>
     public bool TryMatchGroup(scoped ref uint position, ReadOnlySpan<byte> text, CacheScope scope, out int prefixLength, out SeriesGroup group)
     {
-        // The text extends past the prefix, so a line feed in it may mimic another scope's suffix. Only the suffix length tells them apart.
-        bool isMatch = _groups.TryMatch(ref position, text, scope.Suffix, (byte)' ', out prefixLength, out ReadOnlySpan<byte> payload)
-            && MemoryMarshal.Read<int>(payload[12..]) == scope.Suffix.Length;
+        bool isMatch = _groups.TryMatch(ref position, text, scope.Hash, (byte)' ', out prefixLength, out ReadOnlySpan<byte> payload);
         group = isMatch ? GroupOf(payload) : SeriesGroup.None;
         return isMatch;
     }
 
-    /// <summary>Adds the group of a new prefix, unless the entry is too large.</summary>
-    public void AddGroup(ulong hash, ReadOnlySpan<byte> prefix, CacheScope scope, SeriesGroup group)
+    /// <summary>Adds the group of a new prefix.</summary>
+    public void AddGroup(KeyDigest prefix, SeriesGroup group)
     {
         // Without a template, all of the group's fields are stored individually.
         int template = Intern(group.Template);
         ReadOnlySpan<byte> handles = template == 0 ? [] : MemoryMarshal.AsBytes(group.Handles);
-        int payloadLength = GroupHeaderBytes + handles.Length;
-        if (!KeyTable.Fits(prefix.Length + scope.Suffix.Length, payloadLength))
-        {
-            return;
-        }
-
-        Span<byte> payload = stackalloc byte[GroupHeaderBytes + (MaxTemplateFields * 8)];
+        Span<byte> payload = stackalloc byte[GroupHeaderBytes + handles.Length];
         MemoryMarshal.Write(payload, group.Id);
-        MemoryMarshal.Write(payload[8..], template);
-        MemoryMarshal.Write(payload[12..], scope.Suffix.Length);
+        MemoryMarshal.Write(payload[8..], (long)template);
         handles.CopyTo(payload[GroupHeaderBytes..]);
-        _groups.Add(hash, prefix, scope.Suffix, payload[..payloadLength]);
+        _groups.Add(prefix, payload);
     }
 
     /// <summary>Finds the series of a field that its group's template lacks.</summary>
@@ -86,7 +77,7 @@ internal sealed class CacheGeneration : ICacheGeneration
     private SeriesGroup GroupOf(ReadOnlySpan<byte> payload)
     {
         ulong id = MemoryMarshal.Read<ulong>(payload);
-        FieldTemplate template = _templates[MemoryMarshal.Read<int>(payload[8..])];
+        FieldTemplate template = _templates[MemoryMarshal.Read<long>(payload[8..])];
         return new SeriesGroup(id, template, MemoryMarshal.Cast<byte, SeriesHandle>(payload[GroupHeaderBytes..]));
     }
 

@@ -6,14 +6,14 @@ using Tsdb.Model.Placement;
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>
-/// Maps a line's raw prefix (measurement and tags) to the series of each of its fields. A cached line needs one hash and one comparison, and builds no label
+/// Maps a line's raw prefix (measurement and tags) to the series of each of its fields. A cached line needs one hash, and builds no label
 /// set.
 /// </summary>
 /// <param name="shared">The entries of all tenants.</param>
 internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) : TwoGenerationCache<CacheGeneration>(shared)
 {
     /// <summary>
-    /// Matches the start of <paramref name="text"/> against the prefix that the cursor predicts, without hashing and with sequential memory access.
+    /// Matches the start of <paramref name="text"/> against the prefix that the cursor predicts, with sequential memory access.
     /// </summary>
     /// <param name="text">The text, starting at a point.</param>
     /// <param name="scope">The database scope.</param>
@@ -40,9 +40,9 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
     /// <param name="group">The fields to expect; <see cref="SeriesGroup.None"/> when the prefix is not known.</param>
     public bool TryFind(ReadOnlySpan<byte> prefix, CacheScope scope, scoped ref CacheCursor cursor, out SeriesGroup group)
     {
-        ulong hash = XxHash3.HashToUInt64(prefix, scope.HashSeed);
+        var digest = KeyDigest.Of(prefix, scope.Hash);
         CacheGeneration young = Young;
-        if (young.TryFindGroup(hash, prefix, scope, out group, out uint position))
+        if (young.TryFindGroup(digest, out group, out uint position))
         {
             cursor.Generation = young;
             cursor.Position = position;
@@ -50,7 +50,7 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
         }
 
         cursor.Generation = null;
-        return TryFindIdle(hash, prefix, scope, out group);
+        return TryFindIdle(digest, out group);
     }
 
     /// <summary>Adds a prefix that <see cref="TryFind"/> missed.</summary>
@@ -60,13 +60,12 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
     /// <param name="handles">Their series.</param>
     public void AddGroup(ReadOnlySpan<byte> prefix, CacheScope scope, FieldTemplate template, ReadOnlySpan<SeriesHandle> handles)
     {
-        ulong hash = XxHash3.HashToUInt64(prefix, scope.HashSeed);
+        var digest = KeyDigest.Of(prefix, scope.Hash);
         lock (Shared.Gate)
         {
-            CacheGeneration young = EnsureCapacity();
-            if (!young.TryFindGroup(hash, prefix, scope, out _, out _))
+            if (Admit() is { } young && !young.TryFindGroup(digest, out _, out _))
             {
-                young.AddGroup(hash, prefix, scope, new SeriesGroup(Shared.NextNumber(), template, handles));
+                young.AddGroup(digest, new SeriesGroup(Shared.NextNumber(), template, handles));
             }
         }
     }
@@ -100,17 +99,16 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
         ulong hash = XxHash3.HashToUInt64(key, (long)groupId);
         lock (Shared.Gate)
         {
-            CacheGeneration young = EnsureCapacity();
-            if (!young.TryFindField(hash, id, key, out _))
+            if (Admit() is { } young && !young.TryFindField(hash, id, key, out _))
             {
                 young.AddField(hash, id, key, handle);
             }
         }
     }
 
-    private bool TryFindIdle(ulong hash, ReadOnlySpan<byte> prefix, CacheScope scope, out SeriesGroup group)
+    private bool TryFindIdle(KeyDigest digest, out SeriesGroup group)
     {
-        if (!Old.TryFindGroup(hash, prefix, scope, out group, out _) || !Shared.AreKnown(group.Handles))
+        if (!Old.TryFindGroup(digest, out group, out _) || !Shared.AreKnown(group.Handles))
         {
             group = SeriesGroup.None;
             return false;
@@ -118,10 +116,9 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
 
         lock (Shared.Gate)
         {
-            CacheGeneration young = EnsureCapacity();
-            if (!young.TryFindGroup(hash, prefix, scope, out _, out _))
+            if (Admit() is { } young && !young.TryFindGroup(digest, out _, out _))
             {
-                young.AddGroup(hash, prefix, scope, group);
+                young.AddGroup(digest, group);
             }
         }
 

@@ -98,7 +98,11 @@ internal sealed class SeriesTree(CacheGenerations<KeyTable> shared) : TwoGenerat
         ReadOnlySpan<byte> tail = MemoryMarshal.AsBytes(new ReadOnlySpan<ulong>(in parent));
         lock (Shared.Gate)
         {
-            KeyTable young = EnsureCapacity();
+            if (Admit() is not { } young)
+            {
+                return payload;
+            }
+
             if (young.TryFind(hash, bytes, tail, out ReadOnlySpan<byte> stored, out _))
             {
                 return stored;

@@ -24,7 +24,7 @@ public sealed record RemoteWriteOptions
     public int MaxReportedErrors { get; init; } = 100;
 
     /// <summary>The memory limit of the series cache in bytes. At least 1 MiB. Default 512 MiB.</summary>
-    /// <remarks>Each series uses about 30 bytes plus its labels, per protocol version. At the limit, idle series are evicted first.</remarks>
+    /// <remarks>A series uses about 50 bytes per protocol version, and half of the limit is available. Further series are looked up in the engine.</remarks>
     public long SeriesCacheBytes { get; init; } = 512L << 20;
 
     internal SeriesLimits Limits => new(MaxLabels, MaxLabelNameBytes, MaxLabelValueBytes, SamplesPerAppend, MaxReportedErrors);

@@ -18,10 +18,13 @@ namespace Tsdb.Ingest.SeriesKeys;
 internal sealed class CacheGenerations<TGeneration>(IAppender appender, long maxBytes)
     where TGeneration : class, ICacheGeneration, new()
 {
+    private const int MissesPerEntry = 8; // that a full cache declines before it rotates
+
     private readonly ConcurrentDictionary<TenantId, Pair> _tenants = [];
     private readonly TGeneration _empty = new(); // shared by all empty generations; never written
     private long _reviewed = appender.ReviewHandles(since: 0).Moment; // written under Gate
     private long _youngBytes; // of all tenants, as last counted; guarded by Gate
+    private long _missesLeft; // guarded by Gate
     private ulong _lastNumber;
 
     /// <summary>Memory held, in bytes.</summary>
@@ -64,17 +67,27 @@ internal sealed class CacheGenerations<TGeneration>(IAppender appender, long max
         }
     }
 
-    /// <summary>Returns the generation for a tenant's new entry, rotating if full. The caller must hold the lock.</summary>
-    public TGeneration EnsureCapacity(Pair pair)
+    /// <summary>Returns the generation for a tenant's new entry; null if the cache is full. The caller must hold the lock.</summary>
+    /// <remarks>
+    /// Senders cycle through their series, so a full cache that replaced its oldest entries would never hit. It keeps what it has instead, and rotates only
+    /// after many misses, to follow a workload that has changed.
+    /// </remarks>
+    public TGeneration? Admit(Pair pair)
     {
         long sizeBytes = SizeOf(pair.Young);
         _youngBytes += sizeBytes - pair.CountedBytes;
         pair.CountedBytes = sizeBytes;
         if (_youngBytes >= maxBytes / 2)
         {
+            if (--_missesLeft > 0)
+            {
+                return null;
+            }
+
             Rotate();
         }
 
+        _missesLeft += MissesPerEntry;
         return pair.Young == _empty ? pair.Young = new TGeneration() : pair.Young;
     }
 
@@ -82,7 +95,7 @@ internal sealed class CacheGenerations<TGeneration>(IAppender appender, long max
 
     private void Rotate()
     {
-        _youngBytes = 0;
+        (_youngBytes, _missesLeft) = (0, 0);
         foreach (Pair pair in _tenants.Values)
         {
             (pair.Old, pair.Young, pair.CountedBytes) = (pair.Young, _empty, 0);

@@ -61,20 +61,22 @@ internal sealed class KeyTable : ICacheGeneration
         return false;
     }
 
+    /// <summary>Finds the payload stored under a digest, and the record's position.</summary>
+    public bool TryFind(KeyDigest key, out ReadOnlySpan<byte> payload, out uint position) => TryFind(key.Low, key.Bytes, [], out payload, out position);
+
     /// <summary>
-    /// Returns true if <paramref name="text"/> starts with the predicted next key followed by <paramref name="stop"/>. Lookups in insertion order thus need no
-    /// hashing and read memory sequentially.
+    /// In a table of digests, returns true if <paramref name="text"/> starts with the predicted next key followed by <paramref name="stop"/>. Lookups in
+    /// insertion order thus need not parse the key, and read memory sequentially.
     /// </summary>
     /// <param name="position">The previous entry's position; on success, the matched entry's.</param>
-    /// <param name="text">Text that may start with the key's head.</param>
-    /// <param name="tail">The key's end, not in the text.</param>
-    /// <param name="stop">What must follow the head.</param>
-    /// <param name="headLength">The head's length.</param>
+    /// <param name="text">Text that may start with the key.</param>
+    /// <param name="scope">The key's scope.</param>
+    /// <param name="stop">What must follow the key.</param>
+    /// <param name="keyLength">The key's length.</param>
     /// <param name="payload">The payload, borrowed.</param>
-    public bool TryMatch(
-        scoped ref uint position, ReadOnlySpan<byte> text, ReadOnlySpan<byte> tail, byte stop, out int headLength, out ReadOnlySpan<byte> payload)
+    public bool TryMatch(scoped ref uint position, ReadOnlySpan<byte> text, UInt128 scope, byte stop, out int keyLength, out ReadOnlySpan<byte> payload)
     {
-        headLength = 0;
+        keyLength = 0;
         payload = default;
         uint next = Volatile.Read(ref NextOf(position));
         if (next == 0)
@@ -82,9 +84,9 @@ internal sealed class KeyTable : ICacheGeneration
             return false;
         }
 
-        ReadOnlySpan<byte> key = KeyAt(next, out payload);
-        headLength = key.Length - tail.Length;
-        if ((uint)headLength >= (uint)text.Length || text[headLength] != stop || !text.StartsWith(key[..headLength]) || !key[headLength..].SequenceEqual(tail))
+        KeyDigest expected = MemoryMarshal.Read<KeyDigest>(KeyAt(next, out payload));
+        keyLength = expected.KeyLength;
+        if (keyLength >= text.Length || text[keyLength] != stop || KeyDigest.Of(text[..keyLength], scope) != expected)
         {
             return false;
         }
@@ -144,6 +146,9 @@ internal sealed class KeyTable : ICacheGeneration
             _positions.Add(Folded(hash), Store(head, tail, payload));
         }
     }
+
+    /// <summary>Stores a payload under a new digest.</summary>
+    public void Add(KeyDigest key, ReadOnlySpan<byte> payload) => Add(key.Low, key.Bytes, [], payload);
 
     /// <summary>True when a record of this size can be stored.</summary>
     public static bool Fits(int keyLength, int payloadLength) => HeaderBytes + Padded(payloadLength) + (long)keyLength <= PageBytes / 2;

@@ -31,6 +31,6 @@ internal abstract class TwoGenerationCache<TGeneration>(CacheGenerations<TGenera
     /// <summary>Checks whether the engine has evicted series. Call before each batch.</summary>
     public void CheckEvictions() => shared.CheckEvictions();
 
-    /// <summary>Returns the generation for a new entry. The caller must hold the lock.</summary>
-    protected TGeneration EnsureCapacity() => shared.EnsureCapacity(_tenantEntries);
+    /// <summary>Returns the generation for a new entry; null if the cache is full. The caller must hold the lock.</summary>
+    protected TGeneration? Admit() => shared.Admit(_tenantEntries);
 }

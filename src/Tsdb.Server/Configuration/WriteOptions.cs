@@ -35,7 +35,7 @@ internal sealed record WriteOptions(
             MaxLabelValueBytes = (int)reader.Get(Settings.WriteMaxLabelValueBytes),
 
             // A protocol that is no longer used keeps its cache, which must leave memory for the series of the others.
-            SeriesCacheBytes = Math.Min(new LineProtocolOptions().SeriesCacheBytes, MemorySettings.ShareOfMemory(4)),
+            SeriesCacheBytes = MemorySettings.ShareOfMemory(4),
         },
         reader.Get(Settings.WriteDetectPrecision),
         reader.Get(Settings.WriteAddDatabaseLabel));

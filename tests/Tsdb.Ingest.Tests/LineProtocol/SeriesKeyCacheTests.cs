@@ -185,15 +185,15 @@ public sealed class SeriesKeyCacheTests
         }
 
         Assert.That(largest, Is.LessThan(2 << 20), "a new page or a doubled slot array may exceed the limit");
-        Assert.That(Find(cache, Prefix(49_999), CacheScope.None, out _), Is.True);
+        Assert.That(Find(cache, Prefix(0), CacheScope.None, out _), Is.True, "a full cache keeps its entries");
     }
 
     [Test]
-    public void AddGroup_TooLongOrTooWide_IsLeftOutOrLoose()
+    public void AddGroup_VeryLongOrTooWide_IsCachedOrLoose()
     {
         var cache = new SeriesKeyCache(new(new FakeAppender(), 16 << 20));
         cache.AddGroup(new byte[200_000], CacheScope.None, OneField, [Handle(1)]);
-        Assert.That(Find(cache, new byte[200_000], CacheScope.None, out _), Is.False);
+        Assert.That(Find(cache, new byte[200_000], CacheScope.None, out _), Is.True);
 
         byte[] keys = Encoding.UTF8.GetBytes(string.Concat(Enumerable.Range(0, 2000).Select(i => $"f{i:0000}=")));
         var wide = new FieldTemplate(keys, [.. Enumerable.Range(1, 2000).Select(i => i * 6)]);

@@ -108,7 +108,62 @@ public sealed class SeriesHandleCacheTests
         }
 
         Assert.That(cache.Shared.SizeBytes, Is.LessThan(2 << 20));
-        Assert.That(Find(cache, "a key of some length, number 99999"), Is.EqualTo(One));
+    }
+
+    [Test]
+    public void Add_LongKeys_TakeNoMoreMemoryThanShortOnes()
+    {
+        var cache = new SeriesHandleCache(new(_engine, 64 << 20));
+        Assert.That(Scan(cache, new string('x', 500), 100_000), Is.Zero);
+        Assert.That(Scan(cache, new string('x', 500), 100_000), Is.EqualTo(100_000));
+        Assert.That(cache.Shared.SizeBytes / 100_000, Is.LessThan(60));
+    }
+
+    [Test]
+    public void TryFind_CyclicScanLargerThanTheCache_KeepsHitting()
+    {
+        var cache = new SeriesHandleCache(new(_engine, 1 << 20)); // about 10,000 keys per generation
+        int[] hits = [.. Enumerable.Range(0, 20).Select(_ => Scan(cache, "key", 40_000))];
+        Assert.That(hits[1..], Is.All.GreaterThan(8_000));
+    }
+
+    [Test]
+    public void TryFind_FullCacheAndOtherKeys_AdoptsThem()
+    {
+        var cache = new SeriesHandleCache(new(_engine, 1 << 20));
+        Scan(cache, "old", 40_000);
+        int[] hits = [.. Enumerable.Range(0, 25).Select(_ => Scan(cache, "new", 5_000))];
+        Assert.That((hits[1], hits[^1]), Is.EqualTo((0, 5_000)));
+    }
+
+    [Test]
+    public void TryFind_OtherScope_IsAnotherKey()
+    {
+        var cache = new SeriesHandleCache(new(_engine, 1 << 20)) { Scope = KeyDigest.ScopeOf("a"u8) };
+        cache.Add("b"u8, One);
+        Assert.That(Find(cache, "b"), Is.EqualTo(One));
+        cache.Scope = KeyDigest.ScopeOf("b"u8);
+        Assert.That((Find(cache, "a"), Find(cache, "b")), Is.EqualTo(((SeriesHandle?)null, (SeriesHandle?)null)));
+    }
+
+    // Looks up each key, adds the missing ones, and returns the number of hits.
+    private static int Scan(SeriesHandleCache cache, string prefix, int count)
+    {
+        int hits = 0;
+        for (uint i = 0; i < count; i++)
+        {
+            var expected = new SeriesHandle(0, new SeriesRef(i));
+            if (Find(cache, prefix + i) is { } found)
+            {
+                hits += found == expected ? 1 : throw new InvalidOperationException($"Key {i} has the handle {found}.");
+            }
+            else
+            {
+                cache.Add(Encoding.UTF8.GetBytes(prefix + i), expected);
+            }
+        }
+
+        return hits;
     }
 
     private static SeriesHandle? Find(SeriesHandleCache cache, string key)

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Text;
 using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
@@ -17,10 +16,8 @@ namespace Tsdb.Ingest.Importing.Lines;
 internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, SeriesHandleCache cache)
 {
     private readonly LabelChecker _labels = new(limits);
-    private readonly ArrayBufferWriter<byte> _key = new(256);
     private (byte[] Name, byte[] Value)[] _extra = [];
     private byte[] _extraScope = [];
-    private byte[] _scope = []; // cache key suffix: the other inputs that determine the series
     private byte _variant;
     private SeriesHandleCursor _cursor;
 
@@ -33,7 +30,7 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
             if (_variant != value)
             {
                 _variant = value;
-                _scope = value == 0 ? _extraScope : [.. _extraScope, CanonicalLabels.Terminator, CanonicalLabels.Terminator, value];
+                cache.Scope = KeyDigest.ScopeOf(value == 0 ? _extraScope : [.. _extraScope, CanonicalLabels.Terminator, CanonicalLabels.Terminator, value]);
             }
         }
     }
@@ -48,11 +45,11 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
         {
             _extra = [.. request.ExtraLabels.Select(label => (Encoding.UTF8.GetBytes(label.Name), Encoding.UTF8.GetBytes(label.Value)))];
 
-            // Cached text never contains the terminator, which is invalid UTF-8.
+            // A label never contains the terminator, which is invalid UTF-8.
             _extraScope = [.. _extra.SelectMany(label => (byte[])[CanonicalLabels.Terminator, .. label.Name, CanonicalLabels.Terminator, .. label.Value])];
         }
 
-        _scope = _extraScope;
+        cache.Scope = KeyDigest.ScopeOf(_extraScope);
         _variant = 0;
     }
 
@@ -65,10 +62,10 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
     /// <param name="length">The key length.</param>
     /// <param name="handle">The series.</param>
     public bool TryFindNext(ReadOnlySpan<byte> text, byte stop, out int length, out SeriesHandle handle) =>
-        cache.TryFindNext(text, _scope, stop, ref _cursor, out length, out handle);
+        cache.TryFindNext(text, stop, ref _cursor, out length, out handle);
 
     /// <summary>Looks up a series by its raw text.</summary>
-    public bool TryFind(ReadOnlySpan<byte> name, out SeriesHandle handle) => cache.TryFind(KeyOf(name), ref _cursor, out handle);
+    public bool TryFind(ReadOnlySpan<byte> name, out SeriesHandle handle) => cache.TryFind(name, ref _cursor, out handle);
 
     /// <summary>Starts the label set of an uncached series.</summary>
     public void BeginLabels() => _labels.Begin();
@@ -112,7 +109,7 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
         fault = fault == SeriesFault.None ? sink.Resolve(canonical, out handle) : fault;
         if (fault == SeriesFault.None)
         {
-            cache.Add(KeyOf(name), handle);
+            cache.Add(name, handle);
             sink.Tally.SeriesLookups++;
         }
 
@@ -121,17 +118,4 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
 
     /// <summary>Formats the message for a fault.</summary>
     public string Reason(SeriesFault fault) => fault == SeriesFault.InvalidUtf8 ? $"{sink.Reason(fault)}; {ImportText.EncodingRemedy}" : sink.Reason(fault);
-
-    private ReadOnlySpan<byte> KeyOf(ReadOnlySpan<byte> name)
-    {
-        if (_scope.Length == 0)
-        {
-            return name;
-        }
-
-        _key.ResetWrittenCount();
-        _key.Write(name);
-        _key.Write(_scope);
-        return _key.WrittenSpan;
-    }
 }
