@@ -189,7 +189,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             SyncInterval = effective.WalSyncInterval,
         };
         var shardServices = new ShardServices(
-            services.Time, () => new ShardMemtable(effective.MemtableBytes), () => work.Release(), effective.MaxReplayBytes / effective.ShardCount);
+            services.Time, () => new ShardMemtable(effective.MemtableLimit), () => work.Release(), effective.CheckpointInterval);
         var recovery = new WalRecovery(directory, effective.ShardCount, published, tombstones, sequence, shardServices, walOptions, walMetrics, view, _log);
         Shard[] shards = recovery.Recover(cancellationToken);
         long series = shards.Sum(shard => (long)shard.Series.Count);

@@ -1,3 +1,4 @@
+using Tsdb.Storage.Head.Memtable;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Retention;
 
@@ -8,6 +9,7 @@ public sealed record StorageOptions
 {
     private readonly int? _shardCount;
     private readonly long? _memtableBytes;
+    private readonly long? _maxReplayBytes;
 
     /// <summary>
     /// The number of shards, which write concurrently. 1 to 64. Default: the CPU count, reduced so that all memtables use at most 25% of the memory.
@@ -20,8 +22,8 @@ public sealed record StorageOptions
     }
 
     /// <summary>
-    /// The size in bytes at which a shard's memtable is frozen and flushed. 1 MiB to 1 GiB. Default: 96 MiB, reduced so that all memtables use at most 25% of
-    /// the memory.
+    /// The size in bytes at which a shard's memtable is frozen and flushed. 1 MiB to 1 GiB. Default: 96 MiB, or 256 bytes per series if that is more,
+    /// reduced so that all memtables use at most 25% of the memory.
     /// </summary>
     /// <remarks>May change between runs. A shard holds up to three memtables: one active, two being flushed.</remarks>
     public long MemtableBytes
@@ -39,10 +41,14 @@ public sealed record StorageOptions
 
     /// <summary>
     /// The maximum uncompressed WAL bytes, over all shards, to replay after a crash. A shard checkpoints its memtable when it has written its share. 8 MiB to 8
-    /// GiB. Default 128 MiB.
+    /// GiB. Default: 128 MiB, or 256 bytes per series if that is more.
     /// </summary>
     /// <remarks>May change between runs.</remarks>
-    public long MaxReplayBytes { get; init; } = 128L << 20;
+    public long MaxReplayBytes
+    {
+        get => _maxReplayBytes ?? (128L << 20);
+        init => _maxReplayBytes = value;
+    }
 
     /// <summary>The WAL fsync interval for writes with <see cref="Model.Writing.Durability.Interval"/>. 1 ms to 1 min. Default 100 ms.</summary>
     public TimeSpan WalSyncInterval { get; init; } = TimeSpan.FromMilliseconds(100);
@@ -103,6 +109,12 @@ public sealed record StorageOptions
 
     /// <summary>The longest retention of any series; null means forever.</summary>
     public TimeSpan? LongestRetention => RetentionPolicy.LongestOf(Retention, RetentionRules);
+
+    /// <summary>The size limit of a memtable. Only the default grows with the series.</summary>
+    internal SizeLimit MemtableLimit => _memtableBytes is { } bytes ? new SizeLimit(bytes) : Budget.MemtableLimit(ShardCount);
+
+    /// <summary>A shard's WAL bytes between checkpoints. Only the default grows with the series: a checkpoint then covers about 25 samples of each.</summary>
+    internal SizeLimit CheckpointInterval => new(MaxReplayBytes / ShardCount, BytesPerSeries: _maxReplayBytes is null ? 256 : 0);
 
     /// <summary>The resources that determine the defaults of <see cref="ShardCount"/> and <see cref="MemtableBytes"/>.</summary>
     internal MemtableBudget Budget { get; init; } = MemtableBudget.OfProcess;

@@ -96,6 +96,7 @@ internal sealed record ServerOptions
     private static Storage.StorageOptions WithMemtables(Storage.StorageOptions options, SettingReader reader)
     {
         options = reader.IsSet(Settings.StorageShardCount) ? options with { ShardCount = (int)reader.Get(Settings.StorageShardCount) } : options;
+        options = reader.IsSet(Settings.StorageMaxReplayBytes) ? options with { MaxReplayBytes = reader.Get(Settings.StorageMaxReplayBytes) } : options;
         return reader.IsSet(Settings.StorageMemtableBytes) ? options with { MemtableBytes = reader.Get(Settings.StorageMemtableBytes) } : options;
     }
 
@@ -103,7 +104,6 @@ internal sealed record ServerOptions
     {
         MemtableAge = reader.Get(Settings.StorageMemtableAge),
         WalSegmentBytes = reader.Get(Settings.StorageWalSegmentBytes),
-        MaxReplayBytes = reader.Get(Settings.StorageMaxReplayBytes),
         WalSyncInterval = reader.Get(Settings.StorageWalSyncInterval),
         Retention = reader.Get(Settings.StorageRetention),
         RetentionRules = [.. reader.GetAll(Settings.StorageRetentionRules).Select(rule => rule!)],

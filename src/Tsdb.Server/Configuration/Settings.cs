@@ -261,7 +261,8 @@ internal static class Settings
 
     public static Setting<long> StorageMemtableBytes { get; } = SettingTypes.Size(
         "Storage:MemtableBytes", StorageDefaults.MemtableBytes, 1L << 20, 1L << 30,
-        "Size at which a memtable is flushed to a block. A shard has up to 3 memtables. The default keeps all of them within 1/4 of memory.") with
+        "Size at which a memtable is flushed to a block. A shard has up to 3 memtables. The default grows to 256 bytes per series, and keeps all memtables " +
+        "within 1/4 of memory.") with
     {
         DefaultRule = "96MiB, or less",
     };
@@ -275,7 +276,7 @@ internal static class Settings
 
     public static Setting<long> StorageMaxReplayBytes { get; } = SettingTypes.Size(
         "Storage:MaxReplayBytes", StorageDefaults.MaxReplayBytes, 8L << 20, 8L << 30,
-        "Maximum WAL to replay after a crash, uncompressed. Determines how often checkpoints are written.");
+        "Maximum WAL to replay after a crash, uncompressed. Determines how often checkpoints are written. The default grows to 256 bytes per series.");
 
     public static Setting<TimeSpan> StorageWalSyncInterval { get; } = SettingTypes.Duration(
         "Storage:WalSyncInterval", StorageDefaults.WalSyncInterval, TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(1),

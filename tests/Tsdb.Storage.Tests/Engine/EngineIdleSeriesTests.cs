@@ -72,6 +72,20 @@ public sealed class EngineIdleSeriesTests
     }
 
     [Test]
+    public async Task Rotation_NoSeriesIdle_KeepsCachedHandlesValid()
+    {
+        await using EngineHarness harness = await OpenAsync(new InMemoryFileSystem());
+        long reviewed = harness.Engine.Appender.ReviewHandles(since: 0).Moment;
+        for (int rotation = 0; rotation < 3; rotation++)
+        {
+            await harness.WriteAsync((Busy, ++_writes, 1));
+            await harness.Engine.CompactAsync(CancellationToken.None);
+        }
+
+        Assert.That(harness.Engine.Appender.ReviewHandles(reviewed).Trust, Is.EqualTo(HandleTrust.Full));
+    }
+
+    [Test]
     public async Task Rotation_SeriesResolvedButNotWritten_StaysForTwo()
     {
         await using EngineHarness harness = await OpenAsync(new InMemoryFileSystem());

@@ -28,6 +28,8 @@ internal sealed unsafe class HistogramLeaves
         _leaves = new LeafAppender(arena, _list, pieces);
     }
 
+    public int SeriesCount => _list.SeriesCount;
+
     /// <summary>Adds a sample in any order. Writer only.</summary>
     /// <param name="slot">The series.</param>
     /// <param name="timestampNs">The timestamp.</param>

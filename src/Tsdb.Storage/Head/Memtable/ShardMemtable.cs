@@ -41,7 +41,7 @@ internal sealed unsafe class ShardMemtable
 
     private readonly NativeArena _arena = new();
     private readonly ReferenceCount _holders = new();
-    private readonly long _limitBytes;
+    private readonly SizeLimit _limit;
     private readonly PieceAllocator _pieces;
     private readonly ChunkLane _inOrder;
     private readonly ChunkLane?[] _lanes = new ChunkLane?[LaneCount]; // all but the first are created lazily
@@ -54,17 +54,26 @@ internal sealed unsafe class ShardMemtable
 
     /// <summary>Creates an empty memtable that is full at <paramref name="limitBytes"/> of native memory.</summary>
     public ShardMemtable(long limitBytes = DefaultLimitBytes)
+        : this(new SizeLimit(limitBytes))
     {
-        _limitBytes = limitBytes;
+    }
+
+    /// <summary>Creates an empty memtable whose limit depends on its series.</summary>
+    public ShardMemtable(SizeLimit limit)
+    {
+        _limit = limit;
         _pieces = new PieceAllocator(_arena, _holders);
         _inOrder = new ChunkLane(_arena, _pieces);
         _lanes[0] = _inOrder;
         _leaves = new LeafAppender(_arena, _inOrder.List, _pieces);
-        _decoded = new DecodedColumns(this, _lanes, _leaves, limitBytes / 4);
+        _decoded = new DecodedColumns(this, _lanes, _leaves, limit.MinBytes / 4);
     }
 
     /// <summary>True when the memtable should be rotated; it still accepts samples.</summary>
-    public bool IsFull => ArenaBytes >= _limitBytes;
+    public bool IsFull => ArenaBytes >= _limit.For(SeriesCount);
+
+    /// <summary>The number of series with samples. One with both floats and histograms counts twice.</summary>
+    public int SeriesCount => _inOrder.List.SeriesCount + (Volatile.Read(ref _histograms)?.SeriesCount ?? 0);
 
     /// <summary>Native memory used, in bytes. Keeps its value after the memory is freed.</summary>
     public long ArenaBytes => _arena.UsedBytes;

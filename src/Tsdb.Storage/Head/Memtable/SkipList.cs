@@ -37,6 +37,9 @@ internal sealed unsafe class SkipList
         }
     }
 
+    /// <summary>The number of series that have nodes.</summary>
+    public int SeriesCount { get; private set; }
+
     /// <summary>The node at an offset, which must not be 0.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ChunkNode* At(uint node) => (ChunkNode*)_arena.At(node);
@@ -75,7 +78,7 @@ internal sealed unsafe class SkipList
     /// <summary>Allocates all memory for a new node of random height. The caller initializes and then links it. Writer only.</summary>
     public uint AllocateNode(uint series, out int height)
     {
-        _first.GetOrAdd(series, ref _cursor);
+        SeriesCount += *_first.GetOrAdd(series, ref _cursor) == 0 ? 1 : 0;
         _random ^= _random << 13;
         _random ^= _random >> 17;
         _random ^= _random << 5;

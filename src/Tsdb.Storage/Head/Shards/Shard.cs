@@ -45,7 +45,8 @@ internal sealed class Shard : IAsyncDisposable
     private long _evictionEpoch; // written under _gate
     private long _firstSegment; // of the oldest memtable, guarded by _gate
     private long _generationStart; // WAL position, guarded by _gate; negative if the active memtable was recovered
-    private long _checkpointDue; // WAL position, guarded by _gate
+    private long _tailStart; // the WAL position from which a restart replays; guarded by _gate
+    private bool _hasEvicted; // in this generation; guarded by _gate
     private volatile bool _isCheckpointDue;
 
     /// <summary>Creates a shard from its recovered state.</summary>
@@ -68,7 +69,7 @@ internal sealed class Shard : IAsyncDisposable
         _activeSince = services.Time.GetTimestamp();
         _firstSegment = recovered.FirstSegment;
         _generationStart = -recovered.LogBytes;
-        _checkpointDue = services.CheckpointBytes - recovered.TailBytes;
+        _tailStart = -recovered.TailBytes;
     }
 
     /// <summary>The shard's number, 0-based.</summary>
@@ -77,7 +78,7 @@ internal sealed class Shard : IAsyncDisposable
     /// <summary>The shard's current head series.</summary>
     public SeriesTable Series => _series;
 
-    /// <summary>Increases on each rotation and eviction; see <see cref="IAppender.Forgettings"/>.</summary>
+    /// <summary>Increases on each eviction and the rotation after it; see <see cref="IAppender.Forgettings"/>.</summary>
     public long EvictionEpoch => Volatile.Read(ref _evictionEpoch);
 
     /// <summary>The current memtables. Call <see cref="ShardMemtable.TryAcquire"/> before reading one.</summary>
@@ -185,9 +186,8 @@ internal sealed class Shard : IAsyncDisposable
             AppendHistograms(tenant, sequence, columns.Histograms);
             _churn.Observe(loggedSeries, _memtables.Active.SampleCount);
             columns.LogPosition = _wal.Position;
-            if (columns.LogPosition >= _checkpointDue)
+            if (!_isCheckpointDue && columns.LogPosition - _tailStart >= _services.CheckpointBytes.For(_memtables.Active.SeriesCount))
             {
-                _checkpointDue = long.MaxValue;
                 _isCheckpointDue = true;
                 _services.OnWork();
             }
@@ -255,7 +255,7 @@ internal sealed class Shard : IAsyncDisposable
             }
 
             _isCheckpointDue = false;
-            _checkpointDue = _wal.Position + _services.CheckpointBytes;
+            _tailStart = _wal.Position;
             var logged = new List<uint>();
             _marks.CopyLogged(logged);
             ShardMemtable active = _memtables.Active;
@@ -358,11 +358,11 @@ internal sealed class Shard : IAsyncDisposable
 
     private SequenceNumber OldestInMemory => _memtables.Frozen.IsEmpty ? _activeMin : _memtables.Frozen[0].MinSequence;
 
-    private bool IsWalFull => _wal.Position - _generationStart >= _services.MaxGenerationBytes;
+    private bool IsWalFull => _wal.Position - _generationStart >= _services.MaxGenerationBytes.For(_memtables.Active.SeriesCount);
 
     private void SwapSeries(SeriesTable rebuilt)
     {
-        _series = rebuilt;
+        (_series, _hasEvicted) = (rebuilt, true);
         AdvanceEvictionEpoch(1); // makes callers revalidate cached handles
     }
 
@@ -376,8 +376,7 @@ internal sealed class Shard : IAsyncDisposable
         var frozen = new FrozenMemtable(_memtables.Active, _activeMin, _activeMax, _wal.StartGeneration());
         _memtables = _memtables.Rotate(frozen, _services.NewMemtable());
         (_activeMin, _activeMax) = (default, default);
-        _generationStart = _wal.Position;
-        _checkpointDue = _generationStart + _services.CheckpointBytes;
+        _generationStart = _tailStart = _wal.Position;
         _isCheckpointDue = false;
         return frozen;
     }
@@ -389,7 +388,8 @@ internal sealed class Shard : IAsyncDisposable
         _rotations.Add(new Rotation(frozen, _churn.IsDue ? _marks.Generation : _activeGeneration, _activeSince, _churn.IsDue));
         _churn.Reset();
         _activeGeneration = _marks.Generation;
-        AdvanceEvictionEpoch(1);
+        AdvanceEvictionEpoch(_hasEvicted ? 1 : 0); // makes caches drop the keys of evicted series
+        _hasEvicted = false;
         _services.OnWork();
     }
 }

@@ -7,11 +7,11 @@ namespace Tsdb.Storage.Head.Shards;
 /// <param name="NewMemtable">Creates an empty memtable with one reference.</param>
 /// <param name="OnWork">Called, under the shard's lock, when a memtable waits to be flushed or a checkpoint is due.</param>
 /// <param name="CheckpointBytes">The uncompressed WAL bytes after which a checkpoint is due.</param>
-internal sealed record ShardServices(TimeProvider Time, Func<ShardMemtable> NewMemtable, Action OnWork, long CheckpointBytes)
+internal sealed record ShardServices(TimeProvider Time, Func<ShardMemtable> NewMemtable, Action OnWork, SizeLimit CheckpointBytes)
 {
-    // Many tiny writes grow the WAL much faster than the memtable, so the WAL size also limits how long a memtable stays active.
-    private const int CheckpointsPerGeneration = 4;
-
-    /// <summary>The uncompressed WAL bytes after which a memtable is frozen regardless of its size, so that its WAL can be released.</summary>
-    public long MaxGenerationBytes => CheckpointsPerGeneration * CheckpointBytes;
+    /// <summary>
+    /// The uncompressed WAL bytes after which a memtable is frozen regardless of its size, so that its WAL can be released. Many tiny writes grow the WAL much
+    /// faster than the memtable.
+    /// </summary>
+    public SizeLimit MaxGenerationBytes { get; } = new(4 * CheckpointBytes.MinBytes, 16 * CheckpointBytes.BytesPerSeries);
 }

@@ -1,3 +1,4 @@
+using Tsdb.Storage.Head.Memtable;
 using Tsdb.Storage.Head.Shards;
 
 namespace Tsdb.Storage.Tests.Head.Shards;
@@ -24,7 +25,39 @@ public sealed class MemtableBudgetTests
         StorageOptions options = On(memoryBytes, processors);
         options.Validate();
         Assert.That(options.ShardCount * options.MemtableBytes * MemtablesOfShard, Is.LessThanOrEqualTo(memoryBytes / 4));
+        Assert.That(options.ShardCount * options.MemtableLimit.For(int.MaxValue) * MemtablesOfShard, Is.LessThanOrEqualTo(memoryBytes / 4));
         Assert.That(options.ShardCount, Is.LessThanOrEqualTo(processors));
+    }
+
+    [Test]
+    public void Limits_ManySeries_GrowOnlyIfNotConfigured()
+    {
+        const int series = 1 << 21;
+        StorageOptions defaults = On(24 * GiB, 2);
+        StorageOptions configured = defaults with { MemtableBytes = 96L << 20, MaxReplayBytes = 128L << 20 };
+
+        Assert.That((defaults.MemtableLimit.For(1000), defaults.CheckpointInterval.For(1000)), Is.EqualTo((96L << 20, 64L << 20)));
+        Assert.That((defaults.MemtableLimit.For(series), defaults.CheckpointInterval.For(series)), Is.EqualTo((512L << 20, 512L << 20)));
+        Assert.That((configured.MemtableLimit.For(series), configured.CheckpointInterval.For(series)), Is.EqualTo((96L << 20, 64L << 20)));
+    }
+
+    [Test]
+    public void IsFull_LimitPerSeries_HoldsManySamplesOfEachSeries()
+    {
+        const int series = 50_000; // their first samples alone take 7 MB
+        var memtable = new ShardMemtable(new SizeLimit(1 << 20, BytesPerSeries: 256));
+        int scrapes = 0;
+        for (; scrapes < 1000 && !memtable.IsFull; scrapes++)
+        {
+            for (uint slot = 0; slot < series; slot++)
+            {
+                memtable.Append(slot, scrapes * 15_000_000_000, scrapes * (slot % 100));
+            }
+        }
+
+        memtable.Release();
+        Assert.That(memtable.SeriesCount, Is.EqualTo(series));
+        Assert.That(scrapes, Is.InRange(20, 300));
     }
 
     [Test]
