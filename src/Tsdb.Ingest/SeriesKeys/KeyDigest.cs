@@ -29,5 +29,7 @@ internal readonly record struct KeyDigest(ulong Low, ulong High)
     /// <summary>Hashes the inputs besides the key that determine a series, such as a request's database. Empty gives the default scope.</summary>
     public static UInt128 ScopeOf(ReadOnlySpan<byte> inputs) => inputs.IsEmpty ? default : XxHash128.HashToUInt128(inputs, ScopeSeed);
 
-    private static long NewSeed() => BitConverter.ToInt64(Guid.NewGuid().ToByteArray()); // unlike RandomNumberGenerator, it does not load OpenSSL
+#pragma warning disable RS0030 // the seeds must be unpredictable, and no behavior depends on their values
+    private static long NewSeed() => Random.Shared.NextInt64(long.MinValue, long.MaxValue);
+#pragma warning restore RS0030
 }
