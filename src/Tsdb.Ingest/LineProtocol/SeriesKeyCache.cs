@@ -5,10 +5,7 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>
-/// Maps a line's raw prefix (measurement and tags) to the series of each of its fields. A cached line needs one hash, and builds no label
-/// set.
-/// </summary>
+/// <summary>Maps a line's raw prefix (measurement and tags) to the series of each of its fields. A cached line needs one hash and no label set.</summary>
 /// <param name="shared">The entries of all tenants.</param>
 internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) : TwoGenerationCache<CacheGeneration>(shared)
 {
@@ -25,7 +22,7 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
         CacheGeneration young = Young;
         if (cursor.Generation == young)
         {
-            return young.TryMatchGroup(ref cursor.Position, text, scope, out prefixLength, out group);
+            return young.TryMatchGroup(ref cursor.Position, text, scope, out prefixLength, out group) && Shared.AreCurrent(group.Handles);
         }
 
         prefixLength = 0;
@@ -42,7 +39,7 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
     {
         var digest = KeyDigest.Of(prefix, scope.Hash);
         CacheGeneration young = Young;
-        if (young.TryFindGroup(digest, out group, out uint position))
+        if (young.TryFindGroup(digest, out group, out uint position) && Shared.AreCurrent(group.Handles))
         {
             cursor.Generation = young;
             cursor.Position = position;
@@ -78,7 +75,7 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
     {
         ReadOnlySpan<byte> id = MemoryMarshal.AsBytes(new ReadOnlySpan<ulong>(in groupId));
         ulong hash = XxHash3.HashToUInt64(key, (long)groupId);
-        if (Young.TryFindField(hash, id, key, out handle))
+        if (Young.TryFindField(hash, id, key, out handle) && Shared.AreCurrent([handle]))
         {
             return true;
         }

@@ -6,7 +6,7 @@ namespace Tsdb.Ingest.SeriesKeys;
 
 /// <summary>
 /// The shared entries of a <see cref="TwoGenerationCache{TGeneration}"/>: a young and an old generation per tenant, under one memory limit. When the young
-/// generations are full or the engine evicts series (<see cref="CheckEvictions"/>), they replace the old ones, which are dropped. Thread-safe.
+/// generations are full or the engine has evicted series from each shard, they replace the old ones, which are dropped. Thread-safe.
 /// </summary>
 /// <remarks>
 /// Shared by all requests of an engine. Reads are lock-free; only adding or promoting a series takes the lock. Per-thread entries would need no lock, but would
@@ -25,6 +25,8 @@ internal sealed class CacheGenerations<TGeneration>(IAppender appender, long max
     private long _reviewed = appender.ReviewHandles(since: 0).Moment; // written under Gate
     private long _youngBytes; // of all tenants, as last counted; guarded by Gate
     private long _missesLeft; // guarded by Gate
+    private long _evictions; // since the last rotation; guarded by Gate
+    private volatile bool _mayBeStale; // young entries may refer to evicted series; written under Gate
     private ulong _lastNumber;
 
     /// <summary>Memory held, in bytes.</summary>
@@ -42,7 +44,11 @@ internal sealed class CacheGenerations<TGeneration>(IAppender appender, long max
     /// <summary>Returns true if the handles of an old entry are still valid in the engine.</summary>
     public bool AreKnown(ReadOnlySpan<SeriesHandle> handles) => appender.AreKnown(handles);
 
-    /// <summary>Checks whether the engine has evicted series. If so, entries are revalidated before their next use.</summary>
+    /// <summary>Returns true if the handles of a young entry are still valid. If not, the cache has rotated, so that the entry can be added again.</summary>
+    public bool AreCurrent(ReadOnlySpan<SeriesHandle> handles) => !_mayBeStale || Revalidate(handles);
+
+    /// <summary>Checks whether the engine has evicted series. If so, entries are revalidated at each use until the next rotation.</summary>
+    /// <remarks>Shards evict within seconds of each other. A rotation for each would drop the entries whose series have not been written in between.</remarks>
     public void CheckEvictions()
     {
         if (appender.ReviewHandles(Volatile.Read(ref _reviewed)).Trust == HandleTrust.Full)
@@ -53,12 +59,19 @@ internal sealed class CacheGenerations<TGeneration>(IAppender appender, long max
         lock (Gate)
         {
             HandleReview review = appender.ReviewHandles(_reviewed); // recheck: another thread may have rotated already
-            if (review.Trust != HandleTrust.Full)
+            if (review.Trust == HandleTrust.Full)
+            {
+                return;
+            }
+
+            _mayBeStale = true;
+            _evictions += review.Moment - _reviewed;
+            if (review.Trust == HandleTrust.None)
             {
                 Rotate();
             }
 
-            if (review.Trust == HandleTrust.None)
+            if (review.Trust == HandleTrust.None || _evictions >= appender.ShardCount)
             {
                 Rotate();
             }
@@ -93,13 +106,32 @@ internal sealed class CacheGenerations<TGeneration>(IAppender appender, long max
 
     private long SizeOf(TGeneration generation) => generation == _empty ? 0 : generation.SizeBytes;
 
+    private bool Revalidate(ReadOnlySpan<SeriesHandle> handles)
+    {
+        if (appender.AreKnown(handles))
+        {
+            return true;
+        }
+
+        lock (Gate)
+        {
+            if (_mayBeStale)
+            {
+                Rotate();
+            }
+        }
+
+        return false;
+    }
+
     private void Rotate()
     {
-        (_youngBytes, _missesLeft) = (0, 0);
         foreach (Pair pair in _tenants.Values)
         {
             (pair.Old, pair.Young, pair.CountedBytes) = (pair.Young, _empty, 0);
         }
+
+        (_youngBytes, _missesLeft, _evictions, _mayBeStale) = (0, 0, 0, false);
     }
 
     /// <summary>The generations of one tenant; written with the gate held.</summary>

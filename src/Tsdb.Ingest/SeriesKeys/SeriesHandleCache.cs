@@ -22,7 +22,7 @@ internal sealed class SeriesHandleCache(CacheGenerations<KeyTable> shared) : Two
         if (cursor.Table == young && young.TryMatch(ref cursor.Position, text, Scope, stop, out keyLength, out ReadOnlySpan<byte> payload))
         {
             handle = MemoryMarshal.Read<SeriesHandle>(payload);
-            return true;
+            return Shared.AreCurrent(HandleIn(payload));
         }
 
         keyLength = 0;
@@ -38,7 +38,7 @@ internal sealed class SeriesHandleCache(CacheGenerations<KeyTable> shared) : Two
     {
         var digest = KeyDigest.Of(key, Scope);
         KeyTable young = Young;
-        if (young.TryFind(digest, out ReadOnlySpan<byte> payload, out uint position))
+        if (young.TryFind(digest, out ReadOnlySpan<byte> payload, out uint position) && Shared.AreCurrent(HandleIn(payload)))
         {
             cursor.MoveTo(young, position);
             handle = MemoryMarshal.Read<SeriesHandle>(payload);
@@ -62,6 +62,8 @@ internal sealed class SeriesHandleCache(CacheGenerations<KeyTable> shared) : Two
 
     /// <summary>Adds a key that <see cref="TryFind"/> missed, unless the cache is full.</summary>
     public void Add(ReadOnlySpan<byte> key, SeriesHandle handle) => Store(KeyDigest.Of(key, Scope), handle);
+
+    private static ReadOnlySpan<SeriesHandle> HandleIn(ReadOnlySpan<byte> payload) => MemoryMarshal.Cast<byte, SeriesHandle>(payload);
 
     private void Store(KeyDigest key, SeriesHandle handle)
     {

@@ -56,6 +56,9 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
     public long Forgettings => stored.Forgettings;
 
     /// <inheritdoc/>
+    public HandleReview ReviewHandles(long since) => stored.ReviewHandles(since);
+
+    /// <inheritdoc/>
     public bool AreKnown(ReadOnlySpan<SeriesHandle> handles) => stored.AreKnown(handles);
 
     /// <inheritdoc/>

@@ -118,7 +118,7 @@ public sealed class SeriesKeyCacheTests
     [Test]
     public void Follow_UsedPrefix_StaysAndIdleOneGoes()
     {
-        var engine = new FakeAppender();
+        var engine = new FakeAppender(shardCount: 1);
         var cache = new SeriesKeyCache(new(engine, 1 << 20));
         cache.AddGroup("used"u8, CacheScope.None, OneField, [Handle(1)]);
         cache.AddGroup("idle"u8, CacheScope.None, OneField, [Handle(2)]);

@@ -13,7 +13,7 @@ public sealed class SeriesHandleCacheTests
     private FakeAppender _engine = null!;
 
     [SetUp]
-    public void NewEngine() => _engine = new FakeAppender();
+    public void NewEngine() => _engine = new FakeAppender(shardCount: 1);
 
     [Test]
     public void TryFind_AddedKeys_GivesTheirHandles()
@@ -108,6 +108,39 @@ public sealed class SeriesHandleCacheTests
         }
 
         Assert.That(cache.Shared.SizeBytes, Is.LessThan(2 << 20));
+    }
+
+    [Test]
+    public void CheckEvictions_EachShardEvictsBetweenTwoScrapes_KeepsEveryLiveKey()
+    {
+        var engine = new FakeAppender(shardCount: 8);
+        var cache = new SeriesHandleCache(new(engine, 1 << 20));
+        Scan(cache, "key", 1000);
+        for (int shard = 0; shard < 8; shard++)
+        {
+            engine.Forgettings++;
+            cache.CheckEvictions();
+        }
+
+        Assert.That(Scan(cache, "key", 1000), Is.EqualTo(1000));
+    }
+
+    [Test]
+    public void TryFind_EvictedBeforeTheCacheRotates_IsNotFoundAndCanBeAdded([Values] bool isPredicted)
+    {
+        var engine = new FakeAppender(shardCount: 8);
+        var cache = new SeriesHandleCache(new(engine, 1 << 20));
+        cache.Add("one"u8, One);
+        cache.Add("two"u8, Two);
+        engine.Forgettings++;
+        engine.Forgotten.Add(Two);
+        cache.CheckEvictions();
+
+        SeriesHandleCursor cursor = default;
+        Assert.That(cache.TryFind("one"u8, ref cursor, out _));
+        Assert.That(isPredicted ? cache.TryFindNext("two."u8, (byte)'.', ref cursor, out _, out _) : cache.TryFind("two"u8, ref cursor, out _), Is.False);
+        cache.Add("two"u8, One);
+        Assert.That((Find(cache, "one"), Find(cache, "two")), Is.EqualTo(((SeriesHandle?)One, (SeriesHandle?)One)));
     }
 
     [Test]

@@ -53,6 +53,16 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
     }
 
     /// <inheritdoc/>
+    /// <remarks>
+    /// Slots are never reused, so <see cref="AreKnown"/> is exact after any number of evictions, and no handle has to be discarded unchecked.
+    /// </remarks>
+    public HandleReview ReviewHandles(long since)
+    {
+        long now = Forgettings;
+        return new HandleReview(now > since ? HandleTrust.Doubtful : HandleTrust.Full, now);
+    }
+
+    /// <inheritdoc/>
     public bool AreKnown(ReadOnlySpan<SeriesHandle> handles)
     {
         foreach (SeriesHandle handle in handles)
