@@ -5,10 +5,12 @@ using Tsdb.LoadGenerator.Verbs;
 var root = new RootCommand("Prepare request bodies, send them to any server with minimal client overhead, and run queries.")
 {
     PrepareVerb.Create(),
+    FleetVerb.Create(),
     SendVerb.Create(),
     SinkVerb.Create(),
     AskVerb.Create(),
     FirstVerb.Create(),
+    DashboardVerb.Create(),
     CompareVerb.Create(),
     RepeatVerb.Create(),
     WatchVerb.Create(),

@@ -1,7 +1,7 @@
 # Generates each scenario's data once, in $work/data. File names encode all parameters.
 
 # Prints lines for $1 hosts and $2 points, starting at time $3.
-generate() { dotnet "$work/tool/tsdb.dll" generate --set cpu-only --hosts "$1" --points "$2" --start "$3" --out - 2>/dev/null; }
+generate() { dotnet "$tool_dir/tsdb.dll" generate --set cpu-only --hosts "$1" --points "$2" --start "$3" --out - 2>/dev/null; }
 
 # Prepares file $1 from stdin unless it exists. Remaining arguments go to loadgen.
 prepare() {

@@ -61,6 +61,7 @@ peak_rss_mib() { awk '/^VmHWM/ { printf "%.0f", $2 / 1024 }' "/proc/$pid/status"
 disk_bytes() { du -sb "$data" | cut -f1; }
 now() { date +%s.%N; }
 minus() { awk -v a="$1" -v b="$2" 'BEGIN { printf "%.2f", a - b }'; }
+calculate() { awk "BEGIN { printf \"%.4f\", $1 }"; }
 
 # Waits up to 5 s for the server to become idle, so that startup work is not counted as ingestion cost.
 settle_cpu() {

@@ -5,19 +5,23 @@ set -uo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$here/../.." && pwd)
 work=${TSDB_BENCH_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tsdb-bench}
+server_dir=${TSDB_BENCH_SERVER:-$work/server} loadgen_dir=${TSDB_BENCH_LOADGEN:-$work/loadgen} tool_dir=${TSDB_BENCH_TOOL:-$work/tool}
 
 scenarios="load small series remote-write otlp otlp-histograms json-lines json-short json-gauges json-gauges-short late churn queries first windows histograms long death"
+scenarios+=" fleet fleet-large fleet-churn fleet-live refresh"
 servers="ours vm prometheus influxdb"
 runs=3 fetch=0 port=9460 out=$work/results
 lines=10000 connections=4 hosts=1000 points=1080 seconds=20 settle_seconds=10
 series_hosts=100000 remote_points=120 otlp_points=360 json_points=50000 churn_hosts=10000 churn_turns=50 churn_points=5 churn_seconds=7 rounds=11 long_days=30 long_rounds=3
+fleet_hosts=200 fleet_scrapes=120 large_hosts=2000 large_scrapes=12 pod_scrapes=20 refresh_hosts=10 refresh_days=7
 
 usage() {
     cat <<TEXT
 run.sh [--scenario A,B] [--servers ours,vm,prometheus,influxdb] [--runs N] [--out DIR] [--fetch] [--port N]
        [--hosts N] [--points N] [--lines N] [--connections N] [--seconds N] [--settle-seconds N] [--series-hosts N] [--remote-points N] [--otlp-points N]
        [--json-points N] [--churn-hosts N] [--churn-turns N] [--churn-points N] [--churn-seconds N] [--rounds N]
-       [--long-days N] [--long-rounds N]
+       [--long-days N] [--long-rounds N] [--fleet-hosts N] [--fleet-scrapes N] [--large-hosts N] [--large-scrapes N] [--pod-scrapes N]
+       [--refresh-hosts N] [--refresh-days N]
 Scenarios: $scenarios
 TEXT
 }
@@ -27,7 +31,8 @@ while (($#)); do
         --scenario) scenarios=${2//,/ }; shift ;;
         --servers) servers=${2//,/ }; shift ;;
         --fetch) fetch=1 ;;
-        --runs | --out | --port | --hosts | --points | --lines | --connections | --seconds | --settle-seconds | --series-hosts | --remote-points | --otlp-points | --json-points | --churn-hosts | --churn-turns | --churn-points | --churn-seconds | --rounds | --long-days | --long-rounds)
+        --runs | --out | --port | --hosts | --points | --lines | --connections | --seconds | --settle-seconds | --series-hosts | --remote-points | --otlp-points | --json-points | --churn-hosts | --churn-turns | --churn-points | --churn-seconds | --rounds | --long-days | --long-rounds | \
+            --fleet-hosts | --fleet-scrapes | --large-hosts | --large-scrapes | --pod-scrapes | --refresh-hosts | --refresh-days)
             name=${1#--}
             printf -v "${name//-/_}" %s "$2"
             shift ;;
@@ -37,21 +42,20 @@ while (($#)); do
     shift
 done
 
-for file in lib.sh data.sh queries.sh first.sh long.sh death.sh churn.sh json-lines.sh servers/tsdbserver.sh servers/victoriametrics.sh servers/prometheus.sh servers/influxdb.sh; do
+for file in lib.sh data.sh queries.sh first.sh long.sh death.sh churn.sh json-lines.sh fleet.sh servers/tsdbserver.sh servers/victoriametrics.sh servers/prometheus.sh servers/influxdb.sh; do
     # shellcheck source=/dev/null
     source "$here/$file"
 done
 
 url=http://127.0.0.1:$port
 results=$out/results.csv
-loadgen() { dotnet "$work/loadgen/loadgen.dll" "$@"; }
+remote_write_headers=(--header "Content-Encoding: snappy" --header "Content-Type: application/x-protobuf" --header "X-Prometheus-Remote-Write-Version: 0.1.0")
+loadgen() { dotnet "$loadgen_dir/loadgen.dll" "$@"; }
 
 # Sends the scenario's bodies and saves the client's output in $sent.
 send() {
     local format=$1 file=$2 headers=() again=(--seconds 0) parallel=$connections
-    if [[ $format == remote-write ]]; then
-        headers=(--header "Content-Encoding: snappy" --header "Content-Type: application/x-protobuf" --header "X-Prometheus-Remote-Write-Version: 0.1.0")
-    fi
+    if [[ $format == remote-write ]]; then headers=("${remote_write_headers[@]}"); fi
     if [[ $format == otlp* ]]; then headers=(--header "Content-Type: application/x-protobuf"); fi
     case $scenario in
         small) again=(--seconds "$seconds") parallel=64 ;;
@@ -140,12 +144,14 @@ print_heading() {
     echo
 }
 
+publish() { dotnet publish "$root/$1" -c Release -o "$2" >"$work/publish.log" || { log "see $work/publish.log"; exit 1; }; }
+
 main() {
     local format found="" server
     mkdir -p "$out" "$work"
-    dotnet publish "$root/bench/Tsdb.LoadGenerator" -c Release -o "$work/loadgen" >"$work/publish.log" || { log "see $work/publish.log"; exit 1; }
-    dotnet publish "$root/tools/Tsdb.Tool" -c Release -o "$work/tool" >"$work/publish.log" || { log "see $work/publish.log"; exit 1; }
-    rm -rf "${work:?}/server" "${out:?}/answers"
+    [[ -n ${TSDB_BENCH_LOADGEN:-} ]] || publish bench/Tsdb.LoadGenerator "$loadgen_dir"
+    [[ -n ${TSDB_BENCH_TOOL:-} ]] || publish tools/Tsdb.Tool "$tool_dir"
+    rm -rf "${work:?}/server" "${out:?}/answers" "$out/dashboards"
     for server in $servers; do
         if "${server}_find"; then found+=" $server"; else log "$server: not found, skipped (PATH, TSDB_PEERS_DIR, --fetch)"; fi
     done
@@ -154,6 +160,10 @@ main() {
     for scenario in $scenarios; do
         for ((run = 1; run <= runs; run++)); do
             for server in $found; do
+                if [[ $scenario =~ ^(fleet|refresh) ]]; then
+                    [[ ! $server =~ ^(ours|vm)$ ]] || measure_fleet
+                    continue
+                fi
                 [[ ! $scenario =~ ^(late|death)$ || $server == ours ]] || continue
                 [[ ! $scenario =~ ^(queries|first|windows|long)$ || $server != influxdb ]] || continue
                 [[ $scenario != histograms || $server =~ ^(ours|prometheus)$ ]] || continue # the others do not store native histograms
@@ -173,6 +183,7 @@ main() {
             [[ ! $scenario =~ ^(queries|windows|histograms|long)$ ]] || compare_answers
         done
     done
+    rm -f "$work"/data/fleet.* # their timestamps are only valid for this run
     { print_heading; print_table; } | tee "$out/table.txt"
 }
 

@@ -13,6 +13,8 @@ internal sealed class ProtobufBuffer
 
     public void Clear() => _bytes.ResetWrittenCount();
 
+    public void Append(ReadOnlySpan<byte> encoded) => _bytes.Write(encoded);
+
     public void AppendByte(byte value)
     {
         _bytes.GetSpan(1)[0] = value;

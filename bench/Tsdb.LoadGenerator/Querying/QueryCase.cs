@@ -6,7 +6,7 @@ namespace Tsdb.LoadGenerator.Querying;
 /// <param name="Name">The name used in results.</param>
 /// <param name="RangeSeconds">The query range, which ends at the end of the data.</param>
 /// <param name="StepSeconds">The step; 0 for an instant query at the end of the data.</param>
-/// <param name="Text">The PromQL expression.</param>
+/// <param name="Text">The PromQL expression, or the path of a label or series endpoint and an optional selector.</param>
 internal sealed record QueryCase(string Name, int RangeSeconds, int StepSeconds, string Text)
 {
     /// <summary>Reads a file of <c>name | range | step | query</c> lines, skipping empty lines and # comments.</summary>
@@ -26,15 +26,19 @@ internal sealed record QueryCase(string Name, int RangeSeconds, int StepSeconds,
             : throw new FormatException($"Expected name | range in seconds | step in seconds | PromQL, not \"{line}\".");
     }
 
-    /// <summary>Returns the request's path and query string, with result caching disabled.</summary>
+    /// <summary>Returns the request's path and query string.</summary>
     /// <param name="endSeconds">The end of the data, Unix seconds.</param>
-    public string PathAndQuery(long endSeconds)
+    /// <param name="allowsCache">Whether the server may use its result cache.</param>
+    public string PathAndQuery(long endSeconds, bool allowsCache = false)
     {
-        string query = Uri.EscapeDataString(Text);
-        return StepSeconds == 0
-            ? string.Create(CultureInfo.InvariantCulture, $"/api/v1/query?query={query}&time={endSeconds}&nocache=1")
-            : string.Create(
-                CultureInfo.InvariantCulture,
-                $"/api/v1/query_range?query={query}&start={endSeconds - RangeSeconds}&end={endSeconds}&step={StepSeconds}&nocache=1");
+        string range = string.Create(CultureInfo.InvariantCulture, $"start={endSeconds - RangeSeconds}&end={endSeconds}");
+        string request = Text.Split(' ', 2) switch
+        {
+            [['/', ..] path] => $"{path}?{range}",
+            [['/', ..] path, string selector] => $"{path}?match%5B%5D={Uri.EscapeDataString(selector)}&{range}",
+            _ when StepSeconds == 0 => string.Create(CultureInfo.InvariantCulture, $"/api/v1/query?query={Uri.EscapeDataString(Text)}&time={endSeconds}"),
+            _ => string.Create(CultureInfo.InvariantCulture, $"/api/v1/query_range?query={Uri.EscapeDataString(Text)}&{range}&step={StepSeconds}"),
+        };
+        return allowsCache ? request : $"{request}&nocache=1";
     }
 }

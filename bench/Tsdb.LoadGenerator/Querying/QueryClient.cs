@@ -22,6 +22,9 @@ internal sealed class QueryClient : IDisposable
         _socket.Connect(server.Host, server.Port);
     }
 
+    /// <summary>Whether to ask for gzip. <see cref="ResponseBody"/> is not decompressed.</summary>
+    public bool AcceptsGzip { get; init; }
+
     /// <summary>The last response body, valid until the next query.</summary>
     public ReadOnlyMemory<byte> ResponseBody => _body.WrittenMemory;
 
@@ -30,7 +33,8 @@ internal sealed class QueryClient : IDisposable
     /// <exception cref="IOException">The connection failed, or the status was not 200.</exception>
     public TimeSpan Get(string pathAndQuery)
     {
-        byte[] request = Encoding.ASCII.GetBytes($"GET {_server.AbsolutePath.TrimEnd('/')}{pathAndQuery} HTTP/1.1\r\nHost: {_server.Authority}\r\n\r\n");
+        string headers = $"Host: {_server.Authority}\r\n{(AcceptsGzip ? "Accept-Encoding: gzip\r\n" : "")}";
+        byte[] request = Encoding.ASCII.GetBytes($"GET {_server.AbsolutePath.TrimEnd('/')}{pathAndQuery} HTTP/1.1\r\n{headers}\r\n");
         _body.ResetWrittenCount();
         long start = TimeProvider.System.GetTimestamp();
         for (int sent = 0; sent < request.Length;)

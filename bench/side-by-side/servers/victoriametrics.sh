@@ -1,5 +1,9 @@
 # VictoriaMetrics, single node.
 
+# The fleet scenarios use none of these.
+vm_settings=(-retentionPeriod=100y -search.maxUniqueTimeseries=20000000 -search.maxSamplesPerQuery=10000000000 -search.maxQueryDuration=10m
+    -search.disableCache -search.latencyOffset=0s)
+
 vm_find() { vm_binary=$(find_peer victoria-metrics victoria-metrics-prod) || fetch_peer victoria-metrics && vm_binary=$(find_peer victoria-metrics victoria-metrics-prod); }
 
 # Debian's build has no version string, so fall back to the binary's hash.
@@ -13,9 +17,7 @@ vm_policy() { echo "none: rows are acknowledged from memory and reach the disk w
 vm_formats() { echo "line-protocol remote-write otlp json-lines"; }
 
 vm_start() {
-    exec "$vm_binary" -storageDataPath="$data" -httpListenAddr="127.0.0.1:$port" -retentionPeriod=100y -loggerLevel=WARN \
-        -search.maxUniqueTimeseries=20000000 -search.maxSamplesPerQuery=10000000000 -search.maxQueryDuration=10m \
-        -search.disableCache -search.latencyOffset=0s -http.connTimeout=1h
+    exec "$vm_binary" -storageDataPath="$data" -httpListenAddr="127.0.0.1:$port" -loggerLevel=WARN -http.connTimeout=1h "${vm_settings[@]}"
 }
 
 vm_write_url() {
@@ -39,8 +41,10 @@ vm_settle() {
 vm_query() { promql_value "$@"; }
 
 # Recent writes become visible to queries only after a flush.
+vm_make_visible() { curl -sf -o /dev/null "$url/internal/force_flush"; }
+
 vm_count() {
-    curl -sf -o /dev/null "$url/internal/force_flush"
+    vm_make_visible
     promql_count
 }
 
