@@ -10,6 +10,7 @@ internal sealed class CompactionThrottle(SequenceCounter sequence, TimeProvider 
 {
     private const double Share = 0.3;
     private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(20); // short enough not to noticeably delay other threads
+    private static readonly TimeSpan MaxSlice = TimeSpan.FromSeconds(1); // a longer step has waited for a stalled disk or a suspended machine
 
     private long _resumed = time.GetTimestamp();
     private SequenceNumber _last = sequence.Last;
@@ -31,7 +32,7 @@ internal sealed class CompactionThrottle(SequenceCounter sequence, TimeProvider 
             return null;
         }
 
-        return sequence.Last > _last ? worked * ((1 / Share) - 1) : TimeSpan.Zero;
+        return sequence.Last > _last ? (worked < MaxSlice ? worked : MaxSlice) * ((1 / Share) - 1) : TimeSpan.Zero;
     }
 
     /// <summary>Starts a time slice.</summary>

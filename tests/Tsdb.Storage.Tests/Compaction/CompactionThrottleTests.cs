@@ -29,4 +29,15 @@ public sealed class CompactionThrottleTests
         time.Advance(TimeSpan.FromSeconds(1));
         return throttle.PauseDue() > TimeSpan.Zero;
     }
+
+    [Test]
+    public void PauseDue_AfterALongStall_IsShort()
+    {
+        var time = new FakeTimeProvider();
+        var sequence = new SequenceCounter();
+        var throttle = new CompactionThrottle(sequence, time);
+        sequence.Next();
+        time.Advance(TimeSpan.FromHours(1));
+        Assert.That(throttle.PauseDue(), Is.LessThan(TimeSpan.FromSeconds(3)));
+    }
 }
