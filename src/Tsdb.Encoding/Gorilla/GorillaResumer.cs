@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using Tsdb.Encoding.Bits;
 using Tsdb.Model.Time;
 
@@ -30,13 +31,31 @@ public static class GorillaResumer
         state.ValueBits = BitReader.Read(payload, 64, 64);
         state.WindowLength = 64;
         long position = GorillaDecoder.FirstSampleBits;
-        for (int i = 1; i < count; i++)
+        for (int left = count - 1; left > 0;)
         {
-            ReadTimestamp(payload, ref position, ref state);
-            if (!TryReadValue(payload, ref position, ref state) || position > bitCount)
+            // Samples with unchanged delta and value are all zero bits, and most series consist of them.
+            ulong bits = BitReader.Peek(payload, position);
+            int run = Math.Min(BitOperations.LeadingZeroCount(bits) / GorillaDecoder.MinSampleBits, Math.Min(left, GorillaDecoder.RunLength));
+            if (run > 0)
+            {
+                state.Timestamp = unchecked(state.Timestamp + (run * state.Delta));
+                position += run * GorillaDecoder.MinSampleBits;
+                left -= run;
+                continue;
+            }
+
+            ReadTimestamp(payload, bits, ref position, ref state);
+            if (!TryReadValue(payload, ref position, ref state))
             {
                 return false;
             }
+
+            left--;
+        }
+
+        if (position > bitCount)
+        {
+            return false;
         }
 
         int started = (int)position & 63;
@@ -45,9 +64,9 @@ public static class GorillaResumer
         return true;
     }
 
-    private static void ReadTimestamp(ReadOnlySpan<byte> payload, ref long position, ref GorillaState state)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void ReadTimestamp(ReadOnlySpan<byte> payload, ulong bits, ref long position, ref GorillaState state)
     {
-        ulong bits = BitReader.Peek(payload, position);
         int ones = BitOperations.LeadingZeroCount(~bits);
         if (ones > 0)
         {
@@ -58,6 +77,7 @@ public static class GorillaResumer
         position += GorillaDecoder.DeltaCodeLength(ones);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool TryReadValue(ReadOnlySpan<byte> payload, ref long position, ref GorillaState state)
     {
         ulong bits = BitReader.Peek(payload, position);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Numerics;
 using System.Runtime.InteropServices;
 
 namespace Tsdb.Model.Collections;
@@ -69,23 +70,49 @@ public sealed class HashIndex
     public HashIndex Select(Func<uint, uint> renumber)
     {
         var selected = new HashIndex();
+        ForEach((hash, former) =>
+        {
+            if (renumber(former) is var number and not uint.MaxValue)
+            {
+                selected.Add(hash, number);
+            }
+        });
+        return selected;
+    }
+
+    /// <summary>
+    /// Passes each hash and its id to <paramref name="visit"/> once, in storage order. Callable from any thread; concurrent additions may be missing.
+    /// </summary>
+    public void ForEach(Action<uint, uint> visit)
+    {
         ulong[][] directory = Volatile.Read(ref _directory);
         for (int slot = 0; slot < directory.Length;)
         {
+            // During a split, the upper half of the slots may still point to the old segment after its lower half was visited.
             ulong[] segment = Volatile.Read(ref directory[slot]);
             foreach (ref ulong item in segment.AsSpan(1))
             {
                 ulong entry = Volatile.Read(ref item);
-                if (entry != 0 && renumber((uint)entry - 1) is var number and not uint.MaxValue)
+                if (entry != 0 && SlotOf((uint)(entry >> 32), directory.Length) >= slot)
                 {
-                    selected.Add((uint)(entry >> 32), number);
+                    visit((uint)(entry >> 32), (uint)entry - 1);
                 }
             }
 
-            slot += directory.Length >> DepthOf(segment);
+            slot = (slot | ((directory.Length >> DepthOf(segment)) - 1)) + 1;
         }
+    }
 
-        return selected;
+    /// <summary>Sizes an empty index for <paramref name="count"/> ids, so that adding them splits few segments. Call before there are readers.</summary>
+    public void Reserve(int count)
+    {
+        Debug.Assert(_directory is [var only] && CountOf(only) == 0, "the index must be empty");
+        uint segmentCount = Math.Min(BitOperations.RoundUpToPowerOf2((uint)(count / (SegmentLength / 4 * 3)) + 1), 1u << MaxDepth);
+        if (segmentCount > 1)
+        {
+            _directory = [.. Enumerable.Range(0, (int)segmentCount).Select(_ => NewSegment(SegmentLength, BitOperations.Log2(segmentCount)))];
+            SizeBytes = segmentCount * (((long)SegmentLength * sizeof(ulong)) + IntPtr.Size);
+        }
     }
 
     private void Enlarge(ulong[] segment, uint hash)

@@ -78,6 +78,7 @@ public static class CanonicalLabels
     /// </summary>
     public static bool IsCanonical(ReadOnlySpan<byte> bytes)
     {
+        bool isAscii = !bytes.ContainsAnyInRange((byte)0x80, (byte)(Terminator - 1)); // one pass instead of two calls for each label
         ReadOnlySpan<byte> previousName = [];
         while (!bytes.IsEmpty)
         {
@@ -90,7 +91,7 @@ public static class CanonicalLabels
             ReadOnlySpan<byte> name = bytes[..nameLength];
             bytes = bytes[(nameLength + 1)..];
             int valueLength = bytes.IndexOf(Terminator);
-            if (valueLength <= 0 || name.SequenceCompareTo(previousName) <= 0 || !IsValidText(name) || !IsValidText(bytes[..valueLength]))
+            if (valueLength <= 0 || name.SequenceCompareTo(previousName) <= 0 || !(isAscii || (IsValidText(name) && IsValidText(bytes[..valueLength]))))
             {
                 return false;
             }

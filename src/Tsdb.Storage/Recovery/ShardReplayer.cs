@@ -1,3 +1,4 @@
+using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Writing;
@@ -29,6 +30,7 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
     private ShardMemtable _memtable = newMemtable();
     private uint[] _slots = []; // of a record whose slots have aliases
     private int _deleted; // the number of deletions applied, or reflected in the checkpoint
+    private bool _hasHashes; // from the checkpoint
     private SequenceNumber _oldest; // of all samples, flushed or not
     private SequenceNumber _min;
     private SequenceNumber _max;
@@ -44,6 +46,9 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
 
     /// <summary>The last write guaranteed to be in the checkpoint; 0 without one.</summary>
     public SequenceNumber CheckpointSequence { get; private set; }
+
+    /// <inheritdoc/>
+    public bool NeedsRepeatedSeries => false;
 
     /// <inheritdoc/>
     public void OnHeader(in CheckpointHeader header)
@@ -67,20 +72,39 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
     }
 
     /// <inheritdoc/>
+    public bool OnPair(LabelView label) => _series.TryRestorePair(label);
+
+    /// <inheritdoc/>
+    public void OnLabelSet(uint slot, ReadOnlySpan<byte> pairs)
+    {
+        CheckpointSlots.Add(slot);
+        _logged.TryMark(slot);
+        _series.RestoreEncoded(slot, pairs);
+    }
+
+    /// <inheritdoc/>
+    public bool OnHash(uint slot, uint hash)
+    {
+        if (!_hasHashes)
+        {
+            _hasHashes = true;
+            _series.Identities.Reserve(_series.Count);
+        }
+
+        _series.Identities.Add(hash, slot);
+        return true;
+    }
+
+    /// <inheritdoc/>
     public bool OnChunk(uint slot, in ChunkSlice chunk, bool isLast)
     {
         SampleCount += chunk.Count;
-        return CheckpointSlots.Contains(slot) && _memtable.TryRestore(slot, chunk, isLast);
+        return _memtable.TryRestore(slot, chunk, isLast);
     }
 
     /// <inheritdoc/>
     public bool OnHistograms(HistogramColumns histograms)
     {
-        if (!CheckpointSlots.ContainsAll(histograms.Series))
-        {
-            return false;
-        }
-
         _memtable.Append(histograms);
         SampleCount += histograms.Count;
         return true;

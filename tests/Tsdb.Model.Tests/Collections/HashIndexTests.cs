@@ -52,6 +52,30 @@ internal sealed class HashIndexTests
         Assert.That(hashes.Where(hash => !Found(selected, hash).Order().SequenceEqual(expected[hash])), Is.Empty);
     }
 
+    [TestCaseSource(nameof(Spreads))]
+    public void ForEach_ReservedIndexThatGrowsMeanwhile_VisitsEachEarlierIdOnce(Func<uint, uint> hashOf)
+    {
+        var index = new HashIndex();
+        index.Reserve(Numbers / 10);
+        uint next = 0;
+        for (; next < Numbers / 5; next++)
+        {
+            index.Add(hashOf(next), next);
+        }
+
+        var visited = new List<(uint Number, uint Hash)>();
+        index.ForEach((hash, number) =>
+        {
+            if (number < Numbers / 5)
+            {
+                visited.Add((number, hash));
+                index.Add(hashOf(next), next++);
+            }
+        });
+
+        Assert.That(visited.Order().SequenceEqual(Enumerable.Range(0, Numbers / 5).Select(number => ((uint)number, hashOf((uint)number)))), Is.True);
+    }
+
     [FsCheck.NUnit.Property(MaxTest = 500)]
     public bool Find_AnyHashes_YieldsWhatWasAdded(uint[] hashes)
     {

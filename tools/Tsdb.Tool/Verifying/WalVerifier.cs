@@ -83,7 +83,7 @@ internal sealed class WalVerifier(IFileSystem files, DataDirectory dataDirectory
             try
             {
                 using IReadableFile file = files.OpenDamaged(CheckpointName.PathOf(directory, tailSegment));
-                CheckpointReader.Read(file, shard, firstSegment, tailSegment, new CheckpointCheck(), cancellationToken);
+                CheckpointReader.Read(file, shard, firstSegment, tailSegment, new CheckpointCheck(rebuildsLabels: true), cancellationToken);
                 stats.Read(file.LengthBytes);
                 stats.Finish(FileKind.Checkpoint);
             }

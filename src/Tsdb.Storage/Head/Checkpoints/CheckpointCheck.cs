@@ -1,13 +1,17 @@
+using System.Buffers;
+using Tsdb.Model.Labels;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Chunks;
-using Tsdb.Storage.Wal.Format;
+using Tsdb.Storage.Head.Series;
 
 namespace Tsdb.Storage.Head.Checkpoints;
 
-/// <summary>Verifies that a checkpoint is readable and that every chunk and histogram belongs to a series it defines.</summary>
-internal sealed class CheckpointCheck : ICheckpointVisitor
+/// <summary>Verifies a checkpoint without loading it. The reader itself checks the checksums, the structure and all references.</summary>
+/// <param name="rebuildsLabels">Whether to also rebuild each label set and check its order and hash, which takes the memory of a series table.</param>
+internal sealed class CheckpointCheck(bool rebuildsLabels) : ICheckpointVisitor
 {
-    private readonly SlotSet _slots = new();
+    private readonly SeriesTable? _series = rebuildsLabels ? new SeriesTable() : null;
+    private readonly ArrayBufferWriter<byte> _labels = new();
 
     /// <inheritdoc/>
     public void OnHeader(in CheckpointHeader header)
@@ -16,15 +20,30 @@ internal sealed class CheckpointCheck : ICheckpointVisitor
     }
 
     /// <inheritdoc/>
-    public bool OnSeries(uint slot, ReadOnlySpan<byte> canonicalLabels)
+    public bool OnSeries(uint slot, ReadOnlySpan<byte> canonicalLabels) => true;
+
+    /// <inheritdoc/>
+    public bool OnPair(LabelView label) => _series?.TryRestorePair(label) ?? true;
+
+    /// <inheritdoc/>
+    public void OnLabelSet(uint slot, ReadOnlySpan<byte> pairs) => _series?.RestoreEncoded(slot, pairs);
+
+    /// <inheritdoc/>
+    public bool OnHash(uint slot, uint hash)
     {
-        _slots.Add(slot);
-        return true;
+        if (_series is null)
+        {
+            return true;
+        }
+
+        _labels.ResetWrittenCount();
+        _series.CopyLabels(slot, _labels);
+        return CanonicalLabels.IsCanonical(_labels.WrittenSpan) && SeriesTable.HashOf(_labels.WrittenSpan) == hash;
     }
 
     /// <inheritdoc/>
-    public bool OnChunk(uint slot, in ChunkSlice chunk, bool isLast) => _slots.Contains(slot);
+    public bool OnChunk(uint slot, in ChunkSlice chunk, bool isLast) => true;
 
     /// <inheritdoc/>
-    public bool OnHistograms(HistogramColumns histograms) => _slots.ContainsAll(histograms.Series);
+    public bool OnHistograms(HistogramColumns histograms) => true;
 }

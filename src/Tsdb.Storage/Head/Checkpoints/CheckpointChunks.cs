@@ -32,6 +32,10 @@ internal sealed unsafe class CheckpointChunks(ShardMemtable memtable) : IDisposa
             _reader.Reset(_gathered, TimeRange.All);
             _encoder.Encode(_reader);
         }
+        else if (_gathered.Count == 1)
+        {
+            return _gathered;
+        }
         else
         {
             Order();

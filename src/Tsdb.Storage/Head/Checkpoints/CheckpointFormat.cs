@@ -1,13 +1,16 @@
 namespace Tsdb.Storage.Head.Checkpoints;
 
-/// <summary>The constants of the checkpoint format, version 2 (docs/formats.md#checkpoint). They never change meaning.</summary>
+/// <summary>The constants of the checkpoint format, version 3 (docs/formats.md#checkpoint). They never change meaning.</summary>
 internal static class CheckpointFormat
 {
     /// <summary>The version this release writes, and the newest it reads.</summary>
-    public const uint Version = 2;
+    public const uint Version = 3;
 
     /// <summary>The first version that has histograms.</summary>
     public const uint HistogramsVersion = 2;
+
+    /// <summary>The first version that stores series as pairs, label sets and hashes instead of as text.</summary>
+    public const uint PairsVersion = 3;
 
     /// <summary>Bytes of the header; the first section follows.</summary>
     public const int HeaderBytes = 64;

@@ -9,7 +9,7 @@ namespace Tsdb.Storage.Head.Checkpoints;
 /// Little-endian (authoritative: docs/formats.md#checkpoint):
 /// <code>
 ///  0  magic           8 bytes    "TSDBCKPT"
-///  8  version         u32        2
+///  8  version         u32        3
 /// 12  shard           u32        the memtable's shard
 /// 16  first segment   u64        the first WAL segment covered
 /// 24  tail segment    u64        the first WAL segment not covered

@@ -13,14 +13,12 @@ internal sealed class CheckpointReader
 {
     private readonly IReadableFile _file;
     private readonly ICheckpointVisitor _visitor;
-    private readonly WalSeriesBatch _series = new();
+    private readonly CheckpointSeriesReader _series;
     private readonly HistogramColumns _histograms = new();
     private uint _version;
     private byte[] _section = [];
     private byte[] _raw = [];
     private long _offsetBytes;
-    private long _nextSlot; // no series of a lower slot may follow
-    private long _seriesCount;
     private long _chunkCount;
     private long _sampleCount;
     private long _histogramCount;
@@ -29,7 +27,10 @@ internal sealed class CheckpointReader
     {
         _file = file;
         _visitor = visitor;
+        _series = new CheckpointSeriesReader(visitor);
     }
+
+    private bool HasPairs => _version >= CheckpointFormat.PairsVersion;
 
     /// <summary>Reads a checkpoint.</summary>
     /// <param name="files">The file system.</param>
@@ -99,9 +100,13 @@ internal sealed class CheckpointReader
         }
 
         ReadOnlySpan<byte> payload = ReadPayload(section);
+        bool isBeforeSamples = _chunkCount + _histogramCount == 0;
         bool isValid = section.Type switch
         {
-            CheckpointSectionType.Series => TryReadSeries(payload),
+            CheckpointSectionType.Series => !HasPairs && isBeforeSamples && _series.TryReadSeries(payload),
+            CheckpointSectionType.Pairs => HasPairs && isBeforeSamples && _series.TryReadPairs(payload),
+            CheckpointSectionType.LabelSets => HasPairs && isBeforeSamples && _series.TryReadLabelSets(payload),
+            CheckpointSectionType.Hashes => HasPairs && isBeforeSamples && _series.TryReadHashes(payload),
             CheckpointSectionType.Chunks => TryReadChunks(payload),
             CheckpointSectionType.Histograms => _version >= CheckpointFormat.HistogramsVersion && TryReadHistograms(payload),
             CheckpointSectionType.End => IsEnd(payload),
@@ -120,7 +125,7 @@ internal sealed class CheckpointReader
     {
         if (_section.Length < section.TotalBytes)
         {
-            _section = new byte[section.TotalBytes];
+            _section = new byte[section.TotalBytes + (section.TotalBytes / 8)]; // sections differ slightly in size
         }
 
         Span<byte> bytes = _section.AsSpan(0, section.TotalBytes);
@@ -144,28 +149,6 @@ internal sealed class CheckpointReader
         return Lz4Block.TryDecompress(stored, raw) ? raw : throw Corruption("a section cannot be decompressed");
     }
 
-    private bool TryReadSeries(ReadOnlySpan<byte> payload)
-    {
-        _series.Clear();
-        if (_chunkCount + _histogramCount > 0 || !WalSeriesPayload.TryRead(payload, _series))
-        {
-            return false;
-        }
-
-        for (int i = 0; i < _series.Count; i++)
-        {
-            if (_series.SlotAt(i) < _nextSlot || !_visitor.OnSeries(_series.SlotAt(i), _series.LabelsAt(i)))
-            {
-                return false;
-            }
-
-            _nextSlot = _series.SlotAt(i) + 1L;
-        }
-
-        _seriesCount += _series.Count;
-        return true;
-    }
-
     private unsafe bool TryReadChunks(ReadOnlySpan<byte> payload)
     {
         fixed (byte* pinned = payload)
@@ -179,7 +162,7 @@ internal sealed class CheckpointReader
                 }
 
                 slot += jump;
-                if (!TryReadChunksOf(slot, count, payload, pinned, ref position))
+                if (!_series.Slots.Contains(slot) || !TryReadChunksOf(slot, count, payload, pinned, ref position))
                 {
                     return false;
                 }
@@ -215,7 +198,7 @@ internal sealed class CheckpointReader
     private bool TryReadHistograms(ReadOnlySpan<byte> payload)
     {
         _histograms.Clear();
-        if (!WalHistogramsPayload.TryRead(payload, _histograms) || !_visitor.OnHistograms(_histograms))
+        if (!WalHistogramsPayload.TryRead(payload, _histograms) || !_series.Slots.ContainsAll(_histograms.Series) || !_visitor.OnHistograms(_histograms))
         {
             return false;
         }
@@ -232,7 +215,8 @@ internal sealed class CheckpointReader
             && Varint.TryRead(payload, ref position, out ulong chunkCount)
             && Varint.TryRead(payload, ref position, out ulong sampleCount)
             && (_version < CheckpointFormat.HistogramsVersion || Varint.TryRead(payload, ref position, out histogramCount))
-            && seriesCount == (ulong)_seriesCount
+            && seriesCount == (ulong)_series.Slots.Count
+            && (!HasPairs || _series.HasAllHashes)
             && chunkCount == (ulong)_chunkCount
             && sampleCount == (ulong)_sampleCount
             && histogramCount == (ulong)_histogramCount;

@@ -1,9 +1,11 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using Tsdb.Encoding.Compression;
 using Tsdb.Model.Files;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Chunks;
+using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Records;
 using Tsdb.Storage.Wal.Format;
 
@@ -15,11 +17,9 @@ internal sealed class CheckpointWriter : IDisposable
     private const int MaxChunksPerGroup = 1024; // at most 1 KiB each, so a section stays well below its limit for any series
 
     private readonly IWritableFile _file;
-    private readonly WalSeriesBatch _series = new();
     private readonly PayloadBuilder _chunks = new();
     private readonly HistogramColumns _histograms = new();
     private byte[] _section = new byte[CheckpointFormat.TargetPayloadBytes + (CheckpointFormat.TargetPayloadBytes / 8)];
-    private int _labelBytes;
     private uint _previousSlot;
     private long _seriesCount;
     private long _chunkCount;
@@ -39,16 +39,13 @@ internal sealed class CheckpointWriter : IDisposable
     /// <summary>Bytes written.</summary>
     public long LengthBytes { get; private set; }
 
-    /// <summary>Adds a series. Slots must ascend.</summary>
-    public void AddSeries(uint slot, ReadOnlySpan<byte> canonicalLabels)
+    /// <summary>Writes the series. Call once, before adding samples.</summary>
+    /// <param name="table">Their table, which may grow concurrently.</param>
+    /// <param name="slots">Their slots, ascending.</param>
+    public void WriteSeries(SeriesTable table, ReadOnlySpan<uint> slots)
     {
-        _series.Add(slot, canonicalLabels);
-        _labelBytes += canonicalLabels.Length;
-        _seriesCount++;
-        if (_labelBytes >= CheckpointFormat.TargetPayloadBytes)
-        {
-            WriteSeries();
-        }
+        new CheckpointSeriesWriter(table, WriteSection).Write(slots);
+        _seriesCount = slots.Length;
     }
 
     /// <summary>Adds all chunks of a series added earlier. Slots must ascend.</summary>
@@ -56,10 +53,9 @@ internal sealed class CheckpointWriter : IDisposable
     /// <param name="chunks">In order of rank, and each rank's oldest first.</param>
     public void AddChunks(uint slot, List<ChunkSlice> chunks)
     {
-        WriteSeries();
         for (int first = 0; first < chunks.Count; first += MaxChunksPerGroup)
         {
-            AddGroup(slot, chunks, first, Math.Min(chunks.Count - first, MaxChunksPerGroup));
+            AddGroup(slot, CollectionsMarshal.AsSpan(chunks), first, Math.Min(chunks.Count - first, MaxChunksPerGroup));
             if (_chunks.LengthBytes >= CheckpointFormat.TargetPayloadBytes)
             {
                 WriteChunks();
@@ -93,32 +89,19 @@ internal sealed class CheckpointWriter : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _file.Dispose();
 
-    private void AddGroup(uint slot, List<ChunkSlice> chunks, int first, int count)
+    private void AddGroup(uint slot, ReadOnlySpan<ChunkSlice> chunks, int first, int count)
     {
         _chunks.WriteVarint(slot - _previousSlot);
         _chunks.WriteVarint((ulong)count);
         _previousSlot = slot;
         for (int i = first; i < first + count; i++)
         {
-            bool isLast = i + 1 == chunks.Count || chunks[i + 1].Rank != chunks[i].Rank;
+            bool isLast = i + 1 == chunks.Length || chunks[i + 1].Rank != chunks[i].Rank;
             CheckpointChunk.Write(_chunks, chunks[i], isLast);
             _sampleCount += chunks[i].Count;
         }
 
         _chunkCount += count;
-    }
-
-    private void WriteSeries()
-    {
-        for (int first = 0; first < _series.Count;)
-        {
-            int count = WalSeriesPayload.Plan(_series, first, out int maxBytes);
-            WriteSection(CheckpointSectionType.Series, new SeriesPayload(_series, first, count), maxBytes);
-            first += count;
-        }
-
-        _series.Clear();
-        _labelBytes = 0;
     }
 
     private void WriteChunks()
@@ -134,7 +117,6 @@ internal sealed class CheckpointWriter : IDisposable
 
     private void WriteHistograms()
     {
-        WriteSeries();
         WriteChunks();
         for (int first = 0; first < _histograms.Count;)
         {

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Files;
 using Tsdb.Model.Time;
@@ -100,7 +99,7 @@ internal sealed class Checkpointer(
 
         // Verify the checkpoint by reading it back before it supersedes the previous one.
         using IReadableFile written = files.OpenForReading(temporary);
-        CheckpointReader.Read(written, shard, source.FirstSegment, source.TailSegment, new CheckpointCheck(), cancellationToken);
+        CheckpointReader.Read(written, shard, source.FirstSegment, source.TailSegment, new CheckpointCheck(rebuildsLabels: false), cancellationToken);
         return lengthBytes;
     }
 
@@ -122,15 +121,8 @@ internal sealed class Checkpointer(
         var header = new CheckpointHeader(
             (uint)shard, source.FirstSegment, source.TailSegment, source.MinSequence, source.LastSequence, source.Series.NextSlot);
         using var writer = new CheckpointWriter(files.CreateFile(path), header);
-        var labels = new ArrayBufferWriter<byte>(512);
-        List<uint> slots = source.Slots();
-        foreach (uint slot in slots)
-        {
-            labels.ResetWrittenCount();
-            source.Series.CopyLabels(slot, labels);
-            writer.AddSeries(slot, labels.WrittenSpan);
-        }
-
+        ReadOnlySpan<uint> slots = source.Slots().Items;
+        writer.WriteSeries(source.Series, slots);
         using var chunks = new CheckpointChunks(source.Memtable);
         foreach (uint slot in slots)
         {
@@ -147,7 +139,7 @@ internal sealed class Checkpointer(
         return writer.LengthBytes;
     }
 
-    private static void WriteHistograms(ShardMemtable memtable, List<uint> slots, CheckpointWriter writer, CancellationToken cancellationToken)
+    private static void WriteHistograms(ShardMemtable memtable, ReadOnlySpan<uint> slots, CheckpointWriter writer, CancellationToken cancellationToken)
     {
         var leaves = new List<ChunkSlice>();
         var reader = new MergedHistogramReader();

@@ -42,6 +42,8 @@ internal sealed unsafe class HistogramLeaves
         return _leaves.Add(slot, timestampNs, StoredHistogram.Write(destination, encoded)) == AppendStatus.Late;
     }
 
+    public bool Contains(uint slot) => _list.First(slot) != 0;
+
     /// <summary>Deletes the existing samples of a series in a range. Writer only.</summary>
     public void Delete(uint slot, TimeRange range) => _leaves.Delete(slot, range);
 

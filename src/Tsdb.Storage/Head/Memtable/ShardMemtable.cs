@@ -179,7 +179,7 @@ internal sealed unsafe class ShardMemtable
     }
 
     /// <summary>Returns true if float samples of a series were deleted. Call after collecting its chunks.</summary>
-    public bool HasDeleted(uint slot) => Array.Exists(_lanes, lane => lane?.DeletedOf(slot) is not null);
+    public bool HasDeleted(uint slot) => (_inOrder.DeletedOf(slot) ?? _lanes[1]?.DeletedOf(slot) ?? _lanes[2]?.DeletedOf(slot)) is not null;
 
     /// <summary>True when any series has histogram samples here.</summary>
     public bool HasHistograms => Volatile.Read(ref _histograms) is not null;
@@ -217,6 +217,9 @@ internal sealed unsafe class ShardMemtable
         SeriesHot* hot = _inOrder.Find(slot);
         return hot is not null && Volatile.Read(ref hot->Published) != 0;
     }
+
+    /// <summary>Returns true if a series has samples of either kind in this memtable.</summary>
+    public bool ContainsAny(uint slot) => Contains(slot) || Volatile.Read(ref _histograms)?.Contains(slot) == true;
 
     /// <summary>Prefetches the chunks of series that are about to be collected.</summary>
     public void PrefetchChunks(ReadOnlySpan<uint> slots)

@@ -25,7 +25,6 @@ internal sealed class SeriesTable : ILabelIndex
     private readonly LabelPairTable _pairs;
     private readonly PostingLists _postings = new();
     private readonly SeriesLabels _labels;
-    private readonly HashIndex _identities;
     private readonly LabelSetEncoder _encoder; // writer only
     private int _count;
     private uint _seriesLimit; // published after all data of the series below it
@@ -38,7 +37,7 @@ internal sealed class SeriesTable : ILabelIndex
         _symbols = new SeriesSymbols();
         _pairs = new LabelPairTable();
         _labels = new SeriesLabels(_symbols, _pairs);
-        _identities = new HashIndex();
+        Identities = new HashIndex();
         _encoder = new LabelSetEncoder(_symbols, _pairs);
     }
 
@@ -73,9 +72,12 @@ internal sealed class SeriesTable : ILabelIndex
             Add(slot, _encoder.Encode(from.PairsOf(slot), pairs));
         }
 
-        _identities = from._identities.Select(slot => Contains(slot) ? slot : uint.MaxValue);
+        Identities = from.Identities.Select(slot => Contains(slot) ? slot : uint.MaxValue);
         Publish(slots.Length);
     }
+
+    /// <summary>The slots by the <see cref="HashOf"/> of their labels. Only a restore adds to it from outside.</summary>
+    public HashIndex Identities { get; }
 
     public int Count => Volatile.Read(ref _count);
 
@@ -119,9 +121,12 @@ internal sealed class SeriesTable : ILabelIndex
             throw new LimitExceededException("A shard needs another series slot", uint.MaxValue, "none: restore into a new data directory");
         }
 
-        Add(slot, hash, canonicalLabels);
+        Add(slot, hash, _encoder.Encode(canonicalLabels));
         return slot;
     }
+
+    /// <summary>The hash of a label set. Checkpoints store it, so it never changes.</summary>
+    public static uint HashOf(ReadOnlySpan<byte> canonicalLabels) => (uint)XxHash3.HashToUInt64(canonicalLabels);
 
     public bool Contains(uint slot) => _labels.Contains(slot);
 
@@ -139,7 +144,10 @@ internal sealed class SeriesTable : ILabelIndex
     /// <exception cref="ArgumentException">The slot belongs to another label set, or is not a possible slot.</exception>
     public uint Restore(uint slot, ReadOnlySpan<byte> canonicalLabels)
     {
+        // The series is nearly always new, so encode it while the index entry is fetched. Encoding an existing one changes nothing.
         uint hash = HashOf(canonicalLabels);
+        Identities.Prefetch(hash);
+        ReadOnlySpan<byte> pairs = _encoder.Encode(canonicalLabels);
         if (TryFind(canonicalLabels, hash, out uint known))
         {
             NextSlot = Math.Max(NextSlot, slot == uint.MaxValue ? slot : slot + 1);
@@ -151,8 +159,18 @@ internal sealed class SeriesTable : ILabelIndex
             throw new ArgumentException($"Slot {slot} already belongs to another series or is out of range.", nameof(slot));
         }
 
-        Add(slot, hash, canonicalLabels);
+        Add(slot, hash, pairs);
         return slot;
+    }
+
+    /// <summary>Adds a pair under the next number. Returns false if it exists.</summary>
+    public bool TryRestorePair(LabelView label) => _pairs.Count == _pairs.GetOrAdd(_symbols.GetOrAdd(label.Name), _symbols.GetOrAdd(label.Value));
+
+    /// <summary>Adds a new series, given as in <see cref="PairsOf"/>, under its previous slot. The caller adds it to <see cref="Identities"/>.</summary>
+    public void RestoreEncoded(uint slot, ReadOnlySpan<byte> pairs)
+    {
+        Add(slot, pairs);
+        Publish(_count + 1);
     }
 
     /// <summary>Sorts the posting lists that <see cref="Restore"/> left unsorted. Call before publishing the table to readers.</summary>
@@ -283,10 +301,10 @@ internal sealed class SeriesTable : ILabelIndex
             : _symbols[leftPair.Value].SequenceCompareTo(_symbols[rightPair.Value]);
     }
 
-    private void Add(uint slot, uint hash, ReadOnlySpan<byte> canonicalLabels)
+    private void Add(uint slot, uint hash, ReadOnlySpan<byte> pairs)
     {
-        Add(slot, _encoder.Encode(canonicalLabels));
-        _identities.Add(hash, slot);
+        Add(slot, pairs);
+        Identities.Add(hash, slot);
         Publish(_count + 1);
     }
 
@@ -310,7 +328,7 @@ internal sealed class SeriesTable : ILabelIndex
 
     private bool TryFind(ReadOnlySpan<byte> canonicalLabels, uint hash, out uint slot)
     {
-        HashIndex.Candidates candidates = _identities.Find(hash);
+        HashIndex.Candidates candidates = Identities.Find(hash);
         while (candidates.TryNext(out slot))
         {
             if (_labels.Matches(slot, canonicalLabels))
@@ -330,6 +348,4 @@ internal sealed class SeriesTable : ILabelIndex
             copy.Sort();
         }
     }
-
-    private static uint HashOf(ReadOnlySpan<byte> canonicalLabels) => (uint)XxHash3.HashToUInt64(canonicalLabels);
 }

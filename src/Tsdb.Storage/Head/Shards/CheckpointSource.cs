@@ -1,6 +1,8 @@
 using Tsdb.Model.Samples;
 using Tsdb.Storage.Head.Memtable;
 using Tsdb.Storage.Head.Series;
+using Tsdb.Storage.Postings;
+using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Head.Shards;
 
@@ -11,7 +13,7 @@ namespace Tsdb.Storage.Head.Shards;
 /// </remarks>
 /// <param name="Memtable">The active memtable, with a reference that the caller must release.</param>
 /// <param name="Series">The shard's series.</param>
-/// <param name="Logged">The slots already defined in this WAL generation, ascending.</param>
+/// <param name="Logged">The slots already defined in this WAL generation.</param>
 /// <param name="FirstSegment">The first WAL segment of the memtable's samples.</param>
 /// <param name="TailSegment">The first WAL segment after the capture.</param>
 /// <param name="MinSequence">The first write in the memtable.</param>
@@ -20,7 +22,7 @@ namespace Tsdb.Storage.Head.Shards;
 internal sealed record CheckpointSource(
     ShardMemtable Memtable,
     SeriesTable Series,
-    List<uint> Logged,
+    SlotSet Logged,
     long FirstSegment,
     long TailSegment,
     SequenceNumber MinSequence,
@@ -28,28 +30,22 @@ internal sealed record CheckpointSource(
     long LogPosition)
 {
     /// <summary>The slots that the checkpoint must define, ascending: those in the memtable and those in the WAL.</summary>
-    public List<uint> Slots()
+    public PostingBuffer Slots()
     {
-        var held = new List<uint>();
-        Memtable.CopySlots(held);
-        held.Sort();
-        var slots = new List<uint>(Logged.Count);
-        int next = 0;
-        foreach (uint slot in held)
+        // Start from the table: a slot that replay mapped to another one is marked as logged, but is never used again.
+        var slots = new PostingBuffer();
+        slots.GetSpan(Series.Count + (Series.Count / 16)); // allocates once, even if series are being added
+        slots.Clear();
+        Series.CopyAll(slots);
+        Span<uint> items = slots.GetWritableItems();
+        int kept = 0;
+        foreach (uint slot in items)
         {
-            for (; next < Logged.Count && Logged[next] < slot; next++)
-            {
-                slots.Add(Logged[next]);
-            }
-
-            next += next < Logged.Count && Logged[next] == slot ? 1 : 0;
-            slots.Add(slot);
+            items[kept] = slot;
+            kept += Logged.Contains(slot) || Memtable.ContainsAny(slot) ? 1 : 0;
         }
 
-        slots.AddRange(Logged[next..]);
-
-        // A slot that replay mapped to another one is marked as logged, but is never used again.
-        slots.RemoveAll(slot => !Series.Contains(slot));
+        slots.Truncate(kept);
         return slots;
     }
 }

@@ -256,7 +256,7 @@ internal sealed class Shard : IAsyncDisposable
 
             _isCheckpointDue = false;
             _tailStart = _wal.Position;
-            var logged = new List<uint>();
+            var logged = new SlotSet();
             _marks.CopyLogged(logged);
             ShardMemtable active = _memtables.Active;
             bool isHeld = active.TryAcquire();

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Head.Shards;
 
@@ -108,8 +109,8 @@ internal sealed class SlotMarks
         return ref marks[slot & (PageSlots - 1)];
     }
 
-    /// <summary>Adds the slots logged in this generation, ascending.</summary>
-    public void CopyLogged(List<uint> slots)
+    /// <summary>Adds the slots logged in this generation.</summary>
+    public void CopyLogged(SlotSet slots)
     {
         uint logged = (Generation * 2) + 1;
         for (int page = 0; page < _pages.Length; page++)

@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace Tsdb.Storage.Wal.Format;
 
@@ -8,29 +9,23 @@ internal sealed class SlotSet
     private const int PageBits = 15;
     private const int WordBits = 6;
 
-    private readonly Dictionary<uint, ulong[]> _pages = [];
-    private ulong[] _lastPage = [];
-    private uint _lastPageNumber = uint.MaxValue; // no slot has this page
+    private ulong[]?[] _pages = []; // at most 1 MiB of references
 
     public int Count { get; private set; }
 
-    /// <summary>Adds a slot; does nothing when it is in the set.</summary>
-    public void Add(uint slot)
+    /// <summary>Adds a slot; returns false if it was in the set.</summary>
+    public bool Add(uint slot)
     {
-        if (!TryFindPage(slot >> PageBits))
-        {
-            _lastPage = new ulong[1 << (PageBits - WordBits)];
-            _lastPageNumber = slot >> PageBits;
-            _pages.Add(_lastPageNumber, _lastPage);
-        }
-
-        ref ulong word = ref _lastPage[WordOf(slot)];
+        ref ulong word = ref (PageOf(slot) ?? AddPage(slot))[WordOf(slot)];
         ulong bit = 1UL << (int)slot;
-        Count += BitOperations.PopCount(~word & bit);
+        bool isNew = (word & bit) == 0;
+        Count += isNew ? 1 : 0;
         word |= bit;
+        return isNew;
     }
 
-    public bool Contains(uint slot) => TryFindPage(slot >> PageBits) && (_lastPage[WordOf(slot)] & (1UL << (int)slot)) != 0;
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool Contains(uint slot) => PageOf(slot) is { } page && (page[WordOf(slot)] & (1UL << (int)slot)) != 0;
 
     public bool ContainsAll(ReadOnlySpan<uint> slots)
     {
@@ -47,20 +42,16 @@ internal sealed class SlotSet
 
     private static int WordOf(uint slot) => (int)(slot & ((1u << PageBits) - 1)) >> WordBits;
 
-    private bool TryFindPage(uint number)
+    private ulong[]? PageOf(uint slot) => slot >> PageBits < (uint)_pages.Length ? _pages[slot >> PageBits] : null;
+
+    private ulong[] AddPage(uint slot)
     {
-        if (number == _lastPageNumber)
+        int page = (int)(slot >> PageBits);
+        if (page >= _pages.Length)
         {
-            return true;
+            Array.Resize(ref _pages, (int)BitOperations.RoundUpToPowerOf2((uint)page + 1));
         }
 
-        if (!_pages.TryGetValue(number, out ulong[]? page))
-        {
-            return false;
-        }
-
-        _lastPage = page;
-        _lastPageNumber = number;
-        return true;
+        return _pages[page] = new ulong[1 << (PageBits - WordBits)];
     }
 }

@@ -34,6 +34,11 @@ internal sealed class WalSampleColumns
     /// <summary>Drops the samples whose slot is not in <paramref name="known"/> and returns their count.</summary>
     public int KeepOnly(SlotSet known)
     {
+        if (known.ContainsAll(Slots))
+        {
+            return 0;
+        }
+
         int kept = 0;
         for (int i = 0; i < Count; i++)
         {

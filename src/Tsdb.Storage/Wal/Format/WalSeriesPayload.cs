@@ -47,7 +47,10 @@ internal static class WalSeriesPayload
     }
 
     /// <summary>Reads a payload into an empty batch. Returns false, leaving it undefined, if the payload is malformed.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> payload, WalSeriesBatch batch)
+    /// <param name="payload">The payload.</param>
+    /// <param name="batch">Receives the series.</param>
+    /// <param name="omitted">Slots whose labels are not needed; null if all are.</param>
+    public static bool TryRead(ReadOnlySpan<byte> payload, WalSeriesBatch batch, SlotSet? omitted = null)
     {
         int position = 0;
         if (!Varint.TryReadCount(payload, ref position, payload.Length, out int count) || count == 0)
@@ -67,14 +70,19 @@ internal static class WalSeriesPayload
             }
 
             ReadOnlySpan<byte> labels = payload.Slice(position, lengthBytes);
+            slot += (uint)(int)jump;
+            position += lengthBytes;
+            if (omitted?.Contains(slot) == true)
+            {
+                continue;
+            }
+
             if (!CanonicalLabels.IsCanonical(labels))
             {
                 return false;
             }
 
-            slot += (uint)(int)jump;
             batch.Add(slot, labels);
-            position += lengthBytes;
         }
 
         return position == payload.Length;

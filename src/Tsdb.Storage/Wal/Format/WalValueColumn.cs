@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Tsdb.Encoding.Bits;
 
 namespace Tsdb.Storage.Wal.Format;
@@ -182,15 +181,12 @@ internal static class WalValueColumn
         }
 
         ReadOnlySpan<byte> planes = source.Slice(position, count * sizeof(double));
-        Span<byte> bytes = stackalloc byte[sizeof(double)];
         for (int i = 0; i < count; i++)
         {
-            for (int plane = 0; plane < sizeof(double); plane++)
-            {
-                bytes[plane] = planes[(plane * count) + i];
-            }
-
-            values[i] = BinaryPrimitives.ReadDoubleLittleEndian(bytes);
+            // Unrolled and assembled in registers: a load of 8 bytes that were just stored one by one stalls.
+            int low = planes[i] | (planes[count + i] << 8) | (planes[(2 * count) + i] << 16) | (planes[(3 * count) + i] << 24);
+            int high = planes[(4 * count) + i] | (planes[(5 * count) + i] << 8) | (planes[(6 * count) + i] << 16) | (planes[(7 * count) + i] << 24);
+            values[i] = BitConverter.Int64BitsToDouble(((long)high << 32) | (uint)low);
         }
 
         position += planes.Length;

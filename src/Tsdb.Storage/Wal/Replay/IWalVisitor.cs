@@ -7,6 +7,9 @@ namespace Tsdb.Storage.Wal.Replay;
 /// <summary>Receives the records of a WAL replay in write order.</summary>
 internal interface IWalVisitor
 {
+    /// <summary>False if <see cref="OnSeries"/> may be omitted for slots that are already defined. More than half of all definitions are repeats.</summary>
+    bool NeedsRepeatedSeries => true;
+
     /// <summary>Defines the series of a slot. Repeated in every generation that uses the slot.</summary>
     /// <param name="tenant">The series' tenant.</param>
     /// <param name="sequence">The batch's sequence number.</param>

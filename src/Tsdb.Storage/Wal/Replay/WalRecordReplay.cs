@@ -90,7 +90,7 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
     private string? ApplySeries(in WalRecordHeader header, ReadOnlySpan<byte> payload)
     {
         _series.Clear();
-        if (!WalSeriesPayload.TryRead(payload, _series))
+        if (!WalSeriesPayload.TryRead(payload, _series, omitted: visitor.NeedsRepeatedSeries ? null : knownSlots))
         {
             return Undecodable;
         }

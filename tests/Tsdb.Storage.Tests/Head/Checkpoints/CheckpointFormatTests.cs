@@ -1,3 +1,4 @@
+using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
@@ -5,6 +6,7 @@ using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Chunks.Reading;
 using Tsdb.Storage.Head.Checkpoints;
 using Tsdb.Storage.Head.Memtable;
+using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Recovery;
 using Tsdb.Storage.Tests.Head.Memtable;
@@ -32,7 +34,10 @@ public sealed class CheckpointFormatTests
         var header = new CheckpointHeader(0, 1, 2, new SequenceNumber(2), new SequenceNumber(2), 8);
         using (var writer = new CheckpointWriter(files.CreateFile(Path), header))
         {
-            writer.AddSeries(7, Labels.Canonical);
+            var series = new SeriesTable();
+            series.Restore(3, LabelSet.OfMetric("idle").Canonical); // leaves no trace in the file
+            series.Restore(7, Labels.Canonical);
+            writer.WriteSeries(series, [7]);
             writer.AddChunks(7, chunks);
             writer.AddHistogram(7, 1_700_000_000_000_000_000, [0xAA, 0xBB]);
             writer.AddHistogram(7, 1_700_000_010_000_000_000, [1, 2, 3]);
@@ -43,13 +48,14 @@ public sealed class CheckpointFormatTests
         Assert.That(files.ReadAllBytes(Path), Is.EqualTo(Example()), () => Convert.ToHexStringLower(files.ReadAllBytes(Path)));
     }
 
+    [TestCase(3)]
     [TestCase(2)]
     [TestCase(1)]
     public void Document_Example_IsRead(int version)
     {
         var files = new InMemoryFileSystem();
         files.CreateDirectory(Directory);
-        files.WriteAllBytes(Path, version == 2 ? Example() : ExampleOfVersion1());
+        files.WriteAllBytes(Path, version switch { 3 => Example(), 2 => ExampleOfVersion2(), _ => ExampleOfVersion1() });
         var replayer = new ShardReplayer(() => new ShardMemtable(), (_, _) => { });
 
         CheckpointReader.Read(files, Directory, shard: 0, firstSegment: 1, tailSegment: 2, replayer, CancellationToken.None);
@@ -62,8 +68,34 @@ public sealed class CheckpointFormatTests
             [1_700_000_000_000_000_000] = BitConverter.DoubleToInt64Bits(1.5),
             [1_700_000_010_000_000_000] = BitConverter.DoubleToInt64Bits(-2),
         }));
-        Assert.That(HistogramsOf(recovered.Memtable), Is.EqualTo(version == 2 ? new[] { "AABB", "010203" } : []));
+        Assert.That(HistogramsOf(recovered.Memtable), Is.EqualTo(version >= 2 ? new[] { "AABB", "010203" } : []));
         recovered.Memtable.Release();
+    }
+
+    // The offsets are those of the example: PAIRS at 64, LABEL SETS at 100, HASHES at 120, CHUNKS at 144.
+    [TestCase(64, 12, 0x41, TestName = "{m}(pair without a value)")]
+    [TestCase(100, 3, 2, TestName = "{m}(undefined pair)")]
+    [TestCase(100, 3, 0, TestName = "{m}(repeated pair)")]
+    [TestCase(120, 0, 6, TestName = "{m}(hash of an undefined slot)")]
+    [TestCase(120, 4, 0, TestName = "{m}(wrong hash)")]
+    [TestCase(144, 0, 6, TestName = "{m}(chunk of an undefined slot)")]
+    public void Verify_InvalidContentWithValidChecksum_Throws(int sectionOffset, int payloadOffset, byte value)
+    {
+        byte[] bytes = Example();
+        Assert.That(CheckpointSection.TryRead(bytes.AsSpan(sectionOffset), out CheckpointSection section), Is.True);
+        bytes[sectionOffset + CheckpointFormat.SectionHeaderBytes + payloadOffset] = value;
+        section.Seal(bytes.AsSpan(sectionOffset), sectionOffset);
+
+        Assert.DoesNotThrow(() => Verify(Example()));
+        Assert.Throws<CorruptionException>(() => Verify(bytes));
+    }
+
+    private static void Verify(byte[] bytes)
+    {
+        var files = new InMemoryFileSystem();
+        files.CreateDirectory(Directory);
+        files.WriteAllBytes(Path, bytes);
+        CheckpointReader.Read(files, Directory, shard: 0, firstSegment: 1, tailSegment: 2, new CheckpointCheck(rebuildsLabels: true), CancellationToken.None);
     }
 
     private static string[] HistogramsOf(ShardMemtable memtable)
@@ -87,17 +119,23 @@ public sealed class CheckpointFormatTests
         .. Convert.FromHexString(
             "54534442434b5054" + "01000000" + "00000000" + "0100000000000000" + "0200000000000000" + "0200000000000000" + "0200000000000000"),
         .. Convert.FromHexString("08000000" + "0000000000000000" + "8885d66d"),
-        .. Example().AsSpan(CheckpointFormat.HeaderBytes, 162 - CheckpointFormat.HeaderBytes),
+        .. ExampleOfVersion2().AsSpan(CheckpointFormat.HeaderBytes, 162 - CheckpointFormat.HeaderBytes),
         .. Convert.FromHexString("03000000" + "e732018e" + "03000000" + "03000000" + "010102"),
     ];
 
-    // The first hex block in the section; each line may end in a comment.
+    private static byte[] ExampleOfVersion2() =>
+        Parse(File.ReadAllText(System.IO.Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Storage.Tests", "Head", "Checkpoints", "checkpoint-2.txt")));
+
+    // The first hex block in the section.
     private static byte[] Example()
     {
         string document = File.ReadAllText(System.IO.Path.Combine(RepositoryPaths.Root, "docs", "formats.md")).ReplaceLineEndings("\n");
         string section = document[document.IndexOf("\n## Checkpoint\n", StringComparison.Ordinal)..];
         int start = section.IndexOf("```\n", StringComparison.Ordinal) + 4;
-        string block = section[start..section.IndexOf("\n```", start, StringComparison.Ordinal)];
-        return [.. block.Split('\n').SelectMany(line => line.Split("  ")[0].Split(' ')).Select(text => Convert.ToByte(text, 16))];
+        return Parse(section[start..section.IndexOf("\n```", start, StringComparison.Ordinal)]);
     }
+
+    // Each line may end in a comment.
+    private static byte[] Parse(string block) =>
+        [.. block.TrimEnd().Split('\n').SelectMany(line => line.Split("  ")[0].Split(' ')).Select(text => Convert.ToByte(text, 16))];
 }

@@ -2,6 +2,7 @@ using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Head.Checkpoints;
 using Tsdb.Storage.Head.Memtable;
+using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Recovery;
 using Tsdb.Storage.Tests.Head.Memtable;
@@ -75,11 +76,11 @@ public sealed class MemtableRestoreTests
         var header = new CheckpointHeader(0, 1, 2, new SequenceNumber(1), new SequenceNumber(9), 10_000);
         using (var writer = new CheckpointWriter(files.CreateFile(CheckpointName.PathOf(Directory, 2)), header))
         {
-            foreach (uint slot in original.Slots())
-            {
-                writer.AddSeries(slot, Model.Labels.LabelSet.OfMetric("m", ("slot", $"{slot}")).Canonical);
-            }
-
+            var series = new SeriesTable();
+            var slots = new List<uint>();
+            original.CopySlots(slots);
+            slots.ForEach(slot => series.Restore(slot, Model.Labels.LabelSet.OfMetric("m", ("slot", $"{slot}")).Canonical));
+            writer.WriteSeries(series, [.. slots]);
             using var chunks = new CheckpointChunks(original);
             foreach (uint slot in original.Slots())
             {

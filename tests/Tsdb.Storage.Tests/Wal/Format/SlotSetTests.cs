@@ -9,7 +9,7 @@ internal sealed class SlotSetTests
     public bool Contains_AnySlots_AgreesWithAHashSet(uint[] added, uint[] asked)
     {
         var set = new SlotSet();
-        Array.ForEach(added, set.Add);
+        Array.ForEach(added, slot => set.Add(slot));
         var expected = added.ToHashSet();
         return set.Count == expected.Count && added.All(set.Contains) && asked.All(slot => set.Contains(slot) == expected.Contains(slot));
     }
