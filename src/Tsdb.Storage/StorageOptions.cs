@@ -41,7 +41,7 @@ public sealed record StorageOptions
 
     /// <summary>
     /// The maximum uncompressed WAL bytes, over all shards, to replay after a crash. A shard checkpoints its memtable when it has written its share. 8 MiB to 8
-    /// GiB. Default: 128 MiB, or 256 bytes per series if that is more.
+    /// GiB. Default: 128 MiB, or 128 bytes per series if that is more.
     /// </summary>
     /// <remarks>May change between runs.</remarks>
     public long MaxReplayBytes
@@ -114,7 +114,7 @@ public sealed record StorageOptions
     internal SizeLimit MemtableLimit => _memtableBytes is { } bytes ? new SizeLimit(bytes) : Budget.MemtableLimit(ShardCount);
 
     /// <summary>A shard's WAL bytes between checkpoints. Only the default grows with the series: a checkpoint then covers about 25 samples of each.</summary>
-    internal SizeLimit CheckpointInterval => new(MaxReplayBytes / ShardCount, BytesPerSeries: _maxReplayBytes is null ? 256 : 0);
+    internal SizeLimit CheckpointInterval => new(MaxReplayBytes / ShardCount, BytesPerSeries: _maxReplayBytes is null ? 128 : 0);
 
     /// <summary>The resources that determine the defaults of <see cref="ShardCount"/> and <see cref="MemtableBytes"/>.</summary>
     internal MemtableBudget Budget { get; init; } = MemtableBudget.OfProcess;

@@ -50,6 +50,12 @@ internal static class BitReader
 
     private static ulong LastBytes(ReadOnlySpan<byte> bytes, long offset)
     {
+        if (bytes.Length >= sizeof(ulong) && offset < bytes.Length)
+        {
+            // In a short chunk, a large share of the reads is near the end.
+            return BinaryPrimitives.ReadUInt64BigEndian(bytes[^sizeof(ulong)..]) << (8 * (int)(offset + sizeof(ulong) - bytes.Length));
+        }
+
         ulong word = 0;
         for (int shift = 56; shift >= 0 && offset < bytes.Length; shift -= 8)
         {
