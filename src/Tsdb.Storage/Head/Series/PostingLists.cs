@@ -31,8 +31,8 @@ internal sealed class PostingLists
                 AddExtent(ref list);
             }
 
-            Span<uint> tail = ExtentAt(list.Tail);
-            tail[tail.Length - list.TailFree--] = series;
+            _extents[list.Tail + list.TailOffset++] = series;
+            list.TailFree--;
         }
 
         Volatile.Write(ref list.Count, list.Count + 1);
@@ -104,7 +104,8 @@ internal sealed class PostingLists
         }
 
         list.Tail = extent;
-        list.TailFree = (int)length - HeaderLength;
+        list.TailOffset = HeaderLength;
+        list.TailFree = (ushort)(length - HeaderLength);
     }
 
     private Span<uint> ExtentAt(uint extent) =>
@@ -127,5 +128,8 @@ internal struct PostingListHead
     public uint Tail;
 
     /// <summary>The free capacity of the tail. Writer only.</summary>
-    public int TailFree;
+    public ushort TailFree;
+
+    /// <summary>The offset of the next entry in the tail, which saves a cache miss on the extent's header. Writer only.</summary>
+    public ushort TailOffset;
 }
