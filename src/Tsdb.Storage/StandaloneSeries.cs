@@ -33,8 +33,8 @@ public sealed class StandaloneSeries : ISeriesSource, IDisposable
         SourceSnapshot snapshot = SourceSnapshot.Of(_series, _samples);
         try
         {
-            PartJoiner joined = PartJoiner.Join(snapshot, selection, cancellationToken);
-            return new SeriesCursor(snapshot, joined, selection, rollupSamples: null, readsSamples: true, cancellationToken);
+            PartJoiner joined = PartJoiner.Join(snapshot, selection, !selection.LabelsOnly, cancellationToken);
+            return new SeriesCursor(snapshot, joined, selection, rollupSamples: null, !selection.LabelsOnly, cancellationToken);
         }
         catch
         {
@@ -77,7 +77,7 @@ public sealed class StandaloneSeries : ISeriesSource, IDisposable
     {
         ArgumentNullException.ThrowIfNull(selection);
         var found = new Utf8StringSet(selection.Memory);
-        using ISeriesCursor cursor = Select(selection, cancellationToken);
+        using ISeriesCursor cursor = Select(selection with { LabelsOnly = false }, cancellationToken);
         while (cursor.MoveNext())
         {
             ReadOnlySpan<byte> labels = cursor.Labels;

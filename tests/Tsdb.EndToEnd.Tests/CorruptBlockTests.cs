@@ -31,7 +31,7 @@ public sealed class CorruptBlockTests
             await server.Client.GetStringAsync("/metrics"), Does.Match($"(?m)^storage_damaged_samples{{.*block=\"{Path.GetFileName(block)}\".*}} 5$"));
 
         body = await GetAsync(server, "/api/v1/series?match[]=kept");
-        Assert.That(body.GetProperty("warnings").GetArrayLength(), Is.EqualTo(1));
+        Assert.That(body.GetProperty("data").GetArrayLength(), Is.EqualTo(4), "no chunk is read");
         body = await GetAsync(server, "/api/v1/label/i/values");
         Assert.That(body.GetProperty("data").GetArrayLength(), Is.EqualTo(4), "the index is intact");
     }

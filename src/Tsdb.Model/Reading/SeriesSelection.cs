@@ -31,6 +31,29 @@ public sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatcher
     /// <summary>True to return only raw samples, and nothing for periods in which only rollups remain.</summary>
     public bool AsWritten { get; init; }
 
+    /// <summary>
+    /// True if only the labels of the series are read. The storage engine then returns exactly the series that have a sample in the range, without their
+    /// samples. Another source may ignore this.
+    /// </summary>
+    public bool LabelsOnly { get; init; }
+
+    /// <summary>
+    /// When label values are listed, or series with <see cref="LabelsOnly"/>, the source may omit all but this many first results in sort order. At least 1.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">Set below 1.</exception>
+    public int Limit
+    {
+        get;
+        init
+        {
+            ArgumentOutOfRangeException.ThrowIfLessThan(value, 1);
+            field = value;
+        }
+    } = int.MaxValue;
+
+    /// <summary>Called regularly while labels are listed, or series with <see cref="LabelsOnly"/>. It may wait, or throw to stop the work.</summary>
+    public Action<CancellationToken>? GiveWay { get; init; }
+
     /// <summary>The account that the source charges for lookup memory, or null.</summary>
     public IMemoryAccount? Memory { get; init; }
 

@@ -22,6 +22,9 @@ internal sealed record QueryDescription(string Text)
     /// <summary>Start, end and step in milliseconds; start equals end for an instant query. Null for a request without an expression.</summary>
     public (long StartMs, long EndMs, long StepMs)? Range { get; init; }
 
+    /// <summary>For a request without an expression that may run inline: a hash of the parameters that determine its cost.</summary>
+    public int? Shape { get; init; }
+
     /// <summary>Describes a request that evaluates an expression.</summary>
     public static QueryDescription Of(HttpContext context, string expression, long startMs, long endMs, long stepMs) =>
         Of(context, expression) with { Range = (startMs, endMs, stepMs) };

@@ -148,6 +148,7 @@ internal sealed class QueryGate(QueryOptions options, ActiveQueries active, Quer
         }
         catch (QueryTimeoutException error) when (error.Timeout == QuickQueries.InlineTimeout)
         {
+            query.ResetMemory();
             result = default;
             return false;
         }

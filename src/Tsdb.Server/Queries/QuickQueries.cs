@@ -30,7 +30,7 @@ internal sealed class QuickQueries
     {
         int hash = HashOf(query);
         ref int slot = ref _quick[SlotOf(hash)];
-        if (duration < MaxDuration && query.Range is not null)
+        if (duration < MaxDuration && (query.Range is not null || query.Shape is not null))
         {
             Volatile.Write(ref slot, hash);
         }
@@ -45,6 +45,6 @@ internal sealed class QuickQueries
     private static int HashOf(QueryDescription query)
     {
         (long startMs, long endMs, long stepMs) = query.Range.GetValueOrDefault();
-        return HashCode.Combine(query.Tenant, query.Text, endMs - startMs, stepMs) | SlotCount; // never 0
+        return HashCode.Combine(query.Tenant, query.Shape ?? query.Text.GetHashCode(StringComparison.Ordinal), endMs - startMs, stepMs) | SlotCount; // never 0
     }
 }

@@ -73,8 +73,14 @@ internal sealed class RunningQuery : IDisposable
         Progress = Progress,
         Memory = Description.Tenant?.QueryMemory,
         CallHelper = CallHelper,
-        GiveWay = InlineTimeout is { } timeout ? ThrowAfter(timeout) : QueryThread.Throttle,
+        GiveWay = StartInlineTimer() ?? QueryThread.Throttle,
     };
+
+    /// <summary>Returns a callback that throws once <see cref="InlineTimeout"/> has passed; null if there is no such limit.</summary>
+    public Action<CancellationToken>? StartInlineTimer() => InlineTimeout is { } timeout ? ThrowAfter(timeout) : null;
+
+    /// <summary>Releases what was charged to <see cref="Memory"/>, before the evaluation starts again.</summary>
+    public void ResetMemory() => Interlocked.Exchange(ref _memory, null)?.Dispose();
 
     /// <inheritdoc/>
     public void Dispose() => _memory?.Dispose();

@@ -4,14 +4,15 @@ using System.Numerics;
 namespace Tsdb.Storage.Postings;
 
 /// <summary>A growable list of series numbers. Not thread-safe; reusable.</summary>
-internal sealed class PostingBuffer
+/// <param name="storage">The initial storage, whose content is ignored.</param>
+internal sealed class PostingBuffer(uint[]? storage = null)
 {
     /// <summary>Shorter lists use a comparison sort; longer, dense lists use a bitmap.</summary>
     private const int BitmapSortCount = 1024;
 
     private const int InitialCapacity = 16;
 
-    private uint[] _items = [];
+    private uint[] _items = storage ?? [];
 
     public int Count { get; private set; }
 

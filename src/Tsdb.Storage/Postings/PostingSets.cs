@@ -1,6 +1,8 @@
+using System.Numerics;
+
 namespace Tsdb.Storage.Postings;
 
-/// <summary>Set operations on posting lists: ascending series numbers without repeats. The result replaces the first operand, in place.</summary>
+/// <summary>Set operations on posting lists: ascending series numbers without repeats.</summary>
 /// <remarks>
 /// A short list is searched in a much longer one by galloping (Bentley and Yao, 1976). Lists of similar length are merged without data-dependent branches,
 /// which would be mispredicted half of the time.
@@ -10,25 +12,37 @@ internal static class PostingSets
     /// <summary>The length ratio above which galloping is faster than merging.</summary>
     private const int GallopRatio = 8;
 
-    /// <summary>Intersects <paramref name="target"/> with <paramref name="other"/>.</summary>
-    public static void Intersect(PostingBuffer target, ReadOnlySpan<uint> other)
+    /// <summary>Adds the numbers that are in both lists to <paramref name="into"/>.</summary>
+    public static void CopyCommon(ReadOnlySpan<uint> left, ReadOnlySpan<uint> right, PostingBuffer into)
     {
-        Span<uint> items = target.GetWritableItems();
-        int kept;
-        if ((long)items.Length * GallopRatio < other.Length)
+        ReadOnlySpan<uint> shorter = left.Length <= right.Length ? left : right;
+        ReadOnlySpan<uint> longer = left.Length <= right.Length ? right : left;
+        int before = into.Count;
+        Span<uint> items = into.GetSpan(shorter.Length);
+        shorter.CopyTo(items);
+        bool isContained = shorter.IsEmpty
+            || (longer[^1] - longer[0] == longer.Length - 1 && shorter[0] >= longer[0] && shorter[^1] <= longer[^1])
+            || shorter.SequenceEqual(longer);
+        if (!isContained)
         {
-            kept = GallopShortTarget(items, other, keepCommon: true);
+            bool gallops = (long)items.Length * GallopRatio < longer.Length;
+            into.Truncate(before + (gallops ? GallopShortTarget(items, longer, keepCommon: true) : MergeCommon(items, longer)));
         }
-        else if ((long)other.Length * GallopRatio < items.Length)
+    }
+
+    /// <summary>Writes consecutive numbers.</summary>
+    public static void FillRun(uint first, Span<uint> into)
+    {
+        int i = 0;
+        for (; i + Vector<uint>.Count <= into.Length; i += Vector<uint>.Count)
         {
-            kept = GallopShortOther(items, other);
-        }
-        else
-        {
-            kept = MergeCommon(items, other);
+            (Vector<uint>.Indices + new Vector<uint>(first + (uint)i)).CopyTo(into[i..]);
         }
 
-        target.Truncate(kept);
+        for (; i < into.Length; i++)
+        {
+            into[i] = first + (uint)i;
+        }
     }
 
     /// <summary>Removes the numbers of <paramref name="other"/> from <paramref name="target"/>.</summary>
@@ -46,6 +60,21 @@ internal static class PostingSets
     {
         target.AddRange(other);
         target.SortDistinct();
+    }
+
+    /// <summary>Returns the first index from <paramref name="from"/> whose item is at least <paramref name="wanted"/>, or the length.</summary>
+    public static int FindFrom(ReadOnlySpan<uint> items, int from, uint wanted)
+    {
+        int low = from;
+        int step = 1;
+        while (low + step < items.Length && items[low + step] < wanted)
+        {
+            low += step;
+            step *= 2;
+        }
+
+        int found = items[low..Math.Min(low + step + 1, items.Length)].BinarySearch(wanted);
+        return low + (found < 0 ? ~found : found);
     }
 
     // Safe in place: the write index never passes the read index.
@@ -99,42 +128,5 @@ internal static class PostingSets
         }
 
         return kept;
-    }
-
-    private static int GallopShortOther(Span<uint> items, ReadOnlySpan<uint> other)
-    {
-        int at = 0;
-        int kept = 0;
-        foreach (uint wanted in other)
-        {
-            at = FindFrom(items, at, wanted);
-            if (at == items.Length)
-            {
-                break;
-            }
-
-            if (items[at] == wanted)
-            {
-                at++;
-                items[kept++] = wanted;
-            }
-        }
-
-        return kept;
-    }
-
-    /// <summary>Returns the first index from <paramref name="from"/> whose item is at least <paramref name="wanted"/>, or the length.</summary>
-    private static int FindFrom(ReadOnlySpan<uint> items, int from, uint wanted)
-    {
-        int low = from;
-        int step = 1;
-        while (low + step < items.Length && items[low + step] < wanted)
-        {
-            low += step;
-            step *= 2;
-        }
-
-        int found = items[low..Math.Min(low + step + 1, items.Length)].BinarySearch(wanted);
-        return low + (found < 0 ? ~found : found);
     }
 }

@@ -92,9 +92,19 @@ internal sealed class TenantLabels
     /// <summary>Returns the tenants that have series in an index, except the default tenant.</summary>
     public static List<TenantId> OwnersIn(ILabelIndex index)
     {
-        var owners = new OwnerCollector([]);
-        index.VisitValues(MarkerUtf8, ref owners);
-        return owners.Found;
+        var owners = new List<TenantId>();
+        IPairReader reader = index.ReadPairs();
+        uint name = reader.FindName(MarkerUtf8);
+        for ((uint pair, int left) = name == IPairReader.None ? default : reader.PairsOfName(name, []); left > 0; pair = reader.NextPair(pair), left--)
+        {
+            if (Parse(reader.ValueOf(pair)) is { Value: > 0 } owner)
+            {
+                owners.Add(owner);
+            }
+        }
+
+        reader.Complete();
+        return owners;
     }
 
     /// <summary>Returns true if a stored name belongs to this tenant.</summary>
@@ -175,22 +185,5 @@ internal sealed class TenantLabels
     {
         bytes.CopyTo(to[length..]);
         length += bytes.Length;
-    }
-
-    private readonly record struct OwnerCollector(List<TenantId> Found) : ILabelValueVisitor
-    {
-        public ReadOnlySpan<byte> Prefix => [];
-
-        public PostingBuffer Postings => throw new InvalidOperationException("This visitor does not collect postings.");
-
-        public bool Wants(ReadOnlySpan<byte> value)
-        {
-            if (Parse(value) is { Value: > 0 } owner)
-            {
-                Found.Add(owner);
-            }
-
-            return false;
-        }
     }
 }

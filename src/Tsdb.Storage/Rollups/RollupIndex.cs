@@ -20,17 +20,8 @@ internal sealed class RollupIndex(Block block) : ILabelIndex
     public void CopyAll(PostingBuffer postings) => block.CopyPostings(RollupLabel.First.NameUtf8.Span, RollupLabel.First.ValueUtf8.Span, postings);
 
     /// <inheritdoc/>
-    public int CountPostings(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value) => block.CountPostings(name, value);
-
-    /// <inheritdoc/>
-    public void CopyPostings(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, PostingBuffer postings) => block.CopyPostings(name, value, postings);
-
-    /// <inheritdoc/>
-    public void VisitValues<TVisitor>(ReadOnlySpan<byte> name, ref TVisitor visitor)
-        where TVisitor : ILabelValueVisitor, allows ref struct => block.VisitValues(name, ref visitor);
-
-    /// <inheritdoc/>
-    public IReadOnlyList<byte[]> Names() => [.. block.Names().Where(name => !name.AsSpan().StartsWith(RollupLabel.First.NameUtf8.Span))];
+    /// <remarks>The pairs include the label that names a row's column.</remarks>
+    public IPairReader ReadPairs() => block.ReadPairs();
 
     /// <inheritdoc/>
     public void CopyLabels(uint series, IBufferWriter<byte> canonicalLabels)

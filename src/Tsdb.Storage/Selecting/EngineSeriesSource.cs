@@ -30,25 +30,24 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
 
     /// <inheritdoc/>
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken) =>
-        Open(selection, selection.Notes, readsSamples: true, cancellationToken);
+        Open(selection, selection.Notes, !selection.LabelsOnly, cancellationToken);
 
     /// <inheritdoc/>
     public IReadOnlyList<string> LabelNames(SeriesSelection selection, CancellationToken cancellationToken)
     {
-        if (selection is { Matchers.Count: 0, Shards: null })
-        {
-            using SourceSnapshot snapshot = SnapshotOf(selection, out TimeRange range);
-            return new LabelLister(snapshot, range, selection.Memory, cancellationToken).Names(TenantLabels.Of(selection.Tenant));
-        }
-
         var names = new Utf8StringSet(selection.Memory);
-        using SeriesCursor cursor = OpenForLabels(selection, cancellationToken);
-        while (cursor.MoveNext())
+        if (ListsRollups(selection))
         {
-            if (cursor.HasChunks)
+            using SeriesCursor cursor = OpenForLabels(selection, cancellationToken);
+            while (cursor.MoveNext())
             {
                 AddNames(cursor.Labels, names);
             }
+        }
+        else
+        {
+            using SourceSnapshot snapshot = SnapshotOf(selection, out TimeRange range);
+            LabelLister.AddNames(snapshot, selection with { Range = range }, names, cancellationToken);
         }
 
         return names.ToSortedStrings();
@@ -58,20 +57,22 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     public IReadOnlyList<string> LabelValues(string labelName, SeriesSelection selection, CancellationToken cancellationToken)
     {
         byte[] name = Text.UTF8.GetBytes(labelName);
-        if (selection is { Matchers.Count: 0, Shards: null })
+        var values = new Utf8StringSet(selection.Memory, selection.Limit);
+        if (ListsRollups(selection))
+        {
+            using SeriesCursor cursor = OpenForLabels(selection, cancellationToken);
+            while (cursor.MoveNext())
+            {
+                if (CanonicalLabels.ValueOf(cursor.Labels, name) is { IsEmpty: false } value)
+                {
+                    values.Add(value);
+                }
+            }
+        }
+        else
         {
             using SourceSnapshot snapshot = SnapshotOf(selection, out TimeRange range);
-            return new LabelLister(snapshot, range, selection.Memory, cancellationToken).Values(name);
-        }
-
-        var values = new Utf8StringSet(selection.Memory);
-        using SeriesCursor cursor = OpenForLabels(selection, cancellationToken);
-        while (cursor.MoveNext())
-        {
-            if (cursor.HasChunks && CanonicalLabels.ValueOf(cursor.Labels, name) is { IsEmpty: false } value)
-            {
-                values.Add(value);
-            }
+            LabelLister.AddValues(snapshot, selection with { Range = range }, name, values, cancellationToken);
         }
 
         return values.ToSortedStrings();
@@ -88,15 +89,7 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
         }
 
         using SeriesCursor cursor = OpenForLabels(selection, cancellationToken);
-        while (cursor.MoveNext())
-        {
-            if (cursor.HasChunks)
-            {
-                return true;
-            }
-        }
-
-        return rollups.HasAny(selection);
+        return cursor.MoveNext() || rollups.HasAny(selection);
     }
 
     /// <summary>Removes the slots of the selected series that have samples in the range.</summary>
@@ -108,13 +101,10 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
         using SeriesCursor cursor = OpenForLabels(selection with { Notes = new ReadingNotes() }, cancellationToken);
         while (cursor.MoveNext())
         {
-            if (cursor.HasChunks)
+            int shard = SeriesPlacement.ShardOf(SeriesPlacement.VirtualShardOf(cursor.Labels), shards.Length);
+            if (shards[shard].Series.TryFind(cursor.Labels, out uint slot))
             {
-                int shard = SeriesPlacement.ShardOf(SeriesPlacement.VirtualShardOf(cursor.Labels), shards.Length);
-                if (shards[shard].Series.TryFind(cursor.Labels, out uint slot))
-                {
-                    slots[shard].Remove(slot);
-                }
+                slots[shard].Remove(slot);
             }
         }
     }
@@ -126,6 +116,12 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
             names.Add(CanonicalLabels.TakeFirst(ref labels).Name);
         }
     }
+
+    private bool ReachesRollups(SeriesSelection selection) =>
+        !selection.AsWritten && !rollups.Blocks.All.IsEmpty && !retention.NeverExpires && selection.Range.MinTimeNs <= retention.LatestExpiredNs;
+
+    // A selector also finds series that have only rollups left. Which of those apply is decided series by series.
+    private bool ListsRollups(SeriesSelection selection) => selection is not { Matchers.Count: 0, Shards: null } && ReachesRollups(selection);
 
     private SourceSnapshot SnapshotOf(SeriesSelection selection, out TimeRange range)
     {
@@ -146,12 +142,11 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
 
     // Only labels are read, so warnings about corrupt chunks are discarded.
     private SeriesCursor OpenForLabels(SeriesSelection selection, CancellationToken cancellationToken) =>
-        Open(selection, new ReadingNotes(), readsSamples: false, cancellationToken);
+        Open(selection with { LabelsOnly = false }, new ReadingNotes(), readsSamples: false, cancellationToken);
 
     private SeriesCursor Open(SeriesSelection selection, ReadingNotes? missingChunks, bool readsSamples, CancellationToken cancellationToken)
     {
-        bool wantsRollups = missingChunks is not null && !selection.AsWritten && !rollups.Blocks.All.IsEmpty && !retention.NeverExpires
-            && selection.Range.MinTimeNs <= retention.LatestExpiredNs;
+        bool wantsRollups = missingChunks is not null && ReachesRollups(selection);
         SourceSnapshot snapshot = SnapshotOf(selection, out TimeRange range);
         try
         {
@@ -163,7 +158,8 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
                 kept = new RollupSamples(rollups, retention, snapshot, selection);
             }
 
-            return new SeriesCursor(snapshot, PartJoiner.Join(snapshot, selection, cancellationToken), selection, kept, readsSamples, cancellationToken);
+            PartJoiner series = PartJoiner.Join(snapshot, selection, readsSamples, cancellationToken);
+            return new SeriesCursor(snapshot, series, selection, kept, readsSamples, cancellationToken);
         }
         catch
         {

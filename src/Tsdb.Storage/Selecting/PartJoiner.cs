@@ -24,8 +24,13 @@ internal sealed class PartJoiner
 
     /// <summary>Joins the matching series of a snapshot and charges the memory account.</summary>
     /// <remarks>A series belongs to one shard, so no join is needed if all matches are in shards or in a single block.</remarks>
-    public static PartJoiner Join(SourceSnapshot snapshot, SeriesSelection selection, CancellationToken cancellationToken)
+    /// <param name="snapshot">The sources.</param>
+    /// <param name="selection">The selection.</param>
+    /// <param name="readsSamples">False to leave out the parts in memtables and blocks that have no data in the range.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    public static PartJoiner Join(SourceSnapshot snapshot, SeriesSelection selection, bool readsSamples, CancellationToken cancellationToken)
     {
+        using SeriesPresence? presence = readsSamples ? null : new SeriesPresence(snapshot, selection, cancellationToken);
         var matches = new PostingBuffer[snapshot.SourceCount];
         int shards = snapshot.Series.Length;
         int blocksWithMatches = 0;
@@ -44,6 +49,11 @@ internal sealed class PartJoiner
             SeriesSelector.Select(
                 index, index is RollupIndex ? [.. selection.Matchers, RollupLabel.First] : selection.Matchers, matches[source], cancellationToken);
             ShardFilter.Apply(index, selection.Shards, matches[source], cancellationToken);
+            if (source < snapshot.FirstRollup)
+            {
+                presence?.Filter(source, matches[source]);
+            }
+
             if (matches[source].Count > 0)
             {
                 parts += matches[source].Count;

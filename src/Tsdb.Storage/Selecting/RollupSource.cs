@@ -40,7 +40,7 @@ internal sealed class RollupSource(Shard[] shards, BlockSet blocks, SampleMasks 
                 return null;
             }
 
-            PartJoiner series = PartJoiner.Join(snapshot, selection, cancellationToken);
+            PartJoiner series = PartJoiner.Join(snapshot, selection, readsSamples: true, cancellationToken);
             if (!choice.MayReplaceSamples && AnyHasHistograms(snapshot, series, selection.Range))
             {
                 selection.Memory?.Give(series.HeldBytes);

@@ -20,6 +20,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     private readonly CancellationToken _cancellationToken;
     private readonly RollupSamples? _rollupSamples; // null if no samples have expired
     private readonly bool _readsSamples;
+    private readonly bool _needsSample; // a chunk that overlaps the range is not enough
     private readonly MergedColumnReader _columns = new();
     private readonly MergedHistogramReader _histograms = new();
     private readonly List<ChunkSlice> _chunks = [];
@@ -28,7 +29,6 @@ internal sealed class SeriesCursor : ISeriesCursor
     private int _position = -1;
     private bool _hasLabels;
     private bool _hasHistograms; // collected for the current series
-    private bool _hasMissing; // the current series has corrupt chunks
     private bool _isDisposed;
 
     /// <summary>Takes ownership of the snapshot and of the memory charged for the series.</summary>
@@ -36,7 +36,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     /// <param name="series">The series.</param>
     /// <param name="selection">The selection.</param>
     /// <param name="rollupSamples">Reconstructs expired samples from rollups; null if not needed.</param>
-    /// <param name="readsSamples">False if only labels and the presence of samples are needed.</param>
+    /// <param name="readsSamples">False to return only labels, of the series that have data in the range. The join must agree.</param>
     /// <param name="cancellationToken">Cancels the read.</param>
     public SeriesCursor(
         SourceSnapshot snapshot,
@@ -47,6 +47,7 @@ internal sealed class SeriesCursor : ISeriesCursor
         CancellationToken cancellationToken)
     {
         _readsSamples = readsSamples;
+        _needsSample = selection.LabelsOnly;
         _rollupSamples = rollupSamples;
         _snapshot = snapshot;
         _series = series;
@@ -120,6 +121,11 @@ internal sealed class SeriesCursor : ISeriesCursor
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
         _cancellationToken.ThrowIfCancellationRequested();
+        if (!_readsSamples)
+        {
+            return MoveToNextWithData();
+        }
+
         if (_position + 1 >= _series.Heads.Length)
         {
             return false;
@@ -128,16 +134,19 @@ internal sealed class SeriesCursor : ISeriesCursor
         _position++;
         _hasLabels = false;
         _hasHistograms = false;
-        _hasMissing = false;
         CollectChunks();
         _columns.Reset(_chunks, _range);
         return true;
     }
 
     /// <inheritdoc/>
-    public ISeriesCursor Fork()
+    public ISeriesCursor? Fork()
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
+        if (!_readsSamples)
+        {
+            return null; // series may be skipped, so the count is not exact
+        }
 
         // The fork gets no memory account, so the series are charged only once.
         var fork = new SeriesCursor(
@@ -152,9 +161,6 @@ internal sealed class SeriesCursor : ISeriesCursor
         ArgumentOutOfRangeException.ThrowIfGreaterThan((uint)position, (uint)_series.Heads.Length, nameof(position));
         _position = position - 1;
     }
-
-    /// <summary>True when the current series has a chunk, intact or not, that may hold samples of the range.</summary>
-    public bool HasChunks => _chunks.Count > 0 || HasHistogramChunks() || _hasMissing;
 
     /// <inheritdoc/>
     public void Dispose()
@@ -172,10 +178,28 @@ internal sealed class SeriesCursor : ISeriesCursor
         _memory?.Give(_series.HeldBytes);
     }
 
-    private bool HasHistogramChunks()
+    // The join has checked memtables and blocks. They come first, so a series whose first part is in a rollup block has only rollups.
+    private bool MoveToNextWithData()
     {
-        CollectHistograms();
-        return _histogramChunks.Count > 0;
+        while (_position + 1 < _series.Heads.Length)
+        {
+            _cancellationToken.ThrowIfCancellationRequested();
+            _position++;
+            _hasLabels = false;
+            if (_series[_series.Heads[_position]].Source < _snapshot.FirstRollup)
+            {
+                return true;
+            }
+
+            CollectChunks();
+            _columns.Reset(_chunks, _range);
+            if (_needsSample ? _columns.MoveNext() : _chunks.Count > 0)
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private void CollectChunks()
@@ -184,7 +208,7 @@ internal sealed class SeriesCursor : ISeriesCursor
         bool mayHaveHistograms = false;
         for (int index = _series.Heads[_position]; index >= 0; index = _series[index].Next)
         {
-            mayHaveHistograms |= _snapshot.CollectChunks(_series[index].Source, _series[index].Series, _range, _chunks, _missing, _readsSamples);
+            mayHaveHistograms |= _snapshot.CollectChunks(_series[index].Source, _series[index].Series, _range, _chunks, _missing, toDecode: true);
         }
 
         MayHaveHistograms = mayHaveHistograms;
@@ -209,7 +233,6 @@ internal sealed class SeriesCursor : ISeriesCursor
         if (_missing is { Count: > 0 })
         {
             _missing.Report(Labels, _range, rest);
-            _hasMissing = true;
         }
     }
 }

@@ -158,6 +158,10 @@ internal sealed class SourceSnapshot : IDisposable
         return scratch.Count > 0;
     }
 
+    /// <summary>Returns whether a source that is a block has a sample of a series in a range, or null if its index cannot tell.</summary>
+    public bool? HasSampleByIndex(int source, uint series, TimeRange range, ChunkTimes times) =>
+        _blocks[source - Series.Length].HasSample(series, range, _masks?[source]?.Of(series), times);
+
     /// <summary>Adds a series' float chunks from one source that may hold samples in a range, with masks applied.</summary>
     /// <remarks>Ranks ascend from the oldest block to the newest memtable. Each memtable occupies several ranks.</remarks>
     /// <param name="source">The source.</param>

@@ -3,45 +3,67 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Storage.Selecting;
 
-/// <summary>A set of UTF-8 strings. Adding a duplicate does not allocate. Not thread-safe.</summary>
+/// <summary>A set of UTF-8 strings that may keep only the first ones in sort order. Adding a duplicate does not allocate. Not thread-safe.</summary>
 internal sealed class Utf8StringSet
 {
     private const int BytesPerItem = 144; // object headers, the set entry and the sorted list's references
     private readonly IMemoryAccount? _memory;
     private readonly HashSet<byte[]> _items = new(Utf8Comparer.Instance);
     private readonly HashSet<byte[]>.AlternateLookup<ReadOnlySpan<byte>> _lookup;
+    private byte[]? _last; // the greatest string that can be within the limit; null until the limit is reached
 
     /// <summary>Creates an empty set.</summary>
     /// <param name="memory">The account to charge for the set and its output strings, if any.</param>
-    public Utf8StringSet(IMemoryAccount? memory)
+    /// <param name="limit">The number of strings wanted; at least 1.</param>
+    public Utf8StringSet(IMemoryAccount? memory, int limit = int.MaxValue)
     {
+        Limit = limit;
         _memory = memory;
         _lookup = _items.GetAlternateLookup<ReadOnlySpan<byte>>();
     }
 
-    /// <summary>The strings, in no particular order.</summary>
-    public IReadOnlyCollection<byte[]> Items => _items;
+    /// <summary>The number of strings wanted.</summary>
+    public int Limit { get; }
 
-    public bool Contains(ReadOnlySpan<byte> text) => _lookup.Contains(text);
+    /// <summary>Returns true if enough strings are known to sort before this one.</summary>
+    public bool IsBeyondLimit(ReadOnlySpan<byte> text) => _last is not null && text.SequenceCompareTo(_last) > 0;
 
-    /// <summary>Adds a copy of a string; returns false if it is already present.</summary>
+    /// <summary>Returns true if <see cref="Add"/> would add a string.</summary>
+    public bool Wants(ReadOnlySpan<byte> text) => !IsBeyondLimit(text) && !_lookup.Contains(text);
+
+    /// <summary>Adds a copy of a string; returns false if it is already present or beyond the limit.</summary>
     public bool Add(ReadOnlySpan<byte> text)
     {
-        if (!_lookup.Add(text))
+        if (IsBeyondLimit(text) || !_lookup.Add(text))
         {
             return false;
         }
 
-        _memory?.Take((3L * text.Length) + BytesPerItem); // once as UTF-8 and once as UTF-16
+        _memory?.Take(BytesOf(text));
+        if (_items.Count >= (_last is null ? Limit : 2L * Limit))
+        {
+            byte[][] sorted = Sort();
+            _last = sorted[Limit - 1];
+            foreach (byte[] dropped in sorted.AsSpan(Limit))
+            {
+                _items.Remove(dropped);
+                _memory?.Give(BytesOf(dropped));
+            }
+        }
+
         return true;
     }
 
-    /// <summary>The strings, sorted bytewise.</summary>
-    public IReadOnlyList<string> ToSortedStrings()
+    /// <summary>The strings within the limit, sorted bytewise.</summary>
+    public IReadOnlyList<string> ToSortedStrings() => Array.ConvertAll(Sort()[..Math.Min(_items.Count, Limit)], Text.UTF8.GetString);
+
+    private static long BytesOf(ReadOnlySpan<byte> text) => (3L * text.Length) + BytesPerItem; // once as UTF-8 and once as UTF-16
+
+    private byte[][] Sort()
     {
         byte[][] sorted = [.. _items];
         Array.Sort(sorted, static (left, right) => left.AsSpan().SequenceCompareTo(right));
-        return Array.ConvertAll(sorted, Text.UTF8.GetString);
+        return sorted;
     }
 
     private sealed class Utf8Comparer : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>

@@ -47,5 +47,15 @@ public sealed class QuickQueriesTests
         Assert.That(queries.Contains(new QueryDescription("/api/v1/series")), Is.False);
     }
 
+    [Test]
+    public void Contains_LookupOfTheSameShape_True()
+    {
+        var queries = new QuickQueries();
+        queries.Record(new QueryDescription("/api/v1/labels?start=1&end=2") { Shape = 7 }, Quick);
+
+        Assert.That(queries.Contains(new QueryDescription("/api/v1/labels?start=2&end=3") { Shape = 7 }), Is.True);
+        Assert.That(queries.Contains(new QueryDescription("/api/v1/labels?start=1&end=2") { Shape = 8 }), Is.False);
+    }
+
     private static QueryDescription Query(string text, long startMs, long endMs, long stepMs) => new(text) { Range = (startMs, endMs, stepMs) };
 }

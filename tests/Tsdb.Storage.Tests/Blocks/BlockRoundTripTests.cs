@@ -6,7 +6,6 @@ using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Blocks.Writing;
 using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Postings;
-using Tsdb.Storage.Tests.Postings;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Samples;
 
@@ -32,7 +31,7 @@ public sealed class BlockRoundTripTests
             Assert.That(Sequences.Difference(TestBlock.SamplesOf(block, row), series[row].Samples), Is.Null);
         }
 
-        AssertSamePostings(block, new FakeLabelIndex([.. series.Select(s => s.Labels)]), series);
+        AssertSamePostings(block, series);
         TestBlock.Scrub(block);
         block.Release();
     }
@@ -50,18 +49,19 @@ public sealed class BlockRoundTripTests
     }
 
     [Test]
-    public void VisitValues_Prefix_VisitsOnlyMatchingValues()
+    public void PairsOfName_Prefix_HasOnlyMatchingValues()
     {
         InMemoryFileSystem files = TestBlock.NewDisk();
         string[] hosts = ["", "h", "h1", "h10", "h11", "h2", "i", "h1\u00e9"];
         TestBlock.Write(files, hosts.Select(h => A.Series("m", ("host", h), ("z", "h1z")).Values(1)));
         Block block = Block.Open(files, TestBlock.DirectoryPath);
-        var visitor = new PrefixVisitor("h1"u8.ToArray());
+        IPairReader reader = block.ReadPairs();
 
-        block.VisitValues("host"u8, ref visitor);
+        (uint first, int count) = reader.PairsOfName(reader.FindName("host"u8), "h1"u8);
 
-        Assert.That(visitor.Seen, Is.EqualTo(new[] { "h1", "h10", "h11", "h1\u00e9" }));
-        Assert.That(visitor.Postings.Count, Is.EqualTo(4));
+        Assert.That(
+            Enumerable.Range((int)first, count).Select(pair => System.Text.Encoding.UTF8.GetString(reader.ValueOf((uint)pair))),
+            Is.EqualTo(new[] { "h1", "h10", "h11", "h1\u00e9" }));
     }
 
     [Test]
@@ -120,19 +120,16 @@ public sealed class BlockRoundTripTests
         Assert.That(() => writer.AddChunk(TestChunk.Raw([new Sample(9, 1), new Sample(7, 1)])), Throws.ArgumentException);
     }
 
-    private static void AssertSamePostings(Block block, FakeLabelIndex definition, TestSeries[] series)
+    private static void AssertSamePostings(Block block, TestSeries[] series)
     {
         var found = new PostingBuffer();
-        var expected = new PostingBuffer();
         foreach (Label label in series.SelectMany(s => s.Labels).Append(new Label("nosuch", "x")).Distinct())
         {
             found.Clear();
-            expected.Clear();
             byte[] name = System.Text.Encoding.UTF8.GetBytes(label.Name);
             byte[] value = System.Text.Encoding.UTF8.GetBytes(label.Value);
             block.CopyPostings(name, value, found);
-            definition.CopyPostings(name, value, expected);
-            Assert.That(found.Items.ToArray(), Is.EqualTo(expected.Items.ToArray().Select(n => n - FakeLabelIndex.FirstSeries)));
+            Assert.That(found.Items.ToArray(), Is.EqualTo(Enumerable.Range(0, series.Length).Where(row => series[row].Labels.Contains(label))));
         }
 
         for (uint row = 0; row < series.Length; row++)
@@ -162,20 +159,5 @@ public sealed class BlockRoundTripTests
         long timestampNs = random.NextInt64(long.MinValue / 2, long.MaxValue / 2);
         return [.. Enumerable.Range(0, 1 + random.Next(9)).Select(_ => new Sample(
             timestampNs += 1 + random.NextInt64(1L << random.Next(50)), random.Next(3) == 0 ? special[random.Next(special.Length)] : random.Next(100)))];
-    }
-
-    private sealed class PrefixVisitor(byte[] prefix) : ILabelValueVisitor
-    {
-        public List<string> Seen { get; } = [];
-
-        public PostingBuffer Postings { get; } = new();
-
-        public ReadOnlySpan<byte> Prefix => prefix;
-
-        public bool Wants(ReadOnlySpan<byte> value)
-        {
-            Seen.Add(System.Text.Encoding.UTF8.GetString(value));
-            return true;
-        }
     }
 }

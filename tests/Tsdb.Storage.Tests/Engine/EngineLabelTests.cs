@@ -11,7 +11,7 @@ public sealed class EngineLabelTests
 {
     private const long Hour = 3600 * Timestamps.NsPerSecond;
 
-    private static readonly LabelMatcher Everything = new(MatchType.Matches, "__name__", ".+"); // forces a scan of every series
+    private static readonly LabelMatcher Everything = new(MatchType.Matches, "__name__", ".+");
 
     private static IEnumerable<TimeRange> Ranges =>
     [
@@ -20,7 +20,7 @@ public sealed class EngineLabelTests
     ];
 
     [TestCaseSource(nameof(Ranges))]
-    public async Task NamesAndValues_WithoutMatchers_MatchASeriesScan(TimeRange range)
+    public async Task NamesAndValues_WithoutMatchers_MatchThoseOfEverySeries(TimeRange range)
     {
         await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
         var random = new Random(1);

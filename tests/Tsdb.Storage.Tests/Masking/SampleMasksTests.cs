@@ -6,6 +6,7 @@ using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Masking;
+using Tsdb.Storage.Postings;
 using Tsdb.Storage.Retention;
 using Tsdb.Storage.Rollups;
 using Tsdb.Storage.Selecting;
@@ -66,7 +67,7 @@ public sealed class SampleMasksTests
         Block merged = harness.Compact([harness.Write([Web, Db], sequence: 1)], [TimeRange.All], new TestOrigin(IsWeb, TimeRange.All)).Single();
 
         Assert.That(merged.SeriesCount, Is.EqualTo(1));
-        Assert.That(merged.Names().Select(System.Text.Encoding.UTF8.GetString), Does.Not.Contain("zone"));
+        Assert.That(merged.ReadPairs().FindName("zone"u8), Is.EqualTo(IPairReader.None));
     }
 
     private static EngineSeriesSource SourceOf(CompactionHarness harness, params IMaskOrigin[] origins)

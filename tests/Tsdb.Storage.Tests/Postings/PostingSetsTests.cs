@@ -6,13 +6,13 @@ public sealed class PostingSetsTests
 {
     // In some cases the spread makes one list much longer than the other, which exercises galloping.
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public bool Intersect_AnyLists_KeepsCommonNumbers(ushort[] left, ushort[] right, byte spread)
+    public bool CopyCommon_AnyLists_AddsCommonNumbers(ushort[] left, ushort[] right, byte spread)
     {
         uint[] l = Spread(left, spread % 3 == 0 ? 40 : 1);
         uint[] r = Spread(right, spread % 3 == 1 ? 40 : 1);
-        PostingBuffer target = BufferOf(l);
+        var target = new PostingBuffer();
 
-        PostingSets.Intersect(target, r);
+        PostingSets.CopyCommon(l, r, target);
 
         return target.Items.SequenceEqual(l.Intersect(r).Order().ToArray());
     }

@@ -1,11 +1,9 @@
-using Tsdb.Model.Reading;
 using Tsdb.Server.Access;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
-using Tsdb.Server.Json;
 using Tsdb.Server.Queries;
-using Tsdb.Server.Transport.Requests;
+using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Endpoints.Read;
 
@@ -15,7 +13,7 @@ internal sealed class LabelValuesEndpoint(DatabaseHost host, QueryGate gate) : I
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/api/v1/label/{name}/values", HandleAsync)
-        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, InlineRequests.Allowed)
         .Documented(
             "Series and labels",
             "Lists a label's values",
@@ -27,20 +25,11 @@ internal sealed class LabelValuesEndpoint(DatabaseHost host, QueryGate gate) : I
 
     private async Task HandleAsync(HttpContext context)
     {
-        RequestParameters parameters = await RequestParameters.ReadAsync(context);
+        LabelLookup lookup = await LabelLookup.ReadAsync(context);
 
         // Routing decodes everything except %2F.
         string segment = ((string)context.Request.RouteValues["name"]!).Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
         string name = LabelNameEscape.Unescape(segment);
-        int limit = parameters.Limit();
-        var notes = new ReadingNotes();
-        IReadOnlyList<SeriesSelection> selections = MetadataRange.Selections(SelectorParameter.Read(parameters), MetadataRange.Read(parameters), notes);
-        ISeriesSource source = host.ReadableFor(context).SeriesSource;
-        await gate.RunAsync(
-            QueryDescription.Of(context),
-            running => MetadataRange.Union(selections, selection => source.LabelValues(name, selection with { Memory = running.Memory }, running.Stop)),
-            (values, running) => Envelope.WriteStringsAsync(context, values, limit, notes, running.Stop),
-            timeout: null,
-            context.RequestAborted);
+        await lookup.ListAsync(host, gate, (source, selection, stop) => source.LabelValues(name, selection, stop));
     }
 }

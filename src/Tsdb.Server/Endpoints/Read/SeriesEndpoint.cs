@@ -6,6 +6,7 @@ using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Json;
 using Tsdb.Server.Queries;
+using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Read;
@@ -18,7 +19,7 @@ internal sealed class SeriesEndpoint(DatabaseHost host, QueryGate gate) : IEndpo
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/series", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, InlineRequests.Allowed)
         .Documented(
             "Series and labels",
             "Lists series",
@@ -30,16 +31,12 @@ internal sealed class SeriesEndpoint(DatabaseHost host, QueryGate gate) : IEndpo
 
     private async Task HandleAsync(HttpContext context)
     {
-        RequestParameters parameters = await RequestParameters.ReadAsync(context);
-        int limit = parameters.Limit();
-        var notes = new ReadingNotes();
-        IReadOnlyList<SeriesSelection> selections = MetadataRange.Selections(
-            SelectorParameter.ReadRequired(parameters), MetadataRange.Read(parameters), notes);
+        LabelLookup lookup = await LabelLookup.ReadAsync(context);
         ISeriesSource source = host.ReadableFor(context).SeriesSource;
         await gate.RunAsync(
-            QueryDescription.Of(context),
-            running => Collect(source, selections, running),
-            (series, running) => RespondAsync(context, series, limit, notes, running.Stop),
+            lookup.Description,
+            running => Collect(source, lookup.Selections(running, requiresSelector: true), running),
+            (series, running) => RespondAsync(context, series, lookup.Limit, lookup.Notes, running.Stop),
             timeout: null,
             context.RequestAborted);
     }
@@ -69,17 +66,13 @@ internal sealed class SeriesEndpoint(DatabaseHost host, QueryGate gate) : IEndpo
         var found = new HashSet<LabelSet>();
         foreach (SeriesSelection selection in selections)
         {
-            using ISeriesCursor cursor = source.Select(selection with { Memory = running.Memory }, running.Stop);
+            using ISeriesCursor cursor = source.Select(selection with { LabelsOnly = true }, running.Stop);
             while (cursor.MoveNext())
             {
                 running.Stop.ThrowIfCancellationRequested();
-
-                // A selected series may turn out to have no sample in the range.
-                if (cursor.Columns.MoveNext() || cursor.Histograms.MoveNext())
-                {
-                    running.Memory.Take(cursor.Labels.Length + BytesPerSeries);
-                    found.Add(LabelSet.FromTrusted(cursor.Labels));
-                }
+                selection.GiveWay?.Invoke(running.Stop);
+                running.Memory.Take(cursor.Labels.Length + BytesPerSeries);
+                found.Add(LabelSet.FromTrusted(cursor.Labels));
             }
         }
 

@@ -75,6 +75,19 @@ internal sealed unsafe class StoredChunks
         return false;
     }
 
+    /// <summary>Returns whether a series has an unmasked sample in a range, or null if the index cannot tell.</summary>
+    public bool? HasSample(uint row, TimeRange range, HiddenTimes? hidden, ChunkTimes times)
+    {
+        bool? hasSample = false;
+        ChunkEntryReader entries = EntriesOf(row);
+        while (hasSample != true && entries.TryRead(out ChunkEntry entry, withStatistics: false))
+        {
+            hasSample |= times.HasAny(entry.Column, range, hidden); // three-valued
+        }
+
+        return hasSample;
+    }
+
     /// <summary>Adds a series' float chunks that overlap a range, in time order.</summary>
     /// <returns>True if the series also has histograms, in any time range.</returns>
     /// <exception cref="CorruptionException">The data is corrupt.</exception>

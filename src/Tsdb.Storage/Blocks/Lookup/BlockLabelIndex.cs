@@ -41,58 +41,10 @@ internal sealed class BlockLabelIndex : ILabelIndex
     public uint SeriesLimit => (uint)_rows.Count;
 
     /// <inheritdoc/>
-    public void CopyAll(PostingBuffer postings)
-    {
-        Span<uint> rows = postings.GetSpan(_rows.Count);
-        for (int i = 0; i < rows.Length; i++)
-        {
-            rows[i] = (uint)i;
-        }
-    }
+    public void CopyAll(PostingBuffer postings) => PostingSets.FillRun(0, postings.GetSpan(_rows.Count));
 
     /// <inheritdoc/>
-    public int CountPostings(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value) =>
-        TryFind(name, value, out uint pair) ? PostingList.CountOf(Postings, _labels.PostingsOf(pair)) : 0;
-
-    /// <inheritdoc/>
-    public void CopyPostings(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, PostingBuffer postings)
-    {
-        if (TryFind(name, value, out uint pair))
-        {
-            PostingList.Read(Postings, _labels.PostingsOf(pair), _rows.Count, postings);
-        }
-    }
-
-    /// <inheritdoc/>
-    public void VisitValues<TVisitor>(ReadOnlySpan<byte> name, ref TVisitor visitor)
-        where TVisitor : ILabelValueVisitor, allows ref struct
-    {
-        int label = _labels.FindName(name);
-        if (label < 0)
-        {
-            return;
-        }
-
-        var values = new SymbolReader(_symbols);
-        ReadOnlySpan<byte> prefix = visitor.Prefix;
-        uint pair = prefix.IsEmpty ? _labels.FirstPairOf(label) : _labels.LowerBound(label, _symbols.LowerBound(prefix, out _));
-        for (uint end = _labels.EndPairOf(label); pair < end; pair++)
-        {
-            ReadOnlySpan<byte> value = values.Read(_labels.ValueSymbolOf(pair));
-            if (!value.StartsWith(prefix))
-            {
-                return; // values are sorted, so matches are contiguous
-            }
-
-            if (visitor.Wants(value))
-            {
-                PostingList.Read(Postings, _labels.PostingsOf(pair), _rows.Count, visitor.Postings);
-            }
-        }
-    }
-
-    /// <inheritdoc/>
-    public IReadOnlyList<byte[]> Names() => _labels.Names;
+    public IPairReader ReadPairs() => new BlockPairReader(this, _file, _labels, _symbols, _rows);
 
     /// <inheritdoc/>
     public void CopyLabels(uint series, IBufferWriter<byte> canonicalLabels) => CopyLabels(series, null, canonicalLabels);
@@ -101,11 +53,16 @@ internal sealed class BlockLabelIndex : ILabelIndex
     public void CopyLabels(uint series, byte[][]? names, IBufferWriter<byte> canonicalLabels)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(series, (uint)_rows.Count);
-        ref SeriesRowReader? idle = ref _idleReaders[((Thread.GetCurrentProcessorId() * ReaderSpacing) + (ReaderSpacing / 2)) % _idleReaders.Length];
-        SeriesRowReader reader = Interlocked.Exchange(ref idle, null) ?? new SeriesRowReader(_rows, _labels, _symbols);
+        SeriesRowReader reader = TakeReader();
         canonicalLabels.Write(names is null ? reader.Read((int)series) : reader.Read((int)series, names));
-        Volatile.Write(ref idle, reader); // skipped on corruption: the reader's state is then invalid
+        ReturnReader(reader); // skipped on corruption: the reader's state is then invalid
     }
+
+    /// <summary>Takes this CPU's cached row reader, or creates one.</summary>
+    public SeriesRowReader TakeReader() => Interlocked.Exchange(ref IdleReader, null) ?? new SeriesRowReader(_rows, _labels, _symbols);
+
+    /// <summary>Caches a row reader that is no longer used.</summary>
+    public void ReturnReader(SeriesRowReader reader) => Volatile.Write(ref IdleReader, reader);
 
     /// <summary>Releases the cached row readers (up to 20 KiB per CPU) and the lookup cache (about as much). Both are recreated on demand.</summary>
     public void ReleaseReaders()
@@ -118,24 +75,16 @@ internal sealed class BlockLabelIndex : ILabelIndex
     public void CopyVirtualShard(VirtualShard shard, PostingBuffer postings) =>
         new VirtualShards(_file.SectionOf(SectionType.VirtualShards)).Read(shard, Postings, _rows.Count, postings);
 
-    // Looked up on each use, because a block under repair may lack this section.
-    private Section Postings => _file.SectionOf(SectionType.Postings);
-
-    private bool TryFind(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, out uint pair)
+    /// <summary>Finds a pair by the index of its name and by its value.</summary>
+    public bool TryFind(int label, ReadOnlySpan<byte> value, out uint pair)
     {
         pair = 0;
-        int label = _labels.FindName(name);
-        if (label < 0)
-        {
-            return false;
-        }
-
         if (_pairCache?.TryFind(label, value, out pair) == true)
         {
             return true;
         }
 
-        if (_pairs?.MayContain(name, value) == false || !TrySearch(label, value, out pair))
+        if (_pairs?.MayContain(_labels.NameAt(label), value) == false || !TrySearch(label, value, out pair))
         {
             return false;
         }
@@ -143,6 +92,11 @@ internal sealed class BlockLabelIndex : ILabelIndex
         (_pairCache ??= new PairLookupCache()).Add(label, value, pair);
         return true;
     }
+
+    // Looked up on each use, because a block under repair may lack this section.
+    private Section Postings => _file.SectionOf(SectionType.Postings);
+
+    private ref SeriesRowReader? IdleReader => ref _idleReaders[((Thread.GetCurrentProcessorId() * ReaderSpacing) + (ReaderSpacing / 2)) % _idleReaders.Length];
 
     private bool TrySearch(int label, ReadOnlySpan<byte> value, out uint pair)
     {

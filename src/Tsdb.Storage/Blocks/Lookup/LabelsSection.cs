@@ -34,9 +34,6 @@ internal sealed class LabelsSection
 
     public int NameCount => _names.Length;
 
-    /// <summary>The sorted names. The caller must not modify them.</summary>
-    public IReadOnlyList<byte[]> Names => _names;
-
     /// <summary>The number of distinct name=value pairs.</summary>
     public int PairCount { get; }
 

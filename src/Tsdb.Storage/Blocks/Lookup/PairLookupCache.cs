@@ -2,10 +2,7 @@ using System.IO.Hashing;
 
 namespace Tsdb.Storage.Blocks.Lookup;
 
-/// <summary>
-/// Caches the ids of recently looked-up name=value pairs. A selector looks up each pair twice, to count and to copy its postings, and dashboard panels repeat
-/// the same pairs. Safe for concurrent use.
-/// </summary>
+/// <summary>Caches the ids of recently looked-up name=value pairs, because dashboard panels repeat the same pairs. Safe for concurrent use.</summary>
 /// <remarks>Direct-mapped: a colliding pair replaces the previous entry. Long values are not cached.</remarks>
 internal sealed class PairLookupCache
 {

@@ -61,6 +61,13 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
         return _text.AsSpan(0, length);
     }
 
+    /// <summary>The ascending pairs of a row below the count, valid until the next call.</summary>
+    public ReadOnlySpan<uint> ReadPairs(int row)
+    {
+        MoveTo(row);
+        return _pairs.AsSpan(0, _pairCount);
+    }
+
     private (uint First, uint End)[] PairsOf(byte[][] names) =>
         Array.ConvertAll(names, name => labels.FindName(name) is >= 0 and var found ? (labels.FirstPairOf(found), labels.EndPairOf(found)) : (0u, 0u));
 

@@ -195,6 +195,15 @@ internal sealed class Block : ILabelIndex
         return hasAny;
     }
 
+    /// <inheritdoc cref="StoredChunks.HasSample"/>
+    /// <exception cref="CorruptionException">The index is corrupt.</exception>
+    public bool? HasSample(uint row, TimeRange range, HiddenTimes? hidden, ChunkTimes times)
+    {
+        bool? hasSample = _chunks.HasSample(row, range, hidden, times);
+        ConfirmIndex();
+        return hasSample;
+    }
+
     /// <summary>Returns the index entries of a series' chunks, with statistics, in time order. Call <see cref="ConfirmIndex"/> after reading them.</summary>
     public ChunkEntryReader ChunkEntriesOf(uint row) => _chunks.EntriesOf(row);
 
@@ -221,35 +230,7 @@ internal sealed class Block : ILabelIndex
     }
 
     /// <inheritdoc/>
-    public int CountPostings(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
-    {
-        int count = _labels.CountPostings(name, value);
-        ConfirmIndex();
-        return count;
-    }
-
-    /// <inheritdoc/>
-    public void CopyPostings(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, PostingBuffer postings)
-    {
-        _labels.CopyPostings(name, value, postings);
-        ConfirmIndex();
-    }
-
-    /// <inheritdoc/>
-    public void VisitValues<TVisitor>(ReadOnlySpan<byte> name, ref TVisitor visitor)
-        where TVisitor : ILabelValueVisitor, allows ref struct
-    {
-        _labels.VisitValues(name, ref visitor);
-        ConfirmIndex();
-    }
-
-    /// <inheritdoc/>
-    public IReadOnlyList<byte[]> Names()
-    {
-        IReadOnlyList<byte[]> names = _labels.Names();
-        ConfirmIndex();
-        return names;
-    }
+    public IPairReader ReadPairs() => _labels.ReadPairs();
 
     /// <inheritdoc/>
     public void CopyLabels(uint series, IBufferWriter<byte> canonicalLabels)

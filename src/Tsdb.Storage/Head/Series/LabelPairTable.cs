@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Tsdb.Model.Collections;
+using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Head.Series;
 
@@ -11,10 +12,12 @@ namespace Tsdb.Storage.Head.Series;
 internal sealed class LabelPairTable
 {
     private readonly PagedArray<Pair> _pairs = new();
-    private readonly PagedArray<uint> _newestOfName = new(); // by name symbol: the newest pair of that name + 1; 0 when it has none
+    private readonly PagedArray<long> _chains = new(); // by name symbol: its number of pairs in the upper half, the newest in the lower
+    private readonly PagedArray<uint> _names = new(); // the symbols that have a chain
     private readonly PagedArray<uint> _firstOfValue = new(); // by value symbol: the first pair of that value + 1; 0 when it has none
     private readonly HashIndex _index = new(); // of the pairs that are not the first of their value
     private uint _count;
+    private uint _nameCount;
 
     /// <summary>Creates an empty table.</summary>
     public LabelPairTable()
@@ -72,9 +75,15 @@ internal sealed class LabelPairTable
     public uint Add(uint name, uint value)
     {
         uint pair = _count;
-        ref uint newest = ref _newestOfName.Add(name);
-        _pairs.Add(pair) = new Pair { Name = name, Value = value, OlderOfName = newest };
-        Volatile.Write(ref newest, pair + 1);
+        (uint newest, int older) = ChainOf(name);
+        _pairs.Add(pair) = new Pair { Name = name, Value = value, OlderOfName = older == 0 ? 0 : newest + 1 };
+        Volatile.Write(ref _chains.Add(name), ((older + 1L) << 32) | pair);
+        if (older == 0)
+        {
+            _names.Add(_nameCount) = name;
+            Volatile.Write(ref _nameCount, _nameCount + 1);
+        }
+
         ref uint first = ref _firstOfValue.Add(value);
         if (first == 0)
         {
@@ -89,11 +98,22 @@ internal sealed class LabelPairTable
         return pair;
     }
 
-    /// <summary>The newest pair of a name + 1, the head of the <see cref="Pair.OlderOfName"/> chain; 0 if there is none.</summary>
-    public uint NewestOfName(uint name)
+    /// <summary>The newest pair of a name, which heads the <see cref="Pair.OlderOfName"/> chain, and the chain's length.</summary>
+    public (uint Newest, int Count) ChainOf(uint name)
     {
-        ref uint newest = ref _newestOfName.Find(name);
-        return Unsafe.IsNullRef(ref newest) ? 0 : Volatile.Read(ref newest);
+        ref long stored = ref _chains.Find(name);
+        long chain = Unsafe.IsNullRef(ref stored) ? 0 : Volatile.Read(ref stored);
+        return ((uint)chain, (int)(chain >> 32));
+    }
+
+    /// <summary>Adds the symbols of all label names, oldest first.</summary>
+    public void CopyNames(PostingBuffer names)
+    {
+        uint count = Volatile.Read(ref _nameCount);
+        for (uint i = 0; i < count; i++)
+        {
+            names.Add(_names[i]);
+        }
     }
 
     // Fibonacci hashing of both symbols; the upper half is the well-mixed one.

@@ -13,6 +13,7 @@ internal sealed class PostingLists
 {
     private const int HeaderLength = 2;
     private const int MaxExtentLength = 256; // header included; divides the array's page, which an extent must not cross
+    private const int ExtentCost = 16; // of following the link to an extent, in units of one decoded posting
 
     private readonly PagedArray<uint> _extents = new();
     private uint _used = 1; // 0 means no extent
@@ -57,6 +58,41 @@ internal sealed class PostingLists
         }
 
         return copy;
+    }
+
+    /// <summary>Starts reading the entries that a list has now.</summary>
+    public static PostingWalk Walk(ref PostingListHead list)
+    {
+        int count = Volatile.Read(ref list.Count);
+        return new PostingWalk { Left = count, Next = list.First, RunLength = Math.Min(count, 1), Position = list.Head };
+    }
+
+    /// <summary>The cost of looking up a number of series in a list: one step per extent, and a merge or a search per series.</summary>
+    public static long CostOfWalk(int length, int seriesCount) =>
+        ((BitOperations.Log2((uint)length) + 1 + (length / MaxExtentLength)) * ExtentCost) + Math.Min(length, seriesCount * 8L);
+
+    /// <summary>Returns the next extent of an ascending list that reaches <paramref name="from"/>, in place; see <see cref="IPairReader.Read"/>.</summary>
+    public ReadOnlySpan<uint> Read(scoped ref PostingWalk walk, uint from, Span<uint> scratch)
+    {
+        if (walk.RunLength > 0 && walk.TakeRun(from, scratch) > 0)
+        {
+            return scratch[..1];
+        }
+
+        while (walk.Left > 0)
+        {
+            ReadOnlySpan<uint> numbers = ExtentAt(walk.Position);
+            numbers = numbers[..Math.Min(numbers.Length, walk.Left)];
+            walk.Left -= numbers.Length;
+            walk.Position = _extents[walk.Position];
+            walk.Cost += ExtentCost;
+            if (numbers[^1] >= from)
+            {
+                return numbers;
+            }
+        }
+
+        return [];
     }
 
     /// <summary>Puts a list in ascending order. Writer only, while there are no readers.</summary>

@@ -194,50 +194,10 @@ internal sealed class SeriesTable : ILabelIndex
     public void CopyAll(PostingBuffer postings) => _labels.CopySlots(postings);
 
     /// <inheritdoc/>
-    public void CopyPostings(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, PostingBuffer postings)
-    {
-        if (_symbols.TryFind(name, out uint nameSymbol)
-            && _symbols.TryFind(value, out uint valueSymbol)
-            && _pairs.TryFind(nameSymbol, valueSymbol, out uint pair))
-        {
-            CopyPostings(pair, postings);
-        }
-    }
+    public IPairReader ReadPairs() => new HeadPairReader(this, _symbols, _pairs, _postings);
 
-    /// <inheritdoc/>
-    public void VisitValues<TVisitor>(ReadOnlySpan<byte> name, ref TVisitor visitor)
-        where TVisitor : ILabelValueVisitor, allows ref struct
-    {
-        if (!_symbols.TryFind(name, out uint nameSymbol))
-        {
-            return;
-        }
-
-        for (uint next = _pairs.NewestOfName(nameSymbol); next != 0; next = _pairs[next - 1].OlderOfName)
-        {
-            if (visitor.Wants(_symbols[_pairs[next - 1].Value]))
-            {
-                CopyPostings(next - 1, visitor.Postings);
-            }
-        }
-    }
-
-    /// <inheritdoc/>
-    public IReadOnlyList<byte[]> Names()
-    {
-        var names = new List<byte[]>();
-        uint count = _pairs.Count;
-        for (uint pair = 0; pair < count; pair++)
-        {
-            // The first pair of each name.
-            if (_pairs[pair].OlderOfName == 0)
-            {
-                names.Add(_symbols[_pairs[pair].Name].ToArray());
-            }
-        }
-
-        return names;
-    }
+    /// <summary>True if a posting list may be unsorted. Set before the entry that breaks the order is published.</summary>
+    public bool IsOutOfOrder => _isOutOfOrder;
 
     /// <summary>The number of series of a tenant.</summary>
     public int CountOf(TenantLabels tenant)
@@ -248,10 +208,10 @@ internal sealed class SeriesTable : ILabelIndex
         }
 
         int count = Count;
-        uint next = _symbols.TryFind(TenantLabels.MarkerUtf8, out uint owner) ? _pairs.NewestOfName(owner) : 0;
-        for (; next != 0; next = _pairs[next - 1].OlderOfName)
+        (uint pair, int left) = _symbols.TryFind(TenantLabels.MarkerUtf8, out uint owner) ? _pairs.ChainOf(owner) : default;
+        for (; left > 0; pair = _pairs[pair].OlderOfName - 1, left--)
         {
-            count -= SeriesOf(next - 1);
+            count -= SeriesOf(pair);
         }
 
         return Math.Max(0, count); // other tenants may have added series concurrently
@@ -269,7 +229,7 @@ internal sealed class SeriesTable : ILabelIndex
     /// <summary>The number of series that have a pair.</summary>
     public int SeriesOf(uint pair) => Volatile.Read(ref _pairs[pair].Postings.Count);
 
-    /// <inheritdoc/>
+    /// <summary>Returns the number of series with <c>name=value</c>.</summary>
     public int CountPostings(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value) =>
         _symbols.TryFind(name, out uint nameSymbol)
         && _symbols.TryFind(value, out uint valueSymbol)
@@ -338,14 +298,5 @@ internal sealed class SeriesTable : ILabelIndex
         }
 
         return false;
-    }
-
-    private void CopyPostings(uint pair, PostingBuffer postings)
-    {
-        Span<uint> copy = _postings.CopyTo(ref _pairs[pair].Postings, postings);
-        if (_isOutOfOrder)
-        {
-            copy.Sort();
-        }
     }
 }

@@ -219,12 +219,16 @@ public sealed class SeriesTableTests
 
     private static bool ValuesAgree(SeriesTable table, Dictionary<LabelSet, uint> oracle, string name)
     {
-        var visitor = new CollectingVisitor();
-        table.VisitValues(Bytes(name), ref visitor);
-        visitor.Postings.SortDistinct();
-        return visitor.Values.Order(StringComparer.Ordinal)
-                .SequenceEqual(oracle.Keys.Select(set => set[name]).Where(value => value.Length > 0).Distinct().Order(StringComparer.Ordinal))
-            && visitor.Postings.Items.SequenceEqual([.. oracle.Where(pair => pair.Key[name].Length % 2 == 1).Select(pair => pair.Value).Order()]);
+        IPairReader reader = table.ReadPairs();
+        uint number = reader.FindName(Bytes(name));
+        var values = new List<string>();
+        for ((uint pair, int left) = number == IPairReader.None ? default : reader.PairsOfName(number, []); left > 0; pair = reader.NextPair(pair), left--)
+        {
+            values.Add(System.Text.Encoding.UTF8.GetString(reader.ValueOf(pair)));
+        }
+
+        return values.Order(StringComparer.Ordinal)
+            .SequenceEqual(oracle.Keys.Select(set => set[name]).Where(value => value.Length > 0).Distinct().Order(StringComparer.Ordinal));
     }
 
     private static LabelSet LabelsOf(SeriesTable table, uint slot)
@@ -235,19 +239,4 @@ public sealed class SeriesTableTests
     }
 
     private static byte[] Bytes(string text) => System.Text.Encoding.UTF8.GetBytes(text);
-
-    private sealed class CollectingVisitor : ILabelValueVisitor
-    {
-        public List<string> Values { get; } = [];
-
-        public PostingBuffer Postings { get; } = new();
-
-        public ReadOnlySpan<byte> Prefix => [];
-
-        public bool Wants(ReadOnlySpan<byte> value)
-        {
-            Values.Add(System.Text.Encoding.UTF8.GetString(value));
-            return value.Length % 2 == 1;
-        }
-    }
 }
