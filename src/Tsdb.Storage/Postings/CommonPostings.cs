@@ -5,7 +5,8 @@ namespace Tsdb.Storage.Postings;
 /// <param name="pair">The pair whose list is read.</param>
 /// <param name="candidates">Ascending series numbers.</param>
 /// <param name="scratch">Limits the length of a decoded piece.</param>
-internal ref struct CommonPostings(IPairReader reader, uint pair, ReadOnlySpan<uint> candidates, Span<uint> scratch)
+/// <param name="bitmap">The same candidates, if they are intersected with many lists.</param>
+internal ref struct CommonPostings(IPairReader reader, uint pair, ReadOnlySpan<uint> candidates, Span<uint> scratch, PostingBitmap? bitmap = null)
 {
     private readonly Span<uint> _scratch = scratch;
     private ReadOnlySpan<uint> _rest = candidates;
@@ -25,7 +26,11 @@ internal ref struct CommonPostings(IPairReader reader, uint pair, ReadOnlySpan<u
 
         int first = PostingSets.FindFrom(_rest, 0, piece[0]);
         int end = PostingSets.FindFrom(_rest, first, piece[^1] + 1);
-        if (first < end)
+        if (bitmap is not null && end - first > piece.Length)
+        {
+            bitmap.CopyCommon(piece, common);
+        }
+        else if (first < end)
         {
             int from = PostingSets.FindFrom(piece, 0, _rest[first]);
             PostingSets.CopyCommon(_rest[first..end], piece[from..PostingSets.FindFrom(piece, from, _rest[end - 1] + 1)], common);

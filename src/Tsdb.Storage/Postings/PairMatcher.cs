@@ -98,11 +98,14 @@ internal sealed class PairMatcher
     public bool Matches(uint series)
     {
         uint pair = _reader.PairOf(series, _name);
-        if (pair == IPairReader.None)
-        {
-            return !IsRequired;
-        }
+        return pair == IPairReader.None ? !IsRequired : Accepts(pair);
+    }
 
+    /// <summary>Returns true if a pair has this matcher's label and a value that does not match.</summary>
+    public bool Rejects(uint name, uint pair) => name == _name && !Accepts(pair);
+
+    private bool Accepts(uint pair)
+    {
         if (IsResolved)
         {
             return (Pairs.BinarySearch(pair) >= 0) == IsRequired;

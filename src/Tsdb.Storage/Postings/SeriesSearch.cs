@@ -72,6 +72,20 @@ internal sealed class SeriesSearch
         return true;
     }
 
+    /// <summary>Returns true if a matcher of the same label rules out all series with a pair.</summary>
+    public bool Rejects(uint name, uint pair)
+    {
+        foreach (PairMatcher matcher in _matchers)
+        {
+            if (matcher.Rejects(name, pair))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Fills <paramref name="result"/> with the ascending numbers of the matching series.</summary>
     public void Select(PostingBuffer result)
     {

@@ -29,6 +29,7 @@ internal sealed class SourceLabels
     private ArrayBufferWriter<byte>? _labels;
     private PostingBuffer? _selected; // the matching series, from the second method on
     private uint[]? _rented; // their storage
+    private PostingBitmap? _bitmap; // the same series, in the head, where the lists of metrics interleave
     private long _budget; // what the current method may still cost
 
     /// <summary>Plans the selection against a source of samples.</summary>
@@ -58,6 +59,11 @@ internal sealed class SourceLabels
             {
                 AddValuesOfSelected(name, found);
                 return;
+            }
+
+            if (_search.Rejects(name, pair))
+            {
+                continue;
             }
 
             ReadOnlySpan<byte> value = _reader.ValueOf(pair);
@@ -102,7 +108,7 @@ internal sealed class SourceLabels
                     return;
                 }
 
-                if (TryFindWitness(pair, out uint witness))
+                if (!_search.Rejects(name, pair) && TryFindWitness(pair, out uint witness))
                 {
                     AddNamesOf(witness, missing, found);
                 }
@@ -142,6 +148,7 @@ internal sealed class SourceLabels
         _rented = ArrayPool<uint>.Shared.Rent(_search.MaxCount);
         _selected = new PostingBuffer(_rented);
         _search.Select(_selected);
+        _bitmap = _reader.IsSealed ? null : PostingBitmap.Of(_selected.Items);
         _budget = _reader.CostOfReading(_selected.Items);
     }
 
@@ -178,7 +185,7 @@ internal sealed class SourceLabels
 
     private bool TryFindSelected(uint pair, PostingBuffer selected, Span<uint> scratch, out uint witness)
     {
-        var postings = new CommonPostings(_reader, pair, selected.Items, scratch);
+        var postings = new CommonPostings(_reader, pair, selected.Items, scratch, _bitmap);
         (bool isFound, witness) = (false, 0);
         for (_common.Clear(); !isFound && postings.CopyNext(_common); _common.Clear())
         {
