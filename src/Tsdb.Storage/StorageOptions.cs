@@ -113,7 +113,7 @@ public sealed record StorageOptions
     /// <summary>The size limit of a memtable. Only the default grows with the series.</summary>
     internal SizeLimit MemtableLimit => _memtableBytes is { } bytes ? new SizeLimit(bytes) : Budget.MemtableLimit(ShardCount);
 
-    /// <summary>A shard's WAL bytes between checkpoints. Only the default grows with the series: a checkpoint then covers about 25 samples of each.</summary>
+    /// <summary>A shard's WAL bytes between checkpoints. Only the default grows with the series: a checkpoint then covers about 12 samples of each.</summary>
     internal SizeLimit CheckpointInterval => new(MaxReplayBytes / ShardCount, BytesPerSeries: _maxReplayBytes is null ? 128 : 0);
 
     /// <summary>The resources that determine the defaults of <see cref="ShardCount"/> and <see cref="MemtableBytes"/>.</summary>
