@@ -265,6 +265,7 @@ internal static class ServerApplication
             services.AddSingleton(typeof(IEndpoint), endpoint);
         }
 
+        services.AddSingleton<IResponseCompressionProvider, CompressionPolicy>();
         services.AddResponseCompression(compression =>
         {
             // Among encodings of equal quality, the first wins.

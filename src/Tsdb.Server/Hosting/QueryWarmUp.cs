@@ -75,6 +75,7 @@ internal sealed class QueryWarmUp : IAsyncDisposable
         QueryGate gate, string query, long startMs, long stepMs, Func<QueryParameters, RunningQuery, QueryResult> evaluate, CancellationToken stop)
     {
         var context = new DefaultHttpContext();
+        context.Request.Headers.AcceptEncoding = "gzip";
         context.Request.QueryString = new QueryString($"?query={Uri.EscapeDataString(query)}&start={startMs / 1000}&end={EndMs / 1000}&step=15s");
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
         QueryParameters wanted = QueryRequest.Parameters(parameters);

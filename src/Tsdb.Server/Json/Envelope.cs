@@ -11,7 +11,7 @@ internal static class Envelope
     public static JsonOutput Begin(HttpContext context)
     {
         context.Response.ContentType = "application/json";
-        var output = new JsonOutput(context.Response);
+        var output = new JsonOutput(context.Response, suitsJsonGzip: true);
         output.Raw("{\"status\":\"success\",\"data\":"u8);
         return output;
     }

@@ -21,8 +21,11 @@ internal sealed class JsonOutput : JsonText
     private int _sinceFlush;
     private bool _isFlushed;
 
-    public JsonOutput(HttpResponse response)
-        : this(response, new ResponseBuffer(response.BodyWriter))
+    /// <summary>Starts a response.</summary>
+    /// <param name="response">The response.</param>
+    /// <param name="suitsJsonGzip">True for JSON with many strings, which <see cref="JsonGzip"/> compresses well.</param>
+    public JsonOutput(HttpResponse response, bool suitsJsonGzip = false)
+        : this(response, new ResponseBuffer(response, suitsJsonGzip))
     {
     }
 
@@ -73,31 +76,27 @@ internal sealed class JsonOutput : JsonText
         {
             // The response is chunked. Send the final chunk now; otherwise the client waits until the request pipeline has finished.
             Commit();
+            _text.Drain(isLast: true);
             await _response.CompleteAsync().WaitAsync(cancellationToken);
             return;
         }
 
-        if (!_response.HasStarted)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            _response.ContentLength = _sinceFlush + Uncommitted;
-        }
-
-        await FlushAsync(cancellationToken);
+        await FlushAsync(isLast: true, cancellationToken);
     }
 
     private async ValueTask FlushAndContinueAsync(CancellationToken cancellationToken)
     {
-        await FlushAsync(cancellationToken);
+        await FlushAsync(isLast: false, cancellationToken);
         await PoolThread.Entered; // there is more to write
     }
 
-    private async ValueTask FlushAsync(CancellationToken cancellationToken)
+    private async ValueTask FlushAsync(bool isLast, CancellationToken cancellationToken)
     {
         Commit();
         _sinceFlush = 0;
         if (_isFlushed)
         {
+            _text.Drain(isLast);
             await _pipe.FlushAsync(cancellationToken);
             return;
         }
@@ -105,7 +104,12 @@ internal sealed class JsonOutput : JsonText
         // The last chance to send an error instead. The first flush is not cancelable: a partial one could be neither withdrawn nor followed by an error.
         cancellationToken.ThrowIfCancellationRequested();
         _isFlushed = true;
-        _text.StopBuffering();
+        _text.Drain(isLast);
+        if (isLast && !_response.HasStarted)
+        {
+            _response.ContentLength = _text.DrainedBytes;
+        }
+
         await _pipe.FlushAsync(CancellationToken.None);
     }
 }

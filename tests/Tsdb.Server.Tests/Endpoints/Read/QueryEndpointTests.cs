@@ -1,3 +1,5 @@
+using System.IO.Compression;
+
 namespace Tsdb.Server.Tests.Endpoints.Read;
 
 public sealed class QueryEndpointTests
@@ -128,5 +130,25 @@ public sealed class QueryEndpointTests
         Response plain = await _server.GetAsync(path);
         Assert.That(plain.Data.GetProperty("result").GetArrayLength(), Is.EqualTo(2000));
         Assert.That(plain.Data.GetProperty("result")[1999].GetProperty("values").GetArrayLength(), Is.EqualTo(100));
+        using var text = new StreamReader(new GZipStream(await compressed.Content.ReadAsStreamAsync(), CompressionMode.Decompress));
+        Assert.That(await text.ReadToEndAsync(), Is.EqualTo(await _server.Client.GetStringAsync(path)));
+    }
+
+    [TestCase(10, "gzip", null, true)]
+    [TestCase(10, "zstd", null, true)]
+    [TestCase(100, "gzip", "gzip", true)]
+    [TestCase(100, "gzip, deflate, br", "gzip", true)]
+    [TestCase(100, "gzip;q=0.5", "gzip", false)]
+    [TestCase(100, "gzip;q=0", null, true)]
+    [TestCase(100, "gzip, zstd", "zstd", false)]
+    [TestCase(100, "br", null, true)]
+    public async Task QueryRange_AcceptEncoding_CompressesAllButSmallResults(int steps, string accepted, string? encoding, bool hasLength)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"/api/v1/query_range?query=sqrt(vector(time()))&start=1&end={steps}&step=1");
+        request.Headers.Add("Accept-Encoding", accepted);
+        using HttpResponseMessage response = await _server.Client.SendAsync(request);
+        Assert.That(response.Content.Headers.ContentEncoding.SingleOrDefault(), Is.EqualTo(encoding));
+        Assert.That(response.Headers.TransferEncodingChunked is true, Is.EqualTo(!hasLength));
+        Assert.That(encoding is null || response.Headers.Vary.Contains("Accept-Encoding"));
     }
 }
