@@ -30,7 +30,7 @@ internal static class IntegerColumnDecoder
         switch (codec)
         {
             case ChunkCodec.Arithmetic when header.Transform == Transform.Delta:
-                Residuals.Fill(0, header.Center, integers);
+                Residuals.Fill(from * header.Center, header.Center, integers[from..to]);
                 return true;
             case ChunkCodec.Arithmetic:
                 integers.Clear();

@@ -24,7 +24,11 @@ internal sealed class SeriesColumn
     public Span<double> Values => Memory.AsSpan(_presenceWords, Steps);
 
     /// <summary>The steps that have a value.</summary>
-    public PresenceBitmap Presence => new(MemoryMarshal.Cast<double, ulong>(Memory.AsSpan(0, _presenceWords)), Steps);
+    public PresenceBitmap Presence
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => new(MemoryMarshal.Cast<double, ulong>(Memory.AsSpan(0, _presenceWords)), Steps);
+    }
 
     /// <summary>The backing array: presence words, then values. A single array, because a query may need 10,000 short columns.</summary>
     public double[] Memory { get; }

@@ -47,7 +47,8 @@ internal sealed class SelectorPlanner
         SelectionOf(selector, Windows(grid, selector.At, selector.Offset, _context.LookbackMs));
 
     /// <summary>The selection of a range selector.</summary>
-    public SeriesSelection SelectionOf(MatrixSelector matrix, StepGrid grid) => SelectionOf(matrix.Selector, WindowsOf(matrix, grid)) with { ReachNs = 0 };
+    public SeriesSelection SelectionOf(MatrixSelector matrix, StepGrid grid) =>
+        SelectionOf(matrix.Selector, WindowsOf(matrix, grid)) with { ReachNs = 0, LatestOnly = false };
 
     /// <summary>Plans a subquery. Its own steps are multiples of its step in absolute time, from just after the first window's left edge.</summary>
     public SubqueryOperator Subquery(Subquery subquery, StepGrid grid)
@@ -96,7 +97,7 @@ internal sealed class SelectorPlanner
         .FirstOrDefault(static child => TreeWalk.SelfAndDescendants(child).Any(static descendant => descendant is VectorSelector));
 
     private SeriesSelection SelectionOf(VectorSelector selector, WindowGrid windows) =>
-        _context.SelectionOf(selector.Matchers, windows.SampleRange) with { ReachNs = windows.LengthNs, StepNs = windows.StepNs };
+        InstantSelectorOperator.SelectionOf(_context, selector.Matchers, windows);
 
     /// <summary>The window of each step of a range selector.</summary>
     public WindowGrid WindowsOf(MatrixSelector matrix, StepGrid grid)

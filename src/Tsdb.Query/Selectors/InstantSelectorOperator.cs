@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Tsdb.Model.Matching;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Query.Evaluation;
 using Tsdb.Query.Labels;
@@ -26,7 +27,7 @@ internal sealed class InstantSelectorOperator : VectorOperator
     public InstantSelectorOperator(QueryContext context, IReadOnlyList<LabelMatcher> matchers, WindowGrid windows, SelectorYield yield)
         : base(context, windows.Grid)
     {
-        _reader = new SampleReader(context, context.SelectionOf(matchers, windows.SampleRange) with { ReachNs = windows.LengthNs, StepNs = windows.StepNs });
+        _reader = new SampleReader(context, SelectionOf(context, matchers, windows));
         _samples = new SampleBuffer(context);
         _histograms = new HistogramBuffer(context);
         _boundsBytes = (long)windows.Count * WindowBounds.BytesPerWindow;
@@ -34,6 +35,10 @@ internal sealed class InstantSelectorOperator : VectorOperator
         _bounds = new WindowBounds(context.Budget, windows);
         _yield = yield;
     }
+
+    /// <summary>The selection that a selector reads; the arguments are those of the constructor.</summary>
+    public static SeriesSelection SelectionOf(QueryContext context, IReadOnlyList<LabelMatcher> matchers, WindowGrid windows) =>
+        context.SelectionOf(matchers, windows.SampleRange) with { ReachNs = windows.LengthNs, StepNs = windows.StepNs, LatestOnly = windows.Count == 1 };
 
     /// <inheritdoc/>
     public override void NarrowLabels(LabelProjection wanted) => _reader.Projection = wanted;

@@ -11,6 +11,8 @@ namespace Tsdb.Storage.Selecting;
 /// <remarks>The cursors of one query share the snapshot and the immutable list of series.</remarks>
 internal sealed class SeriesCursor : ISeriesCursor
 {
+    private const int SeriesPerPrefetch = 16;
+
     private readonly SourceSnapshot _snapshot;
     private readonly PartJoiner _series;
     private readonly TimeRange _range;
@@ -22,11 +24,13 @@ internal sealed class SeriesCursor : ISeriesCursor
     private readonly bool _readsSamples;
     private readonly bool _needsSample; // a chunk that overlaps the range is not enough
     private readonly MergedColumnReader _columns = new();
+    private readonly LatestSampleReader? _latest; // null if all samples are read
     private readonly MergedHistogramReader _histograms = new();
     private readonly List<ChunkSlice> _chunks = [];
     private readonly List<ChunkSlice> _histogramChunks = [];
     private readonly ArrayBufferWriter<byte> _labels = new(512);
     private int _position = -1;
+    private int _prefetchedEnd; // the position after the last prefetched series
     private bool _hasLabels;
     private bool _hasHistograms; // collected for the current series
     private bool _isDisposed;
@@ -56,13 +60,14 @@ internal sealed class SeriesCursor : ISeriesCursor
         _notes = selection.Notes;
         _missing = _notes is null ? null : new MissingChunks(_notes);
         _cancellationToken = cancellationToken;
+        _latest = selection.LatestOnly && rollupSamples is null ? new LatestSampleReader(_columns, _range) : null;
     }
 
     /// <inheritdoc/>
     public int CountEstimate => _series.Heads.Length;
 
     /// <inheritdoc/>
-    public IColumnReader Columns => _columns;
+    public IColumnReader Columns => (IColumnReader?)_latest ?? _columns;
 
     /// <inheritdoc/>
     public bool MayHaveHistograms { get; private set; }
@@ -134,8 +139,21 @@ internal sealed class SeriesCursor : ISeriesCursor
         _position++;
         _hasLabels = false;
         _hasHistograms = false;
+        if (_position >= _prefetchedEnd)
+        {
+            Prefetch();
+        }
+
         CollectChunks();
-        _columns.Reset(_chunks, _range);
+        if (_latest is null)
+        {
+            _columns.Reset(_chunks, _range);
+        }
+        else
+        {
+            _latest.Reset(_chunks);
+        }
+
         return true;
     }
 
@@ -149,8 +167,8 @@ internal sealed class SeriesCursor : ISeriesCursor
         }
 
         // The fork gets no memory account, so the series are charged only once.
-        var fork = new SeriesCursor(
-            _snapshot, _series, new SeriesSelection([], _range) { Notes = _notes }, _rollupSamples?.Fork(), _readsSamples, _cancellationToken);
+        var selection = new SeriesSelection([], _range) { Notes = _notes, LatestOnly = _latest is not null };
+        var fork = new SeriesCursor(_snapshot, _series, selection, _rollupSamples?.Fork(), _readsSamples, _cancellationToken);
         _snapshot.Share();
         return fork;
     }
@@ -160,6 +178,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan((uint)position, (uint)_series.Heads.Length, nameof(position));
         _position = position - 1;
+        _prefetchedEnd = 0;
     }
 
     /// <inheritdoc/>
@@ -173,6 +192,7 @@ internal sealed class SeriesCursor : ISeriesCursor
         _isDisposed = true;
         _snapshot.Dispose();
         _columns.Dispose();
+        _latest?.Dispose();
         _histograms.Close();
         _rollupSamples?.Dispose();
         _memory?.Give(_series.HeldBytes);
@@ -200,6 +220,22 @@ internal sealed class SeriesCursor : ISeriesCursor
         }
 
         return false;
+    }
+
+    // The series of a metric are scattered over a memtable, and each takes several dependent cache misses to reach.
+    private void Prefetch()
+    {
+        Span<uint> slots = stackalloc uint[SeriesPerPrefetch];
+        ReadOnlySpan<int> heads = _series.Heads[_position..];
+        int source = _series[heads[0]].Source;
+        int count = 0;
+        for (; count < Math.Min(slots.Length, heads.Length) && _series[heads[count]].Source == source; count++)
+        {
+            slots[count] = _series[heads[count]].Series;
+        }
+
+        _prefetchedEnd = _position + count;
+        _snapshot.Prefetch(source, slots[..count]);
     }
 
     private void CollectChunks()

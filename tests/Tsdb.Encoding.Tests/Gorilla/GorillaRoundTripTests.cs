@@ -21,6 +21,17 @@ public sealed class GorillaRoundTripTests
         return EncodedChunk.Decode(chunk.Memory, chunk.Unit, count)!.SequenceEqual(samples.Samples.Take(count));
     }
 
+    [FsCheck.NUnit.Property(MaxTest = 300, Arbitrary = [typeof(AnySamples)])]
+    public bool FindLatest_AtAndAroundEachSample_ReturnsTheLastPublishedOneNotAfter(AscendingSamples samples, byte unpublished, bool isSteady)
+    {
+        Sample[] all = [.. samples.Samples.Select((sample, i) => isSteady ? sample with { TimestampNs = (i * 10) + (i / 70) } : sample)];
+        Sample[] published = all[..Math.Max(1, all.Length - (unpublished % 8))];
+        EncodedChunk chunk = EncodedChunk.Of(all);
+        return all.SelectMany(sample => new[] { sample.TimestampNs - 1, sample.TimestampNs, sample.TimestampNs + 1 }).All(timeNs =>
+            GorillaScanner.TryFindLatest(chunk.Memory, chunk.Unit, published.Length, timeNs, out Sample found)
+            && found == published.LastOrDefault(sample => sample.TimestampNs <= timeNs, all[0]));
+    }
+
     [FsCheck.NUnit.Property(MaxTest = 500)]
     public bool Decode_WholeNumbersWithGapsAndAFewOthers_ReturnsTheFirstOnes(sbyte[] steps, PositiveInt published)
     {

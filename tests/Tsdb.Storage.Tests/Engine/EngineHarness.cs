@@ -85,10 +85,13 @@ internal sealed class EngineHarness : IAsyncDisposable
     public Dictionary<LabelSet, Sample[]> ReadAll(params LabelMatcher[] matchers) => Read(TimeRange.All, matchers);
 
     /// <summary>The samples in a range of every series that matches and has any there.</summary>
-    public Dictionary<LabelSet, Sample[]> Read(TimeRange range, params LabelMatcher[] matchers)
+    public Dictionary<LabelSet, Sample[]> Read(TimeRange range, params LabelMatcher[] matchers) => Read(new SeriesSelection(matchers, range));
+
+    /// <summary>The samples of every selected series that has any.</summary>
+    public Dictionary<LabelSet, Sample[]> Read(SeriesSelection selection)
     {
         var found = new Dictionary<LabelSet, Sample[]>();
-        using ISeriesCursor cursor = Engine.Series.Select(new SeriesSelection(matchers, range) { Notes = Notes }, CancellationToken.None);
+        using ISeriesCursor cursor = Engine.Series.Select(selection with { Notes = Notes }, CancellationToken.None);
         while (cursor.MoveNext())
         {
             Sample[] samples = ReadColumn(cursor.Columns);

@@ -1,4 +1,5 @@
 using Tsdb.Model.Labels;
+using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Tests.Engine;
@@ -54,6 +55,40 @@ public sealed class SeriesCursorTests
         }
 
         Assert.That((series, samples), Is.EqualTo((SeriesCount, SeriesCount)));
+    }
+
+    [Test]
+    public async Task Select_LatestOnly_ReturnsTheLastSampleOfEachRange([Range(1, 4)] int seed)
+    {
+        const long secondNs = Timestamps.NsPerSecond;
+        var random = new Random(seed);
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
+        for (int round = 0; round < 5; round++)
+        {
+            // Constants, steady counters and noise, in two groups that share timestamps. Some rounds overwrite earlier ones.
+            int first = (round * 300) - (random.Next(2) * random.Next(400));
+            await harness.WriteAsync([..
+                from second in Enumerable.Range(first, 280)
+                from host in Enumerable.Range(0, 6)
+                let value = host % 3 == 2 ? random.Next(100) : (host % 3 * second) + round
+                select (LabelSet.OfMetric("cpu", ("host", $"h{host}")), (second * secondNs) + (host / 3), (double)value)]);
+            await (random.Next(3) switch
+            {
+                0 => harness.Engine.DeleteAsync(
+                    [[new LabelMatcher(Model.Matching.MatchType.Equal, "host", $"h{round}")]], RangeFrom(first + 200), CancellationToken.None),
+                1 => harness.Engine.CompactAsync(CancellationToken.None),
+                _ => Task.CompletedTask,
+            });
+            for (int second = first - 50; second < first + 300; second += 7)
+            {
+                var selection = new SeriesSelection([], RangeFrom(second));
+                Assert.That(
+                    harness.Read(selection with { LatestOnly = true }),
+                    Is.EquivalentTo(harness.Read(selection).ToDictionary(series => series.Key, series => series.Value[^1..])));
+            }
+        }
+
+        TimeRange RangeFrom(int second) => new((second * secondNs) + 1, ((second + random.Next(50)) * secondNs) + 1 + (random.Next(2) * (secondNs - 1)));
     }
 
     private static async Task<EngineHarness> BedAsync(bool isCompacted)

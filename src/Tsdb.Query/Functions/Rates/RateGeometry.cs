@@ -51,16 +51,27 @@ internal sealed class RateGeometry(double divisor)
         ReadOnlySpan<int> end = bounds.End;
         Clear(first.Length);
         var presence = new PresenceBitmap(_presence, first.Length);
+        (int, long, long, long) shape = default;
+        (RateWindow window, double factor, double clearance) = (default, 0, 0);
         for (int step = 0; step < first.Length; step++)
         {
             int from = first[step];
             int to = end[step] - 1;
             if (to > from)
             {
-                var window = RateWindow.Of(from, to, timestampsNs[from], timestampsNs[to], bounds.StartsNs[step], bounds.EndsNs[step]);
+                // If the step is a multiple of a steady scrape interval, all windows have the same shape, and its divisions are done once.
+                (long startNs, long endNs) = (bounds.StartsNs[step], bounds.EndsNs[step]);
+                (int, long, long, long) next = (to - from, timestampsNs[from] - startNs, timestampsNs[to] - startNs, endNs - startNs);
+                if (next != shape)
+                {
+                    shape = next;
+                    window = RateWindow.Of(from, to, timestampsNs[from], timestampsNs[to], startNs, endNs);
+                    (factor, clearance) = (window.Factor(0, 0, isCounter: false, divisor), window.ToStart / window.Sampled * Margin);
+                }
+
                 (_first[step], _last[step]) = (from, to);
                 (_sampled[step], _toStart[step], _toEnd[step]) = (window.Sampled, window.ToStart, window.ToEnd);
-                (_factors[step], _clearances[step]) = (window.Factor(0, 0, isCounter: false, divisor), window.ToStart / window.Sampled * Margin);
+                (_factors[step], _clearances[step]) = (factor, clearance);
                 presence.Set(step);
             }
         }

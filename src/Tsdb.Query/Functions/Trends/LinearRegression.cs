@@ -11,26 +11,24 @@ internal static class LinearRegression
     /// <summary>The line's slope per second and its value at <paramref name="originMs"/>. Timestamps are truncated to milliseconds, as in Prometheus.</summary>
     public static (double Slope, double Intercept) Of(in SampleWindow window, long originMs)
     {
+        double firstY = window.Values[0];
+        if (AreAll(window.Values[1..], firstY))
+        {
+            return double.IsInfinity(firstY) ? (double.NaN, double.NaN) : (0, firstY);
+        }
+
         var sumX = default(CompensatedSum);
         var sumY = default(CompensatedSum);
         var sumXY = default(CompensatedSum);
         var sumXX = default(CompensatedSum);
-        double firstY = window.Values[0];
-        bool isConstant = true;
         for (int i = 0; i < window.Values.Length; i++)
         {
             double y = window.Values[i];
-            isConstant &= i == 0 || y == firstY;
             double x = SecondsBetween(originMs, window.TimestampsNs[i]);
             sumX.Add(x);
             sumY.Add(y);
             sumXY.Add(x * y);
             sumXX.Add(x * x);
-        }
-
-        if (isConstant)
-        {
-            return double.IsInfinity(firstY) ? (double.NaN, double.NaN) : (0, firstY);
         }
 
         double n = window.Values.Length;
@@ -73,6 +71,19 @@ internal static class LinearRegression
         double ownSize = (last - first) * summary.Spread * TrendLine.PlainSums;
         line = new TrendLine(slope, intercept, Math.Max(size, ownSize) / variance, reach);
         return double.IsFinite(line.SlopeSize);
+    }
+
+    private static bool AreAll(ReadOnlySpan<double> values, double expected)
+    {
+        foreach (double value in values)
+        {
+            if (value != expected)
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     private static double SecondsBetween(long originMs, long timestampNs) => (Timestamps.ToMilliseconds(timestampNs) - originMs) / 1000.0;

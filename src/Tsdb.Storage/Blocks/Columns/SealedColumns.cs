@@ -1,3 +1,4 @@
+using Tsdb.Encoding;
 using Tsdb.Encoding.Columns;
 using Tsdb.Encoding.Entropy;
 using Tsdb.Model.Errors;
@@ -71,7 +72,8 @@ internal sealed unsafe class SealedColumns : ISharedColumns
             return true;
         }
 
-        bool isKept = _decoded.CountDecoded(chunk.Ordinal, to - from, chunk.Count);
+        // Constants and steady counters decode as fast as they are copied, and would fill the cache.
+        bool isKept = chunk.Codec != ChunkCodec.Arithmetic && _decoded.CountDecoded(chunk.Ordinal, to - from, chunk.Count);
         if (!ValueColumnDecoder.TryDecode(chunk.Codec, chunk.Bytes, _codebooks, isKept ? 0 : from, isKept ? chunk.Count : to, values))
         {
             return false;

@@ -257,7 +257,8 @@ internal sealed class ChunkLayer : IDisposable
     private ulong IdOfPart(in ChunkSlice chunk) =>
         Math.Max(1, chunk.TimestampColumnId + ((ulong)_position * 0x9E37_79B9_7F4A_7C15) + ((ulong)(chunk.Count - _end) * 0xC2B2_AE3D_27D4_EB4F));
 
-    private static CorruptionException Corruption(in ChunkSlice chunk) =>
+    /// <summary>Creates the error for a chunk that does not decode.</summary>
+    public static CorruptionException Corruption(in ChunkSlice chunk) =>
         new($"{chunk.Codec} chunk", 0, $"its {chunk.LengthBytes} bytes do not decode to {chunk.Count} samples");
 
     /// <summary>Returns the number of ascending timestamps that are less than a bound.</summary>
