@@ -242,9 +242,10 @@ internal sealed class SeriesCursor : ISeriesCursor
     {
         _chunks.Clear();
         bool mayHaveHistograms = false;
+        bool toDecode = _latest is null; // one sample is not worth caching the decoded series
         for (int index = _series.Heads[_position]; index >= 0; index = _series[index].Next)
         {
-            mayHaveHistograms |= _snapshot.CollectChunks(_series[index].Source, _series[index].Series, _range, _chunks, _missing, toDecode: true);
+            mayHaveHistograms |= _snapshot.CollectChunks(_series[index].Source, _series[index].Series, _range, _chunks, _missing, toDecode);
         }
 
         MayHaveHistograms = mayHaveHistograms;
