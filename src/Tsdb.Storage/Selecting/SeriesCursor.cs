@@ -11,8 +11,6 @@ namespace Tsdb.Storage.Selecting;
 /// <remarks>The cursors of one query share the snapshot and the immutable list of series.</remarks>
 internal sealed class SeriesCursor : ISeriesCursor
 {
-    private const int SeriesPerPrefetch = 16;
-
     private readonly SourceSnapshot _snapshot;
     private readonly PartJoiner _series;
     private readonly TimeRange _range;
@@ -30,7 +28,6 @@ internal sealed class SeriesCursor : ISeriesCursor
     private readonly List<ChunkSlice> _histogramChunks = [];
     private readonly ArrayBufferWriter<byte> _labels = new(512);
     private int _position = -1;
-    private int _prefetchedEnd; // the position after the last prefetched series
     private bool _hasLabels;
     private bool _hasHistograms; // collected for the current series
     private bool _isDisposed;
@@ -139,11 +136,6 @@ internal sealed class SeriesCursor : ISeriesCursor
         _position++;
         _hasLabels = false;
         _hasHistograms = false;
-        if (_position >= _prefetchedEnd)
-        {
-            Prefetch();
-        }
-
         CollectChunks();
         if (_latest is null)
         {
@@ -178,7 +170,6 @@ internal sealed class SeriesCursor : ISeriesCursor
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan((uint)position, (uint)_series.Heads.Length, nameof(position));
         _position = position - 1;
-        _prefetchedEnd = 0;
     }
 
     /// <inheritdoc/>
@@ -220,22 +211,6 @@ internal sealed class SeriesCursor : ISeriesCursor
         }
 
         return false;
-    }
-
-    // The series of a metric are scattered over a memtable, and each takes several dependent cache misses to reach.
-    private void Prefetch()
-    {
-        Span<uint> slots = stackalloc uint[SeriesPerPrefetch];
-        ReadOnlySpan<int> heads = _series.Heads[_position..];
-        int source = _series[heads[0]].Source;
-        int count = 0;
-        for (; count < Math.Min(slots.Length, heads.Length) && _series[heads[count]].Source == source; count++)
-        {
-            slots[count] = _series[heads[count]].Series;
-        }
-
-        _prefetchedEnd = _position + count;
-        _snapshot.Prefetch(source, slots[..count]);
     }
 
     private void CollectChunks()

@@ -106,16 +106,6 @@ internal sealed class SourceSnapshot : IDisposable
         return false;
     }
 
-    /// <summary>Prefetches the chunks and labels of series that are about to be read. Blocks need none, because they store series in label order.</summary>
-    public void Prefetch(int source, ReadOnlySpan<uint> series)
-    {
-        if (source < Series.Length)
-        {
-            Memtables[source][^1].PrefetchChunks(series);
-            Series[source].PrefetchPairNumbers(series);
-        }
-    }
-
     /// <summary>Adds a user, which must also dispose the snapshot. The caller must not have disposed it yet.</summary>
     public void Share() => Interlocked.Increment(ref _users);
 

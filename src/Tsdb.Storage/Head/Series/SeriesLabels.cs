@@ -101,7 +101,16 @@ internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
     /// <exception cref="ArgumentException">There is no such series.</exception>
     public void Prefetch(ReadOnlySpan<uint> series)
     {
-        PrefetchPairNumbers(series);
+        foreach (uint slot in series)
+        {
+            _addresses.Prefetch(slot);
+        }
+
+        foreach (uint slot in series)
+        {
+            _sets.Prefetch(ExistingAddressOf(slot));
+        }
+
         Span<uint> numbers = stackalloc uint[MaxPairsPrefetched];
         int count = 0;
         foreach (uint slot in series)
@@ -121,20 +130,6 @@ internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
         }
 
         symbols.Prefetch(numbers);
-    }
-
-    /// <summary>Like <see cref="Prefetch"/>, but without the pairs and their texts, which the series of a query mostly share.</summary>
-    public void PrefetchPairNumbers(ReadOnlySpan<uint> series)
-    {
-        foreach (uint slot in series)
-        {
-            _addresses.Prefetch(slot);
-        }
-
-        foreach (uint slot in series)
-        {
-            _sets.Prefetch(ExistingAddressOf(slot));
-        }
     }
 
     /// <summary>The pairs of a series in the order of its canonical labels, as varints; valid for as long as the table.</summary>

@@ -248,9 +248,6 @@ internal sealed class SeriesTable : ILabelIndex
     /// <summary>Prepares to copy the labels of some series: see <see cref="SeriesLabels.Prefetch"/>.</summary>
     public void PrefetchLabels(ReadOnlySpan<uint> series) => _labels.Prefetch(series);
 
-    /// <inheritdoc cref="SeriesLabels.PrefetchPairNumbers"/>
-    public void PrefetchPairNumbers(ReadOnlySpan<uint> series) => _labels.PrefetchPairNumbers(series);
-
     /// <summary>The pairs of a series: see <see cref="SeriesLabels.PairsOf"/>.</summary>
     public ReadOnlySpan<byte> PairsOf(uint series) => _labels.PairsOf(series);
 
