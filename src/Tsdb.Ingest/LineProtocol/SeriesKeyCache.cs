@@ -22,7 +22,7 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
         CacheGeneration young = Young;
         if (cursor.Generation == young)
         {
-            return young.TryMatchGroup(ref cursor.Position, text, scope, out prefixLength, out group) && Shared.AreCurrent(group.Handles);
+            return young.TryMatchGroup(ref cursor.Position, text, scope, out prefixLength, out group) && AreCurrent(young, group.Handles);
         }
 
         prefixLength = 0;
@@ -39,7 +39,7 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
     {
         var digest = KeyDigest.Of(prefix, scope.Hash);
         CacheGeneration young = Young;
-        if (young.TryFindGroup(digest, out group, out uint position) && Shared.AreCurrent(group.Handles))
+        if (young.TryFindGroup(digest, out group, out uint position) && AreCurrent(young, group.Handles))
         {
             cursor.Generation = young;
             cursor.Position = position;
@@ -75,7 +75,8 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
     {
         ReadOnlySpan<byte> id = MemoryMarshal.AsBytes(new ReadOnlySpan<ulong>(in groupId));
         ulong hash = XxHash3.HashToUInt64(key, (long)groupId);
-        if (Young.TryFindField(hash, id, key, out handle) && Shared.AreCurrent([handle]))
+        CacheGeneration young = Young;
+        if (young.TryFindField(hash, id, key, out handle) && AreCurrent(young, [handle]))
         {
             return true;
         }

@@ -64,19 +64,19 @@ internal sealed class SeriesTree(CacheGenerations<KeyTable> shared) : TwoGenerat
 
     private static ReadOnlySpan<SeriesHandle> SeriesOf(ReadOnlySpan<byte> payload) => MemoryMarshal.Cast<byte, SeriesHandle>(payload[(2 * sizeof(uint))..]);
 
-    private bool IsCurrent(ReadOnlySpan<byte> payload, bool isSeries) => !isSeries || Shared.AreCurrent(SeriesOf(payload));
+    private bool IsCurrent(KeyTable young, ReadOnlySpan<byte> payload, bool isSeries) => !isSeries || AreCurrent(young, SeriesOf(payload));
 
     private bool TryFind(ReadOnlySpan<byte> bytes, ulong parent, bool isSeries, scoped ref SeriesHandleCursor cursor, out ReadOnlySpan<byte> payload)
     {
         ReadOnlySpan<byte> tail = MemoryMarshal.AsBytes(new ReadOnlySpan<ulong>(in parent));
         KeyTable young = Young;
-        if (cursor.Table == young && young.TryMatchWhole(ref cursor.Position, bytes, parent, out payload) && IsCurrent(payload, isSeries))
+        if (cursor.Table == young && young.TryMatchWhole(ref cursor.Position, bytes, parent, out payload) && IsCurrent(young, payload, isSeries))
         {
             return true;
         }
 
         ulong hash = Hash(bytes, parent);
-        if (young.TryFind(hash, bytes, tail, out payload, out uint position) && IsCurrent(payload, isSeries))
+        if (young.TryFind(hash, bytes, tail, out payload, out uint position) && IsCurrent(young, payload, isSeries))
         {
             cursor.MoveTo(young, position);
             return true;

@@ -22,7 +22,7 @@ internal sealed class SeriesHandleCache(CacheGenerations<KeyTable> shared) : Two
         if (cursor.Table == young && young.TryMatch(ref cursor.Position, text, Scope, stop, out keyLength, out ReadOnlySpan<byte> payload))
         {
             handle = MemoryMarshal.Read<SeriesHandle>(payload);
-            return Shared.AreCurrent(HandleIn(payload));
+            return AreCurrent(young, HandleIn(payload));
         }
 
         keyLength = 0;
@@ -38,7 +38,7 @@ internal sealed class SeriesHandleCache(CacheGenerations<KeyTable> shared) : Two
     {
         var digest = KeyDigest.Of(key, Scope);
         KeyTable young = Young;
-        if (young.TryFind(digest, out ReadOnlySpan<byte> payload, out uint position) && Shared.AreCurrent(HandleIn(payload)))
+        if (young.TryFind(digest, out ReadOnlySpan<byte> payload, out uint position) && AreCurrent(young, HandleIn(payload)))
         {
             cursor.MoveTo(young, position);
             handle = MemoryMarshal.Read<SeriesHandle>(payload);

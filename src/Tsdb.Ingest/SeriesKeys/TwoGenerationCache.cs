@@ -31,6 +31,9 @@ internal abstract class TwoGenerationCache<TGeneration>(CacheGenerations<TGenera
     /// <summary>Checks whether the engine has evicted series. Call before each batch.</summary>
     public void CheckEvictions() => shared.CheckEvictions();
 
+    /// <summary>Returns true if the handles of an entry found in <paramref name="young"/> are valid. After a rotation it must be looked up again.</summary>
+    protected bool AreCurrent(TGeneration young, ReadOnlySpan<SeriesHandle> handles) => shared.AreCurrent(handles) && young == Young;
+
     /// <summary>Returns the generation for a new entry; null if the cache is full. The caller must hold the lock.</summary>
     protected TGeneration? Admit() => shared.Admit(_tenantEntries);
 }

@@ -1,4 +1,5 @@
 using Tsdb.Ingest.Importing;
+using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Tests.Testing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Metadata;
@@ -107,6 +108,15 @@ public sealed class ExpositionTests
         [
             """a_total{l="x"} 9@1000500000000""", """a_total{l="x"} 0@990000000000""", """a_total{l="x"} 9@1000500000000""",
         ]), "once");
+    }
+
+    [Test]
+    public void Write_CreatedWhileTheSeriesCacheIsFull_WritesTheZeroSample()
+    {
+        using var fixture = new ImportFixture(new LineProtocolOptions { SeriesCacheBytes = 1 << 20 });
+        fixture.Write(string.Concat(Enumerable.Range(0, 20_000).Select(i => $"m{i} 1 1000\n")) + "# EOF\n", OpenMetrics);
+        fixture.Write("# TYPE a counter\na_total 9 1000.5\na_created 990\n# EOF\n", OpenMetrics);
+        Assert.That(fixture.Appender.Samples[^1], Is.EqualTo("a_total 0@990000000000"));
     }
 
     [Test]

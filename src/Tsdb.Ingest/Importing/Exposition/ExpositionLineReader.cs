@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Text;
 using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Metadata;
 using Tsdb.Model.Placement;
@@ -24,6 +25,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
     private readonly ExemplarLabels _exemplar = new();
     private readonly ArrayBufferWriter<byte> _counter = new(64);
     private (double Value, long? TimestampMs)? _observed; // the line's exemplar, without its labels
+    private (KeyDigest Text, SeriesHandle Handle) _resolved; // the last uncached series, which a full cache does not keep
     private long _lastNs; // the time of the last sample
     private long _defaultNs;
     private bool _isStrict; // only the syntax of OpenMetrics is accepted
@@ -50,6 +52,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         _isUnitStated = request.Precision is not null;
         _isEnded = false;
         _lastNs = 0;
+        _resolved = default;
     }
 
     /// <inheritdoc/>
@@ -145,6 +148,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         }
 
         SeriesFault fault = series.Resolve(text, out SeriesHandle handle);
+        _resolved = fault == SeriesFault.None ? (KeyDigest.Of(text), handle) : default;
         return fault == SeriesFault.None ? Add(text, handle, timestampNs, value) : Reject(series.Reason(fault));
     }
 
@@ -196,10 +200,21 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         _counter.Write(family);
         _counter.Write("_total"u8);
         _counter.Write(line[(family.Length + Created.Length)..length]);
-        if (Math.Abs(seconds) < long.MaxValue / 1000 && series.TryFind(_counter.WrittenSpan, out SeriesHandle handle))
+        if (Math.Abs(seconds) < long.MaxValue / 1000 && TryFindCounter(_counter.WrittenSpan, out SeriesHandle handle))
         {
             sink.AddStart(handle, (long)Math.Round(seconds * 1000), Timestamps.ToMilliseconds(_lastNs));
         }
+    }
+
+    private bool TryFindCounter(ReadOnlySpan<byte> text, out SeriesHandle handle)
+    {
+        if (series.TryFind(text, out handle))
+        {
+            return true;
+        }
+
+        handle = _resolved.Handle;
+        return KeyDigest.Of(text) == _resolved.Text;
     }
 
     // Parses the value and the optional timestamp and exemplar after the series.
