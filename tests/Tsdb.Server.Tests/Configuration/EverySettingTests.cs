@@ -102,7 +102,7 @@ public sealed partial class EverySettingTests
         IEnumerable<string> candidates = setting.IsFlag ? ["true", "false"]
             : Examples.TryGetValue(key, out string? example) ? [example]
             : FirstValues().Match(setting.Range).Groups["value"].Captures.Select(capture => capture.Value);
-        return (setting, candidates.FirstOrDefault(value => value != setting.DefaultText)
+        return (setting, candidates.FirstOrDefault(value => !value.Equals(setting.DefaultText, StringComparison.OrdinalIgnoreCase))
             ?? throw new AssertionException($"{key} needs an example: add a value that is not its default to {nameof(Examples)}."));
     }
 
