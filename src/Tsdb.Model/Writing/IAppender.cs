@@ -20,8 +20,8 @@ public interface IAppender
     long OldestAcceptedTimestampNs { get; }
 
     /// <summary>
-    /// The eviction epoch. Increases by 1 when idle series are evicted, and by 2 when a batch is rejected for a stale handle. <see cref="ReviewHandles"/>
-    /// interprets it.
+    /// The eviction epoch. Increases by 1 when idle series are evicted and at the next memtable rotation, and by 2 when a batch is rejected for a stale
+    /// handle. <see cref="ReviewHandles"/> interprets it.
     /// </summary>
     long Forgettings => 0;
 

@@ -19,7 +19,7 @@ internal sealed class ChangeJournal
     private readonly List<Change> _changes = []; // ascending and disjoint; guarded by _gate
     private long _version; // the number of marks taken, and the version of new changes
 
-    // Without a mark nobody can ask for changes. The barrier keeps this read from overtaking the stores of the change.
+    // Until a reader takes a mark, no change needs recording. The barrier keeps this read from overtaking the stores of the change.
     private bool IsWatched
     {
         get
