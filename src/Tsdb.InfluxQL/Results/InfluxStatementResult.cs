@@ -1,0 +1,26 @@
+using NodaTime;
+
+namespace Tsdb.InfluxQL;
+
+/// <summary>The result of one statement.</summary>
+public sealed class InfluxStatementResult
+{
+    internal InfluxStatementResult()
+    {
+    }
+
+    /// <summary>The tables; empty if the statement failed or found nothing.</summary>
+    public IReadOnlyList<InfluxSeries> Series { get; internal init; } = [];
+
+    /// <summary>Why the statement failed; null if it succeeded.</summary>
+    public string? Error { get; internal init; }
+
+    /// <summary>Warnings, such as samples that were skipped because of corruption.</summary>
+    public IReadOnlyList<string> Warnings { get; internal init; } = [];
+
+    /// <summary>The zone of <c>tz()</c>; null for UTC.</summary>
+    internal DateTimeZone? Zone { get; init; }
+
+    /// <summary>Returns the UTC offset of the statement's <c>tz()</c> at a time.</summary>
+    public TimeSpan OffsetAt(long timeNs) => Zone?.GetUtcOffset(NodaConstants.UnixEpoch.PlusNanoseconds(timeNs)).ToTimeSpan() ?? TimeSpan.Zero;
+}

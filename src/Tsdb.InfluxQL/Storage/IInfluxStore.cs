@@ -1,0 +1,39 @@
+using Tsdb.Model.Matching;
+using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
+
+namespace Tsdb.InfluxQL.Storage;
+
+/// <summary>The data of one tenant, as statements read and change it. Changes complete when they are durable. Safe for concurrent use.</summary>
+internal interface IInfluxStore
+{
+    /// <summary>The float series.</summary>
+    ISeriesSource Series { get; }
+
+    /// <summary>The series of strings and wide integers, whose values are in the opaque column.</summary>
+    ISeriesSource TypedSeries { get; }
+
+    ISchemaCatalog Schema { get; }
+
+    /// <summary>Whether series carry their database in a label. Otherwise all databases hold the same series.</summary>
+    bool DatabasesAreLabels { get; }
+
+    /// <summary>The databases that were created or written to.</summary>
+    IReadOnlyCollection<string> Databases { get; }
+
+    ValueTask AddDatabaseAsync(string name);
+
+    ValueTask RemoveDatabaseAsync(string name);
+
+    /// <summary>Deletes the matching samples of both kinds of series.</summary>
+    Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken);
+
+    /// <summary>Writes line protocol with nanosecond timestamps.</summary>
+    /// <param name="database">The value of the database label; empty for none.</param>
+    /// <param name="policy">The retention policy; null for the default.</param>
+    /// <param name="lines">The lines.</param>
+    /// <param name="cancellationToken">Cancels the write.</param>
+    /// <returns>The error of the first rejected line; null if all were stored.</returns>
+    ValueTask<string?> WriteAsync(string database, string? policy, ReadOnlyMemory<byte> lines, CancellationToken cancellationToken);
+}

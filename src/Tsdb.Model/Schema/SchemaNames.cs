@@ -1,0 +1,24 @@
+namespace Tsdb.Model.Schema;
+
+/// <summary>The names under which line protocol is stored.</summary>
+internal static class SchemaNames
+{
+    /// <summary>The label that holds the database.</summary>
+    public const string DatabaseLabel = "db";
+
+    /// <summary>The label that holds the field of a typed series, and of a float series whose field does not own its metric name.</summary>
+    public const string FieldLabel = "__field__";
+
+    /// <summary>The label that holds a retention policy other than the database's base policy.</summary>
+    public const string PolicyLabel = "__rp__";
+
+    /// <summary>The database of the series that have no <see cref="DatabaseLabel"/>.</summary>
+    public const string DefaultDatabase = "tsdb";
+
+    /// <summary>The field whose metric name is its measurement.</summary>
+    public const string ValueField = "value";
+
+    /// <summary>Returns the metric name of a field.</summary>
+    public static string MetricName(string measurement, string field) =>
+        field == ValueField ? measurement : measurement == "prometheus" ? field : $"{measurement}_{field}";
+}
