@@ -90,8 +90,9 @@ internal sealed class CacheGeneration : ICacheGeneration
             return 0;
         }
 
-        ulong hash = XxHash3.HashToUInt64(template.Keys);
-        if (_templateIndexes.TryFind(hash, template.Keys, [], out ReadOnlySpan<byte> payload, out _))
+        ReadOnlySpan<byte> kinds = MemoryMarshal.AsBytes(template.Kinds);
+        ulong hash = XxHash3.HashToUInt64(template.Keys, (long)XxHash3.HashToUInt64(kinds));
+        if (_templateIndexes.TryFind(hash, template.Keys, kinds, out ReadOnlySpan<byte> payload, out _))
         {
             return MemoryMarshal.Read<int>(payload);
         }
@@ -104,7 +105,7 @@ internal sealed class CacheGeneration : ICacheGeneration
         int index = templates.Length;
         _templates = [.. templates, template];
         _templateBytes += template.Keys.Length + (template.Count * sizeof(int));
-        _templateIndexes.Add(hash, template.Keys, [], MemoryMarshal.AsBytes(new ReadOnlySpan<int>(in index)));
+        _templateIndexes.Add(hash, template.Keys, kinds, MemoryMarshal.AsBytes(new ReadOnlySpan<int>(in index)));
         return index;
     }
 }

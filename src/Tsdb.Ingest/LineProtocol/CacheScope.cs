@@ -1,26 +1,38 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using Tsdb.Ingest.SeriesKeys;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Separates cache entries by database, since the request's database becomes a label. Immutable.</summary>
+/// <summary>Separates cache entries by what determines a series besides its line: database, retention policy and catalog generation. Immutable.</summary>
 internal sealed class CacheScope
 {
-    private CacheScope(string database)
+    private const byte Separator = 0xFF; // does not occur in UTF-8
+
+    /// <summary>Creates a scope.</summary>
+    /// <param name="database">The value of the database label; empty for none.</param>
+    /// <param name="policy">The value of the policy label; empty for none.</param>
+    /// <param name="generation">The generation of the catalog.</param>
+    public CacheScope(string database, string policy = "", long generation = 0)
     {
-        Database = Encoding.UTF8.GetBytes(database);
-        Hash = KeyDigest.ScopeOf(Database);
+        (Database, Policy, Generation) = (database, policy, generation);
+        (DatabaseUtf8, PolicyUtf8) = (Encoding.UTF8.GetBytes(database), Encoding.UTF8.GetBytes(policy));
+        Hash = KeyDigest.ScopeOf([.. DatabaseUtf8, Separator, .. PolicyUtf8, .. MemoryMarshal.AsBytes(new ReadOnlySpan<long>(in generation))]);
     }
 
-    /// <summary>The scope of requests without a database label.</summary>
+    /// <summary>The scope without labels, before any change of the catalog.</summary>
     public static CacheScope None { get; } = new("");
 
-    /// <summary>The value of the <c>db</c> label as UTF-8; empty when there is none.</summary>
-    public byte[] Database { get; }
+    public string Database { get; }
+
+    public string Policy { get; }
+
+    public long Generation { get; }
+
+    public byte[] DatabaseUtf8 { get; }
+
+    public byte[] PolicyUtf8 { get; }
 
     /// <summary>The scope for <see cref="KeyDigest.Of"/>.</summary>
     public UInt128 Hash { get; }
-
-    /// <summary>The scope of a request whose database is <paramref name="database"/>, null or empty for none.</summary>
-    public static CacheScope Of(string? database) => string.IsNullOrEmpty(database) ? None : new CacheScope(database);
 }

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Unescapes names, keys and tag values. A backslash before any other byte is literal.</summary>
+/// <summary>Unescapes names, keys, tag values and strings. A backslash before any other byte is literal.</summary>
 internal static class Escapes
 {
     /// <summary>Appends <paramref name="raw"/> without its escapes.</summary>
@@ -29,5 +29,24 @@ internal static class Escapes
                 raw = raw[1..];
             }
         }
+    }
+
+    /// <summary>Copies the content of a string without its escapes, <c>\"</c> and <c>\\</c>, and returns the resulting length.</summary>
+    /// <param name="raw">The text between the quotes.</param>
+    /// <param name="destination">At least as long.</param>
+    public static int UnescapeString(ReadOnlySpan<byte> raw, Span<byte> destination)
+    {
+        int length = 0;
+        while (raw.IndexOf((byte)'\\') is >= 0 and int at)
+        {
+            int kept = raw[at + 1] is (byte)'"' or (byte)'\\' ? at + 1 : at; // a backslash is never last, since it would escape the closing quote
+            raw[..at].CopyTo(destination[length..]);
+            destination[length + at] = raw[kept];
+            length += at + 1;
+            raw = raw[(kept + 1)..];
+        }
+
+        raw.CopyTo(destination[length..]);
+        return length + raw.Length;
     }
 }

@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>
-/// Fast path for lines whose fields are plain numbers in the order of the prefix's template, which is nearly all lines. Other lines use the general path in
-/// <see cref="LineReader"/>; both paths give the same result.
+/// Fast path for lines whose fields have the order and kinds of the prefix's template, which is nearly all lines. Other lines, and those with long numbers or
+/// multi-line strings, use the general path in <see cref="LineReader"/>; both paths give the same result.
 /// </summary>
 internal static class ExpectedFields
 {
@@ -15,11 +15,13 @@ internal static class ExpectedFields
     /// <param name="text">The text.</param>
     /// <param name="at">Where the first field begins.</param>
     /// <param name="template">What to expect.</param>
-    /// <param name="values">Receives the values; as long as the template has fields.</param>
-    /// <param name="count">How many fields there were.</param>
+    /// <param name="fields">Receives the values and their count.</param>
+    /// <param name="expected">The number of fields in the template; at most the capacity of <paramref name="fields"/>.</param>
     /// <returns>The offset of the space after the fields; -1 if the fast path does not apply.</returns>
-    public static int Read(ReadOnlySpan<byte> text, int at, FieldTemplate template, Span<double> values, out int count)
+    public static int Read(ReadOnlySpan<byte> text, int at, FieldTemplate template, LineFields fields, int expected)
     {
+        fields.Clear();
+        Span<double> values = fields.FirstValues(expected);
         for (int index = 0; index < values.Length; index++)
         {
             int length = template.MatchAt(index, text, at);
@@ -28,15 +30,16 @@ internal static class ExpectedFields
                 break;
             }
 
-            at = ReadNumber(text, at + length, out values[index]);
+            FieldKind kind = template.KindAt(index);
+            at = kind <= FieldKind.Integer ? ReadNumber(text, at + length, kind, out values[index]) : ReadOther(text, at + length, kind, fields, index);
             if ((uint)at >= (uint)text.Length)
             {
-                break; // not a plain number, or possibly truncated
+                break; // not the expected kind, or possibly truncated
             }
 
             if (text[at] == ' ')
             {
-                count = index + 1;
+                fields.Count = index + 1;
                 return at;
             }
 
@@ -48,13 +51,21 @@ internal static class ExpectedFields
             at++;
         }
 
-        count = 0;
         return -1;
     }
 
-    // Reads digits with an optional sign, decimal point or i suffix; the caller checks what follows. Returns -1 for anything else.
+    // The general path keeps multi-line strings, since it knows where to resume if the rest of the line is invalid.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static int ReadOther(ReadOnlySpan<byte> text, int start, FieldKind kind, LineFields fields, int index)
+    {
+        ref FieldToken token = ref fields.TokenAt(index);
+        int end = fields.ReadValue(text, start, index, ref token);
+        return end < 0 || token.Kind != kind || fields.HasWideInteger || (kind == FieldKind.String && text[start..end].Contains((byte)'\n')) ? -1 : end;
+    }
+
+    // Reads digits with an optional sign, and an integer's suffix or a float's optional fraction; the caller checks what follows. Otherwise returns -1.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static int ReadNumber(ReadOnlySpan<byte> text, int start, out double value)
+    private static int ReadNumber(ReadOnlySpan<byte> text, int start, FieldKind kind, out double value)
     {
         int at = start;
         bool isNegative = (uint)at < (uint)text.Length && text[at] == '-';
@@ -65,10 +76,10 @@ internal static class ExpectedFields
         if (digitCount > 0 && (uint)at < (uint)text.Length)
         {
             byte next = text[at];
-            if (next == 'i' && digitCount <= ExactDigits)
+            if (kind == FieldKind.Integer)
             {
                 value = isNegative ? -(long)digits : (long)digits; // an integer has no negative zero
-                return at + 1;
+                return next == 'i' && digitCount <= ExactDigits ? at + 1 : -1;
             }
 
             int fractionDigits = 0;

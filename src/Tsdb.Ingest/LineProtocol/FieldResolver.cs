@@ -7,22 +7,25 @@ using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Slow path: resolves the series of uncached fields and caches them. Runs once per new series. Not thread-safe.</summary>
+/// <summary>Slow path: resolves the series of uncached fields, registers their types and caches them. Runs once per new series. Not thread-safe.</summary>
 internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens, SeriesMapper mapper, SeriesKeyCache cache)
 {
+    private readonly FieldRegistry _registry = new(mapper);
     private readonly ArrayBufferWriter<byte> _keys = new(256);
     private readonly List<int> _ends = [];
+    private readonly List<FieldKind> _kinds = [];
+    private readonly List<SeriesHandle> _handles = [];
     private FieldTemplate _template = FieldTemplate.Empty; // the most recent template; consecutive new series usually have the same fields
 
     /// <summary>The engine's reason for the last series it rejected.</summary>
     public string? RejectionReason { get; private set; }
 
-    /// <summary>Resolves each field of the current line. Creates no series if the line itself is invalid.</summary>
+    /// <summary>Resolves each field of the current line. An invalid line creates no series, and a rejected one registers no field.</summary>
     /// <param name="text">The text the reader read.</param>
-    /// <param name="appender">Finds and creates series.</param>
+    /// <param name="target">Finds and creates series.</param>
     /// <param name="tally">Counts the look-ups.</param>
     /// <param name="faultAt">Where the fault is.</param>
-    public LineFault Resolve(ReadOnlySpan<byte> text, IAppender appender, ref IngestTally tally, out int faultAt)
+    public LineFault Resolve(ReadOnlySpan<byte> text, LineProtocolTarget target, ref IngestTally tally, out int faultAt)
     {
         bool isKnown = reader.GroupId != 0;
         faultAt = reader.Prefix.Start;
@@ -40,6 +43,7 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
         LineFault fault = mapper.Begin(text, reader.Scope, out faultAt);
         if (fault == LineFault.None)
         {
+            _registry.Select(target.Schema);
             fault = CheckFields(text, ref faultAt);
         }
 
@@ -48,43 +52,36 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
             return fault;
         }
 
-        foreach (ref FieldToken field in reader.Fields)
+        // Series come first, because the engine may reject them. Their labels rest on a prediction, which the registration rarely corrects.
+        if (!TryResolveSeries(text, target, ref tally) || (!RegisterAsPredicted(text) && !TryResolveSeries(text, target, ref tally)))
         {
-            if (!field.IsResolved && field.Kind != FieldKind.String)
-            {
-                ReadOnlySpan<byte> key = text.Slice(field.KeyStart, field.KeyLength);
-                if (!appender.TryResolve(mapper.LabelsOf(key), out SeriesHandle handle, out string? rejection))
-                {
-                    (fault, RejectionReason) = (LineFault.RejectedByEngine, rejection);
-                    continue; // the engine counts its own rejections
-                }
-
-                reader.SampleSeries[field.SampleIndex] = handle;
-                field.IsResolved = true;
-                tally.SeriesLookups++;
-                if (isKnown)
-                {
-                    cache.AddField(reader.GroupId, key, handle);
-                }
-            }
+            return LineFault.RejectedByEngine;
         }
 
-        if (!isKnown && fault == LineFault.None)
+        if (isKnown)
         {
-            Remember(text);
+            RememberLooseFields(text);
+        }
+        else
+        {
+            _registry.RegisterDatabaseTag();
+            RememberGroup(text);
         }
 
-        return fault;
+        return LineFault.None;
     }
 
     private bool ResolveLooseFields(ReadOnlySpan<byte> text)
     {
         bool areAllResolved = true;
-        foreach (ref FieldToken field in reader.Fields)
+        Span<FieldToken> tokens = reader.Fields.Tokens;
+        Span<SeriesHandle> series = reader.Fields.Series;
+        for (int i = 0; i < tokens.Length; i++)
         {
-            if (!field.IsResolved && field.Kind != FieldKind.String)
+            ref FieldToken field = ref tokens[i];
+            if (!field.IsResolved)
             {
-                field.IsResolved = cache.TryFindField(reader.GroupId, text.Slice(field.KeyStart, field.KeyLength), out reader.SampleSeries[field.SampleIndex]);
+                field.IsResolved = cache.TryFindField(reader.GroupId, field.KeyIn(text), field.Kind, out series[i]);
                 areAllResolved &= field.IsResolved;
             }
         }
@@ -94,41 +91,101 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
 
     private LineFault CheckFields(ReadOnlySpan<byte> text, ref int faultAt)
     {
-        foreach (ref readonly FieldToken field in reader.Fields)
+        foreach (ref FieldToken field in reader.Fields.Tokens)
         {
-            if (!field.IsResolved && field.Kind != FieldKind.String)
+            if (!field.IsResolved)
             {
-                LineFault fault = mapper.CheckField(text.Slice(field.KeyStart, field.KeyLength));
+                LineFault fault = mapper.CheckField(field.KeyIn(text), field.Kind);
                 if (fault != LineFault.None)
                 {
                     faultAt = field.KeyStart;
                     return fault;
                 }
+
+                field.OwnsMetricName = _registry.Predict(field.KeyIn(text), field.Kind);
             }
         }
 
         return LineFault.None;
     }
 
-    private void Remember(ReadOnlySpan<byte> text)
+    private bool TryResolveSeries(ReadOnlySpan<byte> text, LineProtocolTarget target, ref IngestTally tally)
     {
-        _keys.ResetWrittenCount();
-        _ends.Clear();
-        foreach (ref readonly FieldToken field in reader.Fields)
+        bool areAllResolved = true;
+        Span<FieldToken> tokens = reader.Fields.Tokens;
+        for (int i = 0; i < tokens.Length; i++)
         {
-            if (field.Kind != FieldKind.String)
+            ref readonly FieldToken field = ref tokens[i];
+            if (field.IsResolved)
             {
-                _keys.Write(text.Slice(field.KeyStart, field.KeyLength + 1)); // with its '='
-                _ends.Add(_keys.WrittenCount);
+                continue;
+            }
+
+            IAppender appender = field.Kind >= FieldKind.String ? target.TypedAppender! : target.Appender;
+            if (appender.TryResolve(mapper.LabelsOf(field.KeyIn(text), field.OwnsMetricName), out reader.Fields.Series[i], out string? rejection))
+            {
+                tally.SeriesLookups++;
+            }
+            else
+            {
+                (areAllResolved, RejectionReason) = (false, rejection); // continue, since the engine counts its own rejections
             }
         }
 
-        ReadOnlySpan<int> ends = CollectionsMarshal.AsSpan(_ends);
-        if (!_template.Keys.SequenceEqual(_keys.WrittenSpan) || !_template.Ends.SequenceEqual(ends))
+        return areAllResolved;
+    }
+
+    private bool RegisterAsPredicted(ReadOnlySpan<byte> text)
+    {
+        bool isAsPredicted = true;
+        foreach (ref FieldToken field in reader.Fields.Tokens)
         {
-            _template = new FieldTemplate(_keys.WrittenSpan, ends);
+            if (!field.IsResolved && _registry.Register(field.KeyIn(text), field.Kind, field.OwnsMetricName) != field.OwnsMetricName)
+            {
+                (field.OwnsMetricName, isAsPredicted) = (!field.OwnsMetricName, false);
+            }
         }
 
-        cache.AddGroup(reader.Prefix.Of(text), reader.Scope, _template, reader.SampleSeries);
+        return isAsPredicted;
+    }
+
+    private void RememberLooseFields(ReadOnlySpan<byte> text)
+    {
+        Span<FieldToken> tokens = reader.Fields.Tokens;
+        for (int i = 0; i < tokens.Length; i++)
+        {
+            if (!tokens[i].IsResolved)
+            {
+                cache.AddField(reader.GroupId, tokens[i].KeyIn(text), tokens[i].Kind, reader.Fields.Series[i]);
+            }
+        }
+    }
+
+    private void RememberGroup(ReadOnlySpan<byte> text)
+    {
+        _keys.ResetWrittenCount();
+        _ends.Clear();
+        _kinds.Clear();
+        _handles.Clear();
+        Span<FieldToken> tokens = reader.Fields.Tokens;
+        for (int i = 0; i < tokens.Length; i++)
+        {
+            // Skipped strings have no series, and exact copies are not in the text.
+            if (tokens[i] is { IsResolved: false, Kind: <= FieldKind.String } field)
+            {
+                _keys.Write(text.Slice(field.KeyStart, field.KeyLength + 1)); // with its '='
+                _ends.Add(_keys.WrittenCount);
+                _kinds.Add(field.Kind);
+                _handles.Add(reader.Fields.Series[i]);
+            }
+        }
+
+        ReadOnlySpan<FieldKind> kinds = CollectionsMarshal.AsSpan(_kinds);
+        if (!_template.Keys.SequenceEqual(_keys.WrittenSpan) || !_template.Kinds.SequenceEqual(kinds))
+        {
+            _template = new FieldTemplate(_keys.WrittenSpan, CollectionsMarshal.AsSpan(_ends), kinds);
+        }
+
+        cache.AddGroup(reader.Prefix.Of(text), reader.Scope, _template, CollectionsMarshal.AsSpan(_handles));
     }
 }

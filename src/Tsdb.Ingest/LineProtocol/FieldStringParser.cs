@@ -3,7 +3,7 @@ using System.Text.Unicode;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Validates a string field value and records only its position, since strings are not stored.</summary>
+/// <summary>Validates a string field value and records its position.</summary>
 internal static class FieldStringParser
 {
     /// <summary>Reads the string whose opening quote is at the given offset.</summary>

@@ -3,31 +3,34 @@ using System.Runtime.CompilerServices;
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>
-/// The ordered field keys, each with its '=', expected in a producer's lines. Groups with the same keys share one template, which keeps it in the CPU cache.
-/// Immutable.
+/// The ordered field keys, each with its '=', and kinds expected in a producer's lines. Groups with the same fields share one template, which keeps it in the
+/// CPU cache. Immutable.
 /// </summary>
 internal sealed class FieldTemplate
 {
     private readonly byte[] _keys;
     private readonly int[] _ends;
+    private readonly FieldKind[] _kinds;
     private readonly KeyProbe[] _probes;
 
     /// <summary>Creates a template.</summary>
     /// <param name="keys">The keys as written, each followed by '='; copied.</param>
     /// <param name="ends">Where each key's '=' ends; copied.</param>
-    public FieldTemplate(ReadOnlySpan<byte> keys, ReadOnlySpan<int> ends)
+    /// <param name="kinds">The kind of each field; copied.</param>
+    public FieldTemplate(ReadOnlySpan<byte> keys, ReadOnlySpan<int> ends, ReadOnlySpan<FieldKind> kinds)
     {
         _keys = keys.ToArray();
         _ends = ends.ToArray();
+        _kinds = kinds.ToArray();
         _probes = new KeyProbe[ends.Length];
         for (int index = 0; index < ends.Length; index++)
         {
-            _probes[index] = KeyProbe.Of(KeyAt(index));
+            _probes[index] = KeyProbe.Of(KeyAt(index), kinds[index]);
         }
     }
 
     /// <summary>The template without fields.</summary>
-    public static FieldTemplate Empty { get; } = new([], []);
+    public static FieldTemplate Empty { get; } = new([], [], []);
 
     /// <summary>How many keys there are.</summary>
     public int Count => _ends.Length;
@@ -35,8 +38,11 @@ internal sealed class FieldTemplate
     /// <summary>All keys, one after the other, each with its '='.</summary>
     public ReadOnlySpan<byte> Keys => _keys;
 
-    /// <summary>Where each key's '=' ends in <see cref="Keys"/>.</summary>
-    public ReadOnlySpan<int> Ends => _ends;
+    /// <summary>The kind of each field.</summary>
+    public ReadOnlySpan<FieldKind> Kinds => _kinds;
+
+    /// <summary>The kind of field <paramref name="index"/>, from the memory that <see cref="MatchAt"/> has loaded.</summary>
+    public FieldKind KindAt(int index) => _probes[index].Kind;
 
     /// <summary>Key <paramref name="index"/> with its '='.</summary>
     public ReadOnlySpan<byte> KeyAt(int index)

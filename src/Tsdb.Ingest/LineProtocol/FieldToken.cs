@@ -1,12 +1,12 @@
 using System.Runtime.CompilerServices;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>The key position and value of one field. Positions are offsets into the text being read.</summary>
 internal struct FieldToken
 {
-    /// <summary>Integers beyond ± this may not be exact as doubles.</summary>
-    private const ulong MaxExactInteger = 1UL << 53;
+    private const ulong WideInteger = OpaqueValue.WideInteger;
 
     /// <summary>
     /// The value: the bits of a double, a signed or an unsigned integer, 0 or 1, or for a string the offset of its first byte in the upper and
@@ -23,20 +23,29 @@ internal struct FieldToken
     /// <summary>What <see cref="Bits"/> holds.</summary>
     public FieldKind Kind;
 
-    /// <summary>The index among the line's samples; undefined for a string.</summary>
-    public int SampleIndex;
-
-    /// <summary>True when the sample's series is known.</summary>
+    /// <summary>True if the series is cached, or the field is skipped.</summary>
     public bool IsResolved;
+
+    /// <summary>True if the series has no <see cref="SchemaNames.FieldLabel"/>; valid only while the field is being resolved.</summary>
+    public bool OwnsMetricName;
 
     /// <summary>Why the field was rejected; valid only immediately after a failed parse.</summary>
     public LineFault Fault;
 
-    /// <summary>Converts the value to a double; <paramref name="isExact"/> is false for an integer that may lose precision.</summary>
+    /// <summary>True for an integer that a double may not hold exactly.</summary>
+    public readonly bool IsRounded => Kind == FieldKind.Integer ? Bits + WideInteger > 2 * WideInteger : Kind == FieldKind.Unsigned && Bits > WideInteger;
+
+    /// <summary>The position of a string's content as written.</summary>
+    public readonly TextRange Content => new((int)(Bits >> 32), (int)(uint)Bits);
+
+    /// <summary>Returns the key as written.</summary>
+    public readonly ReadOnlySpan<byte> KeyIn(ReadOnlySpan<byte> text) => text.Slice(KeyStart, KeyLength);
+
+    /// <summary>Converts a number or boolean to a double; <paramref name="isWide"/> is true for an integer that needs an exact copy.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public readonly double ToSampleValue(out bool isExact)
+    public readonly double ToSampleValue(out bool isWide)
     {
-        isExact = true;
+        isWide = false;
         if (Kind == FieldKind.Float)
         {
             return BitConverter.UInt64BitsToDouble(Bits);
@@ -44,11 +53,11 @@ internal struct FieldToken
 
         if (Kind == FieldKind.Integer)
         {
-            isExact = Bits + MaxExactInteger <= 2 * MaxExactInteger;
+            isWide = Bits + (WideInteger - 1) >= (2 * WideInteger) - 1;
             return (long)Bits;
         }
 
-        isExact = Bits <= MaxExactInteger;
+        isWide = Bits >= WideInteger;
         return Bits;
     }
 }

@@ -30,6 +30,9 @@ internal enum LineFault : byte
     LabelNameTooLong,
     LabelValueTooLong,
     ReservedName,
+    ReservedTag,
+    StringTooLong,
+    TooManyPolicies,
     BeyondRetention,
     RejectedByEngine, // the engine supplies the message
 

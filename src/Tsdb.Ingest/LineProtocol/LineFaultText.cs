@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.LineProtocol;
@@ -40,6 +41,9 @@ internal static class LineFaultText
         LineFault.LabelValueTooLong =>
             $"a label value is longer than the limit of {options.MaxLabelValueBytes} bytes (setting {nameof(options.MaxLabelValueBytes)})",
         LineFault.ReservedName => "__name__ is reserved for the metric name; it is allowed only as a tag whose value equals the measurement",
+        LineFault.ReservedTag => $"the tag keys {SchemaNames.FieldLabel} and {SchemaNames.PolicyLabel} are reserved",
+        LineFault.StringTooLong => $"a string is longer than the limit of {options.MaxStringBytes} bytes (setting {nameof(options.MaxStringBytes)})",
+        LineFault.TooManyPolicies => $"a request may declare at most {LineContext.MaxNames} retention policies",
         LineFault.BeyondRetention => "the sample is older than the retention period",
         LineFault.Gzip => "the body is compressed; send it with the header Content-Encoding: gzip",
         LineFault.Utf16 => $"the text is UTF-16, {SaveAsUtf8}",

@@ -3,6 +3,9 @@ namespace Tsdb.Ingest.LineProtocol;
 /// <summary>Line protocol limits and callbacks. No stored data depends on them, so all may change between runs.</summary>
 public sealed record LineProtocolOptions
 {
+    /// <summary>An opaque value holds 1 MiB, including its type.</summary>
+    internal const int MaxStorableStringBytes = 1023 << 10;
+
     /// <summary>The maximum line length in bytes, including line feeds within strings. At least 1 KiB. Default 1 MiB.</summary>
     public int MaxLineBytes { get; init; } = 1 << 20;
 
@@ -14,6 +17,15 @@ public sealed record LineProtocolOptions
 
     /// <summary>The maximum unescaped length of a label value or metric name in bytes. At least 1. Default 16 KiB.</summary>
     public int MaxLabelValueBytes { get; init; } = 16 << 10;
+
+    /// <summary>The maximum unescaped length of a string field in bytes. 1 to 1,023 KiB, the default.</summary>
+    public int MaxStringBytes { get; init; } = MaxStorableStringBytes;
+
+    /// <summary>
+    /// Whether strings are stored, and integers of magnitude 2^53 or more are stored exactly. If not, strings are skipped and such integers rounded. Default
+    /// true. A <see cref="LineProtocolWriter"/> created directly on an appender stores numbers only.
+    /// </summary>
+    public bool StoreStrings { get; init; } = true;
 
     /// <summary>The number of samples buffered per append. 1 to 1 Mi. Default 131,072: 2.5 MiB, with one lock and one WAL record per shard.</summary>
     /// <remarks>
@@ -31,7 +43,7 @@ public sealed record LineProtocolOptions
     /// </remarks>
     public long SeriesCacheBytes { get; init; } = 512L << 20;
 
-    /// <summary>Called on the writing thread the first time each string field is skipped, for at most 1,000 fields. Default null.</summary>
+    /// <summary>Called on the writing thread the first time each string field is skipped (<see cref="StoreStrings"/>), for at most 1,000 fields.</summary>
     public Action<StringField>? StringFieldSkipped { get; init; }
 
     internal void Validate()
@@ -41,6 +53,8 @@ public sealed record LineProtocolOptions
         ArgumentOutOfRangeException.ThrowIfGreaterThan(MaxLabels, 1024, nameof(MaxLabels));
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(MaxLabelNameBytes, nameof(MaxLabelNameBytes));
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(MaxLabelValueBytes, nameof(MaxLabelValueBytes));
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(MaxStringBytes, nameof(MaxStringBytes));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(MaxStringBytes, MaxStorableStringBytes, nameof(MaxStringBytes));
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(SamplesPerAppend, nameof(SamplesPerAppend));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(SamplesPerAppend, 1 << 20, nameof(SamplesPerAppend));
         ArgumentOutOfRangeException.ThrowIfNegative(MaxReportedErrors, nameof(MaxReportedErrors));

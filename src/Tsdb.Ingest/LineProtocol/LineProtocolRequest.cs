@@ -26,6 +26,17 @@ public sealed record LineProtocolRequest
     /// </summary>
     public bool TakesDatabasesFromComments { get; init; }
 
+    /// <summary>
+    /// The retention policy; null, empty or undeclared for the database's default policy. A policy other than the base policy becomes the label <c>__rp__</c>.
+    /// </summary>
+    public string? RetentionPolicy { get; init; }
+
+    /// <summary>
+    /// Whether a <c># CONTEXT-RETENTION-POLICY:name</c> comment sets the policy of the following lines. Such comments and the statement
+    /// <c>CREATE DATABASE … WITH NAME</c> then declare their policy. Ignored if <see cref="RetentionPolicy"/> is set. Default false.
+    /// </summary>
+    public bool TakesPoliciesFromComments { get; init; }
+
     /// <summary>The durability to wait for. Default <see cref="Model.Writing.Durability.Always"/>.</summary>
     public Durability Durability { get; init; }
 

@@ -16,22 +16,28 @@ public sealed class LineProtocolWriter
     private const string Protocol = "line";
     private const int MaxLargeIdleSessions = 8; // a burst of large requests would otherwise retain 2.5 MiB each
 
-    private readonly IAppender _appender;
+    private readonly LineProtocolTarget _target;
     private readonly IngestMetrics _metrics;
     private readonly IdleSessions<LineSession> _sessions;
 
-    /// <summary>Creates a writer.</summary>
+    /// <summary>Creates a writer that stores numbers only: it skips strings and records no field types.</summary>
     /// <param name="appender">The storage appender; its series handles are cached while in use.</param>
     /// <param name="options">Limits.</param>
     /// <param name="metrics">Counts what is written.</param>
     /// <exception cref="ArgumentOutOfRangeException">An option is out of its range.</exception>
     public LineProtocolWriter(IAppender appender, LineProtocolOptions options, IngestMetrics metrics)
+        : this(new LineProtocolTarget(appender ?? throw new ArgumentNullException(nameof(appender))), options, metrics)
     {
-        ArgumentNullException.ThrowIfNull(appender);
+    }
+
+    /// <summary>Creates a writer that stores what the target can hold.</summary>
+    internal LineProtocolWriter(LineProtocolTarget target, LineProtocolOptions options, IngestMetrics metrics)
+    {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(metrics);
         options.Validate();
-        _appender = appender;
+        IAppender appender = target.Appender;
+        _target = target;
         _metrics = metrics;
         var cache = new CacheGenerations<CacheGeneration>(appender, options.SeriesCacheBytes);
         SkippedStringFields? skipped = options.StringFieldSkipped is { } callback ? new SkippedStringFields(callback) : null;
@@ -41,8 +47,8 @@ public sealed class LineProtocolWriter
     }
 
     /// <summary>Creates a writer for another tenant of the same engine, which shares the buffers and the limit of the cache.</summary>
-    internal LineProtocolWriter(LineProtocolWriter shared, IAppender appender) =>
-        (_appender, _metrics, _sessions) = (appender, shared._metrics, shared._sessions);
+    internal LineProtocolWriter(LineProtocolWriter shared, LineProtocolTarget target) =>
+        (_target, _metrics, _sessions) = (target, shared._metrics, shared._sessions);
 
     /// <summary>Reads the whole body, writes the valid lines, and waits for the requested durability.</summary>
     /// <param name="body">The decompressed body; read to its end, not completed.</param>
@@ -78,7 +84,7 @@ public sealed class LineProtocolWriter
                 }
 
                 isCompleted = result.IsCompleted;
-                if (_appender is IRoutingAppender router)
+                if (_target.Appender is IRoutingAppender router)
                 {
                     await router.SendIfLargeAsync(session.Batch, request.Durability, cancellationToken).ConfigureAwait(false);
                 }
@@ -86,7 +92,18 @@ public sealed class LineProtocolWriter
             while (!isCompleted);
 
             session.Finish([]);
-            await _appender.WaitAsync(session.Batch, request.Durability, cancellationToken).ConfigureAwait(false);
+            if (_target.Schema is { } schema)
+            {
+                if (session.Context.Declarations() is [_, ..] policies)
+                {
+                    await schema.ChangeAsync(policies, cancellationToken).ConfigureAwait(false);
+                }
+
+                // Also if this request registered nothing: it may have used cache entries of a request that is still in flight.
+                await schema.SaveAsync(cancellationToken).ConfigureAwait(false);
+            }
+
+            await _target.Appender.WaitAsync(session.Batch, request.Durability, cancellationToken).ConfigureAwait(false);
             return session.Report();
         }
         finally
@@ -130,7 +147,7 @@ public sealed class LineProtocolWriter
     private LineSession Rent(LineProtocolRequest request)
     {
         LineSession session = _sessions.Rent();
-        session.Begin(request, _appender);
+        session.Begin(request, _target);
         return session;
     }
 

@@ -15,18 +15,12 @@ namespace Tsdb.Ingest.LineProtocol;
 /// </remarks>
 internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens)
 {
-    private const int FirstCapacity = 16;
     private const int LinesAfterUnexpected = 32; // lines that skip the fast path after a miss, since misses tend to cluster
 
-    private FieldToken[] _fields = new FieldToken[FirstCapacity];
-    private SeriesHandle[] _handles = new SeriesHandle[FirstCapacity];
-    private double[] _values = new double[FirstCapacity];
-    private int _fieldCount;
-    private int _sampleCount;
     private CacheCursor _cursor;
     private int _partStart;
     private int _generalLines; // remaining lines that skip the fast path
-    private int _expected; // what the template expects after an unexpected key
+    private int _matched; // the template index of an unexpected key; -1 for none
 
     /// <summary>The length of the last line, including its line ending; also set if the line was rejected.</summary>
     public int Consumed { get; private set; }
@@ -37,23 +31,11 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
     /// <summary>The cache's group of the last line; 0 when its prefix was not known, and then the prefix tokens hold its parts.</summary>
     public ulong GroupId { get; private set; }
 
-    /// <summary>The last line's fields, including strings. Empty after the fast path, which resolves all samples.</summary>
-    public Span<FieldToken> Fields => _fields.AsSpan(0, _fieldCount);
+    /// <summary>The last line's fields.</summary>
+    public LineFields Fields { get; } = new();
 
-    /// <summary>The series of each non-string field. The caller fills in the unresolved ones.</summary>
-    public Span<SeriesHandle> SampleSeries => _handles.AsSpan(0, _sampleCount);
-
-    /// <summary>The value of each non-string field.</summary>
-    public ReadOnlySpan<double> SampleValues => _values.AsSpan(0, _sampleCount);
-
-    /// <summary>How many values are integers that a double may not hold exactly.</summary>
-    public int RoundedCount { get; private set; }
-
-    /// <summary>True if every non-string field is resolved.</summary>
+    /// <summary>True if every field is resolved.</summary>
     public bool IsResolved { get; private set; }
-
-    /// <summary>How many of the fields are strings.</summary>
-    public int StringCount { get; private set; }
 
     /// <summary>True when the last line has a timestamp.</summary>
     public bool HasTimestamp { get; private set; }
@@ -72,6 +54,9 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
 
     /// <summary>Whether the <see cref="ExpectedFields"/> fast path is enabled. False only to compare the two paths.</summary>
     public bool ReadsExpectedFields { get; init; } = true;
+
+    /// <summary>Whether strings and exact copies of wide integers are stored, and therefore need series.</summary>
+    public bool StoresOpaque { get; set; }
 
     /// <summary>The cache scope of the lines being read.</summary>
     public CacheScope Scope { get; set; } = CacheScope.None;
@@ -143,6 +128,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool TryReadExpected(ReadOnlySpan<byte> text, int at, SeriesGroup group, out int end)
     {
+        LineFields fields = Fields;
         int expected = group.Handles.Length;
         end = -1;
         if (_generalLines > 0)
@@ -151,12 +137,12 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
             return false;
         }
 
-        if (!ReadsExpectedFields || expected > _values.Length)
+        if (!ReadsExpectedFields || expected > fields.Capacity)
         {
             return false;
         }
 
-        end = ExpectedFields.Read(text, at, group.Template, _values.AsSpan(0, expected), out int count);
+        end = ExpectedFields.Read(text, at, group.Template, fields, expected);
         if (end < 0)
         {
             _generalLines = LinesAfterUnexpected;
@@ -164,12 +150,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
         }
 
         _partStart = at;
-
-        group.Handles[..count].CopyTo(_handles);
-        _fieldCount = 0;
-        _sampleCount = count;
-        StringCount = 0;
-        RoundedCount = 0;
+        group.Handles[..fields.Count].CopyTo(fields.Series);
         IsResolved = true;
         return true;
     }
@@ -178,73 +159,61 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
     [MethodImpl(MethodImplOptions.NoInlining)]
     private LineStatus ReadFields(ReadOnlySpan<byte> text, bool isFinal, int at, SeriesGroup group)
     {
-        StringCount = 0;
-        RoundedCount = 0;
-        int fieldCount = 0;
-        int sampleCount = 0;
+        LineFields fields = Fields;
+        fields.Clear();
         FieldTemplate template = group.Template;
         ReadOnlySpan<SeriesHandle> handles = group.Handles;
-        bool isResolved = true;
+        IsResolved = true;
         int expected = 0;
-        while (true)
+        for (int index = 0; ; index++)
         {
             _partStart = at;
-            if (fieldCount == _fields.Length)
-            {
-                Grow();
-            }
-
-            ref FieldToken token = ref _fields[fieldCount++];
+            ref FieldToken token = ref fields.TokenAt(index);
             token.KeyStart = at;
-            token.SampleIndex = sampleCount;
+            int matched = expected;
             int length = expected < handles.Length ? template.MatchAt(expected, text, at) : 0;
-            if (length > 0)
+            if (length == 0)
             {
-                token.KeyLength = length - 1;
-                _handles[sampleCount] = handles[expected++];
-                token.IsResolved = true;
-                at += length;
-            }
-            else
-            {
-                length = ReadUnexpectedKey(text, at, group, expected, ref token);
+                length = ReadUnexpectedKey(text, at, template, expected, ref token);
                 if (length < 0)
                 {
                     return Reject(text, isFinal, token.Fault, at + ~length);
                 }
 
-                at += length;
-                expected = _expected;
+                matched = _matched;
             }
 
-            int valueStart = at;
-            if ((uint)at < (uint)text.Length && text[at] == '"')
-            {
-                at = FieldStringParser.Parse(text, at, ref token);
-                StringCount++;
-            }
-            else
-            {
-                at = FieldValueParser.Parse(text, at, ref token);
-                _values[sampleCount++] = token.ToSampleValue(out bool isExact);
-                isResolved &= token.IsResolved;
-                if (!isExact)
-                {
-                    RoundedCount++;
-                }
-            }
-
+            token.KeyLength = length - 1;
+            at = fields.ReadValue(text, at + length, index, ref token);
             if (at < 0)
             {
                 bool mayEndLater = token.Fault == LineFault.UnterminatedString && !isFinal;
-                return mayEndLater ? LineStatus.Incomplete : Reject(text, isFinal, token.Fault, valueStart);
+                return mayEndLater ? LineStatus.Incomplete : Reject(text, isFinal, token.Fault, token.KeyStart + token.KeyLength + 1);
+            }
+
+            // A field that has changed its kind is resolved again, so that the catalog learns the new type.
+            if (matched >= 0 && template.KindAt(matched) == token.Kind)
+            {
+                fields.SetSeries(index, handles[matched]);
+                token.IsResolved = true;
+                expected = matched + 1;
+            }
+            else
+            {
+                token.IsResolved = token.Kind == FieldKind.String && !StoresOpaque;
+                IsResolved &= token.IsResolved;
+                expected = Math.Max(expected, matched + 1);
             }
 
             if ((uint)at >= (uint)text.Length || text[at] != ',')
             {
-                _fieldCount = fieldCount;
-                _sampleCount = sampleCount;
-                IsResolved = isResolved;
+                fields.Count = index + 1;
+                if (fields.HasWideInteger && StoresOpaque)
+                {
+                    fields.AddExactCopies();
+                    IsResolved = false;
+                }
+
                 return ReadTail(text, isFinal, at);
             }
 
@@ -252,15 +221,12 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
         }
     }
 
-    // Returns the key's length including its '=', or the bitwise complement of the fault offset. Sets the next expected key.
+    // Returns the key's length including its '=', or the bitwise complement of the fault offset. Sets its index in the template.
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private int ReadUnexpectedKey(ReadOnlySpan<byte> text, int start, SeriesGroup group, int expected, ref FieldToken token)
+    private int ReadUnexpectedKey(ReadOnlySpan<byte> text, int start, FieldTemplate template, int expected, ref FieldToken token)
     {
         int end = LineScanner.FindKeyEnd(text, start);
         int length = end - start;
-        _expected = expected;
-        token.KeyLength = length;
-        token.IsResolved = false;
         bool isAtEnd = end == text.Length;
         if (length == 0)
         {
@@ -275,14 +241,8 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
         }
 
         ReadOnlySpan<byte> key = text.Slice(start, length + 1);
-        int index = group.Template.IndexOf(key, expected);
-        if (index >= 0)
-        {
-            _handles[token.SampleIndex] = group.Handles[index];
-            token.IsResolved = true;
-            _expected = index + 1;
-        }
-        else if (!Utf8.IsValid(key))
+        _matched = template.IndexOf(key, expected);
+        if (_matched < 0 && !Utf8.IsValid(key))
         {
             token.Fault = LineFault.InvalidUtf8;
             return ~0;
@@ -364,13 +324,5 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
         Fault = fault;
         FaultAt = fault == LineFault.InvalidUtf8 ? at + InvalidUtf8.IndexIn(text[at..]) : at;
         return LineStatus.Refused;
-    }
-
-    private void Grow()
-    {
-        int capacity = _fields.Length * 2;
-        Array.Resize(ref _fields, capacity);
-        Array.Resize(ref _handles, capacity);
-        Array.Resize(ref _values, capacity);
     }
 }

@@ -10,7 +10,7 @@ namespace Tsdb.Ingest.LineProtocol;
 /// </summary>
 internal sealed class LineSession
 {
-    private const int MaxDatabases = 1000; // per report; a body may have any number of comments
+    private const int MaxOpaqueBytesPerAppend = 2 << 20;
 
     private readonly LineProtocolOptions _options;
     private readonly SeriesKeyCache _cache;
@@ -18,20 +18,20 @@ internal sealed class LineSession
     private readonly FieldResolver _resolver;
     private readonly ErrorList _errors;
     private readonly LineCarry _carry;
+    private readonly OpaqueEncoder _encoder = new();
 
-    private IAppender _appender;
+    private LineProtocolTarget _target;
     private TimestampScale _scale;
     private long _oldestNs;
     private long _line;         // number of the line to read next, 1-based
-    private bool _takesDatabases; // from comments
-    private List<string> _databases = [];
+    private (int Values, int Strings, int Bytes) _opaque; // in the batch
     private bool _isDiscarding; // in an oversized line: discard up to the next line feed
     private LineFault _bodyFault; // the suspected format of the whole body, from its first line
     private IngestTally _tally;
 
     public LineSession(IAppender appender, LineProtocolOptions options, SeriesKeyCache cache)
     {
-        _appender = appender;
+        _target = new LineProtocolTarget(appender);
         _options = options;
         _cache = cache;
         var prefixTokens = new PrefixTokens(options.MaxLabels - 1);
@@ -45,6 +45,9 @@ internal sealed class LineSession
     /// <summary>The samples not yet appended, and the durability state of those already appended.</summary>
     public WriteBatch Batch { get; }
 
+    /// <summary>The database and retention policy of the lines.</summary>
+    public LineContext Context { get; } = new();
+
     /// <summary>Collects skipped string fields; null if no callback is configured.</summary>
     public StringFieldCollector? StringFields { get; init; }
 
@@ -52,16 +55,17 @@ internal sealed class LineSession
     public ref readonly IngestTally Tally => ref _tally;
 
     /// <summary>Starts a request, resetting all state.</summary>
-    public void Begin(LineProtocolRequest request, IAppender appender)
+    public void Begin(LineProtocolRequest request, LineProtocolTarget target)
     {
-        _appender = appender;
-        _cache.SelectTenant(appender.Tenant);
+        _target = target;
+        _cache.SelectTenant(target.Appender.Tenant);
         _scale = new TimestampScale(request);
-        _oldestNs = Math.Max(_appender.OldestAcceptedTimestampNs, Timestamps.EarliestNs);
+        _oldestNs = Math.Max(target.Appender.OldestAcceptedTimestampNs, Timestamps.EarliestNs);
         _cache.CheckEvictions();
-        _reader.Scope = CacheScope.Of(request.DatabaseLabel);
-        _takesDatabases = request.TakesDatabasesFromComments && string.IsNullOrEmpty(request.DatabaseLabel);
-        _databases = _databases.Count == 0 ? _databases : [];
+        Context.Begin(request, target.Schema);
+        _reader.Scope = Context.CurrentScope();
+        _reader.StoresOpaque = _options.StoreStrings && target.TypedAppender is not null;
+        _opaque = default;
         _line = 1;
         _isDiscarding = false;
         _bodyFault = LineFault.None;
@@ -107,7 +111,11 @@ internal sealed class LineSession
     }
 
     /// <summary>Ends a request, successful or not, and releases references that the next request does not need.</summary>
-    public void End() => _reader.ReleaseCursor();
+    public void End()
+    {
+        _reader.ReleaseCursor();
+        _encoder.Trim();
+    }
 
     /// <summary>Builds the request's report.</summary>
     public WriteReport Report()
@@ -116,6 +124,7 @@ internal sealed class LineSession
         if (Batch.Routed is { } routed)
         {
             _tally.Correct(routed);
+            _tally.StringsWritten -= Math.Min(_tally.StringsWritten, routed.RejectedHistograms); // the owners count all opaque values as histograms
         }
 
         IReadOnlyList<WriteError> errors = _errors.Take();
@@ -129,12 +138,13 @@ internal sealed class LineSession
         return new WriteReport
         {
             WrittenSamples = _tally.SamplesWritten,
+            WrittenStrings = _tally.StringsWritten,
             WrittenLines = _tally.LinesAccepted,
             RefusedLines = _tally.LinesRejected,
             SkippedStringFields = _tally.StringsSkipped,
             DetectedPrecision = _scale.Detected,
             RoundedIntegers = _tally.IntegersRounded,
-            Databases = _databases.Count == 0 ? (IReadOnlyList<string>)[] : _databases,
+            Databases = Context.Databases,
             Misconception = bodyError,
             Errors = errors,
         }.With(Batch.Routed);
@@ -206,17 +216,17 @@ internal sealed class LineSession
         {
             Reject(LineFault.MissingLineFeeds, window, 0);
         }
-        else if (_takesDatabases && DatabaseComment.TryRead(line) is { } database)
+        else if (Context.TryApply(line, out LineFault contextFault))
         {
-            _reader.Scope = CacheScope.Of(database);
-            if (_databases.Count < MaxDatabases)
+            _reader.Scope = Context.CurrentScope();
+            if (contextFault != LineFault.None)
             {
-                _databases.Add(database);
+                Reject(contextFault, window, 0);
             }
         }
 
         // Only a string can contain a line feed, and a rejected line is skipped to the first one after its fault.
-        _line += status == LineStatus.Point && _reader.StringCount == 0 ? 1 : line.Count((byte)'\n');
+        _line += status == LineStatus.Point && !_reader.Fields.HasOpaque ? 1 : line.Count((byte)'\n');
     }
 
     private LineFault TakePoint(ReadOnlySpan<byte> text, out int faultAt)
@@ -237,31 +247,80 @@ internal sealed class LineSession
             return timestampNs is < Timestamps.EarliestNs or > Timestamps.LatestNs ? LineFault.TimestampOutOfRange : LineFault.BeyondRetention;
         }
 
+        LineFields fields = _reader.Fields;
+        if (fields.HasOpaque && _reader.StoresOpaque && HasLongString(text, ref faultAt))
+        {
+            return LineFault.StringTooLong;
+        }
+
         if (!_reader.IsResolved || _reader.GroupId == 0)
         {
-            LineFault fault = _resolver.Resolve(text, _appender, ref _tally, out faultAt);
+            LineFault fault = _resolver.Resolve(text, _target, ref _tally, out faultAt);
             if (fault != LineFault.None)
             {
                 return fault;
             }
         }
 
-        if (_reader.StringCount > 0)
+        if (fields.HasOpaque)
         {
-            StringFields?.Collect(text, _reader.Prefix, _reader.Fields);
+            AddMixed(text, timestampNs);
+        }
+        else
+        {
+            Batch.Add(fields.Series, timestampNs, fields.Values);
         }
 
-        AddSamples(timestampNs);
+        _tally.IntegersRounded += fields.RoundedCount;
+        _tally.LinesAccepted++;
+        if (Batch.Count >= _options.SamplesPerAppend)
+        {
+            Append();
+        }
+
         return LineFault.None;
     }
 
-    private void AddSamples(long timestampNs)
+    private bool HasLongString(ReadOnlySpan<byte> text, ref int faultAt)
     {
-        Batch.Add(_reader.SampleSeries, timestampNs, _reader.SampleValues);
-        _tally.IntegersRounded += _reader.RoundedCount;
-        _tally.LinesAccepted++;
-        _tally.StringsSkipped += _reader.StringCount;
-        if (Batch.Count >= _options.SamplesPerAppend)
+        foreach (int index in _reader.Fields.Opaque)
+        {
+            ref readonly FieldToken field = ref _reader.Fields.Tokens[index];
+            if (field.Kind == FieldKind.String && field.Content.Length > _options.MaxStringBytes
+                && _encoder.Encode(text, field).Length - 1 > _options.MaxStringBytes)
+            {
+                faultAt = field.Content.Start - 1;
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    // Adds the opaque values, and the runs of floats between them.
+    private void AddMixed(ReadOnlySpan<byte> text, long timestampNs)
+    {
+        LineFields fields = _reader.Fields;
+        int start = 0;
+        foreach (int index in fields.Opaque)
+        {
+            Batch.Add(fields.Series[start..index], timestampNs, fields.Values[start..index]);
+            start = index + 1;
+            if (_reader.StoresOpaque)
+            {
+                ReadOnlySpan<byte> value = _encoder.Encode(text, fields.Tokens[index]);
+                Batch.AddHistogram(fields.Series[index], timestampNs, value);
+                _opaque = (_opaque.Values + 1, _opaque.Strings + (fields.Tokens[index].Kind == FieldKind.String ? 1 : 0), _opaque.Bytes + value.Length);
+            }
+        }
+
+        Batch.Add(fields.Series[start..], timestampNs, fields.Values[start..]);
+        if (!_reader.StoresOpaque)
+        {
+            _tally.StringsSkipped += fields.Opaque.Length;
+            StringFields?.Collect(text, _reader.Prefix, fields.Tokens);
+        }
+        else if (_opaque.Bytes >= MaxOpaqueBytesPerAppend)
         {
             Append();
         }
@@ -272,9 +331,12 @@ internal sealed class LineSession
         int count = Batch.Count;
         if (count > 0)
         {
-            _appender.Append(Batch);
-            _tally.SamplesWritten += count;
+            _target.Appender.Append(Batch);
+            _tally.SamplesWritten += count - _opaque.Values;
+            _tally.StringsWritten += _opaque.Strings;
+            _opaque = default;
             _cache.CheckEvictions();
+            _reader.Scope = Context.CurrentScope(); // a long request must register a dropped field again
         }
     }
 

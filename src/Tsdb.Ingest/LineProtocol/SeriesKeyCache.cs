@@ -70,11 +70,13 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
     /// <summary>Finds the series of a field that its group's template lacks.</summary>
     /// <param name="groupId">The cached group.</param>
     /// <param name="key">The field's key as written.</param>
+    /// <param name="kind">The kind of its value.</param>
     /// <param name="handle">Its series.</param>
-    public bool TryFindField(ulong groupId, ReadOnlySpan<byte> key, out SeriesHandle handle)
+    public bool TryFindField(ulong groupId, ReadOnlySpan<byte> key, FieldKind kind, out SeriesHandle handle)
     {
-        ReadOnlySpan<byte> id = MemoryMarshal.AsBytes(new ReadOnlySpan<ulong>(in groupId));
-        ulong hash = XxHash3.HashToUInt64(key, (long)groupId);
+        ulong owner = OwnerOf(groupId, kind);
+        ReadOnlySpan<byte> id = MemoryMarshal.AsBytes(new ReadOnlySpan<ulong>(in owner));
+        ulong hash = XxHash3.HashToUInt64(key, (long)owner);
         CacheGeneration young = Young;
         if (young.TryFindField(hash, id, key, out handle) && AreCurrent(young, [handle]))
         {
@@ -86,15 +88,16 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
             return false;
         }
 
-        AddField(groupId, key, handle);
+        AddField(groupId, key, kind, handle);
         return true;
     }
 
     /// <summary>Adds a field that is not in its group's template.</summary>
-    public void AddField(ulong groupId, ReadOnlySpan<byte> key, SeriesHandle handle)
+    public void AddField(ulong groupId, ReadOnlySpan<byte> key, FieldKind kind, SeriesHandle handle)
     {
-        ReadOnlySpan<byte> id = MemoryMarshal.AsBytes(new ReadOnlySpan<ulong>(in groupId));
-        ulong hash = XxHash3.HashToUInt64(key, (long)groupId);
+        ulong owner = OwnerOf(groupId, kind);
+        ReadOnlySpan<byte> id = MemoryMarshal.AsBytes(new ReadOnlySpan<ulong>(in owner));
+        ulong hash = XxHash3.HashToUInt64(key, (long)owner);
         lock (Shared.Gate)
         {
             if (Admit() is { } young && !young.TryFindField(hash, id, key, out _))
@@ -103,6 +106,8 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
             }
         }
     }
+
+    private static ulong OwnerOf(ulong groupId, FieldKind kind) => (groupId << 8) | (byte)kind;
 
     private bool TryFindIdle(KeyDigest digest, out SeriesGroup group)
     {

@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Diagnostics;
+using System.Text;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.Ingest.LineProtocol;
 
@@ -10,29 +12,42 @@ namespace Tsdb.Ingest.LineProtocol;
 /// </summary>
 /// <remarks>
 /// If the request's database becomes the <c>db</c> label, a tag of that name is renamed to <c>exported_db</c>, as Prometheus does with conflicting labels.
-/// Keeping only one of the two would make series collide.
+/// Keeping only one of the two would make series collide. For the same reason, <c>__field__</c> separates fields with one metric name, and <c>__rp__</c>
+/// retention policies. These two do not count toward the label limit.
 /// </remarks>
 internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tokens)
 {
+    private static readonly byte[] DatabaseName = Encoding.UTF8.GetBytes(SchemaNames.DatabaseLabel);
+    private static readonly byte[] FieldName = Encoding.UTF8.GetBytes(SchemaNames.FieldLabel);
+    private static readonly byte[] PolicyName = Encoding.UTF8.GetBytes(SchemaNames.PolicyLabel);
+
     private readonly ArrayBufferWriter<byte> _text = new(256);
     private readonly ArrayBufferWriter<byte> _metricName = new(64);
+    private readonly ArrayBufferWriter<byte> _field = new(64);
     private readonly LabelSetBuilder _builder = new();
     private readonly TextRange[] _labels = new TextRange[2 * options.MaxLabels]; // name, value, name, value: ranges of _text
     private TextRange _measurement;
+    private TextRange _renamed;
     private int _labelCount;
-    private CacheScope _scope = CacheScope.None;
 
-    private static ReadOnlySpan<byte> DatabaseName => "db"u8;
+    /// <summary>The scope of the current line.</summary>
+    public CacheScope Scope { get; private set; } = CacheScope.None;
+
+    /// <summary>The current line's measurement, unescaped.</summary>
+    public ReadOnlySpan<byte> Measurement => _measurement.Of(_text.WrittenSpan);
+
+    /// <summary>The new name of the current line's tag <c>db</c>; empty if none was renamed.</summary>
+    public ReadOnlySpan<byte> RenamedDatabaseTag => _renamed.Of(_text.WrittenSpan);
 
     private static ReadOnlySpan<byte> RenamedPrefix => "exported_"u8;
 
     /// <summary>Loads the prefix from the tokens and checks its tags against the limits and reserved names.</summary>
     /// <param name="text">The text the tokens count from.</param>
-    /// <param name="scope">Holds the database label, if any.</param>
+    /// <param name="scope">Holds the database and policy labels, if any.</param>
     /// <param name="faultAt">Where the fault is.</param>
     public LineFault Begin(ReadOnlySpan<byte> text, CacheScope scope, out int faultAt)
     {
-        _scope = scope;
+        (Scope, _renamed) = (scope, default);
         _text.ResetWrittenCount();
         _measurement = Unescape(tokens.Measurement.Of(text), isMeasurement: true);
         _labelCount = 0;
@@ -40,6 +55,11 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
         if (tokens.TagCount + (scope.Database.Length > 0 ? 2 : 1) > options.MaxLabels)
         {
             return LineFault.TooManyLabels;
+        }
+
+        if (scope.PolicyUtf8.Length > options.MaxLabelValueBytes)
+        {
+            return LineFault.LabelValueTooLong;
         }
 
         for (int i = 0; i < tokens.TagCount; i++)
@@ -73,9 +93,10 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
 
     /// <summary>Checks that a field can become a series.</summary>
     /// <param name="key">The field's key as written.</param>
-    public LineFault CheckField(ReadOnlySpan<byte> key)
+    /// <param name="kind">The kind of its value.</param>
+    public LineFault CheckField(ReadOnlySpan<byte> key, FieldKind kind)
     {
-        if (key.SequenceEqual(LabelNames.MetricNameUtf8))
+        if (kind != FieldKind.String && key.SequenceEqual(LabelNames.MetricNameUtf8))
         {
             return LineFault.ReservedName;
         }
@@ -86,7 +107,8 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
 
     /// <summary>The canonical labels of a field that passed <see cref="CheckField"/>; valid until the next call.</summary>
     /// <param name="key">The field's key as written.</param>
-    public ReadOnlySpan<byte> LabelsOf(ReadOnlySpan<byte> key)
+    /// <param name="ownsMetricName">False to add the field's name as a label.</param>
+    public ReadOnlySpan<byte> LabelsOf(ReadOnlySpan<byte> key, bool ownsMetricName)
     {
         BuildMetricName(key);
         _builder.Clear();
@@ -97,7 +119,15 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
             _builder.AddTrusted(_labels[2 * i].Of(text), _labels[(2 * i) + 1].Of(text));
         }
 
-        _builder.AddTrusted(DatabaseName, _scope.Database);
+        if (!ownsMetricName)
+        {
+            _field.ResetWrittenCount();
+            Escapes.AppendUnescaped(key, isMeasurement: false, _field);
+            _builder.AddTrusted(FieldName, _field.WrittenSpan);
+        }
+
+        _builder.AddTrusted(DatabaseName, Scope.DatabaseUtf8);
+        _builder.AddTrusted(PolicyName, Scope.PolicyUtf8);
         bool isBuilt = _builder.TryBuildCanonical(out ReadOnlySpan<byte> canonical, out _);
         Debug.Assert(isBuilt, "duplicate tags and reserved names were already rejected");
         return canonical;
@@ -122,7 +152,10 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
             return LineFault.LabelValueTooLong;
         }
 
-        return name.Of(_text.WrittenSpan).SequenceEqual(LabelNames.MetricNameUtf8) ? LineFault.ReservedName : LineFault.None;
+        ReadOnlySpan<byte> key = name.Of(_text.WrittenSpan);
+        return key.SequenceEqual(LabelNames.MetricNameUtf8) ? LineFault.ReservedName
+            : key.SequenceEqual(FieldName) || key.SequenceEqual(PolicyName) ? LineFault.ReservedTag
+            : LineFault.None;
     }
 
     private int? FindLabel(ReadOnlySpan<byte> name)
@@ -150,13 +183,13 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
             name = new TextRange(start, _text.WrittenCount - start);
         }
         while (FindLabel(name.Of(_text.WrittenSpan)) is not null);
-        _labels[2 * label] = name;
+        _labels[2 * label] = _renamed = name;
     }
 
     private void BuildMetricName(ReadOnlySpan<byte> key)
     {
         _metricName.ResetWrittenCount();
-        ReadOnlySpan<byte> measurement = _measurement.Of(_text.WrittenSpan);
+        ReadOnlySpan<byte> measurement = Measurement;
         if (key.SequenceEqual("value"u8))
         {
             _metricName.Write(measurement);

@@ -1,6 +1,6 @@
 namespace Tsdb.Ingest;
 
-/// <summary>A string-valued field. Such fields are skipped, because samples are numeric.</summary>
+/// <summary>A string field that was skipped; see <see cref="LineProtocol.LineProtocolOptions.StoreStrings"/>.</summary>
 /// <param name="Measurement">The measurement it belongs to, as written.</param>
 /// <param name="Field">Its key, as written.</param>
 public sealed record StringField(string Measurement, string Field);

@@ -6,8 +6,11 @@ namespace Tsdb.Ingest;
 /// <summary>The result of a write request: what was written, and which lines were rejected.</summary>
 public sealed record WriteReport
 {
-    /// <summary>The number of samples appended.</summary>
+    /// <summary>The number of samples appended: numbers, booleans and histograms.</summary>
     public long WrittenSamples { get; init; }
+
+    /// <summary>The number of string fields appended.</summary>
+    public long WrittenStrings { get; init; }
 
     /// <summary>The number of accepted lines, excluding empty lines and comments.</summary>
     public long WrittenLines { get; init; }
@@ -20,16 +23,16 @@ public sealed record WriteReport
     /// </summary>
     public long RefusedSeries { get; init; }
 
-    /// <summary>The number of string fields skipped.</summary>
+    /// <summary>The number of string fields skipped; see <see cref="LineProtocolOptions.StoreStrings"/>.</summary>
     public long SkippedStringFields { get; init; }
 
     /// <summary>The unit detected from the first timestamp; null if detection was off or the unit is nanoseconds.</summary>
     public LineProtocolPrecision? DetectedPrecision { get; init; }
 
-    /// <summary>The databases named by comments, in order, if the request enabled that.</summary>
+    /// <summary>The databases named by comments and <c>CREATE DATABASE</c> statements, in order, if the request enabled that.</summary>
     public IReadOnlyList<string> Databases { get; init; } = [];
 
-    /// <summary>Integers beyond 2^53, written rounded to the nearest double.</summary>
+    /// <summary>Integers beyond 2^53, which PromQL reads rounded to the nearest double. InfluxQL reads their exact copies.</summary>
     public long RoundedIntegers { get; init; }
 
     /// <summary>The first rejected lines, in order.</summary>
@@ -66,8 +69,8 @@ public sealed record WriteReport
                 (0, _) => $"{RefusedSeries} series rejected",
                 _ => $"{lines} and {RefusedSeries} series rejected",
             };
-            return WrittenSamples > 0
-                ? $"partial write: {summary}, {WrittenSamples} samples written{first}"
+            return WrittenSamples + WrittenStrings > 0
+                ? $"partial write: {summary}, {WrittenSamples} samples{(WrittenStrings > 0 ? $" and {WrittenStrings} strings" : "")} written{first}"
                 : $"unable to parse: {summary}{first}";
         }
     }

@@ -9,6 +9,7 @@ public sealed class IngestMetrics
     private readonly Meter _meter;
     private readonly Counter<long> _samplesWritten;
     private readonly Counter<long> _linesRejected;
+    private readonly Counter<long> _stringsWritten;
     private readonly Counter<long> _stringsSkipped;
     private readonly Counter<long> _integersRounded;
     private readonly Counter<long> _seriesLookups;
@@ -25,9 +26,10 @@ public sealed class IngestMetrics
         _meter = meter;
         _samplesWritten = meter.CreateCounter<long>("ingest_samples_written", "{sample}", "Samples written to the storage engine.");
         _linesRejected = meter.CreateCounter<long>("ingest_lines_refused", "{line}", "Lines rejected and reported to the client.");
-        _stringsSkipped = meter.CreateCounter<long>("ingest_string_fields_skipped", "{field}", "String fields skipped because they are not numeric.");
+        _stringsWritten = meter.CreateCounter<long>("ingest_string_fields_written", "{field}", "String fields written to the storage engine.");
+        _stringsSkipped = meter.CreateCounter<long>("ingest_string_fields_skipped", "{field}", "String fields skipped because StoreStrings is off.");
         _integersRounded = meter.CreateCounter<long>(
-            "ingest_integers_rounded", "{sample}", "Integers with a magnitude above 2^53, which may lose precision as float64.");
+            "ingest_integers_rounded", "{sample}", "Integers with a magnitude above 2^53, which PromQL reads rounded to float64.");
         _seriesLookups = meter.CreateCounter<long>(
             "ingest_series_lookups", "{series}", "Series lookups by label set after a series cache miss.");
         _bytesRead = meter.CreateCounter<long>("ingest_bytes_read", "By", "Bytes read, after decompression.");
@@ -52,6 +54,7 @@ public sealed class IngestMetrics
         var tag = new KeyValuePair<string, object?>("protocol", protocol);
         Add(_samplesWritten, tally.SamplesWritten, tag);
         Add(_linesRejected, tally.LinesRejected, tag);
+        Add(_stringsWritten, tally.StringsWritten, tag);
         Add(_stringsSkipped, tally.StringsSkipped, tag);
         Add(_integersRounded, tally.IntegersRounded, tag);
         Add(_seriesLookups, tally.SeriesLookups, tag);

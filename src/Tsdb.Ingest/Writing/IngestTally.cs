@@ -9,6 +9,7 @@ internal struct IngestTally
     public long LinesAccepted;
     public long LinesRejected;
     public long SamplesWritten;
+    public long StringsWritten;
     public long StringsSkipped;
     public long IntegersRounded;
     public long SeriesLookups;

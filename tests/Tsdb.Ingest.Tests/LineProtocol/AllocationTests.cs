@@ -12,6 +12,7 @@ public sealed class AllocationTests
 
     [TestCase("cpu,host=h{0},region=eu usage_user={0}i,usage_system=2.25,usage_idle=3,ok=t 1700000000000000000\n")]
     [TestCase("disk,path=C:\\ \\,x{0} free=1e3,label=\"a \\\"quoted\\\" name\",used=123456789.125 1700000000000000000\r\n")]
+    [TestCase("app,id={0} state=\"up\",inodes=18446744073709551615u,free=9223372036854775807i 1700000000000000000\n")]
     [TestCase("prometheus,instance=i{0} metric{0}=1,other=2\n")]
     public void Write_KnownSeries_AllocatesNothingPerSample(string form)
     {

@@ -52,13 +52,13 @@ public sealed class LineReaderTests
     {
         LineReader reader = ReadOne(line);
 
-        double value = reader.Fields[0].ToSampleValue(out _);
+        double value = reader.Fields.Values[0];
         Assert.That(BitConverter.DoubleToInt64Bits(value), Is.EqualTo(BitConverter.DoubleToInt64Bits(expected)));
     }
 
     [Test]
     public void Read_MinusZero_KeepsItsSign() =>
-        Assert.That(double.IsNegative(ReadOne("m v=-0").Fields[0].ToSampleValue(out _)), Is.True);
+        Assert.That(double.IsNegative(ReadOne("m v=-0").Fields.Values[0]), Is.True);
 
     [TestCase("m v=9007199254740992i", true)]
     [TestCase("m v=-9007199254740992i", true)]
@@ -67,12 +67,7 @@ public sealed class LineReaderTests
     [TestCase("m v=-9223372036854775808i", false)]
     [TestCase("m v=9007199254740993u", false)]
     [TestCase("m v=9007199254740993", true)]
-    public void ToSampleValue_Integer_ReportsWhetherExact(string line, bool expected)
-    {
-        ReadOne(line).Fields[0].ToSampleValue(out bool isExact);
-
-        Assert.That(isExact, Is.EqualTo(expected));
-    }
+    public void Read_Integer_IsCountedIfRounded(string line, bool isExact) => Assert.That(ReadOne(line).Fields.RoundedCount, Is.EqualTo(isExact ? 0 : 1));
 
     [Test]
     public void Read_LongerAndLonger_IsIncompleteUntilTheLineEnds()

@@ -8,7 +8,7 @@ namespace Tsdb.Ingest.Tests.LineProtocol;
 
 public sealed class SeriesKeyCacheTests
 {
-    private static readonly FieldTemplate OneField = new("v="u8, [2]);
+    private static readonly FieldTemplate OneField = new("v="u8, [2], [FieldKind.Float]);
 
     [Test]
     public void TryFind_ManyPrefixes_FindsEachWithItsHandles()
@@ -34,11 +34,11 @@ public sealed class SeriesKeyCacheTests
     public void TryFind_OtherScope_IsAnotherSeries()
     {
         var cache = new SeriesKeyCache(new(new FakeAppender(), 1 << 20));
-        cache.AddGroup("m"u8, CacheScope.Of("a"), OneField, [Handle(1)]);
+        cache.AddGroup("m"u8, new CacheScope("a"), OneField, [Handle(1)]);
 
         Assert.That(Find(cache, "m"u8, CacheScope.None, out _), Is.False);
-        Assert.That(Find(cache, "m"u8, CacheScope.Of("b"), out _), Is.False);
-        Assert.That(Find(cache, "m"u8, CacheScope.Of("a"), out _), Is.True);
+        Assert.That(Find(cache, "m"u8, new CacheScope("b"), out _), Is.False);
+        Assert.That(Find(cache, "m"u8, new CacheScope("a"), out _), Is.True);
     }
 
     [Test]
@@ -46,7 +46,7 @@ public sealed class SeriesKeyCacheTests
     {
         const uint Count = 20_000; // several pages
         var cache = new SeriesKeyCache(new(new FakeAppender(), 64 << 20));
-        CacheScope scope = CacheScope.Of("a");
+        var scope = new CacheScope("a");
         for (uint i = 0; i < Count; i++)
         {
             cache.AddGroup(Prefix(i), scope, OneField, [Handle(i)]);
@@ -81,7 +81,7 @@ public sealed class SeriesKeyCacheTests
         cache.TryFind("first"u8, CacheScope.None, ref cursor, out _);
 
         Assert.That(cache.TryFindNext(Encoding.UTF8.GetBytes(text), CacheScope.None, ref cursor, out _, out _), Is.EqualTo(isFound));
-        Assert.That(cache.TryFindNext(Encoding.UTF8.GetBytes(text), CacheScope.Of("x"), ref cursor, out _, out _), Is.False);
+        Assert.That(cache.TryFindNext(Encoding.UTF8.GetBytes(text), new CacheScope("x"), ref cursor, out _, out _), Is.False);
     }
 
     [TestCase(null, "d", "m,a=1\nd v=5 2")]
@@ -124,7 +124,7 @@ public sealed class SeriesKeyCacheTests
         cache.AddGroup("idle"u8, CacheScope.None, OneField, [Handle(2)]);
         Find(cache, "used"u8, CacheScope.None, out SeriesGroup before);
         ulong id = before.Id;
-        cache.AddField(id, "loose"u8, Handle(3));
+        cache.AddField(id, "loose"u8, FieldKind.Float, Handle(3));
 
         for (int i = 0; i < 3; i++)
         {
@@ -133,7 +133,7 @@ public sealed class SeriesKeyCacheTests
             Assert.That(Find(cache, "used"u8, CacheScope.None, out SeriesGroup used), Is.True);
             Assert.That(used.Id, Is.EqualTo(id), "the id is used to look up fields outside the template");
             Assert.That(used.Handles[0], Is.EqualTo(Handle(1)));
-            Assert.That(cache.TryFindField(id, "loose"u8, out SeriesHandle loose), Is.True);
+            Assert.That(cache.TryFindField(id, "loose"u8, FieldKind.Float, out SeriesHandle loose), Is.True);
             Assert.That(loose, Is.EqualTo(Handle(3)));
         }
 
@@ -148,7 +148,7 @@ public sealed class SeriesKeyCacheTests
         cache.AddGroup("kept"u8, CacheScope.None, OneField, [Handle(1)]);
         cache.AddGroup("left"u8, CacheScope.None, OneField, [Handle(2)]);
         Find(cache, "kept"u8, CacheScope.None, out SeriesGroup kept);
-        cache.AddField(kept.Id, "loose"u8, Handle(3));
+        cache.AddField(kept.Id, "loose"u8, FieldKind.Float, Handle(3));
         engine.Forgotten.UnionWith([Handle(2), Handle(3)]);
         engine.Forgettings++;
 
@@ -157,7 +157,7 @@ public sealed class SeriesKeyCacheTests
         Assert.That(Find(cache, "kept"u8, CacheScope.None, out _), Is.True);
         Assert.That(Find(cache, "left"u8, CacheScope.None, out SeriesGroup left), Is.False);
         Assert.That(left.Id, Is.Zero);
-        Assert.That(cache.TryFindField(kept.Id, "loose"u8, out _), Is.False);
+        Assert.That(cache.TryFindField(kept.Id, "loose"u8, FieldKind.Float, out _), Is.False);
     }
 
     [Test]
@@ -196,7 +196,7 @@ public sealed class SeriesKeyCacheTests
         Assert.That(Find(cache, new byte[200_000], CacheScope.None, out _), Is.True);
 
         byte[] keys = Encoding.UTF8.GetBytes(string.Concat(Enumerable.Range(0, 2000).Select(i => $"f{i:0000}=")));
-        var wide = new FieldTemplate(keys, [.. Enumerable.Range(1, 2000).Select(i => i * 6)]);
+        var wide = new FieldTemplate(keys, [.. Enumerable.Range(1, 2000).Select(i => i * 6)], new FieldKind[2000]);
         cache.AddGroup("wide"u8, CacheScope.None, wide, new SeriesHandle[2000]);
         Assert.That(Find(cache, "wide"u8, CacheScope.None, out SeriesGroup group), Is.True);
         Assert.That(group.Handles.Length, Is.Zero);
@@ -249,7 +249,7 @@ public sealed class SeriesKeyCacheTests
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static WeakReference WriteAndRest(LineSession session, FakeAppender engine, SeriesKeyCache cache)
     {
-        session.Begin(WriterFixture.Request, engine);
+        session.Begin(WriterFixture.Request, new LineProtocolTarget(engine));
         session.Finish("m v=1 1\nm v=2 2\n"u8);
         session.End();
         CacheCursor cursor = default;

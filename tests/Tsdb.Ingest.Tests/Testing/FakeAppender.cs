@@ -1,7 +1,9 @@
+using System.Diagnostics.CodeAnalysis;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.Tests.Testing;
@@ -10,9 +12,10 @@ namespace Tsdb.Ingest.Tests.Testing;
 public sealed class FakeAppender(int shardCount = 2, bool keepsSamples = true) : IAppender
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<LabelSet, SeriesHandle> _handles = [];
+    private readonly Dictionary<(LabelSet Labels, bool IsTyped), SeriesHandle> _handles = [];
     private readonly List<LabelSet> _series = [];
     private readonly List<(LabelSet Labels, Sample Sample)> _samples = [];
+    private readonly List<bool> _isTyped = []; // per series
 
     public TenantId Tenant => TenantId.Default;
 
@@ -32,6 +35,15 @@ public sealed class FakeAppender(int shardCount = 2, bool keepsSamples = true) :
     public List<Durability> Waits { get; } = [];
 
     public Exception? AppendFailure { get; set; }
+
+    /// <summary>New series beyond this number are rejected.</summary>
+    public int MaxSeries { get; set; } = int.MaxValue;
+
+    /// <summary>The second namespace, with handles that are valid for this appender.</summary>
+    public IAppender TypedAppender => new TypedNamespace(this);
+
+    /// <summary>The strings and exact integers appended, in order of arrival.</summary>
+    public List<(LabelSet Labels, long TimestampNs, FieldValue Value)> TypedValues { get; } = [];
 
     public IReadOnlyList<LabelSet> Series => _series;
 
@@ -66,22 +78,13 @@ public sealed class FakeAppender(int shardCount = 2, bool keepsSamples = true) :
         return true;
     }
 
-    public SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels)
-    {
-        Assert.That(CanonicalLabels.IsCanonical(canonicalLabels), Is.True, "labels must be canonical");
-        lock (_gate)
-        {
-            ResolveCount++;
-            LabelSet labels = LabelSet.FromCanonical(canonicalLabels);
-            if (!_handles.TryGetValue(labels, out SeriesHandle handle))
-            {
-                handle = new SeriesHandle((ushort)(_series.Count % shardCount), new SeriesRef((uint)_series.Count));
-                _handles.Add(labels, handle);
-                _series.Add(labels);
-            }
+    public SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels) => Resolve(canonicalLabels, isTyped: false);
 
-            return handle;
-        }
+    public bool TryResolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? refusal)
+    {
+        bool isAccepted = _series.Count < MaxSeries || _handles.ContainsKey((LabelSet.FromCanonical(canonicalLabels), false));
+        (series, refusal) = isAccepted ? (Resolve(canonicalLabels), null) : (default(SeriesHandle), "too many series");
+        return isAccepted;
     }
 
     public void Append(WriteBatch batch)
@@ -113,6 +116,25 @@ public sealed class FakeAppender(int shardCount = 2, bool keepsSamples = true) :
         return ValueTask.CompletedTask;
     }
 
+    private SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels, bool isTyped)
+    {
+        Assert.That(CanonicalLabels.IsCanonical(canonicalLabels), Is.True, "labels must be canonical");
+        lock (_gate)
+        {
+            ResolveCount++;
+            LabelSet labels = LabelSet.FromCanonical(canonicalLabels);
+            if (!_handles.TryGetValue((labels, isTyped), out SeriesHandle handle))
+            {
+                handle = new SeriesHandle((ushort)(_series.Count % shardCount), new SeriesRef((uint)_series.Count));
+                _handles.Add((labels, isTyped), handle);
+                _series.Add(labels);
+                _isTyped.Add(isTyped);
+            }
+
+            return handle;
+        }
+    }
+
     private void Keep(WriteBatch batch)
     {
         for (int shard = 0; shard < batch.Shards.Length; shard++)
@@ -122,6 +144,7 @@ public sealed class FakeAppender(int shardCount = 2, bool keepsSamples = true) :
             {
                 int index = (int)columns.Series[i];
                 Assert.That(index % shardCount, Is.EqualTo(shard), "a sample must go to its series' shard");
+                Assert.That(_isTyped[index], Is.False, "a float must not go to the typed namespace");
                 _samples.Add((_series[index], new Sample(columns.TimestampsNs[i], columns.Values[i])));
             }
 
@@ -131,13 +154,33 @@ public sealed class FakeAppender(int shardCount = 2, bool keepsSamples = true) :
 
     private void KeepHistograms(HistogramColumns? columns)
     {
-        int start = 0;
         for (int i = 0; i < (columns?.Count ?? 0); i++)
         {
-            int end = columns!.Ends[i];
-            Assert.That(HistogramCodec.TryRead(columns.Bytes[start..end], out NativeHistogram? histogram));
-            Histograms.Add((_series[(int)columns.Series[i]], columns.TimestampsNs[i], histogram!));
-            start = end;
+            int index = (int)columns!.Series[i];
+            if (_isTyped[index])
+            {
+                TypedValues.Add((_series[index], columns.TimestampsNs[i], OpaqueValue.Decode(columns.EncodedAt(i))));
+                continue;
+            }
+
+            Assert.That(HistogramCodec.TryRead(columns.EncodedAt(i), out NativeHistogram? histogram));
+            Histograms.Add((_series[index], columns.TimestampsNs[i], histogram!));
         }
+    }
+
+    private sealed class TypedNamespace(FakeAppender engine) : IAppender
+    {
+        public TenantId Tenant => engine.Tenant;
+
+        public int ShardCount => engine.ShardCount;
+
+        public long OldestAcceptedTimestampNs => engine.OldestAcceptedTimestampNs;
+
+        public SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels) => engine.Resolve(canonicalLabels, isTyped: true);
+
+        public void Append(WriteBatch batch) => engine.Append(batch);
+
+        public ValueTask WaitAsync(WriteBatch batch, Durability durability, CancellationToken cancellationToken) =>
+            engine.WaitAsync(batch, durability, cancellationToken);
     }
 }

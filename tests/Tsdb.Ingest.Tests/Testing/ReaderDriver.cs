@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Runtime.InteropServices;
 using Tsdb.Ingest.LineProtocol;
 
 namespace Tsdb.Ingest.Tests.Testing;
@@ -16,7 +15,7 @@ internal sealed class ReaderDriver(SeriesKeyCache cache)
     {
         var engine = new FakeAppender(keepsSamples: false);
         var session = new LineSession(engine, new LineProtocolOptions(), cache);
-        session.Begin(new LineProtocolRequest { ReceivedNs = 0 }, engine);
+        session.Begin(new LineProtocolRequest { ReceivedNs = 0 }, new LineProtocolTarget(engine, engine));
         session.Finish(text);
     }
 
@@ -24,8 +23,8 @@ internal sealed class ReaderDriver(SeriesKeyCache cache)
     public List<object> ReadAll(byte[] text, LineProtocolPrecision precision, long defaultTimeNs)
     {
         var results = new List<object>();
-        var reader = new LineReader(cache, Tokens) { ReadsExpectedFields = false };
-        var shortReader = new LineReader(cache, ShortTokens);
+        var reader = new LineReader(cache, Tokens) { ReadsExpectedFields = false, StoresOpaque = true };
+        var shortReader = new LineReader(cache, ShortTokens) { StoresOpaque = true };
         long nsPerUnit = LineProtocolPrecisions.NsPerUnit(precision);
         int at = 0;
         while (at < text.Length)
@@ -60,13 +59,16 @@ internal sealed class ReaderDriver(SeriesKeyCache cache)
         {
             isEqual = actual.GroupId == expected.GroupId && actual.IsResolved == expected.IsResolved
                 && actual.HasTimestamp == expected.HasTimestamp && (!actual.HasTimestamp || actual.Timestamp == expected.Timestamp)
-                && actual.RoundedCount == expected.RoundedCount && actual.StringCount == expected.StringCount
-                && MemoryMarshal.AsBytes(actual.SampleValues).SequenceEqual(MemoryMarshal.AsBytes(expected.SampleValues))
-                && (!actual.IsResolved || actual.SampleSeries.SequenceEqual(expected.SampleSeries));
+                && actual.Fields.RoundedCount == expected.Fields.RoundedCount && actual.Fields.Opaque.SequenceEqual(expected.Fields.Opaque)
+                && BitsOf(actual.Fields).SequenceEqual(BitsOf(expected.Fields))
+                && (!actual.IsResolved || actual.Fields.Series.SequenceEqual(expected.Fields.Series));
         }
 
         Assert.That(isEqual, Is.True, "the fast path and the general path disagree");
     }
+
+    private static IEnumerable<ulong> BitsOf(LineFields fields) =>
+        Enumerable.Range(0, fields.Count).Select(i => fields.Opaque.Contains(i) ? fields.Tokens[i].Bits : BitConverter.DoubleToUInt64Bits(fields.Values[i]));
 
     private static object Decode(LineReader reader, ReadOnlySpan<byte> text, long nsPerUnit, long defaultTimeNs)
     {
@@ -89,7 +91,7 @@ internal sealed class ReaderDriver(SeriesKeyCache cache)
         }
 
         var fields = new List<(string, string)>();
-        foreach (FieldToken field in reader.Fields)
+        foreach (FieldToken field in reader.Fields.Tokens.ToArray().Where(field => field.Kind <= FieldKind.String))
         {
             fields.Add((Unescaped(text.Slice(field.KeyStart, field.KeyLength), false), Value(field, text)));
         }
@@ -104,8 +106,7 @@ internal sealed class ReaderDriver(SeriesKeyCache cache)
         FieldKind.Integer => $"int {(long)field.Bits}",
         FieldKind.Unsigned => $"uint {field.Bits}",
         FieldKind.Boolean => $"bool {field.Bits}",
-        _ => "string " + DecodedPoint.Text(text.Slice((int)(field.Bits >> 32), (int)(uint)field.Bits))
-            .Replace(@"\\", "\u0102").Replace("\\\"", "\"").Replace('\u0102', '\\'),
+        _ => "string " + DecodedPoint.Text(new OpaqueEncoder().Encode(text, field)[1..]),
     };
 
     private static string Unescaped(ReadOnlySpan<byte> raw, bool isMeasurement)

@@ -6,7 +6,7 @@ using Tsdb.Ingest.LineProtocol;
 
 namespace Tsdb.Ingest.Tests.Testing;
 
-/// <summary>A writer over a <see cref="FakeAppender"/>.</summary>
+/// <summary>A writer over a <see cref="FakeAppender"/> and a <see cref="FakeCatalog"/>.</summary>
 public sealed class WriterFixture : IDisposable
 {
     private readonly Meter _meter = new("test");
@@ -14,7 +14,8 @@ public sealed class WriterFixture : IDisposable
     public WriterFixture(LineProtocolOptions? options = null, bool keepsSamples = true)
     {
         Appender = new FakeAppender(keepsSamples: keepsSamples);
-        Writer = new LineProtocolWriter(Appender, options ?? new LineProtocolOptions(), new IngestMetrics(_meter));
+        var target = new LineProtocolTarget(Appender, Appender.TypedAppender, Catalog);
+        Writer = new LineProtocolWriter(target, options ?? new LineProtocolOptions(), new IngestMetrics(_meter));
     }
 
     public FakeAppender Appender { get; }
@@ -23,7 +24,12 @@ public sealed class WriterFixture : IDisposable
 
     public Meter Meter => _meter;
 
+    /// <summary>The strings and exact integers, ordered: <c>m_s{__field__="s"} Text:a@3</c>.</summary>
+    public string[] TypedValues => [.. Appender.TypedValues.Select(v => $"{v.Labels} {v.Value.Type}:{v.Value}@{v.TimestampNs}").Order(StringComparer.Ordinal)];
+
     public static LineProtocolRequest Request => new() { ReceivedNs = 42 };
+
+    internal FakeCatalog Catalog { get; } = new();
 
     public WriteReport Write(string text, LineProtocolRequest? request = null) => Writer.Write(Encoding.UTF8.GetBytes(text), request ?? Request);
 

@@ -1,0 +1,100 @@
+using System.Buffers;
+using System.Text;
+using Tsdb.Ingest.SeriesKeys;
+using Tsdb.Model.Schema;
+
+namespace Tsdb.Ingest.LineProtocol;
+
+/// <summary>Registers the fields of the mapper's current line in the catalog. Not thread-safe.</summary>
+/// <remarks>New series mostly repeat known fields, so it remembers what it has registered and calls the catalog only for the rest.</remarks>
+internal sealed class FieldRegistry(SeriesMapper mapper)
+{
+    private const int MaxRemembered = 2048;
+
+    private readonly Dictionary<KeyDigest, bool> _ownsMetricName = []; // by scope, measurement, key and kind
+    private readonly ArrayBufferWriter<byte> _scratch = new(128);
+    private ISchemaCatalog? _catalog;
+
+    /// <summary>Switches to a tenant's catalog; null for none.</summary>
+    public void Select(ISchemaCatalog? catalog)
+    {
+        if (_catalog != catalog)
+        {
+            _catalog = catalog;
+            _ownsMetricName.Clear();
+        }
+    }
+
+    /// <summary>Returns true if a field owns its metric name, or would if it were registered now. Registers nothing.</summary>
+    public bool Predict(ReadOnlySpan<byte> key, FieldKind kind)
+    {
+        if (kind >= FieldKind.String)
+        {
+            return false;
+        }
+
+        return _catalog is null || (_ownsMetricName.TryGetValue(DigestOf(key, kind), out bool owns)
+            ? owns
+            : _catalog.Read(mapper.Scope.Database).Describe(Encoding.UTF8.GetString(mapper.Measurement), NameOf(key), TypeOf(kind)).OwnsMetricName);
+    }
+
+    /// <summary>Registers a field, and returns true if it owns its metric name. That differs from the prediction if another field was faster.</summary>
+    public bool Register(ReadOnlySpan<byte> key, FieldKind kind, bool predicted)
+    {
+        if (_catalog is null || kind > FieldKind.String)
+        {
+            return predicted;
+        }
+
+        KeyDigest digest = DigestOf(key, kind);
+        if (!_ownsMetricName.TryGetValue(digest, out bool owns))
+        {
+            FieldEntry? entry = _catalog.Register(mapper.Scope.Database, Encoding.UTF8.GetString(mapper.Measurement), NameOf(key), TypeOf(kind));
+            owns = kind != FieldKind.String && (entry?.OwnsMetricName ?? predicted);
+            if (_ownsMetricName.Count == MaxRemembered)
+            {
+                _ownsMetricName.Clear();
+            }
+
+            _ownsMetricName.Add(digest, owns);
+        }
+
+        return owns;
+    }
+
+    /// <summary>Records the new name of the line's tag <c>db</c>, if it was renamed.</summary>
+    public void RegisterDatabaseTag()
+    {
+        if (!mapper.RenamedDatabaseTag.IsEmpty)
+        {
+            _catalog?.RegisterDatabaseTag(
+                mapper.Scope.Database, Encoding.UTF8.GetString(mapper.Measurement), Encoding.UTF8.GetString(mapper.RenamedDatabaseTag));
+        }
+    }
+
+    private static FieldType TypeOf(FieldKind kind) => kind switch
+    {
+        FieldKind.Float => FieldType.Float64,
+        FieldKind.Integer => FieldType.Signed64,
+        FieldKind.Unsigned => FieldType.Unsigned64,
+        FieldKind.Boolean => FieldType.Bool,
+        _ => FieldType.Text,
+    };
+
+    // The kind separates the two names, which contain no control characters.
+    private KeyDigest DigestOf(ReadOnlySpan<byte> key, FieldKind kind)
+    {
+        _scratch.ResetWrittenCount();
+        _scratch.Write(mapper.Measurement);
+        _scratch.Write([(byte)kind]);
+        _scratch.Write(key);
+        return KeyDigest.Of(_scratch.WrittenSpan, mapper.Scope.Hash);
+    }
+
+    private string NameOf(ReadOnlySpan<byte> key)
+    {
+        _scratch.ResetWrittenCount();
+        Escapes.AppendUnescaped(key, isMeasurement: false, _scratch);
+        return Encoding.UTF8.GetString(_scratch.WrittenSpan);
+    }
+}

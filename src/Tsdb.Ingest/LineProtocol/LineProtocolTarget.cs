@@ -1,0 +1,13 @@
+using Tsdb.Model.Schema;
+using Tsdb.Model.Writing;
+
+namespace Tsdb.Ingest.LineProtocol;
+
+/// <summary>Where line protocol is written: one tenant's part of an engine.</summary>
+/// <param name="Appender">Resolves the float series, and appends all samples.</param>
+/// <param name="TypedAppender">
+/// Resolves the series of strings and wide integers; null skips strings and only rounds integers. Its handles must be valid for <paramref name="Appender"/>,
+/// so that a line stays in one batch and a request waits for one commit.
+/// </param>
+/// <param name="Schema">Records the fields' types; null for no catalog, in which case every field owns its metric name.</param>
+internal sealed record LineProtocolTarget(IAppender Appender, IAppender? TypedAppender = null, ISchemaCatalog? Schema = null);
