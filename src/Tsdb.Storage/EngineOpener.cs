@@ -21,6 +21,7 @@ using Tsdb.Storage.Repair;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Retention;
 using Tsdb.Storage.Rollups;
+using Tsdb.Storage.Schema;
 using Tsdb.Storage.Selecting;
 using Tsdb.Storage.Snapshots;
 using Tsdb.Storage.Statistics;
@@ -91,6 +92,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             .Max(meta => meta?.DeletionsThrough) ?? default);
         WalMetrics walMetrics = Own(new WalMetrics());
         MetadataStore metadata = Own(OpenMetadata(files));
+        SchemaStore schema = Own(new SchemaStore(files, directory, options.MaxFields, services.Time, _log));
         ExemplarStore exemplars = Own(OpenExemplars(files, retention));
 
         using ITimer progressTimer = services.Time.CreateTimer(_ => LogProgress(started), null, ProgressInterval, ProgressInterval);
@@ -115,9 +117,9 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var checkpointer = new Checkpointer(directory, files, tombstones, services.Time, walMetrics, _log);
         var flusher = new ShardFlusher(published, tombstones, checkpointer, services.Time, metrics, _log);
         var obsolete = new ObsoleteTombstones(tombstones, deleted, shards, [.. published.Sets]);
-        var snapshots = new SnapshotWriter(directory, published, shards, sequence, services.Time, _log);
+        var snapshots = new SnapshotWriter(directory, published, shards, schema, sequence, services.Time, _log);
         SeriesAdmission? admission = options.NewSeriesHeapLimit is { } limit ? new SeriesAdmission(limit, services.Time, _log) : null;
-        var appender = new EngineAppender(shards, () => retention.OldestKeptTimestampNs, manifest.AdmitTenants, _changes) { Admission = admission };
+        var appender = new EngineAppender(shards, () => retention.OldestKeptTimestampNs, manifest.Admit, _changes) { Admission = admission };
         metrics.ObserveRejectedWrites(() => admission?.Rejections ?? 0);
         var flushing = new FlushWorker(shards, work, flusher, checkpointer, options.MemtableAge, options.CollectGarbage, services.Time, metrics, _log)
         {
@@ -129,7 +131,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var deleter = new SampleDeleter(shards, series, deletedSeries, tombstones, sequence, _changes);
         var recovered = new RecoveredWal(replayed, rebuild?.Gone.Count ?? 0);
         return new StorageEngine(
-            new StoredData(appender, series, metadata, exemplars, databases, tenantRetention),
+            new StoredData(appender, series, metadata, exemplars, databases, schema, tenantRetention),
             shards,
             flushing,
             compaction,

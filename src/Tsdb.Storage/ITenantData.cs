@@ -2,6 +2,7 @@ using Tsdb.Model.Exemplars;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Metadata;
 using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Databases;
@@ -16,6 +17,17 @@ internal interface ITenantData
 
     /// <inheritdoc cref="TenantStore.Series"/>
     ISeriesSource Series { get; }
+
+    /// <summary>
+    /// Writes to the typed namespace, whose samples are <see cref="OpaqueValue"/>s. Its handles may be added to a batch of <see cref="Appender"/>.
+    /// </summary>
+    IAppender TypedAppender { get; }
+
+    /// <summary>Reads the typed namespace. The samples are in <see cref="IHistogramReader.Encoded"/>.</summary>
+    ISeriesSource TypedSeries { get; }
+
+    /// <summary>The tenant's schema catalog.</summary>
+    ISchemaCatalog Schema { get; }
 
     /// <inheritdoc cref="TenantStore.Metadata"/>
     IMetadataStore Metadata { get; }

@@ -155,8 +155,9 @@ public sealed class StorageEngine : IAsyncDisposable
     public async Task DeleteTenantAsync(TenantId tenant, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfEqual(tenant, TenantId.Default);
+        LabelMatcher[][] owners = [.. SeriesNamespace.BothOf(tenant).Select(space => new[] { space.Owner })];
         await Task.Run(() => RemoveTenantState(tenant), cancellationToken).ConfigureAwait(false);
-        await DeleteStoredAsync([[TenantLabels.Of(tenant).Owner]], TimeRange.All, shards: null, cancellationToken).ConfigureAwait(false);
+        await DeleteStoredAsync(owners, TimeRange.All, shards: null, cancellationToken).ConfigureAwait(false);
         await FlushAndTrimWalAsync(cancellationToken).ConfigureAwait(false);
         await ReclaimAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -172,6 +173,7 @@ public sealed class StorageEngine : IAsyncDisposable
         Stored.Retention.Set(tenant, null);
         Stored.Databases.Remove(tenant);
         Stored.Metadata.Remove(tenant);
+        Stored.Schema.Remove(tenant);
     }
 
     /// <summary>Opens or creates a data directory and replays its WAL.</summary>
@@ -200,9 +202,10 @@ public sealed class StorageEngine : IAsyncDisposable
         string dataDirectory, StorageOptions options, StorageServices services, CancellationToken cancellationToken) =>
         OpenAsync(dataDirectory, options, services, new RecoveryView(), cancellationToken);
 
-    /// <summary>Completes when every earlier append is on disk.</summary>
+    /// <summary>Completes when every earlier append, and the schema that describes it, is on disk.</summary>
     public ValueTask SyncAsync(CancellationToken cancellationToken) => new(Task.WhenAll(
-        _shards.Select(shard => shard.WaitAsync(shard.LogPosition, Durability.Always, cancellationToken).AsTask())));
+        _shards.Select(shard => shard.WaitAsync(shard.LogPosition, Durability.Always, cancellationToken).AsTask())
+            .Append(Stored.Schema.SaveAsync(cancellationToken).AsTask())));
 
     /// <summary>
     /// Deletes the existing samples and exemplars in a range from the series that match any selector. On completion the deletion is durable and visible to all

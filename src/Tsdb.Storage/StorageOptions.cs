@@ -90,6 +90,12 @@ public sealed record StorageOptions
     public int MaxExemplars { get; init; } = 100_000;
 
     /// <summary>
+    /// The maximum number of line protocol fields in a tenant's schema catalog. Further fields are stored without their type. 0 to 100 million. Default
+    /// 1,000,000.
+    /// </summary>
+    public int MaxFields { get; init; } = 1_000_000;
+
+    /// <summary>
     /// Whether to open a data directory on a file system without locks, such as some network shares. The operator must then ensure that only one process uses
     /// it, or data is destroyed. A directory locked by another process is still rejected. Default false.
     /// </summary>
@@ -141,6 +147,7 @@ public sealed record StorageOptions
             WalSyncInterval >= TimeSpan.FromMilliseconds(1) && WalSyncInterval <= TimeSpan.FromMinutes(1),
             nameof(WalSyncInterval), WalSyncInterval, "1 ms to 1 min");
         Check(MaxExemplars is >= 0 and <= 10_000_000, nameof(MaxExemplars), MaxExemplars, "0 to 10,000,000");
+        Check(MaxFields is >= 0 and <= 100_000_000, nameof(MaxFields), MaxFields, "0 to 100,000,000");
         CheckRetention(Retention);
         Check(RollupRules.Count <= 20, nameof(RollupRules), RollupRules.Count, "at most 20 rules");
         foreach (RollupRule rule in RollupRules)

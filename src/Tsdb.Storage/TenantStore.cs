@@ -4,6 +4,7 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Metadata;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Databases;
@@ -19,7 +20,7 @@ public sealed class TenantStore : ITenantData
 {
     private readonly StorageEngine _engine;
     private readonly StatisticsReader _statistics;
-    private readonly TenantLabels _labels;
+    private readonly SeriesNamespace _labels;
     private readonly TenantAppender _appender;
 
     internal TenantStore(TenantId id, StorageEngine engine, StatisticsReader statistics)
@@ -27,8 +28,11 @@ public sealed class TenantStore : ITenantData
         StoredData stored = engine.Stored;
         _engine = engine;
         _statistics = statistics;
-        _labels = TenantLabels.Of(id);
-        _appender = new TenantAppender(stored.Appender, _labels, stored.Retention, stored.Direct);
+        _labels = SeriesNamespace.Of(id);
+        TypedLabels = SeriesNamespace.Of(id, isTyped: true);
+        _appender = new TenantAppender(stored.Appender, id, stored.Retention, stored.Direct);
+        TypedSeries = new TenantSeriesSource(stored.Series, stored.Retention, TypedLabels);
+        Schema = new TenantSchema(stored, id);
         Series = new TenantSeriesSource(stored.Series, stored.Retention, _labels);
         Metadata = new TenantMetadata(stored.Metadata, _labels);
         Exemplars = new TenantExemplars(stored.Exemplars, _labels, stored.Retention);
@@ -82,8 +86,29 @@ public sealed class TenantStore : ITenantData
     /// <summary>The number of series rejected because of <see cref="MaxSeries"/> since the engine was opened.</summary>
     public long RefusedSeries => _appender.RefusedSeries;
 
-    /// <summary>Maps the tenant's labels to their stored form.</summary>
-    internal TenantLabels Labels => _labels;
+    /// <inheritdoc cref="ITenantData.TypedAppender"/>
+    internal IAppender TypedAppender => _appender.Typed;
+
+    /// <inheritdoc cref="ITenantData.TypedSeries"/>
+    internal ISeriesSource TypedSeries { get; }
+
+    /// <inheritdoc cref="ITenantData.Schema"/>
+    internal ISchemaCatalog Schema { get; }
+
+    IAppender ITenantData.TypedAppender => TypedAppender;
+
+    ISeriesSource ITenantData.TypedSeries => TypedSeries;
+
+    ISchemaCatalog ITenantData.Schema => Schema;
+
+    /// <summary>The tenant's main namespace.</summary>
+    internal SeriesNamespace Labels => _labels;
+
+    /// <summary>The tenant's typed namespace.</summary>
+    internal SeriesNamespace TypedLabels { get; }
+
+    /// <summary>Both namespaces.</summary>
+    internal SeriesNamespace[] Namespaces => [Labels, TypedLabels];
 
     /// <summary>The appender, with the tenant's limit and counters.</summary>
     internal TenantAppender Writer => _appender;
@@ -92,7 +117,7 @@ public sealed class TenantStore : ITenantData
     internal ClusterUsage Usage { get; } = new();
 
     /// <summary>Measures the tenant's usage. Scans its head series, and each block's series on first use.</summary>
-    public TenantSize Measure(CancellationToken cancellationToken = default) => Usage.Local = _statistics.Measure(_labels, cancellationToken);
+    public TenantSize Measure(CancellationToken cancellationToken = default) => Usage.Local = _statistics.Measure(Id, cancellationToken);
 
     /// <inheritdoc cref="StorageEngine.ReadCardinality"/>
     public SeriesCardinality ReadCardinality(int limit, CancellationToken cancellationToken)
@@ -105,8 +130,12 @@ public sealed class TenantStore : ITenantData
     public Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken)
     {
         _engine.Stored.Direct.ThrowIfClosed();
-        return _engine.DeleteStoredAsync([.. selectors.Select(_labels.Stored)], range, shards: null, cancellationToken);
+        return _engine.DeleteStoredAsync(InBothNamespaces(selectors), range, shards: null, cancellationToken);
     }
+
+    /// <summary>Returns the stored form of selectors, once for each of the tenant's namespaces.</summary>
+    internal IReadOnlyList<IReadOnlyList<LabelMatcher>> InBothNamespaces(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors) =>
+        [.. selectors.Select(_labels.Stored), .. selectors.Select(TypedLabels.Stored)];
 
     /// <summary>Permanently rejects further samples.</summary>
     internal void Close() => _appender.Close();

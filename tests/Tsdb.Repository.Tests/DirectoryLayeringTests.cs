@@ -25,7 +25,7 @@ public sealed class DirectoryLayeringTests
         ["Tsdb.Storage"] =
         [
             "Files", "Threads", "Changes",
-            "Telemetry", "Records", "Postings", "Chunks", "Chunks/Reading", "Tombstones", "Metadata", "Exemplars", "Databases",
+            "Telemetry", "Records", "Postings", "Chunks", "Chunks/Reading", "Tombstones", "Metadata", "Exemplars", "Databases", "Schema",
             "Blocks/Format",
             "Blocks/Columns", "Blocks/Lookup", "Blocks/Reading", "Blocks/Writing/Files", "Blocks/Writing/Columns", "Blocks/Writing/Lookup",
             "Blocks/Writing", "Blocks/Rewriting", "Blocks/Repair", "Blocks", "Wal/Format", "Wal/Replay", "Wal/Writing", "Head/Series",

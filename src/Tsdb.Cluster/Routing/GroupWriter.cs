@@ -47,8 +47,9 @@ internal sealed class GroupWriter(GroupContext context)
         for (int i = 0; i < handles.Length; i++)
         {
             ReadOnlySpan<byte> stored = samples.Series[i].Span;
-            ReadOnlySpan<byte> labels = TenantLabels.AsWritten(stored);
-            if (storage.Tenant(TenantLabels.OwnerOf(stored)).Appender.TryResolve(labels, out SeriesHandle series, out string? reason))
+            ReadOnlySpan<byte> labels = SeriesNamespace.AsWritten(stored);
+            TenantStore tenant = storage.Tenant(SeriesNamespace.OwnerOf(stored));
+            if ((tenant.TypedLabels.Contains(stored) ? tenant.TypedAppender : tenant.Appender).TryResolve(labels, out SeriesHandle series, out string? reason))
             {
                 handles[i] = series;
             }
@@ -158,12 +159,12 @@ internal sealed class GroupWriter(GroupContext context)
     private void ApplyOperations(StorageEngine storage, Samples samples, IList<ByteString> operations, ShardWriteReply reply)
     {
         SeriesHandle?[] series = Resolve(storage, samples, reply);
-        TenantStore tenant = storage.Tenant(TenantLabels.OwnerOf(samples.Series[0].Span)); // an OTLP request has one
+        TenantStore tenant = storage.Tenant(SeriesNamespace.OwnerOf(samples.Series[0].Span)); // an OTLP request has one
         RoutedWrite report = context.Replica.Source.Database.Open.Otlp.Apply(
             new OwnerAppender(tenant.Appender, storage.Stored.Appender),
             from i in Enumerable.Range(0, series.Length)
             where series[i] is not null
-            select (series[i]!.Value, LabelSet.FromTrusted(TenantLabels.AsWritten(samples.Series[i].Span)), operations[i].ToByteArray()));
+            select (series[i]!.Value, LabelSet.FromTrusted(SeriesNamespace.AsWritten(samples.Series[i].Span)), operations[i].ToByteArray()));
         (reply.RejectedDeferred, reply.DeferredSamples) = (reply.RejectedSeries + report.RejectedDeferred, report.DeferredSamples);
         reply.RejectedSeries += report.RejectedSeries;
         reply.Errors.Add(report.Errors.Select(error => new RejectedSeries { Series = error.Series, Reason = error.Reason }));

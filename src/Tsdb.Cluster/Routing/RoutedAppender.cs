@@ -2,15 +2,17 @@ using System.Diagnostics.CodeAnalysis;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Writing;
 using Tsdb.Storage;
+using Tsdb.Storage.Postings;
 using Tsdb.Storage.Tenants;
 
 namespace Tsdb.Cluster.Routing;
 
 /// <summary>Writes the samples of one tenant to the shard groups that own their series, and counts them on this node. Safe for concurrent use.</summary>
 /// <param name="tenant">The tenant in the local engine, for its retention and its counters. The owners enforce its series limit.</param>
+/// <param name="space">The namespace of the tenant in which series are resolved.</param>
 /// <param name="table">The series of all tenants.</param>
 /// <param name="writer">Sends the samples.</param>
-internal sealed class RoutedAppender(TenantStore tenant, RouteTable table, ShardWriter writer) : IRoutingAppender
+internal sealed class RoutedAppender(TenantStore tenant, SeriesNamespace space, RouteTable table, ShardWriter writer) : IRoutingAppender
 {
     private const int StackBytes = 1024;
     private const int MaxPendingBytes = 4 << 20;
@@ -49,13 +51,13 @@ internal sealed class RoutedAppender(TenantStore tenant, RouteTable table, Shard
     /// <inheritdoc/>
     public bool TryResolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? refusal)
     {
-        if (!tenant.Labels.MayWrite(canonicalLabels))
+        if (!space.MayWrite(canonicalLabels))
         {
             (series, refusal) = (default, TenantAppender.Reserved);
             return false;
         }
 
-        uint number = table.Resolve(tenant.Labels.Stored(canonicalLabels, stackalloc byte[tenant.Labels.IsDefault ? 0 : StackBytes]));
+        uint number = table.Resolve(space.Stored(canonicalLabels, stackalloc byte[space.IsDefault ? 0 : StackBytes]));
         (series, refusal) = (new SeriesHandle(0, new SeriesRef(number)), null);
         return true;
     }

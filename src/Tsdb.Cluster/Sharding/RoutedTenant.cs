@@ -10,6 +10,7 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Metadata;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage;
@@ -31,9 +32,15 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
 
     private static readonly ShardSet Home = ShardSet.Of([default]);
 
-    public IAppender Appender { get; } = new RoutedAppender(tenant, parts.Table, parts.Writer);
+    public IAppender Appender { get; } = new RoutedAppender(tenant, tenant.Labels, parts.Table, parts.Writer);
 
     public ISeriesSource Series { get; } = new ClusterSeriesSource(parts.Reader, allowsPartial, tenant.Id);
+
+    public IAppender TypedAppender { get; } = new RoutedAppender(tenant, tenant.TypedLabels, parts.Table, parts.Writer);
+
+    public ISeriesSource TypedSeries => tenant.TypedSeries;
+
+    public ISchemaCatalog Schema => tenant.Schema;
 
     public IMetadataStore Metadata => this;
 
@@ -44,7 +51,7 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
     public bool AreLabels => parts.Latest.Value.LabelsDatabases;
 
     public Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken) =>
-        selectors.Count == 0 ? Task.CompletedTask : parts.Writer.DeleteAsync(selectors.Select(tenant.Labels.Stored), range, cancellationToken);
+        selectors.Count == 0 ? Task.CompletedTask : parts.Writer.DeleteAsync(tenant.InBothNamespaces(selectors), range, cancellationToken);
 
     public SeriesCardinality ReadCardinality(int limit, CancellationToken cancellationToken)
     {
@@ -106,6 +113,8 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
         parts.Side.AddDatabase(tenant, name);
         return parts.Side.Names.FlushAsync(CancellationToken.None);
     }
+
+    public ValueTask RemoveAsync(string name) => tenant.Databases.RemoveAsync(tenant.Labels.AsWritten(name));
 
     private List<ShardReadPart> Read(ShardRead request, ShardSet shards, CancellationToken cancellationToken)
     {

@@ -65,4 +65,7 @@ public sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatcher
     /// of returning partial data.
     /// </summary>
     public ReadingNotes? Notes { get; init; }
+
+    /// <summary>True to select from the tenant's typed namespace. Set by the source of that namespace for the layers below it, and ignored elsewhere.</summary>
+    internal bool IsTyped { get; init; }
 }

@@ -20,6 +20,9 @@ internal static class OpaqueValue
     /// <summary>The length of an encoded integer.</summary>
     public const int IntegerBytes = 1 + sizeof(long);
 
+    /// <summary>The maximum length of a value in the opaque column, including its first byte.</summary>
+    public const int MaxLengthBytes = Histograms.HistogramCodec.MaxLengthBytes;
+
     /// <summary>Integers of at least this magnitude are also stored exactly, because a float may have rounded them.</summary>
     public const long WideInteger = 1L << 53;
 

@@ -1,5 +1,6 @@
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.Model.Writing;
 
@@ -86,11 +87,18 @@ public sealed class WriteBatch
     /// <param name="timestampNs">Nanoseconds since the Unix epoch.</param>
     /// <param name="encoded">The output of <see cref="HistogramCodec"/>; copied.</param>
     /// <exception cref="ArgumentException">It is empty or larger than <see cref="HistogramCodec.MaxLengthBytes"/>.</exception>
-    public void AddHistogram(SeriesHandle series, long timestampNs, ReadOnlySpan<byte> encoded)
+    public void AddHistogram(SeriesHandle series, long timestampNs, ReadOnlySpan<byte> encoded) => AddOpaque(series, timestampNs, encoded);
+
+    /// <summary>Adds one sample to the opaque column, which holds histograms and the field values that a float cannot.</summary>
+    /// <param name="series">A handle from <see cref="IAppender.Resolve"/> of the appender this batch goes to.</param>
+    /// <param name="timestampNs">Nanoseconds since the Unix epoch.</param>
+    /// <param name="encoded">An encoded histogram or, for a typed series, an <see cref="OpaqueValue"/>; copied.</param>
+    /// <exception cref="ArgumentException">It is empty or larger than <see cref="OpaqueValue.MaxLengthBytes"/>.</exception>
+    internal void AddOpaque(SeriesHandle series, long timestampNs, ReadOnlySpan<byte> encoded)
     {
-        if (encoded.Length is 0 or > HistogramCodec.MaxLengthBytes)
+        if (encoded.Length is 0 or > OpaqueValue.MaxLengthBytes)
         {
-            throw new ArgumentException($"An encoded histogram must be 1 to {HistogramCodec.MaxLengthBytes} bytes, not {encoded.Length}.", nameof(encoded));
+            throw new ArgumentException($"An encoded value must be 1 to {OpaqueValue.MaxLengthBytes} bytes, not {encoded.Length}.", nameof(encoded));
         }
 
         _shards[series.Shard].WithHistograms().Add(series.Series, timestampNs, encoded);

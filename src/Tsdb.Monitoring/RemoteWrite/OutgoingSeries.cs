@@ -13,7 +13,7 @@ internal sealed class OutgoingSeries
     /// <param name="relabel">Turns the labels that its tenant wrote into those to send; null drops the series.</param>
     public OutgoingSeries(ReadOnlySpan<byte> stored, Func<LabelSet, LabelSet?> relabel)
     {
-        Written = LabelSet.FromTrusted(TenantLabels.AsWritten(stored));
+        Written = LabelSet.FromTrusted(SeriesNamespace.AsWritten(stored));
         Labels = relabel(Written) is { IsEmpty: false } labels ? labels : null;
         Id = XxHash3.HashToUInt64(stored);
         LabelsHash = Labels is null ? 0 : XxHash3.HashToUInt64(Labels.Canonical);

@@ -14,7 +14,7 @@ namespace Tsdb.Monitoring.RemoteWrite;
 /// <param name="IsPrimary">Returns true while this node sends.</param>
 /// <param name="OwnedShards">Returns the virtual shards of this node; null for all.</param>
 internal sealed record RemoteWriteContext(
-    MonitoringServices Services, StorageEngine Storage, TenantLabels Tenant, Func<bool> IsPrimary, Func<ShardSet?> OwnedShards)
+    MonitoringServices Services, StorageEngine Storage, SeriesNamespace Tenant, Func<bool> IsPrimary, Func<ShardSet?> OwnedShards)
 {
     public ILogger Logger { get; } = Services.Logging.CreateLogger("Tsdb.Monitoring.RemoteWrite");
 
@@ -23,7 +23,7 @@ internal sealed record RemoteWriteContext(
     public long NowNs => Timestamps.FromDateTimeOffset(Time.GetUtcNow());
 
     /// <summary>Returns true if stored labels belong to the tenant.</summary>
-    public bool IsTenants(ReadOnlySpan<byte> stored) => TenantLabels.OwnerOf(stored) == Tenant.Tenant;
+    public bool IsTenants(ReadOnlySpan<byte> stored) => Tenant.Contains(stored);
 
     /// <summary>Waits for a time, or until a token is canceled, without an exception.</summary>
     public async Task PauseAsync(TimeSpan delay, CancellationToken cancellationToken) =>

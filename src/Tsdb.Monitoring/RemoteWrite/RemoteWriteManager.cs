@@ -37,7 +37,7 @@ internal sealed class RemoteWriteManager : IAsyncDisposable
     public RemoteWriteManager(
         MonitoringServices services, TimeSeriesDatabase database, string dataDirectory, TenantId tenant, Func<bool> isPrimary, Func<ShardSet?> ownedShards)
     {
-        _context = new RemoteWriteContext(services, database.Storage, TenantLabels.Of(tenant), isPrimary, ownedShards);
+        _context = new RemoteWriteContext(services, database.Storage, SeriesNamespace.Of(tenant), isPrimary, ownedShards);
         _path = Path.Combine(dataDirectory, PositionFile.Name);
         RemoteWriteMetrics.Register(services.Meter, () => _queues.Values.Select(queue => queue.Statistics));
     }

@@ -152,6 +152,10 @@ internal static class Settings
         "Write:MaxLabelValueBytes", LineDefaults.MaxLabelValueBytes, 16, 1L << 20,
         "Maximum length of a label value or metric name.");
 
+    public static Setting<long> WriteMaxFields { get; } = SettingTypes.Count(
+        "Write:MaxFields", "fields", StorageDefaults.MaxFields, 0, 100_000_000,
+        "Maximum line protocol fields in a tenant's schema. Further fields are stored, but InfluxQL does not list them or know their types.");
+
     public static Setting<bool> WriteDetectPrecision { get; } = SettingTypes.Flag(
         "Write:DetectPrecision", true,
         "Infer the timestamp unit of line protocol without `precision`. The unit is seconds, milliseconds or microseconds if that puts the first timestamp " +
@@ -328,7 +332,7 @@ internal static class Settings
         ("Sharding", [ShardingSettings.Group, ShardingSettings.MoveRate, ShardingSettings.PartialResults]),
         ("Writes", [
             WriteDurability, WriteAllowWeakerDurability, WriteMaxLineProtocolBytes, WriteMaxRemoteWriteBytes, WriteMaxLineBytes, WriteMaxLabels,
-            WriteMaxLabelNameBytes, WriteMaxLabelValueBytes, WriteDetectPrecision, WriteAddDatabaseLabel]),
+            WriteMaxLabelNameBytes, WriteMaxLabelValueBytes, WriteMaxFields, WriteDetectPrecision, WriteAddDatabaseLabel]),
         ("OpenTelemetry receiver", OtlpSettings.All),
         ("Scraping, rules and alerts", MonitoringSettings.All),
         ("Queries", [

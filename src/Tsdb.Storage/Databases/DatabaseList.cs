@@ -38,15 +38,21 @@ internal sealed class DatabaseList : IDatabaseList, IDisposable
     /// <summary>As <see cref="DatabaseNames.AddAsync"/>.</summary>
     public ValueTask AddAsync(string name) => IsKnownOrOverLimit(name) ? ValueTask.CompletedTask : new ValueTask(Task.Run(() => Add(name)));
 
+    /// <summary>As <see cref="DatabaseNames.RemoveAsync"/>.</summary>
+    public ValueTask RemoveAsync(string name) => new(Task.Run(() => Remove([name])));
+
     /// <summary>Removes the names of a tenant.</summary>
-    public void Remove(TenantId tenant)
+    public void Remove(TenantId tenant) => Remove(Of(tenant));
+
+    /// <summary>Removes names.</summary>
+    public void Remove(IReadOnlyCollection<string> names)
     {
         lock (_gate)
         {
-            if (_names.ContainsKey(tenant))
+            if (All.Overlaps(names))
             {
-                All = All.Except(Of(tenant));
-                _names = _names.Remove(tenant);
+                All = All.Except(names);
+                _names = _names.SetItems(names.GroupBy(OwnerOf).Select(owned => KeyValuePair.Create(owned.Key, Of(owned.Key).Except(owned))));
                 Save(added: null);
             }
         }
@@ -78,7 +84,7 @@ internal sealed class DatabaseList : IDatabaseList, IDisposable
     }
 
     private static TenantId OwnerOf(string name) =>
-        name.StartsWith(TenantLabels.Marker, StringComparison.Ordinal) ? TenantLabels.OwnerOfName(System.Text.Encoding.UTF8.GetBytes(name)) : TenantId.Default;
+        name.StartsWith(SeriesNamespace.Marker, StringComparison.Ordinal) ? SeriesNamespace.OwnerOfName(System.Text.Encoding.UTF8.GetBytes(name)) : TenantId.Default;
 
     private void AddInMemory(string name)
     {

@@ -7,9 +7,9 @@ namespace Tsdb.Storage.Databases;
 public sealed class DatabaseNames
 {
     private readonly IDatabaseList _stored;
-    private readonly TenantLabels _tenant;
+    private readonly SeriesNamespace _tenant;
 
-    internal DatabaseNames(IDatabaseList stored, TenantLabels tenant) => (_stored, _tenant) = (stored, tenant);
+    internal DatabaseNames(IDatabaseList stored, SeriesNamespace tenant) => (_stored, _tenant) = (stored, tenant);
 
     /// <summary>Whether samples carry their database name in the db label. Fixed when the data directory is created.</summary>
     public bool AreLabels => _stored.AreLabels;
@@ -27,4 +27,7 @@ public sealed class DatabaseNames
         ArgumentException.ThrowIfNullOrEmpty(name);
         return _tenant.Stored(name) is { Length: > 0 } stored ? _stored.AddAsync(stored) : ValueTask.CompletedTask;
     }
+
+    /// <summary>Removes a name from the list, but none of the database's data. If the disk write fails, the name may be back after a restart.</summary>
+    internal ValueTask RemoveAsync(string name) => _tenant.Stored(name) is { Length: > 0 } stored ? _stored.RemoveAsync(stored) : ValueTask.CompletedTask;
 }

@@ -14,4 +14,7 @@ internal interface IDatabaseList
 
     /// <summary>As <see cref="DatabaseNames.AddAsync"/>.</summary>
     ValueTask AddAsync(string name);
+
+    /// <summary>As <see cref="DatabaseNames.RemoveAsync"/>.</summary>
+    ValueTask RemoveAsync(string name);
 }

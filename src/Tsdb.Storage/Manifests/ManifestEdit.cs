@@ -1,5 +1,6 @@
 using Tsdb.Model.Samples;
 using Tsdb.Storage.Blocks.Format;
+using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Manifests;
 
@@ -21,6 +22,6 @@ internal sealed record ManifestEdit
     /// <summary>The new shard count; 0 leaves it unchanged. The state of shards beyond it is dropped.</summary>
     public int ShardCount { get; init; }
 
-    /// <summary>True if the directory may contain tenant series from now on. Stored as the file version, not in a record.</summary>
-    public bool HasTenants { get; init; }
+    /// <summary>The newest kind of namespace that the directory may contain from now on. Stored as the file version, not in a record.</summary>
+    public NamespaceKind Namespaces { get; init; }
 }

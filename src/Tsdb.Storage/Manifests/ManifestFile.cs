@@ -1,4 +1,5 @@
 using Tsdb.Model.Errors;
+using Tsdb.Storage.Postings;
 using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Manifests;
@@ -10,12 +11,14 @@ internal static class ManifestFile
     public const string Name = "MANIFEST";
 
     private const ulong Magic = 0x494E414D_42445354; // "TSDBMANI"
-    private const uint Version = 2; // a release without tenant support would expose their series to all clients
-    private const uint VersionWithoutTenants = 1;
+
+    // Each kind of namespace raises the version: a release that does not know it would expose its series, or repair them away as corrupt histograms.
+    private const uint FirstVersion = 1;
+    private const uint Version = 3;
 
     /// <summary>Encodes a MANIFEST with a single edit.</summary>
     public static byte[] Encode(ManifestEdit edit) =>
-        [.. RecordFormat.EncodeHeader(Magic, edit.HasTenants ? Version : VersionWithoutTenants), .. ManifestRecord.Encode(edit, RecordFormat.HeaderBytes)];
+        [.. RecordFormat.EncodeHeader(Magic, FirstVersion + (uint)edit.Namespaces), .. ManifestRecord.Encode(edit, RecordFormat.HeaderBytes)];
 
     /// <summary>Reads a MANIFEST's bytes.</summary>
     /// <param name="bytes">The whole file.</param>
@@ -30,7 +33,7 @@ internal static class ManifestFile
             throw new CorruptionException(path, 0, "the MANIFEST header is missing or invalid");
         }
 
-        ManifestState state = ManifestState.Empty with { HasTenants = RecordFormat.VersionOf(bytes) > VersionWithoutTenants };
+        ManifestState state = ManifestState.Empty with { Namespaces = (NamespaceKind)(Math.Max(FirstVersion, RecordFormat.VersionOf(bytes)) - FirstVersion) };
         lengthBytes = RecordFormat.HeaderBytes;
         while (RecordFormat.TryGetPayload(bytes, lengthBytes, out ReadOnlySpan<byte> payload))
         {

@@ -1,6 +1,7 @@
 using Tsdb.Model.Errors;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Reading;
+using Tsdb.Storage.Postings;
 using Tsdb.Storage.Tombstones;
 
 namespace Tsdb.Storage.Manifests;
@@ -11,7 +12,7 @@ namespace Tsdb.Storage.Manifests;
 internal sealed class ManifestKeeper(Manifest manifest, TombstoneStore tombstones) : IDisposable
 {
     private readonly Lock _gate = new();
-    private volatile bool _hasTenants = manifest.State.HasTenants;
+    private volatile NamespaceKind _admitted = manifest.State.Namespaces;
 
     /// <summary>The current state.</summary>
     public ManifestState State
@@ -40,16 +41,16 @@ internal sealed class ManifestKeeper(Manifest manifest, TombstoneStore tombstone
         Added = [.. added.Select(block => block.Meta.Id)],
     });
 
-    /// <summary>Records that the data directory has tenants, unless already recorded.</summary>
+    /// <summary>Records that the data directory has a kind of namespace, unless already recorded.</summary>
     /// <exception cref="UnavailableException">The disk write failed.</exception>
-    public void AdmitTenants()
+    public void Admit(NamespaceKind kind)
     {
         try
         {
-            if (!_hasTenants)
+            if (kind > _admitted)
             {
-                Commit(new ManifestEdit { HasTenants = true });
-                _hasTenants = true;
+                Commit(new ManifestEdit { Namespaces = kind });
+                _admitted = State.Namespaces;
             }
         }
         catch (IOException failure)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Tsdb.Model.Samples;
 using Tsdb.Storage.Blocks.Format;
+using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Manifests;
 
@@ -22,8 +23,8 @@ internal sealed record ManifestState
     /// <summary>The shard count; 0 until one is recorded.</summary>
     public int ShardCount { get; private init; }
 
-    /// <summary>True if the directory may contain series of non-default tenants.</summary>
-    public bool HasTenants { get; init; }
+    /// <summary>The newest kind of namespace that the directory may contain.</summary>
+    public NamespaceKind Namespaces { get; init; }
 
     /// <summary>The first WAL segment that a shard still needs.</summary>
     public long FirstSegmentOf(int shard) => Shards.GetValueOrDefault(shard).FirstSegmentKept;
@@ -58,7 +59,7 @@ internal sealed record ManifestState
             Shards = ShardsWith(edit),
             LastSequence = edit.LastSequence > LastSequence ? edit.LastSequence : LastSequence,
             ShardCount = edit.ShardCount > 0 ? edit.ShardCount : ShardCount,
-            HasTenants = HasTenants || edit.HasTenants,
+            Namespaces = edit.Namespaces > Namespaces ? edit.Namespaces : Namespaces,
         };
     }
 
@@ -69,7 +70,7 @@ internal sealed record ManifestState
         Shards = [.. Shards.Values],
         LastSequence = LastSequence,
         ShardCount = ShardCount,
-        HasTenants = HasTenants,
+        Namespaces = Namespaces,
     };
 
     private ImmutableSortedDictionary<int, ShardEdit> ShardsWith(ManifestEdit edit)

@@ -54,7 +54,7 @@ internal sealed class MetadataStore : IMetadataStore, IDisposable
     public IReadOnlyList<MetricMetadata> List() => [.. Snapshot(tenant: null).Select(entry => Describe(entry, prefixBytes: 0))];
 
     /// <summary>Lists the metadata of one tenant, without the tenant prefix in the names.</summary>
-    public IReadOnlyList<MetricMetadata> List(TenantLabels tenant) => [.. Snapshot(tenant.Tenant).Select(entry => Describe(entry, tenant.Prefix.Length))];
+    public IReadOnlyList<MetricMetadata> List(SeriesNamespace tenant) => [.. Snapshot(tenant.Tenant).Select(entry => Describe(entry, tenant.Prefix.Length))];
 
     /// <summary>Durably removes all metadata of a tenant.</summary>
     /// <exception cref="UnavailableException">The disk write failed.</exception>

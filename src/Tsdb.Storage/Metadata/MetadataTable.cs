@@ -43,7 +43,7 @@ internal sealed class MetadataTable(long maxBytes)
         entry = null;
         help = Truncate(help);
         unit = Truncate(unit);
-        TenantId tenant = TenantLabels.OwnerOfName(family);
+        TenantId tenant = SeriesNamespace.OwnerOfName(family);
         Part part = CollectionsMarshal.GetValueRefOrAddDefault(_parts, tenant, out _) ??= new Part();
         part.Entries.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(family, out MetadataEntry? known);
         if (known?.Matches(type, help, unit) == true || family.IsEmpty || family.Length > MaxFamilyBytes

@@ -33,7 +33,7 @@ internal static class SeriesPlacement
     private static int FindMetricName(ReadOnlySpan<byte> canonicalLabels, out int end)
     {
         ReadOnlySpan<byte> rest = canonicalLabels;
-        int prefixBytes = TenantLabels.HaveOwner(canonicalLabels) ? TenantLabels.PrefixBytes : 0;
+        int prefixBytes = SeriesNamespace.HaveOwner(canonicalLabels) ? SeriesNamespace.PrefixBytes : 0;
         while (!rest.IsEmpty)
         {
             int start = canonicalLabels.Length - rest.Length;

@@ -49,5 +49,5 @@ internal static class SeriesSelector
     /// <param name="tenant">The rule's tenant; null for all tenants.</param>
     /// <param name="storedLabels">The series.</param>
     public static bool MatchesRule(IReadOnlyList<LabelMatcher> matchers, TenantId? tenant, ReadOnlySpan<byte> storedLabels) =>
-        (tenant is null || tenant == TenantLabels.OwnerOf(storedLabels)) && Matches(matchers, TenantLabels.AsWritten(storedLabels));
+        (tenant is null || tenant == SeriesNamespace.OwnerOf(storedLabels)) && Matches(matchers, SeriesNamespace.AsWritten(storedLabels));
 }

@@ -34,7 +34,7 @@ internal sealed class ContentDigester(ISeriesSource series, BlockSet blocks, Ret
             while (cursor.MoveNext())
             {
                 // The tenant's limit is applied here because only blocks are masked by it, and not memtables.
-                hasher.Add(cursor, tenantRetention.OldestKeptNs(TenantLabels.OwnerOf(cursor.Labels)));
+                hasher.Add(cursor, tenantRetention.OldestKeptNs(SeriesNamespace.OwnerOf(cursor.Labels)));
             }
         }
 

@@ -1,4 +1,3 @@
-using Tsdb.Model.Placement;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Postings;
 
@@ -27,7 +26,7 @@ internal sealed class RuleRows
         byte[] ruleOfRow = new byte[block.SeriesCount];
         ruleOfRow.AsSpan().Fill((byte)rules.Count);
         var matches = new PostingBuffer();
-        foreach (TenantLabels labels in TenantLabels.OwnersIn(block).Append(TenantId.Default).Select(TenantLabels.Of))
+        foreach (SeriesNamespace labels in SeriesNamespace.In(block).Append(SeriesNamespace.Default))
         {
             foreach ((int index, RetentionRule rule) in rules.Index().Reverse().Where(entry => (entry.Item.Tenant ?? labels.Tenant) == labels.Tenant))
             {

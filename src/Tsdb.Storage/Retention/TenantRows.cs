@@ -6,7 +6,7 @@ using Tsdb.Storage.Rollups;
 
 namespace Tsdb.Storage.Retention;
 
-/// <summary>Maps each row of a block to its tenant. Rows are sorted by labels, owner first, so a tenant's rows are contiguous.</summary>
+/// <summary>Maps each row of a block to its tenant. Rows are sorted by labels, owner first, so a namespace's rows are contiguous.</summary>
 internal sealed class TenantRows
 {
     private readonly List<uint> _firstRows = [];
@@ -15,9 +15,9 @@ internal sealed class TenantRows
     /// <summary>Builds the mapping for a block that the caller holds.</summary>
     public TenantRows(Block block)
     {
-        foreach (TenantId owner in TenantLabels.OwnersIn(block).OrderBy(owner => owner.Value))
+        foreach (SeriesNamespace space in SeriesNamespace.In(block).OrderBy(space => space.Owner.Value, StringComparer.Ordinal))
         {
-            Add(block, TenantLabels.Of(owner).Owner, owner);
+            Add(block, space.Owner, space.Tenant);
         }
 
         if (block.Meta.RollupNs > 0)

@@ -10,11 +10,11 @@ internal static class LabelLister
     public static void AddValues(SourceSnapshot snapshot, SeriesSelection selection, byte[] name, Utf8StringSet found, CancellationToken cancellationToken) =>
         ForEachSource(snapshot, selection, source => source.AddValues(name, found), cancellationToken);
 
-    /// <summary>Adds the stored names of the tenant's labels.</summary>
+    /// <summary>Adds the stored names of the labels in the selection's namespace.</summary>
     public static void AddNames(SourceSnapshot snapshot, SeriesSelection selection, Utf8StringSet found, CancellationToken cancellationToken)
     {
-        var tenant = TenantLabels.Of(selection.Tenant);
-        ForEachSource(snapshot, selection, source => source.AddNames(tenant, found), cancellationToken);
+        var space = SeriesNamespace.Of(selection.Tenant, selection.IsTyped);
+        ForEachSource(snapshot, selection, source => source.AddNames(space, found), cancellationToken);
     }
 
     // Blocks within the range go first: they need no check of the time, and what they list is not searched for in the other sources.

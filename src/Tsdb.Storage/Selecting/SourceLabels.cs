@@ -79,8 +79,8 @@ internal sealed class SourceLabels
         }
     }
 
-    /// <summary>Adds the stored names of a tenant's labels.</summary>
-    public void AddNames(TenantLabels tenant, Utf8StringSet found)
+    /// <summary>Adds the stored names of a namespace's labels.</summary>
+    public void AddNames(SeriesNamespace space, Utf8StringSet found)
     {
         var names = new PostingBuffer();
         var missing = new HashSet<uint>();
@@ -91,7 +91,7 @@ internal sealed class SourceLabels
 
         foreach (uint name in names.Items)
         {
-            if (tenant.Owns(_reader.TextOf(name)) && found.Wants(_reader.TextOf(name)))
+            if (space.Owns(_reader.TextOf(name)) && found.Wants(_reader.TextOf(name)))
             {
                 _ = ListsAll ? found.Add(_reader.TextOf(name)) : missing.Add(name);
             }

@@ -6,6 +6,7 @@ using Tsdb.Storage.Files;
 using Tsdb.Storage.Head.Checkpoints;
 using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Metadata;
+using Tsdb.Storage.Schema;
 using Tsdb.Storage.Tombstones;
 using Tsdb.Storage.Wal.Format;
 
@@ -28,7 +29,7 @@ internal static class DirectoryContent
 
     /// <summary>The record files next to the MANIFEST. They grow while the directory is open, and any may be missing.</summary>
     public static IReadOnlyList<string> RecordFiles { get; } = [MetadataFile.Name, ExemplarFile.Name, TombstoneFile.Name, TombstoneFile.CopyName,
-        DatabaseFile.Name, DatabaseFile.UnlabeledName, TenantsName, RulesName];
+        DatabaseFile.Name, DatabaseFile.UnlabeledName, SchemaFile.Name, TenantsName, RulesName];
 
     /// <summary>The immutable files of a block. Blocks from earlier versions have no parity file.</summary>
     public static IReadOnlyList<string> BlockFiles { get; } = [BlockNames.Chunks, BlockNames.Index, BlockNames.Meta, BlockNames.Parity];

@@ -20,10 +20,10 @@ internal static class CardinalityReader
     /// <param name="deleted">The slots to exclude, by shard.</param>
     /// <param name="limit">The maximum length of each list; at least 1.</param>
     /// <param name="cancellationToken">Cancels the computation.</param>
-    public static SeriesCardinality Read(Shard[] shards, TenantLabels tenant, HashSet<uint>[] deleted, int limit, CancellationToken cancellationToken)
+    public static SeriesCardinality Read(Shard[] shards, SeriesNamespace tenant, HashSet<uint>[] deleted, int limit, CancellationToken cancellationToken)
     {
         SeriesTable[] tables = Array.ConvertAll(shards, shard => shard.Series);
-        var left = new DeletedPairs(tables, deleted, tenant.Tenant);
+        var left = new DeletedPairs(tables, deleted, tenant);
         var metrics = new TopCounts(limit);
         var pairs = new TopCounts(limit);
         var labels = new Dictionary<string, (long Values, long Bytes)>(StringComparer.Ordinal);

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Tsdb.Model.Labels;
-using Tsdb.Model.Placement;
 using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Postings;
 using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
@@ -15,8 +14,8 @@ internal sealed class DeletedPairs
     /// <summary>Counts the pairs of the deleted series.</summary>
     /// <param name="tables">The shards' series.</param>
     /// <param name="slots">The deleted slots, by shard.</param>
-    /// <param name="tenant">The tenant whose series are counted.</param>
-    public DeletedPairs(SeriesTable[] tables, HashSet<uint>[] slots, TenantId tenant)
+    /// <param name="space">The namespace whose series are counted.</param>
+    public DeletedPairs(SeriesTable[] tables, HashSet<uint>[] slots, SeriesNamespace space)
     {
         var buffer = new ArrayBufferWriter<byte>(512);
         for (int shard = 0; shard < tables.Length; shard++)
@@ -26,7 +25,7 @@ internal sealed class DeletedPairs
                 buffer.ResetWrittenCount();
                 tables[shard].CopyLabels(slot, buffer);
                 ReadOnlySpan<byte> labels = buffer.WrittenSpan;
-                SeriesCount += TenantLabels.OwnerOf(labels) == tenant ? 1 : 0;
+                SeriesCount += space.Contains(labels) ? 1 : 0;
                 while (!labels.IsEmpty)
                 {
                     LabelView label = CanonicalLabels.TakeFirst(ref labels);
@@ -37,7 +36,7 @@ internal sealed class DeletedPairs
         }
     }
 
-    /// <summary>The number of the tenant's deleted series.</summary>
+    /// <summary>The number of the namespace's deleted series.</summary>
     public long SeriesCount { get; }
 
     /// <summary>The number of deleted series that have a pair.</summary>

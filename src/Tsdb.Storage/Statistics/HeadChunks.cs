@@ -15,7 +15,7 @@ namespace Tsdb.Storage.Statistics;
 internal readonly record struct HeadChunks(long Count, long SizeBytes, long MinTimeNs, long MaxTimeNs)
 {
     /// <summary>Scans the tenant's series. The time range costs extra, and is empty unless requested.</summary>
-    public static HeadChunks Of(Shard[] shards, TenantLabels tenant, bool withTimes, CancellationToken cancellationToken)
+    public static HeadChunks Of(Shard[] shards, SeriesNamespace tenant, bool withTimes, CancellationToken cancellationToken)
     {
         var sum = new HeadChunks(0, 0, long.MaxValue, long.MinValue);
         var slots = new PostingBuffer();

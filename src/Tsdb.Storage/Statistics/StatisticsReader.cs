@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Tsdb.Model.Placement;
 using Tsdb.Storage.Blocks;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Deletion;
@@ -19,13 +20,13 @@ namespace Tsdb.Storage.Statistics;
 internal sealed class StatisticsReader(Shard[] shards, PublishedBlocks published, TombstoneStore tombstones, DeletedSeries deleted, BlockShares shares)
 {
     /// <summary>Computes a tenant's head cardinality, with lists of a limited length.</summary>
-    public SeriesCardinality ReadCardinality(TenantLabels tenant, int limit, CancellationToken cancellationToken) =>
+    public SeriesCardinality ReadCardinality(SeriesNamespace tenant, int limit, CancellationToken cancellationToken) =>
         CardinalityReader.Read(shards, tenant, deleted.Find(cancellationToken), limit, cancellationToken);
 
-    /// <summary>Measures a tenant's series count and size.</summary>
-    public TenantSize Measure(TenantLabels tenant, CancellationToken cancellationToken) => new(
-        shards.Sum(shard => (long)shard.Series.CountOf(tenant)),
-        HeadChunks.Of(shards, tenant, withTimes: false, cancellationToken).SizeBytes + shares.BytesOf(tenant.Tenant));
+    /// <summary>Measures a tenant's series count and size, over both of its namespaces.</summary>
+    public TenantSize Measure(TenantId tenant, CancellationToken cancellationToken) => new(
+        SeriesNamespace.BothOf(tenant).Sum(space => shards.Sum(shard => (long)shard.Series.CountOf(space))),
+        SeriesNamespace.BothOf(tenant).Sum(space => HeadChunks.Of(shards, space, withTimes: false, cancellationToken).SizeBytes) + shares.BytesOf(tenant));
 
     /// <summary>Reads the current statistics. The result is not an atomic snapshot.</summary>
     public StorageStatistics Read()

@@ -109,6 +109,22 @@ internal static partial class StorageLog
         25, LogLevel.Warning, "{Path} has {DamagedBytes} corrupt bytes; the affected databases are not listed until they are written to again.")]
     public static partial void DatabasesCorrupt(ILogger log, string path, long damagedBytes);
 
+    [LoggerMessage(80, LogLevel.Error,
+        "{Path} has {DamagedBytes} corrupt bytes; a copy is kept as {Copy}. No sample is lost, but the affected fields are not listed until they are written "
+        + "again. Check the retention policies and continuous queries, and create the missing ones again.")]
+    public static partial void SchemaCorrupt(ILogger log, string path, long damagedBytes, string copy);
+
+    [LoggerMessage(81, LogLevel.Warning, "Truncated an incomplete record of {TornBytes} bytes at the end of {Path}, most likely from an interrupted write.")]
+    public static partial void SchemaTorn(ILogger log, string path, long tornBytes);
+
+    [LoggerMessage(82, LogLevel.Warning,
+        "The schema catalog is full ({Limit} fields, set by MaxFields): the field {Field} of the measurement {Measurement} and other new fields are stored "
+        + "without an entry, so InfluxQL does not list them or know their types. This is logged at most once an hour.")]
+    public static partial void SchemaFull(ILogger log, int limit, string field, string measurement);
+
+    [LoggerMessage(83, LogLevel.Warning, "The last changes of the schema catalog, which were not acknowledged, are lost. {Reason}")]
+    public static partial void SchemaNotSaved(ILogger log, string reason);
+
     [LoggerMessage(26, LogLevel.Warning,
         "Cannot write a database name to {Path}: {Reason} After a restart, the database is not listed until it is written to again.")]
     public static partial void DatabaseNotSaved(ILogger log, string path, string reason);

@@ -3,6 +3,7 @@ using Tsdb.Storage.Exemplars;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Metadata;
 using Tsdb.Storage.Retention;
+using Tsdb.Storage.Schema;
 using Tsdb.Storage.Selecting;
 
 namespace Tsdb.Storage.Tenants;
@@ -13,9 +14,11 @@ namespace Tsdb.Storage.Tenants;
 /// <param name="Metadata">The metric metadata.</param>
 /// <param name="Exemplars">The latest exemplars.</param>
 /// <param name="Databases">The InfluxDB databases.</param>
+/// <param name="Schema">The schema catalogs.</param>
 /// <param name="Retention">The per-tenant retention limits.</param>
 internal sealed record StoredData(
-    EngineAppender Appender, EngineSeriesSource Series, MetadataStore Metadata, ExemplarStore Exemplars, DatabaseList Databases, TenantRetention Retention)
+    EngineAppender Appender, EngineSeriesSource Series, MetadataStore Metadata, ExemplarStore Exemplars, DatabaseList Databases, SchemaStore Schema,
+    TenantRetention Retention)
 {
     /// <summary>Whether the tenant views accept writes and deletions.</summary>
     public DirectWrites Direct { get; } = new();

@@ -11,17 +11,18 @@ namespace Tsdb.Storage.Tenants;
 
 /// <summary>Writes and counts the samples of one tenant, and enforces its series limit. Thread-safe.</summary>
 /// <param name="stored">The appender for series in stored form.</param>
-/// <param name="labels">The tenant.</param>
+/// <param name="tenant">The tenant. This appender resolves series in its main namespace.</param>
 /// <param name="retention">The per-tenant retention limits.</param>
 /// <param name="direct">Closed once writes must be routed.</param>
-internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels, TenantRetention retention, DirectWrites direct) : IAppender
+internal sealed class TenantAppender(EngineAppender stored, TenantId tenant, TenantRetention retention, DirectWrites direct) : IAppender
 {
-    /// <summary>The reason for rejecting labels that <see cref="TenantLabels.MayWrite"/> does not accept.</summary>
+    /// <summary>The reason for rejecting labels that <see cref="SeriesNamespace.MayWrite"/> does not accept.</summary>
     public const string Reserved = "a label name starts with U+10FFFE, which is reserved";
 
     private const int StackBytes = 1024;
 
     private readonly Lock _gate = new(); // held from counting the series until one is added; acquired before a shard lock
+    private readonly SeriesNamespace[] _namespaces = SeriesNamespace.BothOf(tenant);
     private readonly AsyncLocal<StrongBox<long>?> _deferred = new();
     private volatile SeriesLimit? _limit;
     private long _samples;
@@ -31,7 +32,7 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
     private int _appending; // batches in flight
     private bool _isClosed;
 
-    /// <summary>The maximum number of head series; null for no limit.</summary>
+    /// <summary>The maximum number of head series in both namespaces; null for no limit.</summary>
     public long? MaxSeries
     {
         get => _limit?.Max;
@@ -54,8 +55,11 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
     /// <summary>The number of series rejected because of <see cref="MaxSeries"/>.</summary>
     public long RefusedSeries => Interlocked.Read(ref _rejectedSeries);
 
+    /// <summary>Resolves series in the typed namespace. Everything else, including handles and batches, is shared with this appender.</summary>
+    public IAppender Typed => field ??= new TypedAppender(this);
+
     /// <inheritdoc/>
-    public TenantId Tenant => labels.Tenant;
+    public TenantId Tenant => tenant;
 
     /// <inheritdoc/>
     public int ShardCount => stored.ShardCount;
@@ -73,46 +77,11 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
     public bool AreKnown(ReadOnlySpan<SeriesHandle> handles) => stored.AreKnown(handles);
 
     /// <inheritdoc/>
-    public SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels) =>
-        TryResolve(canonicalLabels, out SeriesHandle series, out string? rejection) ? series
-        : rejection == Reserved ? throw new ArgumentException($"The series is rejected: {Reserved}.", nameof(canonicalLabels))
-        : throw new LimitExceededException("The tenant needs another series", MaxSeries.GetValueOrDefault(), nameof(MaxSeries));
+    public SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels) => Resolve(_namespaces[0], canonicalLabels);
 
     /// <inheritdoc/>
-    public bool TryResolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? rejection)
-    {
-        (series, rejection) = (default, null);
-        if (!labels.MayWrite(canonicalLabels))
-        {
-            rejection = Reserved;
-            return false;
-        }
-
-        ReadOnlySpan<byte> asStored = labels.Stored(canonicalLabels, stackalloc byte[labels.IsDefault ? 0 : StackBytes]);
-        if (stored.Admission is { } admission && !admission.HasMemoryFor(asStored.Length) && !stored.Contains(asStored))
-        {
-            throw admission.Reject(); // retryable, unlike a rejected series: the client must keep its samples
-        }
-
-        if (_limit is not { } limit)
-        {
-            series = stored.Resolve(asStored);
-            return true;
-        }
-
-        lock (_gate)
-        {
-            if (stored.Contains(asStored) || stored.CountSeries(labels) + OtherSeries < limit.Max)
-            {
-                series = stored.Resolve(asStored);
-                return true;
-            }
-        }
-
-        Interlocked.Increment(ref _rejectedSeries);
-        rejection = limit.Refusal;
-        return false;
-    }
+    public bool TryResolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? rejection) =>
+        TryResolve(_namespaces[0], canonicalLabels, out series, out rejection);
 
     /// <inheritdoc/>
     public void Append(WriteBatch batch)
@@ -165,5 +134,70 @@ internal sealed class TenantAppender(EngineAppender stored, TenantLabels labels,
     /// <summary>Returns once no append is in flight.</summary>
     public void WaitForAppends() => SpinWait.SpinUntil(() => Volatile.Read(ref _appending) == 0);
 
+    private SeriesHandle Resolve(SeriesNamespace space, ReadOnlySpan<byte> canonicalLabels) =>
+        TryResolve(space, canonicalLabels, out SeriesHandle series, out string? rejection) ? series
+        : rejection == Reserved ? throw new ArgumentException($"The series is rejected: {Reserved}.", nameof(canonicalLabels))
+        : throw new LimitExceededException("The tenant needs another series", MaxSeries.GetValueOrDefault(), nameof(MaxSeries));
+
+    private bool TryResolve(SeriesNamespace space, ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? rejection)
+    {
+        (series, rejection) = (default, null);
+        if (!space.MayWrite(canonicalLabels))
+        {
+            rejection = Reserved;
+            return false;
+        }
+
+        ReadOnlySpan<byte> asStored = space.Stored(canonicalLabels, stackalloc byte[space.IsDefault ? 0 : StackBytes]);
+        if (stored.Admission is { } admission && !admission.HasMemoryFor(asStored.Length) && !stored.Contains(asStored))
+        {
+            throw admission.Reject(); // retryable, unlike a rejected series: the client must keep its samples
+        }
+
+        if (_limit is not { } limit)
+        {
+            series = stored.Resolve(asStored);
+            return true;
+        }
+
+        lock (_gate)
+        {
+            if (stored.Contains(asStored) || stored.CountSeries(_namespaces) + OtherSeries < limit.Max)
+            {
+                series = stored.Resolve(asStored);
+                return true;
+            }
+        }
+
+        Interlocked.Increment(ref _rejectedSeries);
+        rejection = limit.Refusal;
+        return false;
+    }
+
     private sealed record SeriesLimit(long Max, string Refusal);
+
+    private sealed class TypedAppender(TenantAppender main) : IAppender
+    {
+        public TenantId Tenant => main.Tenant;
+
+        public int ShardCount => main.ShardCount;
+
+        public long OldestAcceptedTimestampNs => main.OldestAcceptedTimestampNs;
+
+        public long Forgettings => main.Forgettings;
+
+        public HandleReview ReviewHandles(long since) => main.ReviewHandles(since);
+
+        public bool AreKnown(ReadOnlySpan<SeriesHandle> handles) => main.AreKnown(handles);
+
+        public SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels) => main.Resolve(main._namespaces[1], canonicalLabels);
+
+        public bool TryResolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? refusal) =>
+            main.TryResolve(main._namespaces[1], canonicalLabels, out series, out refusal);
+
+        public void Append(WriteBatch batch) => main.Append(batch);
+
+        public ValueTask WaitAsync(WriteBatch batch, Durability durability, CancellationToken cancellationToken) =>
+            main.WaitAsync(batch, durability, cancellationToken);
+    }
 }

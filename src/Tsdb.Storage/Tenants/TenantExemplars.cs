@@ -8,7 +8,7 @@ using Tsdb.Storage.Retention;
 namespace Tsdb.Storage.Tenants;
 
 /// <summary>One tenant's view of the exemplars.</summary>
-internal sealed class TenantExemplars(IExemplarStore stored, TenantLabels tenant, TenantRetention retention) : IExemplarStore
+internal sealed class TenantExemplars(IExemplarStore stored, SeriesNamespace tenant, TenantRetention retention) : IExemplarStore
 {
     /// <inheritdoc/>
     public bool Add(ReadOnlySpan<byte> series, ReadOnlySpan<byte> labels, long timestampNs, double value) =>
@@ -22,6 +22,6 @@ internal sealed class TenantExemplars(IExemplarStore stored, TenantLabels tenant
     {
         TimeRange kept = range with { MinTimeNs = Math.Max(range.MinTimeNs, retention.OldestKeptNs(tenant.Tenant)) };
         return [.. stored.Select([.. selectors.Select(tenant.Stored)], kept)
-            .Select(found => found with { Series = LabelSet.FromTrusted(TenantLabels.AsWritten(found.Series.Canonical)) })];
+            .Select(found => found with { Series = LabelSet.FromTrusted(SeriesNamespace.AsWritten(found.Series.Canonical)) })];
     }
 }

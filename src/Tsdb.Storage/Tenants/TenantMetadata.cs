@@ -5,7 +5,7 @@ using Tsdb.Storage.Postings;
 namespace Tsdb.Storage.Tenants;
 
 /// <summary>One tenant's view of the metric metadata.</summary>
-internal sealed class TenantMetadata(MetadataStore stored, TenantLabels tenant) : IMetadataStore
+internal sealed class TenantMetadata(MetadataStore stored, SeriesNamespace tenant) : IMetadataStore
 {
     /// <inheritdoc/>
     public void Set(ReadOnlySpan<byte> family, MetricType type, ReadOnlySpan<byte> help, ReadOnlySpan<byte> unit)

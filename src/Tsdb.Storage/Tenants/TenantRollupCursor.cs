@@ -14,7 +14,7 @@ internal sealed class TenantRollupCursor(IRollupCursor stored) : IRollupCursor
     public IReadOnlyList<TimeSpan> Resolutions => stored.Resolutions;
 
     /// <inheritdoc/>
-    public ReadOnlySpan<byte> Labels => TenantLabels.AsWritten(stored.Labels, _labels);
+    public ReadOnlySpan<byte> Labels => SeriesNamespace.AsWritten(stored.Labels, _labels);
 
     /// <inheritdoc/>
     public ReadOnlySpan<Rollup> Rollups => stored.Rollups;

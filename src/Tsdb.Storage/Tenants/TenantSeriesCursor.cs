@@ -14,7 +14,7 @@ internal sealed class TenantSeriesCursor(ISeriesCursor stored) : ISeriesCursor
     public int CountEstimate => stored.CountEstimate;
 
     /// <inheritdoc/>
-    public ReadOnlySpan<byte> Labels => TenantLabels.AsWritten(stored.Labels, _labels);
+    public ReadOnlySpan<byte> Labels => SeriesNamespace.AsWritten(stored.Labels, _labels);
 
     /// <inheritdoc/>
     public IColumnReader Columns => stored.Columns;

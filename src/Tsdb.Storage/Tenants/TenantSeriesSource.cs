@@ -5,14 +5,14 @@ using Tsdb.Storage.Retention;
 
 namespace Tsdb.Storage.Tenants;
 
-/// <summary>Restricts reads to the series of one tenant, with labels as the tenant wrote them. Thread-safe.</summary>
+/// <summary>Restricts reads to the series of one namespace, with labels as the tenant wrote them. Thread-safe.</summary>
 /// <param name="stored">The series of all tenants, in stored form.</param>
 /// <param name="retention">The per-tenant retention limits.</param>
-/// <param name="only">A fixed tenant that overrides the selection's; null to use the selection's.</param>
-internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention retention, TenantLabels? only = null) : ISeriesSource, IRollupSource
+/// <param name="only">A fixed namespace; null to use the main one of the selection's tenant.</param>
+internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention retention, SeriesNamespace? only = null) : ISeriesSource, IRollupSource
 {
     /// <inheritdoc/>
-    public IRollupSource? Rollups => stored.Rollups is null ? null : this;
+    public IRollupSource? Rollups => stored.Rollups is null || only is { IsTyped: true } ? null : this;
 
     /// <inheritdoc/>
     ISourceChanges? ISeriesSource.Changes => only is null ? stored.Changes : null; // a cache would ask for the retention of the wrong tenant
@@ -20,7 +20,7 @@ internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention r
     /// <inheritdoc/>
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken)
     {
-        TenantLabels labels = LabelsOf(selection);
+        SeriesNamespace labels = LabelsOf(selection);
         ISeriesCursor cursor = stored.Select(Stored(selection, labels), cancellationToken);
         return labels.IsDefault ? cursor : new TenantSeriesCursor(cursor);
     }
@@ -28,7 +28,7 @@ internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention r
     /// <inheritdoc/>
     public IRollupCursor? Select(SeriesSelection selection, RollupWish wish, CancellationToken cancellationToken)
     {
-        TenantLabels labels = LabelsOf(selection);
+        SeriesNamespace labels = LabelsOf(selection);
         IRollupCursor? cursor = stored.Rollups?.Select(Stored(selection, labels), wish, cancellationToken);
         return cursor is null || labels.IsDefault ? cursor : new TenantRollupCursor(cursor);
     }
@@ -36,27 +36,27 @@ internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention r
     /// <inheritdoc/>
     public IReadOnlyList<string> LabelNames(SeriesSelection selection, CancellationToken cancellationToken)
     {
-        TenantLabels labels = LabelsOf(selection);
-        return [.. stored.LabelNames(ForLabels(selection, labels), cancellationToken).Where(name => name != TenantLabels.Marker).Select(labels.AsWritten)];
+        SeriesNamespace labels = LabelsOf(selection);
+        return [.. stored.LabelNames(ForLabels(selection, labels), cancellationToken).Where(name => name != SeriesNamespace.Marker).Select(labels.AsWritten)];
     }
 
     /// <inheritdoc/>
     public IReadOnlyList<string> LabelValues(string labelName, SeriesSelection selection, CancellationToken cancellationToken)
     {
-        TenantLabels labels = LabelsOf(selection);
+        SeriesNamespace labels = LabelsOf(selection);
         return stored.LabelValues(labels.Stored(labelName), ForLabels(selection, labels), cancellationToken);
     }
 
-    private TenantLabels LabelsOf(SeriesSelection selection) => only ?? TenantLabels.Of(selection.Tenant);
+    private SeriesNamespace LabelsOf(SeriesSelection selection) => only ?? SeriesNamespace.Of(selection.Tenant);
 
-    // Without matchers and shards, labels are read directly from the indexes, where the name prefix identifies the tenant.
-    private SeriesSelection ForLabels(SeriesSelection selection, TenantLabels labels) =>
+    // Without matchers and shards, labels are read directly from the indexes, where the name prefix identifies the namespace.
+    private SeriesSelection ForLabels(SeriesSelection selection, SeriesNamespace labels) =>
         selection is { Matchers.Count: 0, Shards: null } ? Stored(selection, labels) with { Matchers = [] } : Stored(selection, labels);
 
-    private SeriesSelection Stored(SeriesSelection selection, TenantLabels labels)
+    private SeriesSelection Stored(SeriesSelection selection, SeriesNamespace labels)
     {
         long oldestNs = retention.OldestKeptNs(labels.Tenant);
-        selection = selection with { Tenant = labels.Tenant, Matchers = labels.Stored(selection.Matchers) };
+        selection = selection with { Tenant = labels.Tenant, IsTyped = labels.IsTyped, Matchers = labels.Stored(selection.Matchers) };
 
         // Steps are relative to the start of the range, so the step hint is invalid once the start moves.
         return oldestNs <= selection.Range.MinTimeNs ? selection : selection with { Range = selection.Range with { MinTimeNs = oldestNs }, StepNs = 0 };

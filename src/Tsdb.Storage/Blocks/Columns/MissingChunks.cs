@@ -32,7 +32,7 @@ internal sealed class MissingChunks(ReadingNotes notes)
     /// <param name="rest">The chunks that are returned.</param>
     public void Report(ReadOnlySpan<byte> labels, TimeRange requested, List<ChunkSlice> rest)
     {
-        string series = LabelSet.FromTrusted(TenantLabels.AsWritten(labels)).ToString();
+        string series = LabelSet.FromTrusted(SeriesNamespace.AsWritten(labels)).ToString();
         foreach ((BlockId block, TimeRange range, int count, long rank) in _chunks)
         {
             // It is impossible to know whether the missing samples duplicated or overwrote the older ones.

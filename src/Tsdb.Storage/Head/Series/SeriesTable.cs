@@ -199,22 +199,22 @@ internal sealed class SeriesTable : ILabelIndex
     /// <summary>True if a posting list may be unsorted. Set before the entry that breaks the order is published.</summary>
     public bool IsOutOfOrder => _isOutOfOrder;
 
-    /// <summary>The number of series of a tenant.</summary>
-    public int CountOf(TenantLabels tenant)
+    /// <summary>The number of series in a namespace.</summary>
+    public int CountOf(SeriesNamespace space)
     {
-        if (!tenant.IsDefault)
+        if (!space.IsDefault)
         {
-            return CountPostings(TenantLabels.MarkerUtf8, tenant.Owner.ValueUtf8.Span);
+            return CountPostings(SeriesNamespace.MarkerUtf8, space.Owner.ValueUtf8.Span);
         }
 
         int count = Count;
-        (uint pair, int left) = _symbols.TryFind(TenantLabels.MarkerUtf8, out uint owner) ? _pairs.ChainOf(owner) : default;
+        (uint pair, int left) = _symbols.TryFind(SeriesNamespace.MarkerUtf8, out uint owner) ? _pairs.ChainOf(owner) : default;
         for (; left > 0; pair = _pairs[pair].OlderOfName - 1, left--)
         {
             count -= SeriesOf(pair);
         }
 
-        return Math.Max(0, count); // other tenants may have added series concurrently
+        return Math.Max(0, count); // other namespaces may have added series concurrently
     }
 
     /// <summary>The number of distinct <c>name=value</c> pairs, which are numbered from 0.</summary>

@@ -7,12 +7,12 @@ using Tsdb.Storage.Telemetry;
 namespace Tsdb.Storage.Head.Shards;
 
 /// <summary>The engine's <see cref="IAppender"/>: routes each series to its shard and splits batches by shard.</summary>
-/// <remarks>Accepts the series of all tenants, with their labels in stored form (<see cref="TenantLabels"/>).</remarks>
+/// <remarks>Accepts the series of all tenants, with their labels in stored form (<see cref="SeriesNamespace"/>).</remarks>
 /// <param name="shards">All shards.</param>
 /// <param name="oldestAcceptedNs">Returns the oldest accepted timestamp.</param>
-/// <param name="admitTenants">Called before each series that is not the default tenant's.</param>
+/// <param name="admit">Called before each series outside the default namespace.</param>
 /// <param name="changes">Records the time range of each batch.</param>
-internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs, Action admitTenants, ChangeJournal changes) : IAppender
+internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs, Action<NamespaceKind> admit, ChangeJournal changes) : IAppender
 {
     private int _writesInFlight;
 
@@ -29,7 +29,7 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
     public SeriesAdmission? Admission { get; init; }
 
     /// <summary>An appender for the same shards that does not wait for replicas.</summary>
-    public EngineAppender Unreplicated => new(shards, oldestAcceptedNs, admitTenants, changes);
+    public EngineAppender Unreplicated => new(shards, oldestAcceptedNs, admit, changes);
 
     /// <inheritdoc/>
     public TenantId Tenant => TenantId.Default;
@@ -82,9 +82,9 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
     /// <inheritdoc/>
     public SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels)
     {
-        if (TenantLabels.HaveOwner(canonicalLabels))
+        if (SeriesNamespace.HaveOwner(canonicalLabels))
         {
-            admitTenants();
+            admit(SeriesNamespace.KindOf(canonicalLabels));
         }
 
         int shard = ShardOf(canonicalLabels);
@@ -94,28 +94,31 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
     /// <summary>Returns true if a series is in the head.</summary>
     public bool Contains(ReadOnlySpan<byte> canonicalLabels) => shards[ShardOf(canonicalLabels)].Series.TryFind(canonicalLabels, out _);
 
-    /// <summary>The number of head series of a tenant.</summary>
-    public long CountSeries(TenantLabels tenant)
+    /// <summary>The number of head series in some namespaces.</summary>
+    public long CountSeries(SeriesNamespace[] namespaces)
     {
         long count = 0;
         foreach (Shard shard in shards)
         {
-            count += shard.Series.CountOf(tenant);
+            foreach (SeriesNamespace space in namespaces)
+            {
+                count += shard.Series.CountOf(space);
+            }
         }
 
         return count;
     }
 
-    /// <summary>The number of head series of a tenant in some virtual shards. Hashes the labels of each of its series.</summary>
-    public long CountSeries(TenantLabels tenant, ShardSet virtualShards)
+    /// <summary>The number of head series of some namespaces in some virtual shards. Hashes the labels of each of their series.</summary>
+    public long CountSeries(SeriesNamespace[] namespaces, ShardSet virtualShards)
     {
         var matches = new PostingBuffer();
-        return shards.Select(shard => shard.Series).Sum(table =>
+        return shards.Select(shard => shard.Series).Sum(table => namespaces.Sum(space =>
         {
-            SeriesSelector.Select(table, [tenant.Owner], matches);
+            SeriesSelector.Select(table, [space.Owner], matches);
             ShardFilter.Apply(table, virtualShards, matches);
             return (long)matches.Count;
-        });
+        }));
     }
 
     /// <inheritdoc/>

@@ -5,9 +5,9 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Postings;
 
-public sealed class TenantLabelsTests
+public sealed class SeriesNamespaceTests
 {
-    private static readonly TenantLabels Shop = TenantLabels.Of(TenantId.OfName("shop"));
+    private static readonly SeriesNamespace Shop = SeriesNamespace.Of(TenantId.OfName("shop"));
 
     [Test]
     public void Stored_Example_IsAsDocumented()
@@ -16,8 +16,8 @@ public sealed class TenantLabelsTests
         LabelSet up = LabelSet.OfMetric("up");
 
         Assert.That(Shop.Stored(up.Canonical, buffer: []).ToArray(), Is.EqualTo(example));
-        Assert.That(LabelSet.FromTrusted(TenantLabels.AsWritten(example)), Is.EqualTo(up));
-        Assert.That(TenantLabels.OwnerOf(example), Is.EqualTo(Shop.Tenant));
+        Assert.That(LabelSet.FromTrusted(SeriesNamespace.AsWritten(example)), Is.EqualTo(up));
+        Assert.That(SeriesNamespace.OwnerOf(example), Is.EqualTo(Shop.Tenant));
     }
 
     [Test]

@@ -10,58 +10,76 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 namespace Tsdb.Storage.Postings;
 
 /// <summary>
-/// Maps a tenant's labels to their stored form: each name gets the tenant's prefix, and an owner label is prepended. Tenants thus share the WAL, memtables and
-/// blocks, but no posting list. The default tenant has no prefix or owner label. Immutable.
+/// A set of series that no selection in another namespace can see. Each label name is stored with the namespace's prefix, and an owner label is prepended, so
+/// namespaces share the WAL, memtables and blocks, but no posting list. Immutable.
 /// </summary>
-/// <remarks>Part of the file formats (docs/formats.md#tenants); the reasons are in docs/decisions/0044.</remarks>
-internal sealed class TenantLabels
+/// <remarks>
+/// A tenant has two: the main one, which PromQL reads, and the typed one, for strings and exact integers. The default tenant's main namespace has no prefix or
+/// owner label. Part of the file formats (docs/formats.md#tenants); the reasons are in docs/decisions/0044.
+/// </remarks>
+internal sealed class SeriesNamespace
 {
     /// <summary>The noncharacter U+10FFFE, which starts each prefix and is the name of the owner label.</summary>
     public const string Marker = "\U0010FFFE";
 
-    /// <summary>The prefix length: the marker plus the tenant id as 8 hex digits.</summary>
+    /// <summary>The prefix length: the marker plus 8 digits.</summary>
     public const int PrefixBytes = MarkerBytes + Digits;
 
     private const int MarkerBytes = 4;
     private const int Digits = 8;
     private const int OwnerBytes = PrefixBytes + 2; // including both terminators
 
+    // The digits are the tenant id in hex. A typed namespace takes its first digit from the second half of these, so it cannot collide with any tenant.
+    private const string FirstDigits = "0123456789abcdefghijklmnopqrstuv";
+    private const int TypedDigit = 16;
+
     private readonly string _prefix;
     private readonly byte[] _prefixUtf8;
 
-    private TenantLabels(TenantId tenant)
+    private SeriesNamespace(TenantId tenant, bool isTyped)
     {
-        string number = tenant == TenantId.Default ? "" : tenant.Value.ToString("x8", CultureInfo.InvariantCulture);
-        Tenant = tenant;
+        (Tenant, IsTyped) = (tenant, isTyped);
+        string hex = tenant.Value.ToString("x8", CultureInfo.InvariantCulture);
+        string number = IsDefault ? "" : FirstDigits[(int)(tenant.Value >> 28) + (isTyped ? TypedDigit : 0)] + hex[1..];
         Owner = new LabelMatcher(MatchType.Equal, Marker, number);
         _prefix = IsDefault ? "" : Marker + number;
         _prefixUtf8 = Text.UTF8.GetBytes(_prefix);
     }
 
-    /// <summary>The mapping of the default tenant, whose labels are stored unchanged.</summary>
-    public static TenantLabels Default { get; } = new(TenantId.Default);
+    /// <summary>The default tenant's main namespace, whose labels are stored unchanged.</summary>
+    public static SeriesNamespace Default { get; } = new(TenantId.Default, isTyped: false);
 
     /// <summary><see cref="Marker"/> as UTF-8.</summary>
     public static ReadOnlySpan<byte> MarkerUtf8 => "\U0010FFFE"u8;
 
     public TenantId Tenant { get; }
 
-    /// <summary>True for the default tenant.</summary>
-    public bool IsDefault => Tenant == TenantId.Default;
+    /// <summary>True for a tenant's typed namespace, false for its main one.</summary>
+    public bool IsTyped { get; }
 
-    /// <summary>Matches all stored series of the tenant, and no others.</summary>
+    /// <summary>True for <see cref="Default"/>.</summary>
+    public bool IsDefault => Tenant == TenantId.Default && !IsTyped;
+
+    /// <summary>Matches all stored series of the namespace, and no others.</summary>
     public LabelMatcher Owner { get; }
 
-    /// <summary>The prefix of the tenant's stored names.</summary>
+    /// <summary>The prefix of the stored names.</summary>
     public ReadOnlySpan<byte> Prefix => _prefixUtf8;
 
-    public static TenantLabels Of(TenantId tenant) => tenant == TenantId.Default ? Default : new TenantLabels(tenant);
+    public static SeriesNamespace Of(TenantId tenant, bool isTyped = false) => tenant == TenantId.Default && !isTyped ? Default : new(tenant, isTyped);
 
-    /// <summary>Returns true if stored labels belong to a tenant other than the default.</summary>
+    /// <summary>Returns the main and the typed namespace of a tenant.</summary>
+    public static SeriesNamespace[] BothOf(TenantId tenant) => [Of(tenant), Of(tenant, isTyped: true)];
+
+    /// <summary>Returns true if stored labels belong to a namespace other than <see cref="Default"/>.</summary>
     public static bool HaveOwner(ReadOnlySpan<byte> stored) =>
         stored.Length >= OwnerBytes && stored.StartsWith(MarkerUtf8) && stored[MarkerBytes] == CanonicalLabels.Terminator;
 
-    /// <summary>Returns the tenant that owns a stored series.</summary>
+    /// <summary>Returns the kind of namespace that a stored series is in.</summary>
+    public static NamespaceKind KindOf(ReadOnlySpan<byte> stored) =>
+        !HaveOwner(stored) ? NamespaceKind.Default : AreTyped(stored[(MarkerBytes + 1)..]) ? NamespaceKind.Typed : NamespaceKind.Tenant;
+
+    /// <summary>Returns the tenant that owns a stored series, in either of its namespaces.</summary>
     public static TenantId OwnerOf(ReadOnlySpan<byte> stored) => HaveOwner(stored) ? Parse(stored.Slice(MarkerBytes + 1, Digits)) : TenantId.Default;
 
     /// <summary>Returns the tenant that owns a stored metric family or database name.</summary>
@@ -89,28 +107,31 @@ internal sealed class TenantLabels
         return written[..length];
     }
 
-    /// <summary>Returns the tenants that have series in an index, except the default tenant.</summary>
-    public static List<TenantId> OwnersIn(ILabelIndex index)
+    /// <summary>Returns the namespaces that have series in an index, except <see cref="Default"/>, unordered.</summary>
+    public static List<SeriesNamespace> In(ILabelIndex index)
     {
-        var owners = new List<TenantId>();
+        var found = new List<SeriesNamespace>();
         IPairReader reader = index.ReadPairs();
         uint name = reader.FindName(MarkerUtf8);
         for ((uint pair, int left) = name == IPairReader.None ? default : reader.PairsOfName(name, []); left > 0; pair = reader.NextPair(pair), left--)
         {
-            if (Parse(reader.ValueOf(pair)) is { Value: > 0 } owner)
+            if (reader.ValueOf(pair) is { Length: Digits } digits && Of(Parse(digits), AreTyped(digits)) is { IsDefault: false } owner)
             {
-                owners.Add(owner);
+                found.Add(owner);
             }
         }
 
         reader.Complete();
-        return owners;
+        return found;
     }
 
-    /// <summary>Returns true if a stored name belongs to this tenant.</summary>
+    /// <summary>Returns true if a stored series is in this namespace.</summary>
+    public bool Contains(ReadOnlySpan<byte> stored) => HaveOwner(stored) ? stored.Slice(MarkerBytes + 1, Digits).SequenceEqual(Owner.ValueUtf8.Span) : IsDefault;
+
+    /// <summary>Returns true if a stored name belongs to this namespace.</summary>
     public bool Owns(ReadOnlySpan<byte> storedName) => IsDefault ? !storedName.StartsWith(MarkerUtf8) : storedName.StartsWith(Prefix);
 
-    /// <summary>Returns true if the tenant may write these labels. Prevents the default tenant from impersonating another by using its prefix.</summary>
+    /// <summary>Returns true if these labels may be written. Prevents a write to <see cref="Default"/> from using the prefix of another namespace.</summary>
     public bool MayWrite(ReadOnlySpan<byte> canonicalLabels)
     {
         for (ReadOnlySpan<byte> rest = IsDefault && canonicalLabels.Contains(MarkerUtf8[0]) ? canonicalLabels : []; !rest.IsEmpty;)
@@ -124,7 +145,7 @@ internal sealed class TenantLabels
         return true;
     }
 
-    /// <summary>The labels of one of the tenant's series as they are stored.</summary>
+    /// <summary>The labels of one of the namespace's series as they are stored.</summary>
     /// <param name="canonicalLabels">Labels accepted by <see cref="MayWrite"/>.</param>
     /// <param name="buffer">Receives the result if it fits.</param>
     public ReadOnlySpan<byte> Stored(ReadOnlySpan<byte> canonicalLabels, Span<byte> buffer)
@@ -153,13 +174,13 @@ internal sealed class TenantLabels
     /// <summary>Returns the stored form of a name. A name that the tenant may not use maps to the empty name, which no series has.</summary>
     public string Stored(string name) => IsDefault && name.StartsWith(Marker, StringComparison.Ordinal) ? "" : _prefix + name;
 
-    /// <summary>Removes the tenant's prefix from a stored name.</summary>
+    /// <summary>Removes the prefix from a stored name.</summary>
     public string AsWritten(string storedName) => storedName[_prefix.Length..];
 
-    /// <summary>Rewrites a selector's matchers so that they select only this tenant's stored series.</summary>
+    /// <summary>Rewrites a selector's matchers so that they select only this namespace's stored series.</summary>
     public IReadOnlyList<LabelMatcher> Stored(IReadOnlyList<LabelMatcher> matchers)
     {
-        // A required label restricts the selection to the tenant by its name alone. Names that sort at or after the marker are reserved and do not.
+        // A required label restricts the selection to the namespace by its name alone. Names that sort at or after the marker are reserved and do not.
         bool isConfined = matchers.Any(matcher => !matcher.MatchesEmpty);
         bool namesReserved = IsDefault && matchers.Any(matcher => matcher.NameUtf8.Span.SequenceCompareTo(MarkerUtf8) >= 0);
         if (IsDefault && isConfined && !namesReserved)
@@ -171,7 +192,12 @@ internal sealed class TenantLabels
         return isConfined && !namesReserved ? [.. stored] : [.. stored, Owner];
     }
 
-    private static TenantId Parse(ReadOnlySpan<byte> digits) => Utf8Parser.TryParse(digits, out uint number, out _, 'x') ? new(number) : TenantId.Default;
+    private static bool AreTyped(ReadOnlySpan<byte> digits) => digits[0] >= FirstDigits[TypedDigit];
+
+    private static TenantId Parse(ReadOnlySpan<byte> digits) =>
+        FirstDigits.IndexOf((char)digits[0], StringComparison.Ordinal) is >= 0 and var first && Utf8Parser.TryParse(digits[1..], out uint rest, out _, 'x')
+            ? new((uint)(first % TypedDigit) << 28 | rest)
+            : TenantId.Default;
 
     // Includes the terminators of name and value.
     private static ReadOnlySpan<byte> TakeLabel(scoped ref ReadOnlySpan<byte> rest)

@@ -1,0 +1,14 @@
+namespace Tsdb.Storage.Postings;
+
+/// <summary>The kinds of <see cref="SeriesNamespace"/>, in the order in which releases introduced them.</summary>
+internal enum NamespaceKind
+{
+    /// <summary>The main namespace of the default tenant.</summary>
+    Default,
+
+    /// <summary>The main namespace of another tenant.</summary>
+    Tenant,
+
+    /// <summary>The typed namespace of any tenant.</summary>
+    Typed,
+}

@@ -1,0 +1,49 @@
+using Tsdb.Model.Errors;
+using Tsdb.Storage.Records;
+
+namespace Tsdb.Storage.Schema;
+
+/// <summary>Encodes the on-disk SCHEMA file: a header, then records of edits (<see cref="SchemaCodec"/>). Specification: docs/formats.md#schema.</summary>
+internal static class SchemaFile
+{
+    /// <summary>The file name in the data directory.</summary>
+    public const string Name = "SCHEMA";
+
+    private const ulong Magic = 0x4D484353_42445354; // "TSDBSCHM"
+    private const uint Version = 1;
+    private const int RewrittenRecordBytes = 1 << 10; // small, because corruption loses a whole record
+    private const int AppendedRecordBytes = 1 << 20; // large, so that a crash keeps all edits of a statement or none
+
+    public static byte[] Encode(IEnumerable<SchemaEdit> edits) =>
+        [.. RecordFormat.EncodeHeader(Magic, Version), .. EncodeRecords(edits, RecordFormat.HeaderBytes, RewrittenRecordBytes)];
+
+    /// <summary>Encodes edits as records that start at the given file offset.</summary>
+    public static byte[] EncodeRecords(IEnumerable<SchemaEdit> edits, long offsetBytes, int fullBytes = AppendedRecordBytes)
+    {
+        using var records = new MemoryStream();
+        foreach (byte[] payload in SchemaCodec.Encode(edits, fullBytes))
+        {
+            records.Write(RecordFormat.EncodeRecord(payload, offsetBytes + records.Length));
+        }
+
+        return records.ToArray();
+    }
+
+    /// <summary>Decodes the edits in a file, skipping corrupt records.</summary>
+    /// <param name="bytes">The whole file.</param>
+    /// <param name="path">The file, for messages.</param>
+    /// <param name="apply">Receives the edits in order.</param>
+    /// <returns>The number of unreadable bytes; 0 if the file is intact.</returns>
+    /// <exception cref="DataFolderException">The file has a newer format version.</exception>
+    public static int Decode(ReadOnlySpan<byte> bytes, string path, Action<SchemaEdit> apply) => RecordFormat.ReadEach(bytes, Magic, Version, path, payload =>
+    {
+        List<SchemaEdit>? edits = SchemaCodec.Decode(payload);
+        edits?.ForEach(apply);
+        return edits is not null;
+    });
+
+    /// <summary>Verifies a file that may still be growing: an incomplete last record is not corruption.</summary>
+    /// <exception cref="CorruptionException">The file is corrupt.</exception>
+    /// <exception cref="DataFolderException">The file has a newer format version.</exception>
+    public static void Check(ReadOnlySpan<byte> bytes, string path) => RecordFormat.Check(bytes, Magic, Version, path);
+}
