@@ -16,7 +16,7 @@ public sealed class DirectoryLayeringTests
         [
             "Collections", "Hashing", "Errors", "Text", "Time",
             "Samples", "Placement", "Files", "Metadata", "Labels", "Histograms", "Rollups", "Matching/Expressions",
-            "Matching", "Exemplars", "Reading", "Writing",
+            "Matching", "Exemplars", "Schema", "Reading", "Writing",
         ],
         ["Tsdb.Encoding"] =
         [
