@@ -19,7 +19,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         Tenant = storage.Tenant(TenantId.Default);
         var metrics = new IngestMetrics(telemetry.Meter);
         RemoteWriteOptions limits = RemoteWriteOptions(options.LineProtocol);
-        LineProtocol = new LineProtocolWriter(data.Appender, options.LineProtocol, metrics);
+        LineProtocol = new LineProtocolWriter(LinesTo(data), options.LineProtocol, metrics);
         RemoteWrite = new RemoteWriter(data.Appender, data.Metadata, limits, metrics) { Exemplars = data.Exemplars };
         Otlp = new OtlpWriter(data.Appender, storage.Series, data.Metadata, options.Otlp, limits, metrics) { Exemplars = data.Exemplars };
         Import = new ImportWriter(data.Appender, data.Metadata, options.LineProtocol, metrics) { Exemplars = data.Exemplars };
@@ -37,7 +37,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         (Storage, Options, Telemetry) = (root.Storage, root.Options, root.Telemetry);
         (Tenant, Data, Queries) = (tenant, data, queries);
         var target = new WriteTarget(data.Appender, data.Metadata, data.Exemplars);
-        LineProtocol = new LineProtocolWriter(root.LineProtocol, data.Appender);
+        LineProtocol = new LineProtocolWriter(root.LineProtocol, LinesTo(data));
         RemoteWrite = new RemoteWriter(root.RemoteWrite, target);
         Otlp = new OtlpWriter(root.Otlp, target);
         Import = new ImportWriter(root.Import, target);
@@ -113,6 +113,8 @@ internal sealed class OpenDatabase : IAsyncDisposable
         await Storage.DisposeAsync().ConfigureAwait(false);
         Telemetry.Dispose();
     }
+
+    private static LineProtocolTarget LinesTo(ITenantData data) => new(data.Appender, data.TypedAppender, data.Schema);
 
     // The label limits apply to every write protocol.
     private static RemoteWriteOptions RemoteWriteOptions(LineProtocolOptions limits) => new()

@@ -309,7 +309,7 @@ internal sealed class LineSession
             if (_reader.StoresOpaque)
             {
                 ReadOnlySpan<byte> value = _encoder.Encode(text, fields.Tokens[index]);
-                Batch.AddHistogram(fields.Series[index], timestampNs, value);
+                Batch.AddOpaque(fields.Series[index], timestampNs, value);
                 _opaque = (_opaque.Values + 1, _opaque.Strings + (fields.Tokens[index].Kind == FieldKind.String ? 1 : 0), _opaque.Bytes + value.Length);
             }
         }
