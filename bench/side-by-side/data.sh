@@ -16,6 +16,13 @@ churn() { awk -v per="$1" '{ sub(/hostname=host_/, "hostname=host_" int((NR - 1)
 # Keeps 2 tags and 1 field of each line, so that all series have one metric name.
 one_field() { awk '{ split($1, tag, ","); split($2, field, ","); print tag[1] "," tag[2] "," tag[3], field[1], $3 }'; }
 
+# Gives each line a mix of types as Telegraf's inputs have: 6 integers, 2 floats, a boolean, a mostly constant string and a string that keeps changing.
+with_strings() {
+    awk '{ split($2, f, ","); user = substr(f[1], index(f[1], "=") + 1) + 0; sub(/i$/, ".25", f[7]); sub(/i$/, ".5", f[8])
+        printf "%s %s,%s,%s,%s,%s,%s,%s,%s,healthy=%s,status=\"%s\",uptime_format=\"%d days, %d:%02d\" %s\n", $1, f[1], f[2], f[3], f[4], f[5], f[6], f[7], f[8],
+            (user < 95 ? "true" : "false"), (user < 95 ? "running" : "degraded"), $3 / 864e11 % 100, $3 / 36e11 % 24, $3 / 6e10 % 60, $3 }'
+}
+
 # Keeps every third timestamp of $1 hosts, for a 30 s interval.
 every_third() { awk -v hosts="$1" 'int((NR - 1) / hosts) % 3 == 0'; }
 
@@ -54,6 +61,7 @@ make_data() {
         case $scenario in
             churn) churn $((hosts * churn_points)) ;;
             long) one_field ;;
+            strings) with_strings ;;
             histograms) every_third "$hosts" ;;
             *) cat ;;
         esac |

@@ -7,7 +7,7 @@ root=$(cd "$here/../.." && pwd)
 work=${TSDB_BENCH_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tsdb-bench}
 server_dir=${TSDB_BENCH_SERVER:-$work/server} loadgen_dir=${TSDB_BENCH_LOADGEN:-$work/loadgen} tool_dir=${TSDB_BENCH_TOOL:-$work/tool}
 
-scenarios="load small series remote-write otlp otlp-histograms json-lines json-short json-gauges json-gauges-short late churn queries first windows histograms long death"
+scenarios="load strings small series remote-write otlp otlp-histograms json-lines json-short json-gauges json-gauges-short late churn queries first windows histograms long death"
 scenarios+=" fleet fleet-large fleet-churn fleet-live refresh shards shards-series shards-fleet scrape scrape-large rules"
 servers="ours vm prometheus influxdb"
 runs=3 fetch=0 port=9460 out=$work/results
@@ -105,6 +105,9 @@ measure() {
     if [[ $scenario == small ]]; then
         figure=$("${server}_syncs")
         [[ $figure == - ]] || record syncs "$figure"
+    elif [[ $scenario == strings ]]; then
+        record samples_per_cpu_second "$(calculate "$(field_of samples) / $(minus "$(cpu_seconds)" "$cpu_before")")"
+        record samples_uncounted $(($(field_of samples) - $(influxdb_count))) # both servers answer InfluxQL
     else
         # Without a crash no sample may be missing. Otherwise the count itself is wrong, and samples_lost below is meaningless.
         record samples_uncounted $(($(field_of samples) - $("${server}_count")))
@@ -177,6 +180,7 @@ main() {
                 fi
                 [[ ! $scenario =~ ^(late|death)$ || $server == ours ]] || continue
                 [[ ! $scenario =~ ^(queries|first|windows|long)$ || $server != influxdb ]] || continue
+                [[ $scenario != strings || $server =~ ^(ours|influxdb)$ ]] || continue # the others do not store strings
                 [[ $scenario != histograms || $server =~ ^(ours|prometheus)$ ]] || continue # the others do not store native histograms
                 format=$(format_of)
                 [[ -n $format ]] || continue

@@ -194,14 +194,18 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
 
     /// <summary>
     /// Writes the valid lines of line protocol text. They are visible on return, and handed to the operating system within the sync interval. Call
-    /// <see cref="SyncAsync"/> to make them durable.
+    /// <see cref="SyncAsync"/> to make them durable. Only a call with a new field waits for the disk, to record its type.
     /// </summary>
     /// <param name="text">Whole lines, UTF-8; lines without a timestamp get the time of the call.</param>
     /// <param name="precision">The unit of the timestamps.</param>
     /// <returns>A report of the written and rejected lines.</returns>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
-    public WriteReport WriteLineProtocol(ReadOnlySpan<byte> text, LineProtocolPrecision precision = LineProtocolPrecision.Nanoseconds) =>
-        Open.LineProtocol.Write(text, _options.Request(precision));
+    public WriteReport WriteLineProtocol(ReadOnlySpan<byte> text, LineProtocolPrecision precision = LineProtocolPrecision.Nanoseconds)
+    {
+        WriteReport report = Open.LineProtocol.Write(text, _options.Request(precision));
+        Open.Storage.Stored.Schema.Save(); // nothing saves it in the background, and samples must not outlive their types in a crash
+        return report;
+    }
 
     /// <summary>Reads line protocol to the end of a stream, writes the valid lines, and waits for the configured durability.</summary>
     /// <param name="stream">The text, UTF-8; not disposed.</param>

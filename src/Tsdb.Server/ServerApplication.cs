@@ -205,6 +205,11 @@ internal static class ServerApplication
         }
 
         application.Use(application.Services.GetRequiredService<OtlpListener>().CapturePipeline);
+        if (application.Services.GetService<UdpListener>() is { } udp)
+        {
+            application.Use(udp.CapturePipeline);
+        }
+
         HeaderTimeoutObserver.Subscribe(application.Services.GetRequiredService<DiagnosticListener>());
         application.UseMiddleware<CorsMiddleware>();
         application.UseResponseCompression();
@@ -260,6 +265,12 @@ internal static class ServerApplication
         services.AddHostedService<PushRepeater>();
         services.AddSingleton<OtlpListener>();
         services.AddHostedService(provider => provider.GetRequiredService<OtlpListener>());
+        if (options.Udp is { } udp)
+        {
+            services.AddSingleton(udp).AddSingleton<UdpOutcomes>().AddSingleton<UdpListener>();
+            services.AddHostedService(provider => provider.GetRequiredService<UdpListener>());
+        }
+
         AddQueries(services, options.Query);
         services.AddSingleton(new ParsedQueries(options.Query.Features, options.Query.Syntax));
         services.AddSingleton<LineProtocolReceiver>();

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Time.Testing;
 using Tsdb.Model.Errors;
 using Tsdb.Query.Results;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
 
 namespace Tsdb.Embedded.Tests;
 
@@ -18,6 +19,7 @@ public sealed class FailingDiskTests
         int acknowledged;
         await using (TimeSeriesDatabase db = await OpenAsync(files))
         {
+            await RegisterFieldAsync(db);
             files.Fail(FileCall.Sync, nth);
             (acknowledged, UnavailableException error) = await WriteUntilRejectedAsync(db);
             Assert.That(error.Message, Does.Contain("could not be written or synced").And.Contain("restart"));
@@ -37,6 +39,7 @@ public sealed class FailingDiskTests
         var clock = new FakeTimeProvider(Start);
         await using (TimeSeriesDatabase db = await OpenAsync(files, clock))
         {
+            await RegisterFieldAsync(db);
             for (int i = 0; i < written; i++)
             {
                 await WriteAsync(db, i);
@@ -56,6 +59,30 @@ public sealed class FailingDiskTests
         await using TimeSeriesDatabase again = await OpenAsync(disk.Crash());
         Assert.That(await CountAsync(again), Is.EqualTo(written + 2));
     }
+
+    [Test]
+    public async Task WriteLineProtocol_CatalogCannotBeSaved_FailsUntilARetryHasSavedIt([Values] bool isStream)
+    {
+        var disk = new InMemoryFileSystem();
+        var files = new FaultyFileSystem(disk);
+        await using TimeSeriesDatabase db = await OpenAsync(files);
+        byte[] line = "a b_c=1 1700000000000000000"u8.ToArray();
+        async Task<Ingest.WriteReport> WriteOwnerAsync() => isStream ? await db.WriteLineProtocolAsync(new MemoryStream(line)) : db.WriteLineProtocol(line);
+
+        files.IsFull = true;
+        await Assert.ThatAsync(WriteOwnerAsync, Throws.InstanceOf<UnavailableException>().With.Message.Contains("schema catalog"));
+        files.IsFull = false;
+        await Eventually.HoldsAsync(
+            () => WriteOwnerAsync().ContinueWith(write => write.Exception is null, TaskScheduler.Default), Eventually.MaxWait, () => "Every retry fails.");
+
+        await using TimeSeriesDatabase again = await OpenAsync(disk.Crash());
+        again.WriteLineProtocol("a_b c=2 1700000000000000000"u8);
+        using QueryResult result = await again.QueryAsync("a_b_c{__field__=\"c\"}", Start);
+        Assert.That(result.Series, Has.Count.EqualTo(1), "the first field still owns the metric name");
+    }
+
+    // So that later writes reach only the WAL. The sample is outside the counted range.
+    private static Task RegisterFieldAsync(TimeSeriesDatabase db) => WriteAsync(db, -86_400);
 
     private static Task<TimeSeriesDatabase> OpenAsync(Model.Files.IFileSystem files, TimeProvider? clock = null) => TimeSeriesDatabase.OpenAsync(
         "/data", new TimeSeriesDatabaseOptions { FileSystem = files, TimeProvider = clock ?? TimeProvider.System, Storage = new() { ShardCount = 1 } });

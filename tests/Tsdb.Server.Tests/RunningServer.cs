@@ -62,13 +62,13 @@ internal sealed class RunningServer : IAsyncDisposable
     }
 
     /// <summary>Starts a server that never opens its database.</summary>
-    public static Task<RunningServer> StartUnopenedAsync() => StartAsync(services =>
+    public static Task<RunningServer> StartUnopenedAsync(params (string Key, string Value)[] settings) => StartAsync(services =>
     {
         ServiceDescriptor opener = services.Single(service =>
             service.ServiceType == typeof(Microsoft.Extensions.Hosting.IHostedService)
             && service.ImplementationFactory?.Method.ReturnType == typeof(DatabaseHost));
         services.Remove(opener);
-    });
+    }, settings);
 
     /// <summary>Posts line protocol.</summary>
     public async Task<Response> WriteAsync(string path, string lines, string? encoding = null) =>

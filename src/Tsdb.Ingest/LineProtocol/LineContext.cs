@@ -27,6 +27,9 @@ internal sealed class LineContext
     /// <summary>The databases that the body has named.</summary>
     public IReadOnlyList<string> Databases => _databases.Count == 0 ? (IReadOnlyList<string>)[] : _databases;
 
+    /// <summary>True if <see cref="Declarations"/> has returned any.</summary>
+    public bool HasDeclarations => _declarations.Count > 0;
+
     /// <summary>Starts a request.</summary>
     public void Begin(LineProtocolRequest request, ISchemaCatalog? catalog)
     {

@@ -32,6 +32,9 @@ internal sealed record ServerOptions
 
     public required WriteOptions Write { get; init; }
 
+    /// <summary>The listener for line protocol over UDP; null if it is off.</summary>
+    public UdpOptions? Udp { get; init; }
+
     public required OtlpReceiverOptions Otlp { get; init; }
 
     public required PushOptions Push { get; init; }
@@ -84,6 +87,7 @@ internal sealed record ServerOptions
             Cluster = ClusterOptions.Read(reader),
             Http = HttpOptions.Read(reader),
             Write = WriteOptions.Read(reader),
+            Udp = UdpOptions.Read(reader, allowsNonLoopback),
             Otlp = OtlpReceiverOptions.Read(reader, allowsNonLoopback),
             Query = QueryOptions.Read(reader),
             Push = PushOptions.Read(reader),

@@ -152,6 +152,14 @@ internal static class Settings
         "Write:MaxLabelValueBytes", LineDefaults.MaxLabelValueBytes, 16, 1L << 20,
         "Maximum length of a label value or metric name.");
 
+    public static Setting<long> WriteMaxStringBytes { get; } = SettingTypes.Size(
+        "Write:MaxStringBytes", LineDefaults.MaxStringBytes, 1, Ingest.LineProtocol.LineProtocolOptions.MaxStorableStringBytes,
+        "Maximum length of a string field.");
+
+    public static Setting<bool> WriteStoreStrings { get; } = SettingTypes.Flag(
+        "Write:StoreStrings", LineDefaults.StoreStrings,
+        "Store string fields, and integers beyond 2^53 exactly. If disabled, strings are skipped and such integers are rounded.");
+
     public static Setting<long> WriteMaxFields { get; } = SettingTypes.Count(
         "Write:MaxFields", "fields", StorageDefaults.MaxFields, 0, 100_000_000,
         "Maximum line protocol fields in a tenant's schema. Further fields are stored, but InfluxQL does not list them or know their types.");
@@ -332,7 +340,8 @@ internal static class Settings
         ("Sharding", [ShardingSettings.Group, ShardingSettings.MoveRate, ShardingSettings.PartialResults]),
         ("Writes", [
             WriteDurability, WriteAllowWeakerDurability, WriteMaxLineProtocolBytes, WriteMaxRemoteWriteBytes, WriteMaxLineBytes, WriteMaxLabels,
-            WriteMaxLabelNameBytes, WriteMaxLabelValueBytes, WriteMaxFields, WriteDetectPrecision, WriteAddDatabaseLabel]),
+            WriteMaxLabelNameBytes, WriteMaxLabelValueBytes, WriteMaxStringBytes, WriteStoreStrings, WriteMaxFields, WriteDetectPrecision,
+            WriteAddDatabaseLabel, .. UdpSettings.All]),
         ("OpenTelemetry receiver", OtlpSettings.All),
         ("Scraping, rules and alerts", MonitoringSettings.All),
         ("Queries", [

@@ -7,6 +7,7 @@ internal static class SharedSettings
     [
         Settings.StorageRetention, Settings.StorageRetentionRules, Settings.StorageRollupRules, Settings.StorageRetentionBytes,
         Settings.WriteAddDatabaseLabel, Settings.WriteMaxLineBytes, Settings.WriteMaxLabels, Settings.WriteMaxLabelNameBytes, Settings.WriteMaxLabelValueBytes,
+        Settings.WriteMaxStringBytes, Settings.WriteStoreStrings,
         OtlpSettings.TranslationStrategy, OtlpSettings.PromoteResourceAttributes, OtlpSettings.PromoteAllResourceAttributes,
         OtlpSettings.IgnoreResourceAttributes, OtlpSettings.KeepIdentifyingResourceAttributes, OtlpSettings.ConvertHistogramsToNhcb,
         OtlpSettings.KeepStartTimes, OtlpSettings.PromoteScopeMetadata,

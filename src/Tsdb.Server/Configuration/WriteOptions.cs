@@ -33,6 +33,8 @@ internal sealed record WriteOptions(
             MaxLabels = (int)reader.Get(Settings.WriteMaxLabels),
             MaxLabelNameBytes = (int)reader.Get(Settings.WriteMaxLabelNameBytes),
             MaxLabelValueBytes = (int)reader.Get(Settings.WriteMaxLabelValueBytes),
+            MaxStringBytes = (int)reader.Get(Settings.WriteMaxStringBytes),
+            StoreStrings = reader.Get(Settings.WriteStoreStrings),
 
             // A protocol that is no longer used keeps its cache, which must leave memory for the series of the others.
             SeriesCacheBytes = MemorySettings.ShareOfMemory(4),

@@ -208,7 +208,7 @@ internal sealed partial class DatabaseHost(
     private static partial void LogOpened(ILogger logger, string folder, double seconds, long series);
 
     [LoggerMessage(4, LogLevel.Warning,
-        "Skipping string field {Field} of {Measurement}: only numeric values are stored (logged once per field)")]
+        "Skipping string field {Field} of {Measurement}: Write:StoreStrings is off (logged once per field)")]
     private static partial void LogStringFieldSkipped(ILogger logger, string field, string measurement);
 
     [LoggerMessage(5, LogLevel.Warning, "Query warm-up failed; the first queries may be slower")]

@@ -19,6 +19,8 @@ internal sealed class UnsavedChanges<T>(Lock gate, Action<IReadOnlyList<T>> writ
     /// <summary>Increases with each change.</summary>
     public long Version => Volatile.Read(ref _version);
 
+    private bool IsSaved => Volatile.Read(ref _savedVersion) == Volatile.Read(ref _version);
+
     /// <summary>Records a change. The caller holds the gate.</summary>
     public void Add(T change)
     {
@@ -35,13 +37,16 @@ internal sealed class UnsavedChanges<T>(Lock gate, Action<IReadOnlyList<T>> writ
 
     /// <summary>Completes when all earlier changes are durable.</summary>
     /// <exception cref="UnavailableException">The write failed.</exception>
-    public ValueTask SaveAsync(CancellationToken cancellationToken) => Volatile.Read(ref _savedVersion) == Volatile.Read(ref _version)
-        ? ValueTask.CompletedTask
-        : new ValueTask(Task.Run(Save, cancellationToken));
+    public ValueTask SaveAsync(CancellationToken cancellationToken) => IsSaved ? ValueTask.CompletedTask : new ValueTask(Task.Run(Save, cancellationToken));
 
     /// <summary>The synchronous form of <see cref="SaveAsync"/>.</summary>
     public void Save()
     {
+        if (IsSaved)
+        {
+            return;
+        }
+
         lock (_fileGate)
         {
             List<T> changed;

@@ -113,6 +113,9 @@ internal sealed class SchemaStore : IDisposable
     /// <inheritdoc cref="ISchemaCatalog.SaveAsync"/>
     public ValueTask SaveAsync(CancellationToken cancellationToken) => _unsaved.SaveAsync(cancellationToken);
 
+    /// <summary>The synchronous form of <see cref="SaveAsync"/>.</summary>
+    public void Save() => _unsaved.Save();
+
     /// <summary>Durably removes all entries of a tenant.</summary>
     /// <exception cref="UnavailableException">The disk write failed.</exception>
     public void Remove(TenantId tenant)

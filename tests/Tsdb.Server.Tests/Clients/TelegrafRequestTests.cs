@@ -73,6 +73,6 @@ public sealed class TelegrafRequestTests
         }
 
         Response count = await _server.GetAsync($"/api/v1/query?query=count({{host=\"{host}\"}})&time=1700000000");
-        Assert.That(count.Result, Does.Contain("\"3\""), "2 fields of cpu and 1 of mem; the string field is not stored");
+        Assert.That(count.Result, Does.Contain("\"3\""), "2 fields of cpu and 1 of mem; PromQL does not see the string field");
     }
 }

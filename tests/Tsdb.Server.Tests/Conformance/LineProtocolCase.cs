@@ -112,7 +112,7 @@ internal sealed class LineProtocolCase
         "int" => long.Parse(value.Value.GetString()!, CultureInfo.InvariantCulture),
         "uint" => ulong.Parse(value.Value.GetString()!, CultureInfo.InvariantCulture),
         "bool" => value.Value.GetBoolean() ? 1 : 0,
-        _ => null, // string fields are not stored
+        _ => null, // PromQL does not see strings
     };
 
     private static string Text(JsonElement text) =>

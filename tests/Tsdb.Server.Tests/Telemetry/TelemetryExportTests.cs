@@ -28,7 +28,7 @@ public sealed class TelemetryExportTests(string protocol)
         _receiver = await OtlpReceiver.StartAsync(protocol == "grpc");
         ServerOptions options = SettingTests.Read(
             ("DataDirectory", _directory["data"]), ("Listen", "http://127.0.0.1:0"), ("Otlp:Listen", "none"), ("Telemetry:Endpoint", _receiver.Address),
-            ("Telemetry:Protocol", protocol));
+            ("Telemetry:Protocol", protocol), ("Write:StoreStrings", "false")); // a skipped string is logged
         _server = ServerApplication.Create(options, adjust: services =>
         {
             services.AddLogging(logging => logging.AddFilter<ConsoleLoggerProvider>(_ => false));

@@ -47,6 +47,34 @@ public sealed class LineFileTests
         Assert.That(origins[^1].LinesBefore, Is.EqualTo(linesPerChunk == 1 ? 8 : 7));
     }
 
+    [Test]
+    public async Task ReadAsync_DumpWithPolicies_StartsEachChunkWithItsPolicy()
+    {
+        const string Year = "# CONTEXT-RETENTION-POLICY:year\n";
+        const string Multiline = "m s=\"a\n# CONTEXT-DATABASE:no\n\" 1\n";
+        var chunks = new List<(string Text, string? Database, long LinesBefore, int Lines, bool IsFirst)>();
+        byte[] dump = Bytes($"CREATE DATABASE d\n# CONTEXT-DATABASE:d\n{Year}{Multiline}m v=2 2\nm v=3 3\nm v=4 4\n# CONTEXT-DATABASE:e\nm v=5 5\nm v=6 6");
+
+        await foreach (TextChunk chunk in new LineFile("file", null, TimeProvider.System).ReadAsync(new MemoryStream(dump), 3, CancellationToken.None))
+        {
+            using (chunk)
+            {
+                string text = System.Text.Encoding.UTF8.GetString(chunk.Text.Span);
+                chunks.Add((text, chunk.Origin!.Database, chunk.Origin.LinesBefore, chunk.LineCount, chunk.MustArriveFirst));
+            }
+        }
+
+        Assert.That(chunks, Is.EqualTo(new (string, string?, long, int, bool)[]
+        {
+            ("CREATE DATABASE d\n", null, 0, 1, true),
+            ($"# CONTEXT-DATABASE:d\n{Year}", "d", 1, 2, true),
+            ($"{Year}{Multiline}m v=2 2\nm v=3 3\n", "d", 2, 3, false),
+            ($"{Year}m v=4 4\n", "d", 7, 1, false),
+            ("# CONTEXT-DATABASE:e\nm v=5 5\n", "e", 9, 2, false),
+            ("m v=6 6", "e", 11, 1, false),
+        }));
+    }
+
     [TestCaseSource(nameof(EncodedFiles))]
     public async Task OpenAsync_AnyEncodingOrCompression_ReturnsPlainText(string description, byte[] bytes)
     {

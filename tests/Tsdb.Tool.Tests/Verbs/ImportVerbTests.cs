@@ -38,6 +38,38 @@ public sealed class ImportVerbTests
         () => ImportAsync("a.csv", "day,m\n03.04.2024,1\n", "--columns day:time,m:metric"),
         Throws.TypeOf<IOException>().With.Message.Contains("a.csv").And.Message.Contains("--date-order"));
 
+    [Test]
+    public async Task Invoke_Dump_KeepsItsPoliciesApart([Values("2", "1000")] string linesPerRequest)
+    {
+        using var directory = new TemporaryDirectory();
+        await File.WriteAllTextAsync(directory["dump"], """
+            # DDL
+            CREATE DATABASE empty
+            CREATE DATABASE d WITH NAME autogen
+            CREATE DATABASE d WITH NAME year
+            # DML
+            # CONTEXT-DATABASE:d
+            # CONTEXT-RETENTION-POLICY:year
+            m value=1 1
+            m value=1 2
+            m value=1 3
+            # CONTEXT-DATABASE:d
+            # CONTEXT-RETENTION-POLICY:autogen
+            m value=2 1
+            """);
+
+        int exitCode = await ImportVerb.Create()
+            .Parse([directory["dump"], "--data-dir", directory["data"], "--lines-per-request", linesPerRequest]).InvokeAsync();
+
+        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory["data"]);
+        List<Series> found = await database
+            .SelectAsync([new LabelMatcher(MatchType.Equal, "__name__", "m")], DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddDays(1)).ToListAsync();
+        Assert.That(exitCode, Is.Zero);
+        Assert.That(database.Databases.All, Is.EquivalentTo(new[] { "empty", "d" }));
+        Assert.That(
+            found.Select(series => $"{series.Labels} {series.Samples.Count}"), Is.EquivalentTo(new[] { "m{__rp__=\"year\",db=\"d\"} 3", "m{db=\"d\"} 1" }));
+    }
+
     private static async Task<(int ExitCode, string Samples)> ImportAsync(string name, string latin1, string options)
     {
         using var directory = new TemporaryDirectory();

@@ -50,12 +50,14 @@ internal sealed class DirectoryLineTarget(TimeSeriesDatabase database, SendStats
             ReceivedNs = _receivedNs,
             Precision = origin?.Unit ?? LineProtocolPrecision.Nanoseconds,
             DatabaseLabel = database.Databases.AreLabels ? databaseName : null,
+            TakesDatabasesFromComments = database.Databases.AreLabels,
+            TakesPoliciesFromComments = true,
             Durability = Durability.Interval,
         };
         WriteReport report = await database.WriteLineProtocolAsync(text, request, cancellationToken);
-        if (!string.IsNullOrEmpty(databaseName) && report.WrittenLines > 0)
+        foreach (string name in !string.IsNullOrEmpty(databaseName) && report.WrittenLines > 0 ? [databaseName] : report.Databases)
         {
-            await database.Databases.AddAsync(databaseName);
+            await database.Databases.AddAsync(name);
         }
 
         return report;

@@ -37,6 +37,12 @@ internal sealed class HttpTarget : ILineTarget
     /// <inheritdoc/>
     public async ValueTask SendAsync(TextChunk chunk, CancellationToken cancellationToken)
     {
+        if (chunk.MustArriveFirst)
+        {
+            await DeliverAsync(chunk, cancellationToken);
+            return;
+        }
+
         try
         {
             await _chunks.Writer.WriteAsync(chunk, cancellationToken);
@@ -71,11 +77,7 @@ internal sealed class HttpTarget : ILineTarget
         {
             await foreach (TextChunk chunk in _chunks.Reader.ReadAllAsync(_stop.Token))
             {
-                using (chunk)
-                {
-                    await SendOneAsync(chunk);
-                    _tally.AddSent(chunk);
-                }
+                await DeliverAsync(chunk, _stop.Token);
             }
         }
         catch (Exception failure)
@@ -85,7 +87,16 @@ internal sealed class HttpTarget : ILineTarget
         }
     }
 
-    private async Task SendOneAsync(TextChunk chunk)
+    private async Task DeliverAsync(TextChunk chunk, CancellationToken cancellationToken)
+    {
+        using (chunk)
+        {
+            await PostAsync(chunk, cancellationToken);
+            _tally.AddSent(chunk);
+        }
+    }
+
+    private async Task PostAsync(TextChunk chunk, CancellationToken cancellationToken)
     {
         Uri uri = _address.For(chunk.Origin);
         for (int attempt = 1; ; attempt++)
@@ -93,13 +104,13 @@ internal sealed class HttpTarget : ILineTarget
             using var content = new ReadOnlyMemoryContent(chunk.Text);
             content.Headers.ContentType = new MediaTypeHeaderValue(
                 chunk.Origin?.Format == ImportFormat.OpenMetrics ? "application/openmetrics-text" : "text/plain", "utf-8");
-            using HttpResponseMessage response = await _client.PostAsync(uri, content, _stop.Token);
+            using HttpResponseMessage response = await _client.PostAsync(uri, content, cancellationToken);
             if (response.IsSuccessStatusCode)
             {
                 return;
             }
 
-            string body = await response.Content.ReadAsStringAsync(_stop.Token);
+            string body = await response.Content.ReadAsStringAsync(cancellationToken);
             if (response.StatusCode == HttpStatusCode.BadRequest)
             {
                 _tally.AddPartial(WriteErrors.Describe(body, chunk.Origin));
@@ -113,7 +124,7 @@ internal sealed class HttpTarget : ILineTarget
             }
 
             _tally.AddRetry();
-            await Task.Delay(RetryDelay.After(response, attempt), _time, _stop.Token);
+            await Task.Delay(RetryDelay.After(response, attempt), _time, cancellationToken);
         }
     }
 }

@@ -5,6 +5,7 @@ using Tsdb.Model.Time;
 namespace Tsdb.Tool.Sending;
 
 /// <summary>Reads a line-protocol file in chunks that carry their position, the file's timestamp unit, and the database that a dump names.</summary>
+/// <remarks>A chunk of a dump starts with the comment that names its retention policy, so that it does not depend on the chunks before it.</remarks>
 /// <param name="name">The file's name, for messages.</param>
 /// <param name="specifiedUnit">The timestamp unit; null to detect it from the first timestamp.</param>
 /// <param name="time">The clock, for unit detection.</param>
@@ -12,20 +13,21 @@ internal sealed class LineFile(string name, LineProtocolPrecision? specifiedUnit
 {
     private long _linesBefore;
     private string? _database;
+    private string? _policy;
 
     /// <summary>The detected unit; null before the first timestamp, or if the unit was given.</summary>
     public LineProtocolPrecision? DetectedUnit { get; private set; }
 
-    /// <summary>Reads the lines. Each chunk belongs to one database.</summary>
+    /// <summary>Reads the lines. Each chunk belongs to one database and retention policy.</summary>
     /// <exception cref="InvalidDataException">The compressed file is corrupt or truncated.</exception>
     public async IAsyncEnumerable<TextChunk> ReadAsync(Stream text, int linesPerChunk, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var chunker = new LineChunker(text, linesPerChunk);
         while (await chunker.ReadAsync(cancellationToken) is TextChunk chunk)
         {
-            if (DumpComments.FindDatabase(chunk.Text.Span, 0) < 0)
+            if (_policy is null && !DumpComments.MayHaveContext(chunk.Text.Span))
             {
-                yield return Describe(chunk);
+                yield return Describe(chunk, addedLines: 0);
                 continue;
             }
 
@@ -33,17 +35,47 @@ internal sealed class LineFile(string name, LineProtocolPrecision? specifiedUnit
             {
                 for (int start = 0; start < chunk.Text.Length;)
                 {
-                    int next = DumpComments.FindDatabase(chunk.Text.Span, start + 1);
-                    ReadOnlyMemory<byte> part = next < 0 ? chunk.Text[start..] : chunk.Text[start..next];
-                    _database = DumpComments.ReadDatabase(part.Span) ?? _database;
-                    yield return Describe(TextChunk.Copy(part.Span, part.Span.Count((byte)'\n'), 0));
-                    start += part.Length;
+                    yield return TakePart(chunk, start, out int length);
+                    start += length;
                 }
             }
         }
     }
 
-    private TextChunk Describe(TextChunk chunk)
+    // Takes the context comments at an offset, and the lines up to the next one. A line within a string is no comment.
+    private TextChunk TakePart(TextChunk chunk, int start, out int length)
+    {
+        ReadOnlySpan<byte> text = chunk.Text.Span[start..];
+        (length, int lineCount) = start == 0 && !DumpComments.MayHaveContext(text) ? (text.Length, chunk.LineCount) : (0, 0);
+        string? inherited = _policy;
+        for (bool hasOtherLines = false; length < text.Length; lineCount++)
+        {
+            ReadOnlySpan<byte> line = text[length..(LineEnd.Find(text, length) is >= 0 and int end ? end : text.Length)];
+            if (!DumpComments.IsContext(line))
+            {
+                hasOtherLines = true;
+            }
+            else if (hasOtherLines)
+            {
+                break;
+            }
+            else
+            {
+                _database = ContextComment.TryRead(line, ContextComment.Database) ?? _database;
+                _policy = ContextComment.TryRead(line, ContextComment.Policy); // a database starts with its default policy
+                inherited = null;
+            }
+
+            length += line.Length;
+        }
+
+        byte[] comment = inherited is null ? [] : DumpComments.PolicyComment(inherited);
+        TextChunk part = Describe(TextChunk.Copy(text[..length], lineCount, 0, comment), addedLines: inherited is null ? 0 : 1);
+        part.MustArriveFirst |= inherited is null && _policy is not null;
+        return part;
+    }
+
+    private TextChunk Describe(TextChunk chunk, int addedLines)
     {
         ReadOnlySpan<byte> text = chunk.Text.Span;
         if (specifiedUnit is null)
@@ -51,7 +83,9 @@ internal sealed class LineFile(string name, LineProtocolPrecision? specifiedUnit
             DetectedUnit ??= DetectUnit(text);
         }
 
+        _linesBefore -= addedLines;
         chunk.Origin = new ChunkOrigin(name, _linesBefore, specifiedUnit ?? DetectedUnit ?? LineProtocolPrecision.Nanoseconds, _database);
+        chunk.MustArriveFirst = _database is null && text.IndexOf("CREATE DATABASE "u8) >= 0;
         _linesBefore += text.Count((byte)'\n');
         return chunk;
     }

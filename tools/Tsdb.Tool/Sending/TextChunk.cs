@@ -30,12 +30,16 @@ internal sealed class TextChunk : IDisposable
     /// <summary>Called when the chunk is acknowledged; may be null.</summary>
     public Action? OnAcknowledged { get; set; }
 
-    /// <summary>Copies text into a chunk.</summary>
-    public static TextChunk Copy(ReadOnlySpan<byte> text, int lineCount, long sampleCount)
+    /// <summary>True if it declares retention policies, whose order matters. Later chunks then wait for it.</summary>
+    public bool MustArriveFirst { get; set; }
+
+    /// <summary>Copies text into a chunk, after an optional prefix.</summary>
+    public static TextChunk Copy(ReadOnlySpan<byte> text, int lineCount, long sampleCount, ReadOnlySpan<byte> prefix = default)
     {
-        byte[] rented = ArrayPool<byte>.Shared.Rent(text.Length);
-        text.CopyTo(rented);
-        return new TextChunk(rented, text.Length, lineCount, sampleCount);
+        byte[] rented = ArrayPool<byte>.Shared.Rent(prefix.Length + text.Length);
+        prefix.CopyTo(rented);
+        text.CopyTo(rented.AsSpan(prefix.Length));
+        return new TextChunk(rented, prefix.Length + text.Length, lineCount, sampleCount);
     }
 
     public void Dispose() => ArrayPool<byte>.Shared.Return(_rented);

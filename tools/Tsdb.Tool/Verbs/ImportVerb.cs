@@ -95,13 +95,8 @@ internal static class ImportVerb
     private static Task<TimeSeriesDatabase> OpenAsync(string directory, bool allowsUnlocked, CancellationToken cancellationToken)
     {
         ServerOption.RejectTenantForDirectory();
-        var lines = new LineProtocolOptions
-        {
-            StringFieldSkipped = field => LoadProgress.Console.WriteLine(
-                $"Skipping string field {field.Field} of {field.Measurement}: only numeric values are stored."),
-        };
         var storage = new StorageOptions { LabelsDatabasesWhenNew = true, AllowUnlockedFolder = allowsUnlocked }; // the server labels them, too
-        return TimeSeriesDatabase.OpenAsync(directory, new TimeSeriesDatabaseOptions { LineProtocol = lines, Storage = storage }, cancellationToken);
+        return TimeSeriesDatabase.OpenAsync(directory, new TimeSeriesDatabaseOptions { Storage = storage }, cancellationToken);
     }
 
     private static Task RunAsync(

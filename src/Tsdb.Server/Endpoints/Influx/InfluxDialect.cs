@@ -21,12 +21,13 @@ internal sealed record InfluxDialect
         TryParsePrecision = LineProtocolPrecisions.TryParseV1,
         Precisions = LineProtocolPrecisions.V1Spellings,
         DatabaseParameter = "db",
+        PolicyParameter = "rp",
         NamesFirstLine = false,
         Parameters =
         [
             new("precision", $"The timestamp unit: n, ns, u, us, µ, ms, s, m or h. {DetectedByDefault}"),
             new("db", $"The database. {StoredAsLabel}"),
-            new("rp", "Accepted and ignored."),
+            new("rp", "The retention policy. Default, also for an undeclared one: the default policy of the database."),
             new("consistency", "Accepted and ignored."),
             new("u", "Accepted and ignored."),
             new("p", "Accepted and ignored."),
@@ -43,13 +44,14 @@ internal sealed record InfluxDialect
         TryParsePrecision = LineProtocolPrecisions.TryParseV2,
         Precisions = LineProtocolPrecisions.V2Spellings,
         DatabaseParameter = "bucket",
+        HasBuckets = true,
         NamesFirstLine = true,
         Parameters =
         [
             new("precision", $"The timestamp unit: ns, us, ms or s. {DetectedByDefault}"),
             new("org", "Accepted and ignored."),
             new("orgID", "Accepted and ignored."),
-            new("bucket", $"The bucket. {StoredAsLabel}"),
+            new("bucket", $"The database, or database/policy. {StoredAsLabel}"),
             DocumentedParameters.Durability,
         ],
     };
@@ -99,6 +101,12 @@ internal sealed record InfluxDialect
 
     /// <summary>The parameter that names the database.</summary>
     public required string DatabaseParameter { get; init; }
+
+    /// <summary>The parameter that names the retention policy; null for none.</summary>
+    public string? PolicyParameter { get; init; }
+
+    /// <summary>Whether the database parameter is an <see cref="InfluxBucket"/>.</summary>
+    public bool HasBuckets { get; init; }
 
     /// <summary>Whether a partial-write response includes the number of the first rejected line.</summary>
     public required bool NamesFirstLine { get; init; }

@@ -10,6 +10,9 @@ namespace Tsdb.Server.Endpoints.Influx;
 /// <summary>InfluxDB's error response formats. Stateless.</summary>
 internal abstract class InfluxErrorForm : ErrorForm
 {
+    /// <summary>The header that repeats the message of InfluxDB 1.</summary>
+    public const string Header = "X-Influxdb-Error";
+
     /// <summary>InfluxDB 1: <c>{"error":"…"}</c> and the header <c>X-Influxdb-Error</c>.</summary>
     public static InfluxErrorForm V1 { get; } = new V1Form();
 
@@ -26,7 +29,7 @@ internal abstract class InfluxErrorForm : ErrorForm
             safe[i] = safe[i] is >= ' ' and <= '~' ? safe[i] : '?';
         }
 
-        response.Headers["X-Influxdb-Error"] = safe.ToString();
+        response.Headers[Header] = safe.ToString();
     }
 
     private sealed class V1Form : InfluxErrorForm

@@ -47,7 +47,7 @@ internal sealed partial class InfluxWriteEndpoint(LineProtocolReceiver receiver,
         }
 
         LineProtocolPrecision? stated = precision is null or "" or "auto" ? null : unit;
-        WriteReport report = await receiver.ReceiveAsync(context, dialect, stated, query[dialect.DatabaseParameter]);
+        WriteReport report = await receiver.ReceiveAsync(context, dialect, stated);
         await PartialWriteResponse.WriteAsync(context, dialect, report);
     }
 

@@ -6,7 +6,7 @@ using Tsdb.Model.Writing;
 
 namespace Tsdb.Server.Endpoints.Influx;
 
-/// <summary>Validates line protocol without writing it, for all-or-nothing requests.</summary>
+/// <summary>Validates line protocol without writing it or registering its fields, for all-or-nothing requests.</summary>
 internal static class LineCheck
 {
     private const long MinCacheBytes = 1 << 20;
@@ -20,8 +20,9 @@ internal static class LineCheck
     {
         using var unobserved = new Meter("LineCheck"); // validation must not show up in the ingest metrics
         LineProtocolOptions limits = options with { SeriesCacheBytes = MinCacheBytes, StringFieldSkipped = null };
-        var writer = new LineProtocolWriter(new NullAppender(appender), limits, new IngestMetrics(unobserved));
-        return writer.Write(text, request) with { WrittenSamples = 0 };
+        var nowhere = new NullAppender(appender);
+        var writer = new LineProtocolWriter(new LineProtocolTarget(nowhere, TypedAppender: nowhere), limits, new IngestMetrics(unobserved));
+        return writer.Write(text, request) with { WrittenSamples = 0, WrittenStrings = 0, Databases = [] };
     }
 
     // An appender that discards everything.

@@ -22,15 +22,21 @@ internal sealed partial class LineProtocolReceiver(DatabaseHost host, IClusterHo
     /// <param name="context">The request.</param>
     /// <param name="dialect">Determines which parameters apply.</param>
     /// <param name="precision">The timestamp unit; null if the request gives none.</param>
-    /// <param name="database">The database or bucket of the request, if any.</param>
     /// <exception cref="RequestException">A parameter or the encoding is invalid.</exception>
     /// <exception cref="RequestTooLargeException">The body exceeds the configured limit.</exception>
     /// <exception cref="Model.Errors.UnavailableException">The database cannot accept writes now.</exception>
-    public async Task<WriteReport> ReceiveAsync(HttpContext context, InfluxDialect dialect, LineProtocolPrecision? precision, string? database)
+    public async Task<WriteReport> ReceiveAsync(HttpContext context, InfluxDialect dialect, LineProtocolPrecision? precision)
     {
         WriteOptions write = cluster.Options.Write;
         Embedded.TimeSeriesDatabase open = host.For(context);
         bool addsLabel = write.AddDatabaseLabel ?? open.Databases.AreLabels;
+        string database = context.Request.Query[dialect.DatabaseParameter].ToString();
+        string? policy = dialect.PolicyParameter is { } parameter ? (string?)context.Request.Query[parameter] : null;
+        if (dialect.HasBuckets)
+        {
+            (database, policy) = InfluxBucket.Resolve(database, open.Open.Data, addsLabel);
+        }
+
         int? knownNames = cluster.IsSharded ? null : open.Databases.Count; // routed names are replicated by their owner
         var request = new LineProtocolRequest
         {
@@ -38,7 +44,9 @@ internal sealed partial class LineProtocolReceiver(DatabaseHost host, IClusterHo
             Precision = precision ?? LineProtocolPrecision.Nanoseconds,
             DetectsPrecision = precision is null && write.DetectPrecision,
             DatabaseLabel = addsLabel ? database : null,
-            TakesDatabasesFromComments = addsLabel && string.IsNullOrEmpty(database),
+            TakesDatabasesFromComments = addsLabel && database.Length == 0,
+            RetentionPolicy = policy,
+            TakesPoliciesFromComments = true,
             Durability = DurabilityOf(context.Request, dialect, write),
             MaxBodyBytes = write.MaxLineProtocolBytes,
             MaxBodySetting = Settings.WriteMaxLineProtocolBytes.Key,
@@ -47,15 +55,13 @@ internal sealed partial class LineProtocolReceiver(DatabaseHost host, IClusterHo
         WriteReport report = dialect.HasWriteModes && IsFlag(context.Request, InfluxDialect.AcceptPartialName, "false")
             ? await WriteAllOrNothingAsync(context, open, body.Reader, request)
             : await open.WriteLineProtocolAsync(body.Reader, request, context.RequestAborted);
-        if (report.WrittenLines > 0)
-        {
-            await RememberAsync(open.Databases, database, report.Databases);
+        await RememberAsync(open.Databases, report.WrittenLines > 0 ? database : null, report.Databases);
 
-            // Only the names from before the write were replicated with it. A concurrent request may have added this request's name.
-            if (knownNames is not null && open.Databases.Count != knownNames)
-            {
-                await cluster.ReplicateAsync(context.RequestAborted);
-            }
+        // Only the names from before the write were replicated with it. A concurrent request may have added this request's name. A dump's header has no
+        // samples with which its policies would be replicated.
+        if (knownNames is not null && (open.Databases.Count != knownNames || (report.WrittenLines == 0 && report.HasDeclaredPolicies)))
+        {
+            await cluster.ReplicateAsync(context.RequestAborted);
         }
 
         if (report.DetectedPrecision is { } detected)

@@ -11,6 +11,7 @@ public sealed class LineLimitSettingTests
         (Settings.WriteMaxLabels.Key, "30", $"m,{Labels(30)} value=1"),
         (Settings.WriteMaxLabelNameBytes.Key, "16", $"m,{new string('n', 17)}=v value=1"),
         (Settings.WriteMaxLabelValueBytes.Key, "16", $"m,n={new string('v', 17)} value=1"),
+        (Settings.WriteMaxStringBytes.Key, "16", $"m s=\"{new string('s', 17)}\""),
     ];
 
     [TestCaseSource(nameof(Limits))]

@@ -30,10 +30,10 @@ public sealed class PrecisionDetectionTests
     }
 
     [Test]
-    public async Task Post_DetectedPrecisionAndStringFields_AreLoggedOnce()
+    public async Task Post_DetectedPrecisionAndSkippedStrings_AreLoggedOnce()
     {
         using var logging = new ListLoggerFactory();
-        await using RunningServer server = await RunningServer.StartLoggedAsync(logging, ("Write:DetectPrecision", "true"));
+        await using RunningServer server = await RunningServer.StartLoggedAsync(logging, ("Write:DetectPrecision", "true"), ("Write:StoreStrings", "false"));
         for (int i = 0; i < 3; i++)
         {
             await server.WriteAsync("/write", "door open=true,by=\"Anna\" 1700000000");
