@@ -1,3 +1,4 @@
+using Tsdb.InfluxQL;
 using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
@@ -58,6 +59,9 @@ internal sealed class OpenDatabase : IAsyncDisposable
     public QueryEngine Queries { get; }
 
     public LineProtocolWriter LineProtocol { get; }
+
+    public InfluxEngine InfluxQL => field ??=
+        new(new InfluxStore(Data, LineProtocol, Options), Options.Query, Options.InfluxQL, Options.TimeProvider, Tenant.Definitions);
 
     public RemoteWriter RemoteWrite { get; }
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Tsdb.InfluxQL;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Otlp;
 using Tsdb.Model.Files;
@@ -26,6 +27,9 @@ public sealed record TimeSeriesDatabaseOptions
     /// <summary>The query engine's settings: limits and lookback.</summary>
     public QueryEngineOptions Query { get; set; } = new();
 
+    /// <summary>The options of InfluxQL.</summary>
+    public InfluxQLOptions InfluxQL { get; set; } = new();
+
     /// <summary>Line protocol limits. The label limits apply to all writes.</summary>
     public LineProtocolOptions LineProtocol { get; set; } = new();
 
@@ -43,6 +47,9 @@ public sealed record TimeSeriesDatabaseOptions
 
     /// <summary>The seed for block names and skip list heights; null (the default) derives one from the clock. Does not affect the data.</summary>
     public int? RandomSeed { get; set; }
+
+    /// <summary>Overrides whether the data directory keeps databases as labels.</summary>
+    internal bool? AddDatabaseLabel { get; set; }
 
     // The default request, for callers that specify only the timestamp precision.
     internal LineProtocolRequest Request(LineProtocolPrecision precision) => new()
@@ -66,6 +73,8 @@ public sealed record TimeSeriesDatabaseOptions
 
         ArgumentNullException.ThrowIfNull(Storage);
         ArgumentNullException.ThrowIfNull(Query);
+        ArgumentNullException.ThrowIfNull(InfluxQL);
+        InfluxQL.Validate();
         ArgumentNullException.ThrowIfNull(LineProtocol);
         ArgumentNullException.ThrowIfNull(Otlp);
         ArgumentNullException.ThrowIfNull(TimeProvider);

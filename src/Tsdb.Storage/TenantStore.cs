@@ -116,6 +116,9 @@ public sealed class TenantStore : ITenantData
     /// <summary>The tenant's last measured size in this engine, and its usage in the other shard groups of a cluster.</summary>
     internal ClusterUsage Usage { get; } = new();
 
+    /// <summary>Held by InfluxQL while it reads and changes the tenant's catalog entries.</summary>
+    internal Lock Definitions { get; } = new();
+
     /// <summary>Measures the tenant's usage. Scans its head series, and each block's series on first use.</summary>
     public TenantSize Measure(CancellationToken cancellationToken = default) => Usage.Local = _statistics.Measure(Id, cancellationToken);
 

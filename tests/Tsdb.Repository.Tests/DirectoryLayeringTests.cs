@@ -43,6 +43,11 @@ public sealed class DirectoryLayeringTests
         ],
         ["Tsdb.Ingest"] = ["SeriesKeys", "Writing", "Protobuf", "LineProtocol", "RemoteWrite", "Otlp", "RemoteRead", "PrometheusData",
             "Importing/Lines", "Importing/JsonLines", "Importing/Exposition", "Importing/Csv", "Importing"],
+        ["Tsdb.InfluxQL"] =
+        [
+            "Syntax/Tree", "Syntax/Lexing", "Syntax/Grammar", "Syntax", "Values", "Time", "Storage", "Schema", "Analysis", "Scanning", "Windows", "Rows",
+            "Results", "Statements", TypeUse.Root,
+        ],
         ["Tsdb.Embedded"] = [TypeUse.Root, "DependencyInjection"],
         ["Tsdb.Rules"] = ["Yaml", "Templates", "Alerts", "Files", "Evaluation", "Scheduling", TypeUse.Root, "DependencyInjection"],
         ["Tsdb.Monitoring"] =

@@ -1,0 +1,39 @@
+using Tsdb.InfluxQL;
+using Tsdb.Model.Schema;
+
+namespace Tsdb.Embedded;
+
+/// <summary>InfluxQL for the embedded database.</summary>
+public static class InfluxQLExtensions
+{
+    /// <summary>Executes InfluxQL statements in order, on a pool thread. They may also change and delete data.</summary>
+    /// <param name="database">The database, or a tenant's view of it.</param>
+    /// <param name="query">One or more statements, separated by semicolons.</param>
+    /// <param name="parameters">The bound parameters and other options. The database defaults to <c>tsdb</c>, which holds what the library writes.</param>
+    /// <param name="cancellationToken">Cancels the statements.</param>
+    /// <returns>One result per statement; the caller disposes it. A statement that fails has an <see cref="InfluxStatementResult.Error"/>.</returns>
+    /// <exception cref="Query.Syntax.QuerySyntaxException">The text is not valid InfluxQL; nothing was executed.</exception>
+    /// <exception cref="Model.Errors.UnavailableException">The storage, or the memory that all queries share, is unavailable.</exception>
+    public static Task<InfluxResult> QueryInfluxQLAsync(
+        this TimeSeriesDatabase database, string query, InfluxQueryParameters? parameters = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(database);
+        ArgumentNullException.ThrowIfNull(query);
+        InfluxEngine engine = database.Open.InfluxQL;
+        parameters = (parameters ?? new InfluxQueryParameters()) with { Database = parameters?.Database ?? SchemaNames.DefaultDatabase };
+        return Task.Run(() => engine.Execute(engine.Parse(query, parameters.Values), parameters, cancellationToken), cancellationToken);
+    }
+
+    /// <summary>Runs the continuous queries that are due, including the runs that were missed. The library has no timer for them: call this periodically.</summary>
+    /// <param name="database">The database, or a tenant's view of it.</param>
+    /// <param name="cancellationToken">Cancels the runs. Completed steps are kept.</param>
+    /// <returns>The error of each query that failed, with its name.</returns>
+    public static Task<IReadOnlyList<string>> RunContinuousQueriesAsync(this TimeSeriesDatabase database, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(database);
+        InfluxEngine engine = database.Open.InfluxQL;
+        return Task.Run<IReadOnlyList<string>>(
+            () => [.. from run in engine.RunContinuousQueries(new InfluxQueryParameters(), cancellationToken) where run.Error is not null select $"{run.Name}: {run.Error}"],
+            cancellationToken);
+    }
+}

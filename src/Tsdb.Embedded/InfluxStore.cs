@@ -1,0 +1,40 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using Tsdb.InfluxQL.Storage;
+using Tsdb.Ingest;
+using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Matching;
+using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
+using Tsdb.Storage;
+
+namespace Tsdb.Embedded;
+
+/// <summary>Gives InfluxQL access to one tenant's data.</summary>
+internal sealed class InfluxStore(ITenantData data, LineProtocolWriter writer, TimeSeriesDatabaseOptions options) : IInfluxStore
+{
+    public ISeriesSource Series => data.Series;
+
+    public ISeriesSource TypedSeries => data.TypedSeries;
+
+    public ISchemaCatalog Schema => data.Schema;
+
+    public bool DatabasesAreLabels => options.AddDatabaseLabel ?? data.Databases.AreLabels;
+
+    public IReadOnlyCollection<string> Databases => data.Databases.All;
+
+    public ValueTask AddDatabaseAsync(string name) => data.Databases.AddAsync(name);
+
+    public ValueTask RemoveDatabaseAsync(string name) => data.Databases.RemoveAsync(name);
+
+    public Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken) =>
+        data.DeleteAsync(selectors, range, cancellationToken);
+
+    public async ValueTask<string?> WriteAsync(string database, string? policy, ReadOnlyMemory<byte> lines, CancellationToken cancellationToken)
+    {
+        LineProtocolRequest request = options.Request(LineProtocolPrecision.Nanoseconds) with { DatabaseLabel = database, RetentionPolicy = policy };
+        WriteReport report = await writer.WriteAsync(PipeReader.Create(new ReadOnlySequence<byte>(lines)), request, cancellationToken).ConfigureAwait(false);
+        return report.IsComplete && report.SkippedStringFields == 0 ? null : report.IsComplete ? "strings are not stored (setting StoreStrings)" : report.Message;
+    }
+}

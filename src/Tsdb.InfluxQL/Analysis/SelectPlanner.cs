@@ -1,0 +1,131 @@
+using NodaTime;
+using Tsdb.InfluxQL.Schema;
+using Tsdb.InfluxQL.Storage;
+using Tsdb.InfluxQL.Syntax.Tree;
+using Tsdb.InfluxQL.Time;
+using Tsdb.InfluxQL.Values;
+using Tsdb.Model.Schema;
+
+namespace Tsdb.InfluxQL.Analysis;
+
+/// <summary>Validates a <c>SELECT</c> and resolves it against the schema.</summary>
+internal sealed class SelectPlanner(StatementContext context)
+{
+    private readonly SchemaReader _schema = new(context);
+
+    public SelectPlan Plan(SelectStatement statement) => Plan(statement, outer: null);
+
+    /// <summary>Returns the windows of a statement's own <c>GROUP BY time</c>, if any.</summary>
+    public static Windowing? WindowsOf(SelectStatement statement, DateTimeZone? zone, long nowNs) => statement.Dimensions.OfType<FunctionCall>().ToArray() switch
+    {
+        [] => null,
+        [{ Name: "time", Arguments: [DurationLiteral { Nanoseconds: <= 0, Months: <= 0 }] or [DurationLiteral { Nanoseconds: <= 0, Months: <= 0 }, _] }] => null,
+        [{ Name: "time", Arguments: [DurationLiteral length] }] => new Windowing(length, 0, zone),
+        [{ Name: "time", Arguments: [DurationLiteral length, DurationLiteral { Months: 0 } offset] }] => new Windowing(length, offset.Nanoseconds, zone),
+        [{ Name: "time", Arguments: [DurationLiteral { Months: 0 } length, var at and (FunctionCall or Literal { Value.Type: FieldType.Text })] }] =>
+            new Windowing(length, new TimeExpressions(nowNs, zone).Evaluate(at), zone),
+        [{ Name: "time" }] => throw new StatementException("GROUP BY time takes a duration and an optional offset, such as time(1h) or time(1d, 6h)"),
+        _ => throw new StatementException("GROUP BY takes tags and at most one time()"),
+    };
+
+    // The names that may be metrics outside of the catalog. Those are floats, so a name that is compared with a string is not one.
+    private static IEnumerable<string> PossibleFields(SelectStatement statement, Expression? condition)
+    {
+        Expression[] parts = [.. statement.Fields.SelectMany(field => field.Value.Walk()), .. condition?.Walk() ?? []];
+        IEnumerable<Expression> strings =
+            from binary in parts.OfType<Binary>() where binary.Right is RegexLiteral or Literal { Value.Type: FieldType.Text } select binary.Left;
+        IEnumerable<string> names = parts.Except(strings, ReferenceEqualityComparer.Instance).OfType<Variable>()
+            .Where(variable => variable is { Role: not VariableRole.Tag, IsTime: false }).Select(variable => variable.Name);
+        return statement.Fields.Any(field => Wildcards.AreIn(field.Value)) ? names.Append(SchemaNames.ValueField) : names;
+    }
+
+    private static string[] GroupTags(SelectStatement statement, SourceSchema schema) =>
+    [
+        .. statement.Dimensions.SelectMany(dimension => dimension switch
+        {
+            FunctionCall => [],
+            Variable { IsTime: true } => throw new StatementException("GROUP BY time takes a duration, such as time(1h)"),
+            Variable tag => [tag.Name],
+            Wildcard or RegexLiteral => schema.Tags.Where(tag => Wildcards.Matches(dimension, tag)),
+            _ => throw new StatementException("GROUP BY takes tags and at most one time()"),
+        }).Distinct().Order(Utf8Order.Instance),
+    ];
+
+    private static void CheckClauses(SelectStatement statement, ColumnBinder binder, bool hasOwnWindows)
+    {
+        bool isRaw = !statement.Fields.Any(field => field.Value.Walk().Any(part => part is FunctionCall call && MathFunction.Find(call.Name) is null));
+        if (isRaw && (hasOwnWindows || statement.Fill.Kind is FillKind.None or FillKind.Linear))
+        {
+            throw new StatementException($"{(hasOwnWindows ? "GROUP BY time" : "this fill()")} requires an aggregate function, such as mean()");
+        }
+
+        if (binder.Calls is [{ Plan: { IsRanking: true, Reduction: { } ranking } }] && statement.Rows.Limit > 0 && ranking.Size > statement.Rows.Limit)
+        {
+            throw new StatementException($"the limit of {ranking.Name}() cannot be larger than the statement's LIMIT");
+        }
+    }
+
+    private SelectPlan Plan(SelectStatement statement, Inherited? outer)
+    {
+        DateTimeZone? zone = statement.Zone ?? outer?.Zone;
+        Windowing? ownWindows = WindowsOf(statement, zone, context.NowNs);
+        bool? ownDirection = statement.Order is { Column: null } order ? order.IsDescending : null;
+        var inherited = new Inherited(zone, ownWindows ?? outer?.Windows, outer?.IsDescending ?? ownDirection ?? false);
+        if (ownDirection == !inherited.IsDescending)
+        {
+            throw new StatementException("a subquery must be ordered in the same direction as the outer statement");
+        }
+
+        var condition = Condition.Of(statement.Condition, new TimeExpressions(context.NowNs, zone));
+        if (condition is { HasTimeBelowOr: true, Range.IsEmpty: true })
+        {
+            context.Notes.Warn("the time range is empty, because conditions on time are intersected even below OR: use one statement for each range");
+        }
+
+        SelectField[] fields = [.. statement.Fields.Where(field => field.Value is not Variable { IsTime: true })];
+        if (fields.Length == 0)
+        {
+            throw new StatementException("at least one column other than time must be selected");
+        }
+
+        Measurement[] measurements = Measurements(statement, [.. PossibleFields(statement, condition.Rest)]);
+        SelectPlan[] subqueries = [.. statement.Sources.OfType<SubquerySource>().Select(source => Plan(source.Statement, inherited))];
+        var schema = new SourceSchema(measurements, subqueries, _schema);
+        string[] groupTags = GroupTags(statement, schema);
+        var wildcards = new Wildcards(schema, statement.Dimensions.Any(Wildcards.AreIn) ? null : tag => !groupTags.Contains(tag));
+        var binder = new ColumnBinder(schema, inherited.Windows, areWindowsInherited: ownWindows is null);
+        List<Column> columns = binder.Bind(fields.SelectMany(wildcards.Expand), fields.Any(field => field.Value is FunctionCall && Wildcards.AreIn(field.Value)));
+        CheckClauses(statement, binder, ownWindows is not null);
+        return new SelectPlan
+        {
+            Measurements = measurements,
+            Subqueries = subqueries,
+            TimeColumn = statement.Fields.LastOrDefault(field => field is { Value: Variable { IsTime: true }, Alias: not null })?.Alias ?? "time",
+            Columns = outer is null ? columns : [.. columns.Select(column => schema.IsUnknown(column.Value) ? column with { Type = FieldType.None } : column)],
+            Calls = binder.Calls,
+            Variables = binder.Variables,
+            Condition = condition.Rest is null ? null : schema.Resolve(condition.Rest),
+            Range = condition.Range,
+            GroupTags = groupTags,
+            Windows = inherited.Windows,
+            Fill = statement.Fill.Kind == FillKind.Null && (outer is not null || statement.Target is not null) ? new Fill(FillKind.None) : statement.Fill,
+            IsDescending = inherited.IsDescending,
+            SortColumn = statement.Order is not { Column: { } name } sort || columns.Count == 0 ? null
+                : columns.FindIndex(column => column.Name == name) is >= 0 and int index ? (index, sort.IsDescending)
+                : throw new StatementException($"ORDER BY takes time or a column of the result, and there is no column {name}"),
+            Rows = statement.Rows,
+            Series = statement.Series,
+        };
+    }
+
+    private Measurement[] Measurements(SelectStatement statement, string[] fields) =>
+    [
+        .. from source in statement.Sources.OfType<MeasurementSource>()
+           from scope in _schema.InPolicy(_schema.DatabaseName(source.Database), source.Policy ?? context.Policy)
+           from measurement in _schema.Find(scope, source, fields)
+           select measurement,
+    ];
+
+    /// <summary>What a subquery inherits from its outer statement.</summary>
+    private sealed record Inherited(DateTimeZone? Zone, Windowing? Windows, bool IsDescending);
+}

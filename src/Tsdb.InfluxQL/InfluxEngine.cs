@@ -1,0 +1,215 @@
+using Tsdb.InfluxQL.Statements;
+using Tsdb.InfluxQL.Storage;
+using Tsdb.InfluxQL.Syntax;
+using Tsdb.InfluxQL.Syntax.Tree;
+using Tsdb.InfluxQL.Time;
+using Tsdb.InfluxQL.Values;
+using Tsdb.Model.Errors;
+using Tsdb.Model.Matching;
+using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
+using Tsdb.Query;
+using Tsdb.Query.Errors;
+using Tsdb.Query.Evaluation.Memory;
+
+namespace Tsdb.InfluxQL;
+
+/// <summary>The outcome of the due runs of one continuous query.</summary>
+internal sealed record ContinuousQueryRun(string Database, string Name, long Written, string? Error);
+
+/// <summary>Executes InfluxQL on one tenant's data, on the calling thread, which it blocks. Safe for concurrent use.</summary>
+/// <param name="store">The data.</param>
+/// <param name="limits">The limits that InfluxQL shares with PromQL.</param>
+/// <param name="options">Its own options.</param>
+/// <param name="time">The clock.</param>
+/// <param name="definitions">Serializes the changes of policies and continuous queries, which read an entry before they replace it.</param>
+internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits, InfluxQLOptions options, TimeProvider time, Lock definitions)
+{
+    private const int ResultCellBytes = 64; // with room for a string
+
+    /// <exception cref="Query.Syntax.QuerySyntaxException">The text is invalid.</exception>
+    public InfluxScript Parse(string text, IReadOnlyDictionary<string, FieldValue>? values) => new(InfluxParser.Parse(text, values, limits.Syntax));
+
+    /// <summary>Executes the statements in order. An invalid statement, an exceeded limit and the timeout become that statement's error.</summary>
+    /// <exception cref="UnavailableException">The storage, a shard group or the memory that all queries share is unavailable.</exception>
+    /// <exception cref="OperationCanceledException">The caller canceled.</exception>
+    public InfluxResult Execute(InfluxScript script, InfluxQueryParameters parameters, CancellationToken cancellationToken)
+    {
+        using var deadline = new Deadline(limits, parameters, time, cancellationToken);
+        StatementContext request = Open(parameters, deadline.Token);
+        try
+        {
+            var results = new List<InfluxStatementResult>();
+            foreach (Statement statement in script.Statements)
+            {
+                results.Add(results is [.., { Error: not null }]
+                    ? new InfluxStatementResult { Error = "not executed" }
+                    : Execute(statement, request with { Notes = new() }, parameters, deadline));
+            }
+
+            return new InfluxResult(results, request.Budget);
+        }
+        catch
+        {
+            request.Budget.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>The time at which the next continuous query is due; null if there is none.</summary>
+    public long? NextContinuousQueryNs() =>
+        ContinuousQueries.All(store.Schema).Min(query => (long?)ContinuousQueries.Parse(query.Entry).NextRunNs(query.Entry.CompletedNs));
+
+    /// <summary>Runs the continuous queries that are due. Each has its own timeout, and one that fails continues from its stored progress next time.</summary>
+    public IReadOnlyList<ContinuousQueryRun> RunContinuousQueries(InfluxQueryParameters parameters, CancellationToken cancellationToken)
+    {
+        var runs = new List<ContinuousQueryRun>();
+        foreach ((string database, ContinuousQueryEntry entry) in ContinuousQueries.All(store.Schema).ToArray())
+        {
+            using var deadline = new Deadline(limits, parameters, time, cancellationToken);
+            StatementContext context = Open(parameters, deadline.Token);
+            using QueryBudget budget = context.Budget;
+            long? written = null;
+            string? error = deadline.Try(() =>
+            {
+                for (var queries = new ContinuousQueries(context); queries.Step(database, entry.Name, definitions) is { } lines; context.Release(0, 0))
+                {
+                    written = (written ?? 0) + lines;
+                }
+            });
+            if (written is not null || error is not null)
+            {
+                runs.Add(new ContinuousQueryRun(ContinuousQueries.Parse(entry).Statement.Database, entry.Name, written ?? 0, error));
+            }
+        }
+
+        return runs;
+    }
+
+    /// <summary>Streams a database, or all of them, as line protocol. There is no timeout, and corrupt samples are an error.</summary>
+    /// <exception cref="StatementException">The database does not exist, or a series cannot be written as a line.</exception>
+    public IEnumerable<ReadOnlyMemory<byte>> ExportLines(string? database, TimeRange range, InfluxQueryParameters parameters, CancellationToken cancellationToken)
+    {
+        StatementContext context = Open(parameters, cancellationToken) with { ToleratesCorruption = false };
+        using QueryBudget budget = context.Budget;
+        foreach (ReadOnlyMemory<byte> lines in new LineExport(context).Export(database, range))
+        {
+            yield return lines;
+        }
+    }
+
+    /// <summary>Returns the selectors of exactly the series of a measurement.</summary>
+    public IReadOnlyList<IReadOnlyList<LabelMatcher>> SelectorsOf(string? database, string measurement)
+    {
+        StatementContext context = Open(new InfluxQueryParameters(), CancellationToken.None);
+        using QueryBudget budget = context.Budget;
+        return [.. new Deletions(context).SelectorsOf(database ?? SchemaNames.DefaultDatabase, measurement)];
+    }
+
+    private static InfluxSeries ShowQueries(IRunningQueries? running) => Tables.Of(
+        null,
+        ["qid", "query", "database", "duration", "status"],
+        from query in running?.List() ?? []
+        select (FieldValue[])
+            [FieldValue.From(query.Id), .. Tables.Row(query.Text, query.Database, DurationText.Of((long)query.Duration.TotalMilliseconds * Timestamps.NsPerMillisecond), "running")]);
+
+    private StatementContext Open(InfluxQueryParameters parameters, CancellationToken stop)
+    {
+        var budget = new QueryBudget(limits.MaxSamplesPerQuery, (parameters.Memory ?? limits.Memory).Open(limits.MaxBytesPerQuery), stop, parameters.GiveWay);
+        string? database = parameters.Database is "" ? null : parameters.Database;
+        return new StatementContext(store, database, parameters.RetentionPolicy, Timestamps.FromDateTimeOffset(time.GetUtcNow()), budget, stop)
+        {
+            Options = options,
+            Progress = parameters.Progress,
+        };
+    }
+
+    private InfluxStatementResult Execute(Statement statement, StatementContext context, InfluxQueryParameters parameters, Deadline deadline)
+    {
+        (long samples, long bytes) = (context.Budget.HeldSamples, context.Budget.HeldBytes);
+        InfluxSeries[] tables = [];
+        string? error = deadline.Try(() => tables = [.. Run(statement, context, parameters.Running)]);
+
+        // Only the result stays in memory.
+        long cells = tables.Sum(table => (long)table.RowCount * table.Columns.Count);
+        context.Release(samples + cells, bytes + (cells * ResultCellBytes));
+        return new InfluxStatementResult { Series = tables, Error = error, Warnings = context.Notes.Warnings, Zone = (statement as SelectStatement)?.Zone };
+    }
+
+    private IEnumerable<InfluxSeries> Run(Statement statement, StatementContext context, IRunningQueries? running) => statement switch
+    {
+        SelectStatement select => Selection.Execute(select, context),
+        ShowStatement { Subject: ShowSubject.Databases } => [new Policies(context).ShowDatabases()],
+        ShowStatement { Subject: ShowSubject.Policies } show => [new Policies(context).Show(show.Database)],
+        ShowStatement { Subject: ShowSubject.ContinuousQueries } => new ContinuousQueries(context).Show(),
+        ShowStatement { Subject: ShowSubject.Queries } => [ShowQueries(running)],
+        ShowStatement show => new SchemaListing(show, context).Execute(),
+        KillStatement kill => running?.Cancel(kill.QueryId) == true ? [] : throw new StatementException($"no such query id: {kill.QueryId}"),
+        UnsupportedStatement unsupported => throw new StatementException(unsupported.Message),
+        _ => Change(statement, context),
+    };
+
+    private InfluxSeries[] Change(Statement statement, StatementContext context)
+    {
+        var deletions = new Deletions(context);
+        Action change = statement switch
+        {
+            DeleteStatement delete => () => deletions.Delete(delete),
+            DropMeasurementStatement drop => () => deletions.DropMeasurement(drop),
+            DropDatabaseStatement drop => () => deletions.DropDatabase(drop.Name),
+            DropPolicyStatement drop => () => deletions.DropPolicy(drop),
+            CreateDatabaseStatement create => () => new Policies(context).CreateDatabase(create),
+            DefinePolicyStatement define => () => new Policies(context).Define(define),
+            CreateContinuousQueryStatement create => () => new ContinuousQueries(context).Create(create),
+            _ => () => new ContinuousQueries(context).Drop((DropContinuousQueryStatement)statement),
+        };
+        lock (definitions)
+        {
+            change();
+        }
+
+        return [];
+    }
+
+    /// <summary>Combines the timeout with the caller's cancellation.</summary>
+    private sealed class Deadline : IDisposable
+    {
+        private readonly TimeSpan _timeout;
+        private readonly CancellationToken _caller;
+        private readonly CancellationTokenSource _timer;
+        private readonly CancellationTokenSource _either;
+
+        public Deadline(QueryEngineOptions limits, InfluxQueryParameters parameters, TimeProvider time, CancellationToken caller)
+        {
+            (_timeout, _caller) = (parameters.Timeout is { } requested && requested < limits.Timeout ? requested : limits.Timeout, caller);
+            _timer = new CancellationTokenSource(_timeout, time);
+            _either = CancellationTokenSource.CreateLinkedTokenSource(_timer.Token, caller);
+        }
+
+        public CancellationToken Token => _either.Token;
+
+        /// <summary>Runs a statement, and returns its error, if any.</summary>
+        public string? Try(Action statement)
+        {
+            try
+            {
+                statement();
+                return null;
+            }
+            catch (OperationCanceledException) when (_timer.IsCancellationRequested && !_caller.IsCancellationRequested)
+            {
+                return new QueryTimeoutException(_timeout).Message;
+            }
+            catch (TsdbException error) when (error is StatementException or LimitExceededException)
+            {
+                return error.Message;
+            }
+        }
+
+        public void Dispose()
+        {
+            _either.Dispose();
+            _timer.Dispose();
+        }
+    }
+}

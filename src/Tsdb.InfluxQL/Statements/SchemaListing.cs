@@ -1,0 +1,94 @@
+using Tsdb.InfluxQL.Analysis;
+using Tsdb.InfluxQL.Schema;
+using Tsdb.InfluxQL.Storage;
+using Tsdb.InfluxQL.Syntax.Tree;
+using Tsdb.InfluxQL.Time;
+using Tsdb.InfluxQL.Values;
+using Tsdb.Model.Matching;
+using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
+
+namespace Tsdb.InfluxQL.Statements;
+
+/// <summary>Executes a <c>SHOW</c> of measurements, tags, fields or series, and their cardinalities, which are always exact.</summary>
+internal sealed class SchemaListing(ShowStatement show, StatementContext context)
+{
+    private const int RowBytes = 150;
+
+    private static readonly Comparer<string[]> RowOrder = Comparer<string[]>.Create((a, b) => a.AsSpan().SequenceCompareTo(b, Utf8Order.Instance));
+
+    private readonly SchemaReader _schema = new(context);
+    private readonly Condition _condition = Condition.Of(show.Condition, new TimeExpressions(context.NowNs, zone: null));
+
+    public IEnumerable<InfluxSeries> Execute()
+    {
+        (string Name, string[][] Rows)[] found =
+        [
+            .. Measurements().GroupBy(measurement => measurement.Name).OrderBy(same => same.Key, Utf8Order.Instance)
+                .Select(same => (same.Key, Rows: Distinct(same.SelectMany(RowsOf)))).Where(measurement => measurement.Rows.Length > 0),
+        ];
+        bool isPlainEstimate = show is { Counting: Counting.Estimated, Sources: [], Condition: null, Rows: (0, 0) };
+        IEnumerable<InfluxSeries> tables = (show.Subject, show.Counting) switch
+        {
+            (ShowSubject.Measurements, Counting.None) => [Table("measurements", ["name"], found.SelectMany(measurement => measurement.Rows))],
+            (ShowSubject.Series, Counting.None) => [Table(null, ["key"], found.SelectMany(measurement => measurement.Rows))],
+            (_, Counting.None) => show.Series.Of(found).Select(measurement => Table(measurement.Name, Columns(), measurement.Rows)),
+            (ShowSubject.Measurements or ShowSubject.Series, _) when isPlainEstimate => [Count(null, "cardinality estimation", found.Sum(m => m.Rows.Length))],
+            (ShowSubject.Measurements, _) => found.Length == 0 ? [] : [Count(null, "count", found.Length)],
+            _ => found.Select(measurement => Count(measurement.Name, "count", measurement.Rows.DistinctBy(row => row[show.Subject == ShowSubject.TagValues ? ^1 : 0]).Count())),
+        };
+        return tables.Where(table => table.RowCount > 0);
+    }
+
+    private static InfluxSeries Count(string? name, string column, long count) => Tables.Of(name, [column], [[FieldValue.From(count)]]);
+
+    private InfluxSeries Table(string? name, string[] columns, IEnumerable<string[]> rows) => Tables.Of(name, columns, show.Rows.Of(rows).Select(Tables.Row));
+
+    private string[] Columns() => show.Subject switch { ShowSubject.TagKeys => ["tagKey"], ShowSubject.TagValues => ["key", "value"], _ => ["fieldKey", "fieldType"] };
+
+    private string[][] Distinct(IEnumerable<string[]> rows)
+    {
+        var sorted = new SortedSet<string[]>(RowOrder);
+        foreach (string[] row in rows)
+        {
+            context.Budget.Take(sorted.Add(row) ? RowBytes + (2L * row.Sum(cell => cell.Length)) : 0);
+        }
+
+        return [.. sorted];
+    }
+
+    private IEnumerable<Measurement> Measurements() =>
+        from source in show.Sources.DefaultIfEmpty(new MeasurementSource(null, null, null))
+        let database = source.Database ?? show.Database ?? context.Database ?? SchemaNames.DefaultDatabase
+        from scope in source.Policy is null && show.Subject != ShowSubject.FieldKeys
+            ? _schema.ExistingScopes(database)
+            : _schema.InPolicy(database, source.Policy ?? context.Policy)
+        from measurement in source.Name is { } name ? Named(scope, source, name) : _schema.Listed(scope, TimeRange.All, source.Pattern is { } p ? p.IsMatch : _ => true)
+        select measurement;
+
+    // Lines that were written before the catalog existed are metrics named measurement_field.
+    private IEnumerable<Measurement> Named(Scope scope, MeasurementSource source, string name) =>
+        _schema.Find(scope, source, [SchemaNames.ValueField]).ToArray() is { Length: > 0 } found
+            ? found
+            : _schema.Listed(scope, TimeRange.All, metric => metric.StartsWith($"{name}_", StringComparison.Ordinal) && !scope.Schema.Measurements.ContainsKey(metric));
+
+    private IEnumerable<string[]> RowsOf(Measurement measurement)
+    {
+        IEnumerable<LabelMatcher[]> alternatives = TagConditions.Alternatives(_condition.Rest, measurement.LabelOf);
+        TimeRange range = _condition.Range;
+        return range.IsEmpty ? [] : alternatives.SelectMany(matchers => show.Subject switch
+        {
+            ShowSubject.Measurements => _schema.HasSeries(measurement, matchers, range) ? [[measurement.Name]] : [],
+            ShowSubject.TagKeys => _schema.TagKeys(measurement, matchers, range).Where(show.IsKey).Select(key => new[] { key }),
+            ShowSubject.TagValues =>
+                from key in _schema.TagKeys(measurement, matchers, range).Distinct().Where(show.IsKey)
+                from value in _schema.TagValues(measurement, key, matchers, range)
+                select new[] { key, value },
+            ShowSubject.Series => _schema.TagSets(measurement, matchers, range).Select(tags => new[] { LineText.SeriesKey(measurement.Name, tags) }),
+            _ =>
+                from field in _schema.HasSeries(measurement, matchers, range) ? _schema.WithStoredFields(measurement).Fields.Values : []
+                from type in field.Types
+                select new[] { field.Name, type.Keyword },
+        });
+    }
+}

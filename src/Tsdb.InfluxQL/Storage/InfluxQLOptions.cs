@@ -1,0 +1,19 @@
+namespace Tsdb.InfluxQL;
+
+/// <summary>Options of InfluxQL. The timeout and the limits on memory and syntax are those of PromQL.</summary>
+public sealed record InfluxQLOptions
+{
+    /// <summary>The maximum number of <c>GROUP BY time</c> windows per series; at least 1. Default 1,000,000.</summary>
+    public int MaxBuckets { get; init; } = 1_000_000;
+
+    /// <summary>How far before the time range <c>fill(previous)</c> looks for its first value. Default 0, as in InfluxDB.</summary>
+    public TimeSpan FillPreviousLookback { get; init; }
+
+    /// <summary>Checks the ranges of the options.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
+    public void Validate()
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(MaxBuckets, 1);
+        ArgumentOutOfRangeException.ThrowIfLessThan(FillPreviousLookback, TimeSpan.Zero);
+    }
+}

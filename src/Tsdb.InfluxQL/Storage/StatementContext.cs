@@ -1,0 +1,58 @@
+using System.Runtime.CompilerServices;
+using Tsdb.Model.Matching;
+using Tsdb.Model.Reading;
+using Tsdb.Model.Time;
+using Tsdb.Query;
+using Tsdb.Query.Evaluation.Memory;
+
+namespace Tsdb.InfluxQL.Storage;
+
+/// <summary>What one statement reads, and the limits that apply to it. Not thread-safe.</summary>
+/// <param name="Store">The data.</param>
+/// <param name="Database">The request's database, if any.</param>
+/// <param name="Policy">The request's retention policy, if any.</param>
+/// <param name="NowNs">The value of <c>now()</c>.</param>
+/// <param name="Budget">The request's memory.</param>
+/// <param name="Stop">Signaled on cancellation and timeout.</param>
+internal sealed record StatementContext(IInfluxStore Store, string? Database, string? Policy, long NowNs, QueryBudget Budget, CancellationToken Stop)
+{
+    private const int ValueBytes = 16;
+
+    public required InfluxQLOptions Options { get; init; }
+
+    /// <summary>Collects the statement's warnings.</summary>
+    public ReadingNotes Notes { get; init; } = new();
+
+    /// <summary>True to skip corrupt samples with a warning; false to fail.</summary>
+    public bool ToleratesCorruption { get; init; } = true;
+
+    public QueryProgress? Progress { get; init; }
+
+    /// <summary>Reports that a series was read.</summary>
+    public void CountSeries(long samples) => Progress?.Report(Progress.SeriesRead + 1, Progress.SamplesRead + samples, Budget.HeldBytes);
+
+    public SeriesSelection Selection(IReadOnlyList<LabelMatcher> matchers, TimeRange range) =>
+        new(matchers, range) { AsWritten = true, Memory = Budget, Notes = ToleratesCorruption ? Notes : null, GiveWay = _ => Budget.ThrowIfStopped() };
+
+    /// <summary>Charges values to the budget before they are allocated.</summary>
+    public void Hold(long count, int extraBytesEach = 0) => Budget.Take(count, count * (ValueBytes + extraBytesEach));
+
+    /// <summary>Releases what the budget holds beyond the given amounts. Intermediate results are released together, once they are all garbage.</summary>
+    public void Release(long keptSamples, long keptBytes) => Budget.Give(Math.Max(0, Budget.HeldSamples - keptSamples), Math.Max(0, Budget.HeldBytes - keptBytes));
+
+    /// <summary>Adds an item to a list, and charges the list's growth to the budget.</summary>
+    public void Add<T>(List<T> list, in T item)
+    {
+        if (list.Count == list.Capacity)
+        {
+            int capacity = Math.Max(4, 2 * list.Count);
+            Budget.Take((long)(capacity - list.Count) * Unsafe.SizeOf<T>());
+            list.Capacity = capacity;
+        }
+
+        list.Add(item);
+    }
+
+    /// <summary>Waits for a change of the data. Statements run on threads that may block.</summary>
+    public static void Wait(ValueTask change) => change.AsTask().GetAwaiter().GetResult();
+}

@@ -1,0 +1,29 @@
+using Tsdb.InfluxQL.Syntax.Grammar;
+using Tsdb.InfluxQL.Syntax.Lexing;
+using Tsdb.InfluxQL.Syntax.Tree;
+using Tsdb.Model.Schema;
+using Tsdb.Query.Syntax;
+
+namespace Tsdb.InfluxQL.Syntax;
+
+/// <summary>Parses InfluxQL.</summary>
+internal static class InfluxParser
+{
+    private static readonly SyntaxLimits Widest = new() { MaxLength = int.MaxValue, MaxNesting = SyntaxLimits.DeepestNesting };
+
+    /// <exception cref="QuerySyntaxException">The text is invalid or exceeds a limit.</exception>
+    public static List<Statement> Parse(string text, IReadOnlyDictionary<string, FieldValue>? parameters, SyntaxLimits limits)
+    {
+        List<Statement> statements = Requests.ParseAll(new TokenInput(new Lexer(text, parameters, limits).Read(), limits));
+        foreach (CreateContinuousQueryStatement query in statements.OfType<CreateContinuousQueryStatement>())
+        {
+            _ = ParseStored(query.Text); // rejects bound parameters, which are not stored
+        }
+
+        return statements;
+    }
+
+    /// <summary>Parses a continuous query, regardless of the limits that are now configured.</summary>
+    public static CreateContinuousQueryStatement ParseStored(string text) =>
+        (CreateContinuousQueryStatement)Requests.ParseAll(new TokenInput(new Lexer(text, parameters: null, Widest).Read(), Widest))[0];
+}

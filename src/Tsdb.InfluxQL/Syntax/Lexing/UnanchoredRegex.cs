@@ -1,0 +1,21 @@
+using Tsdb.Model.Matching;
+using Tsdb.Model.Matching.Expressions;
+
+namespace Tsdb.InfluxQL.Syntax.Lexing;
+
+/// <summary>Translates InfluxQL's regular expressions, which match anywhere and whose dot excludes newlines, to the anchored ones of label matchers.</summary>
+internal static class UnanchoredRegex
+{
+    /// <exception cref="ArgumentException">The expression is invalid.</exception>
+    public static RegexPattern Compile(string text)
+    {
+        RegexNode node = RegexParser.Parse(text); // wrapping could hide unbalanced parentheses, and would shift the position in the error
+
+        // Grafana writes variables as ^(a|b)$. Without the wildcards, that is a set of values, which the index looks up directly.
+        bool isAnchored = node is RegexConcatenation
+        {
+            Parts: [RegexAssertion { Condition: RegexCondition.BeginText }, .., RegexAssertion { Condition: RegexCondition.EndText }],
+        };
+        return RegexPattern.Parse(isAnchored ? $"(?-s:{text})" : $".*(?-s:{text}).*");
+    }
+}

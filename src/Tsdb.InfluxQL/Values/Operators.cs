@@ -1,0 +1,77 @@
+using System.Numerics;
+using Tsdb.InfluxQL.Syntax.Tree;
+using Tsdb.Model.Schema;
+
+namespace Tsdb.InfluxQL.Values;
+
+/// <summary>Arithmetic and comparison of values. Integers wrap around, division by zero gives 0, and operands of the wrong kind give null or false.</summary>
+internal static class Operators
+{
+    public static FieldValue Apply(BinaryOperator op, FieldValue left, FieldValue right) => ResultType(op, left.Type, right.Type) switch
+    {
+        FieldType.Float64 => FieldValue.From(OfFloats(op, left.AsDouble(), right.AsDouble())),
+        FieldType.Signed64 => FieldValue.From(OfIntegers(op, left.AsInt64(), right.AsInt64())),
+        FieldType.Unsigned64 => FieldValue.From(OfIntegers(op, ulong.CreateTruncating(Wide(left)), ulong.CreateTruncating(Wide(right)))),
+        FieldType.Bool => FieldValue.From(OfIntegers(op, left.AsBoolean() ? 1 : 0, right.AsBoolean() ? 1 : 0) != 0),
+        _ => default,
+    };
+
+    /// <summary>The type of an arithmetic operation's result; none if it is not defined for these operands.</summary>
+    public static FieldType ResultType(BinaryOperator op, FieldType left, FieldType right) =>
+        !left.IsNumber || !right.IsNumber ? (left, right, op.IsBitwise) is (FieldType.Bool, FieldType.Bool, true) ? FieldType.Bool : FieldType.None
+        : left == FieldType.Float64 || right == FieldType.Float64 ? op.IsBitwise ? FieldType.None : FieldType.Float64
+        : op == BinaryOperator.Divide ? FieldType.Float64
+        : left == right ? left : FieldType.Unsigned64;
+
+    /// <summary>Evaluates a comparison other than a regular expression match. Only numbers have an order.</summary>
+    public static bool Holds(BinaryOperator op, FieldValue left, FieldValue right)
+    {
+        if (!left.IsNumber || !right.IsNumber)
+        {
+            return !left.IsNull && left.Type == right.Type && (op == BinaryOperator.Equal ? left == right : op == BinaryOperator.NotEqual && left != right);
+        }
+
+        int order = Compare(left, right);
+        return !double.IsNaN(left.AsDouble()) && !double.IsNaN(right.AsDouble()) && op switch
+        {
+            BinaryOperator.Equal => order == 0,
+            BinaryOperator.NotEqual => order != 0,
+            BinaryOperator.Less => order < 0,
+            BinaryOperator.LessOrEqual => order <= 0,
+            BinaryOperator.Greater => order > 0,
+            _ => order >= 0,
+        };
+    }
+
+    /// <summary>A total order: numbers by value, strings by their bytes, false before true, and other pairs by type.</summary>
+    public static int Compare(FieldValue left, FieldValue right) =>
+        left.IsNumber && right.IsNumber
+            ? left.AsDouble().CompareTo(right.AsDouble()) is not 0 and int order ? order
+            : left.Type.IsInteger && right.Type.IsInteger ? Wide(left).CompareTo(Wide(right)) : 0
+        : left.Type != right.Type ? (int)left.Type - (int)right.Type
+        : left.Type == FieldType.Text ? Utf8Order.Instance.Compare(left.AsString(), right.AsString())
+        : left.IsNull ? 0 : left.AsBoolean().CompareTo(right.AsBoolean());
+
+    private static Int128 Wide(FieldValue integer) => integer.Type == FieldType.Signed64 ? integer.AsInt64() : (Int128)integer.AsUInt64();
+
+    private static double OfFloats(BinaryOperator op, double left, double right) => op switch
+    {
+        BinaryOperator.Add => left + right,
+        BinaryOperator.Subtract => left - right,
+        BinaryOperator.Multiply => left * right,
+        BinaryOperator.Divide => right == 0 ? 0 : left / right,
+        _ => left % right,
+    };
+
+    private static T OfIntegers<T>(BinaryOperator op, T left, T right)
+        where T : IBinaryInteger<T> => op switch
+        {
+            BinaryOperator.Add => left + right,
+            BinaryOperator.Subtract => left - right,
+            BinaryOperator.Multiply => left * right,
+            BinaryOperator.Modulo => T.IsZero(right) || (T.IsNegative(right) && right == -T.One) ? T.Zero : left % right, // MinValue % -1 overflows
+            BinaryOperator.BitwiseAnd => left & right,
+            BinaryOperator.BitwiseOr => left | right,
+            _ => left ^ right,
+        };
+}

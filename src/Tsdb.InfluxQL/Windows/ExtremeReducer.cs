@@ -1,0 +1,71 @@
+using Tsdb.InfluxQL.Scanning;
+using Tsdb.InfluxQL.Syntax.Tree;
+using Tsdb.InfluxQL.Values;
+
+namespace Tsdb.InfluxQL.Windows;
+
+/// <summary><c>max</c> with the sign 1, and <c>min</c> with -1. The earliest point wins a tie.</summary>
+internal sealed class ExtremeReducer(ReducerSetup setup, int sign) : Reducer<Point>(setup)
+{
+    /// <summary>Orders points from the best to the worst.</summary>
+    public static int Rank(Point a, Point b, int sign) => sign * Operators.Compare(b.Value, a.Value) is not 0 and int order ? order : Point.ByTime(a, b);
+
+    public static void Improve(ref Point best, SourceSeries series, Run run, int sign)
+    {
+        int index = 0;
+        if (run.IsPlain)
+        {
+            ReadOnlySpan<double> numbers = run.Numbers;
+            double extreme = sign * numbers[0];
+            for (int i = 1; i < numbers.Length; i++)
+            {
+                (extreme, index) = sign * numbers[i] > extreme ? (sign * numbers[i], i) : (extreme, index);
+            }
+        }
+        else
+        {
+            for (int i = 1; i < run.Length; i++)
+            {
+                index = sign * Operators.Compare(run[i], run[index]) > 0 ? i : index;
+            }
+        }
+
+        var candidate = new Point(run.TimesNs[index], run[index], series);
+        if (best.Series is null || Rank(candidate, best, sign) < 0)
+        {
+            best = candidate;
+        }
+    }
+
+    protected override void Add(ref Point state, SourceSeries series, Run run) => Improve(ref state, series, run, sign);
+
+    protected override void Emit(Point state, long startNs, List<Point> results) => results.Add(state);
+}
+
+internal sealed class SpreadReducer(ReducerSetup setup) : Reducer<(Point Min, Point Max)>(setup)
+{
+    protected override void Add(ref (Point Min, Point Max) state, SourceSeries series, Run run)
+    {
+        ExtremeReducer.Improve(ref state.Min, series, run, sign: -1);
+        ExtremeReducer.Improve(ref state.Max, series, run, sign: 1);
+    }
+
+    protected override void Emit((Point Min, Point Max) state, long startNs, List<Point> results) =>
+        results.Add(new Point(startNs, Operators.Apply(BinaryOperator.Subtract, state.Max.Value, state.Min.Value)));
+}
+
+/// <summary><c>first</c> and <c>last</c>. The greatest value wins a tie.</summary>
+internal sealed class EdgeReducer(ReducerSetup setup, bool isLast) : Reducer<Point>(setup)
+{
+    protected override void Add(ref Point state, SourceSeries series, Run run)
+    {
+        int index = isLast ? run.Length - 1 : 0;
+        var candidate = new Point(run.TimesNs[index], run[index], series);
+        if (state.Series is null || (candidate.TimeNs == state.TimeNs ? ExtremeReducer.Rank(candidate, state, 1) < 0 : candidate.TimeNs > state.TimeNs == isLast))
+        {
+            state = candidate;
+        }
+    }
+
+    protected override void Emit(Point state, long startNs, List<Point> results) => results.Add(state);
+}

@@ -1,0 +1,76 @@
+using System.Runtime.InteropServices;
+using Tsdb.InfluxQL.Scanning;
+using Tsdb.InfluxQL.Storage;
+using Tsdb.InfluxQL.Time;
+
+namespace Tsdb.InfluxQL.Windows;
+
+/// <summary>Computes one function for the windows of one group. Series arrive one after another, so points are never merged by time.</summary>
+internal abstract class Reducer
+{
+    public abstract void Add(SourceSeries series, Run run);
+
+    /// <summary>Returns the results in output order. An aggregate has its window's start as its time; a selector has that of its point.</summary>
+    public abstract List<Point> Results(bool isDescending);
+}
+
+/// <summary>What a reducer needs to know about its statement.</summary>
+/// <param name="Windows">The windows; null for one window that holds everything.</param>
+/// <param name="StartNs">The start of that one window.</param>
+/// <param name="Context">The statement's context.</param>
+internal sealed record ReducerSetup(Windowing? Windows, long StartNs, StatementContext Context);
+
+/// <summary>A reducer with a state per window.</summary>
+internal abstract class Reducer<TState>(ReducerSetup setup) : Reducer
+{
+    private readonly WindowSlots _slots = new(setup.Context);
+    private readonly List<TState?> _states = [];
+
+    protected StatementContext Context => setup.Context;
+
+    /// <summary>True if several results of one window keep their order when time descends.</summary>
+    protected virtual bool KeepsOrder => false;
+
+    public sealed override void Add(SourceSeries series, Run run)
+    {
+        for (int start = 0, end; start < run.Length; start = end)
+        {
+            Window window = setup.Windows?.Of(run.TimesNs[start]) ?? new Window(setup.StartNs, long.MaxValue);
+            end = run.TimesNs[^1] < window.EndNs ? run.Length : run.IndexAtOrAfter(window.EndNs, start + 1);
+            int slot = _slots.Of(window.StartNs);
+            if (slot == _states.Count)
+            {
+                Context.Add(_states, default);
+            }
+
+            Add(ref CollectionsMarshal.AsSpan(_states)[slot], series, run.Slice(start, end - start));
+        }
+    }
+
+    public sealed override List<Point> Results(bool isDescending)
+    {
+        Context.Hold(_slots.Count, extraBytesEach: 2 * sizeof(long));
+        var results = new List<Point>(_slots.Count);
+        foreach (int slot in _slots.Ascending())
+        {
+            int first = results.Count;
+            Emit(_states[slot]!, _slots[slot], results);
+            if (isDescending && KeepsOrder)
+            {
+                results.Reverse(first, results.Count - first);
+            }
+        }
+
+        if (isDescending)
+        {
+            results.Reverse();
+        }
+
+        return results;
+    }
+
+    /// <summary>Adds points of one window. The state is the default for a new window.</summary>
+    protected abstract void Add(ref TState? state, SourceSeries series, Run run);
+
+    protected abstract void Emit(TState state, long startNs, List<Point> results);
+}
