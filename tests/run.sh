@@ -5,6 +5,7 @@ cd "$(dirname "$0")/.." || exit 1
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 export DOTNET_TieredPGO=0 # tests are too short to benefit from PGO; disabling it saves about 17% of CPU time
 export DOTNET_EnableWriteXorExecute=0 # speeds up JIT compilation, which dominates the hundreds of short-lived processes
+export DOTNET_TC_CallCountThreshold=0x800 # by default, methods are optimized after 30 calls, which for most of them costs more than it saves
 
 logs=$(mktemp -d)
 log=$logs/all
@@ -17,34 +18,59 @@ run() {
     [ "${PIPESTATUS[0]}" -eq 0 ] || status=1
 }
 
+# Runs a function while the build proceeds. Its output is printed by finish_background.
+jobs=()
+in_background() {
+    { "$1"; exit "$status"; } > "$logs/$1.out" 2>&1 &
+    jobs+=("$!")
+}
+
+finish_background() {
+    local job
+    for job in "${jobs[@]}"; do wait "$job" || status=1; done
+    cat "$logs"/*.out
+}
+
 # Tests use third-party programs if they are present. They are downloaded only in CI.
-[ -z "${CI:-}" ] || tests/get-clients.sh || echo "Some third-party programs are missing; tests that need them are skipped."
+get_clients() {
+    [ -z "${CI:-}" ] || tests/get-clients.sh || echo "Some third-party programs are missing; tests that need them are skipped."
+}
+
+check_scripts() {
+    [ -z "${CI:-}" ] || tests/get-tools.sh || echo "Chromium or ShellCheck is missing; checks that need it are skipped."
+    if ! command -v shellcheck > /dev/null; then
+        echo "Skipping the shell script lint: shellcheck is not installed."
+        return
+    fi
+
+    # Excluded: the scripts share variables with the files they source, and those have no shebang.
+    run shellcheck --severity warning --exclude SC2034,SC2148,SC2154 .ci/run bench/side-by-side/{,servers/}*.sh tests/{,install/}*.sh \
+        tools/packaging/*.sh tools/packaging/debian/p*
+}
 
 page=src/Tsdb.Server/Ui
-if [ -n "${CI:-}" ]; then
-    tests/get-tools.sh || echo "Chromium or ShellCheck is missing; checks that need it are skipped." &
-    run npm ci --prefix "$page" --include=dev --no-audit --no-fund
-fi
-if [ -x "$page/node_modules/.bin/tsc" ]; then
-    export WebPage=required # fail if the web UI does not build, instead of falling back to the plain page
+check_page() {
     run npm run check --prefix "$page"
     run "$page/node_modules/.bin/biome" lint --error-on-warnings src/Tsdb.Server/wwwroot/app.js src/Tsdb.Server/wwwroot/style.css \
         tests/Tsdb.Browser.Tests/watch.js tests/Tsdb.EndToEnd.Tests/Clients/Node/program.mjs
     run env NO_COLOR=1 npm test --prefix "$page"
+}
+
+in_background get_clients
+in_background check_scripts
+dotnet restore TsdbServer.sln --verbosity quiet &
+restore=$!
+[ -z "${CI:-}" ] || run npm ci --prefix "$page" --include=dev --no-audit --no-fund
+if [ -x "$page/node_modules/.bin/tsc" ]; then
+    export WebPage=required # fail if the web UI does not build, instead of falling back to the plain page
+    in_background check_page
 else
     echo "Skipping the web UI's type check, lint and unit tests: run 'npm ci' in $page."
 fi
 
-run dotnet build TsdbServer.sln --configuration Release
-wait # for Chromium and ShellCheck
-
-# Excluded: the scripts share variables with the files they source, and those have no shebang.
-if command -v shellcheck > /dev/null; then
-    run shellcheck --severity warning --exclude SC2034,SC2148,SC2154 .ci/run bench/side-by-side/{,servers/}*.sh tests/{,install/}*.sh \
-        tools/packaging/*.sh tools/packaging/debian/p*
-else
-    echo "Skipping the shell script lint: shellcheck is not installed."
-fi
+wait "$restore" || status=1
+run dotnet build TsdbServer.sln --configuration Release --no-restore
+finish_background
 
 # Tests one project and prints its output without interleaving. With a filter, runs the matching tests with SIMD disabled.
 test_project() {
