@@ -25,18 +25,10 @@ internal static class Certificates
 
     /// <summary>Imports a certificate and its private key from PEM.</summary>
     /// <exception cref="CryptographicException">One of them is missing or corrupt, or they do not match.</exception>
-    public static X509Certificate2 FromPem(string pem)
-    {
-        using var certificate = X509Certificate2.CreateFromPem(pem, pem);
-        return WithPersistedKey(certificate);
-    }
+    public static X509Certificate2 FromPem(string pem) => UsableForTls(X509Certificate2.CreateFromPem(pem, pem));
 
     /// <summary>Attaches a private key to a certificate.</summary>
-    public static X509Certificate2 WithKey(X509Certificate2 certificate, ECDsa key)
-    {
-        using X509Certificate2 joined = certificate.CopyWithPrivateKey(key);
-        return WithPersistedKey(joined);
-    }
+    public static X509Certificate2 WithKey(X509Certificate2 certificate, ECDsa key) => UsableForTls(certificate.CopyWithPrivateKey(key));
 
     /// <summary>Returns true if a certificate is signed by a CA and valid at a given time.</summary>
     public static bool IsSigned(X509Certificate2 certificate, X509Certificate2 authority, DateTimeOffset at)
@@ -50,7 +42,17 @@ internal static class Certificates
         return chain.Build(certificate);
     }
 
-    // TLS on Windows rejects ephemeral keys, such as those imported from PEM.
-    private static X509Certificate2 WithPersistedKey(X509Certificate2 certificate) =>
-        X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null);
+    // Except on Linux, TLS may reject ephemeral keys, such as those imported from PEM. Persisting one costs a slow key derivation.
+    private static X509Certificate2 UsableForTls(X509Certificate2 certificate)
+    {
+        if (OperatingSystem.IsLinux())
+        {
+            return certificate;
+        }
+
+        using (certificate)
+        {
+            return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null);
+        }
+    }
 }
