@@ -22,7 +22,25 @@ public sealed class CorruptWalTests
         Case("FlippedBitInTheHeader", bytes => Flip(bytes, 20), Requests, " is corrupt from byte 0 to 64", "wal_quarantined_ranges"),
     ];
 
+    private TemporaryDirectory _killed = null!;
     private TemporaryDirectory _directory = null!;
+
+    // Each request writes a separate series, so a corrupt record loses exactly one.
+    [OneTimeSetUp]
+    public async Task WriteAndKillAsync()
+    {
+        _killed = new TemporaryDirectory();
+        await using ServerProcess server = await ServerProcess.StartAsync(_killed.Path, "--storage-shard-count", "1");
+        for (int i = 0; i < Requests; i++)
+        {
+            Assert.That(await server.WriteAsync($"kept,i={i} value={i} {i}000000000"), Is.EqualTo(204));
+        }
+
+        await server.KillAsync();
+    }
+
+    [OneTimeTearDown]
+    public void DeleteKilledDirectory() => _killed.Dispose();
 
     [SetUp]
     public void CreateDirectory() => _directory = new TemporaryDirectory();
@@ -33,7 +51,7 @@ public sealed class CorruptWalTests
     [TestCaseSource(nameof(Corruptions))]
     public async Task Start_CorruptWal_LogsCorruptionAndServesIntactData(Func<byte[], byte[]> corrupt, int remaining, string message, string metric)
     {
-        string segment = await WriteAndKillAsync();
+        string segment = CopyKilledDirectory();
         File.WriteAllBytes(segment, corrupt(Written(segment)));
 
         await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"], "--storage-shard-count", "1");
@@ -46,7 +64,7 @@ public sealed class CorruptWalTests
     [Test]
     public async Task Start_ZerosAfterLastRecord_LogsUncleanShutdownAndLosesNothing()
     {
-        string segment = await WriteAndKillAsync();
+        string segment = CopyKilledDirectory();
         File.WriteAllBytes(segment, [.. Written(segment), .. new byte[4096]]);
 
         await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"], "--storage-shard-count", "1");
@@ -57,7 +75,7 @@ public sealed class CorruptWalTests
     [Test]
     public async Task Start_EmptyNewestSegment_LosesNothing()
     {
-        string segment = await WriteAndKillAsync();
+        string segment = CopyKilledDirectory();
         File.WriteAllBytes(segment.Replace("0000000001", "0000000002", StringComparison.Ordinal), []);
 
         await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"], "--storage-shard-count", "1");
@@ -81,16 +99,10 @@ public sealed class CorruptWalTests
         return bytes;
     }
 
-    // Each request writes a separate series, so a corrupt record loses exactly one. Returns the path of the only segment.
-    private async Task<string> WriteAndKillAsync()
+    // Returns the path of the only segment of the copy.
+    private string CopyKilledDirectory()
     {
-        await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"], "--storage-shard-count", "1");
-        for (int i = 0; i < Requests; i++)
-        {
-            Assert.That(await server.WriteAsync($"kept,i={i} value={i} {i}000000000"), Is.EqualTo(204));
-        }
-
-        await server.KillAsync();
+        TemporaryDirectory.Copy(_killed.Path, _directory["data"]);
         return Directory.GetFiles(Path.Combine(_directory["data"], "wal", "0000")).Single();
     }
 }

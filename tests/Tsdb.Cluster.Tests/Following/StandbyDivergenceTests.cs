@@ -1,4 +1,5 @@
 using Tsdb.Cluster.Joining;
+using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.Cluster.Tests.Following;
@@ -110,7 +111,7 @@ public sealed class StandbyDivergenceTests : StandbyFixture
     {
         TestServer second = await StartCaughtUpAsync();
         await StopAsync(second);
-        await RestartFirstAsync(() => CopyDirectory(Root["first"], Root["snapshot"]));
+        await RestartFirstAsync(() => TemporaryDirectory.Copy(Root["first"], Root["snapshot"]));
         second = await StartAsync("second", First.Address);
         await First.DeleteAsync("cpu", 1, 8);
         await First.WriteAsync("cpu", 10, 2);
@@ -134,7 +135,7 @@ public sealed class StandbyDivergenceTests : StandbyFixture
         TestServer second = await StartAsync("second", First.Address);
         await UntilAsync(() => second.Standby.StaleReason is null);
         await StopAsync(second);
-        CopyDirectory(Root["first"], Root["snapshot"]); // a crash image, without a checkpoint
+        TemporaryDirectory.Copy(Root["first"], Root["snapshot"]); // a crash image, without a checkpoint
         (string path, byte[] wal) = Directory.GetFiles(Root["snapshot/wal"], "*.log", SearchOption.AllDirectories)
             .Select(file => (Path: file, Bytes: File.ReadAllBytes(file))).MaxBy(file => file.Bytes.AsSpan().LastIndexOfAnyExcept((byte)0));
         wal[wal.AsSpan().LastIndexOfAnyExcept((byte)0) / (isLastRecord ? 1 : 2)] ^= 1;
@@ -150,7 +151,7 @@ public sealed class StandbyDivergenceTests : StandbyFixture
     [Test]
     public async Task Primary_RevertedToBeforeTheStandby_RejectsWritesUntilTheLossIsAccepted()
     {
-        await RestartFirstAsync(() => CopyDirectory(Root["first"], Root["snapshot"]));
+        await RestartFirstAsync(() => TemporaryDirectory.Copy(Root["first"], Root["snapshot"]));
         First.Settings.Tenants = ["shop"];
         await StopAsync(await StartCaughtUpAsync());
         await RestartFirstAsync(RevertFirst);
@@ -174,7 +175,7 @@ public sealed class StandbyDivergenceTests : StandbyFixture
         await RestartFirstAsync(() =>
         {
             Directory.Move(Root["first"], Root["wiped"]);
-            CopyDirectory(Root["wiped/cluster"], Root["first/cluster"]);
+            TemporaryDirectory.Copy(Root["wiped/cluster"], Root["first/cluster"]);
         });
         Assert.That(First.Standby.Rejection, Is.Not.Null, "The primary must detect the loss without its standby.");
 
@@ -188,17 +189,6 @@ public sealed class StandbyDivergenceTests : StandbyFixture
         TestServer returned = await ResyncAsync(await StartAsync("first", second.Address), "first", second);
         await returned.WaitForSamplesAsync("cpu", 10);
         Assert.That(() => second.Standby.PromoteAsync(CancellationToken.None), Throws.TypeOf<ClusterException>());
-    }
-
-    private static void CopyDirectory(string from, string to)
-    {
-        Directory.CreateDirectory(to);
-        foreach (string file in Directory.GetFiles(from).Where(file => !file.EndsWith("lock", StringComparison.OrdinalIgnoreCase)))
-        {
-            File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
-        }
-
-        Array.ForEach(Directory.GetDirectories(from), directory => CopyDirectory(directory, Path.Combine(to, Path.GetFileName(directory))));
     }
 
     private void RevertFirst()

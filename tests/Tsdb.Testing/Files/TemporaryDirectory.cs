@@ -12,6 +12,20 @@ public sealed class TemporaryDirectory : IDisposable
     /// <summary>Returns the path of an entry in the directory.</summary>
     public string this[string name] => System.IO.Path.Combine(Path, name);
 
+    /// <summary>Copies a directory recursively, without its lock files.</summary>
+    public static void Copy(string from, string to)
+    {
+        Directory.CreateDirectory(to);
+        foreach (string file in Directory.GetFiles(from).Where(file => !file.EndsWith("lock", StringComparison.OrdinalIgnoreCase)))
+        {
+            File.Copy(file, Target(file));
+        }
+
+        Array.ForEach(Directory.GetDirectories(from), directory => Copy(directory, Target(directory)));
+
+        string Target(string entry) => System.IO.Path.Combine(to, System.IO.Path.GetFileName(entry));
+    }
+
     /// <inheritdoc/>
     public void Dispose() => Directory.Delete(Path, recursive: true);
 }
