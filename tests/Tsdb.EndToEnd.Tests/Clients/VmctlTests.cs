@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Snappier;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Influx;
 using Tsdb.Testing.Processes;
 using Tsdb.Testing.RemoteWrite;
 
@@ -78,23 +79,7 @@ public sealed class VmctlTests
     public async Task Migrate_FromInfluxDB_CopiesEveryField()
     {
         ClientProgram.Require("vmctl", "influxd");
-        int port = PeerProcess.FreePort();
-        await File.WriteAllTextAsync(_directory["influxdb.conf"], $"""
-            reporting-disabled = true
-            bind-address = "127.0.0.1:{PeerProcess.FreePort()}"
-            [meta]
-            dir = "{_directory["influx/meta"]}"
-            [data]
-            dir = "{_directory["influx/data"]}"
-            wal-dir = "{_directory["influx/wal"]}"
-            [monitor]
-            store-enabled = false
-            [http]
-            bind-address = "127.0.0.1:{port}"
-
-            """);
-        await using PeerProcess influx = await PeerProcess.StartAsync(
-            ClientProgram.PathOf("influxd"), port, "/ping", "run", "-config", _directory["influxdb.conf"]);
+        await using PeerProcess influx = await InfluxProcess.StartAsync(ClientProgram.PathOf("influxd"), _directory["influx"]);
         (await influx.Client.PostAsync("/query?q=CREATE DATABASE telegraf", null)).EnsureSuccessStatusCode();
         using var lines = new StringContent("""
             hall,host=a usage=90.5,busy=3i 1767225600000000000
