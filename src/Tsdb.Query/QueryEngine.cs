@@ -128,7 +128,8 @@ public sealed class QueryEngine
     {
         var request = PartRequest.Read(part);
         Expression query = (_parsedParts ??= new ParsedQueries(QueryFeatures.Default, _options.Syntax)).Get(request.QueryText, tenant);
-        var parameters = new QueryParameters { Tenant = tenant, Memory = MemoryOfParts(tenant, request) };
+        QueryMemory memory = MemoryOfParts(tenant, request) ?? _options.Memory;
+        var parameters = new QueryParameters { Tenant = tenant, Memory = request.IsEarly ? ShareOfEarlyPart(memory) : memory };
         QueryContext context = NewContext(request.QueryText, request.QueryGrid, request.QueryEnd, request.IsRangeQuery, parameters, cancellationToken) with
         {
             Shards = shards,
@@ -177,6 +178,10 @@ public sealed class QueryEngine
         ? LazyInitializer.EnsureInitialized(ref _memoryOfParts).AddOrUpdate(
             tenant, _ => _options.Memory.Share(maxBytes, setting), (_, share) => share.MaxBytes == maxBytes ? share : _options.Memory.Share(maxBytes, setting))
         : null;
+
+    // All early parts of a query together take at most a quarter of its limit.
+    private QueryMemory ShareOfEarlyPart(QueryMemory memory) =>
+        memory.Share(Math.Max(1 << 20, Math.Min(memory.MaxBytes, _options.MaxBytesPerQuery) / (4 * RemoteRows.MaxEarlyParts)), memory.Setting);
 
     private QueryBudget NewBudget(QueryParameters parameters, CancellationToken stop) =>
         new(_options.MaxSamplesPerQuery, (parameters.Memory ?? _options.Memory).Open(_options.MaxBytesPerQuery), stop, parameters.GiveWay);
@@ -256,6 +261,11 @@ public sealed class QueryEngine
         }
         finally
         {
+            while (context.UnreadParts is [var abandoned, ..])
+            {
+                abandoned.Dispose();
+            }
+
             if (result is null)
             {
                 context.Columns.Clear();

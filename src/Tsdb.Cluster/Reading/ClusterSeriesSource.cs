@@ -7,7 +7,7 @@ using Tsdb.Storage.Selecting;
 
 namespace Tsdb.Cluster.Reading;
 
-/// <summary>The series of all shard groups. They are disjoint, so nothing is deduplicated. Every call blocks. Safe for concurrent use.</summary>
+/// <summary>The series of all shard groups. They are disjoint, so nothing is deduplicated. Reads block. Safe for concurrent use.</summary>
 /// <param name="reader">Reads the groups.</param>
 /// <param name="allowsPartial">True to omit an unavailable group with a warning, from reads that take warnings.</param>
 /// <param name="only">A fixed tenant that overrides the selection's; null to use the selection's.</param>
@@ -30,11 +30,11 @@ internal sealed class ClusterSeriesSource(ShardReader reader, bool allowsPartial
         selection, selection.Limit, cancellationToken);
 
     /// <inheritdoc/>
-    public IReadOnlyList<(string Group, Stream Result)> Evaluate(TenantId tenant, byte[] request, ReadingNotes notes, CancellationToken cancellationToken)
+    public async Task<(string Group, Stream Result)[]> EvaluateAsync(TenantId tenant, byte[] request, ReadingNotes notes, CancellationToken cancellationToken)
     {
         var read = new ShardRead { Tenant = (only ?? tenant).Value, Part = UnsafeByteOperations.UnsafeWrap(request) };
-        return reader.Open(read, ShardSet.All, notes, allowsPartial, cancellationToken)
-            .ConvertAll(response => (response.Group.Name, (Stream)new PartStream(response)));
+        List<GroupResponse> responses = await reader.OpenAsync(read, ShardSet.All, notes, allowsPartial, cancellationToken).ConfigureAwait(false);
+        return [.. responses.Select(response => (response.Group.Name, new PartStream(response)))];
     }
 
     private IReadOnlyList<string> Unite(ShardRead request, SeriesSelection selection, int limit, CancellationToken cancellationToken)

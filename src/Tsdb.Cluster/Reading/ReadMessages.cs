@@ -13,7 +13,7 @@ namespace Tsdb.Cluster.Reading;
 /// <summary>Converts the requests and the results of reads to and from gRPC messages.</summary>
 internal static class ReadMessages
 {
-    private const int PartBytes = 1 << 20;
+    public const int PartBytes = 1 << 20;
 
     public static Selection ToMessage(SeriesSelection selection) => new()
     {

@@ -26,7 +26,7 @@ internal sealed class ShardReader(GroupContext context, GroupReader local) : IDi
     private readonly ConcurrentDictionary<MemberNumber, long> _failedAt = [];
     private uint _turn;
 
-    /// <summary>Blocks until each group has begun to respond. Must not be called on a socket thread.</summary>
+    /// <summary>Completes when each group has begun to respond.</summary>
     /// <param name="request">The request, without its shards.</param>
     /// <param name="shards">The virtual shards to read.</param>
     /// <param name="notes">Receives warnings. Without it, a group that may be stale counts as unavailable.</param>
@@ -34,14 +34,15 @@ internal sealed class ShardReader(GroupContext context, GroupReader local) : IDi
     /// <param name="cancellationToken">Cancels the reads.</param>
     /// <returns>The responses in group order, which the caller disposes.</returns>
     /// <exception cref="UnavailableException">A group is unavailable.</exception>
-    public List<GroupResponse> Open(ShardRead request, ShardSet shards, ReadingNotes? notes, bool allowsPartial, CancellationToken cancellationToken)
+    public async Task<List<GroupResponse>> OpenAsync(
+        ShardRead request, ShardSet shards, ReadingNotes? notes, bool allowsPartial, CancellationToken cancellationToken)
     {
         var responses = new ConcurrentQueue<GroupResponse>();
         uint turn = Interlocked.Increment(ref _turn);
         try
         {
-            new ShardFanOut(context, AttemptAsync, cancellationToken) { Omit = allowsPartial && notes is not null ? notes.Warn : null }
-                .RunAsync(shards).GetAwaiter().GetResult();
+            await new ShardFanOut(context, AttemptAsync, cancellationToken) { Omit = allowsPartial && notes is not null ? notes.Warn : null }
+                .RunAsync(shards).ConfigureAwait(false);
             return [.. responses.OrderBy(response => response.Group.Number.Value)];
         }
         catch
@@ -55,10 +56,14 @@ internal sealed class ShardReader(GroupContext context, GroupReader local) : IDi
             using Activity? activity = _activities.StartActivity("shard_group", ActivityKind.Client);
             activity?.SetTag("tsdb.group", group.Name).SetTag("tsdb.shards", part.Count).SetStatus(ActivityStatusCode.Error);
             var read = new ShardRead(request) { Shards = ByteString.CopyFrom(part.Bitmap), MapVersion = group.Map.Version, TakesNotes = notes is not null };
-            responses.Enqueue(await OpenAsync(group, read, turn, notes, cancellationToken).ConfigureAwait(false));
+            responses.Enqueue(await OpenGroupAsync(group, read, turn, notes, cancellationToken).ConfigureAwait(false));
             activity?.SetStatus(ActivityStatusCode.Unset);
         }
     }
+
+    /// <summary>Blocks until each group has begun to respond. Must not be called on a socket thread.</summary>
+    public List<GroupResponse> Open(ShardRead request, ShardSet shards, ReadingNotes? notes, bool allowsPartial, CancellationToken cancellationToken) =>
+        OpenAsync(request, shards, notes, allowsPartial, cancellationToken).GetAwaiter().GetResult();
 
     /// <summary>Like <see cref="Open"/>, and passes each part of each response to a callback.</summary>
     public void Read(
@@ -82,7 +87,7 @@ internal sealed class ShardReader(GroupContext context, GroupReader local) : IDi
     public void Dispose() => _activities.Dispose();
 
     // This node first, then the others in turn. A member that may be stale is asked again once no other has responded.
-    private async Task<GroupResponse> OpenAsync(GroupView group, ShardRead request, uint turn, ReadingNotes? notes, CancellationToken cancellationToken)
+    private async Task<GroupResponse> OpenGroupAsync(GroupView group, ShardRead request, uint turn, ReadingNotes? notes, CancellationToken cancellationToken)
     {
         Member[] members = [.. group.Members.Where(group.IsInSync)];
         var attempts = new Queue<(Member Member, ShardRead Request)>(

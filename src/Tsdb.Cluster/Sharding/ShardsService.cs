@@ -11,6 +11,8 @@ namespace Tsdb.Cluster.Sharding;
 internal sealed class ShardsService(GroupContext member, GroupWriter writer, GroupReader reader, MoveSource moves, UsageBoard usage, ShardSnapshots snapshots)
     : Shards.ShardsBase
 {
+    private static readonly WriteOptions Buffered = new(WriteFlags.BufferHint);
+
     /// <inheritdoc/>
     public override async Task<ShardWriteReplies> Write(ShardWrites request, ServerCallContext context) => new()
     {
@@ -22,7 +24,10 @@ internal sealed class ShardsService(GroupContext member, GroupWriter writer, Gro
         request,
         part =>
         {
-            member.CountSent("query", part.CalculateSize());
+            // Unless it is a page, a short part is the last one, and shares a packet with the end of the response.
+            int bytes = part.CalculateSize();
+            responseStream.WriteOptions = part.Page is null && bytes < ReadMessages.PartBytes ? Buffered : null;
+            member.CountSent("query", bytes);
             return responseStream.WriteAsync(part, context.CancellationToken);
         },
         context.CancellationToken);

@@ -46,6 +46,9 @@ internal sealed record PartRequest(string QueryText, TextSpan Span, StepGrid Gri
     /// <summary>False to only plan the subexpression.</summary>
     public bool IsExecuted { get; init; } = true;
 
+    /// <summary>True if the coordinator does not need the result yet. The part then gets only a fraction of the memory.</summary>
+    public bool IsEarly { get; init; }
+
     /// <summary>The labels that the coordinator needs; null for all.</summary>
     public IReadOnlyList<string>? KeptLabels { get; init; }
 
@@ -83,6 +86,7 @@ internal sealed record PartRequest(string QueryText, TextSpan Span, StepGrid Gri
             WantsState = reader.ReadBoolean(),
             WantsPlan = reader.ReadBoolean(),
             IsExecuted = reader.ReadBoolean(),
+            IsEarly = reader.ReadBoolean(),
             KeptLabels = reader.ReadBoolean() ? reader.ReadList(reader.ReadString) : null,
             MemoryShare = reader.ReadBoolean() ? (reader.ReadInt64(), reader.ReadString()) : null,
         };
@@ -106,8 +110,9 @@ internal sealed record PartRequest(string QueryText, TextSpan Span, StepGrid Gri
         writer.Write(IsRangeQuery);
         writer.Write(LookbackMs);
         writer.Write(DefaultSubqueryStepMs);
-        bool[] flags = [DetectsResets, Features.DelayedNameRemoval, Features.StartTimestamps, WantsState, WantsPlan, IsExecuted, KeptLabels is not null];
+        bool[] flags = [DetectsResets, Features.DelayedNameRemoval, Features.StartTimestamps, WantsState, WantsPlan, IsExecuted, IsEarly];
         Array.ForEach(flags, writer.Write);
+        writer.Write(KeptLabels is not null);
         if (KeptLabels is not null)
         {
             writer.WriteList(KeptLabels, writer.Write);

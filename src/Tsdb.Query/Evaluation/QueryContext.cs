@@ -4,6 +4,7 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
+using Tsdb.Query.Distributed;
 using Tsdb.Query.Evaluation.Memory;
 using Tsdb.Query.Results;
 using Tsdb.Query.Syntax.Tree;
@@ -27,6 +28,9 @@ internal sealed record QueryContext
 
     /// <summary>True at a coordinator once a part has rejected such labels: it then compares series itself.</summary>
     public bool ExpectsTypeLabels { get; init; }
+
+    /// <summary>At a coordinator, the parts whose first row has not been read, in the order of the plan.</summary>
+    public List<RemoteRows> UnreadParts { get; } = [];
 
     /// <summary>The steps of the whole query, which <c>@ start()</c> and <c>@ end()</c> refer to.</summary>
     public required StepGrid QueryGrid { get; init; }

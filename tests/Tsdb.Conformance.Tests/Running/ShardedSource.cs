@@ -24,8 +24,9 @@ internal sealed class ShardedSource(ISeriesSource source) : ISeriesSource, IRemo
     public IReadOnlyList<string> LabelValues(string labelName, SeriesSelection selection, CancellationToken cancellationToken) =>
         source.LabelValues(labelName, selection, cancellationToken);
 
-    public IReadOnlyList<(string Group, Stream Result)> Evaluate(TenantId tenant, byte[] request, ReadingNotes notes, CancellationToken cancellationToken)
+    public async Task<(string Group, Stream Result)[]> EvaluateAsync(TenantId tenant, byte[] request, ReadingNotes notes, CancellationToken cancellationToken)
     {
+        await Task.CompletedTask; // a failure belongs to the task
         return [.. Groups.Select((shards, index) => ($"{index + 1}", ResultOf(shards)))];
 
         Stream ResultOf(ShardSet shards)
