@@ -2,6 +2,7 @@ using Tsdb.Conformance.Tests.Running;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Query;
+using Tsdb.Query.Results;
 using Tsdb.Testing.Reading;
 
 namespace Tsdb.Conformance.Tests;
@@ -20,5 +21,24 @@ public sealed class ShardedLimitsTests
         Assert.That(
             () => engine.Instant("sum(max_over_time(up[1h:10ms]))", 0, parameters),
             Throws.TypeOf<LimitExceededException>().With.Message.Contains("query_bytes"));
+    }
+
+    [Test]
+    public void Instant_EarlyPartExceedsItsMemory_RunsItAgainInItsTurn()
+    {
+        const string Large = "sum(max_over_time(up[1h:10ms]))";
+        const string Query = $"count(up) + {Large} + max(up)";
+        var options = new QueryEngineOptions();
+        List<(string, bool)> parts = [];
+        var source = new ShardedSource(new InMemorySeriesSource().Add(LabelSet.OfMetric("up"), stepMs: 1000, 7))
+        {
+            OnRequest = part => parts.Add((Query[part.Span.Start..part.Span.End], part.IsEarly)),
+        };
+        var parameters = new QueryParameters { Memory = options.Memory.Share(64 << 20, "query_bytes") };
+
+        using QueryResult result = new QueryEngine(source, options, TimeProvider.System).Instant(Query, 0, parameters);
+
+        Assert.That(result.Series.Single().Column.Values[0], Is.EqualTo(15));
+        Assert.That(parts, Is.EquivalentTo([("count(up)", false), (Large, true), ("max(up)", true), (Large, false)]));
     }
 }

@@ -11,24 +11,23 @@ namespace Tsdb.Cluster.Groups;
 /// <remarks>A series is a handle whose shard is 0 for an index of the message's labels, or else 1 + the WAL shard of the receiver's own slot.</remarks>
 internal sealed class SampleEncoder
 {
-    private const int MaxBytes = 2 << 20; // of labels and histograms
+    private const int MaxBytes = 448 << 10; // of labels and histograms; gRPC pools a buffer of the next power of 2 for each call in flight
 
     private readonly List<ShardColumns> _runs = [];
-    private Samples _message = new();
+    private readonly PackedLabels _series = new();
     private int _count;
-    private int _bytes;
+    private int _histogramBytes;
 
     /// <summary>True if the message must be taken before more is added.</summary>
-    public bool IsFull => _count >= WalFormat.MaxSamplesPerRecord || _bytes >= MaxBytes;
+    public bool IsFull => _count >= WalFormat.MaxSamplesPerRecord || _series.SizeBytes + _histogramBytes >= MaxBytes;
 
     public bool IsEmpty => _count == 0;
 
     /// <summary>Adds labels in stored form, and returns their handle, which is valid until the message is taken.</summary>
-    public SeriesHandle AddSeries(ByteString labels)
+    public SeriesHandle AddSeries(ReadOnlySpan<byte> labels)
     {
-        _message.Series.Add(labels);
-        _bytes += labels.Length;
-        return new SeriesHandle(0, new SeriesRef((uint)_message.Series.Count - 1));
+        _series.Add(labels);
+        return new SeriesHandle(0, new SeriesRef((uint)_series.Count - 1));
     }
 
     public void Add(SeriesHandle series, long timestampNs, double value)
@@ -41,13 +40,13 @@ internal sealed class SampleEncoder
     {
         RunOf(series).WithHistograms().Add(series.Series, timestampNs, encoded);
         _count++;
-        _bytes += encoded.Length;
+        _histogramBytes += encoded.Length;
     }
 
     /// <summary>Returns the message, and starts the next. Samples of the receiver's slots come before those with labels.</summary>
     public Samples Take()
     {
-        Samples message = _message;
+        var message = new Samples { Series = _series.Take() };
         for (int writer = _runs.Count - 1; writer >= 0; writer--)
         {
             ShardColumns run = _runs[writer];
@@ -68,7 +67,7 @@ internal sealed class SampleEncoder
             run.Clear();
         }
 
-        (_message, _count, _bytes) = (new Samples(), 0, 0);
+        (_count, _histogramBytes) = (0, 0);
         return message;
     }
 

@@ -131,7 +131,7 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
             try
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                _decoder.Read(samples, [.. samples.Series.Select(labels => (SeriesHandle?)Resolve(appender, labels.Span))]);
+                _decoder.Read(samples, [.. PackedLabels.Read(samples.Series).Select(labels => (SeriesHandle?)Resolve(appender, labels.Span))]);
                 _unreplicated += _decoder.Batch.Count;
                 appender.Append(_decoder.Batch);
                 break;

@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Placement;
@@ -37,7 +36,7 @@ internal sealed class ShardSamples
         using ISeriesCursor cursor = stored.Select(new SeriesSelection([], range) { Shards = _shards, AsWritten = true }, cancellationToken);
         while (cursor.MoveNext())
         {
-            var series = new Series(ByteString.CopyFrom(cursor.Labels));
+            var series = new Series(cursor.Labels.ToArray());
             foreach (Sample sample in cursor.Columns.ReadSamples())
             {
                 _encoder.Add(HandleOf(series), sample.TimestampNs, sample.Value);
@@ -99,7 +98,7 @@ internal sealed class ShardSamples
         }
     }
 
-    private sealed record Series(ByteString Labels)
+    private sealed record Series(byte[] Labels)
     {
         public long Message { get; set; } = -1; // the last one that has its labels
 
@@ -116,7 +115,7 @@ internal sealed class ShardSamples
         {
             if (ShardFilter.Includes(samples._shards, canonicalLabels))
             {
-                _series[slot] = new Series(ByteString.CopyFrom(canonicalLabels));
+                _series[slot] = new Series(canonicalLabels.ToArray());
             }
         }
 

@@ -43,26 +43,24 @@ internal sealed class GroupWriter(GroupContext context)
 
     private static SeriesHandle?[] Resolve(StorageEngine storage, Samples samples, ShardWriteReply reply)
     {
-        var handles = new SeriesHandle?[samples.Series.Count];
-        for (int i = 0; i < handles.Length; i++)
+        List<SeriesHandle?> handles = [];
+        foreach (ReadOnlyMemory<byte> next in PackedLabels.Read(samples.Series))
         {
-            ReadOnlySpan<byte> stored = samples.Series[i].Span;
+            ReadOnlySpan<byte> stored = next.Span;
             ReadOnlySpan<byte> labels = SeriesNamespace.AsWritten(stored);
             TenantStore tenant = storage.Tenant(SeriesNamespace.OwnerOf(stored));
-            if ((tenant.TypedLabels.Contains(stored) ? tenant.TypedAppender : tenant.Appender).TryResolve(labels, out SeriesHandle series, out string? reason))
-            {
-                handles[i] = series;
-            }
-            else if (reply.RejectedSeries++ < MaxErrors)
+            IAppender appender = tenant.TypedLabels.Contains(stored) ? tenant.TypedAppender : tenant.Appender;
+            handles.Add(appender.TryResolve(labels, out SeriesHandle series, out string? reason) ? series : null);
+            if (reason is not null && reply.RejectedSeries++ < MaxErrors)
             {
                 string text = LabelSet.FromTrusted(labels).ToString();
                 reply.Errors.Add(new RejectedSeries { Series = text.Length <= MaxSeriesText ? text : $"{text[..MaxSeriesText]}…}}", Reason = reason });
             }
 
-            reply.Slots.Add(handles[i]?.Series.Value + 1 ?? 0);
+            reply.Slots.Add(handles[^1]?.Series.Value + 1 ?? 0);
         }
 
-        return handles;
+        return [.. handles];
     }
 
     private async Task ApplyAsync(StorageEngine storage, ShardWrite request, ShardWriteReply reply, CancellationToken cancellationToken)
@@ -159,12 +157,13 @@ internal sealed class GroupWriter(GroupContext context)
     private void ApplyOperations(StorageEngine storage, Samples samples, IList<ByteString> operations, ShardWriteReply reply)
     {
         SeriesHandle?[] series = Resolve(storage, samples, reply);
-        TenantStore tenant = storage.Tenant(SeriesNamespace.OwnerOf(samples.Series[0].Span)); // an OTLP request has one
+        byte[][] stored = [.. PackedLabels.Read(samples.Series).Select(labels => labels.ToArray())];
+        TenantStore tenant = storage.Tenant(SeriesNamespace.OwnerOf(stored[0])); // an OTLP request has one
         RoutedWrite report = context.Replica.Source.Database.Open.Otlp.Apply(
             new OwnerAppender(tenant.Appender, storage.Stored.Appender),
             from i in Enumerable.Range(0, series.Length)
             where series[i] is not null
-            select (series[i]!.Value, LabelSet.FromTrusted(SeriesNamespace.AsWritten(samples.Series[i].Span)), operations[i].ToByteArray()));
+            select (series[i]!.Value, LabelSet.FromTrusted(SeriesNamespace.AsWritten(stored[i])), operations[i].ToByteArray()));
         (reply.RejectedDeferred, reply.DeferredSamples) = (reply.RejectedSeries + report.RejectedDeferred, report.DeferredSamples);
         reply.RejectedSeries += report.RejectedSeries;
         reply.Errors.Add(report.Errors.Select(error => new RejectedSeries { Series = error.Series, Reason = error.Reason }));

@@ -1,5 +1,4 @@
 using System.Buffers;
-using Google.Protobuf;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Writing;
 using Tsdb.Storage;
@@ -65,12 +64,12 @@ internal sealed class PendingWrite : RoutedWrite
 
     /// <summary>Returns the labels of a pending series.</summary>
     /// <param name="series">The series.</param>
-    /// <param name="scratch">Is overwritten.</param>
-    public ByteString LabelsOf(uint series, ArrayBufferWriter<byte> scratch)
+    /// <param name="scratch">Is overwritten, and holds the result.</param>
+    public ReadOnlySpan<byte> LabelsOf(uint series, ArrayBufferWriter<byte> scratch)
     {
         scratch.ResetWrittenCount();
         GenerationOf(series).CopyLabels(series, scratch);
-        return ByteString.CopyFrom(scratch.WrittenSpan);
+        return scratch.WrittenSpan;
     }
 
     /// <summary>Records the slot that an owner has reported for a pending series.</summary>

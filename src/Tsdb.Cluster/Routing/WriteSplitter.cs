@@ -15,13 +15,14 @@ internal sealed class WriteSplitter
 
     private readonly SampleEncoder _encoder = new();
     private readonly Dictionary<uint, SeriesHandle> _labeled = []; // the series whose labels are in the current message, in that order
+    private readonly PackedLabels _operands = new(); // the series of the current message's operations
     private readonly ArrayBufferWriter<byte> _scratch = new(512);
 
     /// <summary>Returns the messages in the order in which they must be applied, each with the series whose slots the owner will report.</summary>
     /// <param name="pending">The write.</param>
     /// <param name="shards">The virtual shards of the group.</param>
     /// <param name="owner">The database whose slots stand in for labels where they are known; null to send all labels.</param>
-    /// <remarks>Each is built when it is needed: the labels of a large request of new series are several times its size.</remarks>
+    /// <remarks>Each is built when it is needed: the labels of a large request of new series can be several times its size.</remarks>
     public IEnumerable<(ShardWrite Message, uint[] Labeled)> Split(PendingWrite pending, ShardSet shards, KnownOwner? owner)
     {
         foreach (ShardWrite message in SplitOperations(pending, shards))
@@ -85,23 +86,28 @@ internal sealed class WriteSplitter
 
     private IEnumerable<ShardWrite> SplitOperations(PendingWrite pending, ShardSet shards)
     {
-        ShardWrite? message = null;
+        var message = new ShardWrite();
         long bytes = 0;
         foreach ((uint series, _, byte[] operation) in pending.Operations.Where(deferred => shards.Contains(deferred.Route.Shard)))
         {
-            message ??= new ShardWrite { Samples = new Samples() };
-            message.Samples.Series.Add(pending.LabelsOf(series, _scratch));
+            _operands.Add(pending.LabelsOf(series, _scratch));
             message.Operations.Add(UnsafeByteOperations.UnsafeWrap(operation));
-            if ((bytes += message.Samples.Series[^1].Length + operation.Length) >= MaxOperationBytes)
+            if (_operands.SizeBytes + (bytes += operation.Length) >= MaxOperationBytes)
             {
-                yield return message;
-                (message, bytes) = (null, 0);
+                yield return WithOperands(message);
+                (message, bytes) = (new ShardWrite(), 0);
             }
         }
 
-        if (message is not null)
+        if (_operands.Count > 0)
         {
-            yield return message;
+            yield return WithOperands(message);
         }
+    }
+
+    private ShardWrite WithOperands(ShardWrite message)
+    {
+        message.Samples = new Samples { Series = _operands.Take() };
+        return message;
     }
 }

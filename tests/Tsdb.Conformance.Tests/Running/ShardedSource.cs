@@ -17,6 +17,9 @@ internal sealed class ShardedSource(ISeriesSource source) : ISeriesSource, IRemo
     // Default options, so that a case fails if the request omits a setting of the coordinator.
     private readonly QueryEngine _member = new(source, new QueryEngineOptions(), TimeProvider.System);
 
+    /// <summary>Receives each request.</summary>
+    public Action<PartRequest>? OnRequest { get; init; }
+
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken) => source.Select(selection, cancellationToken);
 
     public IReadOnlyList<string> LabelNames(SeriesSelection selection, CancellationToken cancellationToken) => source.LabelNames(selection, cancellationToken);
@@ -26,6 +29,7 @@ internal sealed class ShardedSource(ISeriesSource source) : ISeriesSource, IRemo
 
     public async Task<(string Group, Stream Result)[]> EvaluateAsync(TenantId tenant, byte[] request, ReadingNotes notes, CancellationToken cancellationToken)
     {
+        OnRequest?.Invoke(PartRequest.Read(request));
         await Task.CompletedTask; // a failure belongs to the task
         return [.. Groups.Select((shards, index) => ($"{index + 1}", ResultOf(shards)))];
 
