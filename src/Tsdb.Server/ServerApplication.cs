@@ -317,6 +317,8 @@ internal static class ServerApplication
         services.AddSingleton<QueryRecorder>();
         services.AddSingleton<ThreadClock>();
         services.AddSingleton<QueryGate>();
+        services.AddSingleton<QueryThreads>();
+        services.AddSingleton<RunOnQueryThread>(provider => provider.GetRequiredService<QueryThreads>().RunAsync);
         services.AddSingleton<LiveQueries>();
         services.AddSingleton<StreamPump>();
     }

@@ -67,6 +67,7 @@ public sealed partial class ClusterMember : IClusterRole
         {
             Files = files,
             MoveBytesPerSecond = options.MoveBytesPerSecond,
+            RunRead = options.RunRead,
             ReportMoveAsync = (report, ended) => Commands.ProposeAsync((leader, call) => leader.ReportMoveAsync(report, call), ended),
         });
         _status = new StatusReader(_member);

@@ -1,6 +1,7 @@
 using Tsdb.Cluster.Consensus;
 using Tsdb.Cluster.Placement;
 using Tsdb.Model.Files;
+using Tsdb.Storage.Threads;
 
 namespace Tsdb.Cluster.Membership;
 
@@ -36,6 +37,9 @@ public sealed record MemberOptions
 
     /// <summary>Starts the Raft voter.</summary>
     internal Func<VoterOptions, LatestMap, IFileSystem, CancellationToken, Task<IVoter>> StartVoter { get; init; } = RestartingVoter.StartAsync;
+
+    /// <summary>Runs a read of this node's shard group outside the thread pool.</summary>
+    internal Func<Func<object>, Task<object>> RunRead { get; init; } = DedicatedThread.RunAsync;
 
     /// <summary>Selects gossip recipients.</summary>
     internal Random Random { get; init; } = new();

@@ -10,7 +10,6 @@ using Tsdb.Query.Distributed;
 using Tsdb.Storage;
 using Tsdb.Storage.Deletion;
 using Tsdb.Storage.Postings;
-using Tsdb.Storage.Threads;
 
 namespace Tsdb.Cluster.Reading;
 
@@ -131,11 +130,12 @@ internal sealed class GroupReader(GroupContext context) : IDisposable
     }
 
     private async Task<T> RunAsync<T>(Func<T> work, CancellationToken cancellationToken)
+        where T : class
     {
         await _slots.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            return await DedicatedThread.RunAsync(work).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            return (T)await context.RunRead(work).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         }
         finally
         {
