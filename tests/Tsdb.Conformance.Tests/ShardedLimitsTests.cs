@@ -26,8 +26,8 @@ public sealed class ShardedLimitsTests
     [Test]
     public void Instant_EarlyPartExceedsItsMemory_RunsItAgainInItsTurn()
     {
-        const string Large = "sum(max_over_time(up[1h:10ms]))";
-        const string Query = $"count(up) + {Large} + max(up)";
+        const string Large = "max(max_over_time(up[1h:10ms]))";
+        const string Query = $"min(up) + {Large} + max(up)";
         var options = new QueryEngineOptions();
         List<(string, bool)> parts = [];
         var source = new ShardedSource(new InMemorySeriesSource().Add(LabelSet.OfMetric("up"), stepMs: 1000, 7))
@@ -38,7 +38,7 @@ public sealed class ShardedLimitsTests
 
         using QueryResult result = new QueryEngine(source, options, TimeProvider.System).Instant(Query, 0, parameters);
 
-        Assert.That(result.Series.Single().Column.Values[0], Is.EqualTo(15));
-        Assert.That(parts, Is.EquivalentTo([("count(up)", false), (Large, true), ("max(up)", true), (Large, false)]));
+        Assert.That(result.Series.Single().Column.Values[0], Is.EqualTo(21));
+        Assert.That(parts, Is.EqualTo([("max(up)", false), ("min(up)", true), (Large, true), (Large, false)]));
     }
 }
