@@ -24,7 +24,7 @@ public static class InfluxQLExtensions
         return Task.Run(() => engine.Execute(engine.Parse(query, parameters.Values), parameters, cancellationToken), cancellationToken);
     }
 
-    /// <summary>Runs the continuous queries that are due, including the runs that were missed. The library has no timer for them: call this periodically.</summary>
+    /// <summary>Runs the continuous queries that are due, including missed runs. The library has no timer for them: call this periodically.</summary>
     /// <param name="database">The database, or a tenant's view of it.</param>
     /// <param name="cancellationToken">Cancels the runs. Completed steps are kept.</param>
     /// <returns>The error of each query that failed, with its name.</returns>
@@ -32,8 +32,9 @@ public static class InfluxQLExtensions
     {
         ArgumentNullException.ThrowIfNull(database);
         InfluxEngine engine = database.Open.InfluxQL;
-        return Task.Run<IReadOnlyList<string>>(
-            () => [.. from run in engine.RunContinuousQueries(new InfluxQueryParameters(), cancellationToken) where run.Error is not null select $"{run.Name}: {run.Error}"],
-            cancellationToken);
+        return Task.Run(Run, cancellationToken);
+
+        IReadOnlyList<string> Run() =>
+            [.. from run in engine.RunContinuousQueries(new(), cancellationToken) where run.Error is not null select $"{run.Name}: {run.Error}"];
     }
 }

@@ -35,6 +35,6 @@ internal sealed class InfluxStore(ITenantData data, LineProtocolWriter writer, T
     {
         LineProtocolRequest request = options.Request(LineProtocolPrecision.Nanoseconds) with { DatabaseLabel = database, RetentionPolicy = policy };
         WriteReport report = await writer.WriteAsync(PipeReader.Create(new ReadOnlySequence<byte>(lines)), request, cancellationToken).ConfigureAwait(false);
-        return report.IsComplete && report.SkippedStringFields == 0 ? null : report.IsComplete ? "strings are not stored (setting StoreStrings)" : report.Message;
+        return !report.IsComplete ? report.Message : report.SkippedStringFields > 0 ? "strings are not stored (setting StoreStrings)" : null;
     }
 }

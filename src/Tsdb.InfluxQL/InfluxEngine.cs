@@ -88,7 +88,8 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
 
     /// <summary>Streams a database, or all of them, as line protocol. There is no timeout, and corrupt samples are an error.</summary>
     /// <exception cref="StatementException">The database does not exist, or a series cannot be written as a line.</exception>
-    public IEnumerable<ReadOnlyMemory<byte>> ExportLines(string? database, TimeRange range, InfluxQueryParameters parameters, CancellationToken cancellationToken)
+    public IEnumerable<ReadOnlyMemory<byte>> ExportLines(
+        string? database, TimeRange range, InfluxQueryParameters parameters, CancellationToken cancellationToken)
     {
         StatementContext context = Open(parameters, cancellationToken) with { ToleratesCorruption = false };
         using QueryBudget budget = context.Budget;
@@ -110,8 +111,8 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
         null,
         ["qid", "query", "database", "duration", "status"],
         from query in running?.List() ?? []
-        select (FieldValue[])
-            [FieldValue.From(query.Id), .. Tables.Row(query.Text, query.Database, DurationText.Of((long)query.Duration.TotalMilliseconds * Timestamps.NsPerMillisecond), "running")]);
+        let duration = DurationText.Of((long)query.Duration.TotalMilliseconds * Timestamps.NsPerMillisecond)
+        select (FieldValue[])[FieldValue.From(query.Id), .. Tables.Row(query.Text, query.Database, duration, "running")]);
 
     private StatementContext Open(InfluxQueryParameters parameters, CancellationToken stop)
     {

@@ -63,7 +63,8 @@ internal sealed record CallPlan(Variable Input, CallStep? Reduction, FieldType R
         return new CallPlan(input, step, type, [], type)
         {
             IsSelector = function.Kind == FunctionKind.Selector,
-            Tags = [.. call.Arguments.Skip(1).SkipLast(1).Select(tag => tag as Variable ?? throw new StatementException($"{call.Name}() takes tags before its limit"))],
+            Tags = [.. call.Arguments.Skip(1).SkipLast(1)
+                .Select(tag => tag as Variable ?? throw new StatementException($"{call.Name}() takes tags before its limit"))],
         };
     }
 
@@ -89,9 +90,10 @@ internal sealed record CallPlan(Variable Input, CallStep? Reduction, FieldType R
         _ => new CallStep(call.Name),
     };
 
-    private static int CountOf(FunctionCall call, int min) => call.Arguments[^1] is Literal { Value: { Type: FieldType.Signed64 } count } && count.AsInt64() >= min
-        ? int.CreateSaturating(count.AsInt64())
-        : throw new StatementException($"{call.Name}() takes an integer of at least {min} as its last argument");
+    private static int CountOf(FunctionCall call, int min) =>
+        call.Arguments[^1] is Literal { Value: { Type: FieldType.Signed64 } count } && count.AsInt64() >= min
+            ? int.CreateSaturating(count.AsInt64())
+            : throw new StatementException($"{call.Name}() takes an integer of at least {min} as its last argument");
 
     private static long UnitOf(FunctionCall call, long defaultNs) => call.Arguments switch
     {

@@ -64,7 +64,8 @@ internal sealed record Condition(TimeRange Range, Expression? Rest, bool HasTime
             }
             else if (part is Wildcard or Variable { IsTime: true })
             {
-                throw new StatementException(part is Wildcard ? "a wildcard cannot be used in a condition" : "time must stand alone on one side of its comparison");
+                throw new StatementException(
+                    part is Wildcard ? "a wildcard cannot be used in a condition" : "time must stand alone on one side of its comparison");
             }
         }
 

@@ -33,7 +33,8 @@ internal enum Accepted
 /// <param name="MaxArguments">The maximum number of arguments.</param>
 internal sealed record Function(FunctionKind Kind, Accepted Accepts, FieldType Result = FieldType.None, int MinArguments = 1, int MaxArguments = 1)
 {
-    public bool Takes(FieldType type) => Accepts >= type switch { FieldType.Text => Accepted.Strings, FieldType.Bool => Accepted.Booleans, _ => Accepted.Numbers };
+    public bool Takes(FieldType type) =>
+        Accepts >= type switch { FieldType.Text => Accepted.Strings, FieldType.Bool => Accepted.Booleans, _ => Accepted.Numbers };
 }
 
 /// <summary>The functions over several points. See also <see cref="MathFunction"/>.</summary>

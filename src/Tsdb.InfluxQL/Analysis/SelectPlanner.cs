@@ -16,10 +16,10 @@ internal sealed class SelectPlanner(StatementContext context)
     public SelectPlan Plan(SelectStatement statement) => Plan(statement, outer: null);
 
     /// <summary>Returns the windows of a statement's own <c>GROUP BY time</c>, if any.</summary>
-    public static Windowing? WindowsOf(SelectStatement statement, DateTimeZone? zone, long nowNs) => statement.Dimensions.OfType<FunctionCall>().ToArray() switch
+    public static Windowing? WindowsOf(SelectStatement statement, DateTimeZone? zone, long nowNs) => CallsIn(statement.Dimensions) switch
     {
         [] => null,
-        [{ Name: "time", Arguments: [DurationLiteral { Nanoseconds: <= 0, Months: <= 0 }] or [DurationLiteral { Nanoseconds: <= 0, Months: <= 0 }, _] }] => null,
+        [{ Name: "time", Arguments: [DurationLiteral { Nanoseconds: <= 0, Months: <= 0 }, ..] }] => null,
         [{ Name: "time", Arguments: [DurationLiteral length] }] => new Windowing(length, 0, zone),
         [{ Name: "time", Arguments: [DurationLiteral length, DurationLiteral { Months: 0 } offset] }] => new Windowing(length, offset.Nanoseconds, zone),
         [{ Name: "time", Arguments: [DurationLiteral { Months: 0 } length, var at and (FunctionCall or Literal { Value.Type: FieldType.Text })] }] =>
@@ -27,6 +27,8 @@ internal sealed class SelectPlanner(StatementContext context)
         [{ Name: "time" }] => throw new StatementException("GROUP BY time takes a duration and an optional offset, such as time(1h) or time(1d, 6h)"),
         _ => throw new StatementException("GROUP BY takes tags and at most one time()"),
     };
+
+    private static FunctionCall[] CallsIn(IEnumerable<Expression> dimensions) => [.. dimensions.OfType<FunctionCall>()];
 
     // The names that may be metrics outside of the catalog. Those are floats, so a name that is compared with a string is not one.
     private static IEnumerable<string> PossibleFields(SelectStatement statement, Expression? condition)
@@ -94,7 +96,8 @@ internal sealed class SelectPlanner(StatementContext context)
         string[] groupTags = GroupTags(statement, schema);
         var wildcards = new Wildcards(schema, statement.Dimensions.Any(Wildcards.AreIn) ? null : tag => !groupTags.Contains(tag));
         var binder = new ColumnBinder(schema, inherited.Windows, areWindowsInherited: ownWindows is null);
-        List<Column> columns = binder.Bind(fields.SelectMany(wildcards.Expand), fields.Any(field => field.Value is FunctionCall && Wildcards.AreIn(field.Value)));
+        bool hasWildcardCall = fields.Any(field => field.Value is FunctionCall && Wildcards.AreIn(field.Value));
+        List<Column> columns = binder.Bind(fields.SelectMany(wildcards.Expand), hasWildcardCall);
         CheckClauses(statement, binder, ownWindows is not null);
         return new SelectPlan
         {

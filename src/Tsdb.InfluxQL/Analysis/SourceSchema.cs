@@ -22,7 +22,7 @@ internal sealed class SourceSchema(IReadOnlyList<Measurement> measurements, IRea
     public bool HoldsTag(Variable variable) =>
         variable.Role == VariableRole.Tag || Columns.Any(column => column.Name == variable.Name && column.Kind != ColumnKind.Field);
 
-    /// <summary>Returns true for a name that was resolved as a tag only because it is no field. This reads the index, so it is asked only where it matters.</summary>
+    /// <summary>Returns true for a name that was resolved as a tag only because it is no field. This reads the index.</summary>
     public bool IsUnknown(Expression expression) => expression is Variable { Role: VariableRole.Tag } tag && !Tags.Contains(tag.Name);
 
     /// <summary>All fields and columns of subqueries.</summary>
@@ -51,7 +51,9 @@ internal sealed class SourceSchema(IReadOnlyList<Measurement> measurements, IRea
         bool isTag = variable.Role == VariableRole.Tag;
         FieldType[] types =
         [
-            .. from measurement in measurements where !isTag && measurement.Fields.ContainsKey(variable.Name) select measurement.Fields[variable.Name].DefaultType,
+            .. from measurement in measurements
+               where !isTag && measurement.Fields.ContainsKey(variable.Name)
+               select measurement.Fields[variable.Name].DefaultType,
             .. from column in Columns where column.Name == variable.Name && !(isTag && column.Kind == ColumnKind.Field) select column.Type,
         ];
         return types.Length > 0 || variable.Role == VariableRole.Field

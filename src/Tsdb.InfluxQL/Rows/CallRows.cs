@@ -8,7 +8,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.InfluxQL.Rows;
 
-/// <summary>Computes the input rows of a statement with calls. Their columns are <see cref="SelectPlan.Variables"/>, then <see cref="SelectPlan.Calls"/>.</summary>
+/// <summary>Computes the input rows of a statement with calls. Their columns are the plan's variables, and then its calls.</summary>
 /// <param name="plan">The statement.</param>
 /// <param name="grouping">Its groups.</param>
 /// <param name="scannersOf">Returns its sources for a range.</param>
@@ -31,7 +31,8 @@ internal sealed class CallRows(SelectPlan plan, Grouping grouping, Func<TimeRang
         List<GroupRows> groups =
         [
             .. from grouped in reducers.Keys.Union(earlier.Keys)
-               let columns = _calls.Select((call, i) => Finish(call, ranges[i], reducers.GetValueOrDefault(grouped)?[i], earlier.GetValueOrDefault(grouped)?[i]))
+               let columns = _calls.Select(
+                   (call, i) => Finish(call, ranges[i], reducers.GetValueOrDefault(grouped)?[i], earlier.GetValueOrDefault(grouped)?[i]))
                select new GroupRows(grouped, Align([.. columns])),
         ];
         _selected.Fetch();

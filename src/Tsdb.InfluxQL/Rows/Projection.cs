@@ -34,7 +34,10 @@ internal sealed class Projection
             FillMissing(input);
         }
 
-        var output = new Frame(input.TimesNs, [.. _columns.Select(column => column.Input >= 0 ? input.Columns[column.Input] : Compute(column.Compute, input))], input.Count);
+        Frame output = input with
+        {
+            Columns = [.. _columns.Select(column => column.Input >= 0 ? input.Columns[column.Input] : Compute(column.Compute, input))],
+        };
         foreach (FieldValue[] column in output.Columns)
         {
             foreach (ref FieldValue value in column.AsSpan(0, output.Count))

@@ -27,7 +27,9 @@ internal sealed class SelectExecutor
     }
 
     private static TimeRange RangeOf(SelectPlan plan, TimeRange outer, StatementContext context) =>
-        plan.Range.Intersect(outer) is var range && plan.Windows is not null && range.MaxTimeNs == long.MaxValue ? range with { MaxTimeNs = context.NowNs } : range;
+        plan.Range.Intersect(outer) is var range && plan.Windows is not null && range.MaxTimeNs == long.MaxValue
+            ? range with { MaxTimeNs = context.NowNs }
+            : range;
 
     private List<GroupRows> Evaluate(SelectPlan plan, TimeRange range, IEnumerable<string> inheritedTags)
     {

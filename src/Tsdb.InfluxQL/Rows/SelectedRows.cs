@@ -6,7 +6,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.InfluxQL.Rows;
 
-/// <summary>Reads the other columns of the points that a selector has picked, after it has picked them. So fields are joined only for rows of the result.</summary>
+/// <summary>Reads the other columns of the points that a selector has picked. So fields are joined only for rows of the result.</summary>
 /// <param name="variables">The columns; they are the first ones of each frame.</param>
 /// <param name="context">The statement's context.</param>
 internal sealed class SelectedRows(IReadOnlyList<Variable> variables, StatementContext context)

@@ -32,7 +32,8 @@ internal sealed class Grouping(IReadOnlyList<string> keys, StatementContext cont
     private readonly Dictionary<string, Group> _groups = [];
 
     /// <summary>Returns a string that is equal for series with the same values of the keys.</summary>
-    public static string KeyOf(SourceSeries series, IEnumerable<string> keys) => string.Concat(keys.Select(series.Tag).Select(value => $"{value.Length}:{value}"));
+    public static string KeyOf(SourceSeries series, IEnumerable<string> keys) =>
+        string.Concat(keys.Select(series.Tag).Select(value => $"{value.Length}:{value}"));
 
     public Group Of(SourceSeries series) => series.Group ??= Find(series);
 

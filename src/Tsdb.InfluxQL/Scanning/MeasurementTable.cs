@@ -131,7 +131,8 @@ internal sealed class MeasurementTable : Table
             (IHistogramReader samples, long count) = (cursor.Histograms, 0);
             for (bool wantsMore = true; wantsMore && samples.MoveNext(); count++)
             {
-                wantsMore = samples.Encoded.StartsWith(OpaqueValue.TextTag) != isText || buffer.Add(series, samples.TimestampNs, values.Decode(samples.Encoded));
+                wantsMore = samples.Encoded.StartsWith(OpaqueValue.TextTag) != isText
+                    || buffer.Add(series, samples.TimestampNs, values.Decode(samples.Encoded));
             }
 
             buffer.Flush(series);

@@ -6,7 +6,7 @@ namespace Tsdb.InfluxQL.Scanning;
 /// <summary>Receives a run of a series. Returns false to skip the rest of the series.</summary>
 internal delegate bool RunSink(SourceSeries series, Run run);
 
-/// <summary>Points of one series in ascending time, without nulls. Where floats hold the values exactly, they stay floats, so that reducers can use SIMD.</summary>
+/// <summary>Points of one series in ascending time, without nulls. Values that floats hold exactly stay floats, so that reducers can use SIMD.</summary>
 internal readonly ref struct Run
 {
     private readonly ReadOnlySpan<FieldValue> _values;
@@ -63,8 +63,9 @@ internal readonly ref struct Run
         return sum;
     }
 
-    public Run Slice(int start, int length) =>
-        IsPlain ? new Run(TimesNs.Slice(start, length), Numbers.Slice(start, length), PlainType) : new Run(TimesNs.Slice(start, length), _values.Slice(start, length));
+    public Run Slice(int start, int length) => IsPlain
+        ? new Run(TimesNs.Slice(start, length), Numbers.Slice(start, length), PlainType)
+        : new Run(TimesNs.Slice(start, length), _values.Slice(start, length));
 
     /// <summary>Returns the index of the first point at or after a time, searching from an index.</summary>
     public int IndexAtOrAfter(long timeNs, int from) =>

@@ -22,7 +22,8 @@ internal sealed class SourceSeries(Table table, string name, LabelSet labels, in
     public Group? Group { get; set; }
 
     /// <summary>The order of rows with the same time.</summary>
-    public static int Compare(SourceSeries a, SourceSeries b) => a == b ? 0 : a.Labels.CompareTo(b.Labels) is not 0 and int order ? order : a.Ordinal - b.Ordinal;
+    public static int Compare(SourceSeries a, SourceSeries b) =>
+        a == b ? 0 : a.Labels.CompareTo(b.Labels) is not 0 and int order ? order : a.Ordinal - b.Ordinal;
 
     /// <summary>Returns a tag's value in conditions and groups; empty if it is missing.</summary>
     public string Tag(string key) => labels[table.LabelOf(key)];

@@ -66,7 +66,8 @@ internal sealed class SubqueryTable : Table
             FieldValue constant = variable == Marker ? FieldValue.From(true) : variable.Role == VariableRole.Tag ? series.TagColumn(variable.Name) : default;
             foreach (int row in rows)
             {
-                if (!buffer.Add(series, frame.TimesNs[row], column < 0 ? constant : Convert(frame.Columns[column][row], _plan.Columns[column].Type, variable.Type)))
+                FieldValue value = column < 0 ? constant : Convert(frame.Columns[column][row], _plan.Columns[column].Type, variable.Type);
+                if (!buffer.Add(series, frame.TimesNs[row], value))
                 {
                     break;
                 }

@@ -57,6 +57,10 @@ internal sealed record Measurement(string Name, Scope Scope, ImmutableSortedDict
     public string? TagOf(string label) =>
         Scope.IsInternal(label) ? null : label == Scope.Schema.DatabaseTags.GetValueOrDefault(Name)?.Label ? SchemaNames.DatabaseLabel : label;
 
+    /// <summary>Returns the measurement without its other fields.</summary>
+    public Measurement Only(IEnumerable<string> fields) =>
+        this with { Fields = Fields.Clear().AddRange(fields.Where(Fields.ContainsKey).Select(field => KeyValuePair.Create(field, Fields[field]))) };
+
     /// <summary>Selects the float series of a field, or its typed series.</summary>
     public LabelMatcher[] Selector(FieldEntry field, bool isTyped) => Selector([field.MetricName], isTyped || !field.OwnsMetricName ? field.Name : "");
 

@@ -11,7 +11,8 @@ using MatchType = Tsdb.Model.Matching.MatchType;
 
 namespace Tsdb.InfluxQL.Schema;
 
-/// <summary>Finds databases, measurements and tags, from the catalog and the index. A metric that no field owns is a measurement with the field <c>value</c>.</summary>
+/// <summary>Finds databases, measurements and tags, from the catalog and the index.</summary>
+/// <remarks>A metric that no field owns is a measurement with the field <c>value</c>.</remarks>
 internal sealed class SchemaReader(StatementContext context)
 {
     private static readonly LabelMatcher WithoutFieldLabel = new(MatchType.Equal, SchemaNames.FieldLabel, "");
@@ -35,10 +36,13 @@ internal sealed class SchemaReader(StatementContext context)
     }
 
     /// <summary>Like <see cref="ScopesOf"/>, but fails if the database is not listed and has no series.</summary>
-    public Scope[] ExistingScopes(string database) => ScopesOf(database) is var scopes
-        && (scopes is not [{ Database: not null, Schema.Measurements.IsEmpty: true } scope] || Store.Databases.Contains(database) || MetricNames(scope, []).Count > 0)
-            ? scopes
-            : throw new StatementException($"database not found: {database}");
+    public Scope[] ExistingScopes(string database)
+    {
+        Scope[] scopes = ScopesOf(database);
+        bool isUnknown = scopes is [{ Database: not null, Schema.Measurements.IsEmpty: true } scope]
+            && !Store.Databases.Contains(database) && MetricNames(scope, []).Count == 0;
+        return isUnknown ? throw new StatementException($"database not found: {database}") : scopes;
+    }
 
     /// <summary>Returns the scopes of a database in one policy: the named one if it is declared, or else the default one.</summary>
     public Scope[] InPolicy(string database, string? policy) =>
@@ -87,7 +91,7 @@ internal sealed class SchemaReader(StatementContext context)
 
     /// <summary>Omits the fields that only other policies have. The catalog does not distinguish policies.</summary>
     public Measurement WithStoredFields(Measurement measurement) => measurement.Scope is { Policy: not null, Schema.DeclaredPolicies.Count: > 1 }
-        ? measurement with { Fields = measurement.Fields.RemoveRange(measurement.Fields.Keys.Where(field => !HasSeries(Only(measurement, field), [], TimeRange.All))) }
+        ? measurement.Only(measurement.Fields.Keys.Where(field => HasSeries(measurement.Only([field]), [], TimeRange.All)))
         : measurement;
 
     public IEnumerable<string> TagKeys(Measurement measurement, LabelMatcher[] matchers, TimeRange range) =>
@@ -107,9 +111,6 @@ internal sealed class SchemaReader(StatementContext context)
     public bool HasSeries(Measurement measurement, LabelMatcher[] matchers, TimeRange range) =>
         Collect(measurement, matchers, range, (source, selection) => source.LabelValues(LabelNames.MetricName, selection, context.Stop)).Any();
 
-    private static Measurement Only(Measurement measurement, string field) =>
-        measurement with { Fields = measurement.Fields.Clear().Add(field, measurement.Fields[field]) };
-
     private static FieldEntry Unowned(string measurement, string field) => new(measurement, field, [FieldType.Float64], OwnsMetricName: true);
 
     private IReadOnlyList<string> MetricNames(Scope scope, LabelMatcher[] matchers, TimeRange? range = null) =>
@@ -125,7 +126,8 @@ internal sealed class SchemaReader(StatementContext context)
         }
     }
 
-    private IEnumerable<T> Collect<T>(Measurement measurement, LabelMatcher[] matchers, TimeRange range, Func<ISeriesSource, SeriesSelection, IEnumerable<T>> read) =>
+    private IEnumerable<T> Collect<T>(
+        Measurement measurement, LabelMatcher[] matchers, TimeRange range, Func<ISeriesSource, SeriesSelection, IEnumerable<T>> read) =>
         measurement.Selectors().SelectMany(
             selector => read(selector.IsTyped ? Store.TypedSeries : Store.Series, context.Selection([.. selector.Matchers, .. matchers], range)));
 }

@@ -36,7 +36,8 @@ internal static class TagConditions
     {
         LabelMatcher?[] parts = [.. Operands(condition, BinaryOperator.Or).Select(part => TryComparison(part, labelOf))];
         return parts is [var only] ? only
-            : parts.All(part => part is { Type: MatchType.Equal } && part.Name == parts[0]!.Name) ? Measurement.OneOf(parts[0]!.Name, [.. parts.Select(part => part!.Value)])
+            : parts.All(part => part is { Type: MatchType.Equal } && part.Name == parts[0]!.Name)
+                ? Measurement.OneOf(parts[0]!.Name, [.. parts.Select(part => part!.Value)])
             : null;
     }
 
@@ -74,7 +75,8 @@ internal static class TagConditions
         Binary { Left: Variable { Role: not VariableRole.Field } tag } comparison => (comparison.Operator, comparison.Right) switch
         {
             (BinaryOperator.Equal, Literal { Value: { Type: FieldType.Text } text }) => new LabelMatcher(MatchType.Equal, labelOf(tag.Name), text.AsString()),
-            (BinaryOperator.NotEqual, Literal { Value: { Type: FieldType.Text } text }) => new LabelMatcher(MatchType.NotEqual, labelOf(tag.Name), text.AsString()),
+            (BinaryOperator.NotEqual, Literal { Value: { Type: FieldType.Text } text }) =>
+                new LabelMatcher(MatchType.NotEqual, labelOf(tag.Name), text.AsString()),
             (BinaryOperator.Matches, RegexLiteral regex) => new LabelMatcher(MatchType.Matches, labelOf(tag.Name), regex.Pattern.Text),
             (BinaryOperator.NotMatches, RegexLiteral regex) => new LabelMatcher(MatchType.NotMatches, labelOf(tag.Name), regex.Pattern.Text),
             _ => null,

@@ -24,7 +24,8 @@ internal sealed class ContinuousQueries(StatementContext context)
 
     public IEnumerable<InfluxSeries> Show()
     {
-        ILookup<string, ContinuousQueryEntry> entries = All(context.Store.Schema).ToLookup(query => Parse(query.Entry).Statement.Database, query => query.Entry);
+        ILookup<string, ContinuousQueryEntry> entries =
+            All(context.Store.Schema).ToLookup(query => Parse(query.Entry).Statement.Database, query => query.Entry);
         return _schema.Databases().Union(entries.Select(database => database.Key))
             .Select(database => Tables.Of(database, ["name", "query"], entries[database].Select(entry => Tables.Row(entry.Name, entry.Text))));
     }
@@ -35,7 +36,7 @@ internal sealed class ContinuousQueries(StatementContext context)
         _ = Plan(new ContinuousQuery(statement), context with { Database = statement.Database, Policy = null }, TimeRange.All); // fail now, not at each run
         if (Find(database, statement.Name) is not { } existing)
         {
-            Store(new SchemaChange(database, new ContinuousQueryEntry(statement.Name, statement.Text, context.NowNs)));
+            context.ChangeSchema(new SchemaChange(database, new ContinuousQueryEntry(statement.Name, statement.Text, context.NowNs)));
         }
         else if (!existing.Text.Split().Where(word => word.Length > 0).SequenceEqual(statement.Text.Split().Where(word => word.Length > 0)))
         {
@@ -48,7 +49,7 @@ internal sealed class ContinuousQueries(StatementContext context)
         string database = _schema.ScopesOf(statement.Database)[^1].CatalogName;
         if (Find(database, statement.Name) is { } entry)
         {
-            Store(new SchemaChange(database, entry, IsRemoval: true));
+            context.ChangeSchema(new SchemaChange(database, entry, IsRemoval: true));
         }
     }
 
@@ -58,7 +59,8 @@ internal sealed class ContinuousQueries(StatementContext context)
     /// <param name="gate">Excludes the statements that change the catalog, so that storing the progress does not restore a dropped query.</param>
     public long? Step(string database, string name, Lock gate)
     {
-        if (Find(database, name) is not { } entry || Parse(entry) is not { } query || query.NextStep(entry.CompletedNs, context.NowNs) is not var (range, runNs))
+        if (Find(database, name) is not { } entry || Parse(entry) is not { } query
+            || query.NextStep(entry.CompletedNs, context.NowNs) is not var (range, runNs))
         {
             return null;
         }
@@ -69,7 +71,7 @@ internal sealed class ContinuousQueries(StatementContext context)
         {
             if (Find(database, name) == entry)
             {
-                Store(new SchemaChange(database, entry with { CompletedNs = runNs }));
+                context.ChangeSchema(new SchemaChange(database, entry with { CompletedNs = runNs }));
             }
         }
 
@@ -81,6 +83,4 @@ internal sealed class ContinuousQueries(StatementContext context)
         new SelectPlanner(context).Plan(query.Statement.Query) with { Range = range };
 
     private ContinuousQueryEntry? Find(string database, string name) => context.Store.Schema.Read(database).ContinuousQueries.GetValueOrDefault(name);
-
-    private void Store(SchemaChange change) => StatementContext.Wait(context.Store.Schema.ChangeAsync([change], context.Stop));
 }

@@ -37,7 +37,8 @@ internal sealed class Deletions(StatementContext context)
         foreach (Scope scope in _schema.ExistingScopes(_schema.DatabaseName(null)))
         {
             Measurement[] measurements = [.. statement.Sources.SelectMany(source => _schema.Find(scope, source, [SchemaNames.ValueField]))];
-            RejectFields(condition.Rest, statement.Sources.Count == 0 ? scope.Schema.Measurements.Values : measurements.Select(measurement => measurement.Fields));
+            RejectFields(
+                condition.Rest, statement.Sources.Count == 0 ? scope.Schema.Measurements.Values : measurements.Select(measurement => measurement.Fields));
             selectors.AddRange(statement.Sources.Count == 0
                 ? TagConditions.Alternatives(condition.Rest, tag => scope.LabelOf("", tag)).Select(tags => (LabelMatcher[])[.. All(scope), .. tags])
                 : from measurement in measurements
@@ -55,7 +56,7 @@ internal sealed class Deletions(StatementContext context)
         {
             foreach (Measurement found in Find(scope, statement.Measurement, statement.Field ?? SchemaNames.ValueField))
             {
-                Measurement dropped = statement.Field is null ? found : found with { Fields = found.Fields.RemoveRange(found.Fields.Keys.Except([statement.Field])) };
+                Measurement dropped = statement.Field is null ? found : found.Only([statement.Field]);
                 IEnumerable<SchemaEntry> tag = statement.Field is null ? scope.Schema.DatabaseTags.Values.Where(entry => entry.Measurement == found.Name) : [];
                 Apply(dropped.DeletionSelectors(), TimeRange.All, Removals(scope, dropped.Fields.Values.Concat(tag)));
             }
@@ -67,7 +68,8 @@ internal sealed class Deletions(StatementContext context)
         RequireLabels("DROP DATABASE");
         if (name == SchemaNames.DefaultDatabase)
         {
-            throw new StatementException($"the database {name} also holds the series of all other protocols, and cannot be dropped: use DELETE or DROP MEASUREMENT");
+            throw new StatementException(
+                $"the database {name} also holds the series of all other protocols, and cannot be dropped: use DELETE or DROP MEASUREMENT");
         }
 
         Scope scope = _schema.ScopesOf(name)[0];
@@ -102,13 +104,15 @@ internal sealed class Deletions(StatementContext context)
 
     private static void RejectFields(Expression? condition, IEnumerable<IReadOnlyDictionary<string, FieldEntry>> measurements)
     {
-        if (condition?.Walk().OfType<Variable>().FirstOrDefault(name => name.Role != VariableRole.Tag && measurements.Any(fields => fields.ContainsKey(name.Name))) is { } field)
+        IEnumerable<Variable> names = condition?.Walk().OfType<Variable>() ?? [];
+        if (names.FirstOrDefault(name => name.Role != VariableRole.Tag && measurements.Any(fields => fields.ContainsKey(name.Name))) is { } field)
         {
             throw new StatementException($"a deletion takes conditions on tags and time only, but {field.Name} is a field");
         }
     }
 
-    private IEnumerable<Measurement> Find(Scope scope, string measurement, string field) => _schema.Find(scope, new MeasurementSource(null, null, measurement), [field]);
+    private IEnumerable<Measurement> Find(Scope scope, string measurement, string field) =>
+        _schema.Find(scope, new MeasurementSource(null, null, measurement), [field]);
 
     private void RequireLabels(string what)
     {
@@ -127,7 +131,7 @@ internal sealed class Deletions(StatementContext context)
 
         if (removals.Length > 0)
         {
-            StatementContext.Wait(context.Store.Schema.ChangeAsync(removals, context.Stop));
+            context.ChangeSchema(removals);
         }
     }
 }

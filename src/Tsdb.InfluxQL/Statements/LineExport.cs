@@ -12,7 +12,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.InfluxQL.Statements;
 
-/// <summary>Writes databases as line protocol, in the layout of InfluxDB's dumps. Reads each measurement in slices of time that fit the memory budget.</summary>
+/// <summary>Writes databases as line protocol, in the layout of InfluxDB's dumps. Reads in slices of time that fit the memory budget.</summary>
 internal sealed class LineExport(StatementContext context)
 {
     private const long FirstSliceNs = 60 * Timestamps.NsPerSecond;
@@ -29,7 +29,8 @@ internal sealed class LineExport(StatementContext context)
             : database is not null ? [database]
             : [.. _schema.Databases().Union(context.Store.Series.LabelValues(SchemaNames.DatabaseLabel, context.Selection([], TimeRange.All), context.Stop))];
         Scope[][] scopes = [.. databases.Select(_schema.ExistingScopes)];
-        yield return Text($"# DDL\n{string.Concat(databases.Where(name => name != SchemaNames.DefaultDatabase).Select(name => $"CREATE DATABASE {Quote(name)}\n"))}# DML\n");
+        IEnumerable<string> definitions = databases.Where(name => name != SchemaNames.DefaultDatabase).Select(name => $"CREATE DATABASE {Quote(name)}\n");
+        yield return Text($"# DDL\n{string.Concat(definitions)}# DML\n");
         foreach (Scope scope in scopes.SelectMany(own => own))
         {
             foreach (PolicyEntry policy in scope.Schema.Policies.OrderBy(policy => !policy.IsBase))

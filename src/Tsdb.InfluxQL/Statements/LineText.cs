@@ -21,7 +21,8 @@ internal sealed class LineText(IReadOnlyList<Column> columns)
 
     /// <summary>Returns a measurement with its tags, of which the empty ones are omitted.</summary>
     public static string SeriesKey(string measurement, IEnumerable<Label> tags) =>
-        string.Concat(tags.Where(tag => tag.Value.Length > 0).Select(tag => $",{Escape(tag.Name, ",= ")}={Escape(tag.Value, ",= ")}").Prepend(Escape(measurement, ", ")));
+        string.Concat(tags.Where(tag => tag.Value.Length > 0).Select(tag => $",{Escape(tag.Name, ",= ")}={Escape(tag.Value, ",= ")}")
+            .Prepend(Escape(measurement, ", ")));
 
     /// <summary>Returns batches of lines. Rows without a value are omitted.</summary>
     /// <param name="series">The result.</param>

@@ -55,7 +55,8 @@ internal sealed class Policies(StatementContext context)
             return;
         }
 
-        PolicyEntry policy = policies.FirstOrDefault(policy => policy.Name == options.Name) ?? throw new StatementException($"retention policy not found: {options.Name}");
+        PolicyEntry policy = policies.FirstOrDefault(policy => policy.Name == options.Name)
+            ?? throw new StatementException($"retention policy not found: {options.Name}");
         Store(scope, policies, With(policy, options));
     }
 
@@ -69,7 +70,8 @@ internal sealed class Policies(StatementContext context)
         return options.Name is "" ? throw new StatementException("the name of a retention policy cannot be empty")
             : options.Replication is 0 ? throw new StatementException("the replication factor must be at least 1")
             : durationNs is > 0 and < HourNs ? throw new StatementException("the duration of a retention policy must be at least 1h, or INF")
-            : durationNs > 0 && durationNs < shardNs ? throw new StatementException($"the duration must be at least the shard duration, {DurationText.Of(shardNs)}")
+            : durationNs > 0 && durationNs < shardNs
+                ? throw new StatementException($"the duration must be at least the shard duration, {DurationText.Of(shardNs)}")
             : policy with
             {
                 DurationNs = durationNs,
@@ -99,6 +101,6 @@ internal sealed class Policies(StatementContext context)
     {
         IEnumerable<PolicyEntry> others = policies.Where(policy => policy.Name != changed.Name)
             .Select(policy => policy with { IsDefault = policy.IsDefault && !changed.IsDefault, IsBase = policy.IsBase && !changed.IsBase });
-        StatementContext.Wait(context.Store.Schema.ChangeAsync([.. others.Prepend(changed).Select(policy => new SchemaChange(scope.CatalogName, policy))], context.Stop));
+        context.ChangeSchema([.. others.Prepend(changed).Select(policy => new SchemaChange(scope.CatalogName, policy))]);
     }
 }

@@ -35,7 +35,7 @@ internal sealed class SchemaListing(ShowStatement show, StatementContext context
             (_, Counting.None) => show.Series.Of(found).Select(measurement => Table(measurement.Name, Columns(), measurement.Rows)),
             (ShowSubject.Measurements or ShowSubject.Series, _) when isPlainEstimate => [Count(null, "cardinality estimation", found.Sum(m => m.Rows.Length))],
             (ShowSubject.Measurements, _) => found.Length == 0 ? [] : [Count(null, "count", found.Length)],
-            _ => found.Select(measurement => Count(measurement.Name, "count", measurement.Rows.DistinctBy(row => row[show.Subject == ShowSubject.TagValues ? ^1 : 0]).Count())),
+            _ => found.Select(measurement => Count(measurement.Name, "count", measurement.Rows.DistinctBy(Counted).Count())),
         };
         return tables.Where(table => table.RowCount > 0);
     }
@@ -44,7 +44,11 @@ internal sealed class SchemaListing(ShowStatement show, StatementContext context
 
     private InfluxSeries Table(string? name, string[] columns, IEnumerable<string[]> rows) => Tables.Of(name, columns, show.Rows.Of(rows).Select(Tables.Row));
 
-    private string[] Columns() => show.Subject switch { ShowSubject.TagKeys => ["tagKey"], ShowSubject.TagValues => ["key", "value"], _ => ["fieldKey", "fieldType"] };
+    // A tag value counts once even if several keys have it, and a field even if it has several types.
+    private string Counted(string[] row) => show.Subject == ShowSubject.TagValues ? row[1] : row[0];
+
+    private string[] Columns() =>
+        show.Subject switch { ShowSubject.TagKeys => ["tagKey"], ShowSubject.TagValues => ["key", "value"], _ => ["fieldKey", "fieldType"] };
 
     private string[][] Distinct(IEnumerable<string[]> rows)
     {
@@ -63,14 +67,17 @@ internal sealed class SchemaListing(ShowStatement show, StatementContext context
         from scope in source.Policy is null && show.Subject != ShowSubject.FieldKeys
             ? _schema.ExistingScopes(database)
             : _schema.InPolicy(database, source.Policy ?? context.Policy)
-        from measurement in source.Name is { } name ? Named(scope, source, name) : _schema.Listed(scope, TimeRange.All, source.Pattern is { } p ? p.IsMatch : _ => true)
+        from measurement in source.Name is { } name
+            ? Named(scope, source, name)
+            : _schema.Listed(scope, TimeRange.All, name => source.Pattern?.IsMatch(name) ?? true)
         select measurement;
 
     // Lines that were written before the catalog existed are metrics named measurement_field.
     private IEnumerable<Measurement> Named(Scope scope, MeasurementSource source, string name) =>
         _schema.Find(scope, source, [SchemaNames.ValueField]).ToArray() is { Length: > 0 } found
             ? found
-            : _schema.Listed(scope, TimeRange.All, metric => metric.StartsWith($"{name}_", StringComparison.Ordinal) && !scope.Schema.Measurements.ContainsKey(metric));
+            : _schema.Listed(
+                scope, TimeRange.All, metric => metric.StartsWith($"{name}_", StringComparison.Ordinal) && !scope.Schema.Measurements.ContainsKey(metric));
 
     private IEnumerable<string[]> RowsOf(Measurement measurement)
     {

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Query;
 using Tsdb.Query.Evaluation.Memory;
@@ -38,7 +39,8 @@ internal sealed record StatementContext(IInfluxStore Store, string? Database, st
     public void Hold(long count, int extraBytesEach = 0) => Budget.Take(count, count * (ValueBytes + extraBytesEach));
 
     /// <summary>Releases what the budget holds beyond the given amounts. Intermediate results are released together, once they are all garbage.</summary>
-    public void Release(long keptSamples, long keptBytes) => Budget.Give(Math.Max(0, Budget.HeldSamples - keptSamples), Math.Max(0, Budget.HeldBytes - keptBytes));
+    public void Release(long keptSamples, long keptBytes) =>
+        Budget.Give(Math.Max(0, Budget.HeldSamples - keptSamples), Math.Max(0, Budget.HeldBytes - keptBytes));
 
     /// <summary>Adds an item to a list, and charges the list's growth to the budget.</summary>
     public void Add<T>(List<T> list, in T item)
@@ -52,6 +54,8 @@ internal sealed record StatementContext(IInfluxStore Store, string? Database, st
 
         list.Add(item);
     }
+
+    public void ChangeSchema(params IReadOnlyList<SchemaChange> changes) => Wait(Store.Schema.ChangeAsync(changes, Stop));
 
     /// <summary>Waits for a change of the data. Statements run on threads that may block.</summary>
     public static void Wait(ValueTask change) => change.AsTask().GetAwaiter().GetResult();

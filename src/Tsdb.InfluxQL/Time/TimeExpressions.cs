@@ -18,7 +18,8 @@ internal sealed class TimeExpressions(long nowNs, DateTimeZone? zone)
     /// <summary>Returns nanoseconds since the Unix epoch.</summary>
     public long Evaluate(Expression expression) => Exact(expression) is var time && time >= Timestamps.EarliestNs && time <= Timestamps.LatestNs
         ? (long)time
-        : throw new StatementException($"a time is outside of the range {Timestamps.ToText(Timestamps.EarliestNs)} to {Timestamps.ToText(Timestamps.LatestNs)}");
+        : throw new StatementException(
+            $"a time is outside of the range {Timestamps.ToText(Timestamps.EarliestNs)} to {Timestamps.ToText(Timestamps.LatestNs)}");
 
     private static StatementException Invalid(string text) =>
         new($"invalid time '{text}': expected 2006-01-02, 2006-01-02 15:04:05 or 2006-01-02T15:04:05Z, with an optional fraction of a second");

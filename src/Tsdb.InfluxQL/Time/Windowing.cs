@@ -66,7 +66,8 @@ internal sealed record Windowing(DurationLiteral Length, long OffsetNs, DateTime
         Offset change = zone.GetUtcOffset(instant - LargestClockChange) - zone.GetUtcOffset(instant + LargestClockChange);
         if (Length.Nanoseconds <= Math.Abs(change.Nanoseconds))
         {
-            return new Window(period.Contains(start) ? plain.StartNs : ToNanoseconds(period.Start), period.Contains(end) ? plain.EndNs : ToNanoseconds(period.End));
+            return new Window(
+                period.Contains(start) ? plain.StartNs : ToNanoseconds(period.Start), period.Contains(end) ? plain.EndNs : ToNanoseconds(period.End));
         }
 
         LocalDateTime local = start.WithOffset(period.WallOffset).LocalDateTime;

@@ -61,7 +61,8 @@ internal sealed class EdgeReducer(ReducerSetup setup, bool isLast) : Reducer<Poi
     {
         int index = isLast ? run.Length - 1 : 0;
         var candidate = new Point(run.TimesNs[index], run[index], series);
-        if (state.Series is null || (candidate.TimeNs == state.TimeNs ? ExtremeReducer.Rank(candidate, state, 1) < 0 : candidate.TimeNs > state.TimeNs == isLast))
+        int order = isLast ? candidate.TimeNs.CompareTo(state.TimeNs) : state.TimeNs.CompareTo(candidate.TimeNs);
+        if (state.Series is null || order > 0 || (order == 0 && ExtremeReducer.Rank(candidate, state, sign: 1) < 0))
         {
             state = candidate;
         }

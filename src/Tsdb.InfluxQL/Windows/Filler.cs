@@ -21,9 +21,13 @@ internal sealed record Filler(Windowing Windows, TimeRange Range, bool IsDescend
     /// <param name="context">The statement's context.</param>
     public List<Point> Apply(List<Point> results, FieldValue previous, StatementContext context)
     {
-        // The rows of a subquery may be outside of the range.
-        long firstNs = Math.Min(Range.MinTimeNs == long.MinValue ? long.MaxValue : Range.MinTimeNs, results.Count == 0 ? long.MaxValue : results[IsDescending ? ^1 : 0].TimeNs);
-        long lastNs = Math.Max(Range.MaxTimeNs, results.Count == 0 ? long.MinValue : results[IsDescending ? 0 : ^1].TimeNs);
+        (long firstNs, long lastNs) = (Range.MinTimeNs == long.MinValue ? long.MaxValue : Range.MinTimeNs, Range.MaxTimeNs);
+        if (results.Count > 0)
+        {
+            // The rows of a subquery may be outside of the range.
+            (firstNs, lastNs) = (Math.Min(firstNs, results[IsDescending ? ^1 : 0].TimeNs), Math.Max(lastNs, results[IsDescending ? 0 : ^1].TimeNs));
+        }
+
         if (Windows.Length.Months == 0 && Needed == int.MaxValue)
         {
             WindowSlots.CheckCount((long)(Integral.Span(firstNs, lastNs) / Windows.Length.Nanoseconds), context);

@@ -17,7 +17,8 @@ internal static class Transformations
             "moving_average" => MovingAverage(step.Size),
             "elapsed" => OfPairs(skipsEqualTimes: false, (a, b) => FieldValue.From(unchecked(b.TimeNs - a.TimeNs) / step.Size)),
             "difference" or "non_negative_difference" => OfPairs(skipsEqualTimes: true, (a, b) => Difference(a.Value, b.Value)),
-            _ => OfPairs(skipsEqualTimes: true, (a, b) => FieldValue.From(Difference(a.Value, b.Value).AsDouble() / (Integral.Span(a.TimeNs, b.TimeNs) / step.Size))),
+            _ => OfPairs(
+                skipsEqualTimes: true, (a, b) => FieldValue.From(Difference(a.Value, b.Value).AsDouble() / (Integral.Span(a.TimeNs, b.TimeNs) / step.Size))),
         };
         bool omitsNegative = step.Name.StartsWith("non_negative", StringComparison.Ordinal);
         int count = 0;

@@ -25,7 +25,8 @@ internal static class Definitions
         from end in Expect("END")
         select query.Target is null
             ? throw end.Error("a continuous query needs an INTO clause")
-            : new CreateContinuousQueryStatement(name, database, resample.every, resample.period, query, $"CREATE CONTINUOUS {end.Source[first.Start..end.End]}");
+            : new CreateContinuousQueryStatement(
+                name, database, resample.every, resample.period, query, $"CREATE CONTINUOUS {end.Source[first.Start..end.End]}");
 
     /// <summary>What follows <c>CREATE RETENTION</c> or <c>ALTER RETENTION</c>.</summary>
     public static Parser<Statement> Policy(bool isAlter) =>

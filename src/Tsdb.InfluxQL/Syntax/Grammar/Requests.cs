@@ -34,7 +34,8 @@ internal static class Requests
         ("STATS", Statistics),
         ("SUBSCRIPTIONS", Subscriptions),
         ("TAG", Choice(
-            ("KEYS", Shows.Listing(ShowSubject.TagKeys)), ("KEY", Shows.CountOf(ShowSubject.TagKeys)), ("VALUES", Shows.ListingOrCount(ShowSubject.TagValues)))),
+            ("KEYS", Shows.Listing(ShowSubject.TagKeys)), ("KEY", Shows.CountOf(ShowSubject.TagKeys)),
+            ("VALUES", Shows.ListingOrCount(ShowSubject.TagValues)))),
         ("USERS", Users));
 
     private static readonly Parser<Statement> Create = Choice(
@@ -45,7 +46,8 @@ internal static class Requests
         ("USER", Users));
 
     private static readonly Parser<Statement> Drop = Choice(
-        ("CONTINUOUS", from name in After("QUERY", Identifier) from database in After("ON", DatabaseName) select new DropContinuousQueryStatement(name, database)),
+        ("CONTINUOUS",
+            from name in After("QUERY", Identifier) from database in After("ON", DatabaseName) select new DropContinuousQueryStatement(name, database)),
         ("DATABASE", DatabaseName.Select(name => new DropDatabaseStatement(name))),
         ("FIELD", from name in Identifier from measurement in After("FROM", Identifier) select new DropMeasurementStatement(measurement, name)),
         ("MEASUREMENT", Identifier.Select(name => new DropMeasurementStatement(name, null))),

@@ -14,7 +14,8 @@ internal static class Terminals
 
     public static readonly Parser<Token> AnyToken = input => Result.Success(((TokenInput)input).Token, input.Advance());
 
-    public static readonly Parser<string> Identifier = AnyToken.Select(token => token.Kind == TokenKind.Identifier ? token.Text : throw token.Unexpected("a name"));
+    public static readonly Parser<string> Identifier =
+        AnyToken.Select(token => token.Kind == TokenKind.Identifier ? token.Text : throw token.Unexpected("a name"));
 
     public static readonly Parser<RegexLiteral> Regex = AnyToken.Select(token => token.Value as RegexLiteral ?? throw token.Unexpected("a regular expression"));
 
@@ -77,11 +78,13 @@ internal static class Terminals
     {
         var at = (TokenInput)input;
         (Token first, int end) = (at.Token, at.Position);
-        for (; at.Position == end && !at.AtEnd && at.Token.Spelling.All(c => char.IsLetterOrDigit(c) || c is '_' or '-' || (alsoDots && c == '.')); at = at.Next)
+        for (; at.Position == end && !at.AtEnd && at.Token.Spelling.All(IsPart); at = at.Next)
         {
             end = at.Token.End;
         }
 
         return end > first.Start ? Result.Success(first.Source[first.Start..end], at) : Identifier(input);
+
+        bool IsPart(char c) => char.IsLetterOrDigit(c) || c is '_' or '-' || (alsoDots && c == '.');
     };
 }

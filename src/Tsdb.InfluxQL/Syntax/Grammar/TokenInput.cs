@@ -42,7 +42,8 @@ internal sealed class TokenInput : IInput
     {
         if (++_shared.Operators > _shared.Limits.MaxOperators)
         {
-            throw Token.Error($"the statement has more operators than the limit of {_shared.Limits.MaxOperators} (setting {nameof(SyntaxLimits.MaxOperators)})");
+            throw Token.Error(
+                $"the statement has more operators than the limit of {_shared.Limits.MaxOperators} (setting {nameof(SyntaxLimits.MaxOperators)})");
         }
     }
 

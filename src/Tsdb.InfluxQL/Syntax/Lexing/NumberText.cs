@@ -48,7 +48,9 @@ internal static class NumberText
             }
         }
 
-        return nanoseconds > long.MaxValue || months > MaxMonths || (nanoseconds > 0 && months > 0) ? null : new DurationLiteral((long)nanoseconds, (int)months);
+        return nanoseconds > long.MaxValue || months > MaxMonths || (nanoseconds > 0 && months > 0)
+            ? null
+            : new DurationLiteral((long)nanoseconds, (int)months);
     }
 
     private static long NanosecondsOf(ReadOnlySpan<char> unit) => unit switch

@@ -56,7 +56,8 @@ internal sealed record DropPolicyStatement(string Name, string Database) : State
 internal sealed record DropContinuousQueryStatement(string Name, string Database) : Statement;
 
 /// <summary>The options that a statement gives for a retention policy.</summary>
-internal sealed record PolicyOptions(string? Name = null, long? DurationNs = null, long? ShardDurationNs = null, int? Replication = null, bool IsDefault = false);
+internal sealed record PolicyOptions(
+    string? Name = null, long? DurationNs = null, long? ShardDurationNs = null, int? Replication = null, bool IsDefault = false);
 
 internal sealed record CreateDatabaseStatement(string Name, PolicyOptions? Policy) : Statement;
 
