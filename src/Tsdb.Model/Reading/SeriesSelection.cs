@@ -28,7 +28,7 @@ public sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatcher
     /// </summary>
     public long StepNs { get; init; }
 
-    /// <summary>True if only the latest float sample of each series in the range is needed. The source may then omit the earlier ones.</summary>
+    /// <summary>True if only the latest float sample or field value of each series in the range is needed. The source may then omit the earlier ones.</summary>
     public bool LatestOnly { get; init; }
 
     /// <summary>True to return only raw samples, and nothing for periods in which only rollups remain.</summary>

@@ -11,6 +11,8 @@ namespace Tsdb.Storage.Selecting;
 /// <remarks>The cursors of one query share the snapshot and the immutable list of series.</remarks>
 internal sealed class SeriesCursor : ISeriesCursor
 {
+    private const long RecentNs = 3600 * Timestamps.NsPerSecond;
+
     private readonly SourceSnapshot _snapshot;
     private readonly PartJoiner _series;
     private readonly TimeRange _range;
@@ -23,6 +25,8 @@ internal sealed class SeriesCursor : ISeriesCursor
     private readonly bool _needsSample; // a chunk that overlaps the range is not enough
     private readonly MergedColumnReader _columns = new();
     private readonly LatestSampleReader? _latest; // null if all samples are read
+    private readonly TimeRange? _recent; // where the latest sample is looked for first; null if the whole range is read
+    private readonly bool _isTyped;
     private readonly MergedHistogramReader _histograms = new();
     private readonly List<ChunkSlice> _chunks = [];
     private readonly List<ChunkSlice> _histogramChunks = [];
@@ -58,6 +62,12 @@ internal sealed class SeriesCursor : ISeriesCursor
         _missing = _notes is null ? null : new MissingChunks(_notes);
         _cancellationToken = cancellationToken;
         _latest = selection.LatestOnly && rollupSamples is null ? new LatestSampleReader(_columns, _range) : null;
+        _isTyped = selection.IsTyped;
+        if (_latest is not null && (_isTyped || Timestamps.AddSaturating(_range.MinTimeNs, 2 * RecentNs) < _range.MaxTimeNs))
+        {
+            long newestNs = Math.Min(_range.MaxTimeNs, snapshot.NewestNs);
+            _recent = _range with { MinTimeNs = Math.Max(_range.MinTimeNs, Timestamps.AddSaturating(newestNs, -RecentNs)) };
+        }
     }
 
     /// <inheritdoc/>
@@ -77,8 +87,9 @@ internal sealed class SeriesCursor : ISeriesCursor
             ObjectDisposedException.ThrowIf(_isDisposed, this);
             if (!_hasHistograms)
             {
-                CollectHistograms();
-                _histograms.Reset(_histogramChunks, _range);
+                TimeRange range = _isTyped && _recent is { } recent ? RangeOfLatest(recent, CollectHistograms, _histogramChunks) : _range;
+                CollectHistograms(range);
+                _histograms.Reset(_histogramChunks, range);
                 _hasHistograms = true;
             }
 
@@ -136,7 +147,7 @@ internal sealed class SeriesCursor : ISeriesCursor
         _position++;
         _hasLabels = false;
         _hasHistograms = false;
-        CollectChunks();
+        CollectChunks(!_isTyped && _recent is { } recent ? RangeOfLatest(recent, CollectChunks, _chunks) : _range);
         if (_latest is null)
         {
             _columns.Reset(_chunks, _range);
@@ -202,7 +213,7 @@ internal sealed class SeriesCursor : ISeriesCursor
                 return true;
             }
 
-            CollectChunks();
+            CollectChunks(_range);
             _columns.Reset(_chunks, _range);
             if (_needsSample ? _columns.MoveNext() : _chunks.Count > 0)
             {
@@ -213,14 +224,29 @@ internal sealed class SeriesCursor : ISeriesCursor
         return false;
     }
 
-    private void CollectChunks()
+    // The latest sample is not before the first one of any unmasked chunk. Finding such a chunk among the recent ones saves verifying all the older ones.
+    private TimeRange RangeOfLatest(TimeRange recent, Action<TimeRange> collect, List<ChunkSlice> chunks)
+    {
+        foreach (TimeRange searched in (ReadOnlySpan<TimeRange>)[recent, _range])
+        {
+            collect(searched);
+            if (chunks.Where(chunk => chunk.Hidden is null && chunk.MinTimeNs <= _range.MaxTimeNs).Max(chunk => (long?)chunk.MinTimeNs) is { } startNs)
+            {
+                return _range with { MinTimeNs = Math.Max(_range.MinTimeNs, startNs) };
+            }
+        }
+
+        return _range;
+    }
+
+    private void CollectChunks(TimeRange range)
     {
         _chunks.Clear();
         bool mayHaveHistograms = false;
         bool toDecode = _latest is null; // one sample is not worth caching the decoded series
         for (int index = _series.Heads[_position]; index >= 0; index = _series[index].Next)
         {
-            mayHaveHistograms |= _snapshot.CollectChunks(_series[index].Source, _series[index].Series, _range, _chunks, _missing, toDecode);
+            mayHaveHistograms |= _snapshot.CollectChunks(_series[index].Source, _series[index].Series, range, _chunks, _missing, toDecode);
         }
 
         MayHaveHistograms = mayHaveHistograms;
@@ -229,12 +255,12 @@ internal sealed class SeriesCursor : ISeriesCursor
         ReportMissing(_chunks);
     }
 
-    private void CollectHistograms()
+    private void CollectHistograms(TimeRange range)
     {
         _histogramChunks.Clear();
         for (int index = _series.Heads[_position]; index >= 0; index = _series[index].Next)
         {
-            _snapshot.CollectHistograms(_series[index].Source, _series[index].Series, _range, _histogramChunks, _missing);
+            _snapshot.CollectHistograms(_series[index].Source, _series[index].Series, range, _histogramChunks, _missing);
         }
 
         ReportMissing(_histogramChunks);

@@ -42,6 +42,10 @@ internal sealed class SourceSnapshot : IDisposable
     /// <summary>The rollup blocks, oldest writes first; empty unless requested.</summary>
     public IReadOnlyList<Block> Rollups => _rollups;
 
+    /// <summary>The time of the newest sample of any series in the memtables and blocks.</summary>
+    public long NewestNs => Memtables.SelectMany(shard => shard).Select(memtable => memtable.Range).Concat(_blocks.Select(block => block.Meta.Range))
+        .Where(range => !range.IsEmpty).Max(range => (long?)range.MaxTimeNs) ?? long.MinValue;
+
     /// <summary>Acquires all sources that may have samples in a range.</summary>
     /// <remarks>
     /// Memtables are acquired before blocks. A flush publishes its block before releasing the memtable, so a concurrently flushed sample is in at least one of
