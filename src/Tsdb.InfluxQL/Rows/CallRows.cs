@@ -20,14 +20,22 @@ internal sealed class CallRows(SelectPlan plan, Grouping grouping, Func<TimeRang
     private readonly CallPlan[] _calls = [.. plan.Calls.Select(call => call.Plan)];
     private readonly SelectedRows _selected = new(plan.Variables, context);
 
+    /// <summary>Returns the range in which <c>fill(previous)</c> looks for its first value; empty unless that is configured.</summary>
+    public static TimeRange Lookback(SelectPlan plan, TimeRange range, StatementContext context)
+    {
+        long lookbackNs = long.CreateSaturating((Int128)context.Options.FillPreviousLookback.Ticks * TimeSpan.NanosecondsPerTick);
+        return plan is { Fill.Kind: FillKind.Previous, Windows: not null, IsDescending: false } && range.MinTimeNs != long.MinValue
+            ? new TimeRange(Timestamps.AddSaturating(range.MinTimeNs, -lookbackNs), range.MinTimeNs - 1)
+            : new TimeRange(long.MaxValue, long.MinValue);
+    }
+
     public List<GroupRows> Read(TimeRange range)
     {
         TimeRange[] ranges = [.. _calls.Select(call => call.Extend(range, plan.Windows, plan.IsDescending))];
         Dictionary<Group, Reducer?[]> reducers = Reduce(ranges);
-        Dictionary<Group, Reducer?[]> earlier = plan is { Fill.Kind: FillKind.Previous, Windows: not null, IsDescending: false }
-            && range.MinTimeNs != long.MinValue && context.Options.FillPreviousLookback > TimeSpan.Zero
-            ? Reduce([.. ranges.Select(Lookback)], isLookback: true)
-            : [];
+        Dictionary<Group, Reducer?[]> earlier = Lookback(plan, range, context).IsEmpty
+            ? []
+            : Reduce([.. ranges.Select(extended => Lookback(plan, extended, context))], isLookback: true);
         List<GroupRows> groups =
         [
             .. from grouped in reducers.Keys.Union(earlier.Keys)
@@ -38,10 +46,6 @@ internal sealed class CallRows(SelectPlan plan, Grouping grouping, Func<TimeRang
         _selected.Fetch();
         return groups;
     }
-
-    private TimeRange Lookback(TimeRange range) => new(
-        Timestamps.AddSaturating(range.MinTimeNs, -long.CreateSaturating((Int128)context.Options.FillPreviousLookback.Ticks * TimeSpan.NanosecondsPerTick)),
-        range.MinTimeNs - 1);
 
     // Calls with the same input share a scan.
     private Dictionary<Group, Reducer?[]> Reduce(TimeRange[] ranges, bool isLookback = false)

@@ -23,6 +23,7 @@ internal sealed class SelectExecutor
         range = RangeOf(plan, range, context);
         TimeRange[] ranges = [range, .. plan.Calls.Select(call => call.Plan.Extend(range, plan.Windows, plan.IsDescending))];
         var readable = new TimeRange(ranges.Min(extended => extended.MinTimeNs), ranges.Max(extended => extended.MaxTimeNs));
+        readable = readable with { MinTimeNs = Math.Min(readable.MinTimeNs, CallRows.Lookback(plan, readable, context).MinTimeNs) };
         return new SelectExecutor(context, readable).Evaluate(plan, range, []);
     }
 

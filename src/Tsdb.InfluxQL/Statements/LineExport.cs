@@ -31,7 +31,9 @@ internal sealed class LineExport(StatementContext context)
         Scope[][] scopes = [.. databases.Select(_schema.ExistingScopes)];
         IEnumerable<string> definitions = databases.Where(name => name != SchemaNames.DefaultDatabase).Select(name => $"CREATE DATABASE {Quote(name)}\n");
         yield return Text($"# DDL\n{string.Concat(definitions)}# DML\n");
-        foreach (Scope scope in scopes.SelectMany(own => own))
+
+        // Series without a database come before the first comment that names one.
+        foreach (Scope scope in scopes.SelectMany(own => own).OrderBy(scope => scope.Database is not ""))
         {
             foreach (PolicyEntry policy in scope.Schema.Policies.OrderBy(policy => !policy.IsBase))
             {
@@ -39,7 +41,8 @@ internal sealed class LineExport(StatementContext context)
                     [.. _schema.Listed(scope with { Policy = policy.Label }, range, _ => true).OrderBy(measurement => measurement.Name, Utf8Order.Instance)];
                 if (measurements.Length > 0 || !scope.Schema.DeclaredPolicies.IsEmpty)
                 {
-                    yield return Text($"# CONTEXT-DATABASE:{(scope.Database is null ? database : scope.Database)}\n# CONTEXT-RETENTION-POLICY:{policy.Name}\n");
+                    string named = (scope.Database ?? database) is { Length: > 0 } name ? $"# CONTEXT-DATABASE:{name}\n" : "";
+                    yield return Text($"{named}# CONTEXT-RETENTION-POLICY:{policy.Name}\n");
                 }
 
                 foreach (ReadOnlyMemory<byte> lines in measurements.SelectMany(Plans).SelectMany(plan => Lines(plan, range)))

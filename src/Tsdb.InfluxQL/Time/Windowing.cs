@@ -63,8 +63,8 @@ internal sealed record Windowing(DurationLiteral Length, long OffsetNs, DateTime
         }
 
         // Windows that are no longer than a clock change repeat with the clock. Longer ones stretch or shrink.
-        Offset change = zone.GetUtcOffset(instant - LargestClockChange) - zone.GetUtcOffset(instant + LargestClockChange);
-        if (Length.Nanoseconds <= Math.Abs(change.Nanoseconds))
+        long changeNs = zone.GetUtcOffset(instant - LargestClockChange).Nanoseconds - zone.GetUtcOffset(instant + LargestClockChange).Nanoseconds;
+        if (Length.Nanoseconds <= Math.Abs(changeNs))
         {
             return new Window(
                 period.Contains(start) ? plain.StartNs : ToNanoseconds(period.Start), period.Contains(end) ? plain.EndNs : ToNanoseconds(period.End));

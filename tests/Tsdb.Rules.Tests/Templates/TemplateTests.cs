@@ -3,6 +3,7 @@ using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Rules.Templates;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Samples;
 using static Tsdb.Rules.Tests.Templates.TemplateInput;
 
 namespace Tsdb.Rules.Tests.Templates;

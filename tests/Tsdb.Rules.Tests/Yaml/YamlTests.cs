@@ -1,4 +1,5 @@
 using Tsdb.Rules.Yaml;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Rules.Tests.Yaml;
 

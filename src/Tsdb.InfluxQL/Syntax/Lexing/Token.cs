@@ -33,7 +33,12 @@ internal sealed record Token(TokenKind Kind, string Source, int Start, int End, 
 
     public QuerySyntaxException Unexpected(string expected) => Error(
         Kind == TokenKind.Malformed ? $"invalid number or duration {Abbreviated}"
-        : $"found {(Kind == TokenKind.End ? "the end of the query" : Abbreviated)}, expected {expected}");
+        : $"found {(Kind == TokenKind.End ? "the end of the query" : Abbreviated)}, expected {expected}{Hint(expected)}");
 
     private string Abbreviated => End - Start > 40 ? $"{Source.AsSpan(Start, 40)}..." : Spelling;
+
+    private string Hint(string expected) =>
+        Kind == TokenKind.Fixed && char.IsLetter(Text[0]) && expected.StartsWith("a name", StringComparison.Ordinal)
+            ? "; a name that is a keyword needs double quotes"
+            : "";
 }

@@ -1,7 +1,7 @@
-namespace Tsdb.Rules.Tests;
+namespace Tsdb.Testing.Samples;
 
 /// <summary>Seeded changes of valid texts, for fuzzing parsers.</summary>
-internal static class Mutations
+public static class Mutations
 {
     /// <summary>Returns texts in which up to three places are deleted, repeated, or filled with a fragment or with part of another text.</summary>
     public static IEnumerable<string> Of(string[] texts, string[] fragments, int seed, int count)

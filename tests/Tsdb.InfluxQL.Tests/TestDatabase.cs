@@ -1,0 +1,67 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using Microsoft.Extensions.Time.Testing;
+using Tsdb.Embedded;
+using Tsdb.Ingest;
+using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Time;
+using Tsdb.Testing.Files;
+using Text = System.Text.Encoding;
+
+namespace Tsdb.InfluxQL.Tests;
+
+/// <summary>An embedded database with the InfluxDB database <c>d</c>, whose clock starts one day after the Unix epoch. Times are in seconds.</summary>
+internal sealed class TestDatabase : IAsyncDisposable
+{
+    private TestDatabase(TimeSeriesDatabase database, FakeTimeProvider clock) => (Database, Clock) = (database, clock);
+
+    public TimeSeriesDatabase Database { get; }
+
+    public FakeTimeProvider Clock { get; }
+
+    public static async Task<TestDatabase> OpenAsync(string lines = "", Func<TimeSeriesDatabaseOptions, TimeSeriesDatabaseOptions>? configure = null)
+    {
+        var clock = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddDays(1));
+        var options = new TimeSeriesDatabaseOptions
+        {
+            FileSystem = new InMemoryFileSystem(),
+            TimeProvider = clock,
+            Storage = new() { LabelsDatabasesWhenNew = true },
+        };
+        var test = new TestDatabase(await TimeSeriesDatabase.OpenAsync("/data", configure?.Invoke(options) ?? options), clock);
+        await test.RunAsync("CREATE DATABASE d");
+        await test.WriteAsync(lines);
+        return test;
+    }
+
+    /// <summary>Returns a result in one line: each table as <c>name,tag=value: rows</c>, with integers as <c>1i</c>, or else the error.</summary>
+    public static string Print(InfluxStatementResult result) => result.Error is { } error ? $"error: {error}" : string.Join(" | ",
+        from table in result.Series
+        let rows = Enumerable.Range(0, table.RowCount).Select(row => string.Join(' ', table.Columns.Select((_, column) => Cell(table, row, column))))
+        select $"{table.Name}{string.Concat(table.Tags.Select(tag => $",{tag.Name}={tag.Value}"))}: {string.Join(", ", rows)}");
+
+    public async Task WriteAsync(string lines, string? policy = null, string database = "d")
+    {
+        var request = new LineProtocolRequest { ReceivedNs = 0, DatabaseLabel = database, RetentionPolicy = policy, Precision = LineProtocolPrecision.Seconds };
+        WriteReport report = await Database.WriteLineProtocolAsync(PipeReader.Create(new ReadOnlySequence<byte>(Text.UTF8.GetBytes(lines))), request);
+        Assert.That(report.Errors, Is.Empty);
+    }
+
+    /// <summary>Returns the printed results of the statements, separated by semicolons.</summary>
+    public async Task<string> RunAsync(string query, InfluxQueryParameters? parameters = null)
+    {
+        using InfluxResult result = await Database.QueryInfluxQLAsync(query, parameters ?? new InfluxQueryParameters { Database = "d" });
+        return string.Join("; ", result.Statements.Select(Print));
+    }
+
+    public ValueTask DisposeAsync() => Database.DisposeAsync();
+
+    private static string Cell(InfluxSeries table, int row, int column) => table[row, column].ToObject() switch
+    {
+        long timeNs when table.HasTime && column == 0 => $"{timeNs / Timestamps.NsPerSecond}",
+        null => "null",
+        long => $"{table[row, column]}i",
+        ulong => $"{table[row, column]}u",
+        _ => $"{table[row, column]}",
+    };
+}
