@@ -177,7 +177,7 @@ internal sealed class BackdatedDeletions : IDisposable
             }
         }
 
-        public void OnHistograms(TenantId tenant, SequenceNumber sequence, HistogramColumns histograms)
+        public void OnOpaque(TenantId tenant, SequenceNumber sequence, HistogramColumns histograms)
         {
             for (int i = 0; i < histograms.Count; i++)
             {

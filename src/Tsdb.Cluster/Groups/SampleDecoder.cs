@@ -34,7 +34,7 @@ internal sealed class SampleDecoder(int writers)
             else
             {
                 (_histograms ??= new HistogramColumns()).Clear();
-                histograms += WalHistogramsPayload.TryRead(run.Histograms.Span, _histograms)
+                histograms += WalOpaquePayload.TryRead(run.Histograms.Span, _histograms)
                     ? AddHistograms(_histograms, run.Writer, series)
                     : throw Malformed();
             }

@@ -59,8 +59,8 @@ internal sealed class SampleEncoder
 
             for (int first = 0, count; run.Histograms is { } histograms && first < histograms.Count; first += count)
             {
-                count = WalHistogramsPayload.Plan(histograms, first, out int maxBytes);
-                ByteString encoded = Encode(maxBytes, buffer => WalHistogramsPayload.Write(histograms, first, count, buffer));
+                count = WalOpaquePayload.Plan(histograms, first, out int maxBytes);
+                ByteString encoded = Encode(maxBytes, buffer => WalOpaquePayload.Write(histograms, first, count, buffer));
                 message.Runs.Add(new SampleRun { Writer = (uint)writer, Histograms = encoded });
             }
 

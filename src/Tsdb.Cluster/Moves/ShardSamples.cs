@@ -131,7 +131,7 @@ internal sealed class ShardSamples
             }
         }
 
-        public void OnHistograms(TenantId tenant, SequenceNumber sequence, HistogramColumns histograms)
+        public void OnOpaque(TenantId tenant, SequenceNumber sequence, HistogramColumns histograms)
         {
             for (int i = 0; i < histograms.Count; i++)
             {

@@ -6,6 +6,6 @@ public enum SampleKind : byte
     /// <summary>IEEE-754 doubles.</summary>
     Float = 0,
 
-    /// <summary>Native histograms.</summary>
+    /// <summary>Native histograms. The storage engine keeps all opaque values under this kind, including the strings of line protocol.</summary>
     Histogram = 1,
 }

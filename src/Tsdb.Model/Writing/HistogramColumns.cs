@@ -4,6 +4,7 @@ using Tsdb.Model.Placement;
 namespace Tsdb.Model.Writing;
 
 /// <summary>The histogram samples of a batch that one shard writes: columns of equal length, and one buffer of encoded histograms. Not thread-safe.</summary>
+/// <remarks>This is the opaque column: the engine does not interpret its values. Typed series use it for strings and exact integers.</remarks>
 public sealed class HistogramColumns
 {
     private const int FirstCapacity = 64;

@@ -66,7 +66,7 @@ public sealed class ShardColumns
         Count = count;
     }
 
-    internal HistogramColumns WithHistograms() => Histograms ??= new HistogramColumns();
+    internal HistogramColumns WithOpaque() => Histograms ??= new HistogramColumns();
 
     internal void Clear()
     {

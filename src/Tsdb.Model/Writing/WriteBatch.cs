@@ -78,7 +78,7 @@ public sealed class WriteBatch
     /// </exception>
     public void AddHistogram(SeriesHandle series, long timestampNs, NativeHistogram histogram)
     {
-        _shards[series.Shard].WithHistograms().Add(series.Series, timestampNs, histogram);
+        _shards[series.Shard].WithOpaque().Add(series.Series, timestampNs, histogram);
         Count++;
     }
 
@@ -101,7 +101,7 @@ public sealed class WriteBatch
             throw new ArgumentException($"An encoded value must be 1 to {OpaqueValue.MaxLengthBytes} bytes, not {encoded.Length}.", nameof(encoded));
         }
 
-        _shards[series.Shard].WithHistograms().Add(series.Series, timestampNs, encoded);
+        _shards[series.Shard].WithOpaque().Add(series.Series, timestampNs, encoded);
         Count++;
     }
 

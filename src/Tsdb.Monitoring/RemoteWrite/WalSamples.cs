@@ -88,7 +88,7 @@ internal sealed class WalSamples : IDisposable
             }
         }
 
-        public void OnHistograms(TenantId tenant, SequenceNumber sequence, HistogramColumns histograms)
+        public void OnOpaque(TenantId tenant, SequenceNumber sequence, HistogramColumns histograms)
         {
             for (int i = 0; i < histograms.Count; i++)
             {

@@ -71,7 +71,7 @@ internal sealed class ChangeJournal
         foreach (ShardColumns columns in batch.Shards)
         {
             range = Widen(range, columns.TimestampsNs);
-            range = columns.Histograms is { } histograms ? Widen(range, histograms.TimestampsNs) : range;
+            range = columns.Histograms is { } opaque ? Widen(range, opaque.TimestampsNs) : range;
         }
 
         Add(range);

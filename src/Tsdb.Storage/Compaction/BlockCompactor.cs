@@ -32,7 +32,7 @@ internal sealed class BlockCompactor : IDisposable
     private readonly InputPages _pages;
     private readonly ColumnCutter _cutter = new();
     private readonly RollupRewriter? _rollups; // null unless samples are to be rolled up
-    private readonly HistogramRewriter _histograms = new();
+    private readonly OpaqueRewriter _opaque = new();
     private readonly List<ChunkSlice> _chunks = [];
     private readonly List<Block> _outputs = [];
     private int _window;
@@ -197,24 +197,24 @@ internal sealed class BlockCompactor : IDisposable
         if (_rollups is null)
         {
             writer.BeginSeries(rows.Labels);
-            WriteHistograms(writer, rows);
+            WriteOpaque(writer, rows);
         }
 
         WriteFloats(rows, _writing!);
     }
 
-    private void WriteHistograms(BlockWriter writer, RowMerge rows)
+    private void WriteOpaque(BlockWriter writer, RowMerge rows)
     {
         _chunks.Clear();
         foreach (int holder in rows.Holders)
         {
             int first = _chunks.Count;
-            _inputs[holder].CollectHistograms(rows.RowIn(holder), Window, holder, _chunks, Missing);
+            _inputs[holder].CollectOpaque(rows.RowIn(holder), Window, holder, _chunks, Missing);
             Hide(rows, holder, first);
         }
 
         _pages.Count(_chunks);
-        _histograms.Write(_chunks, Window, writer);
+        _opaque.Write(_chunks, Window, writer);
     }
 
     private void WriteFloats(RowMerge rows, IColumnSink sink)

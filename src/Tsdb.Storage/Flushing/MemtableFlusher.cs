@@ -73,9 +73,9 @@ internal sealed class MemtableFlusher(BlockFiles files)
         using BlockWriter writer = files.Create(TenantId.Default, level: 0, frozen.MinSequence, frozen.MaxSequence, CodebookSet.Empty);
         writer.DeletionsThrough = deletionsThrough;
         using var rewriter = new ChunkRewriter(writer);
-        var histogramRewriter = new HistogramRewriter();
+        var opaqueRewriter = new OpaqueRewriter();
         var chunks = new List<ChunkSlice>();
-        var histograms = new List<ChunkSlice>();
+        var opaque = new List<ChunkSlice>();
         for (int i = 0; i < sorted.Count; i++)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -85,13 +85,13 @@ internal sealed class MemtableFlusher(BlockFiles files)
             }
 
             chunks.Clear();
-            histograms.Clear();
+            opaque.Clear();
             frozen.Memtable.CollectChunks(sorted.SlotAt(i), span, rank: 0, chunks);
-            frozen.Memtable.CollectHistograms(sorted.SlotAt(i), span, rank: 0, histograms);
-            if (chunks.Count > 0 || histograms.Count > 0)
+            frozen.Memtable.CollectOpaque(sorted.SlotAt(i), span, rank: 0, opaque);
+            if (chunks.Count > 0 || opaque.Count > 0)
             {
                 writer.BeginSeries(sorted.LabelsAt(i));
-                histogramRewriter.Write(histograms, span, writer);
+                opaqueRewriter.Write(opaque, span, writer);
                 rewriter.Write(chunks, span);
             }
         }

@@ -103,10 +103,10 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
     }
 
     /// <inheritdoc/>
-    public bool OnHistograms(HistogramColumns histograms)
+    public bool OnOpaque(HistogramColumns opaque)
     {
-        _memtable.Append(histograms);
-        SampleCount += histograms.Count;
+        _memtable.Append(opaque);
+        SampleCount += opaque.Count;
         return true;
     }
 
@@ -138,11 +138,11 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
     }
 
     /// <inheritdoc/>
-    public void OnHistograms(TenantId tenant, SequenceNumber sequence, HistogramColumns histograms)
+    public void OnOpaque(TenantId tenant, SequenceNumber sequence, HistogramColumns opaque)
     {
         Prepare(sequence);
         _memtable.Append(_aliases.Count == 0 ? histograms : WithSlotsUsed(histograms));
-        SampleCount += histograms.Count;
+        SampleCount += opaque.Count;
     }
 
     /// <summary>Returns the shard's state after replay.</summary>
@@ -183,13 +183,13 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
         }
     }
 
-    private HistogramColumns WithSlotsUsed(HistogramColumns histograms)
+    private HistogramColumns WithSlotsUsed(HistogramColumns opaque)
     {
         var renamed = new HistogramColumns();
-        for (int i = 0; i < histograms.Count; i++)
+        for (int i = 0; i < opaque.Count; i++)
         {
-            uint slot = histograms.Series[i];
-            renamed.Add(new SeriesRef(_aliases.GetValueOrDefault(slot, slot)), histograms.TimestampsNs[i], histograms.EncodedAt(i));
+            uint slot = opaque.Series[i];
+            renamed.Add(new SeriesRef(_aliases.GetValueOrDefault(slot, slot)), opaque.TimestampsNs[i], opaque.EncodedAt(i));
         }
 
         return renamed;

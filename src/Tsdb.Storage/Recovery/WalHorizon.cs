@@ -85,7 +85,7 @@ internal sealed class WalHorizon(DataDirectory dataDirectory, IFileSystem files,
         {
             case WalRecordType.Series or WalRecordType.Mark:
                 return long.MaxValue;
-            case WalRecordType.Samples or WalRecordType.Histograms when payloads.TryRead(header, record, out ReadOnlySpan<byte> payload)
+            case WalRecordType.Samples or WalRecordType.Opaque when payloads.TryRead(header, record, out ReadOnlySpan<byte> payload)
                 && WalSamplesPayload.TryReadTimestamps(payload, columns):
                 long oldestNs = long.MaxValue;
                 foreach (long timestampNs in columns.TimestampsNs)

@@ -12,7 +12,7 @@ namespace Tsdb.Storage.Repair;
 /// <summary>Computes the <see cref="ContentDigest"/> of a database by decoding its samples. Safe for concurrent use.</summary>
 /// <remarks>
 /// Nodes of different versions compare digests, so the hash of a sample must not change: XXH128 of the XXH128 of its canonical labels as stored, its timestamp,
-/// and its value's bits or its encoded histogram, all little-endian; the seed is 0 for a float and 1 for a histogram.
+/// and its value's bits or its opaque value, all little-endian; the seed is 0 for a float and 1 for an opaque value.
 /// </remarks>
 /// <param name="series">The series of all tenants.</param>
 /// <param name="blocks">The blocks of samples.</param>

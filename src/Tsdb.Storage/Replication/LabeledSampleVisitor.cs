@@ -11,8 +11,8 @@ internal sealed class LabeledSampleVisitor(LabeledSampleVisitor.OnSample onSampl
 {
     private readonly Dictionary<uint, LabelSet> _series = [];
 
-    /// <summary>Receives a sample. The encoded histogram is empty for a float sample.</summary>
-    public delegate void OnSample(LabelSet series, long timestampNs, double value, ReadOnlySpan<byte> histogram);
+    /// <summary>Receives a sample. The opaque value is empty for a float sample.</summary>
+    public delegate void OnSample(LabelSet series, long timestampNs, double value, ReadOnlySpan<byte> encoded);
 
     public void OnSeries(TenantId tenant, SequenceNumber sequence, uint slot, ReadOnlySpan<byte> canonicalLabels) =>
         _series[slot] = LabelSet.FromCanonical(canonicalLabels);
@@ -25,11 +25,11 @@ internal sealed class LabeledSampleVisitor(LabeledSampleVisitor.OnSample onSampl
         }
     }
 
-    public void OnHistograms(TenantId tenant, SequenceNumber sequence, HistogramColumns histograms)
+    public void OnOpaque(TenantId tenant, SequenceNumber sequence, HistogramColumns opaque)
     {
-        for (int i = 0; i < histograms.Count; i++)
+        for (int i = 0; i < opaque.Count; i++)
         {
-            onSample(_series[histograms.Series[i]], histograms.TimestampsNs[i], 0, histograms.EncodedAt(i));
+            onSample(_series[opaque.Series[i]], opaque.TimestampsNs[i], 0, opaque.EncodedAt(i));
         }
     }
 }

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
@@ -24,7 +23,7 @@ internal sealed class ReturnedSamples
     private readonly WriteBatch _batch;
     private readonly Dictionary<LabelSet, List<Entry>> _samples = []; // of the current records
     private readonly Dictionary<long, double> _floats = [];           // the existing samples of one series
-    private readonly Dictionary<long, NativeHistogram> _histograms = [];
+    private readonly Dictionary<long, byte[]> _opaque = [];
 
     /// <summary>Creates a merger for one feed.</summary>
     /// <param name="appender">Receives the samples.</param>
@@ -78,15 +77,15 @@ internal sealed class ReturnedSamples
     // Returns true if the sample was missing and is added.
     private bool MergeSample(SeriesHandle series, Entry sample, Tombstone[] deletions)
     {
-        if (_histograms.TryGetValue(sample.TimestampNs, out NativeHistogram? histogram))
+        if (_opaque.TryGetValue(sample.TimestampNs, out byte[]? existing))
         {
-            _batch.AddHistogram(series, sample.TimestampNs, histogram);
+            _batch.AddOpaque(series, sample.TimestampNs, existing);
             return false;
         }
 
         if (_floats.TryGetValue(sample.TimestampNs, out double value))
         {
-            if (sample.Histogram is not null || BitConverter.DoubleToInt64Bits(value) != BitConverter.DoubleToInt64Bits(sample.Value))
+            if (sample.Opaque is not null || BitConverter.DoubleToInt64Bits(value) != BitConverter.DoubleToInt64Bits(sample.Value))
             {
                 _batch.Add(series, sample.TimestampNs, value);
             }
@@ -99,9 +98,9 @@ internal sealed class ReturnedSamples
             return false;
         }
 
-        if (sample.Histogram is { } encoded)
+        if (sample.Opaque is { } encoded)
         {
-            _batch.AddHistogram(series, sample.TimestampNs, encoded);
+            _batch.AddOpaque(series, sample.TimestampNs, encoded);
         }
         else
         {
@@ -115,7 +114,7 @@ internal sealed class ReturnedSamples
     private void Read(LabelSet labels, List<Entry> samples, CancellationToken cancellationToken)
     {
         _floats.Clear();
-        _histograms.Clear();
+        _opaque.Clear();
         var range = new TimeRange(samples.Min(sample => sample.TimestampNs), samples.Max(sample => sample.TimestampNs));
         LabelMatcher[] matchers = [.. labels.Select(label => new LabelMatcher(MatchType.Equal, label.Name, label.Value))];
         using ISeriesCursor cursor = _existing.Select(new SeriesSelection(matchers, range), cancellationToken);
@@ -137,18 +136,18 @@ internal sealed class ReturnedSamples
 
         while (cursor.Histograms.MoveNext())
         {
-            _histograms[cursor.Histograms.TimestampNs] = cursor.Histograms.Read();
+            _opaque[cursor.Histograms.TimestampNs] = cursor.Histograms.Encoded.ToArray();
         }
     }
 
-    private void Collect(LabelSet series, long timestampNs, double value, ReadOnlySpan<byte> histogram)
+    private void Collect(LabelSet series, long timestampNs, double value, ReadOnlySpan<byte> encoded)
     {
         ref List<Entry>? ofSeries = ref CollectionsMarshal.GetValueRefOrAddDefault(_samples, series, out _);
-        (ofSeries ??= []).Add(new Entry(timestampNs, value, histogram.IsEmpty ? null : histogram.ToArray()));
+        (ofSeries ??= []).Add(new Entry(timestampNs, value, encoded.IsEmpty ? null : encoded.ToArray()));
     }
 
     /// <param name="TimestampNs">The timestamp.</param>
     /// <param name="Value">The float value.</param>
-    /// <param name="Histogram">The encoded histogram; null for a float.</param>
-    private readonly record struct Entry(long TimestampNs, double Value, byte[]? Histogram);
+    /// <param name="Opaque">The opaque value; null for a float.</param>
+    private readonly record struct Entry(long TimestampNs, double Value, byte[]? Opaque);
 }

@@ -60,7 +60,7 @@ internal sealed class SampleRewriter(IAppender appender, ISeriesSource existing,
 
         while (cursor.Histograms.MoveNext())
         {
-            batch.AddHistogram(series, cursor.Histograms.TimestampNs, cursor.Histograms.Read());
+            batch.AddOpaque(series, cursor.Histograms.TimestampNs, cursor.Histograms.Encoded);
         }
 
         return batch.Count - before;

@@ -90,11 +90,11 @@ internal sealed class WalApplier
             applier.FlushFull();
         }
 
-        public void OnHistograms(TenantId tenant, SequenceNumber sequence, HistogramColumns histograms)
+        public void OnOpaque(TenantId tenant, SequenceNumber sequence, HistogramColumns opaque)
         {
-            for (int i = 0; i < histograms.Count; i++)
+            for (int i = 0; i < opaque.Count; i++)
             {
-                applier._batch.AddHistogram(_series[histograms.Series[i]], histograms.TimestampsNs[i], histograms.EncodedAt(i));
+                applier._batch.AddOpaque(_series[opaque.Series[i]], opaque.TimestampsNs[i], opaque.EncodedAt(i));
             }
         }
     }

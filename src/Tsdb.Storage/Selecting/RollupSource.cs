@@ -79,7 +79,7 @@ internal sealed class RollupSource(Shard[] shards, BlockSet blocks, SampleMasks 
         {
             for (int index = head; index >= 0; index = series[index].Next)
             {
-                snapshot.CollectHistograms(series[index].Source, series[index].Series, range, found, missing);
+                snapshot.CollectOpaque(series[index].Source, series[index].Series, range, found, missing);
                 if (found.Count + missing.Count > 0)
                 {
                     return true;

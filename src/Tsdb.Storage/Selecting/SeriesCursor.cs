@@ -27,13 +27,13 @@ internal sealed class SeriesCursor : ISeriesCursor
     private readonly LatestSampleReader? _latest; // null if all samples are read
     private readonly TimeRange? _recent; // where the latest sample is looked for first; null if the whole range is read
     private readonly bool _isTyped;
-    private readonly MergedHistogramReader _histograms = new();
+    private readonly MergedOpaqueReader _opaque = new();
     private readonly List<ChunkSlice> _chunks = [];
-    private readonly List<ChunkSlice> _histogramChunks = [];
+    private readonly List<ChunkSlice> _opaqueChunks = [];
     private readonly ArrayBufferWriter<byte> _labels = new(512);
     private int _position = -1;
     private bool _hasLabels;
-    private bool _hasHistograms; // collected for the current series
+    private bool _hasOpaque; // collected for the current series
     private bool _isDisposed;
 
     /// <summary>Takes ownership of the snapshot and of the memory charged for the series.</summary>
@@ -85,15 +85,15 @@ internal sealed class SeriesCursor : ISeriesCursor
         get
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
-            if (!_hasHistograms)
+            if (!_hasOpaque)
             {
-                TimeRange range = _isTyped && _recent is { } recent ? RangeOfLatest(recent, CollectHistograms, _histogramChunks) : _range;
-                CollectHistograms(range);
-                _histograms.Reset(_histogramChunks, range);
-                _hasHistograms = true;
+                TimeRange range = _isTyped && _recent is { } recent ? RangeOfLatest(recent, CollectOpaque, _opaqueChunks) : _range;
+                CollectOpaque(range);
+                _opaque.Reset(_opaqueChunks, range);
+                _hasOpaque = true;
             }
 
-            return _histograms;
+            return _opaque;
         }
     }
 
@@ -146,7 +146,7 @@ internal sealed class SeriesCursor : ISeriesCursor
 
         _position++;
         _hasLabels = false;
-        _hasHistograms = false;
+        _hasOpaque = false;
         CollectChunks(!_isTyped && _recent is { } recent ? RangeOfLatest(recent, CollectChunks, _chunks) : _range);
         if (_latest is null)
         {
@@ -195,7 +195,7 @@ internal sealed class SeriesCursor : ISeriesCursor
         _snapshot.Dispose();
         _columns.Dispose();
         _latest?.Dispose();
-        _histograms.Close();
+        _opaque.Close();
         _rollupSamples?.Dispose();
         _memory?.Give(_series.HeldBytes);
     }
@@ -242,28 +242,28 @@ internal sealed class SeriesCursor : ISeriesCursor
     private void CollectChunks(TimeRange range)
     {
         _chunks.Clear();
-        bool mayHaveHistograms = false;
+        bool mayHaveOpaque = false;
         bool toDecode = _latest is null; // one sample is not worth caching the decoded series
         for (int index = _series.Heads[_position]; index >= 0; index = _series[index].Next)
         {
-            mayHaveHistograms |= _snapshot.CollectChunks(_series[index].Source, _series[index].Series, range, _chunks, _missing, toDecode);
+            mayHaveOpaque |= _snapshot.CollectChunks(_series[index].Source, _series[index].Series, range, _chunks, _missing, toDecode);
         }
 
-        MayHaveHistograms = mayHaveHistograms;
+        MayHaveHistograms = mayHaveOpaque;
 
         _rollupSamples?.Collect(Labels, _series, _position, _chunks);
         ReportMissing(_chunks);
     }
 
-    private void CollectHistograms(TimeRange range)
+    private void CollectOpaque(TimeRange range)
     {
-        _histogramChunks.Clear();
+        _opaqueChunks.Clear();
         for (int index = _series.Heads[_position]; index >= 0; index = _series[index].Next)
         {
-            _snapshot.CollectHistograms(_series[index].Source, _series[index].Series, range, _histogramChunks, _missing);
+            _snapshot.CollectOpaque(_series[index].Source, _series[index].Series, range, _opaqueChunks, _missing);
         }
 
-        ReportMissing(_histogramChunks);
+        ReportMissing(_opaqueChunks);
     }
 
     private void ReportMissing(List<ChunkSlice> rest)

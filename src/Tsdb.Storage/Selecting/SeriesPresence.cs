@@ -22,7 +22,7 @@ internal sealed class SeriesPresence(SourceSnapshot snapshot, SeriesSelection se
     private readonly List<ChunkSlice> _chunks = [];
     private ChunkTimes? _times;
     private MergedColumnReader? _columns;
-    private MergedHistogramReader? _histograms;
+    private MergedOpaqueReader? _opaque;
     private uint _polls;
 
     /// <summary>Lets the caller of the selection stop it. Call for each step of a loop that may be long.</summary>
@@ -75,7 +75,7 @@ internal sealed class SeriesPresence(SourceSnapshot snapshot, SeriesSelection se
     public void Dispose()
     {
         _columns?.Dispose();
-        _histograms?.Close();
+        _opaque?.Close();
     }
 
     private void KeepFirstByLabels(int shard, PostingBuffer matches, int limit)
@@ -117,18 +117,18 @@ internal sealed class SeriesPresence(SourceSnapshot snapshot, SeriesSelection se
     {
         MissingChunks? missing = source < snapshot.Series.Length ? null : new MissingChunks(new ReadingNotes());
         _chunks.Clear();
-        bool mayHaveHistograms = snapshot.CollectChunks(source, series, selection.Range, _chunks, missing);
+        bool mayHaveOpaque = snapshot.CollectChunks(source, series, selection.Range, _chunks, missing);
         if (_chunks.Count > 0 && (StartsInRange(_chunks[^1]) || HasFloat()))
         {
             return true;
         }
 
-        if (mayHaveHistograms)
+        if (mayHaveOpaque)
         {
             _chunks.Clear();
-            snapshot.CollectHistograms(source, series, selection.Range, _chunks, missing);
-            (_histograms ??= new MergedHistogramReader()).Reset(_chunks, selection.Range);
-            if (_histograms.MoveNext())
+            snapshot.CollectOpaque(source, series, selection.Range, _chunks, missing);
+            (_opaque ??= new MergedOpaqueReader()).Reset(_chunks, selection.Range);
+            if (_opaque.MoveNext())
             {
                 return true;
             }

@@ -156,7 +156,7 @@ internal sealed class SourceSnapshot : IDisposable
         CollectChunks(source, series, range, scratch);
         if (scratch.Count == 0)
         {
-            CollectHistograms(source, series, range, scratch);
+            CollectOpaque(source, series, range, scratch);
         }
 
         return scratch.Count > 0;
@@ -174,7 +174,7 @@ internal sealed class SourceSnapshot : IDisposable
     /// <param name="into">Receives the chunks.</param>
     /// <param name="missing">Receives the corrupt chunks; if null, a corrupt chunk throws.</param>
     /// <param name="toDecode">True if the samples will be read; frequently read series are then returned already decoded.</param>
-    /// <returns>False if the source definitely has no histograms of the series.</returns>
+    /// <returns>False if the source definitely has no opaque values of the series.</returns>
     public bool CollectChunks(
         int source, uint series, TimeRange range, List<ChunkSlice> into, MissingChunks? missing = null, bool toDecode = false)
     {
@@ -183,19 +183,19 @@ internal sealed class SourceSnapshot : IDisposable
             return false; // no samples
         }
 
-        bool mayHaveHistograms = false;
+        bool mayHaveOpaque = false;
         int first = into.Count;
         if (source >= Series.Length)
         {
             int block = source - Series.Length;
-            mayHaveHistograms = _blocks[block].CollectChunks(series, range, block, into, missing);
+            mayHaveOpaque = _blocks[block].CollectChunks(series, range, block, into, missing);
         }
         else
         {
             List<ShardMemtable> memtables = Memtables[source];
             for (int age = 0; age < memtables.Count; age++)
             {
-                mayHaveHistograms |= memtables[age].HasHistograms;
+                mayHaveOpaque |= memtables[age].HasOpaque;
                 long rank = _blocks.Count + (age * ShardMemtable.RankCount);
                 if (toDecode)
                 {
@@ -209,11 +209,11 @@ internal sealed class SourceSnapshot : IDisposable
         }
 
         Hide(source, series, range, into, first, missing);
-        return mayHaveHistograms;
+        return mayHaveOpaque;
     }
 
-    /// <summary>Like <see cref="CollectChunks"/>, for histogram chunks and leaves.</summary>
-    public void CollectHistograms(int source, uint series, TimeRange range, List<ChunkSlice> into, MissingChunks? missing = null)
+    /// <summary>Like <see cref="CollectChunks"/>, for opaque chunks and leaves.</summary>
+    public void CollectOpaque(int source, uint series, TimeRange range, List<ChunkSlice> into, MissingChunks? missing = null)
     {
         if (source >= FirstRollup)
         {
@@ -224,14 +224,14 @@ internal sealed class SourceSnapshot : IDisposable
         if (source >= Series.Length)
         {
             int block = source - Series.Length;
-            _blocks[block].CollectHistograms(series, range, block, into, missing);
+            _blocks[block].CollectOpaque(series, range, block, into, missing);
         }
         else
         {
             List<ShardMemtable> memtables = Memtables[source];
             for (int age = 0; age < memtables.Count; age++)
             {
-                memtables[age].CollectHistograms(series, range, _blocks.Count + age, into);
+                memtables[age].CollectOpaque(series, range, _blocks.Count + age, into);
             }
         }
 

@@ -56,7 +56,7 @@ internal readonly record struct HeadChunks(long Count, long SizeBytes, long MinT
             cancellationToken.ThrowIfCancellationRequested();
             chunks.Clear();
             memtable.CollectChunks(slot, TimeRange.All, rank: 0, chunks);
-            memtable.CollectHistograms(slot, TimeRange.All, rank: 0, chunks);
+            memtable.CollectOpaque(slot, TimeRange.All, rank: 0, chunks);
             count += chunks.Count;
             foreach (ChunkSlice chunk in chunks)
             {

@@ -1,5 +1,8 @@
 using System.Globalization;
+using System.Text.Encodings.Web;
+using Tsdb.Model.Histograms;
 using Tsdb.Model.Samples;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Tool.Inspecting;
@@ -16,6 +19,14 @@ internal static class FieldText
     /// <summary>A value: the shortest text that gives it back; the staleness marker by its name.</summary>
     public static string Value(double value) => StalenessMarker.Is(value) ? "stale" : value.ToString("R", CultureInfo.InvariantCulture);
 
+    /// <summary>A histogram's count and sum, or a field value as in line protocol; null if the bytes are neither.</summary>
+    public static string? Opaque(ReadOnlySpan<byte> encoded) => OpaqueValue.IsFieldValue(encoded) ? Field(OpaqueValue.Decode(encoded))
+        : HistogramCodec.TryRead(encoded, out NativeHistogram? histogram) ? $"histogram, count {Value(histogram.TotalCount)}, sum {Value(histogram.Sum)}"
+        : null;
+
+    /// <summary>A string in quotes, with control characters escaped.</summary>
+    public static string Quoted(string text) => $"\"{JavaScriptEncoder.UnsafeRelaxedJsonEscaping.Encode(text)}\"";
+
     public static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
 
     public static string Number(ulong number) => number.ToString(CultureInfo.InvariantCulture);
@@ -25,4 +36,7 @@ internal static class FieldText
 
     /// <summary>How many there are of something: "1 record", "2 records".</summary>
     public static string Count(long count, string singular, string plural) => $"{Number(count)} {(count == 1 ? singular : plural)}";
+
+    private static string Field(FieldValue value) =>
+        value.Type == FieldType.Text ? Quoted(value.AsString()) : $"{value}{(value.Type == FieldType.Signed64 ? 'i' : 'u')}";
 }

@@ -14,7 +14,7 @@ internal sealed class NullWalVisitor : IWalVisitor
     }
 
     /// <inheritdoc/>
-    public void OnHistograms(TenantId tenant, SequenceNumber sequence, HistogramColumns histograms)
+    public void OnOpaque(TenantId tenant, SequenceNumber sequence, HistogramColumns histograms)
     {
     }
 

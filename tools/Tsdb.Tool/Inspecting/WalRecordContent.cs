@@ -16,8 +16,8 @@ internal sealed class WalRecordContent
     /// <summary>The samples of a SAMPLES record; empty for others.</summary>
     public WalSampleColumns Samples { get; } = new();
 
-    /// <summary>The histogram samples of a HISTOGRAMS record; empty for others.</summary>
-    public HistogramColumns Histograms { get; } = new();
+    /// <summary>The samples of an OPAQUE record; empty for others.</summary>
+    public HistogramColumns Opaque { get; } = new();
 
     /// <summary>The content in a few words.</summary>
     public string Summary { get; private set; } = "";
@@ -27,7 +27,7 @@ internal sealed class WalRecordContent
     {
         Series.Clear();
         Samples.Resize(0);
-        Histograms.Clear();
+        Opaque.Clear();
         Summary = "";
         if ((header.Flags & ~KnownFlags) != 0 || !_payloads.TryRead(header, record, out ReadOnlySpan<byte> payload))
         {
@@ -42,8 +42,8 @@ internal sealed class WalRecordContent
             case WalRecordType.Samples when WalSamplesPayload.TryRead(payload, Samples):
                 Summary = SummaryOf(Samples.TimestampsNs, "sample", "samples");
                 return true;
-            case WalRecordType.Histograms when WalHistogramsPayload.TryRead(payload, Histograms):
-                Summary = SummaryOf(Histograms.TimestampsNs, "histogram", "histograms");
+            case WalRecordType.Opaque when WalOpaquePayload.TryRead(payload, Opaque):
+                Summary = SummaryOf(Opaque.TimestampsNs, "value", "values");
                 return true;
             default:
                 return header.Type == WalRecordType.Mark;

@@ -1,5 +1,5 @@
-using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Writing;
 using Tsdb.Storage.Wal.Format;
 using Tsdb.Storage.Wal.Replay;
 
@@ -86,7 +86,7 @@ internal sealed class WalSegmentView(InspectionReport report)
                 report.Heading($"Record at byte {offsetBytes}, {_content.Summary}");
                 ShowSeries();
                 ShowSamples();
-                ShowHistograms();
+                ShowOpaque();
             }
 
             offsetBytes += header.TotalBytes;
@@ -127,21 +127,16 @@ internal sealed class WalSegmentView(InspectionReport report)
         }
     }
 
-    private void ShowHistograms()
+    private void ShowOpaque()
     {
-        using PagedTable table = report.CreateTable("slot", "timestamp", "count", "sum", "bytes");
-        for (int i = 0; i < _content.Histograms.Count; i++)
+        using PagedTable table = report.CreateTable("slot", "timestamp", "value", "bytes");
+        HistogramColumns opaque = _content.Opaque;
+        for (int i = 0; i < opaque.Count; i++)
         {
-            bool isReadable = HistogramCodec.TryRead(_content.Histograms.EncodedAt(i), out NativeHistogram? histogram);
+            string? value = FieldText.Opaque(opaque.EncodedAt(i));
             string[] cells =
-            [
-                FieldText.Number(_content.Histograms.Series[i]),
-                FieldText.Time(_content.Histograms.TimestampsNs[i]),
-                isReadable ? FieldText.Value(histogram!.TotalCount) : "invalid histogram",
-                isReadable ? FieldText.Value(histogram!.Sum) : FieldText.None,
-                FieldText.Number(_content.Histograms.EncodedAt(i).Length),
-            ];
-            if (isReadable)
+                [FieldText.Number(opaque.Series[i]), FieldText.Time(opaque.TimestampsNs[i]), value ?? "invalid", FieldText.Number(opaque.EncodedAt(i).Length)];
+            if (value is not null)
             {
                 table.Add(cells);
             }

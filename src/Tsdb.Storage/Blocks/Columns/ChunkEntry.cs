@@ -42,7 +42,7 @@ internal readonly record struct ChunkEntry
     /// <summary>The unit of the encoded timestamps.</summary>
     public TimeUnit Unit => (TimeUnit)(Flags & UnitBits);
 
-    public SampleKind Kind => (Flags & ChunkFlags.Histogram) != 0 ? SampleKind.Histogram : SampleKind.Float;
+    public SampleKind Kind => (Flags & ChunkFlags.Opaque) != 0 ? SampleKind.Histogram : SampleKind.Float;
 
     /// <summary>True when the payload holds values alone, and the timestamps are the column's.</summary>
     public bool IsSealed => Codec is >= ChunkCodec.Arithmetic and <= ChunkCodec.SplitDoubles;

@@ -6,7 +6,7 @@ namespace Tsdb.Storage.Blocks.Columns;
 /// <summary>Reads the chunk entries of one series, in time order.</summary>
 internal ref struct ChunkEntryReader
 {
-    private const ChunkFlags KnownFlags = ChunkEntry.UnitBits | ChunkFlags.Histogram | ChunkFlags.HasStartTimestamps | ChunkFlags.HasNaN
+    private const ChunkFlags KnownFlags = ChunkEntry.UnitBits | ChunkFlags.Opaque | ChunkFlags.HasStartTimestamps | ChunkFlags.HasNaN
         | ChunkFlags.HasStalenessMarker | ChunkFlags.HasStatistics;
 
     private readonly TimestampColumns _columns;

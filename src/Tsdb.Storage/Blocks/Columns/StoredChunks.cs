@@ -60,7 +60,7 @@ internal sealed unsafe class StoredChunks
         return _index.EntriesOf((int)row);
     }
 
-    /// <summary>Returns true if a series has a float or histogram chunk whose overlap with a range is not entirely masked.</summary>
+    /// <summary>Returns true if a series has a float or opaque chunk whose overlap with a range is not entirely masked.</summary>
     public bool HasAny(uint row, TimeRange range, HiddenTimes? hidden)
     {
         ChunkEntryReader entries = EntriesOf(row);
@@ -89,18 +89,18 @@ internal sealed unsafe class StoredChunks
     }
 
     /// <summary>Adds a series' float chunks that overlap a range, in time order.</summary>
-    /// <returns>True if the series also has histograms, in any time range.</returns>
+    /// <returns>True if the series also has opaque values, in any time range.</returns>
     /// <exception cref="CorruptionException">The data is corrupt.</exception>
     public bool Collect(uint row, TimeRange range, long rank, List<ChunkSlice> into, MissingChunks? missing)
     {
-        bool hasHistograms = false;
+        bool hasOpaque = false;
         ChunkEntryReader entries = EntriesOf(row);
         while (entries.TryRead(out ChunkEntry entry, withStatistics: false))
         {
             if (entry.Kind == SampleKind.Histogram)
             {
-                hasHistograms = true;
-                continue; // histogram chunks come first, sorted separately
+                hasOpaque = true;
+                continue; // opaque chunks come first, sorted separately
             }
 
             if (entry.Column.MinTimeNs > range.MaxTimeNs)
@@ -114,19 +114,19 @@ internal sealed unsafe class StoredChunks
             }
         }
 
-        return hasHistograms;
+        return hasOpaque;
     }
 
-    /// <summary>Adds a series' histogram chunks that overlap a range, in time order. Reads only the first entry if the series has none.</summary>
+    /// <summary>Adds a series' opaque chunks that overlap a range, in time order. Reads only the first entry if the series has none.</summary>
     /// <exception cref="CorruptionException">The data is corrupt.</exception>
-    public void CollectHistograms(uint row, TimeRange range, long rank, List<ChunkSlice> into, MissingChunks? missing)
+    public void CollectOpaque(uint row, TimeRange range, long rank, List<ChunkSlice> into, MissingChunks? missing)
     {
         ChunkEntryReader entries = EntriesOf(row);
         while (entries.TryRead(out ChunkEntry entry, withStatistics: false) && entry.Kind == SampleKind.Histogram && entry.Column.MinTimeNs <= range.MaxTimeNs)
         {
             if (entry.Codec is not (ChunkCodec.Opaque or ChunkCodec.HistogramColumns))
             {
-                throw new CorruptionException(_chunks.Path, entry.OffsetBytes, $"a histogram chunk has the unexpected codec {entry.Codec}");
+                throw new CorruptionException(_chunks.Path, entry.OffsetBytes, $"an opaque chunk has the unexpected codec {entry.Codec}");
             }
 
             if (entry.Range.Overlaps(range))

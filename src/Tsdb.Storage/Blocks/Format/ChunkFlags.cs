@@ -7,8 +7,8 @@ internal enum ChunkFlags : byte
     /// <summary>No flags.</summary>
     None = 0,
 
-    /// <summary>The values are native histograms.</summary>
-    Histogram = 1 << 2,
+    /// <summary>The values are opaque: histograms or, in a typed series, field values.</summary>
+    Opaque = 1 << 2,
 
     /// <summary>A column of start timestamps follows the payload in the frame, and its length follows the payload's length in the entry.</summary>
     HasStartTimestamps = 1 << 3,

@@ -169,20 +169,20 @@ internal sealed class Block : ILabelIndex
     /// <param name="rank">The rank to assign to the chunks.</param>
     /// <param name="into">Receives the chunks.</param>
     /// <param name="missing">Receives the corrupt chunks; if null, a corrupt chunk throws.</param>
-    /// <returns>True if the series also has histograms, in any time range.</returns>
+    /// <returns>True if the series also has opaque values, in any time range.</returns>
     /// <exception cref="CorruptionException">The data is corrupt.</exception>
     public bool CollectChunks(uint row, TimeRange range, long rank, List<ChunkSlice> into, MissingChunks? missing = null)
     {
-        bool hasHistograms = _chunks.Collect(row, range, rank, into, missing);
+        bool hasOpaque = _chunks.Collect(row, range, rank, into, missing);
         ConfirmIndex();
-        return hasHistograms;
+        return hasOpaque;
     }
 
-    /// <summary>Like <see cref="CollectChunks"/>, for histogram chunks.</summary>
+    /// <summary>Like <see cref="CollectChunks"/>, for opaque chunks.</summary>
     /// <exception cref="CorruptionException">The data is corrupt.</exception>
-    public void CollectHistograms(uint row, TimeRange range, long rank, List<ChunkSlice> into, MissingChunks? missing = null)
+    public void CollectOpaque(uint row, TimeRange range, long rank, List<ChunkSlice> into, MissingChunks? missing = null)
     {
-        _chunks.CollectHistograms(row, range, rank, into, missing);
+        _chunks.CollectOpaque(row, range, rank, into, missing);
         ConfirmIndex();
     }
 

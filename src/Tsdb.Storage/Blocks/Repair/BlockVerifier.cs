@@ -1,12 +1,15 @@
 using System.Buffers;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Columns;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Blocks.Writing.Columns;
 using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Chunks.Reading;
+using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Blocks.Repair;
 
@@ -22,7 +25,7 @@ internal sealed class BlockVerifier(Block block, Action<CorruptionException> onC
 
     private readonly List<ChunkSlice> _chunks = [];
     private readonly ArrayBufferWriter<byte> _labels = new(512);
-    private readonly MergedHistogramReader _histograms = new();
+    private readonly MergedOpaqueReader _opaque = new();
     private byte[] _previousLabels = [];
     private long[] _timestampsNs = [];
     private double[] _values = [];
@@ -34,7 +37,7 @@ internal sealed class BlockVerifier(Block block, Action<CorruptionException> onC
         {
             uint current = row;
             Try(() => CheckLabels(current));
-            Try(() => CheckHistograms(current));
+            Try(() => CheckOpaque(current));
             Try(() => CheckFloats(current));
         }
     }
@@ -61,14 +64,16 @@ internal sealed class BlockVerifier(Block block, Action<CorruptionException> onC
         Require(isOrdered, row, "its labels are not in order");
     }
 
-    private void CheckHistograms(uint row)
+    private void CheckOpaque(uint row)
     {
         _chunks.Clear();
-        block.CollectHistograms(row, TimeRange.All, rank: 0, _chunks);
-        _histograms.Reset(_chunks, TimeRange.All);
-        while (_histograms.MoveNext())
+        block.CollectOpaque(row, TimeRange.All, rank: 0, _chunks);
+        _opaque.Reset(_chunks, TimeRange.All);
+        bool isTyped = SeriesNamespace.KindOf(_labels.WrittenSpan) == NamespaceKind.Typed; // the labels were checked last
+        while (_opaque.MoveNext())
         {
-            _histograms.Read();
+            bool isValid = isTyped ? OpaqueValue.IsFieldValue(_opaque.Encoded) : HistogramCodec.TryRead(_opaque.Encoded, out _);
+            Require(isValid, row, isTyped ? "a sample is not a valid field value" : "a sample is not a valid histogram");
         }
     }
 

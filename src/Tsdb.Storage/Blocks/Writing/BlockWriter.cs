@@ -133,7 +133,7 @@ internal sealed class BlockWriter : IDisposable
         _lastTimeNs = long.MinValue;
     }
 
-    /// <summary>Copies the next chunk of the current series. Histogram chunks must precede float chunks.</summary>
+    /// <summary>Copies the next chunk of the current series. Opaque chunks must precede float chunks.</summary>
     /// <exception cref="ArgumentException">The chunk cannot be decoded, or starts before the end of the previous chunk of its kind.</exception>
     public void AddChunk(in ChunkSlice chunk)
     {
@@ -225,7 +225,7 @@ internal sealed class BlockWriter : IDisposable
             || (entry.Kind == _lastKind ? entry.Column.MinTimeNs > _lastTimeNs : entry.Kind == SampleKind.Float);
         if (!follows)
         {
-            throw new ArgumentException("The chunks of a series must be written histograms first, each kind in time order and without overlap.");
+            throw new ArgumentException("The chunks of a series must be written opaque values first, each kind in time order and without overlap.");
         }
 
         if (!_isRowStarted)

@@ -45,5 +45,5 @@ internal sealed class CheckpointCheck(bool rebuildsLabels) : ICheckpointVisitor
     public bool OnChunk(uint slot, in ChunkSlice chunk, bool isLast) => true;
 
     /// <inheritdoc/>
-    public bool OnHistograms(HistogramColumns histograms) => true;
+    public bool OnOpaque(HistogramColumns opaque) => true;
 }

@@ -6,8 +6,8 @@ internal static class CheckpointFormat
     /// <summary>The version this release writes, and the newest it reads.</summary>
     public const uint Version = 3;
 
-    /// <summary>The first version that has histograms.</summary>
-    public const uint HistogramsVersion = 2;
+    /// <summary>The first version that has opaque values.</summary>
+    public const uint OpaqueVersion = 2;
 
     /// <summary>The first version that stores series as pairs, label sets and hashes instead of as text.</summary>
     public const uint PairsVersion = 3;

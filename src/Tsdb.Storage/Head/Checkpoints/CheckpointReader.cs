@@ -14,14 +14,14 @@ internal sealed class CheckpointReader
     private readonly IReadableFile _file;
     private readonly ICheckpointVisitor _visitor;
     private readonly CheckpointSeriesReader _series;
-    private readonly HistogramColumns _histograms = new();
+    private readonly HistogramColumns _opaque = new();
     private uint _version;
     private byte[] _section = [];
     private byte[] _raw = [];
     private long _offsetBytes;
     private long _chunkCount;
     private long _sampleCount;
-    private long _histogramCount;
+    private long _opaqueCount;
 
     private CheckpointReader(IReadableFile file, ICheckpointVisitor visitor)
     {
@@ -100,7 +100,7 @@ internal sealed class CheckpointReader
         }
 
         ReadOnlySpan<byte> payload = ReadPayload(section);
-        bool isBeforeSamples = _chunkCount + _histogramCount == 0;
+        bool isBeforeSamples = _chunkCount + _opaqueCount == 0;
         bool isValid = section.Type switch
         {
             CheckpointSectionType.Series => !HasPairs && isBeforeSamples && _series.TryReadSeries(payload),
@@ -108,7 +108,7 @@ internal sealed class CheckpointReader
             CheckpointSectionType.LabelSets => HasPairs && isBeforeSamples && _series.TryReadLabelSets(payload),
             CheckpointSectionType.Hashes => HasPairs && isBeforeSamples && _series.TryReadHashes(payload),
             CheckpointSectionType.Chunks => TryReadChunks(payload),
-            CheckpointSectionType.Histograms => _version >= CheckpointFormat.HistogramsVersion && TryReadHistograms(payload),
+            CheckpointSectionType.Opaque => _version >= CheckpointFormat.OpaqueVersion && TryReadOpaque(payload),
             CheckpointSectionType.End => IsEnd(payload),
             _ => false,
         };
@@ -154,7 +154,7 @@ internal sealed class CheckpointReader
         fixed (byte* pinned = payload)
         {
             uint slot = 0;
-            for (int position = 0; position < payload.Length && _histogramCount == 0;)
+            for (int position = 0; position < payload.Length && _opaqueCount == 0;)
             {
                 if (!Varint.TryReadUInt32(payload, ref position, out uint jump) || !Varint.TryReadCount(payload, ref position, payload.Length, out int count))
                 {
@@ -195,31 +195,31 @@ internal sealed class CheckpointReader
         return true;
     }
 
-    private bool TryReadHistograms(ReadOnlySpan<byte> payload)
+    private bool TryReadOpaque(ReadOnlySpan<byte> payload)
     {
-        _histograms.Clear();
-        if (!WalHistogramsPayload.TryRead(payload, _histograms) || !_series.Slots.ContainsAll(_histograms.Series) || !_visitor.OnHistograms(_histograms))
+        _opaque.Clear();
+        if (!WalOpaquePayload.TryRead(payload, _opaque) || !_series.Slots.ContainsAll(_opaque.Series) || !_visitor.OnOpaque(_opaque))
         {
             return false;
         }
 
-        _histogramCount += _histograms.Count;
+        _opaqueCount += _opaque.Count;
         return true;
     }
 
     private bool IsEnd(ReadOnlySpan<byte> payload)
     {
         int position = 0;
-        ulong histogramCount = 0;
+        ulong opaqueCount = 0;
         return Varint.TryRead(payload, ref position, out ulong seriesCount)
             && Varint.TryRead(payload, ref position, out ulong chunkCount)
             && Varint.TryRead(payload, ref position, out ulong sampleCount)
-            && (_version < CheckpointFormat.HistogramsVersion || Varint.TryRead(payload, ref position, out histogramCount))
+            && (_version < CheckpointFormat.OpaqueVersion || Varint.TryRead(payload, ref position, out opaqueCount))
             && seriesCount == (ulong)_series.Slots.Count
             && (!HasPairs || _series.HasAllHashes)
             && chunkCount == (ulong)_chunkCount
             && sampleCount == (ulong)_sampleCount
-            && histogramCount == (ulong)_histogramCount;
+            && opaqueCount == (ulong)_opaqueCount;
     }
 
     private CorruptionException Corruption(string detail) => new(_file.Path, _offsetBytes, detail);

@@ -9,11 +9,11 @@ internal enum CheckpointSectionType : byte
     /// <summary>Chunks and leaves of the memtable.</summary>
     Chunks = 2,
 
-    /// <summary>The last section: counts of series, chunks, samples in chunks, and histograms.</summary>
+    /// <summary>The last section: counts of series, chunks, samples in chunks, and opaque values.</summary>
     End = 3,
 
-    /// <summary>Histogram samples of the memtable, as in a WAL HISTOGRAMS record.</summary>
-    Histograms = 4,
+    /// <summary>Opaque samples of the memtable, as in a WAL OPAQUE record.</summary>
+    Opaque = 4,
 
     /// <summary>The text of <c>name=value</c> pairs, which are numbered in file order.</summary>
     Pairs = 5,

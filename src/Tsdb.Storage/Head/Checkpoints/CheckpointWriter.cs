@@ -11,20 +11,20 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Head.Checkpoints;
 
-/// <summary>Writes one checkpoint: all series, then all chunks, then all histograms. Not thread-safe.</summary>
+/// <summary>Writes one checkpoint: all series, then all chunks, then all opaque values. Not thread-safe.</summary>
 internal sealed class CheckpointWriter : IDisposable
 {
     private const int MaxChunksPerGroup = 1024; // at most 1 KiB each, so a section stays well below its limit for any series
 
     private readonly IWritableFile _file;
     private readonly PayloadBuilder _chunks = new();
-    private readonly HistogramColumns _histograms = new();
+    private readonly HistogramColumns _opaque = new();
     private byte[] _section = new byte[CheckpointFormat.TargetPayloadBytes + (CheckpointFormat.TargetPayloadBytes / 8)];
     private uint _previousSlot;
     private long _seriesCount;
     private long _chunkCount;
     private long _sampleCount;
-    private long _histogramCount;
+    private long _opaqueCount;
 
     /// <summary>Starts a checkpoint in a new file and takes ownership of the file.</summary>
     public CheckpointWriter(IWritableFile file, in CheckpointHeader header)
@@ -63,25 +63,25 @@ internal sealed class CheckpointWriter : IDisposable
         }
     }
 
-    /// <summary>Adds a histogram of a series added earlier. Call after all chunks, in order of slot and then time.</summary>
-    public void AddHistogram(uint slot, long timestampNs, ReadOnlySpan<byte> encoded)
+    /// <summary>Adds an opaque value of a series added earlier. Call after all chunks, in order of slot and then time.</summary>
+    public void AddOpaque(uint slot, long timestampNs, ReadOnlySpan<byte> encoded)
     {
-        _histograms.Add(new SeriesRef(slot), timestampNs, encoded);
-        _histogramCount++;
-        if (_histograms.Bytes.Length >= CheckpointFormat.TargetPayloadBytes)
+        _opaque.Add(new SeriesRef(slot), timestampNs, encoded);
+        _opaqueCount++;
+        if (_opaque.Bytes.Length >= CheckpointFormat.TargetPayloadBytes)
         {
-            WriteHistograms();
+            WriteOpaque();
         }
     }
 
     /// <summary>Writes the remaining sections and fsyncs the file.</summary>
     public void Complete()
     {
-        WriteHistograms();
+        WriteOpaque();
         _chunks.WriteVarint((ulong)_seriesCount);
         _chunks.WriteVarint((ulong)_chunkCount);
         _chunks.WriteVarint((ulong)_sampleCount);
-        _chunks.WriteVarint((ulong)_histogramCount);
+        _chunks.WriteVarint((ulong)_opaqueCount);
         WriteSection(CheckpointSectionType.End, _chunks.Payload, isCompressible: false);
         _file.Sync();
     }
@@ -115,17 +115,17 @@ internal sealed class CheckpointWriter : IDisposable
         }
     }
 
-    private void WriteHistograms()
+    private void WriteOpaque()
     {
         WriteChunks();
-        for (int first = 0; first < _histograms.Count;)
+        for (int first = 0; first < _opaque.Count;)
         {
-            int count = WalHistogramsPayload.Plan(_histograms, first, out int maxBytes);
-            WriteSection(CheckpointSectionType.Histograms, new HistogramsPayload(_histograms, first, count), maxBytes);
+            int count = WalOpaquePayload.Plan(_opaque, first, out int maxBytes);
+            WriteSection(CheckpointSectionType.Opaque, new OpaquePayload(_opaque, first, count), maxBytes);
             first += count;
         }
 
-        _histograms.Clear();
+        _opaque.Clear();
     }
 
     private void WriteSection<TPayload>(CheckpointSectionType type, in TPayload encode, int maxBytes)

@@ -130,28 +130,28 @@ internal sealed class Checkpointer(
             writer.AddChunks(slot, chunks.Of(slot));
         }
 
-        if (source.Memtable.HasHistograms)
+        if (source.Memtable.HasOpaque)
         {
-            WriteHistograms(source.Memtable, slots, writer, cancellationToken);
+            WriteOpaque(source.Memtable, slots, writer, cancellationToken);
         }
 
         writer.Complete();
         return writer.LengthBytes;
     }
 
-    private static void WriteHistograms(ShardMemtable memtable, ReadOnlySpan<uint> slots, CheckpointWriter writer, CancellationToken cancellationToken)
+    private static void WriteOpaque(ShardMemtable memtable, ReadOnlySpan<uint> slots, CheckpointWriter writer, CancellationToken cancellationToken)
     {
         var leaves = new List<ChunkSlice>();
-        var reader = new MergedHistogramReader();
+        var reader = new MergedOpaqueReader();
         foreach (uint slot in slots)
         {
             cancellationToken.ThrowIfCancellationRequested();
             leaves.Clear();
-            memtable.CollectHistograms(slot, TimeRange.All, rank: 0, leaves);
+            memtable.CollectOpaque(slot, TimeRange.All, rank: 0, leaves);
             reader.Reset(leaves, TimeRange.All);
             while (reader.MoveNext())
             {
-                writer.AddHistogram(slot, reader.TimestampNs, reader.Encoded);
+                writer.AddOpaque(slot, reader.TimestampNs, reader.Encoded);
             }
         }
     }

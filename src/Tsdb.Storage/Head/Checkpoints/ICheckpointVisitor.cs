@@ -5,7 +5,7 @@ using Tsdb.Storage.Chunks;
 namespace Tsdb.Storage.Head.Checkpoints;
 
 /// <summary>
-/// Receives the header, series, chunks and histograms of a checkpoint, in that order and by ascending slot. The reader has verified that every slot
+/// Receives the header, series, chunks and opaque values of a checkpoint, in that order and by ascending slot. The reader has verified that every slot
 /// and pair is defined before its use. A call returns false if its input is otherwise inconsistent with earlier calls.
 /// </summary>
 internal interface ICheckpointVisitor
@@ -27,6 +27,6 @@ internal interface ICheckpointVisitor
     /// <summary>Receives a chunk or leaf, by rank and oldest first within a rank. Its bytes are valid only during the call.</summary>
     bool OnChunk(uint slot, in ChunkSlice chunk, bool isLast);
 
-    /// <summary>Receives histogram samples of any slots, valid only during the call.</summary>
-    bool OnHistograms(HistogramColumns histograms);
+    /// <summary>Receives opaque samples of any slots, valid only during the call.</summary>
+    bool OnOpaque(HistogramColumns opaque);
 }

@@ -8,7 +8,7 @@ using Tsdb.Storage.Threads;
 namespace Tsdb.Storage.Head.Memtable;
 
 /// <summary>
-/// The samples written to a shard since its last rotation, in native memory: open and closed Gorilla chunks, leaves of late samples, and histograms.
+/// The samples written to a shard since its last rotation, in native memory: open and closed Gorilla chunks, leaves of late samples, and opaque values.
 /// </summary>
 /// <remarks>
 /// A sample goes to the first <see cref="ChunkLane"/> in which it is the newest of its series. Clients with several connections deliver whole
@@ -47,7 +47,7 @@ internal sealed unsafe class ShardMemtable
     private readonly ChunkLane?[] _lanes = new ChunkLane?[LaneCount]; // all but the first are created lazily
     private readonly LeafAppender _leaves;
     private readonly DecodedColumns _decoded;
-    private HistogramLeaves? _histograms; // created lazily
+    private OpaqueLeaves? _opaque; // created lazily
     private long _sampleCount;
     private long _minTimeNs = long.MaxValue;
     private long _maxTimeNs = long.MinValue; // raised before the sample is published
@@ -72,8 +72,8 @@ internal sealed unsafe class ShardMemtable
     /// <summary>True when the memtable should be rotated; it still accepts samples.</summary>
     public bool IsFull => ArenaBytes >= _limit.For(SeriesCount);
 
-    /// <summary>The number of series with samples. One with both floats and histograms counts twice.</summary>
-    public int SeriesCount => _inOrder.List.SeriesCount + (Volatile.Read(ref _histograms)?.SeriesCount ?? 0);
+    /// <summary>The number of series with samples. One with both floats and opaque values counts twice.</summary>
+    public int SeriesCount => _inOrder.List.SeriesCount + (Volatile.Read(ref _opaque)?.SeriesCount ?? 0);
 
     /// <summary>Native memory used, in bytes. Keeps its value after the memory is freed.</summary>
     public long ArenaBytes => _arena.UsedBytes;
@@ -130,20 +130,20 @@ internal sealed unsafe class ShardMemtable
         return duplicates;
     }
 
-    /// <summary>Appends histogram samples in sequence. Writer only.</summary>
+    /// <summary>Appends opaque samples in sequence. Writer only.</summary>
     /// <exception cref="OutOfMemoryException">Allocation failed; the earlier samples were appended.</exception>
-    public void Append(HistogramColumns histograms)
+    public void Append(HistogramColumns opaque)
     {
-        HistogramLeaves leaves = _histograms ?? CreateHistograms();
-        for (int i = 0; i < histograms.Count; i++)
+        OpaqueLeaves leaves = _opaque ?? CreateOpaqueLeaves();
+        for (int i = 0; i < opaque.Count; i++)
         {
-            long timestampNs = histograms.TimestampsNs[i];
+            long timestampNs = opaque.TimestampsNs[i];
             if (timestampNs > _maxTimeNs || timestampNs < _minTimeNs)
             {
                 Widen(timestampNs);
             }
 
-            if (leaves.Add(histograms.Series[i], timestampNs, histograms.EncodedAt(i)))
+            if (leaves.Add(opaque.Series[i], timestampNs, opaque.EncodedAt(i)))
             {
                 Volatile.Write(ref _sampleCount, _sampleCount + 1);
             }
@@ -163,7 +163,7 @@ internal sealed unsafe class ShardMemtable
     }
 
     /// <summary>
-    /// Deletes the existing float and histogram samples of a series in a range. Later writes are unaffected, even at the same timestamps. Writer only, also for
+    /// Deletes the existing float and opaque samples of a series in a range. Later writes are unaffected, even at the same timestamps. Writer only, also for
     /// a frozen memtable.
     /// </summary>
     /// <remarks>Chunks are left unchanged and masked at read time. Leaves are rewritten afterward, so that an overwritten value never reappears.</remarks>
@@ -175,14 +175,14 @@ internal sealed unsafe class ShardMemtable
         }
 
         _leaves.Delete(slot, range);
-        _histograms?.Delete(slot, range);
+        _opaque?.Delete(slot, range);
     }
 
     /// <summary>Returns true if float samples of a series were deleted. Call after collecting its chunks.</summary>
     public bool HasDeleted(uint slot) => (_inOrder.DeletedOf(slot) ?? _lanes[1]?.DeletedOf(slot) ?? _lanes[2]?.DeletedOf(slot)) is not null;
 
-    /// <summary>True when any series has histogram samples here.</summary>
-    public bool HasHistograms => Volatile.Read(ref _histograms) is not null;
+    /// <summary>True when any series has opaque samples here.</summary>
+    public bool HasOpaque => Volatile.Read(ref _opaque) is not null;
 
     /// <summary>
     /// Restores a chunk or leaf returned by <see cref="CollectChunks"/> with base rank 0. The chunks of a series must be restored together, by rank and oldest
@@ -219,7 +219,7 @@ internal sealed unsafe class ShardMemtable
     }
 
     /// <summary>Returns true if a series has samples of either kind in this memtable.</summary>
-    public bool ContainsAny(uint slot) => Contains(slot) || Volatile.Read(ref _histograms)?.Contains(slot) == true;
+    public bool ContainsAny(uint slot) => Contains(slot) || Volatile.Read(ref _opaque)?.Contains(slot) == true;
 
     /// <summary>Prefetches the chunks of series that are about to be collected.</summary>
     public void PrefetchChunks(ReadOnlySpan<uint> slots)
@@ -254,11 +254,11 @@ internal sealed unsafe class ShardMemtable
     public void CollectColumns(uint slot, TimeRange range, long rank, List<ChunkSlice> into) => _decoded.Collect(slot, range, rank, into);
 
     /// <summary>
-    /// Adds the histogram leaves of a series that may overlap <paramref name="range"/>, oldest first, as raw slices of one rank. Resolve their values with
-    /// <see cref="StoredHistogram.At"/>. They are valid while the memtable is held.
+    /// Adds the opaque leaves of a series that may overlap <paramref name="range"/>, oldest first, as raw slices of one rank. Resolve their values with
+    /// <see cref="StoredOpaqueValue.At"/>. They are valid while the memtable is held.
     /// </summary>
-    public void CollectHistograms(uint slot, TimeRange range, long rank, List<ChunkSlice> into) =>
-        Volatile.Read(ref _histograms)?.Collect(slot, range, rank, ref _maxTimeNs, into);
+    public void CollectOpaque(uint slot, TimeRange range, long rank, List<ChunkSlice> into) =>
+        Volatile.Read(ref _opaque)?.Collect(slot, range, rank, ref _maxTimeNs, into);
 
     /// <summary>The slots that have float samples, ascending.</summary>
     public SlotWalk Slots() => new(_inOrder.List);
@@ -272,7 +272,7 @@ internal sealed unsafe class ShardMemtable
             into.Add(slot);
         }
 
-        Volatile.Read(ref _histograms)?.CopyOtherSlots(into, first);
+        Volatile.Read(ref _opaque)?.CopyOtherSlots(into, first);
     }
 
     /// <summary>Acquires a reference. Returns false if the memory has already been freed.</summary>
@@ -371,11 +371,11 @@ internal sealed unsafe class ShardMemtable
         return status;
     }
 
-    private HistogramLeaves CreateHistograms()
+    private OpaqueLeaves CreateOpaqueLeaves()
     {
-        var histograms = new HistogramLeaves(_arena, _pieces);
-        Volatile.Write(ref _histograms, histograms);
-        return histograms;
+        var opaque = new OpaqueLeaves(_arena, _pieces);
+        Volatile.Write(ref _opaque, opaque);
+        return opaque;
     }
 
     private ChunkLane CreateLane(int index)

@@ -173,9 +173,9 @@ internal sealed class Shard : IAsyncDisposable
 
             SequenceNumber sequence = _sequence.Next();
             int loggedSeries = _seriesLog.Write(tenant, sequence, _series, columns.Series);
-            if (columns.Histograms is { } histograms)
+            if (columns.Histograms is { } opaque)
             {
-                loggedSeries += _seriesLog.Write(tenant, sequence, _series, histograms.Series);
+                loggedSeries += _seriesLog.Write(tenant, sequence, _series, opaque.Series);
             }
 
             _wal.AppendSamples(sequence, tenant, columns.Series, columns.TimestampsNs, columns.Values);
@@ -183,7 +183,7 @@ internal sealed class Shard : IAsyncDisposable
             _activeMax = sequence;
             _oldestLogged = _oldestLogged.Value == 0 ? sequence : _oldestLogged;
             _memtables.Active.Append(columns.Series, columns.TimestampsNs, columns.Values);
-            AppendHistograms(tenant, sequence, columns.Histograms);
+            AppendOpaque(tenant, sequence, columns.Histograms);
             _churn.Observe(loggedSeries, _memtables.Active.SampleCount);
             columns.LogPosition = _wal.Position;
             if (!_isCheckpointDue && columns.LogPosition - _tailStart >= _services.CheckpointBytes.For(_memtables.Active.SeriesCount))
@@ -347,12 +347,12 @@ internal sealed class Shard : IAsyncDisposable
         }
     }
 
-    private void AppendHistograms(TenantId tenant, SequenceNumber sequence, HistogramColumns? histograms)
+    private void AppendOpaque(TenantId tenant, SequenceNumber sequence, HistogramColumns? histograms)
     {
-        if (histograms is { Count: > 0 })
+        if (opaque is { Count: > 0 })
         {
-            _wal.AppendHistograms(sequence, tenant, histograms);
-            _memtables.Active.Append(histograms);
+            _wal.AppendOpaque(sequence, tenant, opaque);
+            _memtables.Active.Append(opaque);
         }
     }
 

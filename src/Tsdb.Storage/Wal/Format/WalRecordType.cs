@@ -9,8 +9,8 @@ internal enum WalRecordType : byte
     /// <summary>Float samples, as columns.</summary>
     Samples = 2,
 
-    /// <summary>Histogram samples, as columns.</summary>
-    Histograms = 4,
+    /// <summary>Opaque samples, as columns.</summary>
+    Opaque = 4,
 
     /// <summary>
     /// A marker. Written last on a clean shutdown, so that its header confirms that earlier records are durable. With a sequence number, it marks a deletion.

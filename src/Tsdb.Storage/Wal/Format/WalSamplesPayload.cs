@@ -26,7 +26,7 @@ internal static class WalSamplesPayload
     }
 
     /// <summary>
-    /// Reads only the slots and timestamps of a SAMPLES or HISTOGRAMS payload. Returns false, leaving the columns undefined, if they are malformed.
+    /// Reads only the slots and timestamps of a SAMPLES or OPAQUE payload. Returns false, leaving the columns undefined, if they are malformed.
     /// </summary>
     public static bool TryReadTimestamps(ReadOnlySpan<byte> payload, WalSampleColumns samples)
     {

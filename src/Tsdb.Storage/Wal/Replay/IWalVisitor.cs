@@ -21,6 +21,6 @@ internal interface IWalVisitor
     void OnSamples(
         TenantId tenant, SequenceNumber sequence, ReadOnlySpan<uint> slots, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values);
 
-    /// <summary>Receives histogram samples for slots defined by <see cref="OnSeries"/>. They are valid only during the call.</summary>
-    void OnHistograms(TenantId tenant, SequenceNumber sequence, HistogramColumns histograms);
+    /// <summary>Receives opaque samples for slots defined by <see cref="OnSeries"/>. They are valid only during the call.</summary>
+    void OnOpaque(TenantId tenant, SequenceNumber sequence, HistogramColumns opaque);
 }

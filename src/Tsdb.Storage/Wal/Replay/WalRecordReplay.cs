@@ -15,7 +15,7 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
     private const string Undecodable = "a record's content cannot be decoded";
 
     private readonly WalSampleColumns _samples = new();
-    private readonly HistogramColumns _histograms = new();
+    private readonly HistogramColumns _opaque = new();
     private readonly WalSeriesBatch _series = new();
     private readonly WalPayloadReader _payloads = new();
 
@@ -55,8 +55,8 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
         {
             WalRecordType.Series => _payloads.TryRead(header, record, out ReadOnlySpan<byte> payload) ? ApplySeries(header, payload) : Undecodable,
             WalRecordType.Samples => _payloads.TryRead(header, record, out ReadOnlySpan<byte> payload) ? ApplySamples(header, payload) : Undecodable,
-            WalRecordType.Histograms =>
-                _payloads.TryRead(header, record, out ReadOnlySpan<byte> payload) ? ApplyHistograms(header, payload) : Undecodable,
+            WalRecordType.Opaque =>
+                _payloads.TryRead(header, record, out ReadOnlySpan<byte> payload) ? ApplyOpaque(header, payload) : Undecodable,
             WalRecordType.Mark => _payloads.TryRead(header, record, out ReadOnlySpan<byte> payload) ? ApplyMark(header, payload) : Undecodable,
             _ => throw NewerVersionError(path, offsetBytes, $"of type {(byte)header.Type}"),
         };
@@ -124,37 +124,37 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
         return DescribeOrphans(orphanCount);
     }
 
-    private string? ApplyHistograms(in WalRecordHeader header, ReadOnlySpan<byte> payload)
+    private string? ApplyOpaque(in WalRecordHeader header, ReadOnlySpan<byte> payload)
     {
-        _histograms.Clear();
-        if (!WalHistogramsPayload.TryRead(payload, _histograms))
+        _opaque.Clear();
+        if (!WalOpaquePayload.TryRead(payload, _opaque))
         {
             return Undecodable;
         }
 
-        HistogramColumns known = KeepOnlyKnown(_histograms);
+        HistogramColumns known = KeepOnlyKnown(_opaque);
         if (known.Count > 0)
         {
-            visitor.OnHistograms(new TenantId(header.Tenant), new SequenceNumber(header.Sequence), known);
+            visitor.OnOpaque(new TenantId(header.Tenant), new SequenceNumber(header.Sequence), known);
             SampleCount += known.Count;
         }
 
-        return DescribeOrphans(_histograms.Count - known.Count);
+        return DescribeOrphans(_opaque.Count - known.Count);
     }
 
-    private HistogramColumns KeepOnlyKnown(HistogramColumns histograms)
+    private HistogramColumns KeepOnlyKnown(HistogramColumns opaque)
     {
-        if (knownSlots.ContainsAll(histograms.Series))
+        if (knownSlots.ContainsAll(opaque.Series))
         {
-            return histograms;
+            return opaque;
         }
 
         var known = new HistogramColumns();
-        for (int i = 0; i < histograms.Count; i++)
+        for (int i = 0; i < opaque.Count; i++)
         {
-            if (knownSlots.Contains(histograms.Series[i]))
+            if (knownSlots.Contains(opaque.Series[i]))
             {
-                known.Add(new SeriesRef(histograms.Series[i]), histograms.TimestampsNs[i], histograms.EncodedAt(i));
+                known.Add(new SeriesRef(opaque.Series[i]), opaque.TimestampsNs[i], opaque.EncodedAt(i));
             }
         }
 

@@ -111,16 +111,16 @@ internal sealed class WalWriter : IAsyncDisposable
         }
     }
 
-    /// <summary>Logs histogram samples.</summary>
+    /// <summary>Logs opaque samples.</summary>
     /// <param name="sequence">The batch's sequence number.</param>
     /// <param name="tenant">The tenant.</param>
-    /// <param name="histograms">The samples; may be cleared afterwards.</param>
-    public void AppendHistograms(SequenceNumber sequence, TenantId tenant, HistogramColumns histograms)
+    /// <param name="opaque">The samples; may be cleared afterwards.</param>
+    public void AppendOpaque(SequenceNumber sequence, TenantId tenant, HistogramColumns opaque)
     {
-        for (int first = 0; first < histograms.Count;)
+        for (int first = 0; first < opaque.Count;)
         {
-            int count = WalHistogramsPayload.Plan(histograms, first, out int maxBytes);
-            _queue.Append(WalRecordType.Histograms, tenant.Value, sequence.Value, maxBytes, new HistogramsPayload(histograms, first, count));
+            int count = WalOpaquePayload.Plan(opaque, first, out int maxBytes);
+            _queue.Append(WalRecordType.Opaque, tenant.Value, sequence.Value, maxBytes, new OpaquePayload(opaque, first, count));
             first += count;
         }
     }

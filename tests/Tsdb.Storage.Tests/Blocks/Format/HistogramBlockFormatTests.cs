@@ -48,8 +48,8 @@ public sealed class HistogramBlockFormatTests
 
         Block block = Block.Open(files, TestBlock.DirectoryPath);
         var chunks = new List<ChunkSlice>();
-        block.CollectHistograms(0, TimeRange.All, rank: 0, chunks, missing: null);
-        var reader = new MergedHistogramReader();
+        block.CollectOpaque(0, TimeRange.All, rank: 0, chunks, missing: null);
+        var reader = new MergedOpaqueReader();
         reader.Reset(chunks, TimeRange.All);
 
         TestBlock.Scrub(block);

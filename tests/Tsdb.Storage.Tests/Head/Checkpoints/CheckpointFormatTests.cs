@@ -39,8 +39,8 @@ public sealed class CheckpointFormatTests
             series.Restore(7, Labels.Canonical);
             writer.WriteSeries(series, [7]);
             writer.AddChunks(7, chunks);
-            writer.AddHistogram(7, 1_700_000_000_000_000_000, [0xAA, 0xBB]);
-            writer.AddHistogram(7, 1_700_000_010_000_000_000, [1, 2, 3]);
+            writer.AddOpaque(7, 1_700_000_000_000_000_000, [0xAA, 0xBB]);
+            writer.AddOpaque(7, 1_700_000_010_000_000_000, [1, 2, 3]);
             writer.Complete();
         }
 
@@ -101,8 +101,8 @@ public sealed class CheckpointFormatTests
     private static string[] HistogramsOf(ShardMemtable memtable)
     {
         var leaves = new List<ChunkSlice>();
-        memtable.CollectHistograms(7, TimeRange.All, 0, leaves);
-        var reader = new MergedHistogramReader();
+        memtable.CollectOpaque(7, TimeRange.All, 0, leaves);
+        var reader = new MergedOpaqueReader();
         reader.Reset(leaves, TimeRange.All);
         var found = new List<string>();
         while (reader.MoveNext())

@@ -42,7 +42,7 @@ public sealed class HistogramLeavesTests
         Assert.That(slots, Is.EquivalentTo(new uint[] { 2, 4, 9, 11 }));
         Assert.That(memtable.SampleCount, Is.EqualTo(6));
         Assert.That(memtable.Range, Is.EqualTo(new TimeRange(1, 900)));
-        Assert.That(memtable.HasHistograms, Is.True);
+        Assert.That(memtable.HasOpaque, Is.True);
         memtable.Release();
     }
 
@@ -68,8 +68,8 @@ public sealed class HistogramLeavesTests
     private static List<(long, string)> Read(ShardMemtable memtable, uint slot, TimeRange range)
     {
         var chunks = new List<ChunkSlice>();
-        memtable.CollectHistograms(slot, range, rank: 0, chunks);
-        var reader = new MergedHistogramReader();
+        memtable.CollectOpaque(slot, range, rank: 0, chunks);
+        var reader = new MergedOpaqueReader();
         reader.Reset(chunks, range);
         var read = new List<(long, string)>();
         while (reader.MoveNext())

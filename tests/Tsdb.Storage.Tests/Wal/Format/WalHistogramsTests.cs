@@ -31,7 +31,7 @@ public sealed class WalHistogramsTests
 
         HistogramColumns written = ColumnsOf([.. samples.Select(sample => (sample.Slot, sample.TimestampNs, sample.Encoded.Get))]);
         var read = new HistogramColumns();
-        return WalHistogramsPayload.TryRead(Encode(written), read)
+        return WalOpaquePayload.TryRead(Encode(written), read)
             && read.Series.SequenceEqual(written.Series)
             && read.TimestampsNs.SequenceEqual(written.TimestampsNs)
             && read.Ends.SequenceEqual(written.Ends)
@@ -42,7 +42,7 @@ public sealed class WalHistogramsTests
     public bool TryRead_AnyBytes_IsReadOrRejected(byte[] bytes)
     {
         var columns = new HistogramColumns();
-        return !WalHistogramsPayload.TryRead(bytes, columns) || columns.Count > 0;
+        return !WalOpaquePayload.TryRead(bytes, columns) || columns.Count > 0;
     }
 
     [Test]
@@ -51,10 +51,10 @@ public sealed class WalHistogramsTests
         byte[] bytes = Encode(ColumnsOf((7, 10, [0xAA, 0xBB]), (8, 20, [1, 2, 3])));
         for (int length = 0; length < bytes.Length; length++)
         {
-            Assert.That(WalHistogramsPayload.TryRead(bytes.AsSpan(0, length), new HistogramColumns()), Is.False, $"cut to {length} bytes");
+            Assert.That(WalOpaquePayload.TryRead(bytes.AsSpan(0, length), new HistogramColumns()), Is.False, $"cut to {length} bytes");
         }
 
-        Assert.That(WalHistogramsPayload.TryRead([.. bytes, 0], new HistogramColumns()), Is.False, "one trailing byte");
+        Assert.That(WalOpaquePayload.TryRead([.. bytes, 0], new HistogramColumns()), Is.False, "one trailing byte");
     }
 
     [Test]
@@ -93,7 +93,7 @@ public sealed class WalHistogramsTests
         }
 
         log.Writer.AppendSeries(new SequenceNumber(1), TenantId.Default, series);
-        log.Writer.AppendHistograms(new SequenceNumber(1), TenantId.Default, columns);
+        log.Writer.AppendOpaque(new SequenceNumber(1), TenantId.Default, columns);
         await log.Writer.WaitAsync(log.Writer.Position, Durability.Always, CancellationToken.None);
     }
 
@@ -110,9 +110,9 @@ public sealed class WalHistogramsTests
 
     private static byte[] Encode(HistogramColumns columns)
     {
-        int count = WalHistogramsPayload.Plan(columns, 0, out int maxBytes);
+        int count = WalOpaquePayload.Plan(columns, 0, out int maxBytes);
         Assert.That(count, Is.EqualTo(columns.Count));
         byte[] bytes = new byte[maxBytes];
-        return bytes[..WalHistogramsPayload.Write(columns, 0, count, bytes)];
+        return bytes[..WalOpaquePayload.Write(columns, 0, count, bytes)];
     }
 }

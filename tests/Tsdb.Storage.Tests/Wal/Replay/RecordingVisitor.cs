@@ -22,7 +22,7 @@ internal sealed class RecordingVisitor : IWalVisitor
     /// <summary>Slot, time and encoded histogram (hex) of each histogram sample, in order of replay.</summary>
     public List<(uint Slot, long TimestampNs, string Encoded)> Histograms { get; } = [];
 
-    public void OnHistograms(TenantId tenant, SequenceNumber sequence, HistogramColumns histograms)
+    public void OnOpaque(TenantId tenant, SequenceNumber sequence, HistogramColumns histograms)
     {
         for (int i = 0; i < histograms.Count; i++)
         {

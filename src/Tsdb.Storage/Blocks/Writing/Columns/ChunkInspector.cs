@@ -23,7 +23,7 @@ internal sealed class ChunkInspector
         ArgumentOutOfRangeException.ThrowIfGreaterThan(chunk.Count, TimestampColumn.MaxCount);
         if (chunk.Kind == SampleKind.Histogram)
         {
-            return DescribeHistograms(chunk);
+            return DescribeOpaque(chunk);
         }
 
         if (chunk.Count > _values.Length)
@@ -72,17 +72,17 @@ internal sealed class ChunkInspector
         return true;
     }
 
-    private ChunkEntry DescribeHistograms(in ChunkSlice chunk)
+    private ChunkEntry DescribeOpaque(in ChunkSlice chunk)
     {
         if (!ChunkDecoder.TryDecode(chunk.Codec, chunk.Bytes, chunk.Unit, chunk.Count, _opaque) || !IsAscending(_opaque.TimestampsNs))
         {
             throw new ArgumentException(
-                $"The chunk does not decode to {chunk.Count} histograms in time order (codec {chunk.Codec}, {chunk.LengthBytes} bytes).", nameof(chunk));
+                $"The chunk does not decode to {chunk.Count} opaque values in time order (codec {chunk.Codec}, {chunk.LengthBytes} bytes).", nameof(chunk));
         }
 
         return new ChunkEntry
         {
-            Flags = (ChunkFlags)chunk.Unit | ChunkFlags.Histogram,
+            Flags = (ChunkFlags)chunk.Unit | ChunkFlags.Opaque,
             Codec = chunk.Codec,
             Column = TimestampColumn.Of(_opaque.TimestampsNs),
             LengthBytes = chunk.LengthBytes,

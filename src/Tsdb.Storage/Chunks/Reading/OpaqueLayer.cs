@@ -7,8 +7,8 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Chunks.Reading;
 
-/// <summary>The chunks and leaves of histograms of one series that have one rank and so do not overlap. Reusable; used by one thread.</summary>
-internal sealed class HistogramLayer
+/// <summary>The chunks and leaves of opaque values of one series that have one rank and so do not overlap. Reusable; used by one thread.</summary>
+internal sealed class OpaqueLayer
 {
     private readonly List<ChunkSlice> _chunks = [];
     private readonly OpaqueSamples _samples = new();
@@ -25,10 +25,10 @@ internal sealed class HistogramLayer
     /// <summary>The current sample's timestamp; valid after <see cref="TryFill"/> returned true.</summary>
     public long TimestampNs => _samples.TimestampsNs[_position];
 
-    /// <summary>The current sample's encoded histogram.</summary>
+    /// <summary>The current sample's opaque value.</summary>
     public ReadOnlySpan<byte> Encoded => _samples.ValueAt(_position);
 
-    /// <summary>The encoded histogram before the current sample; empty when that is the first of its chunk, or hidden.</summary>
+    /// <summary>The opaque value before the current sample; empty when that is the first of its chunk, or hidden.</summary>
     public ReadOnlySpan<byte> Preceding =>
         _position > 0 && _hidden?.Contains(_samples.TimestampsNs[_position - 1]) is not true ? _samples.ValueAt(_position - 1) : [];
 
@@ -86,7 +86,7 @@ internal sealed class HistogramLayer
         if (!isDecoded)
         {
             throw new CorruptionException(
-                $"{chunk.Codec} chunk", 0, $"its {chunk.LengthBytes} bytes do not decode to {chunk.Count} histograms");
+                $"{chunk.Codec} chunk", 0, $"its {chunk.LengthBytes} bytes do not decode to {chunk.Count} opaque values");
         }
 
         chunk.Confirm();
@@ -109,12 +109,12 @@ internal sealed class HistogramLayer
 
         foreach (double address in _addresses.AsSpan(0, leaf.Count))
         {
-            StoredHistogram.Prefetch(address);
+            StoredOpaqueValue.Prefetch(address);
         }
 
         for (int i = 0; i < leaf.Count; i++)
         {
-            _samples.Add(_timestampsNs[i], StoredHistogram.At(_addresses[i]));
+            _samples.Add(_timestampsNs[i], StoredOpaqueValue.At(_addresses[i]));
         }
 
         return true;

@@ -6,13 +6,13 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Chunks.Reading;
 
-/// <summary>Merges the histograms of one series, from memtables and blocks, in time order; at equal timestamps the highest rank wins.</summary>
+/// <summary>Merges the opaque values of one series, from memtables and blocks, in time order; at equal timestamps the highest rank wins.</summary>
 /// <remarks>Memory is bounded by one chunk per rank. Reusable; not thread-safe.</remarks>
-internal sealed class MergedHistogramReader : IHistogramReader
+internal sealed class MergedOpaqueReader : IHistogramReader
 {
-    private readonly List<HistogramLayer> _layers = []; // ascending rank; those beyond _count are spare
+    private readonly List<OpaqueLayer> _layers = []; // ascending rank; those beyond _count are spare
     private int _count;
-    private HistogramLayer? _current;
+    private OpaqueLayer? _current;
     private bool _isClosed; // the chunks may be freed or unmapped
 
     /// <inheritdoc/>
@@ -24,11 +24,11 @@ internal sealed class MergedHistogramReader : IHistogramReader
     /// <inheritdoc/>
     public ReadOnlySpan<byte> Preceding => Current.Preceding;
 
-    private HistogramLayer Current => _current
-        ?? throw (_isClosed ? new ObjectDisposedException(nameof(IHistogramReader)) : new InvalidOperationException("There is no current histogram."));
+    private OpaqueLayer Current => _current
+        ?? throw (_isClosed ? new ObjectDisposedException(nameof(IHistogramReader)) : new InvalidOperationException("There is no current opaque value."));
 
     /// <summary>Resets the reader for another series.</summary>
-    /// <param name="chunks">The series' chunks and leaves of histograms in any order; sorted here.</param>
+    /// <param name="chunks">The series' chunks and leaves of opaque values in any order; sorted here.</param>
     /// <param name="range">Which samples to return.</param>
     public void Reset(List<ChunkSlice> chunks, TimeRange range)
     {
@@ -39,7 +39,7 @@ internal sealed class MergedHistogramReader : IHistogramReader
             chunks.Sort(ChunkSlice.ByRankThenTime);
         }
 
-        HistogramLayer? layer = null;
+        OpaqueLayer? layer = null;
         foreach (ChunkSlice chunk in chunks)
         {
             Debug.Assert(chunk.Kind == Model.Samples.SampleKind.Histogram, "Float chunks use a separate reader.");
@@ -61,7 +61,7 @@ internal sealed class MergedHistogramReader : IHistogramReader
         _current = null;
         for (int i = 0; i < _count; i++)
         {
-            HistogramLayer layer = _layers[i];
+            OpaqueLayer layer = _layers[i];
             if (!layer.TryFill())
             {
                 continue;
@@ -89,11 +89,11 @@ internal sealed class MergedHistogramReader : IHistogramReader
     /// <summary>Rejects further reads, once the owner of the chunks is disposed.</summary>
     public void Close() => (_isClosed, _current) = (true, null);
 
-    private HistogramLayer NextLayer()
+    private OpaqueLayer NextLayer()
     {
         if (_count == _layers.Count)
         {
-            _layers.Add(new HistogramLayer());
+            _layers.Add(new OpaqueLayer());
         }
 
         return _layers[_count++];

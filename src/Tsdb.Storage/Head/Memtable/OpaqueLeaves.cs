@@ -5,14 +5,14 @@ using Tsdb.Storage.Chunks;
 namespace Tsdb.Storage.Head.Memtable;
 
 /// <summary>
-/// The histogram samples of a memtable: sorted leaves in a separate skip list, whose values are addresses of <see cref="StoredHistogram"/>. The last write wins
+/// The opaque samples of a memtable: sorted leaves in a separate skip list, whose values are addresses of <see cref="StoredOpaqueValue"/>. The last write wins
 /// for a series and timestamp.
 /// </summary>
 /// <remarks>
-/// Single writer; readers follow the rules of <see cref="LeafAppender"/>. A histogram's bytes are written before its address is published, and neither change
-/// nor move while the memtable is held. The bytes of a replaced histogram are freed only with the memtable.
+/// Single writer; readers follow the rules of <see cref="LeafAppender"/>. A value's bytes are written before its address is published, and neither change
+/// nor move while the memtable is held. The bytes of a replaced opaque value are freed only with the memtable.
 /// </remarks>
-internal sealed unsafe class HistogramLeaves
+internal sealed unsafe class OpaqueLeaves
 {
     private const int Alignment = 8;
 
@@ -21,7 +21,7 @@ internal sealed unsafe class HistogramLeaves
     private readonly LeafAppender _leaves;
     private NativeArena.Cursor _cursor;
 
-    public HistogramLeaves(NativeArena arena, PieceAllocator pieces)
+    public OpaqueLeaves(NativeArena arena, PieceAllocator pieces)
     {
         _arena = arena;
         _list = new SkipList(arena);
@@ -33,13 +33,13 @@ internal sealed unsafe class HistogramLeaves
     /// <summary>Adds a sample in any order. Writer only.</summary>
     /// <param name="slot">The series.</param>
     /// <param name="timestampNs">The timestamp.</param>
-    /// <param name="encoded">At most <see cref="Model.Histograms.HistogramCodec.MaxLengthBytes"/> bytes; copied.</param>
+    /// <param name="encoded">At most <see cref="Model.Schema.OpaqueValue.MaxLengthBytes"/> bytes; copied.</param>
     /// <returns>True if the timestamp is new, false if a sample was replaced.</returns>
     /// <exception cref="OutOfMemoryException">Allocation failed; nothing changed.</exception>
     public bool Add(uint slot, long timestampNs, ReadOnlySpan<byte> encoded)
     {
-        byte* destination = _arena.At(_arena.Allocate(ref _cursor, StoredHistogram.SizeOf(encoded), Alignment));
-        return _leaves.Add(slot, timestampNs, StoredHistogram.Write(destination, encoded)) == AppendStatus.Late;
+        byte* destination = _arena.At(_arena.Allocate(ref _cursor, StoredOpaqueValue.SizeOf(encoded), Alignment));
+        return _leaves.Add(slot, timestampNs, StoredOpaqueValue.Write(destination, encoded)) == AppendStatus.Late;
     }
 
     public bool Contains(uint slot) => _list.First(slot) != 0;

@@ -10,22 +10,23 @@ using Tsdb.Storage.Chunks.Reading;
 
 namespace Tsdb.Storage.Blocks.Rewriting;
 
-/// <summary>Merges the histograms of one series and writes them into a block as chunks of similar size. Not thread-safe.</summary>
-internal sealed unsafe class HistogramRewriter
+/// <summary>Merges the opaque values of one series and writes them into a block as chunks of similar size. Not thread-safe.</summary>
+/// <remarks>Most histograms are stored as columns. All other values are compressed with LZ4, so a repeated string takes a few bits.</remarks>
+internal sealed unsafe class OpaqueRewriter
 {
     // A chunk is decoded whole, so these bound what a query for a few samples decodes.
     private const int MaxSamples = 256;
-    private const int MaxBytes = 128 << 10; // but at least one histogram
+    private const int MaxBytes = 128 << 10; // but at least one opaque value
 
-    private readonly MergedHistogramReader _reader = new();
+    private readonly MergedOpaqueReader _reader = new();
     private readonly OpaqueSamples _samples = new();
     private readonly HistogramChunkEncoder _columns = new();
     private byte[] _opaque = [];
     private TimeUnit _unit; // the coarsest of all timestamps so far
     private long _windowEndNs;
 
-    /// <summary>Adds the series' histograms to the writer.</summary>
-    /// <param name="chunks">Chunks and leaves of histograms, in any order.</param>
+    /// <summary>Adds the series' opaque values to the writer.</summary>
+    /// <param name="chunks">Chunks and leaves of opaque values, in any order.</param>
     /// <param name="range">The samples to write.</param>
     /// <param name="writer">The block's writer, positioned at the series.</param>
     public void Write(List<ChunkSlice> chunks, TimeRange range, BlockWriter writer)
