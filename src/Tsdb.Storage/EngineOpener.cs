@@ -79,9 +79,10 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var deleted = new DeletedSamples(tombstones);
         var retention = new RetentionPolicy(options.Retention, options.RetentionRules, new RetentionClock(services.Time, files, directory.Path, _log));
         var tenantRetention = new TenantRetention(retention.Clock, _changes);
-        PublishedBlocks published = Own(OpenBlocks(files, manifest, new SampleMasks([deleted, tenantRetention])));
+        var policies = new PolicyRetention(options.EnforceRetentionPolicies, retention.Clock, _changes, _log);
+        PublishedBlocks published = Own(OpenBlocks(files, manifest, new SampleMasks([deleted, tenantRetention, policies])));
         SnapshotNames.DeleteUnfinished(files, directory, _log);
-        var masks = new SampleMasks([deleted, tenantRetention, new RetentionOrigin(retention)]);
+        var masks = new SampleMasks([deleted, tenantRetention, policies, new RetentionOrigin(retention)]);
         var sequence = new SequenceCounter();
         sequence.Observe(manifest.State.LastSequence);
         sequence.Observe(tombstones.Last);
@@ -92,7 +93,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             .Max(meta => meta?.DeletionsThrough) ?? default);
         WalMetrics walMetrics = Own(new WalMetrics());
         MetadataStore metadata = Own(OpenMetadata(files));
-        SchemaStore schema = Own(new SchemaStore(files, directory, options.MaxFields, services.Time, _log));
+        SchemaStore schema = Own(new SchemaStore(files, directory, new FieldRegistrar(options.MaxFields, services.Time, _log), policies.Set, _log));
         ExemplarStore exemplars = Own(OpenExemplars(files, retention));
 
         using ITimer progressTimer = services.Time.CreateTimer(_ => LogProgress(started), null, ProgressInterval, ProgressInterval);
@@ -103,7 +104,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             RecoverShards(published, tombstones, sequence, work, walMetrics, started, cancellationToken);
         retention.Clock.Initialize(NewestSampleNs(published.Samples, shards));
 
-        var changes = new EngineChanges(_changes, retention, tenantRetention, published.Rollups);
+        var changes = new EngineChanges(_changes, retention, tenantRetention, policies, published.Rollups);
         var series = new EngineSeriesSource(shards, published.Samples, masks, retention, published.Rollups) { Changes = changes };
         var deletedSeries = new DeletedSeries(shards, series, tombstones.All);
         var statistics = new StatisticsReader(shards, published, tombstones, deletedSeries, new BlockShares(published, masks, tombstones, services.Time));
@@ -127,11 +128,11 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         };
         var compaction = new CompactionWorker(
             published, shards, masks, deleted, tombstones, obsolete, retention, options.RetentionBytes, sequence, services.Time, metrics, _log);
-        var digester = new ContentDigester(series, published.Samples, retention, tenantRetention, hasSizeLimit: options.RetentionBytes is not null);
+        var digester = new ContentDigester(series, published.Samples, retention, tenantRetention, policies, hasSizeLimit: options.RetentionBytes is not null);
         var deleter = new SampleDeleter(shards, series, deletedSeries, tombstones, sequence, _changes);
-        var recovered = new RecoveredWal(replayed, rebuild?.Gone.Count ?? 0);
+        var recovered = new RecoveredWal(replayed, rebuild?.Gone.Count ?? 0) { SchemaLoss = schema.Loss };
         return new StorageEngine(
-            new StoredData(appender, series, metadata, exemplars, databases, schema, tenantRetention),
+            new StoredData(appender, series, metadata, exemplars, databases, schema, tenantRetention, policies),
             shards,
             flushing,
             compaction,

@@ -242,6 +242,32 @@ public sealed class StorageEngine : IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="CommitChange"/>
+    internal async ValueTask CommitAsync(Action change, CancellationToken cancellationToken)
+    {
+        Stored.Direct.ThrowIfClosed();
+        IWriteQuorum? replicas = Replicas;
+        Stored.Appender.BeginWrite();
+        try
+        {
+            await Task.Run(change, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            Stored.Appender.EndWrite();
+        }
+
+        await (replicas is null ? Stored.Schema.SaveAsync(cancellationToken) : ReplicateAsync(replicas, cancellationToken)).ConfigureAwait(false);
+    }
+
+    /// <summary>Waits until replicas hold everything that this engine has applied, including what is sent beside the WAL.</summary>
+    internal async ValueTask ReplicateAsync(IWriteQuorum replicas, CancellationToken cancellationToken)
+    {
+        Log.AppendBarrier();
+        await SyncAsync(cancellationToken).ConfigureAwait(false);
+        await replicas.WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Like <see cref="DeleteStoredAsync"/>, without waiting for replicas.</summary>
     internal Task DeleteLocalAsync(
         IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, ShardSet? shards, CancellationToken cancellationToken) =>

@@ -68,6 +68,10 @@ public sealed record StorageOptions
     /// </remarks>
     public IReadOnlyList<RetentionRule> RetentionRules { get; init; } = [];
 
+    /// <summary>Whether the duration of an InfluxQL retention policy expires its samples and rollups. It never extends their retention. Default false.</summary>
+    /// <remarks>May change between runs; enabling it deletes data.</remarks>
+    public bool EnforceRetentionPolicies { get; init; }
+
     /// <summary>
     /// The series to roll up, with resolution and retention. Functions over long windows read rollups when the result is the same, or when the raw samples have
     /// expired. At most 20. Default none.

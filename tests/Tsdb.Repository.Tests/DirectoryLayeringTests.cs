@@ -53,7 +53,7 @@ public sealed class DirectoryLayeringTests
         ["Tsdb.Monitoring"] =
             ["Sources", "Relabeling", "Http", "Discovery/Kubernetes", "Discovery", "Notifying", "RemoteWrite", "Configuration", "Scraping"],
         ["Tsdb.Cluster"] = ["Placement", "Consensus", "Discovery", "Security", "Transport", "Joining", "Nodes",
-            "Forwarding", TypeUse.Root, "Repair", "Following", "Groups", "Routing", "Reading", "Moves", "Sharding", "Membership"],
+            "Forwarding", TypeUse.Root, "Repair", "Following", "Groups", "Catalogs", "Routing", "Reading", "Moves", "Sharding", "Membership"],
         ["Tsdb.Server"] =
         [
             "Access", "Configuration", "Transport/Requests", "Transport", "Json", "Errors", "Access/Registering", "Tenants",

@@ -102,6 +102,12 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
                 {
                     Shards = replica.ReturnableShards,
                 };
+                if (part.Catalog is { } catalog && replica.ReturnableShards()?.Contains(default) != false) // else another group has the catalog
+                {
+                    await Catalog.MergeAsync(storage.Stored, catalog).ConfigureAwait(false);
+                    await storage.SyncAsync(context.CancellationToken).ConfigureAwait(false);
+                }
+
                 if (part.Deletion is { } deletion && await storage.TryRewriteAsync(
                     Messages.ToMatchers(deletion), Messages.ToRange(deletion), context.CancellationToken).ConfigureAwait(false))
                 {

@@ -115,7 +115,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
     private async Task<bool> TryChangeSourceAsync(RoleReply other, CancellationToken cancellationToken)
     {
         CallInvoker calls = node.Channels.To(primary);
-        var tail = new TailReturn(Wal, primary, calls, _log);
+        var tail = new TailReturn(_source.Database.Storage, primary, calls, _log);
         var truncation = new TailTruncation(_source.Database.Storage, replica.Roles, calls, tail, _log);
         var merge = new TailMerge(replica, primary, calls, tail, _log);
         try

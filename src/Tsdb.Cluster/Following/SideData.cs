@@ -5,11 +5,11 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Stores what another node sends beside the WAL: metric metadata, exemplars and database names, all in stored form.</summary>
+/// <summary>Stores what another node sends beside the WAL: metric metadata and exemplars, in stored form.</summary>
 internal static class SideData
 {
-    /// <summary>Adds them. Idempotent; the metadata and the exemplars are not yet durable on completion.</summary>
-    public static async Task AddAsync(StoredData stored, IEnumerable<Family> families, IEnumerable<Exemplar> exemplars, IEnumerable<string> databases)
+    /// <summary>Adds them. Idempotent; they are not yet durable on return.</summary>
+    public static void Add(StoredData stored, IEnumerable<Family> families, IEnumerable<Exemplar> exemplars)
     {
         foreach (Family family in families)
         {
@@ -20,17 +20,12 @@ internal static class SideData
         {
             stored.Exemplars.Add(exemplar.Series.Span, exemplar.Labels.Span, exemplar.TimeNs, exemplar.Value);
         }
-
-        foreach (string name in databases)
-        {
-            await stored.Databases.AddAsync(name).ConfigureAwait(false);
-        }
     }
 
     /// <summary>Adds them, and waits until they are on this node's disk.</summary>
     public static async Task SaveAsync(StoredData stored, Extras extras, CancellationToken cancellationToken)
     {
-        await AddAsync(stored, extras.Families, extras.Exemplars, extras.Databases).ConfigureAwait(false);
+        Add(stored, extras.Families, extras.Exemplars);
         await stored.Metadata.SaveAsync(cancellationToken).ConfigureAwait(false);
         await stored.Exemplars.SaveAsync(cancellationToken).ConfigureAwait(false);
     }

@@ -137,6 +137,11 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
         using WalFeed feed = _storage.Log.Read(_tailStart);
         using AsyncClientStreamingCall<MergePart, MergeReply> call = _primary.Merge(cancellationToken: cancellationToken);
         await call.RequestStream.WriteAsync(first, cancellationToken).ConfigureAwait(false);
+        foreach (CatalogPart catalog in Catalog.Of(_storage.Stored).PartsSince(Catalog.Empty))
+        {
+            await call.RequestStream.WriteAsync(new MergePart { Catalog = catalog }, cancellationToken).ConfigureAwait(false);
+        }
+
         while (feed.TryRead() is { } part)
         {
             var message = new MergePart { Records = { Messages.ToStep(part).Records }, IsDeletion = part.Deletion is not null };

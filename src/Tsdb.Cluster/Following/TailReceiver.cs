@@ -60,6 +60,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
         var samples = new ReturnedSamples(storage.UnreplicatedAppender, storage.Stored.Series, () => later, (int)first.Shards);
         while (await parts.MoveNext(cancellationToken).ConfigureAwait(false))
         {
+            await (parts.Current.Catalog is { } catalog ? Catalog.MergeAsync(storage.Stored, catalog) : Task.CompletedTask).ConfigureAwait(false);
             deletionsSeen += parts.Current.IsDeletion ? 1 : 0;
             foreach (Records records in parts.Current.Records)
             {

@@ -1,17 +1,18 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Protocol;
+using Tsdb.Storage;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
 
 /// <summary>Sends the samples of this node's WAL tail to the primary, which undoes the tail's deletions. Compatible with release 0.2.0.</summary>
-/// <param name="wal">This node's WAL.</param>
+/// <param name="storage">This node's data.</param>
 /// <param name="primary">The primary's address, for messages.</param>
 /// <param name="invoker">The channel to the primary.</param>
 /// <param name="log">The server log.</param>
-internal sealed partial class TailReturn(WalSource wal, Uri primary, CallInvoker invoker, ILogger log)
+internal sealed partial class TailReturn(StorageEngine storage, Uri primary, CallInvoker invoker, ILogger log)
 {
     private readonly Protocol.Following.FollowingClient _primary = new(invoker);
 
@@ -21,8 +22,13 @@ internal sealed partial class TailReturn(WalSource wal, Uri primary, CallInvoker
     public async Task<bool> ReturnAsync(IReadOnlyList<WalPosition> from, CancellationToken cancellationToken)
     {
         int deletions = 0;
-        using WalFeed feed = wal.Read(from);
+        using WalFeed feed = storage.Log.Read(from);
         using AsyncClientStreamingCall<ReturnPart, ReturnReply> call = _primary.Return(cancellationToken: cancellationToken);
+        foreach (CatalogPart catalog in Catalog.Of(storage.Stored).PartsSince(Catalog.Empty))
+        {
+            await call.RequestStream.WriteAsync(new ReturnPart { Shards = (uint)from.Count, Catalog = catalog }, cancellationToken).ConfigureAwait(false);
+        }
+
         while (feed.TryRead() is { } part)
         {
             var message = new ReturnPart { Shards = (uint)from.Count, Records = { Messages.ToStep(part).Records } };

@@ -122,9 +122,13 @@ internal sealed partial class WalFollower(
         try
         {
             var applier = new WalApplier(database.Storage.UnreplicatedAppender, Position.Positions.Count);
+            var catalog = new CatalogReceiver(database.Storage.Stored, log);
             while (await call.ResponseStream.MoveNext(ended.Token).ConfigureAwait(false))
             {
-                await ApplyAsync(call.ResponseStream.Current, applier, ended.Token).ConfigureAwait(false);
+                Step step = call.ResponseStream.Current;
+                await (step.Catalog is { } part ? catalog.ApplyAsync(part) : Catalog.AddNamesAsync(database.Storage.Stored, step.Databases))
+                    .ConfigureAwait(false);
+                await ApplyAsync(step, applier, ended.Token).ConfigureAwait(false);
             }
         }
         finally
@@ -229,7 +233,7 @@ internal sealed partial class WalFollower(
             applier.Apply((int)records.Shard, records.Bytes.Span);
         }
 
-        await SideData.AddAsync(database.Storage.Stored, step.Families, step.Exemplars, step.Databases).ConfigureAwait(false);
+        SideData.Add(database.Storage.Stored, step.Families, step.Exemplars);
     }
 
     // Retries indefinitely: the local disk may be full, or slower than the primary's.

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Grpc.Core;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Embedded;
@@ -24,8 +23,8 @@ internal sealed class WalSender(
 
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(1);
 
-    private HashSet<MetricMetadata> _families = []; // already sent, as is _databases
-    private ImmutableHashSet<string> _databases = [];
+    private HashSet<MetricMetadata> _families = []; // already sent, as is _catalog
+    private Catalog? _catalog;
     private WalPosition[] _sent = [];
     private long? _metadataVersion;
     private long _exemplarOffset; // starts at the oldest; the replica drops duplicates
@@ -38,6 +37,7 @@ internal sealed class WalSender(
     public async Task RunAsync(IReadOnlyList<WalPosition> from, CancellationToken cancellationToken)
     {
         using WalFeed feed = database.Storage.Log.Read(from);
+        _sent = [.. from];
         long lastHeartbeat = 0;
         while (true)
         {
@@ -70,19 +70,22 @@ internal sealed class WalSender(
         }
     }
 
-    // Exemplars are stored before their samples, so they are sent no later than the samples.
-    private Task SendAsync(Step step, CancellationToken cancellationToken)
+    // Fields and exemplars are stored before their samples, so they are sent no later than the samples.
+    private async Task SendAsync(Step step, CancellationToken cancellationToken)
     {
+        var catalog = Catalog.Of(database.Storage.Stored);
         step.IsAwaited = isAwaited();
-        _sent = Messages.ToPositions(step.Places);
-        if (database.Storage.Stored.Databases.All is var databases && databases != _databases)
+        foreach (CatalogPart part in catalog.PartsSince(_catalog))
         {
-            step.Databases.AddRange(databases.Except(_databases));
-            _databases = databases;
+            Step carrier = part.HasMore ? new Step { Places = { _sent.Select(Messages.ToMessage) }, IsAwaited = step.IsAwaited } : step;
+            carrier.Catalog = part;
+            carrier.Databases.Add(part.Databases);
+            await (part.HasMore ? steps.WriteAsync(carrier, cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
         }
 
+        (_sent, _catalog) = (Messages.ToPositions(step.Places), catalog);
         step.Exemplars.Add(database.Storage.Log.Exemplars.ReadNext(ref _exemplarOffset, MaxExemplarsPerStep).Select(Messages.ToMessage));
-        return steps.WriteAsync(step, cancellationToken);
+        await steps.WriteAsync(step, cancellationToken).ConfigureAwait(false);
     }
 
     // Metric metadata is small and rarely changes, so heartbeats carry its changes; it is not in the WAL.

@@ -38,7 +38,7 @@ internal sealed class SampleEncoder
 
     public void AddHistogram(SeriesHandle series, long timestampNs, ReadOnlySpan<byte> encoded)
     {
-        RunOf(series).WithHistograms().Add(series.Series, timestampNs, encoded);
+        RunOf(series).WithOpaque().Add(series.Series, timestampNs, encoded);
         _count++;
         _histogramBytes += encoded.Length;
     }

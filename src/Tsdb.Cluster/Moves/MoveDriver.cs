@@ -44,7 +44,13 @@ internal sealed partial class MoveDriver(GroupContext context)
         {
             if (Array.Find(moves, move => !move.IsActive && context.Time.GetElapsedTime(_endedAt[move.Id]) >= DelayOf(move, group.Map)) is { } over)
             {
-                await storage.DeleteStoredAsync([[]], TimeRange.All, over.Shards.Except(group.Owned), ended.Token).ConfigureAwait(false);
+                ShardSet leftover = over.Shards.Except(group.Owned);
+                if (leftover.Contains(default))
+                {
+                    await Catalog.Empty.InstallAsync(storage.Stored).ConfigureAwait(false); // its policies would go on expiring samples
+                }
+
+                await storage.DeleteStoredAsync([[]], TimeRange.All, leftover, ended.Token).ConfigureAwait(false);
                 await context.ReportMoveAsync(new MoveReport { Move = over.Id }, ended.Token).ConfigureAwait(false);
             }
             else if (Array.Find(moves, move => move.IsActive) is { } active)

@@ -30,6 +30,7 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
 
     private readonly SampleDecoder _decoder = new(storage.Stored.Appender.ShardCount);
     private readonly Member _source = context.Map.ViewOf(move.From).Primary ?? throw new PlacementException("The source was removed.");
+    private readonly CatalogReceiver _catalog = new(storage.Stored, context.Log); // each connection starts with a reset
     private TransferRequest _resume = new() { Move = move.Id };
     private Task? _fencing;
     private bool _hasRollups;
@@ -105,6 +106,12 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
         {
             await storage.DeleteStoredAsync([Messages.ToMatchers(deletion)], Messages.ToRange(deletion), Messages.ToShards(deletion), cancellationToken)
                 .ConfigureAwait(false);
+        }
+
+        if (part.Catalog is { } catalog)
+        {
+            await _catalog.ApplyAsync(catalog).ConfigureAwait(false);
+            await storage.Stored.Schema.SaveAsync(cancellationToken).ConfigureAwait(false);
         }
 
         if (part.Extras is { } extras)

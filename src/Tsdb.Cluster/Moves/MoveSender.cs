@@ -27,12 +27,14 @@ internal sealed class MoveSender(GroupContext context, StorageEngine storage, In
 
     private readonly ShardSamples _samples = new(move.Shards, storage.Stored.Appender.ShardCount);
     private readonly long _started = context.Time.GetTimestamp();
+    private Catalog? _catalog; // already sent
 
     /// <summary>Sends the stored samples and the WAL, until the move is fenced and the destination has been sent every write that passed the gate.</summary>
     public async Task RunAsync(TransferRequest from, CancellationToken cancellationToken)
     {
         await SendAsync(new TransferPart { Resume = from }).ConfigureAwait(false);
         from = await CopyAsync(from, cancellationToken).ConfigureAwait(false);
+        await SendCatalogAsync().ConfigureAwait(false); // most of it, so that the fence stays short
         using WalFeed feed = storage.Log.Read(Messages.ToPositions(from.Places));
         for (ShardMap map = context.Map; PhaseIn(map) != MovePhase.Fenced; map = context.Map)
         {
@@ -57,6 +59,7 @@ internal sealed class MoveSender(GroupContext context, StorageEngine storage, In
             cancellationToken.ThrowIfCancellationRequested();
         }
 
+        await SendCatalogAsync().ConfigureAwait(false);
         foreach (Extras extras in ListExtras())
         {
             await SendAsync(new TransferPart { Extras = extras }).ConfigureAwait(false);
@@ -143,8 +146,18 @@ internal sealed class MoveSender(GroupContext context, StorageEngine storage, In
             .Where(exemplar => ShardFilter.Includes(move.Shards, exemplar.Series))
             .Chunk(ExtrasPerPart).Select(chunk => new Extras { Exemplars = { chunk.Select(Messages.ToMessage) } });
         return !move.Shards.Contains(default) ? exemplars : exemplars
-            .Concat(storage.Stored.Metadata.List().Chunk(ExtrasPerPart).Select(chunk => new Extras { Families = { chunk.Select(Messages.ToMessage) } }))
-            .Concat(storage.Stored.Databases.All.Chunk(ExtrasPerPart).Select(chunk => new Extras { Databases = { chunk } }));
+            .Concat(storage.Stored.Metadata.List().Chunk(ExtrasPerPart).Select(chunk => new Extras { Families = { chunk.Select(Messages.ToMessage) } }));
+    }
+
+    private async Task SendCatalogAsync()
+    {
+        var catalog = Catalog.Of(storage.Stored);
+        foreach (CatalogPart part in move.Shards.Contains(default) ? catalog.PartsSince(_catalog) : [])
+        {
+            await SendAsync(new TransferPart { Catalog = part }).ConfigureAwait(false);
+        }
+
+        _catalog = catalog;
     }
 
     private Task SendAsync(TransferPart part)

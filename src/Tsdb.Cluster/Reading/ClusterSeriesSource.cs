@@ -13,10 +13,13 @@ namespace Tsdb.Cluster.Reading;
 /// <param name="only">A fixed tenant that overrides the selection's; null to use the selection's.</param>
 internal sealed class ClusterSeriesSource(ShardReader reader, bool allowsPartial, TenantId? only = null) : ISeriesSource, IRemoteParts
 {
+    /// <summary>True to read the typed namespace.</summary>
+    public bool IsTyped { get; init; }
+
     /// <inheritdoc/>
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken)
     {
-        var request = new ShardRead { Tenant = (only ?? selection.Tenant).Value, Series = ReadMessages.ToMessage(selection) };
+        var request = new ShardRead { Tenant = (only ?? selection.Tenant).Value, IsTyped = IsTyped, Series = ReadMessages.ToMessage(selection) };
         return new RemoteCursor(reader.Open(request, selection.Shards ?? ShardSet.All, selection.Notes, allowsPartial, cancellationToken));
     }
 
@@ -40,7 +43,7 @@ internal sealed class ClusterSeriesSource(ShardReader reader, bool allowsPartial
     private IReadOnlyList<string> Unite(ShardRead request, SeriesSelection selection, int limit, CancellationToken cancellationToken)
     {
         var texts = new Utf8StringSet(selection.Memory, limit);
-        request.Tenant = (only ?? selection.Tenant).Value;
+        (request.Tenant, request.IsTyped) = ((only ?? selection.Tenant).Value, IsTyped);
         reader.Read(request, selection.Shards ?? ShardSet.All, selection.Notes, allowsPartial, Take, cancellationToken);
         return texts.ToSortedStrings();
 

@@ -40,17 +40,18 @@ internal sealed class GroupReader(GroupContext context) : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _slots.Dispose();
 
+    private static ISeriesSource SourceOf(TenantStore tenant, ShardRead request) => request.IsTyped ? tenant.TypedSeries : tenant.Series;
+
     private static IEnumerable<ShardReadPart> ReadOther(TenantStore tenant, ShardRead request, Scope scope, CancellationToken cancellationToken) =>
         request.SubjectCase switch
         {
-            ShardRead.SubjectOneofCase.LabelNames => ReadMessages.PartsOf(tenant.Series.LabelNames(scope.Of(request.LabelNames), cancellationToken)),
+            ShardRead.SubjectOneofCase.LabelNames => ReadMessages.PartsOf(SourceOf(tenant, request).LabelNames(scope.Of(request.LabelNames), cancellationToken)),
             ShardRead.SubjectOneofCase.LabelValues =>
-                ReadMessages.PartsOf(tenant.Series.LabelValues(request.LabelValues.LabelName, scope.Of(request.LabelValues), cancellationToken)),
+                ReadMessages.PartsOf(SourceOf(tenant, request).LabelValues(request.LabelValues.LabelName, scope.Of(request.LabelValues), cancellationToken)),
             ShardRead.SubjectOneofCase.Exemplars => ReadMessages.PartsOf(tenant.Exemplars
                 .Select([.. request.Exemplars.Selectors.Select(Messages.ToMatchers)], Messages.ToRange(request.Exemplars.Selectors[0]))
                 .Where(found => ShardFilter.Includes(scope.Filter, tenant.Labels.Stored(found.Series.Canonical, buffer: [])))),
             ShardRead.SubjectOneofCase.Metadata => ReadMessages.PartsOf(tenant.Metadata.List()),
-            ShardRead.SubjectOneofCase.Databases => ReadMessages.PartsOf(tenant.Databases.All),
             ShardRead.SubjectOneofCase.Cardinality =>
                 [new ShardReadPart { Cardinality = ReadMessages.ToMessage(tenant.ReadCardinality(request.Cardinality, cancellationToken)) }],
             _ => throw new PlacementException("This node runs an older release, which lacks this kind of read."),
@@ -92,7 +93,7 @@ internal sealed class GroupReader(GroupContext context) : IDisposable
 
         TenantStore tenant = storage.Tenant(new TenantId(request.Tenant));
         await (request.Series is { } series
-            ? StreamAsync(tenant, scope.Of(series), SendIfValid, cancellationToken)
+            ? StreamAsync(SourceOf(tenant, request), scope.Of(series), SendIfValid, cancellationToken)
             : EvaluateAsync(tenant, request, scope, SendIfValid, send, cancellationToken)).ConfigureAwait(false);
     }
 
@@ -120,9 +121,9 @@ internal sealed class GroupReader(GroupContext context) : IDisposable
         }
     }
 
-    private async Task StreamAsync(TenantStore tenant, SeriesSelection selection, Func<ShardReadPart, Task> send, CancellationToken cancellationToken)
+    private async Task StreamAsync(ISeriesSource source, SeriesSelection selection, Func<ShardReadPart, Task> send, CancellationToken cancellationToken)
     {
-        using ISeriesCursor cursor = await RunAsync(() => tenant.Series.Select(selection, cancellationToken), cancellationToken).ConfigureAwait(false);
+        using ISeriesCursor cursor = await RunAsync(() => source.Select(selection, cancellationToken), cancellationToken).ConfigureAwait(false);
         foreach (SeriesPage page in SeriesPages.Read(cursor, selection.LabelsOnly))
         {
             await send(new ShardReadPart { Page = page, CountEstimate = cursor.CountEstimate }).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);

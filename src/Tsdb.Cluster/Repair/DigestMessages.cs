@@ -17,11 +17,12 @@ internal static class DigestMessages
         Days = { digest.Days.Select(day => new DayDigest { Day = day.Key, Hash = Encode(day.Value.Hash), Samples = day.Value.SampleCount }) },
         Shards = { digest.Shards.Select(Encode) },
         RetentionEdges = { digest.RetentionEdges.Select(edge => new RetentionEdge { MinTimeNs = edge.MinTimeNs, MaxTimeNs = edge.MaxTimeNs }) },
+        Schema = digest.Schema is { } schema ? Encode(schema) : ByteString.Empty,
     };
 
     public static ContentDigest ToDigest(DigestReply reply)
     {
-        var digest = new ContentDigest();
+        var digest = new ContentDigest { Schema = reply.Schema.IsEmpty ? null : Decode(reply.Schema) };
         foreach (DayDigest day in reply.Days)
         {
             digest.Days[day.Day] = (Decode(day.Hash), day.Samples);

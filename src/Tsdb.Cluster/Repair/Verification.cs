@@ -53,13 +53,17 @@ internal sealed class Verification(IEnumerable<DataNode> nodes, Func<DataNode, I
             await ConfirmAsync(day, ContentDigest.RangeOf(day).Intersect(range), first, cancellationToken).ConfigureAwait(false);
         }
 
+        string[] schemaDifferences = await CompareSchemasAsync(first, cancellationToken).ConfigureAwait(false);
         var report = new VerifyReport(
             through,
             [.. _all.Select(participant => participant.Describe(first.GetValueOrDefault(participant), isCut[false]))],
             [.. isCut[false].Select(DateOf)],
             [.. isCut[true].Select(DateOf)],
             [.. _changingDays.Select(DateOf)],
-            _differences);
+            _differences)
+        {
+            SchemaDifferences = schemaDifferences,
+        };
         return repair && _differences.Count > 0 ? await RepairAsync(report, cancellationToken).ConfigureAwait(false) : report;
     }
 
@@ -97,6 +101,23 @@ internal sealed class Verification(IEnumerable<DataNode> nodes, Func<DataNode, I
             let minority = MinorityOf(later, shard).Select(participant => participant.Address).ToArray()
             group (Shard: new VirtualShard((ushort)shard), Minority: minority) by string.Join(' ', minority) into same
             select new ContentDifference(DateOf(day), ShardSet.Of(same.Select(leaf => leaf.Shard)), same.First().Minority));
+    }
+
+    // Returns the replicas whose schema differs from the primary's twice, while neither changes.
+    private async Task<string[]> CompareSchemasAsync(Dictionary<Participant, ContentDigest> first, CancellationToken cancellationToken)
+    {
+        if (first.Keys.FirstOrDefault(participant => participant.Node.IsPrimary) is not { } primary || first[primary].Schema is not { } expected
+            || first.Keys.Where(replica => (first[replica].Schema ?? expected) != expected).ToArray() is not { Length: > 0 } differing)
+        {
+            return [];
+        }
+
+        await Task.Delay(PassDelay, time, cancellationToken).ConfigureAwait(false);
+        Dictionary<Participant, ContentDigest> second =
+            await DigestAsync(new TimeRange(long.MinValue, long.MinValue), scrub: false, cancellationToken).ConfigureAwait(false);
+        return [.. differing.Where(replica => IsStable(primary) && IsStable(replica)).Select(replica => replica.Address)];
+
+        bool IsStable(Participant participant) => second.GetValueOrDefault(participant)?.Schema == first[participant].Schema;
     }
 
     private async Task<Dictionary<Participant, ContentDigest>> DigestAsync(TimeRange range, bool scrub, CancellationToken cancellationToken)

@@ -16,7 +16,10 @@ public sealed record VerifyReport(
     IReadOnlyList<ContentDifference> Differences)
 {
     /// <summary>True if every data node was compared and no difference was found.</summary>
-    public bool IsConsistent => Differences.Count == 0 && Members.Count > 0 && Members.All(member => member.Error is null);
+    public bool IsConsistent => Differences.Count == 0 && SchemaDifferences.Count == 0 && Members.Count > 0 && Members.All(member => member.Error is null);
+
+    /// <summary>The replicas whose schema catalog differs from their primary's. A restart makes a replica copy it again.</summary>
+    public IReadOnlyList<string> SchemaDifferences { get; init; } = [];
 
     /// <summary>The member that was asked to run a full resync; null if none.</summary>
     public string? Resyncing { get; init; }
@@ -35,6 +38,7 @@ public sealed record VerifyReport(
             Days(group => group.ChangingDays),
             [.. groups.SelectMany(group => group.Differences)])
         {
+            SchemaDifferences = [.. groups.SelectMany(group => group.SchemaDifferences)],
             Resyncing = Join(", ", group => group.Resyncing),
             RepairError = Join(" ", group => group.RepairError),
         };

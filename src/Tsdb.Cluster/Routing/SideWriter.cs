@@ -7,8 +7,8 @@ using Tsdb.Storage.Postings;
 namespace Tsdb.Cluster.Routing;
 
 /// <summary>
-/// Routes what is written beside samples, in stored form: exemplars to the owners of their series, and metric metadata and database names to the owner of
-/// virtual shard 0. Safe for concurrent use.
+/// Routes what is written beside samples, in stored form: exemplars to the owners of their series, and metric metadata to the owner of virtual shard 0.
+/// Safe for concurrent use.
 /// </summary>
 /// <param name="writer">Sends them.</param>
 internal sealed class SideWriter(ShardWriter writer)
@@ -18,11 +18,11 @@ internal sealed class SideWriter(ShardWriter writer)
     private readonly Lock _gate = new(); // orders remembering a name with queuing it
 
     // Clients repeat these with every request. A tenant that is deleted and created again has a new store, so its names are sent again.
-    private readonly ConcurrentDictionary<(TenantStore Tenant, string Name, bool IsDatabase), Extras> _sent = [];
+    private readonly ConcurrentDictionary<(TenantStore Tenant, string Name), Extras> _sent = [];
 
     public Outbox Exemplars { get; } = new(writer);
 
-    /// <summary>The metric metadata and the database names.</summary>
+    /// <summary>The metric metadata.</summary>
     public Outbox Names { get; } = new(writer);
 
     public void AddExemplar(ReadOnlySpan<byte> series, ReadOnlySpan<byte> labels, long timestampNs, double value)
@@ -31,15 +31,12 @@ internal sealed class SideWriter(ShardWriter writer)
         Exemplars.Add(SeriesPlacement.VirtualShardOf(series), new Extras { Exemplars = { exemplar } });
     }
 
-    public void AddFamily(TenantStore tenant, Family family) => AddName((tenant, family.Name, false), new Extras { Families = { family } });
-
-    public void AddDatabase(TenantStore tenant, string name) => AddName((tenant, name, true), new Extras { Databases = { name } });
-
     /// <summary>Sends the next occurrence of each name again, in case another node has changed it. Call periodically.</summary>
     public void Forget() => _sent.Clear();
 
-    private void AddName((TenantStore, string, bool) key, Extras item)
+    public void AddFamily(TenantStore tenant, Family family)
     {
+        ((TenantStore, string) key, Extras item) = ((tenant, family.Name), new Extras { Families = { family } });
         if (item.Equals(_sent.GetValueOrDefault(key)))
         {
             return;

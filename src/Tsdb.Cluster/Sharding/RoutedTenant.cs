@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using Tsdb.Cluster.Catalogs;
 using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
@@ -25,12 +25,13 @@ namespace Tsdb.Cluster.Sharding;
 /// <param name="tenant">The tenant in the local engine.</param>
 /// <param name="parts">What all tenants share.</param>
 /// <param name="allowsPartial">True to omit an unavailable group with a warning, from reads that take warnings.</param>
-internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts, bool allowsPartial)
-    : ITenantData, IMetadataStore, IExemplarStore, IDatabaseList
+internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts, bool allowsPartial) : ITenantData, IMetadataStore, IExemplarStore
 {
     private const int CardinalityDepth = 10; // an entry that is in no group's list of this many times the length is missed
 
     private static readonly ShardSet Home = ShardSet.Of([default]);
+
+    private readonly RoutedSchema _schema = new(tenant, parts.CatalogClient, parts.CatalogCache, parts.Latest);
 
     public IAppender Appender { get; } = new RoutedAppender(tenant, tenant.Labels, parts.Table, parts.Writer);
 
@@ -38,17 +39,15 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
 
     public IAppender TypedAppender { get; } = new RoutedAppender(tenant, tenant.TypedLabels, parts.Table, parts.Writer);
 
-    public ISeriesSource TypedSeries => tenant.TypedSeries;
+    public ISeriesSource TypedSeries { get; } = new ClusterSeriesSource(parts.Reader, allowsPartial, tenant.Id) { IsTyped = true };
 
-    public ISchemaCatalog Schema => tenant.Schema;
+    public ISchemaCatalog Schema => _schema;
 
     public IMetadataStore Metadata => this;
 
     public IExemplarStore Exemplars => this;
 
-    public DatabaseNames Databases => field ??= new DatabaseNames(this, tenant.Labels);
-
-    public bool AreLabels => parts.Latest.Value.LabelsDatabases;
+    public DatabaseNames Databases => field ??= new DatabaseNames(_schema, tenant.Labels);
 
     public Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken) =>
         selectors.Count == 0 ? Task.CompletedTask : parts.Writer.DeleteAsync(tenant.InBothNamespaces(selectors), range, cancellationToken);
@@ -102,20 +101,6 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
         ];
     }
 
-    ImmutableHashSet<string> IDatabaseList.Of(TenantId own) =>
-    [
-        .. Read(new ShardRead { Databases = true }, Home, CancellationToken.None)
-            .SelectMany(part => part.Content).Select(name => tenant.Labels.Stored(name.ToStringUtf8())),
-    ];
-
-    public ValueTask AddAsync(string name)
-    {
-        parts.Side.AddDatabase(tenant, name);
-        return parts.Side.Names.FlushAsync(CancellationToken.None);
-    }
-
-    public ValueTask RemoveAsync(string name) => tenant.Databases.RemoveAsync(tenant.Labels.AsWritten(name));
-
     private List<ShardReadPart> Read(ShardRead request, ShardSet shards, CancellationToken cancellationToken)
     {
         var read = new List<ShardReadPart>();
@@ -125,5 +110,7 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
     }
 
     /// <summary>The components that all tenants share.</summary>
-    internal sealed record Shared(LatestMap Latest, RouteTable Table, ShardWriter Writer, SideWriter Side, ShardReader Reader, ExemplarStore LocalExemplars);
+    internal sealed record Shared(
+        LatestMap Latest, RouteTable Table, ShardWriter Writer, SideWriter Side, ShardReader Reader, ExemplarStore LocalExemplars, CatalogClient CatalogClient,
+        CatalogCache CatalogCache);
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Tsdb.Cluster.Catalogs;
 using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Moves;
 using Tsdb.Cluster.Placement;
@@ -28,6 +29,7 @@ internal sealed partial class ShardRouter : IAsyncDisposable
     private readonly ShardReader _reader;
     private readonly MoveSource _moves;
     private readonly MoveDriver _driver;
+    private readonly CatalogClient _catalog;
     private readonly UsageBoard _board = new();
     private readonly Lock _gate = new(); // guards the activation
     private readonly CancellationTokenSource _singleGroupEnded;
@@ -46,7 +48,9 @@ internal sealed partial class ShardRouter : IAsyncDisposable
         _singleGroupEnded = new CancellationTokenSource(Timeout.InfiniteTimeSpan, context.Time);
         SingleGroupEnded = _singleGroupEnded.Token;
         Snapshots = new ShardSnapshots(context);
-        context.Node.Listener.Add(new ShardsService(context, _localWriter, _localReader, _moves, _board, Snapshots));
+        var authority = new CatalogAuthority(context);
+        _catalog = new CatalogClient(context, authority);
+        context.Node.Listener.Add(new ShardsService(context, _localWriter, _localReader, _moves, _board, Snapshots, authority));
         context.Replica.ReturnableShards = FindSettledShards;
         context.Latest.Changed += Activate;
         context.Latest.Changed += _moves.Release;
@@ -154,7 +158,8 @@ internal sealed partial class ShardRouter : IAsyncDisposable
             _singleGroupEnded.CancelAfter(DirectReadTimeout);
             var writer = new ShardWriter(_context, _localWriter);
             var table = new RouteTable(storage.Stored.Appender.Admission, _context.Time);
-            var shared = new RoutedTenant.Shared(_context.Latest, table, writer, new SideWriter(writer), _reader, storage.Stored.Exemplars);
+            var cache = new CatalogCache(_catalog, storage.Stored.Schema.Registrar, _context.Time);
+            var shared = new RoutedTenant.Shared(_context.Latest, table, writer, new SideWriter(writer), _reader, storage.Stored.Exemplars, _catalog, cache);
             _routed = new RoutedDatabases(
                 database, partial => new ClusterSeriesSource(_reader, partial), (tenant, partial) => new RoutedTenant(tenant, shared, partial));
             _loops = StartLoops(storage, shared);
@@ -171,6 +176,7 @@ internal sealed partial class ShardRouter : IAsyncDisposable
                 Repeat(stop => _driver.StepAsync(storage, stop), MoveInterval, wakesOnNewMap: true),
                 Repeat(stop => usage.ExchangeAsync(storage, stop), UsageInterval),
                 Repeat(ReclaimAsync, UsageInterval),
+                storage.Stored.Policies.IsEnforced ? Repeat(AdoptPoliciesAsync, UsageInterval) : Task.CompletedTask,
                 Repeat(ExpireAsync, ExpiryInterval));
         }
 
@@ -181,6 +187,18 @@ internal sealed partial class ShardRouter : IAsyncDisposable
             {
                 await storage.ReclaimAsync(stop).ConfigureAwait(false);
                 reclaimed = last;
+            }
+        }
+
+        async Task AdoptPoliciesAsync(CancellationToken stop)
+        {
+            try
+            {
+                storage.Stored.Policies.Set((await _catalog.ExchangeAsync(new CatalogRequest(), stop).ConfigureAwait(false)).Schema);
+            }
+            catch (UnavailableException)
+            {
+                // The last known durations stay in effect.
             }
         }
 

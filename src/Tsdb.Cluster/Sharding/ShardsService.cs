@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Tsdb.Cluster.Catalogs;
 using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Moves;
 using Tsdb.Cluster.Protocol;
@@ -8,7 +9,8 @@ using Tsdb.Cluster.Routing;
 namespace Tsdb.Cluster.Sharding;
 
 /// <summary>Serves the calls of other shard groups. Safe for concurrent use.</summary>
-internal sealed class ShardsService(GroupContext member, GroupWriter writer, GroupReader reader, MoveSource moves, UsageBoard usage, ShardSnapshots snapshots)
+internal sealed class ShardsService(
+    GroupContext member, GroupWriter writer, GroupReader reader, MoveSource moves, UsageBoard usage, ShardSnapshots snapshots, CatalogAuthority catalog)
     : Shards.ShardsBase
 {
     private static readonly WriteOptions Buffered = new(WriteFlags.BufferHint);
@@ -49,6 +51,15 @@ internal sealed class ShardsService(GroupContext member, GroupWriter writer, Gro
 
     /// <inheritdoc/>
     public override Task<UsageReport> ShareUsage(UsageReport request, ServerCallContext context) => Task.FromResult(usage.Exchange(request, member.Map));
+
+    /// <inheritdoc/>
+    public override async Task ExchangeCatalog(CatalogRequest request, IServerStreamWriter<CatalogReply> responseStream, ServerCallContext context)
+    {
+        await foreach (CatalogReply reply in catalog.ExchangeAsync(request, context.CancellationToken).ConfigureAwait(false))
+        {
+            await responseStream.WriteAsync(reply, context.CancellationToken).ConfigureAwait(false);
+        }
+    }
 
     /// <inheritdoc/>
     public override Task<SnapshotReply> Snapshot(SnapshotRequest request, ServerCallContext context) => snapshots.CreateCurrentAsync(context.CancellationToken);

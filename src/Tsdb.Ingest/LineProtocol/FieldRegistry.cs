@@ -35,7 +35,8 @@ internal sealed class FieldRegistry(SeriesMapper mapper)
 
         return _catalog is null || (_ownsMetricName.TryGetValue(DigestOf(key, kind), out bool owns)
             ? owns
-            : _catalog.Read(mapper.Scope.Database).Describe(Encoding.UTF8.GetString(mapper.Measurement), NameOf(key), TypeOf(kind)).OwnsMetricName);
+            : _catalog.ReadCached(mapper.Scope.Database)
+                .Describe(Encoding.UTF8.GetString(mapper.Measurement), NameOf(key), TypeOf(kind)).OwnsMetricName);
     }
 
     /// <summary>Registers a field, and returns true if it owns its metric name. That differs from the prediction if another field was faster.</summary>

@@ -123,7 +123,7 @@ internal sealed class LineContext
     // Returns null if the policy is new and the request has declared too many.
     private PolicyEntry? Declare(string database, string policy)
     {
-        DatabaseSchema schema = _schemas.GetValueOrDefault(database) ?? _catalog!.Read(database);
+        DatabaseSchema schema = _schemas.GetValueOrDefault(database) ?? _catalog!.ReadCached(database);
         if (schema.DeclaredPolicies.TryGetValue(policy, out PolicyEntry? entry) || _declarations.Count == MaxNames)
         {
             return entry;

@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.LineProtocol;
@@ -61,6 +62,8 @@ public sealed class LineProtocolWriter
     {
         ArgumentNullException.ThrowIfNull(body);
         ArgumentNullException.ThrowIfNull(request);
+        ISchemaCatalog? schema = _target.Schema;
+        long generation = schema is null ? 0 : await schema.BeginWriteAsync(cancellationToken).ConfigureAwait(false);
         LineSession session = Rent(request);
         try
         {
@@ -84,15 +87,16 @@ public sealed class LineProtocolWriter
                 }
 
                 isCompleted = result.IsCompleted;
-                if (_target.Appender is IRoutingAppender router)
+                if (!isCompleted && _target.Appender is IRoutingAppender router)
                 {
+                    await (schema?.SaveAsync(generation, cancellationToken) ?? ValueTask.CompletedTask).ConfigureAwait(false);
                     await router.SendIfLargeAsync(session.Batch, request.Durability, cancellationToken).ConfigureAwait(false);
                 }
             }
             while (!isCompleted);
 
             session.Finish([]);
-            if (_target.Schema is { } schema)
+            if (schema is not null)
             {
                 if (session.Context.Declarations() is [_, ..] policies)
                 {
@@ -100,7 +104,7 @@ public sealed class LineProtocolWriter
                 }
 
                 // Also if this request registered nothing: it may have used cache entries of a request that is still in flight.
-                await schema.SaveAsync(cancellationToken).ConfigureAwait(false);
+                await schema.SaveAsync(generation, cancellationToken).ConfigureAwait(false);
             }
 
             await _target.Appender.WaitAsync(session.Batch, request.Durability, cancellationToken).ConfigureAwait(false);

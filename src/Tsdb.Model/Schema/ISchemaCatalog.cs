@@ -11,16 +11,27 @@ internal interface ISchemaCatalog
     IReadOnlyCollection<string> Databases { get; }
 
     /// <summary>Returns a database's schema, including every acknowledged change; <see cref="DatabaseSchema.Empty"/> if it has none.</summary>
+    /// <remarks>With shard groups this and <see cref="Databases"/> block for a call to another node.</remarks>
     DatabaseSchema Read(string database);
 
-    /// <summary>Like <see cref="DatabaseSchema.PolicyLabel"/>, but cheap enough to call for every write request.</summary>
+    /// <summary>
+    /// Starts a write request. Afterwards <see cref="Generation"/>, <see cref="ReadCached"/> and <see cref="PolicyLabel"/> reflect every acknowledged removal
+    /// and change of a policy.
+    /// </summary>
+    /// <returns>The generation, for <see cref="SaveAsync(long, CancellationToken)"/>.</returns>
+    ValueTask<long> BeginWriteAsync(CancellationToken cancellationToken) => new(Generation);
+
+    /// <summary>Like <see cref="Read"/>, for writers: it never blocks, and may lack the newest fields of other shard groups' nodes.</summary>
+    DatabaseSchema ReadCached(string database) => Read(database);
+
+    /// <summary>Like <see cref="DatabaseSchema.PolicyLabel"/> of <see cref="ReadCached"/>.</summary>
     string PolicyLabel(string database, string? policy);
 
-    /// <summary>Records that a field is written with a type. The entry is visible immediately and durable after <see cref="SaveAsync"/>.</summary>
+    /// <summary>Records that a field is written with a type. It is durable after <see cref="SaveAsync(CancellationToken)"/>.</summary>
     /// <returns>The field's entry; null if the catalog is full.</returns>
     FieldEntry? Register(string database, string measurement, string field, FieldType type);
 
-    /// <summary>Records the label that holds a measurement's tag <c>db</c>, unless one is recorded. Durable after <see cref="SaveAsync"/>.</summary>
+    /// <summary>Records the label that holds a measurement's tag <c>db</c>, unless one is recorded. Like <see cref="Register"/>.</summary>
     void RegisterDatabaseTag(string database, string measurement, string label);
 
     /// <summary>Applies changes in order, and completes when they are durable.</summary>
@@ -29,4 +40,8 @@ internal interface ISchemaCatalog
     /// <summary>Completes when all earlier changes are durable; immediately if there are none.</summary>
     /// <exception cref="Errors.UnavailableException">The disk write failed. The changes stay visible, and the next call retries.</exception>
     ValueTask SaveAsync(CancellationToken cancellationToken);
+
+    /// <summary>Like the other overload, for a request that began at a generation. Its samples must not be routed before this completes.</summary>
+    /// <exception cref="Errors.UnavailableException">Also if a field that another node registered first took a metric name; a retry succeeds.</exception>
+    ValueTask SaveAsync(long generation, CancellationToken cancellationToken) => SaveAsync(cancellationToken);
 }

@@ -117,6 +117,7 @@ internal sealed record ServerOptions
         RetentionRules = [.. reader.GetAll(Settings.StorageRetentionRules).Select(rule => rule!)],
         RollupRules = [.. reader.GetAll(Settings.StorageRollupRules).Select(rule => rule!)],
         RetentionBytes = reader.Get(Settings.StorageRetentionBytes),
+        EnforceRetentionPolicies = reader.Get(Settings.StorageEnforceRetentionPolicies),
         MaxFields = (int)reader.Get(Settings.WriteMaxFields),
         MaxExemplars = (int)reader.Get(Settings.StorageMaxExemplars),
         AllowUnlockedFolder = reader.Get(Settings.StorageAllowUnlockedFolder),

@@ -320,6 +320,10 @@ internal static class Settings
         "Storage:RetentionBytes", 1L << 20,
         "Maximum disk space of blocks. The oldest blocks are deleted first. The WAL and running compactions are not counted.");
 
+    public static Setting<bool> StorageEnforceRetentionPolicies { get; } = SettingTypes.Flag(
+        "Storage:EnforceRetentionPolicies", false,
+        "Expire data by the durations of InfluxQL retention policies. A policy can only shorten the retention that the other settings give its series.");
+
     public static Setting<long> StorageMaxExemplars { get; } = SettingTypes.Count(
         "Storage:MaxExemplars", "exemplars", StorageDefaults.MaxExemplars, 0, 10_000_000,
         "Maximum exemplars kept. The oldest are evicted first.");
@@ -350,7 +354,8 @@ internal static class Settings
             QueryExperimentalFunctions, QueryDurationExpressions, QueryExtendedRangeSelectors, QueryFillModifiers, QueryDelayedNameRemoval,
             QueryStartTimestamps]),
         ("Storage", [
-            StorageRetention, StorageRetentionRules, StorageRollupRules, StorageRetentionBytes, StorageShardCount, StorageMemtableBytes, StorageMemtableAge,
+            StorageRetention, StorageRetentionRules, StorageRollupRules, StorageRetentionBytes, StorageEnforceRetentionPolicies,
+            StorageShardCount, StorageMemtableBytes, StorageMemtableAge,
             StorageWalSegmentBytes, StorageMaxReplayBytes, StorageWalSyncInterval, StorageMaxExemplars, StorageAllowUnlockedFolder,
             MemorySettings.NewSeriesHeapLimit]),
         ("HTTP", [

@@ -6,6 +6,7 @@ internal static class SharedSettings
     public static IReadOnlyList<Setting> All { get; } =
     [
         Settings.StorageRetention, Settings.StorageRetentionRules, Settings.StorageRollupRules, Settings.StorageRetentionBytes,
+        Settings.StorageEnforceRetentionPolicies, Settings.WriteMaxFields,
         Settings.WriteAddDatabaseLabel, Settings.WriteMaxLineBytes, Settings.WriteMaxLabels, Settings.WriteMaxLabelNameBytes, Settings.WriteMaxLabelValueBytes,
         Settings.WriteMaxStringBytes, Settings.WriteStoreStrings,
         OtlpSettings.TranslationStrategy, OtlpSettings.PromoteResourceAttributes, OtlpSettings.PromoteAllResourceAttributes,

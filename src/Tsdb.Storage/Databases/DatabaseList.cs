@@ -9,7 +9,7 @@ using Tsdb.Storage.Telemetry;
 namespace Tsdb.Storage.Databases;
 
 /// <summary>The persistent list of the InfluxDB databases of all tenants, by stored name. Thread-safe.</summary>
-internal sealed class DatabaseList : IDatabaseList, IDisposable
+internal sealed class DatabaseList : IDisposable
 {
     private const int MaxNames = 1000; // per tenant: clients can send any number of names
     private const int MaxNameBytes = 16 << 10;
@@ -37,9 +37,6 @@ internal sealed class DatabaseList : IDatabaseList, IDisposable
 
     /// <summary>As <see cref="DatabaseNames.AddAsync"/>.</summary>
     public ValueTask AddAsync(string name) => IsKnownOrOverLimit(name) ? ValueTask.CompletedTask : new ValueTask(Task.Run(() => Add(name)));
-
-    /// <summary>As <see cref="DatabaseNames.RemoveAsync"/>.</summary>
-    public ValueTask RemoveAsync(string name) => new(Task.Run(() => Remove([name])));
 
     /// <summary>Removes the names of a tenant.</summary>
     public void Remove(TenantId tenant) => Remove(Of(tenant));

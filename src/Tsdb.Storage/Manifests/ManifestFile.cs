@@ -28,12 +28,10 @@ internal static class ManifestFile
     /// <exception cref="DataFolderException">The file has a newer format version.</exception>
     public static ManifestState Decode(ReadOnlySpan<byte> bytes, string path, out int lengthBytes)
     {
-        if (!RecordFormat.HasHeader(bytes, Magic, Version, path))
+        ManifestState state = ManifestState.Empty with
         {
-            throw new CorruptionException(path, 0, "the MANIFEST header is missing or invalid");
-        }
-
-        ManifestState state = ManifestState.Empty with { Namespaces = (NamespaceKind)(Math.Max(FirstVersion, RecordFormat.VersionOf(bytes)) - FirstVersion) };
+            Namespaces = ReadNamespaces(bytes, path) ?? throw new CorruptionException(path, 0, "the MANIFEST header is missing or invalid"),
+        };
         lengthBytes = RecordFormat.HeaderBytes;
         while (RecordFormat.TryGetPayload(bytes, lengthBytes, out ReadOnlySpan<byte> payload))
         {
@@ -49,6 +47,11 @@ internal static class ManifestFile
 
         return state;
     }
+
+    /// <summary>Returns the newest kind of namespace that the version admits; null if the header is invalid.</summary>
+    /// <exception cref="DataFolderException">The file has a newer format version.</exception>
+    public static NamespaceKind? ReadNamespaces(ReadOnlySpan<byte> bytes, string path) =>
+        RecordFormat.HasHeader(bytes, Magic, Version, path) ? (NamespaceKind)(Math.Max(FirstVersion, RecordFormat.VersionOf(bytes)) - FirstVersion) : null;
 
     private static ManifestState Apply(ManifestState state, ReadOnlySpan<byte> payload, string path, int offset)
     {

@@ -4,7 +4,9 @@ using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Manifests;
+using Tsdb.Storage.Postings;
 using Tsdb.Storage.Records;
+using Tsdb.Storage.Schema;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Recovery;
@@ -55,6 +57,8 @@ internal sealed class ManifestRebuild(IFileSystem files, DataDirectory directory
             // A missing block that no lost edit can have removed is data loss. Keep it listed, so that queries for its samples report it.
             Added = [.. blocks.Keys.Except(replaced).Except(unfinished.Select(block => block.Id)).Concat(areEditsMissing ? [] : missing).Order()],
             LastSequence = known.Select(block => block.MaxSequence).Append(_state.LastSequence).Max(),
+            Namespaces = ManifestFile.ReadNamespaces(bytes, directory.Path)
+                ?? (files.FileExists(Path.Combine(directory.Path, SchemaFile.Name)) ? NamespaceKind.Typed : NamespaceKind.Default),
         };
     }
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
@@ -29,7 +28,7 @@ internal static class ManifestRecovery
             }
             catch (CorruptionException found)
             {
-                corruption = $"{found.Message}; the file was saved as {Quarantine(files, directory, bytes)}";
+                corruption = $"{found.Message}; the file was saved as {QuarantinedCopy.Save(files, directory, ManifestFile.Name, bytes)}";
             }
         }
         else if (ManifestRebuild.HasData(files, directory) && !files.FileExists(directory.RestoreMarker))
@@ -51,22 +50,5 @@ internal static class ManifestRecovery
         }
 
         return Manifest.Open(files, directory.Path);
-    }
-
-    private static string Quarantine(IFileSystem files, DataDirectory directory, byte[] bytes)
-    {
-        files.CreateDirectory(directory.Quarantine);
-        int number = 1;
-        string path;
-        do
-        {
-            path = Path.Combine(directory.Quarantine, string.Create(CultureInfo.InvariantCulture, $"{ManifestFile.Name}-{number++}"));
-        }
-        while (files.FileExists(path));
-
-        using IWritableFile copy = files.CreateFile(path);
-        copy.Write(0, bytes);
-        copy.Sync();
-        return path;
     }
 }

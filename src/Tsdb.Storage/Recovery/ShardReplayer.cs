@@ -141,7 +141,7 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
     public void OnOpaque(TenantId tenant, SequenceNumber sequence, HistogramColumns opaque)
     {
         Prepare(sequence);
-        _memtable.Append(_aliases.Count == 0 ? histograms : WithSlotsUsed(histograms));
+        _memtable.Append(_aliases.Count == 0 ? opaque : WithSlotsUsed(opaque));
         SampleCount += opaque.Count;
     }
 

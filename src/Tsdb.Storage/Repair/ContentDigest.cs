@@ -21,6 +21,9 @@ internal sealed class ContentDigest
     /// <summary>The retention boundaries on this node. Replicas differ there because their clocks and blocks differ.</summary>
     public List<TimeRange> RetentionEdges { get; } = [];
 
+    /// <summary>The hash of the schema catalogs; null if it is unknown.</summary>
+    public UInt128? Schema { get; set; }
+
     /// <summary>The hash of all samples.</summary>
     public UInt128 Root => Shards.Aggregate(UInt128.Zero, (sum, shard) => sum + shard);
 

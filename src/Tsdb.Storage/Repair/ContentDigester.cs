@@ -18,8 +18,10 @@ namespace Tsdb.Storage.Repair;
 /// <param name="blocks">The blocks of samples.</param>
 /// <param name="retention">The retention rules.</param>
 /// <param name="tenantRetention">The tenants' retention limits.</param>
+/// <param name="policies">The durations of retention policies.</param>
 /// <param name="hasSizeLimit">True if size-based retention is enabled.</param>
-internal sealed class ContentDigester(ISeriesSource series, BlockSet blocks, RetentionPolicy retention, TenantRetention tenantRetention, bool hasSizeLimit)
+internal sealed class ContentDigester(
+    ISeriesSource series, BlockSet blocks, RetentionPolicy retention, TenantRetention tenantRetention, PolicyRetention policies, bool hasSizeLimit)
 {
     /// <summary>Digests the samples in a time range. Rollups, exemplars and metadata are not covered.</summary>
     /// <exception cref="Model.Errors.CorruptionException">Some of the samples are corrupt.</exception>
@@ -39,7 +41,7 @@ internal sealed class ContentDigester(ISeriesSource series, BlockSet blocks, Ret
         }
 
         long elapsedNs = Math.Max(0, NowNs - started);
-        digest.RetentionEdges.AddRange(retention.OldestKeptByRule().Concat(tenantRetention.OldestKeptByTenant())
+        digest.RetentionEdges.AddRange(retention.OldestKeptByRule().Concat(tenantRetention.OldestKeptByTenant()).Concat(policies.OldestKeptByPolicy())
             .Where(edgeNs => edgeNs != long.MinValue)
             .Distinct()
             .Select(edgeNs => new TimeRange(Timestamps.AddSaturating(edgeNs, -elapsedNs), edgeNs)));

@@ -11,8 +11,11 @@ internal sealed record RecoveredWal(IReadOnlyList<WalReplayResult> Shards, int M
     /// <summary>The end of each shard's intact records.</summary>
     public WalPosition[] Ends => [.. Shards.Select(shard => shard.End)];
 
+    /// <inheritdoc cref="Schema.SchemaStore.Loss"/>
+    public string? SchemaLoss { get; init; }
+
     /// <summary>Describes the data that recovery had to skip; null if there was none.</summary>
     public string? Loss => Shards.SelectMany(shard => shard.Quarantined).FirstOrDefault() is { } range
         ? $"the WAL segment {range.Path} is corrupt at byte {range.OffsetBytes}: {range.Reason}"
-        : MissingBlocks > 0 ? $"{MissingBlocks} blocks are missing" : null;
+        : MissingBlocks > 0 ? $"{MissingBlocks} blocks are missing" : SchemaLoss;
 }

@@ -23,7 +23,7 @@ internal sealed class RollupPlan(IReadOnlyList<RollupRule> rules, IReadOnlyList<
         {
             if ((hasNewWrites || isNewRule[i]) && SeriesSelector.MatchesRule(rules[i].Matchers, rules[i].Tenant, rows.Labels))
             {
-                return RollupLabel.Fits(rows.Labels);
+                return RollupLabel.Fits(rows.Labels) && SeriesNamespace.KindOf(rows.Labels) != NamespaceKind.Typed;
             }
         }
 

@@ -14,8 +14,16 @@ internal static class SchemaFile
     private const int RewrittenRecordBytes = 1 << 10; // small, because corruption loses a whole record
     private const int AppendedRecordBytes = 1 << 20; // large, so that a crash keeps all edits of a statement or none
 
-    public static byte[] Encode(IEnumerable<SchemaEdit> edits) =>
-        [.. RecordFormat.EncodeHeader(Magic, Version), .. EncodeRecords(edits, RecordFormat.HeaderBytes, RewrittenRecordBytes)];
+    public static byte[] Encode(IEnumerable<SchemaEdit> edits)
+    {
+        byte[] records = EncodeRecords(edits, RecordFormat.HeaderBytes, RewrittenRecordBytes);
+        return [.. RecordFormat.EncodeHeader(Magic, Version), .. records, .. EncodeEndMark(RecordFormat.HeaderBytes + records.Length)];
+    }
+
+    /// <summary>Encodes a record without edits. It keeps corruption of the record before it from being taken for a torn write.</summary>
+    public static byte[] EncodeEndMark(long offsetBytes) => RecordFormat.EncodeRecord([0], offsetBytes);
+
+    public static bool HasEndMark(ReadOnlySpan<byte> bytes) => bytes.EndsWith(EncodeEndMark(bytes.Length - RecordFormat.RecordHeaderBytes - 1));
 
     /// <summary>Encodes edits as records that start at the given file offset.</summary>
     public static byte[] EncodeRecords(IEnumerable<SchemaEdit> edits, long offsetBytes, int fullBytes = AppendedRecordBytes)
@@ -37,13 +45,26 @@ internal static class SchemaFile
     /// <exception cref="DataFolderException">The file has a newer format version.</exception>
     public static int Decode(ReadOnlySpan<byte> bytes, string path, Action<SchemaEdit> apply) => RecordFormat.ReadEach(bytes, Magic, Version, path, payload =>
     {
-        List<SchemaEdit>? edits = SchemaCodec.Decode(payload);
+        List<SchemaEdit>? edits = payload is [0] ? [] : SchemaCodec.Decode(payload);
         edits?.ForEach(apply);
         return edits is not null;
     });
 
-    /// <summary>Verifies a file that may still be growing: an incomplete last record is not corruption.</summary>
-    /// <exception cref="CorruptionException">The file is corrupt.</exception>
+    /// <summary>Returns the first corruption of a file, or null. An incomplete last record is none, since the file may still be growing.</summary>
     /// <exception cref="DataFolderException">The file has a newer format version.</exception>
-    public static void Check(ReadOnlySpan<byte> bytes, string path) => RecordFormat.Check(bytes, Magic, Version, path);
+    public static CorruptionException? FindCorruption(ReadOnlySpan<byte> bytes, string path)
+    {
+        try
+        {
+            RecordFormat.Check(bytes, Magic, Version, path);
+        }
+        catch (CorruptionException corruption)
+        {
+            return corruption;
+        }
+
+        return Decode(bytes[..RecordFormat.ValidLength(bytes)], path, _ => { }) == 0
+            ? null
+            : new CorruptionException(path, RecordFormat.HeaderBytes, "the checksums match, but a record after this offset holds invalid edits");
+    }
 }

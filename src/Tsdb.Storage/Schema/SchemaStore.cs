@@ -1,116 +1,76 @@
-using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Placement;
-using Tsdb.Model.Schema;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Records;
 using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Storage.Schema;
 
-/// <summary>The persistent schema catalogs of all tenants. Reads take no lock. Thread-safe.</summary>
+/// <summary>The persistent schema catalogs of all tenants. Changes are visible at once, and durable after <see cref="SaveAsync"/>. Thread-safe.</summary>
 internal sealed class SchemaStore : IDisposable
 {
     private const int MinRewriteBytes = 1 << 20;
 
-    private readonly Lock _gate = new(); // guards changes of the tables
+    private readonly Lock _gate = new(); // guards changes of the state
     private readonly RecordLog _file;
     private readonly UnsavedChanges<SchemaEdit> _unsaved;
-    private readonly int _maxFields;
-    private readonly LogThrottle _fullWarnings;
+    private readonly Action<SchemaState> _onChanged;
     private readonly ILogger _log;
-    private volatile ImmutableDictionary<TenantId, SchemaTable> _tables = [];
+    private volatile SchemaState _state = SchemaState.Empty;
+    private SchemaState _saved;
+    private bool _needsEndMark;
+    private bool _hasRemovedTenant; // whose names must not stay in the file
 
-    /// <summary>Opens the store. The caller must hold the data directory lock.</summary>
+    /// <summary>Opens the store, and repairs its file. The caller must hold the data directory lock.</summary>
+    /// <param name="files">The file system.</param>
+    /// <param name="directory">The data directory.</param>
+    /// <param name="registrar">Registers fields.</param>
+    /// <param name="onChanged">Receives the first and each later state, in order.</param>
+    /// <param name="log">Receives reports of corruption.</param>
     /// <exception cref="DataFolderException">The file has a newer format version.</exception>
-    public SchemaStore(IFileSystem files, DataDirectory directory, int maxFields, TimeProvider time, ILogger log)
+    public SchemaStore(IFileSystem files, DataDirectory directory, FieldRegistrar registrar, Action<SchemaState> onChanged, ILogger log)
     {
-        (_maxFields, _fullWarnings, _log) = (maxFields, new LogThrottle(time), log);
+        (Registrar, _onChanged, _log) = (registrar, onChanged, log);
         _file = new RecordLog(files, directory.Path, SchemaFile.Name, MinRewriteBytes);
-        _unsaved = new UnsavedChanges<SchemaEdit>(_gate, Write, "schema catalog");
+        _unsaved = new UnsavedChanges<SchemaEdit>(_gate, _ => Write(), "schema catalog");
         if (_file.TryReadAll() is { } bytes)
         {
-            int corruptBytes = SchemaFile.Decode(bytes, _file.FilePath, edit => _tables = _tables.SetItem(edit.Tenant, Of(edit.Tenant).With(edit.Change)));
-            if (corruptBytes == 0)
-            {
-                _file.OpenForAppend(bytes.Length, contentBytes: bytes.Length);
-            }
-            else
-            {
-                StorageLog.SchemaCorrupt(_log, _file.FilePath, corruptBytes, "");
-            }
+            Open(bytes, files, directory);
         }
+
+        onChanged(_saved = _state);
     }
 
-    public SchemaTable Of(TenantId tenant) => _tables.GetValueOrDefault(tenant, SchemaTable.Empty);
+    public SchemaState State => _state;
 
-    /// <inheritdoc cref="ISchemaCatalog.Register"/>
-    public FieldEntry? Register(TenantId tenant, string database, string measurement, string field, FieldType type)
-    {
-        if (Of(tenant).Read(database).FieldsOf(measurement).GetValueOrDefault(field) is { } known && known.Types.Contains(type))
-        {
-            return known;
-        }
+    public FieldRegistrar Registrar { get; }
 
-        lock (_gate)
-        {
-            DatabaseSchema schema = Of(tenant).Read(database);
-            if (Of(tenant).FieldCount < _maxFields || schema.FieldsOf(measurement).ContainsKey(field))
-            {
-                FieldEntry entry = schema.Describe(measurement, field, type);
-                Apply(tenant, [new SchemaChange(database, entry)]);
-                return entry;
-            }
-        }
+    /// <summary>Describes the corruption that made the store lose entries when it was opened; null if there was none.</summary>
+    public string? Loss { get; private set; }
 
-        if (_fullWarnings.IsDue())
-        {
-            StorageLog.SchemaFull(_log, _maxFields, field, measurement);
-        }
-
-        return null;
-    }
-
-    /// <inheritdoc cref="ISchemaCatalog.RegisterDatabaseTag"/>
-    public void RegisterDatabaseTag(TenantId tenant, string database, string measurement, string label)
-    {
-        if (Of(tenant).Read(database).DatabaseTags.ContainsKey(measurement))
-        {
-            return;
-        }
-
-        lock (_gate)
-        {
-            DatabaseSchema schema = Of(tenant).Read(database);
-            if (!schema.DatabaseTags.ContainsKey(measurement) && (Of(tenant).FieldCount < _maxFields || schema.Measurements.ContainsKey(measurement)))
-            {
-                Apply(tenant, [new SchemaChange(database, new DatabaseTagEntry(measurement, label))]);
-            }
-        }
-    }
-
-    /// <summary>Applies changes in order, and makes them visible together. They are durable after <see cref="SaveAsync"/>.</summary>
-    public void Apply(TenantId tenant, IEnumerable<SchemaChange> changes)
+    /// <summary>Changes the state atomically, and returns the result.</summary>
+    public SchemaState Update(Func<SchemaState, SchemaState> change)
     {
         lock (_gate)
         {
-            SchemaTable table = Of(tenant);
-            foreach (SchemaChange change in changes)
+            SchemaState next = change(_state);
+            if (next != _state)
             {
-                (SchemaTable before, table) = (table, table.With(change));
-                if (!ReferenceEquals(before, table))
-                {
-                    _unsaved.Add(new SchemaEdit(tenant, change));
-                }
+                _unsaved.Touch(); // first: whoever sees an entry must find it unsaved
+                _onChanged(_state = next);
             }
 
-            _tables = _tables.SetItem(tenant, table); // last: whoever sees an entry must find it unsaved
+            return next;
         }
     }
 
-    /// <inheritdoc cref="ISchemaCatalog.SaveAsync"/>
+    /// <summary>Applies <see cref="FieldRegistrar.Register"/>, and returns the result.</summary>
+    public SchemaState Register(IEnumerable<SchemaEdit> wanted) => Update(state => wanted.Aggregate(state, Registrar.Register));
+
+    /// <summary>Completes when all earlier changes are durable.</summary>
+    /// <exception cref="UnavailableException">The disk write failed; the next call retries.</exception>
     public ValueTask SaveAsync(CancellationToken cancellationToken) => _unsaved.SaveAsync(cancellationToken);
 
     /// <summary>The synchronous form of <see cref="SaveAsync"/>.</summary>
@@ -120,30 +80,88 @@ internal sealed class SchemaStore : IDisposable
     /// <exception cref="UnavailableException">The disk write failed.</exception>
     public void Remove(TenantId tenant)
     {
-        Apply(tenant, Of(tenant).ChangesTo(SchemaTable.Empty));
+        Update(state =>
+        {
+            SchemaState rest = state.Without(tenant);
+            _hasRemovedTenant |= rest != state;
+            return rest;
+        });
         _unsaved.Save();
     }
 
     /// <summary>Saves and closes the file. No call may be in flight.</summary>
     public void Dispose()
     {
-        try
+        TryWrite(() =>
         {
             _unsaved.Save();
-        }
-        catch (UnavailableException failure)
-        {
-            StorageLog.SchemaNotSaved(_log, failure.Message);
-        }
-
+            _needsEndMark = _needsEndMark && !_file.TryAppend(SchemaFile.EncodeEndMark(_file.LengthBytes));
+        });
         _file.Dispose();
     }
 
-    private void Write(IReadOnlyList<SchemaEdit> edits)
+    private void Open(byte[] bytes, IFileSystem files, DataDirectory directory)
     {
-        if (_file.NeedsRewrite || !_file.TryAppend(SchemaFile.EncodeRecords(edits, _file.LengthBytes)))
+        int unreadBytes = SchemaFile.Decode(bytes, _file.FilePath, edit => _state = _state.With(edit));
+        if (unreadBytes == 0)
         {
-            _file.Rewrite(SchemaFile.Encode(_tables.SelectMany(table => table.Value.Content.Select(change => new SchemaEdit(table.Key, change)))));
+            _file.OpenForAppend(bytes.Length, contentBytes: bytes.Length);
+            _needsEndMark = !SchemaFile.HasEndMark(bytes);
+            return;
         }
+
+        if (SchemaFile.FindCorruption(bytes, _file.FilePath) is { } corruption)
+        {
+            Loss = corruption.Message;
+            StorageLog.SchemaCorrupt(_log, Loss, unreadBytes, directory.Quarantine);
+        }
+        else
+        {
+            StorageLog.SchemaTorn(_log, _file.FilePath, unreadBytes);
+        }
+
+        TryWrite(() =>
+        {
+            if (Loss is not null)
+            {
+                QuarantinedCopy.Save(files, directory, SchemaFile.Name, bytes);
+            }
+
+            Write();
+        });
+    }
+
+    private void TryWrite(Action write)
+    {
+        try
+        {
+            write();
+        }
+        catch (Exception failure) when (failure is UnavailableException or IOException or UnauthorizedAccessException)
+        {
+            StorageLog.SchemaNotSaved(_log, _file.FilePath, failure.Message);
+        }
+    }
+
+    private void Write()
+    {
+        SchemaState state;
+        bool mustRewrite;
+        lock (_gate)
+        {
+            (state, mustRewrite, _hasRemovedTenant) = (_state, _hasRemovedTenant || _file.NeedsRewrite, false);
+        }
+
+        _needsEndMark = false; // also after a failure, which closes the file
+        if (!mustRewrite && _file.TryAppend(SchemaFile.EncodeRecords(_saved.EditsTo(state), _file.LengthBytes)))
+        {
+            _needsEndMark = true;
+        }
+        else
+        {
+            _file.Rewrite(SchemaFile.Encode(state.Content));
+        }
+
+        _saved = state;
     }
 }

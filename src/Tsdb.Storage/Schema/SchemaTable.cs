@@ -18,11 +18,6 @@ internal sealed record SchemaTable
     /// <inheritdoc cref="ISchemaCatalog.Generation"/>
     public long Generation { get; private init; }
 
-    /// <summary>The changes that build this table from an empty one.</summary>
-    public IEnumerable<SchemaChange> Content =>
-        Databases.OrderBy(database => database.Key, StringComparer.Ordinal)
-            .SelectMany(database => database.Value.Entries.Select(entry => new SchemaChange(database.Key, entry)));
-
     public DatabaseSchema Read(string database) => Databases.GetValueOrDefault(database, DatabaseSchema.Empty);
 
     /// <summary>Returns the table after a change; this one if the change has no effect.</summary>
@@ -36,27 +31,34 @@ internal sealed record SchemaTable
         }
 
         DatabaseSchema after = change.IsRemoval ? before.Without(change.Entry) : before.With(change.Entry);
-        bool affectsWriters = change.Entry switch
-        {
-            ContinuousQueryEntry => false,
-            FieldEntry field when !change.IsRemoval => former is FieldEntry known && !Extends(field, known),
-            DatabaseTagEntry => former is not null,
-            _ => true,
-        };
         return new SchemaTable
         {
             Databases = change.IsRemoval && !after.Entries.Any() ? Databases.Remove(change.Database) : Databases.SetItem(change.Database, after),
             FieldCount = FieldCount + (change.Entry is not FieldEntry ? 0 : change.IsRemoval ? -1 : former is null ? 1 : 0),
-            Generation = affectsWriters ? Interlocked.Increment(ref s_lastGeneration) : Generation,
+            Generation = AffectsWriters(change) ? NextGeneration() : Generation,
         };
     }
 
-    /// <summary>Returns the changes that turn this table into another.</summary>
-    public List<SchemaChange> ChangesTo(SchemaTable other) =>
-    [
-        .. Content.Where(own => Find(other.Read(own.Database), own.Entry) is null).Select(own => own with { IsRemoval = true }),
-        .. other.Content.Where(wanted => !AreEqual(Find(Read(wanted.Database), wanted.Entry), wanted.Entry)),
-    ];
+    /// <summary>Returns another table's content, with this table's generation unless the difference affects writers.</summary>
+    public SchemaTable ReplacedBy(SchemaTable other) =>
+        ChangesTo(other).Any() ? other with { Generation = ChangesTo(other).Any(AffectsWriters) ? NextGeneration() : Generation } : this;
+
+    /// <summary>Returns the changes that turn this table into another. Fast if one derives from the other, because it skips the parts that they share.</summary>
+    public IEnumerable<SchemaChange> ChangesTo(SchemaTable other) => ReferenceEquals(Databases, other.Databases) ? [] :
+        from database in Databases.Keys.Union(other.Databases.Keys).Order(StringComparer.Ordinal)
+        let before = Read(database)
+        let after = other.Read(database)
+        where !ReferenceEquals(before, after)
+        from change in Unshared(before, after).Where(own => Find(after, own) is null).Select(own => new SchemaChange(database, own, IsRemoval: true))
+            .Concat(Unshared(after, before).Where(wanted => !AreEqual(Find(before, wanted), wanted)).Select(wanted => new SchemaChange(database, wanted)))
+        select change;
+
+    private static long NextGeneration() => Interlocked.Increment(ref s_lastGeneration);
+
+    private static IEnumerable<SchemaEntry> Unshared(DatabaseSchema schema, DatabaseSchema other) => schema.Measurements
+        .Where(measurement => !ReferenceEquals(measurement.Value, other.FieldsOf(measurement.Key)))
+        .SelectMany(measurement => measurement.Value.Values)
+        .Concat<SchemaEntry>(schema.DatabaseTags.Values).Concat(schema.DeclaredPolicies.Values).Concat(schema.ContinuousQueries.Values);
 
     private static SchemaEntry? Find(DatabaseSchema schema, SchemaEntry entry) => entry switch
     {
@@ -71,7 +73,13 @@ internal sealed record SchemaTable
         ? one.OwnsMetricName == other.OwnsMetricName && one.Types.SequenceEqual(other.Types)
         : left == right;
 
-    // True if writers that cached the known entry still write the right series. Only a field's first number decides on its metric name.
-    private static bool Extends(FieldEntry field, FieldEntry known) =>
-        field.Types.AsSpan().StartsWith(known.Types.AsSpan(), comparer: null) && (field.OwnsMetricName == known.OwnsMetricName || known.Types is [FieldType.Text]);
+    // Writers that cached a field stay right as long as it keeps its types and, once it has a numeric one, its labels.
+    private bool AffectsWriters(SchemaChange change) => (change.Entry, Find(Read(change.Database), change.Entry)) switch
+    {
+        (ContinuousQueryEntry, _) => false,
+        (PolicyEntry, _) => true,
+        (FieldEntry field, FieldEntry known) when !change.IsRemoval =>
+            known.Types.Except(field.Types).Any() || (field.OwnsMetricName != known.OwnsMetricName && known.Types is not [FieldType.Text]),
+        (_, var known) => known is not null,
+    };
 }

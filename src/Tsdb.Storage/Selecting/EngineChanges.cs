@@ -8,7 +8,8 @@ using Tsdb.Storage.Rollups;
 namespace Tsdb.Storage.Selecting;
 
 /// <summary>The engine's <see cref="ISourceChanges"/>: the journal, and how far retention has advanced.</summary>
-internal sealed class EngineChanges(ChangeJournal journal, RetentionPolicy retention, TenantRetention tenants, RollupSet rollups) : ISourceChanges
+internal sealed class EngineChanges(ChangeJournal journal, RetentionPolicy retention, TenantRetention tenants, PolicyRetention policies, RollupSet rollups)
+    : ISourceChanges
 {
     private readonly TimeSpan? _shortest = retention.Shortest;
 
@@ -21,8 +22,7 @@ internal sealed class EngineChanges(ChangeJournal journal, RetentionPolicy reten
     /// <inheritdoc/>
     public long RetentionHorizonNs(TenantId tenant)
     {
-        TimeSpan? limit = tenants.Of(tenant);
-        if ((limit is null || _shortest < limit ? _shortest : limit) is not { } kept)
+        if (Shorter(_shortest, Shorter(tenants.Of(tenant), policies.ShortestOf(tenant))) is not { } kept)
         {
             return long.MinValue;
         }
@@ -31,4 +31,6 @@ internal sealed class EngineChanges(ChangeJournal journal, RetentionPolicy reten
         long marginNs = rollups.Blocks.All.IsEmpty ? 0 : 2 * Days.LengthNs;
         return Timestamps.AddSaturating(Timestamps.FromDateTimeOffset(retention.Clock.ReadLatest()), marginNs - (kept.Ticks * TimeSpan.NanosecondsPerTick));
     }
+
+    private static TimeSpan? Shorter(TimeSpan? left, TimeSpan? right) => right is null || left < right ? left : right;
 }

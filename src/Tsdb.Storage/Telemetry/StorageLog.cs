@@ -110,11 +110,11 @@ internal static partial class StorageLog
     public static partial void DatabasesCorrupt(ILogger log, string path, long damagedBytes);
 
     [LoggerMessage(80, LogLevel.Error,
-        "{Path} has {DamagedBytes} corrupt bytes; a copy is kept as {Copy}. No sample is lost, but the affected fields are not listed until they are written "
-        + "again. Check the retention policies and continuous queries, and create the missing ones again.")]
-    public static partial void SchemaCorrupt(ILogger log, string path, long damagedBytes, string copy);
+        "{Damage}. The schema entries in {DamagedBytes} bytes are lost, but no sample is; the file is copied to {Quarantine}. The affected fields are listed "
+        + "again when they are written. Check the retention policies and continuous queries, and create the missing ones again.")]
+    public static partial void SchemaCorrupt(ILogger log, string damage, long damagedBytes, string quarantine);
 
-    [LoggerMessage(81, LogLevel.Warning, "Truncated an incomplete record of {TornBytes} bytes at the end of {Path}, most likely from an interrupted write.")]
+    [LoggerMessage(81, LogLevel.Warning, "{Path} ends in an incomplete record of {TornBytes} bytes, from an interrupted write; it is dropped.")]
     public static partial void SchemaTorn(ILogger log, string path, long tornBytes);
 
     [LoggerMessage(82, LogLevel.Warning,
@@ -122,8 +122,12 @@ internal static partial class StorageLog
         + "without an entry, so InfluxQL does not list them or know their types. This is logged at most once an hour.")]
     public static partial void SchemaFull(ILogger log, int limit, string field, string measurement);
 
-    [LoggerMessage(83, LogLevel.Warning, "The last changes of the schema catalog, which were not acknowledged, are lost. {Reason}")]
-    public static partial void SchemaNotSaved(ILogger log, string reason);
+    [LoggerMessage(83, LogLevel.Warning, "Cannot write {Path}; no acknowledged change is affected. {Reason}")]
+    public static partial void SchemaNotSaved(ILogger log, string path, string reason);
+
+    [LoggerMessage(84, LogLevel.Warning,
+        "The duration of the retention policy {Policy} of the database \"{Database}\" is not enforced: {Reason}. This is logged only for the first such policy.")]
+    public static partial void PolicyNotEnforced(ILogger log, string policy, string database, string reason);
 
     [LoggerMessage(26, LogLevel.Warning,
         "Cannot write a database name to {Path}: {Reason} After a restart, the database is not listed until it is written to again.")]

@@ -16,9 +16,10 @@ namespace Tsdb.Storage.Tenants;
 /// <param name="Databases">The InfluxDB databases.</param>
 /// <param name="Schema">The schema catalogs.</param>
 /// <param name="Retention">The per-tenant retention limits.</param>
+/// <param name="Policies">The durations of retention policies.</param>
 internal sealed record StoredData(
     EngineAppender Appender, EngineSeriesSource Series, MetadataStore Metadata, ExemplarStore Exemplars, DatabaseList Databases, SchemaStore Schema,
-    TenantRetention Retention)
+    TenantRetention Retention, PolicyRetention Policies)
 {
     /// <summary>Whether the tenant views accept writes and deletions.</summary>
     public DirectWrites Direct { get; } = new();

@@ -1,38 +1,40 @@
-using Tsdb.Model.Placement;
-using Tsdb.Model.Schema;
+using Tsdb.Storage.Schema;
 
 namespace Tsdb.Storage.Tenants;
 
-/// <summary>One tenant's view of the schema catalogs.</summary>
-internal sealed class TenantSchema(StoredData stored, TenantId tenant) : ISchemaCatalog
+/// <summary>One tenant's schema catalog in this engine.</summary>
+/// <param name="stored">The data of all tenants.</param>
+/// <param name="writer">The tenant's appender, which is closed when the tenant is deleted.</param>
+/// <param name="commit">Runs a change that no write of samples follows.</param>
+internal sealed class TenantSchema(StoredData stored, TenantAppender writer, CommitChange commit) : SchemaView(writer.Tenant)
 {
     /// <inheritdoc/>
-    public long Generation => stored.Schema.Of(tenant).Generation;
+    protected override SchemaState Cached => stored.Schema.State;
 
     /// <inheritdoc/>
-    public IReadOnlyCollection<string> Databases => [.. stored.Schema.Of(tenant).Databases.Keys];
+    public override ValueTask SaveAsync(CancellationToken cancellationToken) => stored.Schema.SaveAsync(cancellationToken);
 
     /// <inheritdoc/>
-    public DatabaseSchema Read(string database) => stored.Schema.Of(tenant).Read(database);
-
-    /// <inheritdoc/>
-    public string PolicyLabel(string database, string? policy) => Read(database).PolicyLabel(policy);
-
-    /// <inheritdoc/>
-    public FieldEntry? Register(string database, string measurement, string field, FieldType type) =>
-        stored.Schema.Register(tenant, database, measurement, field, type);
-
-    /// <inheritdoc/>
-    public void RegisterDatabaseTag(string database, string measurement, string label) =>
-        stored.Schema.RegisterDatabaseTag(tenant, database, measurement, label);
-
-    /// <inheritdoc/>
-    public ValueTask ChangeAsync(IReadOnlyList<SchemaChange> changes, CancellationToken cancellationToken)
+    /// <remarks>Replicas get the entry before the samples that follow it.</remarks>
+    protected override SchemaState Register(SchemaEdit wanted)
     {
-        stored.Schema.Apply(tenant, changes);
-        return SaveAsync(cancellationToken);
+        writer.ThrowIfClosed();
+        stored.Direct.ThrowIfClosed();
+        stored.Appender.BeginWrite();
+        try
+        {
+            return stored.Schema.Register([wanted]);
+        }
+        finally
+        {
+            stored.Appender.EndWrite();
+        }
     }
 
     /// <inheritdoc/>
-    public ValueTask SaveAsync(CancellationToken cancellationToken) => stored.Schema.SaveAsync(cancellationToken);
+    protected override ValueTask ApplyAsync(SchemaEdit[] edits, CancellationToken cancellationToken)
+    {
+        writer.ThrowIfClosed();
+        return commit(() => stored.Schema.Update(state => state.With(edits)), cancellationToken);
+    }
 }

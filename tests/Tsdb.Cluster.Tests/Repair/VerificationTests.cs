@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using Tsdb.Cluster.Repair;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Testing.Processes;
 
@@ -65,6 +66,17 @@ public sealed class VerificationTests
         Assert.That((difference.Day, difference.Shards.Count, difference.Minority.Single()), Is.EqualTo((new DateOnly(1970, 1, 2), 1, address)));
         Assert.That((report.IsConsistent, report.Resyncing), Is.EqualTo((false, address)));
         Assert.That(_nodes.Where(node => !node.Resyncs.IsEmpty), Is.EqualTo(new[] { _nodes[resynced] }));
+    }
+
+    [Test]
+    public async Task SchemaOfAReplicaDiffers_IsReportedWithoutAResync()
+    {
+        _nodes.ForEach(node => node.Database.Tenant.Schema.Register("db", "m", "f", FieldType.Text));
+        _nodes[2].Database.Tenant.Schema.Register("db", "m", "f", FieldType.Bool);
+
+        VerifyReport report = await VerifyAsync();
+
+        Assert.That((report.IsConsistent, report.SchemaDifferences.Single(), report.Resyncing), Is.EqualTo((false, _nodes[2].Address.Authority, (string?)null)));
     }
 
     [Test]

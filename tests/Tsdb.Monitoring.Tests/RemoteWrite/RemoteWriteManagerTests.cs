@@ -59,6 +59,7 @@ public sealed class RemoteWriteManagerTests
         await _node.StartAsync(
             Entry(_receiver.Address, "headers: {X-Key: k}, write_relabel_configs: [{action: drop, source_labels: [__name__, site], regex: 'noise;x'}]"),
             ("site", "x"), ("zone", "z"));
+        shop.WriteLineProtocol("typed text=\"hidden\""u8);
         shop.Write(LabelSet.OfMetric("kept", ("site", "own")), Host.Time.Start, 1);
         shop.Write(LabelSet.OfMetric("noise"), Host.Time.Start, 1);
         await _node.WriteAsync("foreign", 1);

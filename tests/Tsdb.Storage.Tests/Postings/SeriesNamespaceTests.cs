@@ -21,6 +21,16 @@ public sealed class SeriesNamespaceTests
     }
 
     [Test]
+    public void Stored_TypedExample_IsAsDocumented()
+    {
+        byte[] example = FormatDocument.Bytes("hex labels of a typed series");
+
+        Assert.That(SeriesNamespace.Of(Shop.Tenant, isTyped: true).Stored(LabelSet.OfMetric("up").Canonical, buffer: []).ToArray(), Is.EqualTo(example));
+        Assert.That((SeriesNamespace.OwnerOf(example), SeriesNamespace.KindOf(example)), Is.EqualTo((Shop.Tenant, NamespaceKind.Typed)));
+        Assert.That(Shop.Contains(example), Is.False);
+    }
+
+    [Test]
     public void VirtualShard_FieldsOfOneLine_IsTheSame()
     {
         IEnumerable<VirtualShard> shards = Enumerable.Range(0, 20).Select(field =>

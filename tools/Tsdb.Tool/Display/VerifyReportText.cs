@@ -44,7 +44,13 @@ internal static class VerifyReportText
             yield return $"Difference on {difference.GetProperty("day")} at {List(Texts(difference, "minority"))}, in virtual shard(s) {shown}.";
         }
 
-        yield return Conclude(report, differences.Length);
+        string[] schemas = report.TryGetProperty("schemaDifferences", out _) ? Texts(report, "schemaDifferences") : [];
+        if (schemas.Length > 0)
+        {
+            yield return $"The schema differs from the primary's at {List(schemas)}. A restart makes a replica copy it again.";
+        }
+
+        yield return schemas.Length > 0 && differences.Length == 0 ? "No differences in the samples." : Conclude(report, differences.Length);
     }
 
     private static string Describe(JsonElement member)

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Samples;
 using Tsdb.Storage.Blocks.Columns;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Reading;
@@ -81,7 +82,7 @@ internal sealed class BlockSeriesView(Block block, BlockFrame chunks, Inspection
             FieldText.Number(entry.Ordinal),
             entry.Codec.ToString(),
             entry.Unit.ToString(),
-            entry.Kind.ToString(),
+            entry.Kind == SampleKind.Float ? "Float" : "Opaque",
             FieldText.Number(entry.Column.Count),
             FieldText.Time(entry.Column.MinTimeNs),
             FieldText.Time(entry.Column.MaxTimeNs),

@@ -6,10 +6,11 @@ namespace Tsdb.Tool.Verbs;
 internal static class InspectVerb
 {
     public static Command Create() =>
-        new("inspect", "Show the contents of WAL segments, blocks and tombstones.\nRead-only. Exits with 1 if corruption is found.")
+        new("inspect", "Show the contents of WAL segments, blocks, tombstones and the schema.\nRead-only. Exits with 1 if corruption is found.")
         {
             InspectWalVerb.Create(),
             InspectBlockVerb.Create(),
             InspectTombstonesVerb.Create(),
+            InspectSchemaVerb.Create(),
         };
 }

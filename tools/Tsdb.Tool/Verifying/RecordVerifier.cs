@@ -8,6 +8,7 @@ using Tsdb.Storage.Databases;
 using Tsdb.Storage.Exemplars;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Metadata;
+using Tsdb.Storage.Schema;
 using Tsdb.Storage.Snapshots;
 using Tsdb.Storage.Tombstones;
 using Tsdb.Tool.Backups;
@@ -30,6 +31,7 @@ internal sealed class RecordVerifier(IFileSystem files, DataDirectory directory,
         Check(ExemplarFile.Name, (bytes, path) => ExemplarFile.Check(bytes, path));
         Check(DatabaseFile.Name, (bytes, path) => DatabaseFile.Check(bytes, path));
         Check(DatabaseFile.UnlabeledName, (bytes, path) => DatabaseFile.Check(bytes, path));
+        Check(SchemaFile.Name, CheckSchema);
         Check(TombstoneFile.Name, (bytes, path) => CheckTombstones(bytes, path, TombstoneFile.CopyName));
         Check(TombstoneFile.CopyName, (bytes, path) => CheckTombstones(bytes, path, TombstoneFile.Name));
         Check(TokenFile.Name, (bytes, path) => TokenFile.Decode(bytes, path));
@@ -56,6 +58,14 @@ internal sealed class RecordVerifier(IFileSystem files, DataDirectory directory,
         byte[] bytes = files.ReadWhole(path);
         stats.Read(bytes.Length);
         return bytes;
+    }
+
+    private static void CheckSchema(byte[] bytes, string path)
+    {
+        if (SchemaFile.FindCorruption(bytes, path) is { } corruption)
+        {
+            throw corruption;
+        }
     }
 
     // A server writes the two files in sequence, so they may briefly differ. Real corruption persists on a second read.

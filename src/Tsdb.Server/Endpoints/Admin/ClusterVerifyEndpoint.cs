@@ -28,7 +28,7 @@ internal sealed class ClusterVerifyEndpoint(IClusterHost cluster) : IEndpoint
             report.IsConsistent, new Rfc3339Time(report.Through), [.. report.Members.Select(Describe)],
             report.ComparedDays, report.RetentionDays, report.ChangingDays,
             [.. report.Differences.Select(difference => new DayDifference(difference.Day, difference.Shards.ToString(), difference.Minority))],
-            report.Resyncing, report.RepairError);
+            report.SchemaDifferences, report.Resyncing, report.RepairError);
         await Envelope.WriteAsync(context, verification, AdminJson.Default.Verification);
     }
 
@@ -43,6 +43,7 @@ internal sealed record Verification(
     [property: Description("Skipped because retention ends within them.")] IReadOnlyList<DateOnly> RetentionDays,
     [property: Description("Compared only in part because they were being changed.")] IReadOnlyList<DateOnly> ChangingDays,
     DayDifference[] Differences,
+    [property: Description("The replicas whose schema differs from their primary's. Restart them.")] IReadOnlyList<string> SchemaDifferences,
     [property: Description("The member that was instructed to start a full resync.")] string? Resyncing,
     [property: Description("Why the requested repair was not started.")] string? RepairError);
 

@@ -3,6 +3,7 @@ using Tsdb.Encoding.Gorilla;
 using Tsdb.Encoding.Histograms;
 using Tsdb.Encoding.Opaque;
 using Tsdb.Model.Samples;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Writing;
 using Tsdb.Storage.Chunks;
@@ -15,7 +16,8 @@ namespace Tsdb.Storage.Blocks.Rewriting;
 internal sealed unsafe class OpaqueRewriter
 {
     // A chunk is decoded whole, so these bound what a query for a few samples decodes.
-    private const int MaxSamples = 256;
+    private const int MaxHistograms = 256;
+    private const int MaxFieldValues = 1024;
     private const int MaxBytes = 128 << 10; // but at least one opaque value
 
     private readonly MergedOpaqueReader _reader = new();
@@ -23,6 +25,7 @@ internal sealed unsafe class OpaqueRewriter
     private readonly HistogramChunkEncoder _columns = new();
     private byte[] _opaque = [];
     private TimeUnit _unit; // the coarsest of all timestamps so far
+    private int _maxSamples;
     private long _windowEndNs;
 
     /// <summary>Adds the series' opaque values to the writer.</summary>
@@ -42,7 +45,7 @@ internal sealed unsafe class OpaqueRewriter
 
     private void Append(long timestampNs, ReadOnlySpan<byte> encoded, BlockWriter writer)
     {
-        bool fits = _samples.Count < MaxSamples && timestampNs <= _windowEndNs && _samples.LengthBytes + encoded.Length <= MaxBytes;
+        bool fits = _samples.Count < _maxSamples && timestampNs <= _windowEndNs && _samples.LengthBytes + encoded.Length <= MaxBytes;
         if (_samples.Count > 0 && !fits)
         {
             FinishChunk(writer);
@@ -51,7 +54,9 @@ internal sealed unsafe class OpaqueRewriter
         if (_samples.Count == 0)
         {
             _unit = TimeUnit.Seconds;
-            _windowEndNs = TimeWindow.EndOf(timestampNs);
+
+            // Field values are often sparse, and cutting them at each window would leave chunks that are mostly overhead.
+            (_maxSamples, _windowEndNs) = OpaqueValue.IsFieldValue(encoded) ? (MaxFieldValues, long.MaxValue) : (MaxHistograms, TimeWindow.EndOf(timestampNs));
         }
 
         _unit = GorillaEncoder.CoarsestUnit(timestampNs, _unit);

@@ -1,4 +1,6 @@
+using System.IO.Hashing;
 using Tsdb.Model.Samples;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Chunks;
 
@@ -15,11 +17,13 @@ namespace Tsdb.Storage.Head.Memtable;
 internal sealed unsafe class OpaqueLeaves
 {
     private const int Alignment = 8;
+    private const int RecentTexts = 1 << 13;
 
     private readonly NativeArena _arena;
     private readonly SkipList _list;
     private readonly LeafAppender _leaves;
     private NativeArena.Cursor _cursor;
+    private double[]? _recentTexts; // addresses by hash; 0 for none
 
     public OpaqueLeaves(NativeArena arena, PieceAllocator pieces)
     {
@@ -33,14 +37,11 @@ internal sealed unsafe class OpaqueLeaves
     /// <summary>Adds a sample in any order. Writer only.</summary>
     /// <param name="slot">The series.</param>
     /// <param name="timestampNs">The timestamp.</param>
-    /// <param name="encoded">At most <see cref="Model.Schema.OpaqueValue.MaxLengthBytes"/> bytes; copied.</param>
+    /// <param name="encoded">At most <see cref="OpaqueValue.MaxLengthBytes"/> bytes; copied.</param>
     /// <returns>True if the timestamp is new, false if a sample was replaced.</returns>
     /// <exception cref="OutOfMemoryException">Allocation failed; nothing changed.</exception>
-    public bool Add(uint slot, long timestampNs, ReadOnlySpan<byte> encoded)
-    {
-        byte* destination = _arena.At(_arena.Allocate(ref _cursor, StoredOpaqueValue.SizeOf(encoded), Alignment));
-        return _leaves.Add(slot, timestampNs, StoredOpaqueValue.Write(destination, encoded)) == AppendStatus.Late;
-    }
+    public bool Add(uint slot, long timestampNs, ReadOnlySpan<byte> encoded) =>
+        _leaves.Add(slot, timestampNs, encoded[0] == OpaqueValue.TextTag ? Share(encoded) : Store(encoded)) == AppendStatus.Late;
 
     public bool Contains(uint slot) => _list.First(slot) != 0;
 
@@ -68,4 +69,19 @@ internal sealed unsafe class OpaqueLeaves
             }
         }
     }
+
+    // Most strings repeat, within a series and across series, so their samples share one copy.
+    private double Share(ReadOnlySpan<byte> text)
+    {
+        ref double address = ref (_recentTexts ??= new double[RecentTexts])[XxHash3.HashToUInt64(text) % RecentTexts];
+        if (BitConverter.DoubleToUInt64Bits(address) == 0 || !StoredOpaqueValue.At(address).SequenceEqual(text))
+        {
+            address = Store(text);
+        }
+
+        return address;
+    }
+
+    private double Store(ReadOnlySpan<byte> encoded) =>
+        StoredOpaqueValue.Write(_arena.At(_arena.Allocate(ref _cursor, StoredOpaqueValue.SizeOf(encoded), Alignment)), encoded);
 }

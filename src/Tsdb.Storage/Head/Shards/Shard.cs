@@ -347,7 +347,7 @@ internal sealed class Shard : IAsyncDisposable
         }
     }
 
-    private void AppendOpaque(TenantId tenant, SequenceNumber sequence, HistogramColumns? histograms)
+    private void AppendOpaque(TenantId tenant, SequenceNumber sequence, HistogramColumns? opaque)
     {
         if (opaque is { Count: > 0 })
         {

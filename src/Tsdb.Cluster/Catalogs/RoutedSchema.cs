@@ -1,0 +1,84 @@
+using System.Collections.Immutable;
+using Tsdb.Cluster.Following;
+using Tsdb.Cluster.Placement;
+using Tsdb.Cluster.Protocol;
+using Tsdb.Model.Errors;
+using Tsdb.Model.Placement;
+using Tsdb.Model.Schema;
+using Tsdb.Storage;
+using Tsdb.Storage.Databases;
+using Tsdb.Storage.Schema;
+using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+
+namespace Tsdb.Cluster.Catalogs;
+
+/// <summary>One tenant's schema catalog and database names in a sharded cluster. Queries ask the authority, and writers use the cache. Thread-safe.</summary>
+/// <param name="tenant">The tenant in the local engine.</param>
+/// <param name="client">Calls the authority.</param>
+/// <param name="cache">The copy for writers.</param>
+/// <param name="latest">The newest shard map.</param>
+internal sealed class RoutedSchema(TenantStore tenant, CatalogClient client, CatalogCache cache, LatestMap latest) : SchemaView(tenant.Id), IDatabaseList
+{
+    /// <inheritdoc/>
+    public bool AreLabels => latest.Value.LabelsDatabases;
+
+    /// <inheritdoc/>
+    protected override SchemaState Cached => cache.Copy.Schema;
+
+    /// <inheritdoc/>
+    public override async ValueTask<long> BeginWriteAsync(CancellationToken cancellationToken)
+    {
+        await cache.RenewAsync(cancellationToken).ConfigureAwait(false);
+        return Generation;
+    }
+
+    /// <inheritdoc/>
+    public override ValueTask SaveAsync(CancellationToken cancellationToken) => cache.ConfirmAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public override async ValueTask SaveAsync(long generation, CancellationToken cancellationToken)
+    {
+        await cache.ConfirmAsync(cancellationToken).ConfigureAwait(false);
+        if (cache.HasConflict(tenant.Id, generation))
+        {
+            throw new UnavailableException(
+                "Two new fields with the same metric name were written through different nodes at once; retry the request.", TimeSpan.FromSeconds(1));
+        }
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask AddAsync(string name)
+    {
+        await cache.RenewAsync(CancellationToken.None).ConfigureAwait(false);
+        if (!cache.Copy.Databases.Contains(name))
+        {
+            await cache.ChangeAsync([new CatalogPart { Databases = { name } }], affectsWriters: false, CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask RemoveAsync(string name) =>
+        cache.ChangeAsync([new CatalogPart { RemovedDatabases = { name } }], affectsWriters: true, CancellationToken.None);
+
+    ImmutableHashSet<string> IDatabaseList.Of(TenantId own) => [.. Fetch().Databases.Where(name => tenant.Labels.Owns(Text.UTF8.GetBytes(name)))];
+
+    /// <inheritdoc/>
+    protected override SchemaState ReadLatest() => Fetch().Schema;
+
+    /// <inheritdoc/>
+    protected override SchemaState Register(SchemaEdit wanted)
+    {
+        tenant.Writer.ThrowIfClosed();
+        return cache.Register(wanted);
+    }
+
+    /// <inheritdoc/>
+    protected override ValueTask ApplyAsync(SchemaEdit[] edits, CancellationToken cancellationToken)
+    {
+        tenant.Writer.ThrowIfClosed();
+        bool affectsWriters = Array.Exists(edits, edit => edit.Change.Entry is not ContinuousQueryEntry);
+        return cache.ChangeAsync(Catalog.Encode(edits).Select(bytes => new CatalogPart { Edits = bytes }), affectsWriters, cancellationToken);
+    }
+
+    private Catalog Fetch() => client.ExchangeAsync(new CatalogRequest(), CancellationToken.None).GetAwaiter().GetResult();
+}

@@ -1,0 +1,87 @@
+using System.Collections.Immutable;
+using Google.Protobuf;
+using Tsdb.Cluster.Protocol;
+using Tsdb.Model.Errors;
+using Tsdb.Storage.Schema;
+using Tsdb.Storage.Tenants;
+
+namespace Tsdb.Cluster.Following;
+
+/// <summary>The schema catalogs and the database names of all tenants at one time. They are not in the WAL, so nodes send their differences. Immutable.</summary>
+/// <param name="Schema">The schema catalogs.</param>
+/// <param name="Databases">The database names, in stored form.</param>
+internal sealed record Catalog(SchemaState Schema, ImmutableHashSet<string> Databases)
+{
+    /// <summary>The length at which the edits of a message end.</summary>
+    public const int EditBytes = 1 << 20;
+
+    private const int NamesPerPart = 250; // of up to 16 KiB
+
+    public static Catalog Empty { get; } = new(SchemaState.Empty, []);
+
+    /// <summary>Returns the present catalog of an engine.</summary>
+    public static Catalog Of(StoredData stored) => new(stored.Schema.State, stored.Databases.All);
+
+    /// <summary>Encodes edits for messages.</summary>
+    public static IEnumerable<ByteString> Encode(IEnumerable<SchemaEdit> edits) =>
+        SchemaCodec.Encode(edits, EditBytes).Select(payload => UnsafeByteOperations.UnsafeWrap(payload));
+
+    /// <exception cref="CorruptionException">The bytes are not edits.</exception>
+    public static List<SchemaEdit> Decode(ByteString edits) =>
+        SchemaCodec.Decode(edits.Span) ?? throw new CorruptionException("A message of another node", 0, "the edits of the schema are invalid");
+
+    /// <summary>Adds the fields and database names of another node's catalog that an engine lacks, so that the samples from that node can be read.</summary>
+    public static async Task MergeAsync(StoredData stored, CatalogPart part)
+    {
+        stored.Schema.Register(Decode(part.Edits));
+        await AddNamesAsync(stored, part.Databases).ConfigureAwait(false);
+    }
+
+    /// <summary>Adds database names to an engine.</summary>
+    public static async Task AddNamesAsync(StoredData stored, IEnumerable<string> names)
+    {
+        foreach (string name in names)
+        {
+            await stored.Databases.AddAsync(name).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Returns the parts that turn another catalog into this one: none if they are equal, and at least one without a catalog.</summary>
+    public List<CatalogPart> PartsSince(Catalog? known)
+    {
+        if (known == this)
+        {
+            return [];
+        }
+
+        Catalog start = known ?? Empty;
+        List<CatalogPart> parts =
+        [
+            .. Encode(start.Schema.EditsTo(Schema)).Select(edits => new CatalogPart { Edits = edits }),
+            .. start.Databases.Except(Databases).Chunk(NamesPerPart).Select(names => new CatalogPart { RemovedDatabases = { names } }),
+            .. Databases.Except(start.Databases).Chunk(NamesPerPart).Select(names => new CatalogPart { Databases = { names } }),
+        ];
+        parts = known is null && parts.Count == 0 ? [new CatalogPart()] : parts;
+        for (int i = 0; i < parts.Count; i++)
+        {
+            (parts[i].IsReset, parts[i].HasMore) = (known is null && i == 0, i < parts.Count - 1);
+        }
+
+        return parts;
+    }
+
+    /// <summary>Returns the catalog after a part.</summary>
+    public Catalog With(CatalogPart part)
+    {
+        Catalog start = part.IsReset ? Empty : this;
+        return new Catalog(start.Schema.With(Decode(part.Edits)), start.Databases.Except(part.RemovedDatabases).Union(part.Databases));
+    }
+
+    /// <summary>Makes this the catalog of an engine. The schema is durable after the engine's next sync.</summary>
+    public Task InstallAsync(StoredData stored)
+    {
+        stored.Schema.Update(state => state.ReplacedBy(Schema));
+        stored.Databases.Remove(stored.Databases.All.Except(Databases));
+        return AddNamesAsync(stored, Databases.Except(stored.Databases.All));
+    }
+}

@@ -1,0 +1,92 @@
+using Microsoft.Extensions.Logging;
+using Tsdb.Model.Matching;
+using Tsdb.Model.Placement;
+using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
+using Tsdb.Storage.Blocks.Reading;
+using Tsdb.Storage.Changes;
+using Tsdb.Storage.Chunks;
+using Tsdb.Storage.Head.Series;
+using Tsdb.Storage.Masking;
+using Tsdb.Storage.Schema;
+using Tsdb.Storage.Telemetry;
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
+
+namespace Tsdb.Storage.Retention;
+
+/// <summary>Expires samples and rollups by the durations of InfluxQL's retention policies, as rules that change at runtime. Safe for concurrent use.</summary>
+/// <remarks>A policy can only shorten the retention that the settings give its series.</remarks>
+/// <param name="isEnforced">False to only log that a duration has no effect.</param>
+/// <param name="clock">The retention clock.</param>
+/// <param name="changes">Records each change of a duration.</param>
+/// <param name="log">The server log.</param>
+internal sealed class PolicyRetention(bool isEnforced, RetentionClock clock, ChangeJournal changes, ILogger log) : IMaskOrigin
+{
+    private const int RulesPerOrigin = 250; // a block's rows refer to their rules by one byte
+
+    private readonly Lock _gate = new(); // guards changes
+    private volatile HashSet<Limit> _limits = [];
+    private volatile SampleMasks _masks = new([]);
+    private bool _hasWarned;
+
+    public bool IsEnforced => isEnforced;
+
+    /// <summary>Adopts the policies of a catalog.</summary>
+    public void Set(SchemaState state)
+    {
+        lock (_gate)
+        {
+            Limit[] finite =
+            [
+                .. from table in state.Tables
+                   from database in table.Value.Databases
+                   from policy in database.Value.DeclaredPolicies.Values
+                   where policy.DurationNs > 0
+                   select new Limit(table.Key, database.Key, policy),
+            ];
+            if (!_hasWarned && Array.Find(finite, limit => !Applies(limit)) is { } ignored)
+            {
+                _hasWarned = true;
+                string reason = isEnforced ? "its series have no label db to tell them from the others" : "EnforceRetentionPolicies is off";
+                StorageLog.PolicyNotEnforced(log, ignored.Policy.Name, ignored.Database, reason);
+            }
+
+            if (!_limits.SetEquals(finite.Where(Applies)))
+            {
+                _limits = [.. finite.Where(Applies)];
+                _masks = new SampleMasks(
+                    [.. _limits.Select(RuleOf).Chunk(RulesPerOrigin).Select(rules => new RetentionOrigin(new RetentionPolicy(null, rules, clock)))]);
+                changes.Record(TimeRange.All);
+            }
+        }
+    }
+
+    /// <summary>The shortest duration among a tenant's policies; null if none expires.</summary>
+    public TimeSpan? ShortestOf(TenantId tenant) =>
+        _limits.Count == 0 ? null : _limits.Where(limit => limit.Tenant == tenant).Min(limit => (TimeSpan?)limit.Duration);
+
+    /// <summary>The oldest timestamp that each policy keeps now.</summary>
+    public IEnumerable<long> OldestKeptByPolicy() =>
+        _limits.Select(limit => Timestamps.AddSaturating(Timestamps.FromDateTimeOffset(clock.GetUtcNow()), -limit.Policy.DurationNs));
+
+    /// <inheritdoc/>
+    public ISeriesMask? MaskOf(Block block) => _limits.Count == 0 ? null : _masks.Of(block);
+
+    /// <inheritdoc/>
+    public ISeriesMask? MaskOf(SeriesTable series, TimeRange held) => _limits.Count == 0 ? null : _masks.Of(series, held);
+
+    private static RetentionRule RuleOf(Limit limit) => new(
+        [new(MatchType.Equal, SchemaNames.DatabaseLabel, limit.Database), new LabelMatcher(MatchType.Equal, SchemaNames.PolicyLabel, limit.Policy.Label)],
+        limit.Duration)
+    {
+        Tenant = limit.Tenant,
+    };
+
+    // Without either label, the rule would also expire all that was written by other protocols.
+    private bool Applies(Limit limit) => isEnforced && (limit.Database.Length > 0 || !limit.Policy.IsBase);
+
+    private sealed record Limit(TenantId Tenant, string Database, PolicyEntry Policy)
+    {
+        public TimeSpan Duration => TimeSpan.FromTicks(Policy.DurationNs / TimeSpan.NanosecondsPerTick);
+    }
+}

@@ -1,0 +1,43 @@
+using Microsoft.Extensions.Logging;
+using Tsdb.Model.Schema;
+using Tsdb.Storage.Telemetry;
+
+namespace Tsdb.Storage.Schema;
+
+/// <summary>Adds what writers have seen to a catalog, within its size limit. Thread-safe.</summary>
+/// <param name="maxFields">The maximum number of fields of a tenant.</param>
+/// <param name="time">The clock.</param>
+/// <param name="log">Receives a warning when the limit is reached.</param>
+internal sealed class FieldRegistrar(int maxFields, TimeProvider time, ILogger log)
+{
+    private readonly LogThrottle _warnings = new(time);
+
+    /// <summary>Returns the state with a registration, which never replaces anything that is known.</summary>
+    /// <param name="state">The present state.</param>
+    /// <param name="wanted">A database tag, or a field with the types to add. It gets its metric name if it claims it and no other field has it.</param>
+    public SchemaState Register(SchemaState state, SchemaEdit wanted)
+    {
+        DatabaseSchema schema = state.Of(wanted.Tenant).Read(wanted.Change.Database);
+        bool hasRoom = state.Of(wanted.Tenant).FieldCount < maxFields;
+        switch (wanted.Change.Entry)
+        {
+            case FieldEntry field when hasRoom || schema.FieldsOf(field.Measurement).ContainsKey(field.Name):
+                return field.Types.Aggregate(state, (before, type) => AddType(before, wanted, field, type));
+            case FieldEntry field when _warnings.IsDue():
+                StorageLog.SchemaFull(log, maxFields, field.Name, field.Measurement);
+                return state;
+            case DatabaseTagEntry tag when !schema.DatabaseTags.ContainsKey(tag.Measurement) && (hasRoom || schema.Measurements.ContainsKey(tag.Measurement)):
+                return state.With(wanted);
+            default:
+                return state;
+        }
+    }
+
+    private static SchemaState AddType(SchemaState state, SchemaEdit wanted, FieldEntry field, FieldType type)
+    {
+        DatabaseSchema schema = state.Of(wanted.Tenant).Read(wanted.Change.Database);
+        FieldEntry entry = schema.Describe(field.Measurement, field.Name, type);
+        bool mayOwn = field.OwnsMetricName || schema.FieldsOf(field.Measurement).GetValueOrDefault(field.Name) is { OwnsMetricName: true };
+        return state.With(wanted with { Change = wanted.Change with { Entry = mayOwn ? entry : entry with { OwnsMetricName = false } } });
+    }
+}
