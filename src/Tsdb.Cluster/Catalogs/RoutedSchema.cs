@@ -47,10 +47,13 @@ internal sealed class RoutedSchema(TenantStore tenant, CatalogClient client, Cat
     }
 
     /// <inheritdoc/>
+    public bool Contains(string name) => cache.Copy.Databases.Contains(name);
+
+    /// <inheritdoc/>
     public async ValueTask AddAsync(string name)
     {
         await cache.RenewAsync(CancellationToken.None).ConfigureAwait(false);
-        if (!cache.Copy.Databases.Contains(name))
+        if (!Contains(name))
         {
             await cache.ChangeAsync([new CatalogPart { Databases = { name } }], affectsWriters: false, CancellationToken.None).ConfigureAwait(false);
         }

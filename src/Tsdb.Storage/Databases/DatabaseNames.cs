@@ -28,8 +28,8 @@ public sealed class DatabaseNames
         return _tenant.Stored(name) is { Length: > 0 } stored ? _stored.AddAsync(stored) : ValueTask.CompletedTask;
     }
 
-    /// <summary>Returns true if a name is listed.</summary>
-    internal bool Contains(string name) => _tenant.Stored(name) is { Length: > 0 } stored && _stored.Of(_tenant.Tenant).Contains(stored);
+    /// <summary>Returns true if a name is listed in the copy that writers use. Never blocks.</summary>
+    internal bool Contains(string name) => _tenant.Stored(name) is { Length: > 0 } stored && _stored.Contains(stored);
 
     /// <summary>Removes a name from the list, but none of the database's data. If the disk write fails, the name may be back after a restart.</summary>
     internal ValueTask RemoveAsync(string name) => _tenant.Stored(name) is { Length: > 0 } stored ? _stored.RemoveAsync(stored) : ValueTask.CompletedTask;

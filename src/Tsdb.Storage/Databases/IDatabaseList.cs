@@ -12,6 +12,9 @@ internal interface IDatabaseList
     /// <summary>Returns the names of a tenant.</summary>
     ImmutableHashSet<string> Of(TenantId tenant);
 
+    /// <summary>As <see cref="DatabaseNames.Contains"/>.</summary>
+    bool Contains(string name);
+
     /// <summary>As <see cref="DatabaseNames.AddAsync"/>.</summary>
     ValueTask AddAsync(string name);
 

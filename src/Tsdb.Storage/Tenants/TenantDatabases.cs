@@ -14,6 +14,9 @@ internal sealed class TenantDatabases(DatabaseList stored, CommitChange commit) 
     public ImmutableHashSet<string> Of(TenantId tenant) => stored.Of(tenant);
 
     /// <inheritdoc/>
+    public bool Contains(string name) => stored.All.Contains(name);
+
+    /// <inheritdoc/>
     public ValueTask AddAsync(string name) => stored.AddAsync(name);
 
     /// <inheritdoc/>

@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using Tsdb.Embedded;
+using Tsdb.Ingest;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;

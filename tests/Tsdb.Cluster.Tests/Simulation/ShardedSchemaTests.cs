@@ -30,7 +30,7 @@ public sealed class ShardedSchemaTests
         _cluster = new SimulatedCluster(5, seed: 1, isSharded: true, new StorageOptions { EnforceRetentionPolicies = true });
         Move("512-1023", "2");
         Route(Other, database => database.WriteLinesAsync(string.Join('\n', Hosts.Split(' ').Select(host => $"m,host={host} s=\"{host}\",n=1i 1"))));
-        Assert.That((SimulatedServer[])[Home, Other], Has.None.Matches<SimulatedServer>(server => server.Running!.Database!.DescribeValues().Length == 0));
+        Assert.That(new[] { Home, Other }.Select(server => server.Running!.Database!.DescribeValues()), Has.None.Empty, "each group has some strings");
     }
 
     [TearDown]

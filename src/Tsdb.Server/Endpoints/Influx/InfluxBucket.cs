@@ -16,8 +16,10 @@ internal readonly record struct InfluxBucket(string Database, string? Policy)
     /// <param name="name">The bucket.</param>
     /// <param name="data">The tenant's data.</param>
     /// <param name="areLabels">Whether databases are labels.</param>
-    public static InfluxBucket Resolve(string name, ITenantData data, bool areLabels)
+    /// <param name="cancellationToken">Cancels the wait for a sharded cluster's schema.</param>
+    public static async ValueTask<InfluxBucket> ResolveAsync(string name, ITenantData data, bool areLabels, CancellationToken cancellationToken)
     {
+        await data.Schema.BeginWriteAsync(cancellationToken); // a socket thread must not block, so it reads the writers' copy
         int slash = name.IndexOf('/', StringComparison.Ordinal);
         if (slash <= 0 || data.Databases.Contains(name))
         {
@@ -25,7 +27,7 @@ internal readonly record struct InfluxBucket(string Database, string? Policy)
         }
 
         (string database, string policy) = (name[..slash], name[(slash + 1)..]);
-        DatabaseSchema schema = data.Schema.Read(areLabels ? database : "");
+        DatabaseSchema schema = data.Schema.ReadCached(areLabels ? database : "");
         return policy.Length == 0 ? new InfluxBucket(database, null)
             : schema.Policies.Any(declared => declared.Name == policy) ? new InfluxBucket(database, policy)
             : new InfluxBucket(name, null);

@@ -34,7 +34,7 @@ internal sealed partial class LineProtocolReceiver(DatabaseHost host, IClusterHo
         string? policy = dialect.PolicyParameter is { } parameter ? (string?)context.Request.Query[parameter] : null;
         if (dialect.HasBuckets)
         {
-            (database, policy) = InfluxBucket.Resolve(database, open.Open.Data, addsLabel);
+            (database, policy) = await InfluxBucket.ResolveAsync(database, open.Open.Data, addsLabel, context.RequestAborted);
         }
 
         int? knownNames = cluster.IsSharded ? null : open.Databases.Count; // routed names are replicated by their owner
