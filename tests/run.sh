@@ -97,7 +97,7 @@ test_runs() {
     # Every SIMD path has a scalar fallback with the same results. In Storage and Ingest, these are chunk merging and prefetching.
     echo 'Tsdb.Query.Tests FullyQualifiedName!~Tests.Syntax&FullyQualifiedName!~Tests.Analysis'
     echo 'Tsdb.Encoding.Tests FullyQualifiedName~Tsdb.Encoding'
-    echo 'Tsdb.Storage.Tests Tests.Chunks|ShardMemtableTests|HistogramLeavesTests|SeriesTableTests|SeriesCursorTests'
+    echo 'Tsdb.Storage.Tests Tests.Chunks|ShardMemtableTests|OpaqueLeavesTests|SeriesTableTests|SeriesCursorTests'
     echo 'Tsdb.Ingest.Tests Tests.SeriesKeys'
 }
 

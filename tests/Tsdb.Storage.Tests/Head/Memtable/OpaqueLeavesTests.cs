@@ -8,7 +8,7 @@ using Tsdb.Storage.Head.Memtable;
 namespace Tsdb.Storage.Tests.Head.Memtable;
 
 /// <summary>Compares the histograms of a memtable with a sorted dictionary per series.</summary>
-public sealed class HistogramLeavesTests
+public sealed class OpaqueLeavesTests
 {
     [FsCheck.NUnit.Property(MaxTest = 500)]
     public bool Append_AnyTimestamps_AgreesWithTheOracle(
