@@ -257,11 +257,11 @@ public sealed class StorageEngine : IAsyncDisposable
             Stored.Appender.EndWrite();
         }
 
-        await (replicas is null ? Stored.Schema.SaveAsync(cancellationToken) : ReplicateAsync(replicas, cancellationToken)).ConfigureAwait(false);
+        await (replicas is null ? Stored.Schema.SaveAsync(cancellationToken).AsTask() : ReplicateAsync(replicas, cancellationToken)).ConfigureAwait(false);
     }
 
     /// <summary>Waits until replicas hold everything that this engine has applied, including what is sent beside the WAL.</summary>
-    internal async ValueTask ReplicateAsync(IWriteQuorum replicas, CancellationToken cancellationToken)
+    internal async Task ReplicateAsync(IWriteQuorum replicas, CancellationToken cancellationToken)
     {
         Log.AppendBarrier();
         await SyncAsync(cancellationToken).ConfigureAwait(false);

@@ -8,7 +8,7 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Cluster.Catalogs;
 
-/// <summary>Calls the <see cref="CatalogAuthority"/>, and keeps its last response, so that the next has only the differences. Safe for concurrent use.</summary>
+/// <summary>Calls the <see cref="CatalogAuthority"/>, and keeps its last response, so that the next has only changes. Safe for concurrent use.</summary>
 /// <param name="context">This member.</param>
 /// <param name="local">The authority, if it is this node.</param>
 internal sealed class CatalogClient(GroupContext context, CatalogAuthority local)
@@ -40,8 +40,8 @@ internal sealed class CatalogClient(GroupContext context, CatalogAuthority local
     private async Task<Copy> CallAsync(CatalogRequest request, Catalog known, GroupView group, CancellationToken cancellationToken)
     {
         Member primary = group.Primary!;
-        using AsyncServerStreamingCall<CatalogReply> call =
-            context.ClientOf(primary).ExchangeCatalog(request, deadline: (context.Time.GetUtcNow() + Timeout).UtcDateTime, cancellationToken: cancellationToken);
+        var options = new CallOptions(deadline: (context.Time.GetUtcNow() + Timeout).UtcDateTime, cancellationToken: cancellationToken);
+        using AsyncServerStreamingCall<CatalogReply> call = context.ClientOf(primary).ExchangeCatalog(request, options);
         try
         {
             Task<Copy> reading = ReadAsync(call.ResponseStream.ReadAllAsync(cancellationToken), known, group);

@@ -7,7 +7,7 @@ using Tsdb.Storage.Tenants;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>The schema catalogs and the database names of all tenants at one time. They are not in the WAL, so nodes send their differences. Immutable.</summary>
+/// <summary>The schema catalogs and the database names of all tenants at one time. They are not in the WAL, so nodes send their differences.</summary>
 /// <param name="Schema">The schema catalogs.</param>
 /// <param name="Databases">The database names, in stored form.</param>
 internal sealed record Catalog(SchemaState Schema, ImmutableHashSet<string> Databases)

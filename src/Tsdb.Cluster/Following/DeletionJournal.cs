@@ -22,7 +22,7 @@ namespace Tsdb.Cluster.Following;
 internal sealed class DeletionJournal(ClusterDirectory directory, IFileSystem files, TimeProvider time)
 {
     private const uint Version = 1;
-    private const int MaxBytes = 256 << 10; // each deletion rewrites the file
+    private const int MaxBytes = 512 << 10; // each deletion rewrites the file
 
     private static readonly TimeSpan SyncTimeout = TimeSpan.FromSeconds(1); // a deletion must not wait for a WAL on a full disk
 

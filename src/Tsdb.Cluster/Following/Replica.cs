@@ -204,7 +204,7 @@ internal sealed partial class Replica : IAsyncDisposable
     /// <param name="term">The replicas of the term in which it was applied.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="UnavailableException">They do not acknowledge it in time, or the term has ended.</exception>
-    public Task ReplicateAsync(InSyncReplicas term, CancellationToken cancellationToken) => Storage.ReplicateAsync(term, cancellationToken).AsTask();
+    public Task ReplicateAsync(InSyncReplicas term, CancellationToken cancellationToken) => Storage.ReplicateAsync(term, cancellationToken);
 
     /// <summary>Records that this node is caught up with the primary.</summary>
     public void MarkCaughtUp()

@@ -1,7 +1,9 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Protocol;
+using Tsdb.Model.Reading;
 using Tsdb.Storage;
+using Tsdb.Storage.Postings;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Wal.Format;
 
@@ -168,12 +170,19 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
 
     private void LogToRepeat(IEnumerable<Deletion> deletions)
     {
-        foreach (Deletion deletion in deletions)
+        // A client's deletion is one for each namespace, and repeating it covers both.
+        foreach (Deletion deletion in deletions.Select(InMainNamespace).Distinct())
         {
             string scope = Messages.ToShards(deletion) is { } shards ? $" in shards {shards}" : "";
             LogRepeat(log, primary.Authority, $"{{{string.Join(", ", Messages.ToMatchers(deletion).AsEnumerable())}}}{scope}", Messages.ToRange(deletion));
         }
     }
+
+    private static Deletion InMainNamespace(Deletion deletion) => Messages.ToMessage(
+        new SeriesSelection([.. Messages.ToMatchers(deletion).Select(SeriesNamespace.InMain)], Messages.ToRange(deletion))
+        {
+            Shards = Messages.ToShards(deletion),
+        });
 
     [LoggerMessage(31, LogLevel.Warning, "Merged this node's WAL tail into the primary {Address}: {Samples} samples, {Deletions} deletions")]
     private static partial void LogMerged(ILogger logger, string address, long samples, int deletions);

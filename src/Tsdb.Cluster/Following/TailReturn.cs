@@ -2,6 +2,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Storage;
+using Tsdb.Storage.Postings;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Wal.Format;
 
@@ -37,7 +38,7 @@ internal sealed partial class TailReturn(StorageEngine storage, Uri primary, Cal
                 deletions++;
                 message.Deletion = Messages.ToMessage(deletion.Matchers, deletion.Range); // all shards: with a scope, 0.2.0 would rewrite nothing
                 string scope = deletion.Shards is { } shards ? $" in shards {shards}" : "";
-                LogDeletion(log, primary.Authority, $"{{{string.Join(", ", deletion.Matchers)}}}{scope}");
+                LogDeletion(log, primary.Authority, $"{{{string.Join(", ", deletion.Matchers.Select(SeriesNamespace.InMain))}}}{scope}");
             }
 
             await call.RequestStream.WriteAsync(message, cancellationToken).ConfigureAwait(false);

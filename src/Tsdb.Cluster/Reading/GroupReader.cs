@@ -45,7 +45,8 @@ internal sealed class GroupReader(GroupContext context) : IDisposable
     private static IEnumerable<ShardReadPart> ReadOther(TenantStore tenant, ShardRead request, Scope scope, CancellationToken cancellationToken) =>
         request.SubjectCase switch
         {
-            ShardRead.SubjectOneofCase.LabelNames => ReadMessages.PartsOf(SourceOf(tenant, request).LabelNames(scope.Of(request.LabelNames), cancellationToken)),
+            ShardRead.SubjectOneofCase.LabelNames =>
+                ReadMessages.PartsOf(SourceOf(tenant, request).LabelNames(scope.Of(request.LabelNames), cancellationToken)),
             ShardRead.SubjectOneofCase.LabelValues =>
                 ReadMessages.PartsOf(SourceOf(tenant, request).LabelValues(request.LabelValues.LabelName, scope.Of(request.LabelValues), cancellationToken)),
             ShardRead.SubjectOneofCase.Exemplars => ReadMessages.PartsOf(tenant.Exemplars

@@ -89,7 +89,11 @@ public sealed class LineProtocolWriter
                 isCompleted = result.IsCompleted;
                 if (!isCompleted && _target.Appender is IRoutingAppender router)
                 {
-                    await (schema?.SaveAsync(generation, cancellationToken) ?? ValueTask.CompletedTask).ConfigureAwait(false);
+                    if (schema is not null)
+                    {
+                        await schema.SaveAsync(generation, cancellationToken).ConfigureAwait(false);
+                    }
+
                     await router.SendIfLargeAsync(session.Batch, request.Durability, cancellationToken).ConfigureAwait(false);
                 }
             }

@@ -125,6 +125,13 @@ internal sealed class SeriesNamespace
         return found;
     }
 
+    /// <summary>Returns the matcher of a tenant's main namespace that corresponds to a stored matcher of either of its namespaces.</summary>
+    public static LabelMatcher InMain(LabelMatcher stored) =>
+        stored.Name == Marker && stored.ValueUtf8.Length == Digits ? Of(Parse(stored.ValueUtf8.Span)).Owner
+        : stored.NameUtf8.Length > PrefixBytes && stored.NameUtf8.Span.StartsWith(MarkerUtf8)
+            ? stored.WithName(Of(OwnerOfName(stored.NameUtf8.Span)).Stored(stored.Name[(Marker.Length + Digits)..]))
+        : stored;
+
     /// <summary>Returns true if a stored series is in this namespace.</summary>
     public bool Contains(ReadOnlySpan<byte> stored) => HaveOwner(stored) ? stored.Slice(MarkerBytes + 1, Digits).SequenceEqual(Owner.ValueUtf8.Span) : IsDefault;
 
