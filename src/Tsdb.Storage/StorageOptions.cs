@@ -68,7 +68,7 @@ public sealed record StorageOptions
     /// </remarks>
     public IReadOnlyList<RetentionRule> RetentionRules { get; init; } = [];
 
-    /// <summary>Whether the duration of an InfluxQL retention policy expires its samples and rollups. It never extends their retention. Default false.</summary>
+    /// <summary>Whether the duration of an InfluxQL retention policy expires its samples and rollups. It never extends a retention. Default false.</summary>
     /// <remarks>May change between runs; enabling it deletes data.</remarks>
     public bool EnforceRetentionPolicies { get; init; }
 

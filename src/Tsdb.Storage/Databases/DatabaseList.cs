@@ -80,8 +80,9 @@ internal sealed class DatabaseList : IDisposable
         return names;
     }
 
-    private static TenantId OwnerOf(string name) =>
-        name.StartsWith(SeriesNamespace.Marker, StringComparison.Ordinal) ? SeriesNamespace.OwnerOfName(System.Text.Encoding.UTF8.GetBytes(name)) : TenantId.Default;
+    private static TenantId OwnerOf(string name) => name.StartsWith(SeriesNamespace.Marker, StringComparison.Ordinal)
+        ? SeriesNamespace.OwnerOfName(System.Text.Encoding.UTF8.GetBytes(name))
+        : TenantId.Default;
 
     private void AddInMemory(string name)
     {

@@ -133,7 +133,8 @@ internal sealed class SeriesNamespace
         : stored;
 
     /// <summary>Returns true if a stored series is in this namespace.</summary>
-    public bool Contains(ReadOnlySpan<byte> stored) => HaveOwner(stored) ? stored.Slice(MarkerBytes + 1, Digits).SequenceEqual(Owner.ValueUtf8.Span) : IsDefault;
+    public bool Contains(ReadOnlySpan<byte> stored) =>
+        HaveOwner(stored) ? stored.Slice(MarkerBytes + 1, Digits).SequenceEqual(Owner.ValueUtf8.Span) : IsDefault;
 
     /// <summary>Returns true if a stored name belongs to this namespace.</summary>
     public bool Owns(ReadOnlySpan<byte> storedName) => IsDefault ? !storedName.StartsWith(MarkerUtf8) : storedName.StartsWith(Prefix);

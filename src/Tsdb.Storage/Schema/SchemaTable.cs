@@ -43,7 +43,7 @@ internal sealed record SchemaTable
     public SchemaTable ReplacedBy(SchemaTable other) =>
         ChangesTo(other).Any() ? other with { Generation = ChangesTo(other).Any(AffectsWriters) ? NextGeneration() : Generation } : this;
 
-    /// <summary>Returns the changes that turn this table into another. Fast if one derives from the other, because it skips the parts that they share.</summary>
+    /// <summary>Returns the changes that turn this table into another. Fast if one derives from the other, because it skips what they share.</summary>
     public IEnumerable<SchemaChange> ChangesTo(SchemaTable other) => ReferenceEquals(Databases, other.Databases) ? [] :
         from database in Databases.Keys.Union(other.Databases.Keys).Order(StringComparer.Ordinal)
         let before = Read(database)

@@ -126,7 +126,7 @@ internal static partial class StorageLog
     public static partial void SchemaNotSaved(ILogger log, string path, string reason);
 
     [LoggerMessage(84, LogLevel.Warning,
-        "The duration of the retention policy {Policy} of the database \"{Database}\" is not enforced: {Reason}. This is logged only for the first such policy.")]
+        "The duration of the retention policy {Policy} of the database \"{Database}\" is not enforced: {Reason}. Only the first such policy is logged.")]
     public static partial void PolicyNotEnforced(ILogger log, string policy, string database, string reason);
 
     [LoggerMessage(26, LogLevel.Warning,

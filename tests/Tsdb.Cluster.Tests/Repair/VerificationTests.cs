@@ -76,7 +76,8 @@ public sealed class VerificationTests
 
         VerifyReport report = await VerifyAsync();
 
-        Assert.That((report.IsConsistent, report.SchemaDifferences.Single(), report.Resyncing), Is.EqualTo((false, _nodes[2].Address.Authority, (string?)null)));
+        Assert.That((report.IsConsistent, report.SchemaDifferences.Single()), Is.EqualTo((false, _nodes[2].Address.Authority)));
+        Assert.That(report.Resyncing, Is.Null);
     }
 
     [Test]

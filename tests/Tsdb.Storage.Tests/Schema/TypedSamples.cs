@@ -46,6 +46,7 @@ internal static class TypedSamples
     public static string[] Fields(this ISchemaCatalog schema, string database = "db") =>
     [
         .. schema.Read(database).Entries.OfType<FieldEntry>()
-            .Select(field => $"{field.Measurement}.{field.Name}:{string.Join(',', field.Types)}{(field.OwnsMetricName ? "*" : "")}").Order(StringComparer.Ordinal),
+            .Select(field => $"{field.Measurement}.{field.Name}:{string.Join(',', field.Types)}{(field.OwnsMetricName ? "*" : "")}")
+            .Order(StringComparer.Ordinal),
     ];
 }

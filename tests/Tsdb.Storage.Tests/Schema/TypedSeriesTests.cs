@@ -125,7 +125,8 @@ public sealed class TypedSeriesTests
         await using (EngineHarness harness = await EngineHarness.OpenAsync(disk, options: options, time: time))
         {
             (TenantStore own, TenantStore limited) = (harness.Engine.Tenant(TenantId.Default), harness.Engine.Tenant(new TenantId(7)));
-            (LabelSet, long, string)[] hours = [.. from host in "ab" from hour in Enumerable.Range(1, 100) select (Status(("host", $"{host}")), hour * HourNs, "x")];
+            (LabelSet, long, string)[] hours =
+                [.. from host in "ab" from hour in Enumerable.Range(1, 100) select (Status(("host", $"{host}")), hour * HourNs, "x")];
             await own.WriteTextsAsync(hours);
             await limited.WriteTextsAsync(hours);
             limited.Retention = TimeSpan.FromHours(20);

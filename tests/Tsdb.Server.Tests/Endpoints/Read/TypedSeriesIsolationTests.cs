@@ -49,7 +49,8 @@ public sealed class TypedSeriesIsolationTests
     [TestCase("/api/v1/label/%F4%8F%BF%BEg0000000host/values")]
     [TestCase("/api/v1/label/%F4%8F%BF%BE/values")]
     [TestCase("/api/v1/series?match[]=%7B%22%F4%8F%BF%BE%22%3D%22g0000000%22%7D")]
-    public async Task Get_LabelsOfTheTypedNamespace_FindsNothing(string path) => Assert.That((await _server.GetAsync(path)).Data.GetRawText(), Is.EqualTo("[]"));
+    public async Task Get_LabelsOfTheTypedNamespace_FindsNothing(string path) =>
+        Assert.That((await _server.GetAsync(path)).Data.GetRawText(), Is.EqualTo("[]"));
 
     [Test]
     public async Task RemoteRead_ShowsOnlyTheFloatSeries()
