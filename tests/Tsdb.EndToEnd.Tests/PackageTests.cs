@@ -8,7 +8,8 @@ namespace Tsdb.EndToEnd.Tests;
 /// <summary>Packs the library and the CLI with one command each, and uses the packages from outside the repository.</summary>
 public sealed class PackageTests
 {
-    private static readonly string[] Libraries = ["Tsdb.Model", "Tsdb.Encoding", "Tsdb.Storage", "Tsdb.Query", "Tsdb.Ingest", "Tsdb.Embedded", "Tsdb.Rules"];
+    private static readonly string[] Libraries =
+        ["Tsdb.Model", "Tsdb.Encoding", "Tsdb.Storage", "Tsdb.Query", "Tsdb.InfluxQL", "Tsdb.Ingest", "Tsdb.Embedded", "Tsdb.Rules"];
 
     private TemporaryDirectory _directory = null!;
 
