@@ -3,25 +3,25 @@ using System.Runtime.CompilerServices;
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>
-/// Fast path for lines whose fields have the order and kinds of the prefix's template, which is nearly all lines. Other lines, and those with long numbers or
-/// multi-line strings, use the general path in <see cref="LineReader"/>; both paths give the same result.
+/// Fast path for lines whose fields have the order and kinds of the prefix's template, which is nearly all lines. Other lines use the general path in
+/// <see cref="LineReader"/>; both paths give the same result.
 /// </summary>
+/// <remarks>Templates of floats and integers have a loop of their own: it makes no calls, and keeps its state in registers.</remarks>
 internal static class ExpectedFields
 {
     /// <summary>The maximum digit count for which both the integer and the power of ten that divides it are exact doubles.</summary>
     private const int ExactDigits = 15;
 
-    /// <summary>Reads fields.</summary>
+    /// <summary>Reads plain floats and integers, for a template that <see cref="FieldTemplate.HasOnlyNumbers"/>.</summary>
     /// <param name="text">The text.</param>
     /// <param name="at">Where the first field begins.</param>
     /// <param name="template">What to expect.</param>
-    /// <param name="fields">Receives the values and their count.</param>
-    /// <param name="expected">The number of fields in the template; at most the capacity of <paramref name="fields"/>.</param>
+    /// <param name="values">Receives the values; as long as the template has fields.</param>
+    /// <param name="count">How many fields there were.</param>
     /// <returns>The offset of the space after the fields; -1 if the fast path does not apply.</returns>
-    public static int Read(ReadOnlySpan<byte> text, int at, FieldTemplate template, LineFields fields, int expected)
+    [MethodImpl(MethodImplOptions.NoInlining)] // profile-guided inlining would make the loop spill its registers
+    public static int ReadNumbers(ReadOnlySpan<byte> text, int at, FieldTemplate template, Span<double> values, out int count)
     {
-        fields.Clear();
-        Span<double> values = fields.FirstValues(expected);
         for (int index = 0; index < values.Length; index++)
         {
             int length = template.MatchAt(index, text, at);
@@ -30,16 +30,15 @@ internal static class ExpectedFields
                 break;
             }
 
-            FieldKind kind = template.KindAt(index);
-            at = kind <= FieldKind.Integer ? ReadNumber(text, at + length, kind, out values[index]) : ReadOther(text, at + length, kind, fields, index);
-            if ((uint)at >= (uint)text.Length)
+            at = ReadNumber(text, at + length, out values[index]);
+            if ((uint)at >= (uint)text.Length || (text[at - 1] == 'i') != (template.KindAt(index) == FieldKind.Integer))
             {
-                break; // not the expected kind, or possibly truncated
+                break; // not a plain number of the expected kind, or possibly truncated
             }
 
             if (text[at] == ' ')
             {
-                fields.Count = index + 1;
+                count = index + 1;
                 return at;
             }
 
@@ -51,21 +50,44 @@ internal static class ExpectedFields
             at++;
         }
 
+        count = 0;
         return -1;
     }
 
-    // The general path keeps multi-line strings, since it knows where to resume if the rest of the line is invalid.
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private static int ReadOther(ReadOnlySpan<byte> text, int start, FieldKind kind, LineFields fields, int index)
+    /// <summary>Like <see cref="ReadNumbers"/>, for a template with any kinds. <paramref name="fields"/> must have the capacity for it.</summary>
+    public static int ReadMixed(ReadOnlySpan<byte> text, int at, FieldTemplate template, LineFields fields, out int count)
     {
-        ref FieldToken token = ref fields.TokenAt(index);
-        int end = fields.ReadValue(text, start, index, ref token);
-        return end < 0 || token.Kind != kind || fields.HasWideInteger || (kind == FieldKind.String && text[start..end].Contains((byte)'\n')) ? -1 : end;
+        for (int index = 0; index < template.Count && template.MatchAt(index, text, at) is > 0 and int length; index++)
+        {
+            ref FieldToken token = ref fields.TokenAt(index);
+            at = fields.ReadValue(text, at + length, index, ref token);
+
+            // The general path adds exact copies, and knows where to resume if a line is invalid after a multi-line string.
+            if ((uint)at >= (uint)text.Length || token.Kind != template.KindAt(index) || fields.HasWideInteger
+                || (token.Kind == FieldKind.String && token.Content.Of(text).Contains((byte)'\n')))
+            {
+                break;
+            }
+
+            if (text[at] == ' ')
+            {
+                count = index + 1;
+                return at;
+            }
+
+            if (text[at++] != ',')
+            {
+                break;
+            }
+        }
+
+        count = 0;
+        return -1;
     }
 
-    // Reads digits with an optional sign, and an integer's suffix or a float's optional fraction; the caller checks what follows. Otherwise returns -1.
+    // Reads digits with an optional sign, decimal point or i suffix; the caller checks what follows. Returns -1 for anything else.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static int ReadNumber(ReadOnlySpan<byte> text, int start, FieldKind kind, out double value)
+    private static int ReadNumber(ReadOnlySpan<byte> text, int start, out double value)
     {
         int at = start;
         bool isNegative = (uint)at < (uint)text.Length && text[at] == '-';
@@ -76,10 +98,10 @@ internal static class ExpectedFields
         if (digitCount > 0 && (uint)at < (uint)text.Length)
         {
             byte next = text[at];
-            if (kind == FieldKind.Integer)
+            if (next == 'i' && digitCount <= ExactDigits)
             {
                 value = isNegative ? -(long)digits : (long)digits; // an integer has no negative zero
-                return next == 'i' && digitCount <= ExactDigits ? at + 1 : -1;
+                return at + 1;
             }
 
             int fractionDigits = 0;

@@ -22,6 +22,7 @@ internal sealed class FieldTemplate
         _keys = keys.ToArray();
         _ends = ends.ToArray();
         _kinds = kinds.ToArray();
+        HasOnlyNumbers = !_kinds.Any(kind => kind > FieldKind.Integer);
         _probes = new KeyProbe[ends.Length];
         for (int index = 0; index < ends.Length; index++)
         {
@@ -34,6 +35,9 @@ internal sealed class FieldTemplate
 
     /// <summary>How many keys there are.</summary>
     public int Count => _ends.Length;
+
+    /// <summary>True if every field is a float or a signed integer.</summary>
+    public bool HasOnlyNumbers { get; }
 
     /// <summary>All keys, one after the other, each with its '='.</summary>
     public ReadOnlySpan<byte> Keys => _keys;

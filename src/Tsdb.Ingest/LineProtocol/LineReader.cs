@@ -142,7 +142,10 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
             return false;
         }
 
-        end = ExpectedFields.Read(text, at, group.Template, fields, expected);
+        fields.Clear();
+        end = group.Template.HasOnlyNumbers
+            ? ExpectedFields.ReadNumbers(text, at, group.Template, fields.FirstValues(expected), out int count)
+            : ExpectedFields.ReadMixed(text, at, group.Template, fields, out count);
         if (end < 0)
         {
             _generalLines = LinesAfterUnexpected;
@@ -150,7 +153,8 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
         }
 
         _partStart = at;
-        group.Handles[..fields.Count].CopyTo(fields.Series);
+        fields.Count = count;
+        group.Handles[..count].CopyTo(fields.Series);
         IsResolved = true;
         return true;
     }

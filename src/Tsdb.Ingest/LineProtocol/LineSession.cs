@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
@@ -230,6 +231,7 @@ internal sealed class LineSession
         _line += status == LineStatus.Point && !_reader.Fields.HasOpaque ? 1 : line.Count((byte)'\n');
     }
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private LineFault TakePoint(ReadOnlySpan<byte> text, out int faultAt)
     {
         faultAt = _reader.TimestampAt;
@@ -351,6 +353,7 @@ internal sealed class LineSession
         return skipped;
     }
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private void Reject(LineFault fault, ReadOnlySpan<byte> text, int at)
     {
         if (_tally is { LinesRejected: 0, LinesAccepted: 0 } && fault != LineFault.RejectedByEngine)
