@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
-# Installs missing Debian packages: Chromium for the browser tests, ShellCheck, and the x64 and arm64 assemblers. Needs apt, and root or sudo.
+# Installs missing Debian packages: Chromium for the browser tests, ShellCheck, the x64 and arm64 assemblers, and the Python client of InfluxDB.
+# Needs apt, and root or sudo.
 set -euo pipefail
 packages=(chromium-headless-shell fonts-dejavu-core fonts-liberation)
 for browser in "${TSDB_CHROMIUM:-chromium-headless-shell}" chromium chromium-browser google-chrome; do
     ! command -v "$browser" > /dev/null || packages=()
 done
 command -v shellcheck > /dev/null || packages+=(shellcheck)
+/usr/bin/python3 -c "import influxdb" 2> /dev/null || packages+=(python3-influxdb)
 for target in x86_64-linux-gnu aarch64-linux-gnu; do
     command -v "$target-as" > /dev/null || packages+=("binutils-${target/_/-}")
 done

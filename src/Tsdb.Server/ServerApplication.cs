@@ -18,6 +18,7 @@ using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
+using Tsdb.Server.ContinuousQueries;
 using Tsdb.Server.Endpoints;
 using Tsdb.Server.Endpoints.Admin;
 using Tsdb.Server.Endpoints.Documentation;
@@ -263,6 +264,8 @@ internal static class ServerApplication
         services.AddSingleton<PushGateway>();
         services.AddSingleton<RuleStore>();
         services.AddHostedService<PushRepeater>();
+        services.AddSingleton<ContinuousQueryService>();
+        services.AddHostedService(provider => provider.GetRequiredService<ContinuousQueryService>());
         services.AddSingleton<OtlpListener>();
         services.AddHostedService(provider => provider.GetRequiredService<OtlpListener>());
         if (options.Udp is { } udp)
@@ -277,6 +280,7 @@ internal static class ServerApplication
         services.AddSingleton<ImportReceiver>();
         services.AddSingleton<MessageDecoder>();
         services.AddSingleton<CsrfGuard>();
+        services.AddSingleton<StatementGuard>();
         services.AddAccess(options);
         foreach (Type endpoint in options.Monitoring.HasRulesApi ? [.. Endpoints, typeof(RulerEndpoints)] : Endpoints)
         {

@@ -25,6 +25,35 @@ public sealed class QueryPageTests : WebPageTest
     }
 
     [Test]
+    public async Task InfluxQL_IsDrawnAndListed_AndDeletesOnlyWhenConfirmed()
+    {
+        ExpectConsoleErrors("403");
+        await OpenAsync("?query=SELECT max(mag), mean(mag) FROM earthquake WHERE $timeFilter GROUP BY time(3h)&range=4d&end=2018-02-07T03:00:00Z");
+        await Expect(Status).ToContainTextAsync("33 rows");
+        await Expect(Rows).ToHaveCountAsync(2);
+        await Expect(Field("Database")).ToHaveValueAsync("tsdb");
+        await Expect(Page.Locator(".token-word").First).ToHaveTextAsync("SELECT");
+        await CheckAppearanceAsync("influxql-graph");
+
+        await Link("Table").ClickAsync();
+        await RunAsync("SELECT mag, status, tsunami, place FROM earthquake WHERE mag > 5 GROUP BY network");
+        await Expect(Rows.First).ToContainTextAsync("reviewed");
+        await CheckAppearanceAsync("influxql-table");
+
+        await SampleServer.WriteAsync("doomed id=9007199254740993i 0");
+        await OpenAsync("?query=DROP MEASUREMENT doomed");
+        await Expect(Notice).ToContainTextAsync("Not run yet");
+        await CheckAppearanceAsync("influxql-confirmation");
+        await RunAsync("SELECT * FROM doomed");
+        await Expect(Rows).ToContainTextAsync("9007199254740993");
+        await Page.GoBackAsync();
+        await Button("Run statement").ClickAsync();
+        await ExpectTextAsync("Done");
+        await Page.GoForwardAsync();
+        await ExpectTextAsync("No data");
+    }
+
+    [Test]
     public async Task GraphControls_Used_ChangeAxisStepAndTimeRange()
     {
         await OpenAsync(CpuQuery);

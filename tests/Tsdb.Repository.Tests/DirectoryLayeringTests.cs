@@ -57,9 +57,10 @@ public sealed class DirectoryLayeringTests
         ["Tsdb.Server"] =
         [
             "Access", "Configuration", "Transport/Requests", "Transport", "Json", "Errors", "Access/Registering", "Tenants",
-            "Clustering/Forwarding", "Clustering", "Queries", "Responses", "Hosting", "Push", "Ruler", "Monitoring", "Access/Guarding",
-            "Endpoints/Documentation", "Endpoints", "Endpoints/Read", "Endpoints/RemoteWrite", "Endpoints/Otlp", "Endpoints/Influx", "Endpoints/Status",
-            "Endpoints/Admin", "Endpoints/Operations", "Endpoints/Import", "Endpoints/Export", "Endpoints/Monitoring", "Live", "Endpoints/Streaming",
+            "Clustering/Forwarding", "Clustering", "Queries", "Responses", "Hosting", "ContinuousQueries", "Push", "Ruler", "Monitoring", "Access/Guarding",
+            "Endpoints/Documentation", "Endpoints", "Endpoints/Read", "Endpoints/RemoteWrite", "Endpoints/Otlp", "Endpoints/Influx/Encoders",
+            "Endpoints/Influx", "Endpoints/Status", "Endpoints/Admin",
+            "Endpoints/Operations", "Endpoints/Import", "Endpoints/Export", "Endpoints/Monitoring", "Live", "Endpoints/Streaming",
             "Telemetry", TypeUse.Root,
         ],
     };

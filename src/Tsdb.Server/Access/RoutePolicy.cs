@@ -15,6 +15,9 @@ internal sealed record RoutePolicy(AccessRights Permission, RouteScope Scope, Ro
     /// <summary>Reads a tenant's data.</summary>
     public static RoutePolicy TenantRead { get; } = new(AccessRights.Read, RouteScope.Tenant, RouteForwarding.ToDataNode);
 
+    /// <summary>Runs InfluxQL on a tenant's data. The statements decide which permissions and which node are needed.</summary>
+    public static RoutePolicy TenantStatements { get; } = TenantRead with { OtherPermissions = AccessRights.Write | AccessRights.Admin };
+
     /// <summary>Reports a tenant's state on this node.</summary>
     public static RoutePolicy TenantStatus { get; } = new(AccessRights.Read, RouteScope.Tenant, RouteForwarding.Never);
 
@@ -35,6 +38,9 @@ internal sealed record RoutePolicy(AccessRights Permission, RouteScope Scope, Ro
 
     /// <summary>True for the route that creates access tokens, which a local caller may use without credentials while there are none.</summary>
     public bool CreatesTokens { get; init; }
+
+    /// <summary>Permissions that each also admit a caller. The endpoint must then check what the request needs.</summary>
+    public AccessRights OtherPermissions { get; init; }
 
     /// <summary>The policy of a request's route. The 404 and 405 responses are for readers, so that anonymous clients cannot list the routes.</summary>
     public static RoutePolicy Of(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<RoutePolicy>() ?? AnyReader;

@@ -1,3 +1,4 @@
+using Tsdb.InfluxQL;
 using Tsdb.Query;
 using Tsdb.Query.Syntax;
 
@@ -39,6 +40,8 @@ internal sealed record QueryOptions(
     /// <summary>Whether a query may omit an unavailable shard group, unless the request says otherwise.</summary>
     public bool AllowsPartial { get; init; }
 
+    public InfluxQLOptions InfluxQL { get; init; } = new();
+
     public static QueryOptions Read(SettingReader reader) => new(
         reader.Get(Settings.QueryTimeout),
         (int)reader.Get(Settings.QueryMaxConcurrency),
@@ -69,6 +72,11 @@ internal sealed record QueryOptions(
         WarmUp = reader.Get(Settings.QueryWarmUp),
         CacheBytes = reader.Get(Settings.QueryCacheBytes),
         AllowsPartial = reader.Get(ShardingSettings.PartialResults) == PartialResults.Allow,
+        InfluxQL = new InfluxQLOptions
+        {
+            MaxBuckets = (int)reader.Get(InfluxSettings.MaxBuckets),
+            FillPreviousLookback = reader.Get(InfluxSettings.FillPreviousLookback),
+        },
     };
 
     /// <summary>Returns the options of the query engine.</summary>

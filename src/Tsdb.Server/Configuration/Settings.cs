@@ -353,6 +353,7 @@ internal static class Settings
             QueryMaxPointsPerSeries, QueryMaxLength, QueryMaxNesting, QueryMaxOperators, QuerySlowLogThreshold, QueryLogFile, QueryWarmUp,
             QueryExperimentalFunctions, QueryDurationExpressions, QueryExtendedRangeSelectors, QueryFillModifiers, QueryDelayedNameRemoval,
             QueryStartTimestamps]),
+        ("InfluxQL", InfluxSettings.All),
         ("Storage", [
             StorageRetention, StorageRetentionRules, StorageRollupRules, StorageRetentionBytes, StorageEnforceRetentionPolicies,
             StorageShardCount, StorageMemtableBytes, StorageMemtableAge,

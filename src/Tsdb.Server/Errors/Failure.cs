@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Connections;
+using Tsdb.InfluxQL.Values;
 using Tsdb.Ingest;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Model.Errors;
@@ -45,7 +46,7 @@ internal sealed record Failure(int Status, string ErrorType, string Message, Tim
             ShortRetryDelay),
         BadHttpRequestException request => new(request.StatusCode, "bad_data", request.Message),
         QuerySyntaxException => new(StatusCodes.Status400BadRequest, "bad_data", Translated(error.Message)),
-        QueryExecutionException or UnsupportedQueryException or LimitExceededException => new(
+        QueryExecutionException or UnsupportedQueryException or LimitExceededException or StatementException => new(
             StatusCodes.Status422UnprocessableEntity, "execution", Translated(error.Message)),
         TimeoutException or QueryTimeoutException => new(StatusCodes.Status503ServiceUnavailable, "timeout", Translated(error.Message), ShortRetryDelay),
         UnavailableException unavailable => new(
@@ -55,8 +56,8 @@ internal sealed record Failure(int Status, string ErrorType, string Message, Tim
         _ => new(StatusCodes.Status500InternalServerError, "internal", error.Message),
     };
 
-    // Engine messages name engine options. Replace them with the server settings that an operator can change.
-    private static string Translated(string message)
+    /// <summary>Replaces the engine options that a message names with the server settings that an operator can change.</summary>
+    public static string Translated(string message)
     {
         if (!message.Contains("(setting ", StringComparison.Ordinal))
         {

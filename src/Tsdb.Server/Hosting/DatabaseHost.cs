@@ -49,15 +49,22 @@ internal sealed partial class DatabaseHost(
 
     /// <summary>Returns the open database of the request's tenant, which covers all shard groups. Read the request's parameters first.</summary>
     /// <exception cref="UnavailableException">The database is still opening.</exception>
-    public TimeSeriesDatabase For(HttpContext context)
+    public TimeSeriesDatabase For(HttpContext context) =>
+        For(context.Tenant(), cluster.IsSharded && (QueryRequest.AllowsPartial(RequestParameters.Of(context)) ?? options.Query.AllowsPartial));
+
+    /// <summary>Returns the open database of a tenant, which covers all shard groups.</summary>
+    /// <param name="tenant">The tenant.</param>
+    /// <param name="allowsPartial">True to omit an unavailable group with a warning.</param>
+    /// <exception cref="UnavailableException">The database is still opening.</exception>
+    public TimeSeriesDatabase For(Tenant tenant, bool allowsPartial = false)
     {
-        TimeSeriesDatabase local = (IsReady ? context.Tenant().Database : null) ?? throw NotReady();
-        return cluster.IsSharded
-            ? cluster.Route(local.Tenant, QueryRequest.AllowsPartial(RequestParameters.Of(context)) ?? options.Query.AllowsPartial)
-            : local;
+        TimeSeriesDatabase local = (IsReady ? tenant.Database : null) ?? throw NotReady();
+        return cluster.IsSharded ? cluster.Route(local.Tenant, allowsPartial) : local;
     }
 
-    /// <summary>Like <see cref="For"/>, but while the database is opening, the default tenant can already run queries that need only blocks.</summary>
+    /// <summary>
+    /// Like <see cref="For(HttpContext)"/>, but while the database is opening, the default tenant can already run queries that need only blocks.
+    /// </summary>
     /// <exception cref="UnavailableException">The server is starting.</exception>
     public TimeSeriesDatabase ReadableFor(HttpContext context) =>
         context.Tenant().IsDefault && _opening is { } opening && !cluster.IsSharded ? opening : For(context);
@@ -199,6 +206,8 @@ internal sealed partial class DatabaseHost(
         Otlp = cluster.Options.Otlp.Translation,
         Storage = cluster.Options.Storage,
         Query = options.Query.ToEngineOptions(queryMemory),
+        InfluxQL = options.Query.InfluxQL,
+        AddDatabaseLabel = cluster.Options.Write.AddDatabaseLabel,
         FileSystem = files,
         TimeProvider = time,
         LoggerFactory = logging,

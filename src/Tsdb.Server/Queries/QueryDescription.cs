@@ -10,6 +10,9 @@ internal sealed record QueryDescription(string Text)
     /// <summary>The requesting tenant; null for internal queries.</summary>
     public Tenant? Tenant { get; init; }
 
+    /// <summary>The database of an InfluxQL request.</summary>
+    public string Database { get; init; } = "";
+
     /// <summary>The address of the client.</summary>
     public string Client { get; init; } = "";
 
@@ -28,6 +31,9 @@ internal sealed record QueryDescription(string Text)
     /// <summary>True for a rule's query, which waits although the queue is full.</summary>
     public bool IsNeverRejected { get; init; }
 
+    /// <summary>True for a batch of queries, whose evaluation times out each one separately.</summary>
+    public bool HasOwnTimeouts { get; init; }
+
     /// <summary>True to throttle the query from its start.</summary>
     public bool IsBackground { get; init; }
 
@@ -42,7 +48,8 @@ internal sealed record QueryDescription(string Text)
         return Of(context, context.Request.Path + Uri.UnescapeDataString(shown.Value ?? ""));
     }
 
-    private static QueryDescription Of(HttpContext context, string text) => new(text)
+    /// <summary>Describes a request by a query text.</summary>
+    public static QueryDescription Of(HttpContext context, string text) => new(text)
     {
         Tenant = context.Features.Get<Tenant>(),
         Client = context.Connection.RemoteIpAddress?.ToString() ?? "unix socket",

@@ -47,7 +47,7 @@ internal sealed class QueryGate(
     {
         long start = time.GetTimestamp();
         TimeSpan allowed = timeout < options.Timeout ? timeout.Value : options.Timeout;
-        using var stop = new CancellationTokenSource(allowed, time);
+        using var stop = new CancellationTokenSource(description.HasOwnTimeouts ? Timeout.InfiniteTimeSpan : allowed, time);
         using CancellationTokenRegistration onDisconnect = clientDisconnected.UnsafeRegister(Cancel, stop);
         using RunningQuery query = active.Add(description);
         using CancellationTokenRegistration onAdminCancel = query.AdminCancellation.Token.UnsafeRegister(Cancel, stop);
@@ -97,7 +97,9 @@ internal sealed class QueryGate(
     private static QueryEnd EndOf(RunningQuery query, TimeSpan elapsed, Exception? failure, bool clientDisconnected)
     {
         var response = failure is null ? null : Failure.Of(failure, clientDisconnected);
-        return new QueryEnd(query, elapsed, response?.ErrorType ?? "ok", response?.Message);
+        return response is null && query.StatementError is { } error
+            ? new QueryEnd(query, elapsed, "execution", Failure.Translated(error))
+            : new QueryEnd(query, elapsed, response?.ErrorType ?? "ok", response?.Message);
     }
 
     private async Task<T> EvaluateAsync<T>(RunningQuery query, Func<RunningQuery, T> evaluate, long start)

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Tsdb.InfluxQL;
 using Tsdb.Query;
 using Tsdb.Query.Errors;
 
@@ -58,6 +59,9 @@ internal sealed class RunningQuery : IDisposable
     /// <summary>The time limit of inline evaluation; null for none.</summary>
     public TimeSpan? InlineTimeout { get; set; }
 
+    /// <summary>The error of an InfluxQL statement, which fails within a successful response.</summary>
+    public string? StatementError { get; set; }
+
     /// <summary>Evaluation progress, updated by the query engine.</summary>
     public QueryProgress Progress { get; } = new();
 
@@ -73,6 +77,14 @@ internal sealed class RunningQuery : IDisposable
         Progress = Progress,
         Memory = Description.Tenant?.QueryMemory,
         CallHelper = CallHelper,
+        GiveWay = StartInlineTimer() ?? QueryThread.Throttle,
+    };
+
+    /// <summary>Adds this query's progress and memory to evaluation parameters.</summary>
+    public InfluxQueryParameters Adapt(InfluxQueryParameters parameters) => parameters with
+    {
+        Progress = Progress,
+        Memory = Description.Tenant?.QueryMemory,
         GiveWay = StartInlineTimer() ?? QueryThread.Throttle,
     };
 

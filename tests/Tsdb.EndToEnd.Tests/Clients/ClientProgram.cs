@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
@@ -18,6 +19,22 @@ internal static class ClientProgram
 
     /// <summary>Returns the path of an installed program.</summary>
     public static string PathOf(string name) => PeerProcess.TryFind(name, out string? path) ? path : throw new FileNotFoundException(name);
+
+    /// <summary>Copies a Node program from a subdirectory of this one, and installs its dependencies; skips the test if no registry is available.</summary>
+    public static async Task InstallNodeAsync(string name, string directory)
+    {
+        foreach (string file in Directory.GetFiles(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.EndToEnd.Tests", "Clients", name)))
+        {
+            File.Copy(file, Path.Combine(directory, Path.GetFileName(file)));
+        }
+
+        (int exitCode, string output) = await RunAsync(
+            directory, PathOf("npm"), "ci", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund", "--fetch-retries=0");
+        if (exitCode != 0)
+        {
+            throw new IgnoreException($"npm cannot install the dependencies of {name}: {output}");
+        }
+    }
 
     /// <summary>Runs a program with a directory as its working directory and home; returns its exit code, and stdout followed by stderr.</summary>
     public static async Task<(int ExitCode, string Output)> RunAsync(string directory, string path, params IEnumerable<string> arguments)

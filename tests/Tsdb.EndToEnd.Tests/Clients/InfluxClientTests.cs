@@ -58,6 +58,26 @@ public sealed class InfluxClientTests
         Assert.That(output.Split('\n'), Does.Contain("tsdb"));
     }
 
+    [TestCase("column", "name: door\ntags: room=hall\ntime                count state\n----                ----- -----\n1700000000000000000 3     ajar")]
+    [TestCase("csv", "name,tags,time,count,state\ndoor,room=hall,1700000000000000000,3,ajar")]
+    [TestCase("json", """{"results":[{"series":[{"name":"door","tags":{"room":"hall"},"columns":["time","count","state"],"values":[[1700000000000000000,3,""")]
+    public async Task Select_AnyFormat_PrintsRows(string format, string rows)
+    {
+        await RunAsync("-database", "rooms", "-execute", "INSERT door,room=hall state=\"ajar\",count=3i 1700000000000000000");
+
+        (int exitCode, string output) = await RunAsync("-format", format, "-execute", "USE rooms.autogen\nSELECT * FROM door GROUP BY *");
+
+        Assert.That((exitCode, output), Is.EqualTo((0, output)));
+        Assert.That(output, Does.Contain(rows));
+    }
+
+    [Test]
+    public async Task Select_UnknownDatabase_PrintsReason()
+    {
+        (int exitCode, string output) = await RunAsync("-database", "missing", "-execute", "SELECT * FROM door");
+        Assert.That((exitCode, output.Contains("database not found: missing", StringComparison.Ordinal)), Is.EqualTo((1, true)), output);
+    }
+
     // Returns the exit code, and the client's stdout followed by stderr.
     private async Task<(int ExitCode, string Output)> RunAsync(params string[] arguments)
     {

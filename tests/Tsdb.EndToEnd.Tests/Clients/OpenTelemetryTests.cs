@@ -45,7 +45,7 @@ public sealed class OpenTelemetryTests
         LongForm.Require();
         ClientProgram.Require("node", "npm");
         await RequirePortAsync("HTTP");
-        await InstallAsync();
+        await ClientProgram.InstallNodeAsync("Node", _directory.Path);
         await RunAsync("node", "program.mjs");
         Assert.That(await QueryAsync("till_orders_total{job=\"till\",drink=\"tea\"}"), Is.EqualTo(3));
         Assert.That(await QueryAsync("till_wait_seconds_sum{job=\"till\"}"), Is.EqualTo(0.7));
@@ -67,22 +67,6 @@ public sealed class OpenTelemetryTests
         }
 
         bool Logged(string text) => _server.Output.Contains(text, StringComparison.Ordinal);
-    }
-
-    // Installs the Node program's dependencies from its lock file; skips the test if no registry is available.
-    private async Task InstallAsync()
-    {
-        foreach (string file in Directory.GetFiles(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.EndToEnd.Tests", "Clients", "Node")))
-        {
-            File.Copy(file, _directory[Path.GetFileName(file)]);
-        }
-
-        (int exitCode, string output) = await ClientProgram.RunAsync(
-            _directory.Path, ClientProgram.PathOf("npm"), "ci", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund", "--fetch-retries=0");
-        if (exitCode != 0)
-        {
-            throw new IgnoreException($"npm cannot install OpenTelemetry's SDK: {output}");
-        }
     }
 
     private async Task RunAsync(params string[] command)

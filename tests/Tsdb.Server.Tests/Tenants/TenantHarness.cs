@@ -35,6 +35,13 @@ internal sealed class TenantHarness : IAsyncDisposable
         await OpenAsync(settings);
     }
 
+    public async Task RestartAsync(Func<Task> whileDown)
+    {
+        await Server.DisposeAsync();
+        await whileDown();
+        await OpenAsync([]);
+    }
+
     /// <summary>Creates a token and returns its secret.</summary>
     public async Task<string> TokenAsync(string name, string allow, string more = "") =>
         (await AdministerAsync($"POST /api/v1/admin/tokens?name={name}&allow={allow}&{more}")).Data.GetProperty("secret").GetString()!;

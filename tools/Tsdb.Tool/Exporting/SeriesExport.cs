@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using System.Net.Http.Json;
 using System.Text.Json;
 
@@ -15,9 +14,8 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
 {
     private const int MetricsPerRequest = 20; // the most work repeated after an interruption
 
-    private readonly FileInfo _part = new(file.FullName + ".part");
+    private readonly ExportDownload _download = new(client, file);
     private readonly FileInfo _progressFile = new(file.FullName + ".part.mark");
-    private long _bytes;
     private int _done;
     private int _total;
 
@@ -31,7 +29,7 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
     public string Caller { get; init; } = "";
 
     /// <summary>Bytes received.</summary>
-    public long Bytes => Interlocked.Read(ref _bytes);
+    public long Bytes => _download.Bytes;
 
     /// <summary>Exports everything.</summary>
     /// <returns>What the format could not hold.</returns>
@@ -39,14 +37,14 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
     public async Task<OmittedSamples> RunAsync(CancellationToken cancellationToken)
     {
         string identity = JsonSerializer.Serialize(new { client.BaseAddress, Caller, request.Selectors, request.TypedTimes, request.Format });
-        ExportProgress? saved = _part.Exists ? ExportProgress.Read(_progressFile, identity) : null;
+        ExportProgress? saved = _download.Part.Exists ? ExportProgress.Read(_progressFile, identity) : null;
         ExportRequest effective = saved is null ? request : request with { Start = saved.Start, End = saved.End };
         string[] metrics = await ListAsync("api/v1/label/__name__/values", effective, cancellationToken);
         Volatile.Write(ref _total, metrics.Length);
         ExportProgress progress = saved ?? new ExportProgress(identity, 0, null, request.Start, request.End, await ColumnsAsync(effective, cancellationToken));
         string[] remaining = progress.LastMetric is { } last ? [.. metrics.Where(metric => string.CompareOrdinal(metric, last) > 0)] : metrics;
         Volatile.Write(ref _done, metrics.Length - remaining.Length);
-        await using (Stream output = _part.Open(FileMode.OpenOrCreate, FileAccess.Write))
+        await using (Stream output = _download.Part.Open(FileMode.OpenOrCreate, FileAccess.Write))
         {
             output.SetLength(progress.LengthBytes);
             output.Seek(0, SeekOrigin.End);
@@ -60,22 +58,12 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
             }
         }
 
-        _part.Refresh(); // it may be new
-        _part.MoveTo(file.FullName, overwrite: true);
+        _download.Complete();
         _progressFile.Delete();
         return progress.Omitted;
     }
 
-    private static async Task EnsureSuccessAsync(HttpResponseMessage response, CancellationToken cancellationToken)
-    {
-        if (!response.IsSuccessStatusCode)
-        {
-            string body = await response.Content.ReadAsStringAsync(cancellationToken);
-            throw new HttpRequestException($"The server returned {(int)response.StatusCode} {response.ReasonPhrase}: {body.Trim()}");
-        }
-    }
-
-    private async Task<OmittedSamples> AppendAsync(
+    private Task<OmittedSamples> AppendAsync(
         Stream output, ExportRequest effective, string[] metrics, ExportProgress progress, CancellationToken cancellationToken)
     {
         KeyValuePair<string, string>[] options = request.Format switch
@@ -84,23 +72,8 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
             ExportFormat.Csv => [new("count_omitted", "true"), new("format", progress.Columns!), new("header", progress.LengthBytes == 0 ? "true" : "false")],
             _ => [new("count_omitted", "true")],
         };
-        using var message = new HttpRequestMessage(HttpMethod.Post, request.Format == ExportFormat.Csv ? "api/v1/export/csv" : "api/v1/export");
-        message.Content = new FormUrlEncodedContent([.. effective.Parameters(metrics), .. options]);
-        using HttpResponseMessage response = await client.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-        await EnsureSuccessAsync(response, cancellationToken);
-        await using Stream body = await response.Content.ReadAsStreamAsync(cancellationToken);
-
-        // Concatenated gzip members decompress as one stream.
-        await using Stream? gzip = file.Extension == ".gz" ? new GZipStream(output, CompressionLevel.Fastest, leaveOpen: true) : null;
-        byte[] buffer = new byte[128 << 10];
-        int read;
-        while ((read = await body.ReadAsync(buffer, cancellationToken)) > 0)
-        {
-            await (gzip ?? output).WriteAsync(buffer.AsMemory(0, read), cancellationToken);
-            Interlocked.Add(ref _bytes, read);
-        }
-
-        return OmittedSamples.Of(response);
+        string path = request.Format == ExportFormat.Csv ? "api/v1/export/csv" : "api/v1/export";
+        return _download.AppendAsync(output, path, [.. effective.Parameters(metrics), .. options], cancellationToken);
     }
 
     private async Task<string?> ColumnsAsync(ExportRequest effective, CancellationToken cancellationToken)
@@ -120,7 +93,7 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
     {
         string query = string.Join('&', effective.Parameters([]).Select(pair => $"{Uri.EscapeDataString(pair.Key)}={Uri.EscapeDataString(pair.Value)}"));
         using HttpResponseMessage response = await client.GetAsync(new Uri($"{path}?{query}", UriKind.Relative), cancellationToken);
-        await EnsureSuccessAsync(response, cancellationToken);
+        await ExportDownload.EnsureSuccessAsync(response, cancellationToken);
         JsonElement body = await response.Content.ReadFromJsonAsync<JsonElement>(cancellationToken);
         return [.. body.GetProperty("data").EnumerateArray().Select(name => name.GetString()!).Order(StringComparer.Ordinal)];
     }

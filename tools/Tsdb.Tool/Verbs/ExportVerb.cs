@@ -10,6 +10,7 @@ namespace Tsdb.Tool.Verbs;
 internal static class ExportVerb
 {
     private const double Megabyte = 1e6;
+    private const string LineProtocol = "lp";
 
     // The time until the response starts: the server queues exports beyond its limit.
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromHours(1);
@@ -24,7 +25,7 @@ internal static class ExportVerb
     public static Command Create()
     {
         const string timeFormats = "RFC 3339, Unix seconds, now, or an offset such as -1h";
-        var file = new Argument<string>("file") { Description = "Output file: JSON lines, or CSV for .csv; add .gz to compress" };
+        var file = new Argument<string>("file") { Description = "Output file: JSON lines, CSV for .csv, or line protocol for .lp; add .gz to compress" };
         file.Validators.Add(result =>
         {
             if (result.Tokens is [{ Value: var name }] && (name == "-" || Path.GetExtension(name) is ".zst" or ".zip" or ".bz2" or ".xz"))
@@ -41,18 +42,20 @@ internal static class ExportVerb
         var end = new Option<string?>("--end") { Description = "End time, in the same formats as --start [default: latest]" };
         var format = new Option<string?>("--format")
         {
-            Description = "json (lossless), victoriametrics or csv [default: csv for a .csv file, otherwise json]",
+            Description = "json (lossless), victoriametrics, csv or lp (line protocol) [default: csv or lp by the file name, otherwise json]",
             HelpName = "format",
         };
-        format.AcceptOnlyFromAmong([.. Formats.Keys]);
+        format.AcceptOnlyFromAmong([.. Formats.Keys, LineProtocol]);
+        var database = new Option<string?>("--db") { Description = "Database to export as line protocol [default: all databases]" };
         var command = new Command(
             "export",
             "Export samples to a file that tsdb import can read.\n"
             + "Metadata, exemplars and rollups are not exported; use tsdb backup for those.\n"
             + "The victoriametrics and csv formats omit native histograms and truncate timestamps to milliseconds.\n"
-            + "Run the command again to resume an interrupted export. Exits with 1 if native histograms were omitted.")
+            + "Only lp keeps strings and field types; it omits native histograms, NaN and staleness markers.\n"
+            + "Run the command again to resume an interrupted export, except of lp. Exits with 1 if native histograms were omitted.")
         {
-            file, server, match, start, end, format,
+            file, server, match, database, start, end, format,
         };
         command.SetAction(async (parsed, cancellationToken) =>
         {
@@ -61,12 +64,26 @@ internal static class ExportVerb
             string name = target.Name.EndsWith(".gz", StringComparison.Ordinal) ? target.Name[..^3] : target.Name;
             string[] selectors = parsed.GetValue(match) is { Length: > 0 } given ? given : ["{__name__!=\"\"}"];
             (string? from, string? to) = (parsed.GetValue(start), parsed.GetValue(end));
-            string chosen = parsed.GetValue(format) ?? (name.EndsWith(".csv", StringComparison.OrdinalIgnoreCase) ? "csv" : "json");
+            string chosen = parsed.GetValue(format)
+                ?? Path.GetExtension(name).ToLowerInvariant() switch { ".csv" => "csv", ".lp" => LineProtocol, _ => "json" };
+            if (parsed.GetResult(chosen == LineProtocol ? match : (Option)database) is not null)
+            {
+                throw new FormatException("Line protocol is selected with --db, and the other formats with --match.");
+            }
+
+            using HttpClient client = ServerOption.Connect(parsed.GetValue(server)!, RequestTimeout);
+            if (chosen == LineProtocol)
+            {
+                (string, string?)[] form =
+                    [("format", LineProtocol), ("db", parsed.GetValue(database)), ("start", Seconds(from, now)), ("end", Seconds(to, now))];
+                await ExportLinesAsync(new ExportDownload(client, target), form, cancellationToken);
+                return 0;
+            }
+
             var request = new ExportRequest(selectors, Seconds(from, now), Seconds(to, now), Formats[chosen])
             {
                 TypedTimes = $"{from} {to}",
             };
-            using HttpClient client = ServerOption.Connect(parsed.GetValue(server)!, RequestTimeout);
             var export = new SeriesExport(client, request, target) { Caller = ServerOption.Caller };
             try
             {
@@ -75,11 +92,11 @@ internal static class ExportVerb
                     "Exporting",
                     () => export.Total,
                     () => export.Done,
-                    elapsed => Rate(export, elapsed),
+                    elapsed => Rate(export.Bytes, elapsed),
                     async () => omitted = await export.RunAsync(cancellationToken));
                 LoadProgress.Console.WriteLine(string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{export.Total:N0} metrics, {export.Bytes / Megabyte:N1} MB in {took.TotalSeconds:F1} s, {Rate(export, took)}"));
+                    $"{export.Total:N0} metrics, {export.Bytes / Megabyte:N1} MB in {took.TotalSeconds:F1} s, {Rate(export.Bytes, took)}"));
                 foreach (string loss in omitted.Describe())
                 {
                     LoadProgress.Console.MarkupLineInterpolated($"[yellow]{loss}[/]");
@@ -98,10 +115,22 @@ internal static class ExportVerb
         return command;
     }
 
+    private static async Task ExportLinesAsync(ExportDownload download, (string Name, string? Value)[] form, CancellationToken cancellationToken)
+    {
+        TimeSpan took = await WorkProgress.RunAsync("Exporting", () => 0, () => 0, elapsed => Rate(download.Bytes, elapsed), async () =>
+        {
+            await using Stream output = download.Part.Create();
+            await download.AppendAsync(output, "api/v1/export", form.Select(field => KeyValuePair.Create(field.Name, field.Value ?? "")), cancellationToken);
+        });
+        download.Complete();
+        LoadProgress.Console.WriteLine(
+            string.Create(CultureInfo.InvariantCulture, $"{download.Bytes / Megabyte:N1} MB in {took.TotalSeconds:F1} s, {Rate(download.Bytes, took)}"));
+    }
+
     private static string? Seconds(string? text, DateTimeOffset now) => text is null
         ? null
         : (TimeText.ParseTime(text, now) - DateTimeOffset.UnixEpoch).TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture);
 
-    private static string Rate(SeriesExport export, TimeSpan elapsed) =>
-        string.Create(CultureInfo.InvariantCulture, $"{export.Bytes / Megabyte / Math.Max(elapsed.TotalSeconds, 1e-3):N1} MB/s");
+    private static string Rate(long bytes, TimeSpan elapsed) =>
+        string.Create(CultureInfo.InvariantCulture, $"{bytes / Megabyte / Math.Max(elapsed.TotalSeconds, 1e-3):N1} MB/s");
 }

@@ -3,12 +3,13 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Spectre.Console;
+using Tsdb.Model.Schema;
 using Tsdb.Tool.Display;
 using Tsdb.Tool.Querying;
 
 namespace Tsdb.Tool.Verbs;
 
-/// <summary><c>tsdb query</c>: runs a PromQL query and shows the result as a table.</summary>
+/// <summary><c>tsdb query</c>: runs a PromQL or InfluxQL query and shows the result as a table.</summary>
 internal static partial class QueryVerb
 {
     // The server's default lookback.
@@ -20,7 +21,7 @@ internal static partial class QueryVerb
     public static Command Create()
     {
         const string TimeFormats = "RFC 3339, Unix seconds, now, or an offset such as -1h";
-        var expression = new Argument<string>("expression") { Description = "PromQL expression" };
+        var expression = new Argument<string>("expression") { Description = "PromQL expression, or InfluxQL statements" };
         Option<Uri?> server = ServerOption.Create("--server", "Server to query", new Uri("http://127.0.0.1:9201"));
         var at = new Option<string>("--at") { Description = $"Evaluation time: {TimeFormats}", DefaultValueFactory = _ => "now" };
         var start = new Option<string?>("--start") { Description = "Run a range query from this time, in the same formats as --at" };
@@ -28,13 +29,32 @@ internal static partial class QueryVerb
         var step = new Option<string?>("--step") { Description = "Step of a range query, such as 30s [default: 1/60 of the range]" };
         var json = new Option<bool>("--json") { Description = "Print the JSON response instead of a table" };
         var partial = new Option<bool>("--partial") { Description = "Accept a result without the unreachable shard groups, with a warning" };
-        var command = new Command("query", "Run a PromQL query and show the result as a table.") { expression, server, at, start, end, step, partial, json };
+        var database = new Option<string?>("--db") { Description = $"Database of an InfluxQL query [default: {SchemaNames.DefaultDatabase}]" };
+        var command = new Command("query", "Run a PromQL or InfluxQL query and show the result as a table.")
+        {
+            expression, server, database, at, start, end, step, partial, json,
+        };
         command.SetAction(async (parsed, cancellationToken) =>
         {
             DateTimeOffset now = TimeProvider.System.GetUtcNow();
-            var parameters = new Dictionary<string, string> { ["query"] = parsed.GetValue(expression)! };
+            string query = parsed.GetValue(expression)!;
+            bool isInfluxQL = QueryLanguage.IsInfluxQL(query);
+            Option[] foreign = isInfluxQL ? [at, start, end, step] : [database];
+            if (foreign.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } unusable)
+            {
+                throw new FormatException(isInfluxQL
+                    ? $"{unusable.Name} applies only to PromQL. In InfluxQL, use a condition such as WHERE time > now() - 1h."
+                    : $"{unusable.Name} applies only to InfluxQL. In PromQL, use a matcher such as {{db=\"telegraf\"}}.");
+            }
+
+            var parameters = new Dictionary<string, string> { [isInfluxQL ? "q" : "query"] = query };
             string path = "api/v1/query";
-            if (parsed.GetValue(start) is string from)
+            if (isInfluxQL)
+            {
+                path = "query";
+                parameters["db"] = parsed.GetValue(database) ?? SchemaNames.DefaultDatabase;
+            }
+            else if (parsed.GetValue(start) is string from)
             {
                 path = "api/v1/query_range";
                 DateTimeOffset first = TimeText.ParseTime(from, now);
@@ -62,7 +82,9 @@ internal static partial class QueryVerb
             using var form = new FormUrlEncodedContent(parameters);
             using HttpResponseMessage response = await client.PostAsync(new Uri(path, UriKind.Relative), form, cancellationToken);
             string body = await response.Content.ReadAsStringAsync(cancellationToken);
-            return parsed.GetValue(json) ? PrintJson(body, response.IsSuccessStatusCode) : Show(body);
+            return isInfluxQL ? ShowInfluxQL(body, parsed.GetValue(json))
+                : parsed.GetValue(json) ? PrintJson(body, response.IsSuccessStatusCode)
+                : Show(body);
         });
         return command;
     }
@@ -71,6 +93,39 @@ internal static partial class QueryVerb
     {
         Console.Out.WriteLine(ControlCharacters().Replace(body, found => $"\\u{(int)found.Value[0]:x4}")); // an escaped character is the same JSON
         return isSuccess ? 0 : 1;
+    }
+
+    // A statement can fail although the status is 200.
+    private static int ShowInfluxQL(string body, bool asJson)
+    {
+        var root = JsonElement.Parse(body);
+        JsonElement[] statements = InfluxTables.Items(root, "results");
+        string? error = statements.Prepend(root).Select(part => part.TryGetProperty("error", out JsonElement text) ? text.GetString() : null)
+            .FirstOrDefault(text => text is not null);
+        if (asJson)
+        {
+            return PrintJson(body.TrimEnd(), error is null);
+        }
+
+        foreach (JsonElement statement in statements)
+        {
+            foreach (Table table in InfluxTables.Of(statement))
+            {
+                ResultConsole.Create().Write(table);
+            }
+
+            foreach (JsonElement message in InfluxTables.Items(statement, "messages"))
+            {
+                LoadProgress.Console.MarkupLineInterpolated($"[yellow]{message.GetProperty("text")}[/]");
+            }
+        }
+
+        if (error is not null)
+        {
+            LoadProgress.Console.MarkupLineInterpolated($"[red]error[/]: {error}");
+        }
+
+        return error is null ? 0 : 1;
     }
 
     private static int Show(string body)

@@ -45,10 +45,10 @@ internal sealed class AccessPolicy(ServerOptions options, RegistryStore registry
     /// <summary>Returns true if a request may use its route.</summary>
     public bool Allows(HttpContext context)
     {
-        AccessRights needed = RoutePolicy.Of(context).Permission;
-        return RightsOf(context).HasFlag(needed)
-            && (RoutePolicy.Of(context).Scope != RouteScope.Server
-                || (needed == AccessRights.Admin ? ScopeOf(context).IsAll : CanReadServerStatus(context)));
+        var policy = RoutePolicy.Of(context);
+        AccessRights rights = RightsOf(context);
+        return (rights.HasFlag(policy.Permission) || (rights & policy.OtherPermissions) != 0)
+            && (policy.Scope != RouteScope.Server || (policy.Permission == AccessRights.Admin ? ScopeOf(context).IsAll : CanReadServerStatus(context)));
     }
 
     /// <summary>Returns true if a long-running request, such as a live stream, is still authorized.</summary>

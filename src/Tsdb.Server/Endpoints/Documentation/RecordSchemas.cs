@@ -64,7 +64,7 @@ internal sealed class RecordSchemas(JsonSerializerContext[] serializers) : IOpen
 
         IOpenApiSchema Nested(IOpenApiSchema? nested, Type type) => names.TryGetValue(type, out string? name) ? new OpenApiSchemaReference(name)
             : type == typeof(Rfc3339Time) ? new OpenApiSchema { Type = JsonSchemaType.String, Format = "date-time" }
-            : type == typeof(object) ? new OpenApiSchema { Type = JsonSchemaType.String | JsonSchemaType.Number | JsonSchemaType.Boolean }
+            : type == typeof(object) ? new OpenApiSchema { Type = JsonSchemaType.String | JsonSchemaType.Number | JsonSchemaType.Boolean | JsonSchemaType.Null }
             : Refine((OpenApiSchema)nested!, info.Options.GetTypeInfo(type), names);
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Tsdb.InfluxQL;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
@@ -21,6 +22,7 @@ namespace Tsdb.Server.Endpoints.Export;
 /// </remarks>
 internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, TimeProvider time) : IEndpoint
 {
+    private const string LineProtocol = "lp";
     private const string LineLengthName = "max_rows_per_line";
     private const string LosslessName = "lossless";
     private const string StaleName = "stale";
@@ -35,9 +37,14 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
         Map(
             routes,
             "/api/v1/export",
-            "Exports series as JSON lines",
+            "Exports series as JSON lines or line protocol",
             "Returns all samples of the matching series in VictoriaMetrics' JSON line format, which /api/v1/import accepts. Timestamps are in milliseconds.",
-            (parameters, _) => JsonWriterFor(parameters),
+            (context, parameters, query) => parameters.Find("format") == LineProtocol
+                ? WriteLinesAsync(context, parameters, query)
+                : WriteSamplesAsync(context, parameters, query, (_, _) => JsonWriterFor(parameters)),
+            DocumentedParameters.Match with { Description = $"{DocumentedParameters.Match.Description} Required, unless format={LineProtocol}." },
+            new DocumentedParameter("format", $"{LineProtocol} for line protocol, with strings, field types, nanoseconds, databases and retention policies."),
+            new DocumentedParameter("db", $"The database to export with format={LineProtocol}. Default: all databases."),
             new DocumentedParameter(LosslessName, "true to include native histograms, nanoseconds and NaN payloads, which only this server can import."),
             new DocumentedParameter(LineLengthName, $"Maximum samples per line; longer series span several lines. Default: {SamplesPerLine}."),
             new DocumentedParameter(StaleName, "true to write staleness markers as \"stale\" instead of null."));
@@ -46,7 +53,8 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
             "/api/v1/export/csv",
             "Exports series as CSV",
             "Returns all samples of the matching series, one per row, in a format that /api/v1/import/csv accepts.",
-            CsvWriterFor,
+            (context, parameters, query) => WriteSamplesAsync(context, parameters, query, CsvWriterFor),
+            DocumentedParameters.Match with { IsRequired = true },
             new DocumentedParameter(
                 "format",
                 "Comma-separated columns: label names, __value__, and __timestamp__ with an optional :unix_s, :unix_ms, :unix_ns or :rfc3339 suffix. " +
@@ -56,65 +64,93 @@ internal sealed class ExportEndpoints(DatabaseHost host, ActiveQueries active, T
 
     private delegate ISampleWriter WriterFactory(RequestParameters parameters, Func<IReadOnlyList<string>> labelNames);
 
+    private delegate Task Exporter(HttpContext context, RequestParameters parameters, RunningQuery query);
+
     private void Map(
         IEndpointRouteBuilder routes,
         string path,
         string summary,
         string description,
-        WriterFactory writerFor,
+        Exporter export,
         params DocumentedParameter[] parameters) => routes
-        .MapMethods(path, ReadMethods.GetAndPost, context => HandleAsync(context, writerFor))
+        .MapMethods(path, ReadMethods.GetAndPost, context => HandleAsync(context, export))
         .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
         .Documented(
             "Query",
             summary,
             $"{description} The Warning and {ExportLosses.HeaderName} headers report data that the format omits. The response is streamed, with no size limit.",
             [
-                DocumentedParameters.Match with { IsRequired = true }, DocumentedParameters.Start, DocumentedParameters.End, .. parameters,
+                .. parameters, DocumentedParameters.Start, DocumentedParameters.End,
                 new DocumentedParameter(
                     ExportLosses.CountAllName,
                     $"true for exact counts of omitted data, which reads the series twice. Default: {ExportLosses.DefaultMaxChecked} samples are checked."),
             ]);
 
-    private async Task HandleAsync(HttpContext context, WriterFactory writerFor)
+    private async Task HandleAsync(HttpContext context, Exporter export)
     {
         // A tenant with its own limit waits only for its own exports, because those of other tenants may take hours.
         using IDisposable slot = await (context.Tenant().ExportLimiter ?? _slots).AcquireAsync(context.RequestAborted);
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
-        IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors = SelectorParameter.ReadRequired(parameters, mayMatchAll: true);
-        TimeRange range = MetadataRange.Read(parameters);
-        int lineLength = LineLength(parameters);
-        CancellationToken stop = context.RequestAborted;
-        ISeriesSource source = host.For(context).SeriesSource;
         long started = time.GetTimestamp();
         using RunningQuery query = active.Add(QueryDescription.Of(context));
         using CancellationTokenRegistration onAdminCancel = query.AdminCancellation.Token.Register(context.Abort);
         try
         {
             query.State = QueryState.Responding;
-            SeriesSelection[] selections =
-                [.. selectors.Select(matchers => new SeriesSelection(matchers, range) { Memory = query.Memory, AsWritten = true })];
-            ISampleWriter writer = writerFor(parameters, () => MetadataRange.Union(selections, selection => source.LabelNames(selection, stop)));
-            var losses = new ExportLosses();
-            if (writer is not JsonLineWriter { IsLossless: true })
-            {
-                await PoolThread.Entered;
-                long maxChecked = parameters.Flag(ExportLosses.CountAllName) ? long.MaxValue : ExportLosses.DefaultMaxChecked;
-                losses.Count(SelectedSeries.Of(source, selections, stop), writer, maxChecked, stop);
-            }
-
-            losses.Report(context.Response);
-            context.Response.ContentType = writer.ContentType;
-            var output = new JsonOutput(context.Response);
-            writer.Begin(output);
-            await WriteAsync(output, SelectedSeries.Of(source, selections, stop), writer, lineLength, stop);
-            await output.EndAsync(stop);
+            await export(context, parameters, query);
         }
         finally
         {
             active.Remove(query);
             context.Tenant().Count(new Usage(Samples: 0, Queries: 1, time.GetElapsedTime(started)));
         }
+    }
+
+    private async Task WriteLinesAsync(HttpContext context, RequestParameters parameters, RunningQuery query)
+    {
+        if (parameters.All(SelectorParameter.Name).Any(selector => selector.Length > 0))
+        {
+            throw RequestException.InvalidParameter(SelectorParameter.Name, $"format={LineProtocol} exports whole databases; select one with db");
+        }
+
+        TimeRange range = MetadataRange.Read(parameters);
+        CancellationToken stop = context.RequestAborted;
+        var request = new InfluxQueryParameters { Memory = context.Tenant().QueryMemory, Progress = query.Progress };
+        context.Response.ContentType = "text/plain; charset=utf-8";
+        var output = new JsonOutput(context.Response);
+        await PoolThread.Entered;
+        foreach (ReadOnlyMemory<byte> lines in host.For(context.Tenant()).Open.InfluxQL.ExportLines(parameters.Find("db"), range, request, stop))
+        {
+            output.Raw(lines.Span);
+            await output.FlushIfLargeAsync(stop);
+        }
+
+        await output.EndAsync(stop);
+    }
+
+    private async Task WriteSamplesAsync(HttpContext context, RequestParameters parameters, RunningQuery query, WriterFactory writerFor)
+    {
+        IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors = SelectorParameter.ReadRequired(parameters, mayMatchAll: true);
+        TimeRange range = MetadataRange.Read(parameters);
+        int lineLength = LineLength(parameters);
+        CancellationToken stop = context.RequestAborted;
+        ISeriesSource source = host.For(context).SeriesSource;
+        SeriesSelection[] selections = [.. selectors.Select(matchers => new SeriesSelection(matchers, range) { Memory = query.Memory, AsWritten = true })];
+        ISampleWriter writer = writerFor(parameters, () => MetadataRange.Union(selections, selection => source.LabelNames(selection, stop)));
+        var losses = new ExportLosses();
+        if (writer is not JsonLineWriter { IsLossless: true })
+        {
+            await PoolThread.Entered;
+            long maxChecked = parameters.Flag(ExportLosses.CountAllName) ? long.MaxValue : ExportLosses.DefaultMaxChecked;
+            losses.Count(SelectedSeries.Of(source, selections, stop), writer, maxChecked, stop);
+        }
+
+        losses.Report(context.Response);
+        context.Response.ContentType = writer.ContentType;
+        var output = new JsonOutput(context.Response);
+        writer.Begin(output);
+        await WriteAsync(output, SelectedSeries.Of(source, selections, stop), writer, lineLength, stop);
+        await output.EndAsync(stop);
     }
 
     private static async Task WriteAsync(JsonOutput output, IEnumerable<ISeriesCursor> series, ISampleWriter writer, int lineLength, CancellationToken stop)

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Tsdb.Embedded;
 using Tsdb.Server.Access;
-using Tsdb.Server.Clustering;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Transport;
@@ -10,7 +9,7 @@ using Tsdb.Server.Transport.Requests;
 namespace Tsdb.Server.Endpoints.Influx;
 
 /// <summary><c>POST /api/v2/delete</c>: deletes samples as InfluxDB 2 does.</summary>
-internal sealed class InfluxDeleteEndpoint(DatabaseHost host, IClusterHost cluster) : IEndpoint
+internal sealed class InfluxDeleteEndpoint(DatabaseHost host) : IEndpoint
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
@@ -20,7 +19,7 @@ internal sealed class InfluxDeleteEndpoint(DatabaseHost host, IClusterHost clust
             "Influx",
             "Deletes samples (InfluxDB 2)",
             "Deletes the samples of the bucket from start to stop, inclusive, that match the predicate, such as _measurement=\"cpu\" AND " +
-            "_field=\"usage_idle\" AND host=\"a\". A measurement without a field must be a metric name; otherwise its fields are ambiguous.",
+            "_field=\"usage_idle\" AND host=\"a\". Without _field, all fields of the measurement are deleted.",
             new DocumentedParameter("bucket", "The bucket.") { IsRequired = true },
             new DocumentedParameter("org", "Accepted and ignored."),
             new DocumentedParameter("orgID", "Accepted and ignored."))
@@ -39,19 +38,22 @@ internal sealed class InfluxDeleteEndpoint(DatabaseHost host, IClusterHost clust
         }
 
         TimeSeriesDatabase database = host.For(context);
-        bool areLabels = cluster.Options.Write.AddDatabaseLabel ?? database.Databases.AreLabels;
         InfluxDeletion deletion;
         try
         {
             using JsonDocument body = await RequestBody.ReadJsonAsync(context);
-            deletion = InfluxDeletion.Read(body.RootElement, areLabels ? bucket : null, database.SeriesSource, context.RequestAborted);
+            deletion = InfluxDeletion.Read(body.RootElement, bucket, database.Open, context.RequestAborted);
         }
         catch (JsonException error)
         {
             throw new RequestException(StatusCodes.Status400BadRequest, $"The body is not valid JSON: {error.Message} Nothing was deleted.");
         }
 
-        await database.DeleteAsync([deletion.Matchers], deletion.Range, context.RequestAborted);
+        if (deletion.Selectors.Count > 0)
+        {
+            await database.DeleteAsync(deletion.Selectors, deletion.Range, context.RequestAborted);
+        }
+
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 }

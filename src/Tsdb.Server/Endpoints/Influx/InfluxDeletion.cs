@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Text.Json;
+using Tsdb.Embedded;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
-using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Server.Transport.Requests;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
@@ -10,53 +11,37 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 namespace Tsdb.Server.Endpoints.Influx;
 
 /// <summary>An InfluxDB 2 delete request, translated to label matchers.</summary>
-/// <param name="Matchers">All must match.</param>
+/// <param name="Selectors">A series is deleted if all matchers of any selector match.</param>
 /// <param name="Range">The time range to delete.</param>
-internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, TimeRange Range)
+internal sealed record InfluxDeletion(IReadOnlyList<IReadOnlyList<LabelMatcher>> Selectors, TimeRange Range)
 {
-    /// <summary>The label that names a write's database.</summary>
-    public const string DatabaseLabel = "db";
-
     private const int MaxListedMetrics = 10; // metrics listed in an error message
-    private const string DefaultField = "value"; // with this field, the metric name is the measurement
-    private const string NamelessMeasurement = "prometheus"; // with this measurement, the metric name is the field
 
     /// <summary>Reads a deletion.</summary>
     /// <param name="body">The request body.</param>
-    /// <param name="bucket">The bucket; null if buckets are not stored as labels.</param>
-    /// <param name="source">Used to look up metric names.</param>
+    /// <param name="bucket">The bucket.</param>
+    /// <param name="database">Used to look up the series of a measurement.</param>
     /// <param name="cancellationToken">Cancels the lookup.</param>
     /// <exception cref="RequestException">The request is invalid, or could delete more than intended.</exception>
-    public static InfluxDeletion Read(JsonElement body, string? bucket, ISeriesSource source, CancellationToken cancellationToken)
+    public static InfluxDeletion Read(JsonElement body, string bucket, OpenDatabase database, CancellationToken cancellationToken)
     {
         var range = new TimeRange(TimeNs(body, "start"), TimeNs(body, "stop"));
         IReadOnlyList<InfluxPredicate> conditions = InfluxPredicate.Parse(RequestBody.TextOf(body, "predicate") ?? "");
-        List<LabelMatcher> matchers =
+        bool isLabel = database.Options.AddDatabaseLabel ?? database.Data.Databases.AreLabels;
+        LabelMatcher[] others =
         [
-            .. bucket is null ? (LabelMatcher[])[] : [new LabelMatcher(MatchType.Equal, DatabaseLabel, bucket)],
+            .. isLabel ? [Equal(SchemaNames.DatabaseLabel, bucket)] : (LabelMatcher[])[],
             .. conditions.Where(condition => condition.Key is not ("_measurement" or "_field")).Select(condition => new LabelMatcher(
                 condition.IsEqual ? MatchType.Equal : MatchType.NotEqual,
-                condition.Key == DatabaseLabel && bucket is not null ? "exported_" + DatabaseLabel : condition.Key,
+                condition.Key == SchemaNames.DatabaseLabel && isLabel ? "exported_" + SchemaNames.DatabaseLabel : condition.Key,
                 condition.Value)),
         ];
-        if (MetricOf(conditions, matchers, source, cancellationToken) is { } metric)
-        {
-            matchers.Add(new LabelMatcher(MatchType.Equal, LabelNames.MetricName, metric));
-        }
-
-        return matchers.Count > 0 ? new InfluxDeletion(matchers, range) : throw Rejection(
-            "Buckets are not stored as labels (Write:AddDatabaseLabel), so a deletion without a predicate would delete all data.");
-    }
-
-    // Each field of a measurement is a separate metric. A measurement alone is ambiguous: cpu_load_x may belong to cpu or to cpu_load.
-    private static string? MetricOf(
-        IReadOnlyList<InfluxPredicate> conditions, IReadOnlyList<LabelMatcher> others, ISeriesSource source, CancellationToken cancellationToken)
-    {
         InfluxPredicate[] measurements = [.. conditions.Where(condition => condition.Key == "_measurement")];
         InfluxPredicate[] fields = [.. conditions.Where(condition => condition.Key == "_field")];
         if (measurements.Length + fields.Length == 0)
         {
-            return null;
+            return others.Length > 0 ? new InfluxDeletion([others], range) : throw Rejection(
+                "Buckets are not stored as labels (Write:AddDatabaseLabel), so a deletion without a predicate would delete all data.");
         }
 
         if (measurements is not [{ IsEqual: true, Value: var measurement }] || fields is not ([] or [{ IsEqual: true }]))
@@ -64,25 +49,42 @@ internal sealed record InfluxDeletion(IReadOnlyList<LabelMatcher> Matchers, Time
             throw Rejection("A predicate may have at most one _measurement and one _field, both with the operator =, and _field requires _measurement.");
         }
 
-        if (fields is [var field])
+        DatabaseSchema schema = database.Data.Schema.Read(isLabel ? bucket : "");
+        if (fields is [] && schema.FieldsOf(measurement).IsEmpty)
         {
-            return field.Value == DefaultField ? measurement : measurement == NamelessMeasurement ? field.Value : $"{measurement}_{field.Value}";
+            IReadOnlyList<string> metrics = database.Data.Series.LabelValues(LabelNames.MetricName, new(others, TimeRange.All), cancellationToken);
+            ThrowIfAmbiguous(measurement, metrics.Where(metric => !schema.Owners.ContainsKey(metric)));
         }
 
-        string[] possible =
-        [
-            .. source.LabelValues(LabelNames.MetricName, new SeriesSelection(others, TimeRange.All), cancellationToken)
-                .Where(name => name.StartsWith(measurement + "_", StringComparison.Ordinal)),
-        ];
+        IEnumerable<IReadOnlyList<LabelMatcher>> selectors =
+            fields is [var field] ? SelectorsOf(schema, measurement, field.Value) : database.InfluxQL.SelectorsOf(bucket, measurement);
+        return new InfluxDeletion([.. selectors.Select(selector => (LabelMatcher[])[.. selector, .. others])], range);
+    }
+
+    private static LabelMatcher Equal(string label, string value) => new(MatchType.Equal, label, value);
+
+    // The series without the field label belong to the field that owns the metric name.
+    private static IEnumerable<IReadOnlyList<LabelMatcher>> SelectorsOf(DatabaseSchema schema, string measurement, string field)
+    {
+        string metric = SchemaNames.MetricName(measurement, field);
+        bool isOwner = schema.Owners.GetValueOrDefault(metric) is not { } owner || (owner.Measurement, owner.Name) == (measurement, field);
+        return from label in isOwner ? [field, ""] : (string[])[field]
+               select (LabelMatcher[])[Equal(LabelNames.MetricName, metric), Equal(SchemaNames.FieldLabel, label)];
+    }
+
+    // Without a catalog entry, as in data of older releases, cpu_load_x may belong to cpu or to cpu_load.
+    private static void ThrowIfAmbiguous(string measurement, IEnumerable<string> unknownMetrics)
+    {
+        string[] possible = [.. unknownMetrics.Where(name => name.StartsWith(measurement + "_", StringComparison.Ordinal))];
         if (possible.Length == 0)
         {
-            return measurement;
+            return;
         }
 
         string some = string.Join(", ", possible.Take(MaxListedMetrics)) + (possible.Length > MaxListedMetrics ? ", …" : "");
         string first = possible[0][(measurement.Length + 1)..];
         throw Rejection(
-            $"Fields are stored as metrics, and {possible.Length} could belong to {measurement} or to another measurement with that prefix: {some}. " +
+            $"The fields of {measurement} are not recorded, and {possible.Length} metrics could belong to it or to another measurement: {some}. " +
             $"Add the field to the predicate: _measurement=\"{measurement}\" AND _field=\"{first}\"; or delete all of them with " +
             $"/api/v1/admin/tsdb/delete_series and match[]={{__name__=~\"{measurement}_.+\"}}.");
     }

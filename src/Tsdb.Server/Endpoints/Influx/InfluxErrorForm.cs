@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Text;
 using System.Text.Json.Serialization;
 using Tsdb.Ingest;
+using Tsdb.Server.Endpoints.Influx.Encoders;
 using Tsdb.Server.Errors;
 using Tsdb.Server.Json;
 
@@ -15,6 +16,9 @@ internal abstract class InfluxErrorForm : ErrorForm
 
     /// <summary>InfluxDB 1: <c>{"error":"…"}</c> and the header <c>X-Influxdb-Error</c>.</summary>
     public static InfluxErrorForm V1 { get; } = new V1Form();
+
+    /// <summary>Like <see cref="V1"/>, in the format that the request to <c>/query</c> accepts.</summary>
+    public static InfluxErrorForm Query { get; } = new QueryForm();
 
     /// <summary>InfluxDB 2: <c>{"code":"invalid","message":"…"}</c>.</summary>
     public static InfluxErrorForm V2 { get; } = new V2Form();
@@ -41,6 +45,18 @@ internal abstract class InfluxErrorForm : ErrorForm
             output.Serialize(new InfluxError(failure.Message), InfluxJson.Default.InfluxError);
             output.Raw("\n"u8);
         }
+    }
+
+    private sealed class QueryForm : InfluxErrorForm
+    {
+        private protected override void SetHeaders(HttpResponse response, Failure failure)
+        {
+            SetHeader(response, failure.Message);
+            response.ContentType = ResultFormat.Of(response.HttpContext).ContentType;
+        }
+
+        private protected override void WriteBody(JsonOutput output, Failure failure) =>
+            ResultFormat.Of(output.Context).CreateEncoder(output).WriteError(failure.Message);
     }
 
     private sealed class V2Form : InfluxErrorForm

@@ -1,131 +1,146 @@
+using Tsdb.InfluxQL;
+using Tsdb.Query.Syntax;
 using Tsdb.Server.Access;
 using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Clustering;
+using Tsdb.Server.ContinuousQueries;
 using Tsdb.Server.Endpoints.Documentation;
+using Tsdb.Server.Endpoints.Influx.Encoders;
 using Tsdb.Server.Hosting;
-using Tsdb.Server.Json;
 using Tsdb.Server.Queries;
+using Tsdb.Server.Tenants;
 using Tsdb.Server.Transport;
 using Tsdb.Server.Transport.Requests;
-using Tsdb.Storage.Databases;
 
 namespace Tsdb.Server.Endpoints.Influx;
 
-/// <summary><c>GET</c> and <c>POST /query</c>: the subset of InfluxQL that clients use to connect and to explore the schema.</summary>
-/// <remarks>
-/// A database is at most a label; names are recorded only to be listed. Retention policies are accepted and ignored, because the server's settings control
-/// retention.
-/// </remarks>
-internal sealed class InfluxQueryEndpoint(DatabaseHost host, QueryGate gate, CsrfGuard csrf, IClusterHost cluster, AccessPolicy access) : IEndpoint
+/// <summary><c>GET</c> and <c>POST /query</c>: InfluxQL, as InfluxDB 1 serves it.</summary>
+internal sealed class InfluxQueryEndpoint(
+    DatabaseHost host, QueryGate gate, IClusterHost cluster, StatementGuard guard, AccessPolicy access, AuditLog audit, ActiveQueries active,
+    ContinuousQueryService continuousQueries, TimeProvider time) : IEndpoint
 {
-    /// <summary>Always listed, because some clients treat an empty list as an error.</summary>
-    private const string OwnName = "tsdb";
+    private const int MaxInlineLength = 4096; // characters; longer queries take too long to parse on a socket thread
 
-    private const string PromQlInstead =
-        "use PromQL at /api/v1/query: the field usage_idle of the measurement cpu is cpu_usage_idle, its tags are labels, as in " +
-        "cpu_usage_idle{host=\"a\"}, and all fields are {__name__=~\"cpu_.+\"}";
-
-    private static readonly string[] Methods = [HttpMethods.Get, HttpMethods.Post];
+    private const string NoFlux = "Flux is not supported; use InfluxQL at /query, or PromQL at /api/v1/query.";
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapMethods("/query", Methods, HandleAsync)
-            .WithMetadata(RoutePolicy.TenantRead, InfluxErrorForm.V1)
+        routes.MapMethods("/query", ReadMethods.GetAndPost, HandleAsync)
+            .WithMetadata(RoutePolicy.TenantStatements, InfluxErrorForm.Query, InlineRequests.Allowed)
             .Documented(
                 "Influx",
-                "Executes CREATE DATABASE, SHOW and retention policy statements",
-                "Enough InfluxQL for clients to connect and explore the schema: SHOW DATABASES, MEASUREMENTS, TAG KEYS, TAG VALUES, FIELD KEYS, SERIES and " +
-                "RETENTION POLICIES, with ON, FROM, WITH KEY and LIMIT. Retention policies are accepted and ignored; the setting Storage:Retention applies. " +
-                "To query samples, use PromQL at /api/v1/query.",
-                new DocumentedParameter("q", "One or more statements, separated by semicolons.") { IsRequired = true },
-                new DocumentedParameter("db", "The database for SHOW statements."));
-        routes.MapPost("/api/v2/query", _ => throw new RequestException(StatusCodes.Status400BadRequest, $"Flux is not supported; {PromQlInstead}."))
+                "Runs InfluxQL statements",
+                "Runs the statements in order. A syntax error fails the request with 400; any other error is in the result of its statement, and the later " +
+                "ones are not executed. The Accept header selects JSON, text/csv or application/x-msgpack. SELECT and SHOW need the read permission; " +
+                "CREATE, ALTER and INTO need write; DELETE, DROP and KILL need admin.",
+                new("q", "One or more statements, separated by semicolons. May be a file in a multipart form.") { IsRequired = true },
+                new("db", "The database of statements that name none."),
+                new("rp", "The retention policy of statements that name none."),
+                new("params", "A JSON object with the values of placeholders such as $host: strings, numbers or Booleans."),
+                new("epoch", "Returns times as integers in this unit: ns, u, ms, s, m or h. Default: RFC 3339."),
+                new("chunked", "true for one document per series, or per chunk_size rows of it."),
+                new("chunk_size", $"The most rows of a chunk. Default: {ResultFormat.DefaultChunkRows}."),
+                new("pretty", "true to indent JSON."),
+                new(StatementGuard.ReadOnlyName, "true to reject the request with 403 if a statement would change something."),
+                DocumentedParameters.Timeout,
+                DocumentedParameters.Partial);
+        routes.MapPost("/api/v2/query", _ => throw new RequestException(StatusCodes.Status400BadRequest, NoFlux))
             .WithMetadata(RoutePolicy.TenantRead, InfluxErrorForm.V2)
             .ExcludeFromDescription();
     }
 
-    private static string? NamedDatabase(RequestParameters parameters, InfluxStatement statement) =>
-        (statement.Database ?? parameters.Find("db")) is { } name && name != OwnName ? name : null;
-
-    private static InfluxResult Databases(DatabaseNames databases) => new(
-        [new InfluxTable("databases", ["name"], [.. databases.All.Append(OwnName).Distinct().Order(StringComparer.Ordinal).Select(name => (object[])[name])])]);
-
-    private static RequestException Unknown() => new(
-        StatusCodes.Status400BadRequest,
-        "error parsing query: only CREATE DATABASE, CREATE and ALTER RETENTION POLICY, and SHOW DATABASES, MEASUREMENTS, TAG KEYS, TAG VALUES, " +
-        "FIELD KEYS, SERIES and RETENTION POLICIES with ON, FROM, WITH KEY and LIMIT are supported; " + PromQlInstead);
-
     private async Task HandleAsync(HttpContext context)
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
-        string text = parameters.Find("q") ?? throw new RequestException(StatusCodes.Status400BadRequest, "missing required parameter \"q\"");
-        InfluxStatement[] statements = [.. InfluxStatement.Split(text).Select(statement => InfluxStatement.TryParse(statement) ?? throw Unknown())];
-        if (statements.Any(statement => statement.Kind is InfluxStatementKind.CreateDatabase or InfluxStatementKind.DefineRetentionPolicy))
+        if (parameters.Find("q") is not { } text || string.IsNullOrWhiteSpace(text))
         {
-            csrf.Check(context.Request);
-            if (!access.RightsOf(context).HasFlag(AccessRights.Write))
-            {
-                throw new RequestException(
-                    StatusCodes.Status403Forbidden, $"CREATE and ALTER require the {AccessRightsText.Of(AccessRights.Write)} permission.");
-            }
+            throw new RequestException(StatusCodes.Status400BadRequest, "missing required parameter \"q\"");
         }
 
-        await (statements.Any(statement => statement.Kind == InfluxStatementKind.CreateDatabase)
-            ? cluster.ServeAtPrimaryAsync(context, _ => CreateDatabasesAsync(context, parameters, statements))
-            : ExecuteAsync(context, parameters, statements));
-    }
-
-    private async Task CreateDatabasesAsync(HttpContext context, RequestParameters parameters, InfluxStatement[] statements)
-    {
-        foreach (InfluxStatement statement in statements.Where(statement => statement.Kind == InfluxStatementKind.CreateDatabase))
+        string? values = parameters.Find("params");
+        if (text.Length + (values?.Length ?? 0) > MaxInlineLength)
         {
-            await host.For(context).Databases.AddAsync(statement.Database!);
+            await PoolThread.Entered;
         }
 
-        await cluster.ReplicateAsync(context.RequestAborted);
-        await ExecuteAsync(context, parameters, statements);
+        InfluxScript script = Parse(context, text, values);
+        AccessRights needed = guard.RightsFor(script);
+        if (needed == AccessRights.Read && script.ReadsSeries)
+        {
+            await AuthorizeAndRunAsync(context);
+            return;
+        }
+
+        await PoolThread.Entered;
+        await (needed.HasFlag(AccessRights.Admin) ? audit.ServeAsync(context, AuthorizeAndRunAsync) : AuthorizeAndRunAsync(context));
+
+        Task AuthorizeAndRunAsync(HttpContext _)
+        {
+            guard.Check(context, needed);
+            return script.ChangesData ? cluster.ServeAtPrimaryAsync(context, _ => RunAsync(context, text, script)) : RunAsync(context, text, script);
+        }
     }
 
-    private async Task ExecuteAsync(HttpContext context, RequestParameters parameters, InfluxStatement[] statements)
+    private InfluxScript Parse(HttpContext context, string text, string? values)
     {
-        DatabaseNames databases = host.For(context).Databases;
-        if (!statements.Any(statement => statement.Kind >= InfluxStatementKind.ShowMeasurements))
+        try
         {
-            await RespondAsync(context, [.. statements.Select(statement => Execute(databases, statement, null, null))], context.RequestAborted);
+            return host.For(context).Open.InfluxQL.Parse(text, BoundParameters.Parse(values));
+        }
+        catch (QuerySyntaxException error)
+        {
+            throw new RequestException(StatusCodes.Status400BadRequest, $"error parsing query: {error.Message}");
+        }
+    }
+
+    private async Task RunAsync(HttpContext context, string text, InfluxScript script)
+    {
+        var parameters = RequestParameters.Of(context);
+        if (script.ReadsSeries && script.Access.HasFlag(InfluxAccess.Write) && context.Tenant().CheckWriteLimits() is { } rejection)
+        {
+            throw rejection;
+        }
+
+        // A change must not be derived from a partial result.
+        InfluxEngine engine = (script.ChangesData ? host.For(context.Tenant()) : host.For(context)).Open.InfluxQL;
+        var request = new InfluxQueryParameters
+        {
+            Database = parameters.Find("db"),
+            RetentionPolicy = parameters.Find("rp"),
+            Running = new VisibleQueries(context, active, access, time),
+        };
+        if (!script.ReadsSeries && !script.ChangesData)
+        {
+            // SHOW QUERIES and KILL QUERY are needed most when the queue is full.
+            await RespondAsync(context, script, engine.Execute(script, request, context.RequestAborted), context.RequestAborted);
             return;
         }
 
         await gate.RunAsync(
-            QueryDescription.Of(context),
-            running =>
+            InfluxQueryDescription.Of(context, text, script),
+            running => engine.Execute(script, running.Adapt(request), running.Stop),
+            (result, running) =>
             {
-                var schema = new InfluxSchema(host.For(context).SeriesSource, running.Memory, running.Stop);
-                return statements.Select(statement => Execute(databases, statement, schema, NamedDatabase(parameters, statement))).ToArray();
+                running.StatementError = result.Statements.FirstOrDefault(statement => statement.Error is not null)?.Error;
+                return RespondAsync(context, script, result, running.Stop);
             },
-            (results, running) => RespondAsync(context, results, running.Stop),
-            timeout: null,
+            QueryRequest.Timeout(parameters),
             context.RequestAborted);
     }
 
-    private static Task RespondAsync(HttpContext context, InfluxResult[] results, CancellationToken stop)
+    private async Task RespondAsync(HttpContext context, InfluxScript script, InfluxResult result, CancellationToken stop)
     {
-        context.Response.Headers["X-Influxdb-Version"] = InfluxIdentity.Version;
-        InfluxMessage[]? messages = StaleData.WarningOf(context) is { } stale ? [new("warning", stale)] : null;
-        var body = new InfluxResults(
-            [.. results.Select((result, id) => new StatementResult(id, result.Error, result.Tables.Count > 0 ? result.Tables : null, messages))]);
-        return JsonOutput.RespondAsync(context, body, InfluxJson.Default.InfluxResults, stop: stop);
+        using (result)
+        {
+            if (script.ChangesData)
+            {
+                continuousQueries.Wake();
+                await cluster.ReplicateAsync(stop);
+            }
+
+            context.Response.Headers["X-Influxdb-Version"] = InfluxIdentity.Version;
+            await ResultResponse.WriteAsync(context, result.Statements, stop);
+        }
     }
-
-    private InfluxResult Execute(DatabaseNames databases, InfluxStatement statement, InfluxSchema? schema, string? database) => statement.Kind switch
-    {
-        InfluxStatementKind.CreateDatabase or InfluxStatementKind.DefineRetentionPolicy => InfluxResult.Empty,
-        InfluxStatementKind.ShowDatabases => Databases(databases),
-        InfluxStatementKind.ShowRetentionPolicies => new InfluxResult(
-            [new InfluxTable(null, ["name", "duration", "shardGroupDuration", "replicaN", "default"], [["autogen", "0s", "168h0m0s", 1, true]])]),
-
-        // InfluxDB reports a valid statement that it cannot execute as a per-statement error, which clients display.
-        InfluxStatementKind.Select => new InfluxResult([], PromQlInstead),
-        _ => schema!.Read(statement, cluster.Options.Write.AddDatabaseLabel ?? databases.AreLabels ? database : null),
-    };
 }

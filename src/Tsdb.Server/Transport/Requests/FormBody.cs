@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Text;
+using Microsoft.Extensions.Primitives;
 
 namespace Tsdb.Server.Transport.Requests;
 
@@ -31,12 +32,26 @@ internal static class FormBody
         RequestBody.ReserveForParsing(context, factor: 3); // the bytes, and their text in UTF-16
         try
         {
-            return await request.ReadFormAsync(context.RequestAborted);
+            IFormCollection form = await request.ReadFormAsync(context.RequestAborted);
+            return form.Files.Count == 0 ? form : request.Form = await WithFilesAsFieldsAsync(form, context.RequestAborted);
         }
         catch (InvalidDataException error)
         {
             throw new RequestException(StatusCodes.Status400BadRequest, $"error parsing form values: {error.Message}");
         }
+    }
+
+    // A parameter may be uploaded as a file, as by curl -F q=@queries.txt.
+    private static async Task<IFormCollection> WithFilesAsFieldsAsync(IFormCollection form, CancellationToken cancellationToken)
+    {
+        var fields = new Dictionary<string, StringValues>(form, StringComparer.OrdinalIgnoreCase);
+        foreach (IFormFile file in form.Files)
+        {
+            using var text = new StreamReader(file.OpenReadStream());
+            fields[file.Name] = StringValues.Concat(fields.GetValueOrDefault(file.Name), await text.ReadToEndAsync(cancellationToken));
+        }
+
+        return new FormCollection(fields);
     }
 
     private static async Task<bool> IsEmptyAsync(PipeReader body, CancellationToken cancellationToken)

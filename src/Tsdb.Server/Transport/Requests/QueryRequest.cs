@@ -12,15 +12,21 @@ internal static class QueryRequest
     public static QueryParameters Parameters(RequestParameters parameters)
     {
         int limit = parameters.Limit();
-        TimeSpan? timeout = parameters.Duration("timeout");
+        TimeSpan? timeout = Timeout(parameters);
         TimeSpan? lookback = parameters.Duration("lookback_delta");
         return new QueryParameters
         {
             Limit = limit == int.MaxValue ? 0 : limit,
-            Timeout = timeout < TimeSpan.Zero ? TimeSpan.Zero : timeout,
+            Timeout = timeout,
             Lookback = lookback > TimeSpan.Zero ? lookback : null,
         };
     }
+
+    /// <summary>Reads the timeout; null if the request has none.</summary>
+    /// <exception cref="RequestException">The parameter is invalid.</exception>
+    public static TimeSpan? Timeout(RequestParameters parameters) => parameters.Duration("timeout") is var timeout && timeout < TimeSpan.Zero
+        ? TimeSpan.Zero
+        : timeout;
 
     /// <summary>Reads the steps of a range query.</summary>
     /// <exception cref="RequestException">A time is missing or invalid, or the steps exceed the points limit.</exception>

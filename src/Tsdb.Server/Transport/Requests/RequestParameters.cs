@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
 using Tsdb.Ingest;
@@ -7,7 +8,7 @@ using Tsdb.Server.Configuration;
 namespace Tsdb.Server.Transport.Requests;
 
 /// <summary>The parameters of an API request, from its form and its URL. The form takes precedence, as in Prometheus.</summary>
-internal sealed class RequestParameters
+internal sealed partial class RequestParameters
 {
     private readonly IQueryCollection _query;
     private readonly IFormCollection? _form;
@@ -54,11 +55,14 @@ internal sealed class RequestParameters
     public static IEnumerable<string> Describe(HttpContext context)
     {
         RequestParameters parameters = Of(context);
-        return from name in parameters.Names.Distinct() where !IsSecret(name) select $"{name}={string.Join(',', parameters.All(name))}";
+        return from name in parameters.Names.Distinct() where !IsSecret(name) select $"{name}={WithoutPasswords(string.Join(',', parameters.All(name)))}";
     }
 
     /// <summary>Returns true if a parameter may contain a token, as InfluxDB 1 clients send it, and must not be shown or logged.</summary>
     public static bool IsSecret(string name) => name is "p" or "P";
+
+    /// <summary>Hides the passwords in InfluxQL. Its statements for users are rejected, but setup scripts send them with real passwords.</summary>
+    public static string WithoutPasswords(string text) => Password().Replace(text, "$1[redacted]");
 
     /// <summary>A parameter's value; null when it is missing or empty.</summary>
     public string? Find(string name)
@@ -118,4 +122,7 @@ internal sealed class RequestParameters
         ? duration
         : throw RequestException.InvalidParameter(
             name, $"cannot parse \"{text}\" to a valid duration" + (overflows ? ". It overflows int64" : ""));
+
+    [GeneratedRegex(@"((?:WITH\s+PASSWORD|PASSWORD\s+FOR\s[^=]{1,200}=)\s*)'(?:[^'\\]|\\.)*'", RegexOptions.IgnoreCase)]
+    private static partial Regex Password();
 }

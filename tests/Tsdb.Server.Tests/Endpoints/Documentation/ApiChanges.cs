@@ -40,11 +40,13 @@ internal sealed class ApiChanges(ApiDocument released, ApiDocument current)
         bool hasKeywords = before is JsonObject && !location.EndsWith(" properties", StringComparison.Ordinal);
         return
         [
-            .. old.Where(part => !hasKeywords || !Wording.Contains(part.Key)).SelectMany(part => Compare(
+            .. old.Where(part => !hasKeywords || !(Wording.Contains(part.Key) || IsRelaxed(part.Key))).SelectMany(part => Compare(
                 part.Value, parts.GetValueOrDefault(part.Key), $"{location} {part.Key}", isRequest || part.Key is "parameters" or "requestBody")),
             .. parts.Where(part => !old.ContainsKey(part.Key) && IsConstraint(part.Key, part.Value))
             .Select(part => $"{location} {part.Key} is a new constraint"),
         ];
+
+        bool IsRelaxed(string name) => isRequest && name == "required" && !parts.ContainsKey(name);
 
         bool IsConstraint(string name, JsonNode added) => IsRequired(added)
             || (name == "parameters" && PartsOf(added, current).Values.Any(IsRequired))

@@ -52,6 +52,7 @@ public sealed partial class ApiDocumentTests
     [TestCase("components schemas Plan properties steps", null, true)]
     [TestCase("components schemas Snapshot required", "[]", true)]
     [TestCase("paths /ping get parameters", """[{"name":"a","in":"query"}]""", false)]
+    [TestCase(Form + " required", null, false)]
     [TestCase("paths /ping get summary", "\"Other words\"", false)]
     [TestCase("components schemas Plan properties cost", """{"type":"number"}""", false)]
     public void Comparison_ChangedDocument_DetectsOnlyBreakingChanges(string location, string? value, bool breaks)

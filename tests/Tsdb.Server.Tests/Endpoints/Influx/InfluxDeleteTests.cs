@@ -20,6 +20,8 @@ public sealed class InfluxDeleteTests
     public async Task StopAsync() => await _server.DisposeAsync();
 
     [TestCase("""_measurement="disk" """, "1 2 3 5")]
+    [TestCase("""_measurement="cpu" """, "4 5")]
+    [TestCase("""_measurement="cpu" AND host="y" """, "1 2 4 5")]
     [TestCase("""_measurement="nothing_there" """, "1 2 3 4 5")]
     [TestCase("""_measurement="cpu" AND _field="idle" """, "2 4 5")]
     [TestCase("""_measurement="cpu" and _field='idle' and "host"!="y" """, "2 3 4 5")]
@@ -32,7 +34,6 @@ public sealed class InfluxDeleteTests
         Assert.That(await RemainingAsync(), Is.EqualTo(remaining));
     }
 
-    [TestCase("""_measurement="cpu" """, "_field=\"")]
     [TestCase("""host="x" OR host="y" """, "Cannot parse the predicate")]
     [TestCase("host=x", "Cannot parse the predicate")]
     [TestCase("""_field="idle" """, "may have at most one _measurement")]
@@ -43,6 +44,29 @@ public sealed class InfluxDeleteTests
         Assert.That(response.Status, Is.EqualTo(400));
         Assert.That(response.Json.GetProperty("message").GetString(), Does.Contain(reason).And.EndsWith("Nothing was deleted."));
         Assert.That(await RemainingAsync(), Is.EqualTo("1 2 3 4 5"));
+    }
+
+    [TestCase("""_measurement="a" """, """[[1,null,2,null]]""")]
+    [TestCase("""_measurement="a" AND _field="b_c" """, """[[1,null,null,"x"]][[1,null,2,null]]""")]
+    [TestCase("""_measurement="a" AND _field="s" """, """[[1,1,null,null]][[1,null,2,null]]""")]
+    [TestCase("""_measurement="a_b" AND _field="c" """, """[[1,1,null,"x"]]""")]
+    public async Task Delete_FieldsWithOneMetricName_DeletesOnlyThoseNamed(string predicate, string remaining)
+    {
+        await _server.WriteAsync("/api/v2/write?bucket=b", "a b_c=1,s=\"x\" 1000000000\na_b c=2 1000000000");
+
+        Assert.That((await DeleteAsync(predicate)).Status, Is.EqualTo(204));
+        Assert.That(await _server.RowsAsync("SELECT b_c, c, s FROM a, a_b", "b"), Is.EqualTo(remaining));
+    }
+
+    [Test]
+    public async Task Delete_MeasurementWithoutRecordedFields_IsRejected()
+    {
+        await _server.WriteAsync("/api/v1/import/prometheus?precision=s", "mem_used{db=\"b\"} 6 1\n");
+
+        Response response = await DeleteAsync("""_measurement="mem" """);
+
+        Assert.That((response.Status, await RemainingAsync()), Is.EqualTo((400, "1 2 3 4 5 6")));
+        Assert.That(response.Json.GetProperty("message").GetString(), Does.Contain("_field=\"used\""));
     }
 
     [Test]

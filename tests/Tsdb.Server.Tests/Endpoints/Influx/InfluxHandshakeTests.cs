@@ -41,22 +41,22 @@ public sealed class InfluxHandshakeTests
     }
 
     [TestCase("CREATE RETENTION POLICY \"default\" ON \"k8s\" DURATION 0d REPLICATION 1 DEFAULT", "{}")]
-    [TestCase("alter retention policy autogen on telegraf duration 1h", "{}")]
-    [TestCase("SHOW RETENTION POLICIES ON \"telegraf\"", "autogen")]
+    [TestCase("alter retention policy autogen on k8s duration 1h", "{}")]
+    [TestCase("SHOW RETENTION POLICIES ON \"k8s\"", "autogen")]
     [TestCase("SHOW RETENTION POLICY", "autogen")]
     public async Task Query_RetentionPolicy_IsAccepted(string statement, string expected)
     {
-        Response response = await _server.PostFormAsync("/query", ("q", $"SHOW DATABASES; {statement}"));
+        Response response = await _server.PostFormAsync("/query", ("q", $"DROP DATABASE k8s; CREATE DATABASE k8s; {statement}"));
         Assert.That(response.Status, Is.EqualTo(200));
         Assert.That(
-            response.Json.GetProperty("results")[1].GetRawText(),
-            expected == "{}" ? Is.EqualTo("{\"statement_id\":1}") : Does.Contain($"[[\"{expected}\",\"0s\""));
+            response.Json.GetProperty("results")[2].GetRawText(),
+            expected == "{}" ? Is.EqualTo("{\"statement_id\":2}") : Does.Contain($"[[\"{expected}\",\"0s\""));
     }
 
     [TestCase("/query", "missing required parameter")]
     [TestCase("/query?q=CREATE%20DATABASE", "error parsing query")]
-    [TestCase("/query?q=DROP%20DATABASE%20telegraf", "error parsing query")]
-    public async Task Query_MissingOrUnsupportedStatement_Returns400(string path, string reason)
+    [TestCase("/query?q=%20", "missing required parameter")]
+    public async Task Query_MissingOrInvalidStatement_Returns400(string path, string reason)
     {
         Response response = await _server.GetAsync(path);
         Assert.That(response.Status, Is.EqualTo(400));

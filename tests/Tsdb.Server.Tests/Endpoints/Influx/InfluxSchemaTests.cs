@@ -13,42 +13,20 @@ public sealed class InfluxSchemaTests
         _server = await RunningServer.StartAsync();
         await _server.WriteAsync("/write?db=b", "cpu,host=x idle=1,user=2 1000000000\ncpu,host=y idle=3 1000000000\n");
         await _server.WriteAsync("/write?db=c", "disk,dev=sda value=5 1000000000\n");
+        await _server.WriteAsync("/api/v1/import/prometheus?precision=s", "up{job=\"node\"} 1 1\n");
     }
 
     [OneTimeTearDown]
     public async Task StopAsync() => await _server.DisposeAsync();
 
-    [TestCase("SHOW MEASUREMENTS", """[{"name":"measurements","columns":["name"],"values":[["cpu_idle"],["cpu_user"],["disk"]]}]""")]
-    [TestCase("SHOW MEASUREMENTS ON b LIMIT 1", """[{"name":"measurements","columns":["name"],"values":[["cpu_idle"]]}]""")]
-    [TestCase("show tag keys on \"c\" from disk", """[{"name":"disk","columns":["tagKey"],"values":[["db"],["dev"]]}]""")]
-    [TestCase("SHOW TAG VALUES FROM cpu_idle WITH KEY = \"host\"", """[{"name":"cpu_idle","columns":["key","value"],"values":[["host","x"],["host","y"]]}]""")]
-    [TestCase(
-        "SHOW TAG KEYS FROM cpu",
-        """[{"name":"cpu_idle","columns":["tagKey"],"values":[["db"],["host"]]},{"name":"cpu_user","columns":["tagKey"],"values":[["db"],["host"]]}]""")]
-    [TestCase("SHOW TAG VALUES WITH KEY IN (dev, other)", """[{"name":"disk","columns":["key","value"],"values":[["dev","sda"]]}]""")]
-    [TestCase("SHOW FIELD KEYS FROM disk", """[{"name":"disk","columns":["fieldKey","fieldType"],"values":[["value","float"]]}]""")]
-    [TestCase("SHOW SERIES FROM disk", """[{"columns":["key"],"values":[["disk,db=c,dev=sda"]]}]""")]
-    public async Task Query_Show_ReturnsStoredSchema(string statement, string series)
-    {
-        Response response = await _server.PostFormAsync("/query", ("q", statement));
-        Assert.That(response.Status, Is.EqualTo(200), response.Text);
-        Assert.That(response.Json.GetProperty("results")[0].GetProperty("series").GetRawText(), Is.EqualTo(series));
-    }
-
-    [Test]
-    public async Task Query_ShowMeasurementsOfAnEmptyDatabase_HasNoSeries()
-    {
-        Response response = await _server.GetAsync("/query?db=none&q=SHOW%20MEASUREMENTS");
-        Assert.That(response.Text, Is.EqualTo("{\"results\":[{\"statement_id\":0}]}\n"));
-    }
-
-    [Test]
-    public async Task Query_Select_SuggestsPromQl()
-    {
-        Response response = await _server.GetAsync("/query?db=b&q=SELECT%20*%20FROM%20cpu");
-        Assert.That(response.Status, Is.EqualTo(200));
-        Assert.That(response.Json.GetProperty("results")[0].GetProperty("error").GetString(), Does.Contain("/api/v1/query").And.Contains("cpu_usage_idle"));
-    }
+    [TestCase("b", "SHOW MEASUREMENTS", """[["cpu"]]""")]
+    [TestCase("b", "SHOW FIELD KEYS ON c", """[["value","float"]]""")]
+    [TestCase("c", "SHOW SERIES FROM disk", """[["disk,dev=sda"]]""")]
+    [TestCase("tsdb", "SELECT * FROM up", """[[1,"node",1]]""")]
+    [TestCase("", "SHOW MEASUREMENTS ON b LIMIT 1", """[["cpu"]]""")]
+    [TestCase("", "SHOW MEASUREMENTS", """[["up"]]""")]
+    public async Task Query_ReturnsStoredSchema(string database, string statement, string rows) =>
+        Assert.That(await _server.RowsAsync(statement, database), Is.EqualTo(rows));
 
     [Test]
     public async Task Query_Flux_SuggestsPromQl()

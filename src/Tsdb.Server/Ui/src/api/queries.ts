@@ -62,7 +62,7 @@ async function sendQuery(path: string, parameters: Parameters, signal?: AbortSig
     values: new Float64Array(value ? [parseValue(value[1])] : []),
     ...(values && extractor.samples[values[0]]),
     histograms: histograms.map(([time, counts]) => [Math.round(time * second), counts]),
-    text: value?.[1],
+    texts: value && [value[1]],
   });
   return {
     series: rawSeries.map(toSeries),

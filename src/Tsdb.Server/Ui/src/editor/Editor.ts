@@ -9,11 +9,13 @@ import {
 } from "@codemirror/autocomplete";
 import { history, historyKeymap, insertNewlineAndIndent, standardKeymap } from "@codemirror/commands";
 import { bracketMatching, syntaxHighlighting } from "@codemirror/language";
-import { StateEffect, StateField } from "@codemirror/state";
+import { Compartment, EditorState, StateEffect, StateField } from "@codemirror/state";
 import { Decoration, EditorView, highlightSpecialChars, type KeyBinding, keymap, placeholder } from "@codemirror/view";
 import { tagHighlighter, tags } from "@lezer/highlight";
 import { PromQLExtension } from "@prometheus-io/codemirror-promql";
+import { isInfluxQL } from "../influxql/statements";
 import { queryHistory } from "../state/preferences";
+import { influxLanguage } from "./influxLanguage";
 import { suggest } from "./suggestions";
 
 interface Options {
@@ -43,7 +45,15 @@ const highlighter = tagHighlighter([
   { tag: [tags.comment, tags.bracket], class: "muted" },
 ]);
 
-/** The PromQL expression editor. */
+const promQL = new PromQLExtension().activateCompletion(false).asExtension();
+const languageOf = (text: string) => (isInfluxQL(text) ? influxLanguage : promQL);
+const language = new Compartment();
+const languageSwitch = EditorState.transactionExtender.of(({ startState, newDoc }) => {
+  const wanted = languageOf(newDoc.toString());
+  return wanted === language.get(startState) ? null : { effects: language.reconfigure(wanted) };
+});
+
+/** The query editor. */
 export class Editor {
   private readonly view: EditorView;
   /** During history navigation: the original text, then the past queries. */
@@ -59,9 +69,10 @@ export class Editor {
         EditorView.contentAttributes.of({ "aria-label": label, enterkeyhint: "go", tabindex: "0" }),
         EditorView.lineWrapping,
         EditorView.updateListener.of((update) => update.docChanged && onChange(this.text)),
-        new PromQLExtension().activateCompletion(false).asExtension(),
+        language.of(languageOf(text)),
+        languageSwitch,
         autocompletion({
-          override: [suggest],
+          override: [(context) => (language.get(context.state) === promQL ? suggest(context) : null)],
           selectOnOpen: false,
           activateOnTypingDelay: 150,
           interactionDelay: 0,
@@ -69,7 +80,7 @@ export class Editor {
           optionClass: ({ type }) => (type === "more" ? "muted" : ""),
         }),
         keymap.of([...this.keys(onRun), ...closeBracketsKeymap, ...standardKeymap, ...historyKeymap]),
-        placeholder("Enter a metric name or PromQL expression"),
+        placeholder("Enter a metric name, PromQL or InfluxQL"),
         syntaxHighlighting(highlighter),
         highlightSpecialChars(),
         bracketMatching(),

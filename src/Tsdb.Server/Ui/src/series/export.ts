@@ -28,12 +28,12 @@ export function* toJson(responses: TargetResponse[]): Generator<string> {
   let separator = "\n";
   yield "[";
   for (const { query, series } of responses) {
-    for (const { labels, times, values, histograms, text } of series) {
+    for (const { labels, times, values, histograms, texts } of series) {
       yield separator +
         JSON.stringify({
           query,
           metric: Object.fromEntries(labels),
-          values: Array.from(times, (time, i) => [time / second, text ?? exactValue(values[i])]),
+          values: Array.from(times, (time, i) => [time / second, texts?.[i] ?? exactValue(values[i])]),
           histograms: histograms.length ? histograms.map(([time, histogram]) => [time / second, histogram]) : undefined,
         });
       separator = ",\n";

@@ -13,12 +13,27 @@ export interface Series {
   times: Float64Array;
   values: Float64Array;
   histograms: [time: number, Histogram][];
-  /** The raw value of an instant query, which may be a string. */
-  text?: string;
+  /** The raw values, where they may be something else than doubles. */
+  texts?: string[];
+}
+
+export type Cell = string | number | bigint | boolean | null;
+
+/** A series of an InfluxQL response. Times are in milliseconds. */
+export interface Table {
+  statement: number;
+  name: string;
+  tags: Labels;
+  columns: string[];
+  rows: Cell[][];
 }
 
 export interface QueryResponse {
   series: Series[];
+  /** Defined for InfluxQL. */
+  tables?: Table[];
+  /** True if several rows were combined to one point of a graph. */
+  isAveraged?: boolean;
   isTruncated: boolean;
   samplesRead: number;
   warnings: string[];
@@ -41,7 +56,7 @@ function histogramText({ count, sum, buckets = [] }: Histogram): string {
 }
 
 /** Yields every sample with its value at full precision. */
-export function* exactSamples({ times, values, histograms, text }: Series): Generator<[time: number, value: string]> {
-  for (let i = 0; i < times.length; i++) yield [times[i], text ?? exactValue(values[i])];
+export function* exactSamples({ times, values, histograms, texts }: Series): Generator<[time: number, value: string]> {
+  for (let i = 0; i < times.length; i++) yield [times[i], texts?.[i] ?? exactValue(values[i])];
   for (const [time, histogram] of histograms) yield [time, histogramText(histogram)];
 }

@@ -7,7 +7,7 @@ export const maxQueries = 10;
 
 const switches = ["stack", "zero", "log", "utc", "steps"] as const;
 const lists = ["off", "hide", "colors"] as const;
-const texts = ["tenant", "tab", "match", "only", "heat", "min", "max"] as const;
+const texts = ["tenant", "db", "tab", "match", "only", "heat", "min", "max"] as const;
 
 /** The state in the URL; docs/web-page.md explains each parameter. */
 export interface View

@@ -1,3 +1,4 @@
+import { isInfluxQL } from "../../../influxql/statements";
 import { queryLetter } from "../../../series/response";
 import { isWide, sidebarCollapsed, toggled } from "../../../state/preferences";
 import { view } from "../../../state/url";
@@ -7,6 +8,7 @@ import { useNow } from "../../../widgets/hooks";
 import { Menu } from "../../../widgets/Menu";
 import { addField, drafts, formatDrafts, removeField, submit } from "../model/drafts";
 import { running, stop } from "../model/runner";
+import { DatabasePicker } from "./DatabasePicker";
 import { History } from "./History";
 import { metricsAreOpen } from "./MetricList";
 import { QueryField } from "./QueryField";
@@ -49,6 +51,7 @@ export function QueryBar() {
           <Button class="quiet" icon="format" title="Format" onClick={formatDrafts}>
             <span class="button-text">Format</span>
           </Button>
+          {drafts.value.some(isInfluxQL) && <DatabasePicker />}
           <span class="grow" />
           <LiveMenu />
         </div>

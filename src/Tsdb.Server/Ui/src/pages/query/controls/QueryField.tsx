@@ -1,5 +1,6 @@
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Editor } from "../../../editor/Editor";
+import { isInfluxQL } from "../../../influxql/statements";
 import { errorRange } from "../../../promql/selectors";
 import { queryLetter } from "../../../series/response";
 import { currentField, drafts, fieldToFocus, setDraft, submit } from "../model/drafts";
@@ -31,7 +32,7 @@ export function QueryField({ position }: { position: number }) {
   useLayoutEffect(() => {
     if (!editor) return;
     editor.text = text;
-    editor.underline(cause?.target.query === editor.text ? errorRange(editor.text, cause.message) : undefined);
+    editor.underline(cause?.target.query === editor.text && !isInfluxQL(editor.text) ? errorRange(editor.text, cause.message) : undefined);
   }, [editor, text, cause]);
   useLayoutEffect(() => {
     if (!shouldFocus) return;

@@ -1,5 +1,6 @@
 import { computed, signal } from "@preact/signals";
 import { formatQuery } from "../../../api/queries";
+import { isInfluxQL } from "../../../influxql/statements";
 import { addToHistory } from "../../../state/preferences";
 import { navigate, view } from "../../../state/url";
 import type { View } from "../../../state/view";
@@ -48,6 +49,7 @@ export function removeField(position: number) {
 
 export async function formatDrafts() {
   for (const [position, query] of drafts.value.entries()) {
+    if (isInfluxQL(query)) continue;
     try {
       const formatted = query.trim() && (await formatQuery(query));
       if (drafts.value[position] === query) setDraft(position, formatted);

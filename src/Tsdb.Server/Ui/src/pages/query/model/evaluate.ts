@@ -1,4 +1,7 @@
+import { queryInflux } from "../../../api/influx";
 import { explain, lookbackOf, type PlanNode, queryInstant, queryRange } from "../../../api/queries";
+import { gridOf, resampled } from "../../../influxql/drawing";
+import { isInfluxQL } from "../../../influxql/statements";
 import { type Grid, stepFor } from "../../../series/grid";
 import { type Distribution, distributionsOf } from "../../../series/heatmap";
 import { type LineSet, linesOf, maxLines } from "../../../series/lines";
@@ -12,6 +15,9 @@ export const maxRows = 5000;
 export interface Request extends Period {
   targets: QueryTarget[];
   tenant: string;
+  db: string;
+  /** True if the user has confirmed that the statements may change data. */
+  isConfirmed: boolean;
   display: View["display"];
   grid: Grid;
   /** The evaluation time of an instant query; undefined for a range query. */
@@ -22,6 +28,7 @@ export interface Result extends Request, LineSet {
   responses: TargetResponse[];
   distributions: Distribution[];
   plans: PlanNode[];
+  isAveraged: boolean;
   elapsedMs: number;
 }
 
@@ -42,19 +49,25 @@ export const stepOf = ({ range, step }: Pick<View, "range" | "step">) =>
   step ?? stepFor(range, innerWidth - (isWide.peek() && !sidebarCollapsed.value ? 360 : 100));
 
 export async function evaluate(request: Request, signal: AbortSignal): Promise<Result> {
-  const { targets, display, grid, instant } = request;
+  const { targets, db, isConfirmed, display, grid, instant } = request;
   const startedAt = performance.now();
-  const forEachQuery = <T>(send: (query: string) => Promise<T>) =>
-    Promise.all(
-      targets.map(async (target) => ({ ...target, ...(await send(target.query).catch((error) => Promise.reject(new QueryFailure(target, error)))) })),
-    );
-  const fetchSeries = (query: string) =>
-    instant === undefined
+  const forEachQuery = <T>(send: (target: QueryTarget) => Promise<T>) =>
+    Promise.all(targets.map(async (target) => ({ ...target, ...(await send(target).catch((error) => Promise.reject(new QueryFailure(target, error)))) })));
+  const fetchSeries = ({ query }: QueryTarget) => {
+    if (isInfluxQL(query)) return queryInflux(query, db, grid, isConfirmed, signal);
+    return instant === undefined
       ? queryRange(query, grid, { limit: maxLines }, signal)
       : queryInstant(query, instant, { limit: maxRows, lookback_delta: lookbackOf(grid.step) }, signal);
+  };
+  const fetchPlan = ({ query }: QueryTarget) =>
+    isInfluxQL(query) ? Promise.reject(new Error("Only PromQL queries can be explained.")) : explain(query, grid, signal);
 
-  const plans = display === "explain" ? await forEachQuery((query) => explain(query, grid, signal)) : [];
+  const plans = display === "explain" ? await forEachQuery(fetchPlan) : [];
   const responses = display === "explain" ? [] : await forEachQuery(fetchSeries);
-  const drawn = display === "chart" ? responses : [];
-  return { ...request, responses, plans, elapsedMs: performance.now() - startedAt, distributions: distributionsOf(drawn), ...linesOf(drawn, grid) };
+  const elapsedMs = performance.now() - startedAt;
+  const drawnGrid = gridOf(responses, grid, (range) => stepOf({ range, step: undefined }));
+  const areSingleRows = responses.every((response) => response.tables?.every((table) => table.rows.length < 2));
+  const drawn = display === "chart" && !areSingleRows ? responses.map((response) => resampled(response, drawnGrid)) : [];
+  const isAveraged = drawn.some((response) => response.isAveraged);
+  return { ...request, grid: drawnGrid, responses, plans, elapsedMs, isAveraged, distributions: distributionsOf(drawn), ...linesOf(drawn, drawnGrid) };
 }

@@ -3,6 +3,7 @@ import { ApiError } from "../../../api/client";
 import { nextPaint } from "../../../api/pacing";
 import { cursor } from "../../../chart/cursor";
 import { gridFor } from "../../../series/grid";
+import type { QueryTarget } from "../../../series/response";
 import { assignStyles, styleCount } from "../../../series/styles";
 import { replaceView, view } from "../../../state/url";
 import { second } from "../../../text/duration";
@@ -28,8 +29,8 @@ export const styleAssignments = signal<string[]>([]);
 
 /** Changes when a new request is needed, not when only the presentation changes. */
 export const requestKey = computed(() => {
-  const { page, tenant, range, end, step, display, steps } = view.value;
-  return JSON.stringify([targetsOf(view.value), page, tenant, range, end, step, display, steps]);
+  const { page, tenant, db, range, end, step, display, steps } = view.value;
+  return JSON.stringify([targetsOf(view.value), page, tenant, db, range, end, step, display, steps]);
 });
 
 const live = computed(() => view.value.live);
@@ -51,16 +52,19 @@ export function followUrl() {
   });
 }
 
-export async function run(failures = 0) {
+/** @param confirmed A query that may change data. It is run alone, and only this once. */
+export async function run(failures = 0, confirmed?: QueryTarget) {
   abortRun();
-  const { page, tenant, display, steps, range, end } = view.value;
-  const targets = targetsOf(view.value);
+  const { page, tenant, db, display, steps, range, end } = view.value;
+  const targets = confirmed ? [confirmed] : targetsOf(view.value);
   if (!targets.length) result.value = failure.value = undefined;
   if (!targets.length || page !== "query") return;
 
   const request = {
     targets,
     tenant,
+    db,
+    isConfirmed: confirmed !== undefined,
     display,
     range,
     end,
@@ -76,7 +80,7 @@ export async function run(failures = 0) {
     const evaluated = await evaluate(request, signal);
     if (!signal.aborted) batch(() => succeed(evaluated));
   } catch (error) {
-    if (!signal.aborted) batch(() => fail(error instanceof QueryFailure ? error : new QueryFailure(targets[0], error as Error), failures));
+    if (!signal.aborted) batch(() => fail(error instanceof QueryFailure ? error : new QueryFailure(targets[0], error as Error), failures, !confirmed));
   }
 }
 
@@ -113,10 +117,10 @@ function keepStyles({ lines }: Result) {
   replaceView({ colors: areDerivable ? [] : styleAssignments.value });
 }
 
-function fail(cause: QueryFailure, failures: number) {
+function fail(cause: QueryFailure, failures: number, canRetry: boolean) {
   abortRun();
   const { error } = cause;
-  const delay = error instanceof ApiError ? (error.status === 0 ? retryDelay(failures) : error.retryAfter) : undefined;
+  const delay = error instanceof ApiError && canRetry ? (error.status === 0 ? retryDelay(failures) : error.retryAfter) : undefined;
   failure.value = { cause, retryAt: delay && Date.now() + delay };
   if (delay) nextRun = setTimeout(() => run(failures + 1), delay);
 }

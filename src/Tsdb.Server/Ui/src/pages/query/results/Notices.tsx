@@ -1,5 +1,7 @@
 import { findSeries } from "../../../api/catalog";
 import { ApiError } from "../../../api/client";
+import { needsConfirmation } from "../../../api/influx";
+import { isInfluxQL } from "../../../influxql/statements";
 import { aggregation, grouped, groupingLabels } from "../../../promql/grouping";
 import type { Labels } from "../../../promql/labels";
 import { selectorsOf } from "../../../promql/selectors";
@@ -13,7 +15,7 @@ import { useNow, useRequest } from "../../../widgets/hooks";
 import { Notice } from "../../../widgets/Notice";
 import { submit, submitAt } from "../model/drafts";
 import type { QueryFailure } from "../model/evaluate";
-import { failure, result } from "../model/runner";
+import { failure, result, run } from "../model/runner";
 import { NoData } from "./NoData";
 
 const prefix = ({ position }: QueryTarget) => (view.value.queries.length > 1 ? `Query ${queryLetter(position)}: ` : "");
@@ -34,7 +36,7 @@ export function Notices() {
           </Notice>
         ))}
       {responses
-        .filter((response) => hasSeries && !response.series.length)
+        .filter((response) => hasSeries && !response.series.length && !response.tables)
         .map((response) => (
           <Notice key={response.position} kind="warning" title={`${prefix(response)}No data`}>
             <NoData target={response} />
@@ -66,8 +68,21 @@ function Failed({ cause: { target, error, message }, retryAt }: { cause: QueryFa
       </Notice>
     );
   }
+  if (needsConfirmation(error)) {
+    return (
+      <Notice kind="warning" title="Not run yet">
+        {prefix(target)}This would change data or cancel a query:{" "}
+        <code>
+          <bdi>{target.query}</bdi>
+        </code>{" "}
+        <Button class="primary dangerous" onClick={() => run(0, target)}>
+          Run statement
+        </Button>
+      </Notice>
+    );
+  }
   const isStepTooSmall = message.includes("maximum resolution");
-  const isTooLarge = error instanceof ApiError && error.status > 400 && /Query:|of the tenant\)|timed out/.test(message);
+  const isTooLarge = !isInfluxQL(target.query) && error instanceof ApiError && error.status > 400 && /Query:|of the tenant\)|timed out/.test(message);
   return (
     <Notice kind="error">
       {prefix(target)}

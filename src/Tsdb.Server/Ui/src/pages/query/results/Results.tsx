@@ -1,3 +1,4 @@
+import { useMemo } from "preact/hooks";
 import { Chart } from "../../../chart/Chart";
 import { view } from "../../../state/url";
 import type { Result } from "../model/evaluate";
@@ -6,6 +7,7 @@ import { failure, result, running, wasStopped } from "../model/runner";
 import { zoomBack, zoomTo } from "../model/zoom";
 import { Explain } from "./Explain";
 import { HeatLegend } from "./HeatLegend";
+import { InfluxTables } from "./InfluxTables";
 import { Legend } from "./Legend";
 import { NoData } from "./NoData";
 import { SampleTable } from "./SampleTable";
@@ -36,19 +38,41 @@ export function Results() {
   );
 }
 
+function Tables({ responses }: Pick<Result, "responses">) {
+  const samples = useMemo(() => responses.filter((response) => !response.tables), [responses]);
+  return (
+    <>
+      {samples.length > 0 && <SampleTable responses={samples} />}
+      {responses.map(({ position, tables }) => tables && <InfluxTables key={position} tables={tables} />)}
+    </>
+  );
+}
+
 function Body({ shown }: { shown: Result }) {
   if (shown.display === "explain") return <Explain plans={shown.plans} />;
-  if (shown.responses.every((response) => !response.series.length)) {
+  if (shown.isConfirmed && shown.responses.every((response) => !response.series.length)) {
     return (
       <div class="chart empty" role="status">
-        <h2>No data</h2>
-        {shown.responses.map((response) => (
-          <NoData key={response.position} target={response} />
-        ))}
+        <h2>Done</h2>
       </div>
     );
   }
-  if (shown.display === "table" || !scene.value) return <SampleTable key={JSON.stringify(shown.targets)} responses={shown.responses} />;
+  if (shown.responses.every((response) => !response.series.length && !response.tables?.length)) {
+    return (
+      <div class="chart empty" role="status">
+        <h2>No data</h2>
+        {shown.responses.map((response) =>
+          response.tables ? (
+            <p key={response.position}>No rows. Check the database, the measurement and the time range.</p>
+          ) : (
+            <NoData key={response.position} target={response} />
+          ),
+        )}
+      </div>
+    );
+  }
+  // Strings, single rows and the results of SHOW are not drawn.
+  if (!shown.lines.length || !scene.value) return <Tables key={JSON.stringify(shown.targets)} responses={shown.responses} />;
 
   // A zoom is previewed with the loaded data until the finer result arrives. A refresh waits for its result, to avoid flicker.
   const isZoom = JSON.stringify(running.value?.targets) === JSON.stringify(shown.targets) && (view.value.range !== shown.range || view.value.end !== shown.end);

@@ -1,7 +1,8 @@
 import { activeQueries } from "../../../api/status";
+import { maxLines } from "../../../series/lines";
 import { navigate, utc, view } from "../../../state/url";
 import { formatDuration, humanizeDuration, parseDuration, second } from "../../../text/duration";
-import { formatCompact, formatCount, formatSeconds } from "../../../text/numbers";
+import { formatCompact, formatCount, formatSeconds, pluralize } from "../../../text/numbers";
 import { zoneName } from "../../../text/time";
 import { Field, Form } from "../../../widgets/Form";
 import { useNow, useRequest } from "../../../widgets/hooks";
@@ -21,7 +22,18 @@ export function StatusLine({ shown }: { shown: Result | undefined }) {
   );
 }
 
-function Summary({ shown: { responses, lines, grid, instant, elapsedMs } }: { shown: Result }) {
+function Summary({ shown: { responses, lines, grid, instant, elapsedMs, isAveraged } }: { shown: Result }) {
+  const averaging = isAveraged && ` · the graph shows the mean of the rows in each ${humanizeDuration(grid.step)}`;
+  if (responses.length && responses.every((response) => response.tables)) {
+    const rows = responses.flatMap((response) => response.tables ?? []).reduce((sum, table) => sum + table.rows.length, 0);
+    return (
+      <>
+        {pluralize(rows, "row")}
+        {lines.length === maxLines && `, ${maxLines} lines shown`} · {formatSeconds(Math.ceil(elapsedMs) / second)}
+        {averaging}
+      </>
+    );
+  }
   const series = responses.flatMap((response) => response.series);
   const samples = responses.reduce((sum, response) => sum + response.samplesRead, 0);
   const drawn = lines.length && lines.length < series.length ? `, ${lines.length} shown` : "";
@@ -41,6 +53,7 @@ function Summary({ shown: { responses, lines, grid, instant, elapsedMs } }: { sh
         </span>
       )}
       {lines.length > 0 && !distribution.value && series.some((one) => one.histograms.length) && " · histograms are graphed as their count"}
+      {averaging}
     </>
   );
 }

@@ -47,7 +47,12 @@ export function Toolbar() {
           )}
         </Menu>
       )}
-      <Menu class="quiet" icon="download" disabled={!responses.length} label={<span class="button-text">Export</span>}>
+      <Menu
+        class="quiet"
+        icon="download"
+        disabled={responses.every((response) => response.tables && !response.series.length)}
+        label={<span class="button-text">Export</span>}
+      >
         {() => (
           <>
             <Button class="item" onClick={() => download("query-result.csv", toCsv, responses)}>
@@ -67,7 +72,7 @@ export function Toolbar() {
 function Switches() {
   const { display, steps } = view.value;
   const isHeatmap = distribution.value !== undefined;
-  if (display === "explain") return null;
+  if (display === "explain" || (!result.value?.lines.length && result.value?.responses.every((response) => response.tables))) return null;
   if (display === "table")
     return (
       <Button class="quiet" aria-pressed={steps} onClick={() => replaceView({ steps: !steps })}>

@@ -1,3 +1,4 @@
+import { isInfluxQL } from "../../../influxql/statements";
 import { type Labels, labelTitle, matcherText, nameLabel } from "../../../promql/labels";
 import { withMatcher } from "../../../promql/selectors";
 import { queryLetter } from "../../../series/response";
@@ -52,6 +53,7 @@ export function labelColumns<Row>(all: Labeled[], differing: string[], seriesOf:
 }
 
 function LabelMenu({ name, value, position }: { name: string; value: string; position: number }) {
+  if (isInfluxQL(drafts.value[position] ?? "")) return <bdi>{value}</bdi>;
   const add = (operator: string) => submitAt(position, withMatcher(drafts.value[position], name, operator, value));
   return (
     <Menu class="bare" title={value} label={<bdi>{value}</bdi>}>

@@ -1,0 +1,53 @@
+import { expandMacros } from "../influxql/statements";
+import { seriesOf, TableCollector } from "../influxql/tables";
+import type { Grid } from "../series/grid";
+import type { QueryResponse } from "../series/response";
+import { formatCount } from "../text/numbers";
+import { ApiError, type Parameters, send, serverUnreachable } from "./client";
+import { createTimeSlicer } from "./pacing";
+
+/** The database of the series that were written without one. */
+const builtInDatabase = "tsdb";
+const maxCells = 1_000_000;
+
+export const listDatabases = async (signal?: AbortSignal) =>
+  (await collect({ q: "SHOW DATABASES" }, signal)).tables.flatMap((table) => table.rows.map(([name]) => String(name)));
+
+export const defaultDatabase = (names: string[]) => names.find((name) => name !== builtInDatabase) ?? builtInDatabase;
+
+/** True if the server rejected statements because they would change something. */
+export const needsConfirmation = (error: Error) => error instanceof ApiError && error.message.includes("(parameter read_only)");
+
+/** The server runs statements that change something only if `isConfirmed`: a link, a reload or a refresh must never delete data. */
+export async function queryInflux(query: string, database: string, grid: Grid, isConfirmed: boolean, signal?: AbortSignal): Promise<QueryResponse> {
+  const db = database || defaultDatabase(await listDatabases(signal));
+  const { tables, warnings } = await collect({ q: expandMacros(query, grid), db, read_only: String(!isConfirmed) }, signal);
+  return { tables, series: tables.flatMap(seriesOf), isTruncated: false, samplesRead: 0, warnings, infos: [] };
+}
+
+async function collect(parameters: Parameters, signal?: AbortSignal): Promise<TableCollector> {
+  const response = await send("POST", "query", { ...parameters, epoch: "ms", chunked: "true" }, signal);
+  const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
+  const collector = new TableCollector();
+  const maybeYield = createTimeSlicer();
+  let unfinished = "";
+  while (reader) {
+    const { done, value } = await reader.read().catch(() => {
+      throw serverUnreachable();
+    });
+    if (done) break;
+    const lines = value.split("\n");
+    lines[0] = unfinished + lines[0];
+    unfinished = lines.pop() ?? "";
+    for (const line of lines) {
+      if (collector.cellCount > maxCells) {
+        collector.warnings.push(`Only the first ${formatCount(collector.cellCount)} values were loaded. Add $timeFilter, GROUP BY time or LIMIT.`);
+        await reader.cancel();
+        return collector;
+      }
+      collector.add(line);
+    }
+    await maybeYield();
+  }
+  return collector;
+}

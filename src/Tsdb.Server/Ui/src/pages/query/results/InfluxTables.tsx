@@ -1,0 +1,65 @@
+import { useMemo } from "preact/hooks";
+import { hasTime, isNumber } from "../../../influxql/tables";
+import { nameLabel, splitLabels } from "../../../promql/labels";
+import { groupBy } from "../../../series/groupBy";
+import type { Cell, Table } from "../../../series/response";
+import { utc } from "../../../state/url";
+import { clamp, formatCount } from "../../../text/numbers";
+import { formatTime } from "../../../text/time";
+import { type Column, VirtualTable } from "../../../widgets/VirtualTable";
+import { maxRows } from "../model/evaluate";
+import { CommonLabels } from "./labelCells";
+
+interface Row {
+  table: Table;
+  cells: Cell[];
+}
+
+const labelsOf = ({ name, tags }: Table) => new Map([...(name ? [[nameLabel, name] as const] : []), ...tags]);
+
+function columnOf(key: string, title: string, rows: Row[], cellOf: (row: Row) => Cell): Column<Row> {
+  const textOf = (row: Row) => String(cellOf(row) ?? "");
+  const isNumeric = rows.every((row) => cellOf(row) === null || isNumber(cellOf(row)));
+  const length = rows.reduce((longest, row) => Math.max(longest, textOf(row).length), title.length + 2);
+  return {
+    key,
+    title,
+    widthPx: clamp(24 + 8 * length, 60, 640),
+    isNumber: isNumeric,
+    sortBy: isNumeric ? (row) => Number(cellOf(row) ?? NaN) : textOf,
+    cell: (row) => <bdi title={textOf(row)}>{textOf(row)}</bdi>,
+  };
+}
+
+function layoutOf(tables: Table[]) {
+  const all = tables.flatMap((table) => table.rows.map((cells) => ({ table, cells })));
+  const rows = all.slice(0, maxRows);
+  const { common, differing } = splitLabels(tables.map(labelsOf));
+  const columns = [
+    ...differing.map((name) => columnOf(`tag ${name}`, name === nameLabel ? "name" : name, rows, (row) => labelsOf(row.table).get(name) ?? "")),
+    ...tables[0].columns.map((title, i): Column<Row> => {
+      const column = columnOf(`column ${i}`, title, rows, (row) => row.cells[i]);
+      const cell = (row: Row) => <span class="muted">{formatTime(Number(row.cells[0]), utc.value)}</span>;
+      return i === 0 && hasTime(tables[0]) ? { ...column, widthPx: 250, isNumber: false, cell } : column;
+    }),
+  ];
+  return { common, columns, rows, isCut: all.length > rows.length };
+}
+
+/** The rows of an InfluxQL response. The series of a statement share a table if they have the same columns. */
+export function InfluxTables({ tables }: { tables: Table[] }) {
+  const layouts = useMemo(() => [...groupBy(tables, ({ statement, columns }) => JSON.stringify([statement, columns])).values()].map(layoutOf), [tables]);
+  return (
+    <>
+      {[...layouts.entries()].map(([key, { common, columns, rows, isCut }]) => (
+        <div key={key} class="samples">
+          <div class="row wrapping table-head">
+            <CommonLabels labels={common} />
+            {isCut && <span class="muted">Showing the first {formatCount(maxRows)} rows.</span>}
+          </div>
+          <VirtualTable label="Rows" rows={rows} columns={columns} />
+        </div>
+      ))}
+    </>
+  );
+}

@@ -1,0 +1,73 @@
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Influx;
+
+namespace Tsdb.Server.Tests.Conformance;
+
+/// <summary>The responses recorded from InfluxDB. Cases that change data get a flush or a restart before each of their steps.</summary>
+public sealed class InfluxQLConformanceTests
+{
+    [TestCase(false)]
+    [TestCase(true)]
+    public async Task RecordedCases_FromMemtablesOrBlocks_Match(bool fromBlocks)
+    {
+        RecordedInfluxCases cases = Cases();
+        await using RunningServer server = await RunningServer.StartAsync();
+        await cases.LoadAsync(server.Client);
+
+        await AssertAllMatchAsync(cases, async () =>
+        {
+            if (fromBlocks)
+            {
+                Assert.That((await server.PostFormAsync("/api/v1/admin/tsdb/compact")).Status, Is.EqualTo(204));
+            }
+
+            Assert.That((await server.GetAsync("/api/v1/status/storage")).Data.GetProperty("blocks").GetArrayLength() > 0, Is.EqualTo(fromBlocks));
+            return server.Client;
+        });
+    }
+
+    [Test]
+    public async Task RecordedCases_AfterRestart_Match()
+    {
+        RecordedInfluxCases cases = Cases();
+        using var directory = new TemporaryDirectory();
+        RunningServer server = await RunningServer.StartAsync(("DataDirectory", directory["data"]));
+        try
+        {
+            await cases.LoadAsync(server.Client);
+            await AssertAllMatchAsync(cases, async () =>
+            {
+                await server.DisposeAsync();
+                server = await RunningServer.StartAsync(("DataDirectory", directory["data"]));
+                return server.Client;
+            });
+        }
+        finally
+        {
+            await server.DisposeAsync();
+        }
+    }
+
+    [Test]
+    public async Task RecordedCases_ExportedAndImported_Match()
+    {
+        RecordedInfluxCases cases = Cases();
+        await using RunningServer source = await RunningServer.StartAsync();
+        await using RunningServer target = await RunningServer.StartAsync();
+        await cases.LoadAsync(source.Client);
+
+        Response export = await source.GetAsync("/api/v1/export?format=lp");
+        Response import = await target.WriteAsync("/write", export.Text);
+
+        Assert.That((export.Status, import.Status), Is.EqualTo((200, 204)), import.Text);
+        await AssertAllMatchAsync(cases, () => Task.FromResult(target.Client));
+    }
+
+    private static RecordedInfluxCases Cases() => RecordedInfluxCases.Find() ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
+
+    private static async Task AssertAllMatchAsync(RecordedInfluxCases cases, Func<Task<HttpClient>> beginRound)
+    {
+        string differences = await cases.RunAsync(beginRound);
+        Assert.That(differences.Length, Is.Zero, differences);
+    }
+}

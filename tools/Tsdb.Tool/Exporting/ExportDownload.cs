@@ -1,0 +1,53 @@
+using System.IO.Compression;
+
+namespace Tsdb.Tool.Exporting;
+
+/// <summary>Saves the responses of an export. Used by one caller; <see cref="Bytes"/> may be read concurrently.</summary>
+/// <param name="client">The server.</param>
+/// <param name="file">The file; compressed when it is called <c>.gz</c>.</param>
+internal sealed class ExportDownload(HttpClient client, FileInfo file)
+{
+    private long _bytes;
+
+    /// <summary>The file that holds the export until it is complete.</summary>
+    public FileInfo Part { get; } = new(file.FullName + ".part");
+
+    /// <summary>Bytes received.</summary>
+    public long Bytes => Interlocked.Read(ref _bytes);
+
+    /// <exception cref="HttpRequestException">The response is an error.</exception>
+    public static async Task EnsureSuccessAsync(HttpResponseMessage response, CancellationToken cancellationToken)
+    {
+        if (!response.IsSuccessStatusCode)
+        {
+            string body = await response.Content.ReadAsStringAsync(cancellationToken);
+            throw new HttpRequestException($"The server returned {(int)response.StatusCode} {response.ReasonPhrase}: {body.Trim()}");
+        }
+    }
+
+    /// <summary>Posts a form, and appends the response to <paramref name="output"/>.</summary>
+    /// <returns>What the server omitted.</returns>
+    public async Task<OmittedSamples> AppendAsync(
+        Stream output, string path, IEnumerable<KeyValuePair<string, string>> form, CancellationToken cancellationToken)
+    {
+        using var message = new HttpRequestMessage(HttpMethod.Post, path) { Content = new FormUrlEncodedContent(form) };
+        using HttpResponseMessage response = await client.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+        await EnsureSuccessAsync(response, cancellationToken);
+        await using Stream body = await response.Content.ReadAsStreamAsync(cancellationToken);
+
+        // Concatenated gzip members decompress as one stream.
+        await using Stream? gzip = file.Extension == ".gz" ? new GZipStream(output, CompressionLevel.Fastest, leaveOpen: true) : null;
+        byte[] buffer = new byte[128 << 10];
+        int read;
+        while ((read = await body.ReadAsync(buffer, cancellationToken)) > 0)
+        {
+            await (gzip ?? output).WriteAsync(buffer.AsMemory(0, read), cancellationToken);
+            Interlocked.Add(ref _bytes, read);
+        }
+
+        return OmittedSamples.Of(response);
+    }
+
+    /// <summary>Gives <see cref="Part"/> its final name.</summary>
+    public void Complete() => new FileInfo(Part.FullName).MoveTo(file.FullName, overwrite: true);
+}
