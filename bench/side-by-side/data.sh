@@ -41,8 +41,8 @@ make_data() {
         late) late=0.1 ;;
         queries | first | windows) if [[ $format == line-protocol ]]; then name=load; else name=queries per_request=200; fi ;;
         histograms) hosts=10000 points=420 per_request=500 ;;
-        death) name=load ;;
-        long) points=8640 ;; # 1 day, resent with shifted timestamps for each further day
+        death | influxql) name=load ;;
+        long | last) points=8640 name=long ;; # 1 day, resent with shifted timestamps for each further day
     esac
     start=1451606400
     # Prometheus only accepts recent samples once it has newer ones, so bodies older than 30 min are regenerated. Query scenarios
@@ -60,7 +60,7 @@ make_data() {
     generate "$hosts" "$points" "$start" |
         case $scenario in
             churn) churn $((hosts * churn_points)) ;;
-            long) one_field ;;
+            long | last) one_field ;;
             strings) with_strings ;;
             histograms) every_third "$hosts" ;;
             *) cat ;;

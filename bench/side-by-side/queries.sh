@@ -1,5 +1,5 @@
-# Scenarios "queries", "windows" and "histograms": runs the same queries over the same data on every server and compares the results.
-# "queries" is measured again after compaction.
+# Scenarios "queries", "influxql", "windows" and "histograms": runs the same queries over the same data on every server and compares the results.
+# The first two are measured again after compaction.
 
 # Runs every query. Metrics get the prefix $1; responses are saved in a directory per server.
 ask_queries() {
@@ -9,11 +9,12 @@ ask_queries() {
     done < <(loadgen ask --queries "$here/$scenario.txt" --to "$url" --end "$data_end" --rounds "$rounds" --answers "$out/answers/$scenario/$server-$1")
 }
 
-# Counts each server's results that equal Prometheus' (TsdbServer's if Prometheus is absent), and saves the differences to a file.
+# Counts each server's results that equal Prometheus' or InfluxDB's (TsdbServer's if neither ran), and saves the differences to a file.
 compare_answers() {
     local server state with answers=$out/answers/$scenario
-    for state in loaded compacted rolled_up; do
+    for state in loaded compacted rolled_up one_day ten_days; do
         with=$answers/prometheus-$state
+        [[ -d $with ]] || with=$answers/influxdb-$state
         [[ -d $with ]] || with=$answers/ours-${state/rolled_up/compacted}
         for server in $found; do
             [[ -d $answers/$server-$state ]] || continue
@@ -31,7 +32,7 @@ measure_queries() {
     send "$1" "$body_file"
     log "$scenario $server run $run: loaded, $("${server}_count") samples"
     ask_queries loaded
-    if [[ $scenario == queries ]]; then
+    if [[ $scenario =~ ^(queries|influxql)$ ]]; then
         "${server}_settle"
         ask_queries compacted
     fi

@@ -8,7 +8,7 @@ work=${TSDB_BENCH_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tsdb-bench}
 server_dir=${TSDB_BENCH_SERVER:-$work/server} loadgen_dir=${TSDB_BENCH_LOADGEN:-$work/loadgen} tool_dir=${TSDB_BENCH_TOOL:-$work/tool}
 
 scenarios="load strings small series remote-write otlp otlp-histograms json-lines json-short json-gauges json-gauges-short late churn queries first windows histograms long death"
-scenarios+=" fleet fleet-large fleet-churn fleet-live refresh shards shards-series shards-fleet scrape scrape-large rules"
+scenarios+=" influxql last fleet fleet-large fleet-churn fleet-live refresh shards shards-series shards-fleet scrape scrape-large rules"
 servers="ours vm prometheus influxdb"
 runs=3 fetch=0 port=9460 out=$work/results
 lines=10000 connections=4 hosts=1000 points=1080 seconds=20 settle_seconds=10
@@ -44,7 +44,7 @@ while (($#)); do
     shift
 done
 
-for file in lib.sh data.sh queries.sh first.sh long.sh death.sh churn.sh json-lines.sh fleet.sh shards.sh scrape.sh servers/tsdbserver.sh servers/victoriametrics.sh servers/prometheus.sh servers/influxdb.sh; do
+for file in lib.sh data.sh queries.sh first.sh long.sh last.sh death.sh churn.sh json-lines.sh fleet.sh shards.sh scrape.sh servers/tsdbserver.sh servers/victoriametrics.sh servers/prometheus.sh servers/influxdb.sh; do
     # shellcheck source=/dev/null
     source "$here/$file"
 done
@@ -61,7 +61,7 @@ send() {
     if [[ $format == otlp* ]]; then headers=(--header "Content-Type: application/x-protobuf"); fi
     case $scenario in
         small) again=(--seconds "$seconds") parallel=64 ;;
-        long) again=(--times "$long_days" --advance-seconds 86400) ;;
+        long | last) again=(--times "$long_days" --advance-seconds 86400) ;;
     esac
     # Prometheus rejects out-of-order samples; a single connection preserves the order.
     if [[ $format == remote-write ]]; then parallel=1; fi
@@ -181,21 +181,23 @@ main() {
                 [[ ! $scenario =~ ^(late|death)$ || $server == ours ]] || continue
                 [[ ! $scenario =~ ^(queries|first|windows|long)$ || $server != influxdb ]] || continue
                 [[ $scenario != strings || $server =~ ^(ours|influxdb)$ ]] || continue # the others do not store strings
+                [[ ! $scenario =~ ^(influxql|last)$ || $server =~ ^(ours|influxdb)$ ]] || continue
                 [[ $scenario != histograms || $server =~ ^(ours|prometheus)$ ]] || continue # the others do not store native histograms
                 format=$(format_of)
                 [[ -n $format ]] || continue
                 make_data "$format"
                 case $scenario in
-                    queries | windows | histograms) measure_queries "$format" ;;
+                    queries | influxql | windows | histograms) measure_queries "$format" ;;
                     first) measure_first "$format" ;;
                     long) measure_long "$format" ;;
+                    last) measure_last "$format" ;;
                     death) measure_death "$format" ;;
                     churn) measure_churn "$format" ;;
                     json*) measure_json "$format" ;;
                     *) measure "$format" ;;
                 esac
             done
-            [[ ! $scenario =~ ^(queries|windows|histograms|long)$ ]] || compare_answers
+            [[ ! $scenario =~ ^(queries|influxql|windows|histograms|long|last)$ ]] || compare_answers
         done
     done
     rm -f "$work"/data/fleet.* # their timestamps are only valid for this run

@@ -1,9 +1,10 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 
 namespace Tsdb.LoadGenerator.Querying;
 
-/// <summary>A Prometheus query API result, keyed by series so that their order does not matter.</summary>
+/// <summary>A PromQL or InfluxQL result, keyed by series so that their order does not matter.</summary>
 internal sealed class QueryResponse
 {
     private readonly Dictionary<string, List<(double Seconds, double Value)>> _series = [];
@@ -11,12 +12,23 @@ internal sealed class QueryResponse
     public int SeriesCount => _series.Count;
 
     /// <summary>Parses a response.</summary>
-    /// <param name="json">The body of a vector or matrix response.</param>
-    /// <exception cref="FormatException">The result is neither a vector nor a matrix.</exception>
+    /// <param name="json">The body of a vector or matrix response, or of the response to one InfluxQL statement.</param>
+    /// <exception cref="FormatException">The response is none of these, or the statement failed.</exception>
     public static QueryResponse Parse(ReadOnlyMemory<byte> json)
     {
         var response = new QueryResponse();
         using JsonDocument document = JsonDocument.Parse(json);
+        if (document.RootElement.TryGetProperty("results", out JsonElement results))
+        {
+            JsonElement tables = results[0].TryGetProperty("series", out JsonElement found) ? found : throw new FormatException($"No rows: {results}");
+            foreach (JsonElement table in tables.EnumerateArray())
+            {
+                response.AddTable(table);
+            }
+
+            return response;
+        }
+
         if (!document.RootElement.TryGetProperty("data", out JsonElement data) || data.GetProperty("result").ValueKind != JsonValueKind.Array)
         {
             throw new FormatException("The response contains neither a vector nor a matrix.");
@@ -66,6 +78,26 @@ internal sealed class QueryResponse
         }
 
         return null;
+    }
+
+    // Each numeric column is a series. The strings of a row are labels, because rows with the same time may be in any order.
+    private void AddTable(JsonElement table)
+    {
+        IEnumerable<string> tags = table.TryGetProperty("tags", out JsonElement found) ? found.EnumerateObject().Select(tag => $"{tag.Name}={tag.Value}") : [];
+        string name = string.Join(',', tags.Prepend(table.GetProperty("name").GetString()));
+        string[] columns = [.. table.GetProperty("columns").EnumerateArray().Skip(1).Select(column => column.GetString()!)];
+        foreach (JsonElement row in table.GetProperty("values").EnumerateArray())
+        {
+            double seconds = (row[0].GetDateTimeOffset() - DateTimeOffset.UnixEpoch).TotalSeconds;
+            ILookup<bool, (string Column, JsonElement Value)> cells =
+                columns.Zip(row.EnumerateArray().Skip(1)).ToLookup(cell => cell.Second.ValueKind is JsonValueKind.Number or JsonValueKind.Null);
+            string labels = string.Join(',', cells[false].Select(cell => $"{cell.Column}={cell.Value}").Prepend(name));
+            foreach ((string column, JsonElement value) in cells[true])
+            {
+                (CollectionsMarshal.GetValueRefOrAddDefault(_series, $"{labels},{column}", out _) ??= [])
+                    .Add((seconds, value.ValueKind == JsonValueKind.Null ? double.NaN : value.GetDouble()));
+            }
+        }
     }
 
     private static bool AreClose(double left, double right, double tolerance) =>

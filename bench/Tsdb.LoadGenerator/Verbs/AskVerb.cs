@@ -11,7 +11,7 @@ internal static class AskVerb
 
     public static Command Create()
     {
-        var queries = new Option<string>("--queries") { Description = "File of queries: name | range | step | PromQL", Required = true };
+        var queries = new Option<string>("--queries") { Description = "File of queries: name | range | step | query", Required = true };
         var to = new Option<string>("--to") { Description = "Server URL (HTTP only)", Required = true };
         var end = new Option<long>("--end") { Description = "The end of the data, Unix seconds", Required = true };
         var rounds = new Option<int>("--rounds") { Description = "Runs per query", DefaultValueFactory = _ => 11 };

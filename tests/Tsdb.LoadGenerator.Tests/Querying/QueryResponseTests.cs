@@ -27,6 +27,16 @@ public sealed class QueryResponseTests
         Assert.That(response.FindDifference(Parse("""{"metric":{"a":"1"},"values":[[10,"2"]]}"""), 0), Is.Null);
     }
 
+    [TestCase("""["1970-01-01T00:00:10Z","b",null],["1970-01-01T00:00:10Z","a",1]""", null)]
+    [TestCase("""["1970-01-01T00:00:10Z","a",2],["1970-01-01T00:00:10Z","b",null]""", "{cpu,k=v,host=a,f} has 1 at 10, the other 2 at 10")]
+    public void FindDifference_InfluxQLRows_IgnoresTheirOrderAtOneTime(string rows, string? expected)
+    {
+        Assert.That(Table("""["1970-01-01T00:00:10Z","a",1],["1970-01-01T00:00:10Z","b",null]""").FindDifference(Table(rows), 1e-9), Is.EqualTo(expected));
+
+        static QueryResponse Table(string values) => QueryResponse.Parse(Encoding.UTF8.GetBytes(
+            $$"""{"results":[{"series":[{"name":"cpu","tags":{"k":"v"},"columns":["time","host","f"],"values":[{{values}}]}]}]}"""));
+    }
+
     [TestCase("high | 3600 | 60 | up{a=~\"x|y\"} > 90", "/api/v1/query_range?query=up%7Ba%3D~%22x%7Cy%22%7D%20%3E%2090&start=6400&end=10000&step=60&nocache=1")]
     [TestCase("last | 0 | 0 | up", "/api/v1/query?query=up&time=10000&nocache=1")]
     public void PathAndQuery_ParsedLine_RequestsItsRange(string line, string expected) =>
