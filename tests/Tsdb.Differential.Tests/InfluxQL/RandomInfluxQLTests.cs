@@ -1,0 +1,66 @@
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Influx;
+using Tsdb.Testing.Processes;
+using Tsdb.Testing.Samples;
+
+namespace Tsdb.Differential.Tests.InfluxQL;
+
+/// <summary>Compares random InfluxQL statements over random points with a real InfluxDB. Each difference is printed with both responses.</summary>
+public sealed class RandomInfluxQLTests
+{
+    private const string Database = "random";
+    private const int LongRun = 4000;
+    private const int QueriesPerAllowedMismatch = 200; // some statements amplify rounding errors (docs/influxql.md)
+    private const double MinFractionWithRows = 0.8;
+
+    private static readonly int Count = RunSettings.QueriesOr(TestSize.Of(quick: 200, full: LongRun));
+
+    [Test]
+    public async Task RandomStatements_MatchInfluxDB()
+    {
+        string path = PeerProcess.TryFind("influxd", out string? found) ? found : throw new IgnoreException(InfluxProcess.Missing);
+        using var directory = new TemporaryDirectory();
+        await using PeerProcess influx = await InfluxProcess.StartAsync(path, directory["influx"]);
+        await using ServerProcess server = await ServerProcess.StartAsync(directory["server"]);
+        string lines = new RandomPoints(new Random(RunSettings.Seed)).Lines();
+        await Task.WhenAll(InfluxProcess.LoadAsync(influx.Client, Database, lines), InfluxProcess.LoadAsync(server.Client, Database, lines));
+
+        var generator = new InfluxGenerator(new Random(RunSettings.Seed));
+        var failures = new List<string>();
+        int withRows = 0;
+        for (int i = 0; i < Count; i++)
+        {
+            (string query, string? epoch) = generator.Next();
+            Task<InfluxResponse> expected = InfluxResponse.OfAsync(influx.Client, Database, query, epoch);
+            (InfluxResponse ours, InfluxResponse theirs) = (await InfluxResponse.OfAsync(server.Client, Database, query, epoch), await expected);
+            withRows += theirs.HasRows ? 1 : 0;
+            if (ours.DifferenceFrom(theirs, tolerance: 1e-9) is { } difference)
+            {
+                failures.Add($"{query}\n  {difference}\n  ours:     {Shorten(ours.Text)}\n  InfluxDB: {Shorten(theirs.Text)}");
+            }
+        }
+
+        TestContext.Out.WriteLine(
+            $"Seed {RunSettings.Seed}: {Count} statements, {failures.Count} responses differ, {(double)withRows / Count:P1} with rows.\n\n"
+            + string.Join("\n\n", failures));
+        Assert.Multiple(() =>
+        {
+            Assert.That(failures, Has.Count.AtMost(Count / QueriesPerAllowedMismatch), $"seed {RunSettings.Seed}");
+            Assert.That((double)withRows / Count, Is.AtLeast(MinFractionWithRows));
+        });
+    }
+
+    [Test]
+    public void Generator_LongRun_UsesEveryProduction()
+    {
+        var generator = new InfluxGenerator(new Random(RunSettings.Seed));
+        for (int i = 0; i < LongRun; i++)
+        {
+            generator.Next();
+        }
+
+        Assert.That(generator.Usage.Counts.Where(production => production.Value == 0), Is.Empty);
+    }
+
+    private static string Shorten(string text) => text.Length <= 1500 ? text : $"{text[..1500]}…";
+}
