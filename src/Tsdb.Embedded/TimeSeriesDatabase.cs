@@ -382,10 +382,7 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
         return new SelectedSeries(Open.Reader, new SeriesSelection(matchers, TimeRange.Between(start, end)), cancellationToken);
     }
 
-    /// <summary>
-    /// Closes the database: syncs the WAL and releases the data directory. If the database is still opening, cancels that and releases the directory.
-    /// Idempotent.
-    /// </summary>
+    /// <summary>Closes the database: syncs the WAL, or cancels opening, and releases the data directory. Idempotent.</summary>
     public ValueTask DisposeAsync() => _tenant is null ? _state.DisposeAsync() : ValueTask.CompletedTask;
 
     /// <summary>

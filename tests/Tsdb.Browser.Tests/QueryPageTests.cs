@@ -28,7 +28,7 @@ public sealed class QueryPageTests : WebPageTest
     public async Task InfluxQL_IsDrawnAndListed_AndDeletesOnlyWhenConfirmed()
     {
         ExpectConsoleErrors("403");
-        await OpenAsync("?query=SELECT max(mag), mean(mag) FROM earthquake WHERE $timeFilter GROUP BY time(3h)&range=4d&end=2018-02-07T03:00:00Z");
+        await OpenAsync("?query=SELECT max(mag), mean(mag) FROM earthquake WHERE $timeFilter GROUP BY time(3h)&db=tsdb&range=4d&end=2018-02-07T03:00:00Z");
         await Expect(Status).ToContainTextAsync("33 rows");
         await Expect(Rows).ToHaveCountAsync(2);
         await Expect(Field("Database")).ToHaveValueAsync("tsdb");
@@ -41,7 +41,7 @@ public sealed class QueryPageTests : WebPageTest
         await CheckAppearanceAsync("influxql-table");
 
         await SampleServer.WriteAsync("doomed id=9007199254740993i 0");
-        await OpenAsync("?query=DROP MEASUREMENT doomed");
+        await OpenAsync("?query=DROP MEASUREMENT doomed&db=tsdb");
         await Expect(Notice).ToContainTextAsync("Not run yet");
         await CheckAppearanceAsync("influxql-confirmation");
         await RunAsync("SELECT * FROM doomed");

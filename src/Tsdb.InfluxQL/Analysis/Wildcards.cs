@@ -49,6 +49,7 @@ internal sealed class Wildcards(SourceSchema schema, Func<string, bool>? isSelec
         IEnumerable<Variable> fields = schema.Fields().Where(field => role == VariableRole.Any || schema.HoldsTag(field) == (role == VariableRole.Tag));
         IEnumerable<string> tags = withTags && role != VariableRole.Field && isSelectable is not null ? schema.Tags.Where(isSelectable) : [];
         return fields.Concat(tags.Select(tag => new Variable(tag, VariableRole.Tag)))
+            .Where(variable => variable.Name != "time") // a second column of that name would replace the timestamps in many clients
             .Where(variable => Matches(wildcard, variable.Name)).OrderBy(variable => variable.Name, Utf8Order.Instance);
     }
 }

@@ -32,6 +32,11 @@ internal sealed class SelectExecutor
             ? range with { MaxTimeNs = context.NowNs }
             : range;
 
+    // InfluxDB counts series in another order than it returns them, unless all have the same tags.
+    private static IEnumerable<GroupRows> PageOf(IEnumerable<GroupRows> groups, SelectPlan plan) => plan.Series == default
+        ? groups
+        : groups.Intersect(plan.Series.Of(groups.OrderBy(rows => rows.Group.PagingKey, Utf8Order.Instance)));
+
     private List<GroupRows> Evaluate(SelectPlan plan, TimeRange range, IEnumerable<string> inheritedTags)
     {
         if (range.IsEmpty || plan.Columns.Count == 0)
@@ -51,7 +56,7 @@ internal sealed class SelectExecutor
         var projection = new Projection(plan, _context);
         groups =
         [
-            .. groups.GroupBy(rows => rows.Group.Name).SelectMany(plan.Series.Of).Select(rows => rows with { Rows = projection.Apply(rows.Rows) })
+            .. groups.GroupBy(rows => rows.Group.Name).SelectMany(same => PageOf(same, plan)).Select(rows => rows with { Rows = projection.Apply(rows.Rows) })
                 .Where(rows => rows.Rows.Count > 0),
         ];
         if (plan.IsDescending)

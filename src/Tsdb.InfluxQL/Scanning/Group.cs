@@ -11,6 +11,16 @@ internal sealed class Group(string name, Label[] tags)
 
     public Label[] Tags => tags;
 
+    /// <summary>Orders the groups for <c>SLIMIT</c> and <c>SOFFSET</c>: the names of the tags that have a value, and then the values.</summary>
+    public string PagingKey
+    {
+        get
+        {
+            Label[] present = Array.FindAll(tags, tag => tag.Value.Length > 0);
+            return string.Join('|', present.Select(tag => tag.Name).Concat(present.Select(tag => tag.Value)));
+        }
+    }
+
     /// <summary>Orders the groups of one statement.</summary>
     public static int Compare(Group a, Group b)
     {

@@ -63,7 +63,8 @@ internal sealed class Policies(StatementContext context)
     private static PolicyEntry With(PolicyEntry policy, PolicyOptions options)
     {
         long durationNs = options.DurationNs ?? policy.DurationNs;
-        long shardNs = (options.ShardDurationNs ?? policy.ShardDurationNs) is > 0 and long given ? Math.Max(given, HourNs)
+        long keptShardNs = durationNs > 0 && durationNs < policy.ShardDurationNs ? 0 : policy.ShardDurationNs; // it has no effect here, so it gives way
+        long shardNs = (options.ShardDurationNs ?? keptShardNs) is > 0 and long given ? Math.Max(given, HourNs)
             : durationNs is 0 or >= 180 * DayNs ? 7 * DayNs
             : durationNs >= 2 * DayNs ? DayNs
             : HourNs;

@@ -7,6 +7,7 @@ using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using MatchType = Tsdb.Model.Matching.MatchType;
 
 namespace Tsdb.InfluxQL.Statements;
 
@@ -79,8 +80,36 @@ internal sealed class SchemaListing(ShowStatement show, StatementContext context
             : _schema.Listed(
                 scope, TimeRange.All, metric => metric.StartsWith($"{name}_", StringComparison.Ordinal) && !scope.Schema.Measurements.ContainsKey(metric));
 
+    // As in InfluxDB, each comparison is about the measurement: it has the tag, and some value is equal or, if the comparison is negated, none is.
+    private bool Satisfies(Measurement measurement, Expression? condition)
+    {
+        if (condition is Binary { Operator: BinaryOperator.And or BinaryOperator.Or } chain)
+        {
+            IEnumerable<bool> parts = TagConditions.Operands(chain, chain.Operator).Select(part => Satisfies(measurement, part));
+            return chain.Operator == BinaryOperator.And ? !parts.Contains(false) : parts.Contains(true);
+        }
+
+        return TagConditions.Alternatives(condition, measurement.LabelOf).Exists(matchers => matchers switch
+        {
+            [{ Type: MatchType.Equal or MatchType.Matches } wanted] => Has(wanted, Present(wanted)),
+            [var negated] => Has(Present(negated)) && !Has(Opposite(negated), Present(negated)),
+            _ => Has(matchers),
+        });
+
+        bool Has(params LabelMatcher[] matchers) => _schema.HasSeries(measurement, matchers, _condition.Range);
+
+        static LabelMatcher Present(LabelMatcher tag) => new(MatchType.NotEqual, tag.Name, "");
+
+        static LabelMatcher Opposite(LabelMatcher tag) => new(tag.Type == MatchType.NotEqual ? MatchType.Equal : MatchType.Matches, tag.Name, tag.Value);
+    }
+
     private IEnumerable<string[]> RowsOf(Measurement measurement)
     {
+        if (show is { Subject: ShowSubject.Measurements, Counting: Counting.None })
+        {
+            return !_condition.Range.IsEmpty && Satisfies(measurement, _condition.Rest) ? [[measurement.Name]] : [];
+        }
+
         IEnumerable<LabelMatcher[]> alternatives = TagConditions.Alternatives(_condition.Rest, measurement.LabelOf);
         TimeRange range = _condition.Range;
         return range.IsEmpty ? [] : alternatives.SelectMany(matchers => show.Subject switch

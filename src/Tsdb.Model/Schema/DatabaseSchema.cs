@@ -5,7 +5,8 @@ namespace Tsdb.Model.Schema;
 /// <summary>The schema of one database. Immutable.</summary>
 internal sealed record DatabaseSchema
 {
-    private static readonly ImmutableSortedDictionary<string, FieldEntry> NoFields = ImmutableSortedDictionary.Create<string, FieldEntry>(StringComparer.Ordinal);
+    private static readonly ImmutableSortedDictionary<string, FieldEntry> NoFields =
+        ImmutableSortedDictionary.Create<string, FieldEntry>(StringComparer.Ordinal);
 
     public static DatabaseSchema Empty { get; } = new();
 

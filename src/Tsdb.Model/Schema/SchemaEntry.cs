@@ -9,7 +9,7 @@ internal abstract record SchemaEntry;
 /// <param name="Measurement">The measurement.</param>
 /// <param name="Name">The field key.</param>
 /// <param name="Types">The types written, in order of first appearance.</param>
-/// <param name="OwnsMetricName">True if its float series have no <see cref="SchemaNames.FieldLabel"/>: it was the first numeric field with that metric name.</param>
+/// <param name="OwnsMetricName">True if its float series have no <see cref="SchemaNames.FieldLabel"/>: it was the first number with that metric name.</param>
 internal sealed record FieldEntry(string Measurement, string Name, ImmutableArray<FieldType> Types, bool OwnsMetricName) : SchemaEntry
 {
     public string MetricName { get; } = SchemaNames.MetricName(Measurement, Name);

@@ -8,7 +8,7 @@ namespace Tsdb.Query.Distributed;
 /// When its first row is needed, the next parts of the query start too, so that a query waits for one round trip instead of one per part. They get little
 /// memory (<see cref="PartRequest.IsEarly"/>), and one that fails runs again in its turn, so the limits and errors are those of sequential evaluation.
 /// </remarks>
-internal sealed class RemoteRows : IDisposable
+internal sealed class RemoteRows : IUnreadPart
 {
     /// <summary>The maximum number of parts of a query that have started before they are needed.</summary>
     public const int MaxEarlyParts = 16;
@@ -62,6 +62,9 @@ internal sealed class RemoteRows : IDisposable
     }
 
     /// <inheritdoc/>
+    public void StartEarly() => _call ??= Start(isEarly: true);
+
+    /// <inheritdoc/>
     public void Dispose()
     {
         _context.UnreadParts.Remove(this);
@@ -74,9 +77,9 @@ internal sealed class RemoteRows : IDisposable
         bool isEarly = _call is not null;
         _context.UnreadParts.Remove(this);
         _call ??= Start(isEarly: false);
-        foreach (RemoteRows next in _context.UnreadParts.Take(MaxEarlyParts))
+        foreach (IUnreadPart next in _context.UnreadParts.Take(MaxEarlyParts))
         {
-            next._call ??= next.Start(isEarly: true);
+            next.StartEarly();
         }
 
         if (isEarly && !_call.Succeeds())

@@ -30,7 +30,7 @@ internal sealed record QueryContext
     public bool ExpectsTypeLabels { get; init; }
 
     /// <summary>At a coordinator, the parts whose first row has not been read, in the order of the plan.</summary>
-    public List<RemoteRows> UnreadParts { get; } = [];
+    public List<IUnreadPart> UnreadParts { get; } = [];
 
     /// <summary>The steps of the whole query, which <c>@ start()</c> and <c>@ end()</c> refer to.</summary>
     public required StepGrid QueryGrid { get; init; }

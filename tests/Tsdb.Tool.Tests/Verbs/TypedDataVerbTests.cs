@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Tsdb.Embedded;
 using Tsdb.Testing.Files;
 using Tsdb.Tool.Tests.Inspecting;
