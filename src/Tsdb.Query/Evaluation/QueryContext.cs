@@ -4,7 +4,6 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
-using Tsdb.Query.Distributed;
 using Tsdb.Query.Evaluation.Memory;
 using Tsdb.Query.Results;
 using Tsdb.Query.Syntax.Tree;
