@@ -44,7 +44,7 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
             {
                 results.Add(results is [.., { Error: not null }]
                     ? new InfluxStatementResult { Error = "not executed" }
-                    : Execute(statement, request with { Notes = new() }, parameters, deadline));
+                    : Execute(statement, request with { Notes = new() { AllowsPartial = parameters.AllowsPartial } }, parameters, deadline));
             }
 
             return new InfluxResult(results, request.Budget);

@@ -25,6 +25,9 @@ public sealed record InfluxQueryParameters
     /// <summary>Receives progress updates; may be null.</summary>
     public QueryProgress? Progress { get; init; }
 
+    /// <inheritdoc cref="QueryParameters.AllowsPartial"/>
+    internal bool AllowsPartial { get; init; }
+
     /// <inheritdoc cref="QueryParameters.GiveWay"/>
     internal Action<CancellationToken>? GiveWay { get; init; }
 

@@ -123,13 +123,14 @@ public sealed class QueryEngine
     /// <param name="tenant">The tenant.</param>
     /// <param name="part">A serialized <see cref="PartRequest"/>.</param>
     /// <param name="shards">The virtual shards to read; null for all series of the source.</param>
+    /// <param name="allowsPartial">As <see cref="QueryParameters.AllowsPartial"/>.</param>
     /// <param name="cancellationToken">Cancels the evaluation.</param>
-    internal PartResult EvaluatePart(TenantId tenant, byte[] part, ShardSet? shards, CancellationToken cancellationToken)
+    internal PartResult EvaluatePart(TenantId tenant, byte[] part, ShardSet? shards, bool allowsPartial, CancellationToken cancellationToken)
     {
         var request = PartRequest.Read(part);
         Expression query = (_parsedParts ??= new ParsedQueries(QueryFeatures.Default, _options.Syntax)).Get(request.QueryText, tenant);
         QueryMemory memory = MemoryOfParts(tenant, request) ?? _options.Memory;
-        var parameters = new QueryParameters { Tenant = tenant, Memory = request.IsEarly ? ShareOfEarlyPart(memory) : memory };
+        var parameters = new QueryParameters { Tenant = tenant, Memory = request.IsEarly ? ShareOfEarlyPart(memory) : memory, AllowsPartial = allowsPartial };
         QueryContext context = NewContext(request.QueryText, request.QueryGrid, request.QueryEnd, request.IsRangeQuery, parameters, cancellationToken) with
         {
             Shards = shards,
@@ -202,6 +203,7 @@ public sealed class QueryEngine
             DefaultSubqueryStepMs = (long)_options.DefaultSubqueryStep.TotalMilliseconds,
             CancellationToken = stop,
             Budget = budget,
+            Notes = new ReadingNotes { AllowsPartial = parameters.AllowsPartial },
             MemoryShare = parameters.Memory,
             Progress = parameters.Progress,
             Columns = new ColumnPool(budget),

@@ -46,6 +46,9 @@ public sealed record QueryParameters
     /// </summary>
     public int Limit { get; init; }
 
+    /// <summary>True to omit the samples of an unavailable storage tier with a warning.</summary>
+    internal bool AllowsPartial { get; init; }
+
     /// <summary>True to keep the syntax tree for as long as the query's string object lives. Thousands of rules would overflow the parser's cache.</summary>
     internal bool IsRecurring { get; init; }
 }

@@ -60,6 +60,7 @@ internal static class ServerApplication
         typeof(ClusterStatusEndpoint), typeof(ClusterEndpoints), typeof(ClusterVerifyEndpoint), typeof(TokenEndpoints), typeof(ProbeEndpoints),
         typeof(WebPageEndpoints), typeof(InfluxDeleteEndpoint), typeof(BucketsEndpoint), typeof(OrganizationsEndpoint),
         typeof(ReadyEndpoint), typeof(ImportEndpoints), typeof(NativeFormatEndpoints), typeof(ExportEndpoints), typeof(PushEndpoints),
+        typeof(TierEndpoints),
         typeof(StorageStatusEndpoint), typeof(TenantEndpoints), typeof(AccessStatusEndpoint), typeof(SignInEndpoints), typeof(CancelQueryEndpoint),
         typeof(ShardEndpoints), typeof(TargetEndpoints), typeof(AlertmanagersEndpoint), typeof(ReloadEndpoint), typeof(RuleEndpoints),
     ];

@@ -27,6 +27,8 @@ using Tsdb.Storage.Snapshots;
 using Tsdb.Storage.Statistics;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Tenants;
+using Tsdb.Storage.Tiering;
+using Tsdb.Storage.Tiering.Store;
 using Tsdb.Storage.Tombstones;
 using Tsdb.Storage.Wal.Replay;
 using Tsdb.Storage.Wal.Writing;
@@ -81,6 +83,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var tenantRetention = new TenantRetention(retention.Clock, _changes);
         var policies = new PolicyRetention(options.EnforceRetentionPolicies, retention.Clock, _changes, _log);
         PublishedBlocks published = Own(OpenBlocks(files, manifest, new SampleMasks([deleted, tenantRetention, policies])));
+        RequireTierFor(published.Samples);
         SnapshotNames.DeleteUnfinished(files, directory, _log);
         var masks = new SampleMasks([deleted, tenantRetention, policies, new RetentionOrigin(retention)]);
         var sequence = new SequenceCounter();
@@ -128,14 +131,21 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         };
         var compaction = new CompactionWorker(
             published, shards, masks, deleted, tombstones, obsolete, retention, options.RetentionBytes, sequence, services.Time, metrics, _log);
-        var digester = new ContentDigester(series, published.Samples, retention, tenantRetention, policies, hasSizeLimit: options.RetentionBytes is not null);
+        var digester = new ContentDigester(
+            series, published.Samples, shards, masks, retention, tenantRetention, policies, hasSizeLimit: options.RetentionBytes is not null);
         var deleter = new SampleDeleter(shards, series, deletedSeries, tombstones, sequence, _changes);
         var recovered = new RecoveredWal(replayed, rebuild?.Gone.Count ?? 0) { SchemaLoss = schema.Loss };
+        TierHolder? holder = published.Files.Tier is null ? null : Own(new TierHolder(published.Files, directory, _log));
+        TierWorker? tiering = holder is null ? null : new TierWorker(published, shards, compaction, deleted, holder, services.Time, _log)
+        {
+            Transfer = new TierTransfer(published, shards, series, compaction, deleter, deleted, sequence, holder),
+        };
         return new StorageEngine(
             new StoredData(appender, series, metadata, exemplars, databases, schema, tenantRetention, policies),
             shards,
             flushing,
             compaction,
+            tiering,
             deleter,
             snapshots,
             new WalSource(files, directory, shards, tombstones, deleter, snapshots, exemplars) { Recovered = recovered },
@@ -167,12 +177,25 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
 
     private PublishedBlocks OpenBlocks(IFileSystem files, ManifestKeeper manifest, SampleMasks rollupMasks)
     {
-        var blockFiles = new BlockFiles(directory, files, services.Time, services.Random, _log);
+        StorageTier? tier = options.Tier is { } settings ? Own(new StorageTier(settings, services.Files, directory, services.Time, _log)) : null;
+        tier?.Cache.DeleteFile();
+        var blockFiles = new BlockFiles(directory, files, services.Time, services.Random, _log) { Tier = tier };
         BlockSet samples = BlockRecovery.Open(directory, manifest.State.Blocks, blockFiles, _log);
         BlockSet rollups = samples.Split(block => block.RollupNs > 0);
         samples.OnChanged = _changes.Record;
         rollups.OnChanged = _ => _changes.Record(TimeRange.All); // rollups also affect how the days around them are read
         return new PublishedBlocks(blockFiles, manifest, samples, new RollupSet(options.RollupRules, rollups, rollupMasks));
+    }
+
+    private void RequireTierFor(BlockSet blocks)
+    {
+        if (options.Tier is null && blocks.All.Count(block => block.IsTiered) is > 0 and int count)
+        {
+            throw new DataFolderException(
+                directory.Path,
+                $"The data directory {directory.Path} has {count} blocks in a storage tier: start the server with --storage-tier-url. "
+                + $"{directory.TierFile} has the address that was last used.");
+        }
     }
 
     private (Shard[] Shards, IReadOnlyList<WalReplayResult> Replayed) RecoverShards(

@@ -19,6 +19,7 @@ using Tsdb.Storage.Replication;
 using Tsdb.Storage.Snapshots;
 using Tsdb.Storage.Statistics;
 using Tsdb.Storage.Tenants;
+using Tsdb.Storage.Tiering;
 using Tsdb.Storage.Wal.Writing;
 
 namespace Tsdb.Storage;
@@ -48,6 +49,7 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <param name="shards">The shards.</param>
     /// <param name="flushing">Flushes memtables to blocks.</param>
     /// <param name="compaction">Compacts blocks.</param>
+    /// <param name="tiering">Moves blocks to the storage tier; null if there is none.</param>
     /// <param name="deleter">Deletes samples.</param>
     /// <param name="snapshots">Creates snapshots.</param>
     /// <param name="log">Serves the WAL to replicas.</param>
@@ -60,6 +62,7 @@ public sealed class StorageEngine : IAsyncDisposable
         Shard[] shards,
         FlushWorker flushing,
         CompactionWorker compaction,
+        TierWorker? tiering,
         SampleDeleter deleter,
         SnapshotWriter snapshots,
         WalSource log,
@@ -73,6 +76,7 @@ public sealed class StorageEngine : IAsyncDisposable
         _shards = shards;
         _flushing = flushing;
         _compaction = compaction;
+        Tiering = tiering;
         _deleter = deleter;
         _snapshots = snapshots;
         Log = log;
@@ -83,6 +87,7 @@ public sealed class StorageEngine : IAsyncDisposable
         _default = Tenant(TenantId.Default);
         _flushing.Start();
         _compaction.Start();
+        Tiering?.Start();
     }
 
     /// <summary>Writes samples.</summary>
@@ -133,6 +138,9 @@ public sealed class StorageEngine : IAsyncDisposable
 
     /// <summary>Finds corruption, and repairs it with data from a peer.</summary>
     internal RepairTools Repair { get; }
+
+    /// <summary>The storage tier; null if there is none.</summary>
+    internal TierWorker? Tiering { get; }
 
     /// <summary>Why writes are rejected or soon will be: an <see cref="Outage"/>, a full disk, or failing flushes. Null otherwise.</summary>
     internal string? WriteFailure => Outage?.Message ?? _shards.Select(shard => shard.WalOutage?.Message).FirstOrDefault(message => message is not null)
@@ -338,6 +346,7 @@ public sealed class StorageEngine : IAsyncDisposable
         _disposed = true;
         try
         {
+            await (Tiering?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
             await _compaction.DisposeAsync().ConfigureAwait(false);
             await _flushing.DrainAsync().ConfigureAwait(false);
             await _flushing.DisposeAsync().ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using Tsdb.Storage.Head.Memtable;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Retention;
+using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Storage;
 
@@ -125,6 +126,9 @@ public sealed record StorageOptions
 
     /// <summary>A shard's WAL bytes between checkpoints. Only the default grows with the series: a checkpoint then covers about 12 samples of each.</summary>
     internal SizeLimit CheckpointInterval => new(MaxReplayBytes / ShardCount, BytesPerSeries: _maxReplayBytes is null ? 128 : 0);
+
+    /// <summary>The storage tier for old blocks; null for none.</summary>
+    internal TierOptions? Tier { get; init; }
 
     /// <summary>The resources that determine the defaults of <see cref="ShardCount"/> and <see cref="MemtableBytes"/>.</summary>
     internal MemtableBudget Budget { get; init; } = MemtableBudget.OfProcess;

@@ -15,7 +15,7 @@ public sealed class DirectoryLayeringTests
         ["Tsdb.Model"] =
         [
             "Collections", "Hashing", "Errors", "Text", "Time",
-            "Samples", "Placement", "Files", "Metadata", "Labels", "Histograms", "Rollups", "Matching/Expressions",
+            "Samples", "Placement", "Files", "Objects", "Metadata", "Labels", "Histograms", "Rollups", "Matching/Expressions",
             "Matching", "Exemplars", "Schema", "Reading", "Writing",
         ],
         ["Tsdb.Encoding"] =
@@ -26,11 +26,12 @@ public sealed class DirectoryLayeringTests
         [
             "Files", "Threads", "Changes",
             "Telemetry", "Records", "Postings", "Chunks", "Chunks/Reading", "Tombstones", "Metadata", "Exemplars", "Databases", "Schema",
-            "Blocks/Format",
+            "Blocks/Format", "Tiering/Store",
             "Blocks/Columns", "Blocks/Lookup", "Blocks/Reading", "Blocks/Writing/Files", "Blocks/Writing/Columns", "Blocks/Writing/Lookup",
+            "Tiering/Reading",
             "Blocks/Writing", "Blocks/Rewriting", "Blocks/Repair", "Blocks", "Wal/Format", "Wal/Replay", "Wal/Writing", "Head/Series",
             "Head/Memtable", "Head/Shards", "Head/Checkpoints", "Masking", "Rollups", "Manifests", "Retention", "Selecting", "Deletion", "Flushing",
-            "Compaction", "Repair", "Snapshots", "Replication", "Recovery", "Statistics", "Tenants", TypeUse.Root,
+            "Compaction", "Repair", "Snapshots", "Tiering", "Replication", "Recovery", "Statistics", "Tenants", TypeUse.Root,
         ],
         ["Tsdb.Query"] =
         [

@@ -10,6 +10,7 @@ public sealed class ProjectReferenceTests
         ["Tsdb.Model"] = [],
         ["Tsdb.Encoding"] = ["Tsdb.Model"],
         ["Tsdb.Storage"] = ["Tsdb.Encoding", "Tsdb.Model"],
+        ["Tsdb.ObjectStorage"] = ["Tsdb.Model"],
         ["Tsdb.Query"] = ["Tsdb.Model"],
         ["Tsdb.Ingest"] = ["Tsdb.Model"],
         ["Tsdb.InfluxQL"] = ["Tsdb.Query"],
@@ -17,8 +18,8 @@ public sealed class ProjectReferenceTests
         ["Tsdb.Cluster"] = ["Tsdb.Embedded", "Tsdb.Storage", "Tsdb.Query", "Tsdb.Ingest", "Tsdb.Model"],
         ["Tsdb.Rules"] = ["Tsdb.Embedded"],
         ["Tsdb.Monitoring"] = ["Tsdb.Rules"],
-        ["Tsdb.Server"] = ["Tsdb.Monitoring", "Tsdb.Cluster", "Tsdb.Embedded", "Tsdb.Ingest", "Tsdb.Query", "Tsdb.Model"],
-        ["Tsdb.Tool"] = ["Tsdb.Monitoring", "Tsdb.Embedded", "Tsdb.Storage"],
+        ["Tsdb.Server"] = ["Tsdb.Monitoring", "Tsdb.ObjectStorage", "Tsdb.Cluster", "Tsdb.Embedded", "Tsdb.Ingest", "Tsdb.Query", "Tsdb.Model"],
+        ["Tsdb.Tool"] = ["Tsdb.Monitoring", "Tsdb.ObjectStorage", "Tsdb.Embedded", "Tsdb.Storage"],
     };
 
     private static IEnumerable<string> CheckedProjects =>

@@ -16,7 +16,8 @@ internal sealed class SnapshotInstaller(IFileSystem files, DataDirectory directo
     private const string Manifest = "MANIFEST";
 
     // Node-local entries that no snapshot contains. Without its access tokens the server would restart with authentication disabled.
-    private static readonly string[] NodeLocalNames = [ClusterName, DirectoryContent.TokensName, "USAGE"];
+    private readonly string[] _nodeLocalNames =
+        [ClusterName, DirectoryContent.TokensName, "USAGE", Path.GetFileName(directory.TierFile), Path.GetFileName(directory.TierCache)];
 
     private readonly string _cluster = Path.Combine(directory.Path, ClusterName);
 
@@ -24,7 +25,7 @@ internal sealed class SnapshotInstaller(IFileSystem files, DataDirectory directo
     public string Incoming => Path.Combine(_cluster, "incoming");
 
     /// <summary>The previous data, kept until the next full resync. It is a valid data directory.</summary>
-    public string Former => Path.Combine(_cluster, "former");
+    public string Former => directory.Former;
 
     private string Installing => Path.Combine(_cluster, "installing");
 
@@ -52,7 +53,7 @@ internal sealed class SnapshotInstaller(IFileSystem files, DataDirectory directo
 
     private void MoveToFormer()
     {
-        string[] names = [.. files.List(directory.Path).Where(name => !NodeLocalNames.Contains(name) && name != Path.GetFileName(directory.LockFile))];
+        string[] names = [.. files.List(directory.Path).Where(name => !_nodeLocalNames.Contains(name) && name != Path.GetFileName(directory.LockFile))];
         if (names.Contains(Manifest))
         {
             files.DeleteDirectory(Former); // left by the previous full resync

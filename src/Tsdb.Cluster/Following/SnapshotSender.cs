@@ -3,6 +3,7 @@ using Grpc.Core;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Embedded;
 using Tsdb.Model.Files;
+using Tsdb.Storage.Files;
 using Tsdb.Storage.Snapshots;
 using Tsdb.Storage.Wal.Format;
 
@@ -30,7 +31,8 @@ internal sealed class SnapshotSender(TimeSeriesDatabase database, IFileSystem fi
         try
         {
             // The replica keeps its own tokens until it adopts the cluster's, so that a resync never leaves it without authentication.
-            foreach (string path in List(snapshot, "").Where(path => path != DirectoryContent.TokensName))
+            // It also keeps its own holder in the storage tier.
+            foreach (string path in List(snapshot, "").Except([DirectoryContent.TokensName, Path.GetFileName(new DataDirectory(snapshot).TierFile)]))
             {
                 await SendAsync(snapshot, path, cancellationToken).ConfigureAwait(false);
             }

@@ -298,7 +298,7 @@ public sealed partial class ClusterMember : IClusterRole
     {
         _readiness.Poll();
         if (step % 2 == 0 && Voter?.Leader is { } leader && map.Find(leader) is { } other && other != _member.SelfIn(map)
-            && other.Version.StartsWith("0.1.", StringComparison.Ordinal)) // the version that release 0.2.0 reports
+            && other.PredatesRelease030)
         {
             _link!.Send(leader, MessageKind.Heartbeat, default);
         }

@@ -14,7 +14,9 @@ using Tsdb.Storage.Head.Shards;
 namespace Tsdb.Cluster.Moves;
 
 /// <summary>Drives one move on the primary of its destination, from the copy to the commit. Single use.</summary>
-/// <remarks>The samples take the ordinary write path, so the destination's replicas get them from its WAL. Only rollups are copied as blocks.</remarks>
+/// <remarks>
+/// The samples take the ordinary write path, so the destination's replicas get them from its WAL. Only rollups and tiered blocks are passed as blocks.
+/// </remarks>
 /// <param name="context">This member.</param>
 /// <param name="storage">Its engine.</param>
 /// <param name="term">Its replicas.</param>
@@ -31,9 +33,9 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
     private readonly SampleDecoder _decoder = new(storage.Stored.Appender.ShardCount);
     private readonly Member _source = context.Map.ViewOf(move.From).Primary ?? throw new PlacementException("The source was removed.");
     private readonly CatalogReceiver _catalog = new(storage.Stored, context.Log); // each connection starts with a reset
-    private TransferRequest _resume = new() { Move = move.Id };
+    private TransferRequest _resume = new() { Move = move.Id, Tier = storage.Tiering?.Tier.Store.Address ?? "" };
     private Task? _fencing;
-    private bool _hasRollups;
+    private bool _hasBlocks;
     private long _bytes;
     private int _unreplicated;
 
@@ -69,10 +71,10 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
                     return true;
                 }
 
-                if (!_hasRollups && _resume.Log.Length > 0) // the WAL position is fixed, so a deletion is either in the rollups or replayed over them
+                if (!_hasBlocks && _resume.Log.Length > 0) // the WAL position is fixed, so a deletion is either in the blocks or replayed over them
                 {
-                    await new RollupMover(context).CopyAsync(move, cancellationToken).ConfigureAwait(false);
-                    _hasRollups = true;
+                    await new BlockMover(context).CopyAsync(move, cancellationToken).ConfigureAwait(false);
+                    _hasBlocks = true;
                 }
 
                 // The offset between the two clocks includes the delay of the part, so its minimum stands for no delay.

@@ -5,6 +5,7 @@ using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Storage;
 using Tsdb.Storage.Postings;
@@ -18,8 +19,10 @@ namespace Tsdb.Cluster.Moves;
 /// <param name="storage">Its engine.</param>
 /// <param name="term">Its replicas.</param>
 /// <param name="move">The move.</param>
+/// <param name="stored">The samples to copy.</param>
 /// <param name="send">Sends a part.</param>
-internal sealed class MoveSender(GroupContext context, StorageEngine storage, InSyncReplicas term, ShardMove move, Func<TransferPart, Task> send)
+internal sealed class MoveSender(
+    GroupContext context, StorageEngine storage, InSyncReplicas term, ShardMove move, ISeriesSource stored, Func<TransferPart, Task> send)
 {
     private const int ExtrasPerPart = 500;
 
@@ -32,7 +35,7 @@ internal sealed class MoveSender(GroupContext context, StorageEngine storage, In
     /// <summary>Sends the stored samples and the WAL, until the move is fenced and the destination has been sent every write that passed the gate.</summary>
     public async Task RunAsync(TransferRequest from, CancellationToken cancellationToken)
     {
-        await SendAsync(new TransferPart { Resume = from }).ConfigureAwait(false);
+        await SendAsync(new TransferPart { Resume = from }).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         from = await CopyAsync(from, cancellationToken).ConfigureAwait(false);
         await SendCatalogAsync().ConfigureAwait(false); // most of it, so that the fence stays short
         using WalFeed feed = storage.Log.Read(Messages.ToPositions(from.Places));
@@ -81,14 +84,14 @@ internal sealed class MoveSender(GroupContext context, StorageEngine storage, In
         {
             TimeRange window = storage.Stored.Series.WindowFrom(from.CopyFromNs);
             long began = context.Time.GetTimestamp();
-            foreach (TransferPart part in _samples.Read(storage.Stored.Series, window, cancellationToken).Select(PartOf))
+            foreach (TransferPart part in _samples.Read(stored, window, cancellationToken).Select(PartOf))
             {
                 PhaseIn(context.Map);
                 TimeSpan wait = TimeSpan.FromSeconds((double)part.Samples.Length / context.MoveBytesPerSecond) - context.Time.GetElapsedTime(began);
                 await Task.Delay(wait > TimeSpan.Zero ? wait : TimeSpan.Zero, context.Time, cancellationToken)
                     .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
                 began = context.Time.GetTimestamp();
-                await SendAsync(part).ConfigureAwait(false);
+                await SendAsync(part).ConfigureAwait(ConfigureAwaitOptions.ForceYielding); // the next read may block for a storage tier
             }
 
             from = new TransferRequest { Move = from.Move, Log = from.Log, Places = { from.Places } };
@@ -97,7 +100,7 @@ internal sealed class MoveSender(GroupContext context, StorageEngine storage, In
                 from.CopyFromNs = window.MaxTimeNs + 1;
             }
 
-            await SendAsync(new TransferPart { Resume = from }).ConfigureAwait(false);
+            await SendAsync(new TransferPart { Resume = from }).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         }
 
         return from;

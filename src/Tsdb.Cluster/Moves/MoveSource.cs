@@ -3,17 +3,21 @@ using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Reading;
 using Tsdb.Storage;
 using Tsdb.Storage.Replication;
+using Tsdb.Storage.Threads;
+using Tsdb.Storage.Tiering;
 
 namespace Tsdb.Cluster.Moves;
 
-/// <summary>Serves the moves from this node's group, and retains the WAL for them across broken connections. Safe for concurrent use.</summary>
+/// <summary>Serves the moves from this node's group, and retains their WAL and tiered blocks across broken connections. Thread-safe.</summary>
 /// <param name="context">This member.</param>
-internal sealed class MoveSource(GroupContext context)
+internal sealed class MoveSource(GroupContext context) : IDisposable
 {
     private readonly Lock _gate = new();
     private (uint Move, IReadOnlyList<IDisposable> Holds) _retained = (0, []);
+    private Start? _start; // of that move
 
     /// <summary>Streams a move from the point that the request names to its fence.</summary>
     /// <exception cref="UnavailableException">This node is not the source's serving primary. The destination retries.</exception>
@@ -31,10 +35,13 @@ internal sealed class MoveSource(GroupContext context)
             try
             {
                 string log = context.Replica.Role.OwnWalId(context.Node.Identity.Id);
-                TransferRequest from = request.Log.Length == 0 ? await BeginAsync(storage, move, log, ended.Token).ConfigureAwait(false)
+                TransferRequest from = request.Log.Length == 0 ? await BeginAsync(storage, move, log, request.Tier, ended.Token).ConfigureAwait(false)
                     : request.Log == log ? request
                     : throw new PlacementException("The primary of the source has started a new term.");
-                await new MoveSender(context, storage, term, move, send).RunAsync(from, ended.Token).ConfigureAwait(false);
+
+                // A source that has restarted since the start copies all samples, including those that it has passed on.
+                ISeriesSource stored = StartOf(move.Id)?.References?.Rest ?? storage.Stored.Series;
+                await new MoveSender(context, storage, term, move, stored, send).RunAsync(from, ended.Token).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (!stop.IsCancellationRequested)
             {
@@ -46,6 +53,20 @@ internal sealed class MoveSource(GroupContext context)
             }
         },
         cancellationToken);
+
+    /// <summary>Returns the metadata of the tiered blocks that a move passes on instead of their samples.</summary>
+    /// <exception cref="PlacementException">It is not known which these are.</exception>
+    public IReadOnlyList<byte[]> ReferencesOf(uint move) =>
+        (StartOf(move) ?? throw new PlacementException("The primary of the source has restarted.")).References?.Metas ?? [];
+
+    /// <summary>Releases everything.</summary>
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            Retain(0, []);
+        }
+    }
 
     /// <summary>Releases the WAL of a move that is over. Call with each new map.</summary>
     public void Release()
@@ -60,7 +81,7 @@ internal sealed class MoveSource(GroupContext context)
     }
 
     // The copy needs no snapshot: replaying the WAL from an earlier position over a later state gives the final state.
-    private async Task<TransferRequest> BeginAsync(StorageEngine storage, ShardMove move, string log, CancellationToken cancellationToken)
+    private async Task<TransferRequest> BeginAsync(StorageEngine storage, ShardMove move, string log, string tier, CancellationToken cancellationToken)
     {
         lock (_gate)
         {
@@ -72,7 +93,31 @@ internal sealed class MoveSource(GroupContext context)
 
         Release(); // it may have ended meanwhile
         IEnumerable<Place> places = (await storage.Log.CutAsync(cancellationToken).ConfigureAwait(false)).Select(Messages.ToMessage);
-        return new TransferRequest { Move = move.Id, Log = log, Places = { places }, CopyFromNs = long.MinValue };
+
+        // After the cut, so that every deletion is in the references or in the WAL.
+        TierReferences? references = storage.Tiering is { } tiering && tiering.Tier.Store.Address == tier
+            ? await DedicatedThread.RunAsync(() => tiering.Transfer.Hold(move.Shards)).ConfigureAwait(false)
+            : null;
+        var start = new Start(new TransferRequest { Move = move.Id, Log = log, Places = { places }, CopyFromNs = long.MinValue }, references);
+        lock (_gate)
+        {
+            // Every connection of the move must omit the same blocks, so the first start stays.
+            Start? first = _retained.Move == move.Id ? _start ??= start : null;
+            if (!ReferenceEquals(first, start))
+            {
+                references?.Dispose();
+            }
+
+            return first?.From.Log == log ? first.From : throw new PlacementException("The move was aborted, or the source has started a new term.");
+        }
+    }
+
+    private Start? StartOf(uint move)
+    {
+        lock (_gate)
+        {
+            return _retained.Move == move ? _start : null;
+        }
     }
 
     private void Retain(uint move, IReadOnlyList<IDisposable> holds)
@@ -82,6 +127,9 @@ internal sealed class MoveSource(GroupContext context)
             hold.Dispose();
         }
 
-        _retained = (move, holds);
+        _start?.References?.Dispose();
+        (_retained, _start) = ((move, holds), null);
     }
+
+    private sealed record Start(TransferRequest From, TierReferences? References);
 }

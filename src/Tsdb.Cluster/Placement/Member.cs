@@ -26,6 +26,9 @@ internal sealed record Member
     /// <summary>Its program version.</summary>
     public string Version { get; init; } = "";
 
+    /// <summary>True if it last ran release 0.2.0, which reports the version 0.1.</summary>
+    public bool PredatesRelease030 => Version.StartsWith("0.1.", StringComparison.Ordinal);
+
     /// <summary>True if it is about to be stopped, and should not be the primary.</summary>
     public bool IsDrained { get; init; }
 

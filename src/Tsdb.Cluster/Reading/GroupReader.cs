@@ -78,7 +78,7 @@ internal sealed class GroupReader(GroupContext context) : IDisposable
         // A filter hashes the labels of every matching series, so it is skipped when the node is known to store exactly these shards. A stream of series
         // could not be retried if that changed.
         bool storesOthers = stale is not null || !group.Map.IsSettled || !shards.Equals(group.Owned) || request.Series is not null;
-        var scope = new Scope(storesOthers ? shards : null, request.TakesNotes ? new ReadingNotes() : null);
+        var scope = new Scope(storesOthers ? shards : null, request.TakesNotes ? new ReadingNotes { AllowsPartial = request.AllowsPartial } : null);
         if (stale is not null)
         {
             scope.Notes?.Warn($"Shard group {group.Name} was read from {context.Node.Local.ClusterAddress?.Authority}: {stale}");
@@ -108,7 +108,7 @@ internal sealed class GroupReader(GroupContext context) : IDisposable
             QueryEngine queries = context.Replica.Source.Database.Open.Queries;
             IEnumerable<ShardReadPart> parts = await RunAsync(
                 () => request.SubjectCase == ShardRead.SubjectOneofCase.Part
-                    ? ReadMessages.PartsOf(result = queries.EvaluatePart(tenant.Id, request.Part.ToByteArray(), scope.Filter, stop))
+                    ? ReadMessages.PartsOf(result = queries.EvaluatePart(tenant.Id, request.Part.ToByteArray(), scope.Filter, request.AllowsPartial, stop))
                     : ReadOther(tenant, request, scope, stop),
                 stop).ConfigureAwait(false);
             foreach ((int index, ShardReadPart part) in parts.Index())

@@ -136,6 +136,7 @@ internal sealed partial class ShardRouter : IAsyncDisposable
         await _stopping.CancelAsync().ConfigureAwait(false);
         await _loops.ConfigureAwait(false);
         await _context.DisposeAsync().ConfigureAwait(false);
+        _moves.Dispose();
         _reader.Dispose();
         _localReader.Dispose();
         _singleGroupEnded.Dispose();

@@ -39,14 +39,14 @@ internal sealed class ShardsService(
         moves.TransferAsync(request, part => responseStream.WriteAsync(part, context.CancellationToken), context.CancellationToken);
 
     /// <inheritdoc/>
-    public override Task ExtractRollups(RollupsRequest request, IServerStreamWriter<ExtractPart> responseStream, ServerCallContext context) =>
-        new RollupMover(member).SendAsync(request.Move, part => responseStream.WriteAsync(part, context.CancellationToken), context.CancellationToken);
+    public override Task ExtractBlocks(BlocksRequest request, IServerStreamWriter<ExtractPart> responseStream, ServerCallContext context) =>
+        new BlockMover(member).SendAsync(request.Move, moves, part => responseStream.WriteAsync(part, context.CancellationToken), context.CancellationToken);
 
     /// <inheritdoc/>
-    public override async Task<RollupsReply> FetchRollups(RollupsRequest request, ServerCallContext context)
+    public override async Task<BlocksReply> FetchBlocks(BlocksRequest request, ServerCallContext context)
     {
-        await new RollupMover(member).FetchAsync(request.Move, context.CancellationToken).ConfigureAwait(false);
-        return new RollupsReply();
+        await new BlockMover(member).FetchAsync(request.Move, context.CancellationToken).ConfigureAwait(false);
+        return new BlocksReply();
     }
 
     /// <inheritdoc/>

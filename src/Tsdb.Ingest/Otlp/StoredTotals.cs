@@ -26,7 +26,7 @@ internal sealed class StoredTotals(ISeriesSource source, SampleSink sink)
             before = near.Current;
         }
 
-        foreach ((long, T) last in before is { } found ? [found] : Select(kind, labels, new TimeRange(long.MinValue, nearNs - 1)).TakeLast(1))
+        foreach ((long, T) last in before is { } found ? [found] : LastBefore(kind, labels, nearNs))
         {
             yield return last;
         }
@@ -44,11 +44,22 @@ internal sealed class StoredTotals(ISeriesSource source, SampleSink sink)
         return isHistogram ? Select(HistogramTotalKind.Instance, labels, range).Any() : Select(FloatTotalKind.Instance, labels, range).Any();
     }
 
-    private IEnumerable<(long TimeMs, T Total)> Select<T>(ITotalKind<T> kind, LabelSet labels, TimeRange range)
+    // The history may be long, and in a storage tier. Only a staleness marker at its end makes it necessary to read more than the last chunk.
+    private IEnumerable<(long TimeMs, T Total)> LastBefore<T>(ITotalKind<T> kind, LabelSet labels, long beforeNs)
+    {
+        var range = new TimeRange(long.MinValue, beforeNs - 1);
+        (long TimeMs, T Total)[] last = [.. Read(kind, labels, range, latestOnly: true).TakeLast(1)];
+        return last is [var sample] && kind.IsStale(sample.Total) ? Select(kind, labels, range).TakeLast(1) : last;
+    }
+
+    private IEnumerable<(long TimeMs, T Total)> Select<T>(ITotalKind<T> kind, LabelSet labels, TimeRange range) =>
+        Read(kind, labels, range, latestOnly: false).Where(sample => !kind.IsStale(sample.Total));
+
+    private IEnumerable<(long TimeMs, T Total)> Read<T>(ITotalKind<T> kind, LabelSet labels, TimeRange range, bool latestOnly)
     {
         LabelMatcher[] matchers = [.. labels.Select(label => new LabelMatcher(Model.Matching.MatchType.Equal, label.Name, label.Value))];
-        var selection = new SeriesSelection(matchers, range) { AsWritten = true, Notes = new ReadingNotes() };
-        using ISeriesCursor cursor = source.Select(selection with { Tenant = sink.Tenant }, CancellationToken.None);
+        var selection = new SeriesSelection(matchers, range) { AsWritten = true, Notes = new ReadingNotes(), LatestOnly = latestOnly };
+        using ISeriesCursor cursor = source.Select(selection with { Tenant = sink.Tenant, LatestHistogramOnly = latestOnly }, CancellationToken.None);
         while (cursor.MoveNext())
         {
             // Series with further labels match, too.
@@ -57,7 +68,7 @@ internal sealed class StoredTotals(ISeriesSource source, SampleSink sink)
                 continue;
             }
 
-            foreach ((long TimeMs, T Total) sample in kind.Read(cursor).Where(sample => !kind.IsStale(sample.Total)))
+            foreach ((long TimeMs, T Total) sample in kind.Read(cursor))
             {
                 yield return sample;
             }

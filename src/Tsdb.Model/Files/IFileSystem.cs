@@ -40,6 +40,9 @@ public interface IFileSystem
     /// <exception cref="UnreadableException">The file's metadata is unreadable.</exception>
     IReadableFile OpenForReading(string path);
 
+    /// <summary>Returns a file's modification time; the minimum time if it is unknown.</summary>
+    internal DateTimeOffset LastWriteTimeOf(string path) => DateTimeOffset.MinValue;
+
     /// <summary>Creates a hard link to a file.</summary>
     /// <returns>False, with no effect, if hard links between the two paths are not supported.</returns>
     /// <exception cref="FileNotFoundException">The file does not exist.</exception>

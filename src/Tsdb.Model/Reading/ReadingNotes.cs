@@ -20,6 +20,12 @@ public sealed class ReadingNotes
     /// <summary>Informational messages.</summary>
     public IReadOnlyList<string> Infos => Read(ref _infos);
 
+    /// <summary>True if the reader accepts a warning in place of the samples of an unavailable storage tier.</summary>
+    internal bool AllowsPartial { get; init; }
+
+    /// <summary>True once such samples have been omitted. The rest of the query then does not wait for the tier again.</summary>
+    internal bool IsTierUnavailable { get; set; }
+
     /// <summary>Adds a warning that the result is incomplete.</summary>
     public void Warn(string text) => Add(ref _warnings, text);
 

@@ -54,7 +54,10 @@ public sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatcher
         }
     } = int.MaxValue;
 
-    /// <summary>Called regularly while labels are listed, or series with <see cref="LabelsOnly"/>. It may wait, or throw to stop the work.</summary>
+    /// <summary>
+    /// Called regularly while labels are listed, or series with <see cref="LabelsOnly"/>, and while a read waits for a storage tier. It may wait, or throw to
+    /// stop the work.
+    /// </summary>
     public Action<CancellationToken>? GiveWay { get; init; }
 
     /// <summary>The account that the source charges for lookup memory, or null.</summary>
@@ -65,6 +68,9 @@ public sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatcher
     /// of returning partial data.
     /// </summary>
     public ReadingNotes? Notes { get; init; }
+
+    /// <summary>True if <see cref="LatestOnly"/> also applies to histograms.</summary>
+    internal bool LatestHistogramOnly { get; init; }
 
     /// <summary>True to select from the tenant's typed namespace. Set by the source of that namespace for the layers below it, and ignored elsewhere.</summary>
     internal bool IsTyped { get; init; }

@@ -95,7 +95,7 @@ internal sealed record QueryContext
 
     /// <summary>Creates a series selection that is charged to the query's budget.</summary>
     public SeriesSelection SelectionOf(IReadOnlyList<LabelMatcher> matchers, TimeRange range) =>
-        new(Tenant, matchers, range) { Memory = Budget, Notes = Notes, Shards = Shards };
+        new(Tenant, matchers, range) { Memory = Budget, Notes = Notes, Shards = Shards, GiveWay = _ => Budget.ThrowIfStopped() };
 
     public void ReportProgress() => Progress?.Report(Statistics.SeriesRead, Statistics.SamplesRead, Budget.HeldBytes);
 

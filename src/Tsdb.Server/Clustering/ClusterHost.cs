@@ -3,6 +3,7 @@ using Tsdb.Embedded;
 using Tsdb.Model.Placement;
 using Tsdb.Server.Configuration;
 using Tsdb.Storage;
+using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Server.Clustering;
 
@@ -47,6 +48,9 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
 
     /// <inheritdoc/>
     public ShardSet? WritableShards => runtime.IsPrimary ? OwnedShards ?? ShardSet.All : null;
+
+    /// <inheritdoc/>
+    public ITierRole TierRole => new NodeTierRole(runtime);
 
     /// <inheritdoc/>
     public ClusterAdmin Admin { get; } = new(runtime);

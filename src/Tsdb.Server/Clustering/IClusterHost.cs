@@ -4,6 +4,7 @@ using Tsdb.Model.Placement;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Transport.Requests;
 using Tsdb.Storage;
+using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Server.Clustering;
 
@@ -52,6 +53,9 @@ internal interface IClusterHost : IHostedService
 
     /// <summary>The virtual shards for which this node accepts writes; null unless it is a single server or a serving primary.</summary>
     ShardSet? WritableShards { get; }
+
+    /// <summary>What the storage tier needs to know about this node; null for a single server.</summary>
+    ITierRole? TierRole { get; }
 
     /// <summary>The operator's commands.</summary>
     /// <exception cref="RequestException">The server is not in a cluster.</exception>

@@ -3,6 +3,7 @@ using Tsdb.Model.Placement;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Transport.Requests;
 using Tsdb.Storage;
+using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Server.Clustering;
 
@@ -47,6 +48,9 @@ internal sealed class SingleNodeHost(ServerOptions options) : IClusterHost
 
     /// <inheritdoc/>
     public ShardSet? WritableShards => ShardSet.All;
+
+    /// <inheritdoc/>
+    public ITierRole? TierRole => null;
 
     /// <inheritdoc/>
     public ClusterAdmin Admin => throw NoCluster();

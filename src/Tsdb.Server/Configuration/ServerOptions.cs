@@ -122,6 +122,7 @@ internal sealed record ServerOptions
         MaxExemplars = (int)reader.Get(Settings.StorageMaxExemplars),
         AllowUnlockedFolder = reader.Get(Settings.StorageAllowUnlockedFolder),
         LabelsDatabasesWhenNew = reader.Get(Settings.WriteAddDatabaseLabel) ?? true,
+        Tier = TierSettings.Read(reader),
         CollectGarbage = true,
         NewSeriesHeapLimit = reader.Get(MemorySettings.NewSeriesHeapLimit),
     };

@@ -359,6 +359,7 @@ internal static class Settings
             StorageShardCount, StorageMemtableBytes, StorageMemtableAge,
             StorageWalSegmentBytes, StorageMaxReplayBytes, StorageWalSyncInterval, StorageMaxExemplars, StorageAllowUnlockedFolder,
             MemorySettings.NewSeriesHeapLimit]),
+        ("Storage tier", TierSettings.All),
         ("HTTP", [
             HttpMaxConnections, HttpMaxRequestBytes, MemorySettings.MaxTotalRequestBytes, HttpShutdownTimeout, HttpAllowedOrigin, HttpTrustedOrigins,
             HttpPathPrefix]),

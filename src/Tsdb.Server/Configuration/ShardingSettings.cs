@@ -22,7 +22,8 @@ internal static class ShardingSettings
 
     public static Setting<PartialResults> PartialResults { get; } = SettingTypes.Choice(
         "Query:PartialResults", Configuration.PartialResults.Deny,
-        "Whether a query may omit an unavailable shard group. deny responds with 503; allow adds a warning. The parameter `partial` overrides it.");
+        "Whether a query may omit an unavailable shard group or storage tier. deny responds with 503; allow adds a warning. The parameter `partial` " +
+        "overrides it.");
 }
 
 /// <summary>What a query does if a shard group is unavailable.</summary>

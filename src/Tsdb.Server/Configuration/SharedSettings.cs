@@ -6,7 +6,7 @@ internal static class SharedSettings
     public static IReadOnlyList<Setting> All { get; } =
     [
         Settings.StorageRetention, Settings.StorageRetentionRules, Settings.StorageRollupRules, Settings.StorageRetentionBytes,
-        Settings.StorageEnforceRetentionPolicies, Settings.WriteMaxFields,
+        Settings.StorageEnforceRetentionPolicies, Settings.WriteMaxFields, TierSettings.Url, TierSettings.After, TierSettings.Grace,
         Settings.WriteAddDatabaseLabel, Settings.WriteMaxLineBytes, Settings.WriteMaxLabels, Settings.WriteMaxLabelNameBytes, Settings.WriteMaxLabelValueBytes,
         Settings.WriteMaxStringBytes, Settings.WriteStoreStrings,
         OtlpSettings.TranslationStrategy, OtlpSettings.PromoteResourceAttributes, OtlpSettings.PromoteAllResourceAttributes,
@@ -32,7 +32,9 @@ internal static class SharedSettings
     /// <exception cref="SettingException">A value is invalid.</exception>
     public static ServerOptions Adopt(ServerOptions own, IEnumerable<(string Key, IReadOnlyList<string> Values)> committed)
     {
-        var shared = SettingLayer.OfCluster(committed.Where(entry => All.Any(setting => setting.Key == entry.Key)));
+        // A node with tiered blocks cannot start without a tier, and a cluster that is down cannot be given one.
+        var shared = SettingLayer.OfCluster(committed.Where(
+            entry => All.Any(setting => setting.Key == entry.Key) && !(entry.Key == TierSettings.Url.Key && entry.Values is [TierSettings.None])));
         var adopted = ServerOptions.Read([.. own.Layers, shared]);
         return own with
         {

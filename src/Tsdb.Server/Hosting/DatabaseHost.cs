@@ -49,8 +49,11 @@ internal sealed partial class DatabaseHost(
 
     /// <summary>Returns the open database of the request's tenant, which covers all shard groups. Read the request's parameters first.</summary>
     /// <exception cref="UnavailableException">The database is still opening.</exception>
-    public TimeSeriesDatabase For(HttpContext context) =>
-        For(context.Tenant(), cluster.IsSharded && (QueryRequest.AllowsPartial(RequestParameters.Of(context)) ?? options.Query.AllowsPartial));
+    public TimeSeriesDatabase For(HttpContext context) => For(context.Tenant(), AllowsPartial(context));
+
+    /// <summary>Returns true if a request's result may omit an unavailable shard group or storage tier. Read the request's parameters first.</summary>
+    public bool AllowsPartial(HttpContext context) => (cluster.IsSharded || cluster.Options.Storage.Tier is not null)
+        && (QueryRequest.AllowsPartial(RequestParameters.Of(context)) ?? options.Query.AllowsPartial);
 
     /// <summary>Returns the open database of a tenant, which covers all shard groups.</summary>
     /// <param name="tenant">The tenant.</param>
@@ -204,7 +207,9 @@ internal sealed partial class DatabaseHost(
         Durability = options.Write.Durability,
         LineProtocol = cluster.Options.Write.Lines with { StringFieldSkipped = field => LogStringFieldSkipped(logger, field.Field, field.Measurement) },
         Otlp = cluster.Options.Otlp.Translation,
-        Storage = cluster.Options.Storage,
+        Storage = cluster.Options.Storage is { Tier: { } tier } storage
+            ? storage with { Tier = tier with { Role = cluster.TierRole } }
+            : cluster.Options.Storage,
         Query = options.Query.ToEngineOptions(queryMemory),
         InfluxQL = options.Query.InfluxQL,
         AddDatabaseLabel = cluster.Options.Write.AddDatabaseLabel,

@@ -40,7 +40,7 @@ internal sealed class GroupStore(ITenantData store)
     public List<PushedGroup> Load(ReadingNotes notes, CancellationToken cancellationToken)
     {
         // A standby or a snapshot can have one shard ahead of the others, so the newest checkpoint may be incomplete.
-        Sample[] checkpoints = [.. Read(MatchType.Equal, Checkpoint, long.MinValue).SelectMany(series => series.Samples).TakeLast(2)];
+        Sample[] checkpoints = CheckpointBefore(long.MaxValue) is [var newest] ? [.. CheckpointBefore(newest.TimestampNs), newest] : [];
         if (checkpoints is [.., { Value: > FormatVersion }])
         {
             throw new UnavailableException("The pushed groups were stored by a newer version: upgrade this server.", TimeSpan.FromMinutes(1));
@@ -49,7 +49,7 @@ internal sealed class GroupStore(ITenantData store)
         long fromNs = checkpoints is [var older, _] ? older.TimestampNs : long.MinValue;
         _lastNs = checkpoints.LastOrDefault().TimestampNs;
         var found = new Dictionary<GroupId, (long TimestampNs, Dictionary<LabelSet, PushedValue> Series)>();
-        foreach ((LabelSet labels, IEnumerable<Sample> samples) in Read(MatchType.Equal, Header, fromNs))
+        foreach ((LabelSet labels, IEnumerable<Sample> samples) in Read(MatchType.Equal, Header, new TimeRange(fromNs, long.MaxValue)))
         {
             Sample header = samples.LastOrDefault();
             _lastNs = Math.Max(_lastNs, header.TimestampNs);
@@ -60,7 +60,8 @@ internal sealed class GroupStore(ITenantData store)
         }
 
         var families = new HashSet<string>(); // one string per family
-        foreach ((LabelSet labels, IEnumerable<Sample> samples) in found.Count == 0 ? [] : Read(MatchType.NotEqual, Header, fromNs))
+        foreach ((LabelSet labels, IEnumerable<Sample> samples) in
+            found.Count == 0 ? [] : Read(MatchType.NotEqual, Header, new TimeRange(fromNs, long.MaxValue)))
         {
             if (labels.MetricName.Split(' ', 2) is [var series, var family] && found.TryGetValue(IdOf(labels), out var group))
             {
@@ -75,9 +76,13 @@ internal sealed class GroupStore(ITenantData store)
 
         return [.. found.Select(group => new PushedGroup(group.Key, group.Value.Series))];
 
-        IEnumerable<(LabelSet Labels, IEnumerable<Sample> Samples)> Read(MatchType match, string name, long minTimeNs)
+        // The older ones are not read: they may be in a storage tier.
+        Sample[] CheckpointBefore(long endNs) =>
+            [.. Read(MatchType.Equal, Checkpoint, new TimeRange(long.MinValue, endNs - 1), latestOnly: true).SelectMany(series => series.Samples).TakeLast(1)];
+
+        IEnumerable<(LabelSet Labels, IEnumerable<Sample> Samples)> Read(MatchType match, string name, TimeRange range, bool latestOnly = false)
         {
-            var selection = new SeriesSelection([new LabelMatcher(match, LabelNames.MetricName, name)], new TimeRange(minTimeNs, long.MaxValue));
+            var selection = new SeriesSelection([new LabelMatcher(match, LabelNames.MetricName, name)], range) { LatestOnly = latestOnly };
             using ISeriesCursor cursor = store.Series.Select(selection with { AsWritten = true, Notes = notes }, cancellationToken);
             while (cursor.MoveNext())
             {

@@ -28,7 +28,8 @@ internal sealed class RuleSeries(ITenantData store)
     public Dictionary<string, Sample> ReadHeaders(CancellationToken cancellationToken)
     {
         var headers = new Dictionary<string, Sample>();
-        using ISeriesCursor cursor = Select([new LabelMatcher(MatchType.Equal, LabelNames.MetricName, Header)], TimeRange.All, cancellationToken);
+        LabelMatcher[] matchers = [new(MatchType.Equal, LabelNames.MetricName, Header)];
+        using ISeriesCursor cursor = Select(matchers, TimeRange.All, latestOnly: true, cancellationToken);
         while (cursor.MoveNext())
         {
             if (cursor.Columns.ReadSamples().LastOrDefault() is { Value: > 0 } last)
@@ -46,7 +47,7 @@ internal sealed class RuleSeries(ITenantData store)
         int count = CountOf((int)header.Value);
         LabelMatcher[] matchers = [new(MatchType.Equal, LabelNames.MetricName, Body), new(MatchType.Equal, TenantLabel, tenant)];
         var range = new TimeRange(header.TimestampNs - count, header.TimestampNs - 1);
-        using ISeriesCursor cursor = Select(matchers, range, cancellationToken);
+        using ISeriesCursor cursor = Select(matchers, range, latestOnly: false, cancellationToken);
         Sample[] samples = cursor.MoveNext() ? [.. cursor.Columns.ReadSamples().Where(sample => range.Contains(sample.TimestampNs))] : [];
         if (samples.Length != count)
         {
@@ -102,6 +103,6 @@ internal sealed class RuleSeries(ITenantData store)
 
     private static int CountOf(int lengthBytes) => (lengthBytes + BytesPerSample - 1) / BytesPerSample;
 
-    private ISeriesCursor Select(LabelMatcher[] matchers, TimeRange range, CancellationToken cancellationToken) =>
-        store.Series.Select(new SeriesSelection(matchers, range) { AsWritten = true, Notes = new ReadingNotes() }, cancellationToken);
+    private ISeriesCursor Select(LabelMatcher[] matchers, TimeRange range, bool latestOnly, CancellationToken cancellationToken) =>
+        store.Series.Select(new SeriesSelection(matchers, range) { AsWritten = true, Notes = new ReadingNotes(), LatestOnly = latestOnly }, cancellationToken);
 }

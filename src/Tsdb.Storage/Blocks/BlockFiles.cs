@@ -11,6 +11,7 @@ using Tsdb.Storage.Blocks.Repair;
 using Tsdb.Storage.Blocks.Writing;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Telemetry;
+using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Storage.Blocks;
 
@@ -29,6 +30,9 @@ internal sealed class BlockFiles(DataDirectory dataDirectory, IFileSystem files,
 
     /// <summary>Deletes blocks that the MANIFEST no longer lists.</summary>
     public ObsoleteBlocks Obsolete { get; } = new(files, log);
+
+    /// <summary>The storage tier; null if there is none.</summary>
+    public StorageTier? Tier { get; init; }
 
     /// <summary>Creates a block with a new id, in a temporary directory.</summary>
     public BlockWriter Create(
@@ -56,29 +60,61 @@ internal sealed class BlockFiles(DataDirectory dataDirectory, IFileSystem files,
     }
 
     /// <summary>Completes a block under its final name and opens it. If it cannot be opened, it is deleted and the caller must write another.</summary>
-    public Block Publish(BlockWriter writer)
+    public Block Publish(BlockWriter writer) => OpenNew(writer.Publish());
+
+    /// <summary>Like the other overload, for a tiered block.</summary>
+    /// <param name="meta">Its metadata.</param>
+    /// <param name="addIndex">Creates its index at a path, durably.</param>
+    public Block Publish(BlockMeta meta, Action<string> addIndex)
     {
-        BlockMeta meta = writer.Publish();
+        string temporary = ObsoleteBlocks.TemporaryOf(PathOf(meta.Id));
         try
         {
-            BlockRepairer.WriteParity(files, PathOf(meta.Id), meta);
-            return Open(meta.Id);
+            files.CreateDirectory(temporary);
+            addIndex(Path.Combine(temporary, BlockNames.Index));
+            files.Replace(Path.Combine(temporary, BlockNames.Meta), BlockMetaFile.Encode(meta));
+            files.Rename(temporary, PathOf(meta.Id));
+            files.SyncDirectory(dataDirectory.Blocks);
         }
         catch
         {
-            Delete(meta.Id);
+            Obsolete.Clear(PathOf(meta.Id));
+            throw;
+        }
+
+        return OpenNew(meta);
+    }
+
+    /// <summary>Downloads a tiered block that the caller holds, for reading all of it. Blocks. The caller deletes the copy.</summary>
+    /// <exception cref="UnavailableException">The tier is unavailable.</exception>
+    public Block Download(Block block, CancellationToken cancellationToken)
+    {
+        string id = PathOf(NewId());
+        string directory = ObsoleteBlocks.TemporaryOf(id);
+        try
+        {
+            files.CreateDirectory(directory);
+            string path = Path.Combine(directory, BlockNames.Chunks);
+
+            // The checksums of the chunks show what is corrupt if the download does not match.
+            block.Tier!.Files.DownloadAsync(TieredFile.ChunksOf(block.Meta), files, path, cancellationToken).GetAwaiter().GetResult();
+            return block.OpenCopy(directory, files.OpenForReading(path));
+        }
+        catch
+        {
+            Obsolete.Clear(id);
             throw;
         }
     }
 
     /// <summary>Opens a published block.</summary>
     public Block Open(BlockId id) => Block.Open(
-        files, PathOf(id), corruption => StorageLog.ChunkCorrupt(log, corruption.Message), obsolete: Obsolete, budget: _decodedBudget);
+        files, PathOf(id), corruption => StorageLog.ChunkCorrupt(log, corruption.Message), obsolete: Obsolete, budget: _decodedBudget, tier: Tier);
 
     /// <summary>Opens a block for salvage, tolerating corruption in derived index sections. Lookup by label may then be unavailable.</summary>
     /// <param name="id">The block.</param>
     /// <param name="onCorrupt">Called for each corrupt section.</param>
-    public Block OpenCorrupt(BlockId id, Action<CorruptionException> onCorrupt) => Block.Open(files, PathOf(id), onDispensable: onCorrupt);
+    public Block OpenCorrupt(BlockId id, Action<CorruptionException> onCorrupt) => Block.Open(files, PathOf(id), onDispensable: onCorrupt, tier: Tier);
 
     /// <summary>Repairs a corrupt block from its parity file. The block must not be open.</summary>
     /// <param name="id">The block.</param>
@@ -110,5 +146,20 @@ internal sealed class BlockFiles(DataDirectory dataDirectory, IFileSystem files,
 
     public IFileSystem Files => files;
 
-    private string PathOf(BlockId id) => Path.Combine(dataDirectory.Blocks, id.ToString());
+    /// <summary>Returns the directory of a published block.</summary>
+    public string PathOf(BlockId id) => Path.Combine(dataDirectory.Blocks, id.ToString());
+
+    private Block OpenNew(BlockMeta meta)
+    {
+        try
+        {
+            BlockRepairer.WriteParity(files, PathOf(meta.Id), meta);
+            return Open(meta.Id);
+        }
+        catch
+        {
+            Delete(meta.Id);
+            throw;
+        }
+    }
 }

@@ -8,6 +8,7 @@ using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Blocks.Rewriting;
 using Tsdb.Storage.Blocks.Writing;
 using Tsdb.Storage.Chunks;
+using Tsdb.Storage.Deletion;
 using Tsdb.Storage.Masking;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Rollups;
@@ -25,7 +26,8 @@ internal sealed class BlockCompactor : IDisposable
     private const int SeriesPerStep = 16; // a few milliseconds
 
     private readonly CompactionJob _job;
-    private readonly IReadOnlyList<Block> _inputs;
+    private readonly Block[] _inputs; // a downloaded copy takes the place of a tiered one
+    private readonly List<Block> _downloads = [];
     private readonly ISeriesMask?[] _masks; // of each input
     private readonly SequenceNumber _deletionsThrough;
     private readonly BlockFiles _files;
@@ -51,11 +53,13 @@ internal sealed class BlockCompactor : IDisposable
     public BlockCompactor(CompactionJob job, IReadOnlyList<Block> inputs, SampleMasks masks, SequenceNumber deletionsThrough, BlockFiles files)
     {
         _job = job;
-        _inputs = inputs;
-        _masks = [.. inputs.Select(masks.Of)];
+        _inputs = [.. inputs];
+
+        // The outputs do not inherit the deletions that came with a block, so these are applied even by a repair, which passes no masks.
+        _masks = [.. inputs.Select(input => SampleMasks.Join(masks.Of(input), BlockDeletions.Of(input).Mask))];
         _deletionsThrough = deletionsThrough;
         _files = files;
-        _pages = new InputPages(inputs);
+        _pages = new InputPages(_inputs);
         _rollups = job.RollUp is { } plan ? new RollupRewriter(plan.ResolutionNs) : null;
     }
 
@@ -67,11 +71,18 @@ internal sealed class BlockCompactor : IDisposable
 
     /// <summary>Performs the next step; returns false when finished.</summary>
     /// <exception cref="Model.Errors.CorruptionException">An input is corrupt.</exception>
-    public bool Advance()
+    /// <exception cref="Model.Errors.UnavailableException">A tiered input cannot be downloaded.</exception>
+    public bool Advance(CancellationToken cancellationToken = default)
     {
         if (_window == _job.Windows.Count)
         {
             return false;
+        }
+
+        if (_rows is null && Array.FindIndex(_inputs, input => input.IsTiered) is >= 0 and int tiered)
+        {
+            _downloads.Add(_inputs[tiered] = _files.Download(_inputs[tiered], cancellationToken));
+            return true;
         }
 
         if (_rows is null)
@@ -109,7 +120,7 @@ internal sealed class BlockCompactor : IDisposable
     /// <summary>Performs all steps without pausing, and returns <see cref="TakeOutputs"/>.</summary>
     public IReadOnlyList<Block> Run(CancellationToken cancellationToken)
     {
-        while (Advance())
+        while (Advance(cancellationToken))
         {
             cancellationToken.ThrowIfCancellationRequested();
         }
@@ -131,8 +142,9 @@ internal sealed class BlockCompactor : IDisposable
         _cutter.Dispose();
         _rollups?.Dispose();
         _writer?.Dispose();
-        _outputs.ForEach(output => output.Delete());
+        _outputs.Concat(_downloads).ToList().ForEach(block => block.Delete());
         _outputs.Clear();
+        _downloads.Clear();
     }
 
     private TimeRange Window => _job.Windows[_window];

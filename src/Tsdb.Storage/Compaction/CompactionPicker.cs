@@ -21,13 +21,16 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
     /// <summary>Blocks of this size are not compacted further: the savings would not justify rewriting them.</summary>
     private const long LargeBytes = 4L << 30;
 
-    // Size-based retention should delete at most 10% of the data at a time.
-    private readonly long _largeBytes = Math.Min(LargeBytes, retentionBytes / 10 ?? long.MaxValue);
+    /// <summary>The size from which blocks are not compacted further. Size-based retention should delete at most 10% of the data at a time.</summary>
+    public long MaxBytes { get; } = Math.Min(LargeBytes, retentionBytes / 10 ?? long.MaxValue);
 
-    // A long block must not delay the expiry of its samples much beyond the retention period.
-    private readonly int _longestTier = retention is { } kept && kept.Ticks * 100 / 10 < CompactionTiers.LengthNsOf(CompactionTiers.Longest)
+    /// <summary>The tier of the longest window of dense data. A long block must not delay the expiry of its samples much beyond the retention.</summary>
+    public int LongestTier { get; } = retention is { } kept && kept.Ticks * 100 / 10 < CompactionTiers.LengthNsOf(CompactionTiers.Longest)
         ? CompactionTiers.Day
         : CompactionTiers.Longest;
+
+    /// <summary>Returns true for the blocks that the <see cref="TierPicker"/> compacts.</summary>
+    public Func<BlockMeta, bool> IsLeftOut { private get; set; } = _ => false;
 
     /// <summary>Returns the next background compaction, or null.</summary>
     /// <param name="blocks">The eligible blocks, which must contain every write up to their last one.</param>
@@ -40,25 +43,31 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
     {
         List<BlockMeta> group = [];
         long lastWindow = 0;
-        foreach (BlockMeta block in blocks.Where(block => block.Level == 0 || block.SizeBytes < _largeBytes).OrderBy(block => block.Range.MinTimeNs))
+        foreach (BlockMeta block in blocks.Where(block => block.Level == 0 || (block.SizeBytes < MaxBytes && !IsLeftOut(block)))
+            .OrderBy(block => block.Range.MinTimeNs))
         {
-            if (group.Sum(member => member.SizeBytes) >= _largeBytes || CompactionTiers.WindowOf(_longestTier, block.Range.MinTimeNs) > lastWindow)
+            if (group.Sum(member => member.SizeBytes) >= MaxBytes || CompactionTiers.WindowOf(LongestTier, block.Range.MinTimeNs) > lastWindow)
             {
-                if (IsUnsettled(group))
+                if (Settle() is { } job)
                 {
-                    break;
+                    return job;
                 }
 
                 group.Clear();
             }
 
-            long window = CompactionTiers.WindowOf(_longestTier, block.Range.MaxTimeNs);
+            long window = CompactionTiers.WindowOf(LongestTier, block.Range.MaxTimeNs);
             lastWindow = group.Count == 0 ? window : Math.Max(lastWindow, window);
             group.Add(block);
         }
 
-        return IsUnsettled(group) ? JobOf(group, blocks, keptFromNs, _longestTier, _longestTier + 2) : null;
+        return Settle();
+
+        CompactionJob? Settle() => IsUnsettled(group) ? IfLocal(JobOf(group, blocks, keptFromNs, LongestTier, LongestTier + 2)) : null;
     }
+
+    // Combining a few small blocks is not worth downloading a tiered one that was written between them.
+    private static CompactionJob? IfLocal(CompactionJob job) => job.Inputs.All(input => input.Tier is null) ? job : null;
 
     private static bool IsUnsettled(List<BlockMeta> group) => group.Count > 1 || (group.Count == 1 && group[0].Level == 0);
 
@@ -73,15 +82,16 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
         long newestNs = blocks.Count == 0 ? 0 : blocks.Max(block => block.Range.MaxTimeNs);
         for (int tier = CompactionTiers.Day; tier <= CompactionTiers.Sparse; tier++)
         {
-            var windows = blocks.Where(block => block.Level > 0 && TierOf(block) == tier)
+            var windows = blocks.Where(block => block.Level > 0 && TierOf(block) == tier && !IsLeftOut(block))
                 .GroupBy(block => CompactionTiers.WindowOf(tier, block.Range.MinTimeNs))
                 .OrderBy(window => window.Key);
             foreach (IGrouping<long, BlockMeta> window in windows)
             {
                 bool isClosed = CompactionTiers.RangeOf(tier, window.Key).MaxTimeNs < newestNs;
-                if (window.Count() >= (isClosed ? 2 : FanIn) && IsWorthwhile(window, tier))
+                if (window.Count() >= (isClosed ? 2 : FanIn) && IsWorthwhile(window, tier)
+                    && IfLocal(JobOf([.. window], blocks, keptFromNs, tier, tier + 2)) is { } job)
                 {
-                    return JobOf([.. window], blocks, keptFromNs, tier, tier + 2);
+                    return job;
                 }
             }
         }
@@ -90,8 +100,8 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
     }
 
     private bool IsWorthwhile(IEnumerable<BlockMeta> window, int tier) =>
-        tier <= _longestTier
-            ? window.Sum(block => block.SizeBytes) < _largeBytes
+        tier <= LongestTier
+            ? window.Sum(block => block.SizeBytes) < MaxBytes
             : window.Sum(block => block.SampleCount) < CompactionTiers.DenseSamples;
 
     // The tier implied by the block's level, or a higher one if its time range requires it.

@@ -20,18 +20,29 @@ namespace Tsdb.Storage.Compaction;
 /// <param name="masks">The samples that compaction drops.</param>
 /// <param name="hidden">Finds heavily masked blocks.</param>
 /// <param name="retention">The retention policy.</param>
+/// <param name="picker">Picks the compactions of local blocks.</param>
+/// <param name="tierWindows">What is due for the storage tier; null if there is none.</param>
 /// <param name="time">The clock.</param>
 /// <param name="log">Logs blocks that are excluded from compaction.</param>
 internal sealed class CompactionPlanner(
-    PublishedBlocks published, Shard[] shards, SampleMasks masks, HiddenBlocks hidden, RetentionPolicy retention, TimeProvider time, ILogger log)
+    PublishedBlocks published, Shard[] shards, SampleMasks masks, HiddenBlocks hidden, RetentionPolicy retention, CompactionPicker picker,
+    TierWindows? tierWindows, TimeProvider time, ILogger log)
 {
+    private static readonly TimeSpan RetryTierAfter = TimeSpan.FromMinutes(1);
+
+    private readonly TierPicker? _tierPicker = tierWindows is null ? null : new TierPicker(tierWindows, time);
     private readonly RollupPicker _rollups = new(published.Rollups);
     private readonly HashSet<Block> _excluded = []; // excluded from compaction after corruption
+    private long? _tierFailedAt;
 
-    /// <summary>Picks the next compaction from a list of blocks.</summary>
-    /// <param name="blocks">The eligible blocks.</param>
-    /// <param name="keptFromNs">Older samples have expired.</param>
-    public delegate CompactionJob? Picker(IReadOnlyList<BlockMeta> blocks, long keptFromNs);
+    private delegate CompactionJob? Picker(IReadOnlyList<BlockMeta> blocks, long keptFromNs);
+
+    /// <summary>True for a while after a download has failed. Other compactions then go on without the tiered blocks.</summary>
+    public bool AvoidsTier
+    {
+        get => _tierFailedAt is { } since && time.GetElapsedTime(since) < RetryTierAfter;
+        set => _tierFailedAt = value ? time.GetTimestamp() : null;
+    }
 
     /// <summary>Returns the next rollup, or null.</summary>
     public PlannedCompaction? NextToRollUp()
@@ -42,22 +53,28 @@ internal sealed class CompactionPlanner(
         }
 
         IReadOnlyList<Block> eligible = CompactionHorizon.Compactable(published.Samples, shards);
-        TimeRange[] corrupt = [.. eligible.Where(IsCorrupt).Select(block => block.Meta.Range), .. published.Samples.Excluded.Select(block => block.Range)];
+        TimeRange[] corrupt = [.. eligible.Where(IsUnreadable).Select(block => block.Meta.Range), .. published.Samples.Excluded.Select(block => block.Range)];
         long nowNs = Timestamps.FromDateTimeOffset(time.GetUtcNow());
         return _rollups.Next([.. eligible.Select(block => block.Meta)], corrupt, nowNs) is { } job
             ? new PlannedCompaction(job, InputsOf(job, eligible), published.Rollups.Deletions, [], published.Rollups.Blocks)
             : null;
     }
 
-    /// <summary>Returns the next rollup or compaction, or null.</summary>
-    public PlannedCompaction? Next(Picker pick) => NextToRollUp() ?? NextToCompact(pick) ?? NextRollupsToCompact(pick);
+    /// <summary>Returns the next rollup or background compaction, or null.</summary>
+    public PlannedCompaction? Next() => Next(picker.Next, new SequenceNumber(ulong.MaxValue), settles: false);
 
-    /// <summary>Returns the next rewrite of a single heavily masked block, or null.</summary>
-    public PlannedCompaction? NextToReclaim() => Reclaim(hidden.NextWorthwhile(IsCorrupt));
+    /// <summary>Returns the next step of a full compaction of the writes up to a given one, or null.</summary>
+    public PlannedCompaction? NextToSettle(SequenceNumber last) => Next(picker.NextToSettle, last, settles: true);
+
+    /// <summary>Returns the next rewrite of a single heavily masked block, or of one that enters or leaves the storage tier; or null.</summary>
+    public PlannedCompaction? NextToReclaim() => Reclaim(hidden.NextWorthwhile(IsUnreadable) ?? NextForTier());
 
     /// <summary>Returns the next rewrite of a single block that contains deleted samples, or null.</summary>
     /// <param name="last">The last deletion to apply.</param>
-    public PlannedCompaction? NextWithDeleted(SequenceNumber last) => Reclaim(hidden.NextWithDeleted(last, IsCorrupt));
+    /// <param name="includesTiered">False to rewrite a tiered block only for the reasons of <see cref="NextToReclaim"/>.</param>
+    public PlannedCompaction? NextWithDeleted(SequenceNumber last, bool includesTiered) => Reclaim(
+        hidden.NextWithDeleted(last, block => IsCorrupt(block) || (block.IsTiered && !includesTiered))
+        ?? (includesTiered ? null : hidden.NextWorthwhile(block => !block.IsTiered || IsUnreadable(block)) ?? NextForTier()));
 
     /// <summary>Excludes the corrupt inputs of a failed compaction from future compactions.</summary>
     /// <remarks>This preserves their intact data without spreading the corruption. If the corrupt block is unknown, all inputs are excluded.</remarks>
@@ -83,6 +100,34 @@ internal sealed class CompactionPlanner(
     }
 
     private bool IsCorrupt(Block block) => block.Corruption.IsFound || _excluded.Contains(block);
+
+    private bool IsUnreadable(Block block) => IsCorrupt(block) || (block.IsTiered && AvoidsTier);
+
+    private PlannedCompaction? Next(Picker pick, SequenceNumber last, bool settles)
+    {
+        return NextToRollUp() ?? NextToCompact(PickSamples) ?? NextRollupsToCompact((blocks, keptFromNs) => pick(Until(blocks), keptFromNs));
+
+        CompactionJob? PickSamples(IReadOnlyList<BlockMeta> blocks, long keptFromNs) =>
+            _tierPicker?.Next(Until(blocks), keptFromNs, settles, mayDownload: !AvoidsTier)
+            ?? (pick(Until(blocks), keptFromNs) is { } job && !(AvoidsTier && job.Inputs.Any(input => input.Tier is not null)) ? job : null);
+
+        BlockMeta[] Until(IReadOnlyList<BlockMeta> blocks) => [.. blocks.Where(block => block.MaxSequence <= last)];
+    }
+
+    // Deleted samples are not uploaded, and a block that is no longer due comes back. That takes space for its download and for its new form.
+    private Block? NextForTier()
+    {
+        if (tierWindows is null)
+        {
+            return null;
+        }
+
+        IReadOnlyList<Block> blocks = published.Samples.All;
+        HashSet<BlockId?> ready = [.. tierWindows.UnitsOf(blocks.Select(block => block.Meta)).Select(unit => unit.Ready?.Id)];
+        return blocks.Where(block => !IsUnreadable(block)).OrderByDescending(block => block.Meta.Range.MaxTimeNs).FirstOrDefault(block => block.IsTiered
+            ? !tierWindows.IsDue(block.Meta) && block.Tier!.Options.HasRoomFor(2 * block.Meta.SizeBytes)
+            : ready.Contains(block.Meta.Id) && hidden.HasDeleted(block));
+    }
 
     private PlannedCompaction? NextToCompact(Picker pick) =>
         Pick(pick, CompactionHorizon.Compactable(published.Samples, shards), published.Samples, retention.OldestKeptTimestampNs) is { } compaction

@@ -32,7 +32,6 @@ internal sealed class CompactionWorker : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly StorageMetrics _metrics;
     private readonly ILogger _log;
-    private readonly CompactionPicker _picker;
     private readonly CompactionPlanner _planner;
     private readonly BlockExpiry _expiry;
     private readonly CompactionThrottle _throttle;
@@ -78,25 +77,33 @@ internal sealed class CompactionWorker : IAsyncDisposable
         _metrics = metrics;
         _log = log;
         _hidden = new HiddenBlocks(published, masks, deleted, tombstones, time);
-        _planner = new CompactionPlanner(published, shards, masks, _hidden, retention, time, log);
+        var picker = new CompactionPicker(retention.Longest, maxBytes);
+        if (published.Files.Tier is { } tier)
+        {
+            TierWindows = new TierWindows(tier.Options.After, picker.LongestTier, picker.MaxBytes, retention.Clock);
+            picker.IsLeftOut = TierWindows.Includes;
+        }
+
+        _planner = new CompactionPlanner(published, shards, masks, _hidden, retention, picker, TierWindows, time, log);
         _expiry = new BlockExpiry(published, retention, maxBytes, log);
-        _picker = new CompactionPicker(retention.Longest, maxBytes);
         _throttle = new CompactionThrottle(sequence, time);
         _idleDecoders = new IdleDecoders(published.Samples, time);
     }
 
+    /// <summary>What is due for the storage tier; null if there is none.</summary>
+    public TierWindows? TierWindows { get; }
+
     /// <summary>Starts the loop.</summary>
     public void Start() => _loop = Task.Run(RunAsync);
 
-    /// <summary>Runs an unthrottled full compaction of all writes so far, and removes all samples deleted so far from the blocks.</summary>
+    /// <summary>Runs an unthrottled full compaction of all writes so far, and removes all samples deleted so far from the local blocks.</summary>
     /// <exception cref="UnavailableException">A compaction failed or the engine is closing. No data is lost.</exception>
     public Task SettleAsync(CancellationToken cancellationToken) =>
         RunUnthrottledAsync(
             stop =>
             {
                 SequenceNumber last = _sequence.Last; // ignore later writes, or this might never finish
-                Compact((blocks, keptFromNs) =>
-                    _picker.NextToSettle([.. blocks.Where(block => block.MaxSequence <= last)], keptFromNs), WithDeletedByNow(), stop);
+                Compact(() => _planner.NextToSettle(last), WithDeletedByNow(includesTiered: false), stop);
             },
             cancellationToken);
 
@@ -105,7 +112,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
     public Task ReclaimAsync(CancellationToken cancellationToken) => RunUnthrottledAsync(
         stop =>
         {
-            Func<PlannedCompaction?> next = WithDeletedByNow();
+            Func<PlannedCompaction?> next = WithDeletedByNow(includesTiered: true);
             Drop(stop);
             Reclaim(next, stop);
         },
@@ -138,10 +145,10 @@ internal sealed class CompactionWorker : IAsyncDisposable
         }
     }
 
-    private Func<PlannedCompaction?> WithDeletedByNow()
+    private Func<PlannedCompaction?> WithDeletedByNow(bool includesTiered)
     {
         SequenceNumber last = _tombstones.Last;
-        return () => _planner.NextWithDeleted(last);
+        return () => _planner.NextWithDeleted(last, includesTiered);
     }
 
     private async Task RunUnthrottledAsync(Action<CancellationToken> work, CancellationToken cancellationToken)
@@ -153,6 +160,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
             await _exclusive.WaitAsync(linked.Token).ConfigureAwait(false);
             try
             {
+                _planner.AvoidsTier = false;
                 await DedicatedThread.RunAsync(() => work(linked.Token)).ConfigureAwait(false);
             }
             finally
@@ -197,7 +205,11 @@ internal sealed class CompactionWorker : IAsyncDisposable
         try
         {
             _idleDecoders.Release();
-            await DedicatedThread.RunAsync(() => Compact(_picker.Next, _planner.NextToReclaim, _stop.Token)).ConfigureAwait(false);
+            await DedicatedThread.RunAsync(() => Compact(_planner.Next, _planner.NextToReclaim, _stop.Token)).ConfigureAwait(false);
+        }
+        catch (UnavailableException outage) when (_planner.AvoidsTier)
+        {
+            TierLog.Delayed(_log, outage.Message); // the next round continues without the tiered blocks
         }
         finally
         {
@@ -205,10 +217,10 @@ internal sealed class CompactionWorker : IAsyncDisposable
         }
     }
 
-    private void Compact(CompactionPlanner.Picker pick, Func<PlannedCompaction?> reclaim, CancellationToken cancellationToken)
+    private void Compact(Func<PlannedCompaction?> next, Func<PlannedCompaction?> reclaim, CancellationToken cancellationToken)
     {
         Drop(cancellationToken);
-        CompactAll(() => _planner.Next(pick), cancellationToken);
+        CompactAll(next, cancellationToken);
         Reclaim(reclaim, cancellationToken);
     }
 
@@ -218,7 +230,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
         _tombstones.Record(); // retries an earlier failed write
         CommitPending();
         CompactAll(_planner.NextToRollUp, cancellationToken); // before the samples expire
-        _expiry.DropExpired();
+        _expiry.DropExpired(keepsTiered: _planner.AvoidsTier && _published.Rollups.Rules.Count > 0); // they may not be rolled up yet
         _expiry.DropHidden(_hidden.FullyHidden());
     }
 
@@ -240,6 +252,11 @@ internal sealed class CompactionWorker : IAsyncDisposable
             {
                 _planner.Exclude(compaction, corruption);
             }
+            catch (UnavailableException) when (compaction.Inputs.Any(input => input.IsTiered))
+            {
+                _planner.AvoidsTier = true;
+                throw;
+            }
         }
     }
 
@@ -250,7 +267,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
         SequenceNumber deletionsThrough = _tombstones.Last; // read before the masks, which may include later deletions
         using var compactor = new BlockCompactor(compaction.Job, compaction.Inputs, compaction.Masks, deletionsThrough, _published.Files);
         _throttle.Resume();
-        while (compactor.Advance())
+        while (compactor.Advance(cancellationToken))
         {
             cancellationToken.ThrowIfCancellationRequested();
             Pause(cancellationToken);

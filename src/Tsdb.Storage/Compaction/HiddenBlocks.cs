@@ -28,36 +28,42 @@ internal sealed class HiddenBlocks(PublishedBlocks published, SampleMasks masks,
     private readonly ConditionalWeakTable<Block, Finding> _found = [];
 
     /// <summary>Returns the blocks whose samples are all masked.</summary>
-    public IReadOnlyList<Block> FullyHidden() => [.. published.Samples.All.Where(block => HiddenOf(block) == block.Meta.SampleCount)];
+    public IReadOnlyList<Block> FullyHidden() => [.. published.Samples.All.Where(block => Find(block)?.HiddenCount == block.Meta.SampleCount)];
 
     /// <summary>Returns a block with enough masked samples to be worth rewriting, or null.</summary>
     /// <param name="isSkipped">Returns true for blocks to skip.</param>
-    public Block? NextWorthwhile(Predicate<Block> isSkipped) => All.FirstOrDefault(block =>
-        block.Meta.Level > 0 && !isSkipped(block) && HiddenOf(block) is > 0 and var hidden && hidden >= WorthwhileShare * block.Meta.SampleCount);
+    public Block? NextWorthwhile(Predicate<Block> isSkipped) => All.FirstOrDefault(block => block.Meta.Level > 0 && !isSkipped(block)
+        && Find(block) is { } found && found.HiddenCount > found.MovedCount
+        && found.HiddenCount - found.MovedCount >= WorthwhileShare * (block.Meta.SampleCount - found.MovedCount));
+
+    /// <summary>Returns true if a block contains deleted samples.</summary>
+    public bool HasDeleted(Block block) => deleted.MaskOf(block) is not null;
 
     /// <summary>Returns a block that contains deleted samples and predates a given deletion, or null.</summary>
     /// <remarks>Considers only deletions. Samples expire continuously, which would cause endless rewrites.</remarks>
     /// <param name="last">The last deletion to apply.</param>
     /// <param name="isSkipped">Returns true for blocks to skip.</param>
     public Block? NextWithDeleted(SequenceNumber last, Predicate<Block> isSkipped) => All.FirstOrDefault(block =>
-        block.Meta.DeletionsThrough < last && !isSkipped(block) && deleted.MaskOf(block) is not null);
+        (block.Meta.DeletionsThrough < last || block.Meta.Deletions.Count > 0) && !isSkipped(block) && HasDeleted(block));
 
     private IEnumerable<Block> All => published.Sets.SelectMany(set => set.All);
 
-    private long HiddenOf(Block block)
+    private Finding? Find(Block block)
     {
         if ((block.Meta.RollupNs > 0 ? published.Rollups.Deletions : masks).Of(block) is not { } mask)
         {
-            return 0;
+            return null;
         }
 
         if (!_found.TryGetValue(block, out Finding? known) || known.Deletions != tombstones.Last || time.GetElapsedTime(known.Since) > CacheDuration)
         {
-            known = new Finding(Count(block, mask), tombstones.Last, time.GetTimestamp());
+            // The rows of virtual shards that have moved stay in the tier anyway, for the shard group that has them now.
+            long moved = block.IsTiered && deleted.In(block) is { Shards.IsEmpty: false } deletions ? Count(block, deletions.Shards) : 0;
+            known = new Finding(Count(block, mask), moved, tombstones.Last, time.GetTimestamp());
             _found.AddOrUpdate(block, known);
         }
 
-        return known.HiddenCount;
+        return known;
     }
 
     private static long Count(Block block, ISeriesMask mask)
@@ -99,5 +105,5 @@ internal sealed class HiddenBlocks(PublishedBlocks published, SampleMasks masks,
         return hidden.Overlaps(entry.Range) ? Math.Clamp((long)(entry.Column.Count * share), 1, Math.Max(1, entry.Column.Count - 1)) : 0;
     }
 
-    private sealed record Finding(long HiddenCount, SequenceNumber Deletions, long Since);
+    private sealed record Finding(long HiddenCount, long MovedCount, SequenceNumber Deletions, long Since);
 }

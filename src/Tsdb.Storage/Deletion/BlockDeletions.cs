@@ -25,20 +25,28 @@ internal sealed record BlockDeletions(SequenceNumber Through, ImmutableList<Tomb
     public ISeriesMask? Mask => SampleMasks.Join(Rows.IsEmpty ? null : Rows, Shards.IsEmpty ? null : Shards);
 
     /// <summary>The initial state of a block. Tombstones older than its last write, or applied when it was written, do not affect it.</summary>
-    public static BlockDeletions Of(Block block) => new(block.Meta.DeletionsThrough, [], RowMask.Empty, ShardMask.Empty);
+    /// <remarks>It has the deletions that came with the block, which are not listed in <see cref="Matching"/>.</remarks>
+    public static BlockDeletions Of(Block block)
+    {
+        var none = new BlockDeletions(block.Meta.DeletionsThrough, [], RowMask.Empty, ShardMask.Empty);
+        return block.Meta.Deletions.Count == 0 ? none : none.Apply(block.Meta.Deletions, block) with { Matching = [] };
+    }
 
     /// <summary>Returns a copy with all later tombstones applied.</summary>
     /// <param name="all">All tombstones; at least one must be later than <see cref="Through"/>.</param>
     /// <param name="block">The block, held by the caller.</param>
-    public BlockDeletions With(ImmutableArray<Tombstone> all, Block block)
+    public BlockDeletions With(ImmutableArray<Tombstone> all, Block block) =>
+        Apply(all.Where(tombstone => tombstone.Sequence > Through), block) with { Through = all[^1].Sequence };
+
+    private BlockDeletions Apply(IEnumerable<Tombstone> tombstones, Block block)
     {
         var hidden = new Dictionary<uint, HiddenTimes>();
         ImmutableList<Tombstone> matching = Matching;
         ShardMask shards = Shards;
-        foreach (Tombstone tombstone in all)
+        foreach (Tombstone tombstone in tombstones)
         {
             TimeRange range = RangeIn(block.Meta, tombstone.Range);
-            ReadOnlySpan<uint> rows = tombstone.Sequence > Through && range.Overlaps(block.Meta.Range) ? FindRows(tombstone, range, block) : [];
+            ReadOnlySpan<uint> rows = range.Overlaps(block.Meta.Range) ? FindRows(tombstone, range, block) : [];
             if (rows.IsEmpty)
             {
                 continue;
@@ -56,7 +64,7 @@ internal sealed record BlockDeletions(SequenceNumber Through, ImmutableList<Tomb
         }
 
         block.ConfirmIndex();
-        return new BlockDeletions(all[^1].Sequence, matching, Rows.With(hidden), shards);
+        return new BlockDeletions(Through, matching, Rows.With(hidden), shards);
     }
 
     // A rollup is timestamped at the start of its interval, and is deleted if any sample in the interval is.

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Chunks;
@@ -25,20 +26,18 @@ internal sealed class DeletedSamples(TombstoneStore tombstones) : IMaskOrigin
     /// <summary>Returns the tombstones that hide samples of a block. The caller must hold the block.</summary>
     public IReadOnlyList<Tombstone> TombstonesOf(Block block) => In(block)?.Matching ?? [];
 
-    private BlockDeletions? In(Block block)
+    /// <summary>Returns what is deleted of a block that the caller holds; null if no deletion can concern it.</summary>
+    public BlockDeletions? In(Block block)
     {
         ImmutableArray<Tombstone> all = tombstones.All;
-        if (all.IsEmpty || all[^1].Sequence <= block.Meta.DeletionsThrough)
+        SequenceNumber last = all.IsEmpty ? default : all[^1].Sequence;
+        if (last <= block.Meta.DeletionsThrough && block.Meta.Deletions.Count == 0)
         {
             return null;
         }
 
-        if (!_found.TryGetValue(block, out BlockDeletions? found))
-        {
-            found = BlockDeletions.Of(block);
-        }
-
-        if (found.Through < all[^1].Sequence)
+        BlockDeletions found = _found.GetValue(block, BlockDeletions.Of);
+        if (found.Through < last)
         {
             found = found.With(all, block);
             _found.AddOrUpdate(block, found); // a concurrent update may be lost; it is recomputed on demand

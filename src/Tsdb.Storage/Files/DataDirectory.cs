@@ -15,6 +15,15 @@ internal sealed record DataDirectory(string Path)
     /// <summary>The file that ties the data of a cluster member to its replication state. Backups and snapshots omit it.</summary>
     public string DirectoryIdFile => System.IO.Path.Combine(Path, "DIRECTORY_ID");
 
+    /// <summary>The file that names the storage tier, and this directory's holder in it.</summary>
+    public string TierFile => System.IO.Path.Combine(Path, "TIER");
+
+    /// <summary>The cache of tiered chunks, which is deleted at every start.</summary>
+    public string TierCache => System.IO.Path.Combine(Path, "TIER_CACHE");
+
+    /// <summary>The data that a full resync has replaced, if it is kept. It is a data directory.</summary>
+    public string Former => System.IO.Path.Combine(Path, "cluster", "former");
+
     /// <summary>The directory of published blocks.</summary>
     public string Blocks => System.IO.Path.Combine(Path, "blocks");
 

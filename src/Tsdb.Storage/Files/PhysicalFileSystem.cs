@@ -68,6 +68,9 @@ public sealed class PhysicalFileSystem : IFileSystem
     }
 
     /// <inheritdoc/>
+    DateTimeOffset IFileSystem.LastWriteTimeOf(string path) => File.GetLastWriteTimeUtc(path);
+
+    /// <inheritdoc/>
     public bool TryLink(string path, string newPath) => HardLink.TryCreate(path, newPath);
 
     /// <inheritdoc/>

@@ -86,7 +86,7 @@ internal sealed class BlockExtractor(PublishedBlocks published, Shard[] shards, 
     {
         if (detector.Scrub(published.Samples, block, slice.Range, cancellationToken) is { } corrupt && corrupt.Slice.Shards.Overlaps(slice.Shards))
         {
-            throw new CorruptionException(block.ChunksFile.Path, 0, $"chunks with {corrupt.SampleCount} samples have wrong checksums");
+            throw new CorruptionException(block.ChunksPath, 0, $"chunks with {corrupt.SampleCount} samples have wrong checksums");
         }
     }
 

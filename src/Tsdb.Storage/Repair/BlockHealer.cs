@@ -78,7 +78,7 @@ internal sealed class BlockHealer(PublishedBlocks published, CompactionWorker co
         {
             Missing = new MissingChunks(new ReadingNotes()),
         };
-        while (merger.Advance())
+        while (merger.Advance(cancellationToken))
         {
             cancellationToken.ThrowIfCancellationRequested();
         }

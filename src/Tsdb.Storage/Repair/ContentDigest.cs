@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
+using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Storage.Repair;
 
@@ -25,13 +26,20 @@ internal sealed class ContentDigest
     public UInt128? Schema { get; set; }
 
     /// <summary>The hash of all samples.</summary>
-    public UInt128 Root => Shards.Aggregate(UInt128.Zero, (sum, shard) => sum + shard);
+    public UInt128 Root => Days.Values.Aggregate(UInt128.Zero, (sum, day) => sum + day.Hash);
 
     /// <summary>Returns the day of a timestamp, in days since the Unix epoch.</summary>
     public static long DayOf(long timestampNs) => (timestampNs / DayNs) - (timestampNs % DayNs < 0 ? 1 : 0);
 
     /// <summary>Returns the time range of a day.</summary>
     public static TimeRange RangeOf(long day) => new(long.CreateSaturating((Int128)day * DayNs), long.CreateSaturating((((Int128)day + 1) * DayNs) - 1));
+
+    /// <summary>Adds samples whose virtual shards are unknown.</summary>
+    public void Add(DayHash samples)
+    {
+        (UInt128 hash, long sampleCount) = Days.GetValueOrDefault(samples.Day);
+        Days[samples.Day] = (hash + samples.Hash, sampleCount + samples.SampleCount);
+    }
 
     /// <summary>Adds the hash of a sample.</summary>
     public void Add(VirtualShard shard, long timestampNs, UInt128 hash)

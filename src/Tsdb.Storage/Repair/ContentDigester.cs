@@ -4,8 +4,13 @@ using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks;
+using Tsdb.Storage.Blocks.Format;
+using Tsdb.Storage.Blocks.Reading;
+using Tsdb.Storage.Head.Shards;
+using Tsdb.Storage.Masking;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Retention;
+using Tsdb.Storage.Selecting;
 
 namespace Tsdb.Storage.Repair;
 
@@ -16,14 +21,37 @@ namespace Tsdb.Storage.Repair;
 /// </remarks>
 /// <param name="series">The series of all tenants.</param>
 /// <param name="blocks">The blocks of samples.</param>
+/// <param name="shards">The writers.</param>
+/// <param name="masks">The sample masks.</param>
 /// <param name="retention">The retention rules.</param>
 /// <param name="tenantRetention">The tenants' retention limits.</param>
 /// <param name="policies">The durations of retention policies.</param>
 /// <param name="hasSizeLimit">True if size-based retention is enabled.</param>
 internal sealed class ContentDigester(
-    ISeriesSource series, BlockSet blocks, RetentionPolicy retention, TenantRetention tenantRetention, PolicyRetention policies, bool hasSizeLimit)
+    EngineSeriesSource series, BlockSet blocks, Shard[] shards, SampleMasks masks, RetentionPolicy retention, TenantRetention tenantRetention,
+    PolicyRetention policies, bool hasSizeLimit)
 {
+    /// <summary>Digests all samples of a local block that the caller holds, by day.</summary>
+    /// <exception cref="Model.Errors.CorruptionException">Some of the samples are corrupt.</exception>
+    public static IReadOnlyList<DayHash> DaysOf(Block block, CancellationToken cancellationToken)
+    {
+        var digest = new ContentDigest();
+        var hasher = new SeriesHasher(digest);
+        var all = new SeriesSelection([], TimeRange.All);
+        using var snapshot = SourceSnapshot.Of(block);
+        PartJoiner rows = PartJoiner.Join(snapshot, all, readsSamples: true, cancellationToken);
+        snapshot.Share();
+        using var cursor = new SeriesCursor(snapshot, rows, all, rollupSamples: null, readsSamples: true, cancellationToken);
+        while (cursor.MoveNext())
+        {
+            hasher.Add(cursor, oldestKeptNs: long.MinValue);
+        }
+
+        return [.. digest.Days.OrderBy(day => day.Key).Select(day => new DayHash(day.Key, day.Value.Hash, day.Value.SampleCount))];
+    }
+
     /// <summary>Digests the samples in a time range. Rollups, exemplars and metadata are not covered.</summary>
+    /// <remarks>Over several days, a tiered block that is unchanged contributes its stored digests, and nothing to those of the virtual shards.</remarks>
     /// <exception cref="Model.Errors.CorruptionException">Some of the samples are corrupt.</exception>
     public ContentDigest Digest(TimeRange range, CancellationToken cancellationToken)
     {
@@ -32,6 +60,11 @@ internal sealed class ContentDigester(
         long started = NowNs;
         foreach (TimeRange window in Split(range))
         {
+            if (ContentDigest.DayOf(range.MinTimeNs) != ContentDigest.DayOf(range.MaxTimeNs) && TryAddStored(window, digest))
+            {
+                continue;
+            }
+
             using ISeriesCursor cursor = series.Select(new SeriesSelection([], window) { AsWritten = true }, cancellationToken);
             while (cursor.MoveNext())
             {
@@ -56,11 +89,30 @@ internal sealed class ContentDigester(
 
     private long NowNs => Timestamps.FromDateTimeOffset(retention.Clock.GetUtcNow());
 
+    // Succeeds if the only samples in a window are those of one unmasked tiered block.
+    private bool TryAddStored(TimeRange window, ContentDigest digest)
+    {
+        using var sources = SourceSnapshot.Take(shards, blocks, masks, window);
+        if (sources.Blocks is not [{ Meta.Tier: { } tiered }] || !sources.IsWithin(shards.Length, retention.Clamp(window))
+            || Enumerable.Range(0, shards.Length).Any(shard => sources.MayHoldSamples(shard, window)))
+        {
+            return false;
+        }
+
+        foreach (DayHash day in tiered.Days)
+        {
+            digest.Add(day);
+        }
+
+        return true;
+    }
+
     // A selection keeps an entry per series and block in memory, so each covers only the time until the next block starts.
     private IEnumerable<TimeRange> Split(TimeRange range)
     {
         long fromNs = range.MinTimeNs;
-        foreach (long startNs in blocks.All.Select(block => block.Meta.Range.MinTimeNs).Where(range.Contains).Order())
+        IEnumerable<long> afterTiered = blocks.All.Where(block => block.IsTiered).Select(block => block.Meta.Range.MaxTimeNs + 1);
+        foreach (long startNs in blocks.All.Select(block => block.Meta.Range.MinTimeNs).Concat(afterTiered).Where(range.Contains).Order())
         {
             if (startNs > fromNs)
             {

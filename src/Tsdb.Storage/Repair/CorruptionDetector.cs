@@ -42,7 +42,7 @@ internal sealed class CorruptionDetector(PublishedBlocks published)
         return corrupt;
     }
 
-    /// <summary>Verifies the checksums of all blocks; <see cref="FindKnown"/> then lists the corrupt ones.</summary>
+    /// <summary>Verifies the checksums of all local files of blocks; <see cref="FindKnown"/> then lists the corrupt ones.</summary>
     /// <exception cref="IOException">A block could not be opened for a reason other than corruption.</exception>
     public Task ScrubAsync(CancellationToken cancellationToken) => DedicatedThread.RunAsync(() =>
     {
@@ -53,7 +53,7 @@ internal sealed class CorruptionDetector(PublishedBlocks published)
             {
                 try
                 {
-                    Scrub(set, block, TimeRange.All, cancellationToken);
+                    Scrub(set, block, block.IsTiered ? null : TimeRange.All, cancellationToken);
                 }
                 finally
                 {
@@ -68,17 +68,19 @@ internal sealed class CorruptionDetector(PublishedBlocks published)
     /// </summary>
     /// <param name="set">The set that has the block.</param>
     /// <param name="block">The block, held by the caller.</param>
-    /// <param name="range">Selects the chunks.</param>
+    /// <param name="range">Selects the chunks, which are downloaded if they are tiered; null for none.</param>
     /// <param name="cancellationToken">Cancels the scrub.</param>
     /// <returns>The chunks in the range that are corrupt now or were before; null if there are none, or if the block was excluded.</returns>
-    public CorruptChunks? Scrub(BlockSet set, Block block, TimeRange range, CancellationToken cancellationToken)
+    public CorruptChunks? Scrub(BlockSet set, Block block, TimeRange? range, CancellationToken cancellationToken)
     {
         Block? reopened = null;
+        Block? downloaded = null;
         try
         {
             // An open block verifies each checksum only once, and would miss what has changed on disk since.
             reopened = published.Files.Open(block.Meta.Id);
-            CorruptChunks? corrupt = CheckChunks(reopened, block.Corruption, range, cancellationToken);
+            downloaded = range is not null && reopened.IsTiered ? published.Files.Download(reopened, cancellationToken) : null;
+            CorruptChunks? corrupt = range is { } times ? CheckChunks(downloaded ?? reopened, block.Corruption, times, cancellationToken) : null;
             if (corrupt is not null)
             {
                 block.ResetChecks();
@@ -93,6 +95,7 @@ internal sealed class CorruptionDetector(PublishedBlocks published)
         }
         finally
         {
+            downloaded?.Delete();
             reopened?.Release();
         }
     }

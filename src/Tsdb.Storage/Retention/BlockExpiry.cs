@@ -18,12 +18,15 @@ internal sealed class BlockExpiry(PublishedBlocks published, RetentionPolicy ret
     private readonly BlockSet _rollups = published.Rollups.Blocks;
 
     /// <summary>Retries failed deletions, deletes expired blocks, and then deletes the oldest blocks while the size limit is exceeded.</summary>
-    public void DropExpired()
+    /// <param name="keepsTiered">True to keep the tiered blocks that have expired.</param>
+    public void DropExpired(bool keepsTiered)
     {
         retention.Clock.Save();
         published.Files.Obsolete.Retry();
         BlockMeta[] old = [
-            .. ExpiredBlocks.Of(MetasOf(_samples), retention.OldestKeptTimestampNs), .. published.Rollups.Expired(MetasOf(_rollups), retention.Clock)];
+            .. ExpiredBlocks.Of(MetasOf(_samples).Where(block => block.Tier is null || !keepsTiered), retention.OldestKeptTimestampNs),
+            .. published.Rollups.Expired(MetasOf(_rollups), retention.Clock),
+        ];
         if (old.Length > 0)
         {
             Drop(old);

@@ -14,13 +14,13 @@ internal static class ExpiredBlocks
     public static IReadOnlyList<BlockMeta> Beyond(long maxBytes, IEnumerable<BlockMeta> blocks)
     {
         List<BlockMeta> kept = [.. blocks.OrderBy(block => block.Range.MaxTimeNs)];
-        long keptBytes = kept.Sum(block => block.SizeBytes);
+        long keptBytes = kept.Sum(block => block.SizeBytes - block.ForeignBytes);
         var expired = new List<BlockMeta>();
         while (keptBytes > maxBytes)
         {
             BlockMeta oldest = kept.First(block => !kept.Exists(other => other.MaxSequence < block.MaxSequence && other.Range.Overlaps(block.Range)));
             kept.Remove(oldest);
-            keptBytes -= oldest.SizeBytes;
+            keptBytes -= oldest.SizeBytes - oldest.ForeignBytes;
             expired.Add(oldest);
         }
 

@@ -3,6 +3,7 @@ using Tsdb.Model.Reading;
 using Tsdb.Model.Rollups;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks;
+using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Masking;
 using Tsdb.Storage.Postings;
@@ -27,6 +28,11 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
 
     /// <inheritdoc/>
     public ISourceChanges? Changes { get; init; }
+
+    private IReadOnlyCollection<Block>? Omitted { get; init; }
+
+    /// <summary>Returns a source that reads as if some blocks did not exist.</summary>
+    public EngineSeriesSource Without(IReadOnlyCollection<Block> omitted) => new(shards, blocks, masks, retention, rollups) { Omitted = omitted };
 
     /// <inheritdoc/>
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken) =>
@@ -134,7 +140,7 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     {
         range = retention.Clamp(selection.Range);
         blocks.WarnOfExcluded(range, selection.Notes); // before: a repair may replace an excluded block after the snapshot
-        var snapshot = SourceSnapshot.Take(shards, blocks, masks, range);
+        var snapshot = SourceSnapshot.Take(shards, blocks, masks, range, Omitted);
         try
         {
             blocks.WarnOfExcluded(range, selection.Notes); // after: taking the snapshot may exclude a block

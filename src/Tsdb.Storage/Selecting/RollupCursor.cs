@@ -6,6 +6,7 @@ using Tsdb.Storage.Blocks.Columns;
 using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Chunks.Reading;
 using Tsdb.Storage.Rollups;
+using Tsdb.Storage.Tiering.Reading;
 
 namespace Tsdb.Storage.Selecting;
 
@@ -30,6 +31,9 @@ internal sealed class RollupCursor : IRollupCursor
     private readonly List<ChunkSlice> _chunks = [];
     private readonly List<RollupRows> _rows = []; // of the current series, in blocks of one resolution
     private readonly ArrayBufferWriter<byte> _labels = new(512);
+    private readonly TierReader? _tier; // null if no source is tiered
+    private readonly Dictionary<TimeRange, ReadAhead> _readAheads = []; // most series are read as samples in the same ranges
+    private TimeRange _sampleRange; // that is being read
     private long[] _timestampsNs = [];
     private double[] _values = [];
     private int _position = -1;
@@ -50,6 +54,7 @@ internal sealed class RollupCursor : IRollupCursor
         _columns = _readsResets ? wish.Columns.With(RollupColumn.Min) : wish.Columns;
         _reader = new RollupReader(_columns);
         _rollups = new RollupBuffer(selection.Memory);
+        _tier = snapshot.Tier is null ? null : new TierReader(selection, isLatestOnly: false, CoverCurrent, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -92,6 +97,8 @@ internal sealed class RollupCursor : IRollupCursor
 
         _isDisposed = true;
         _snapshot.Dispose();
+        _tier?.Dispose();
+        _readAheads.Values.ToList().ForEach(readAhead => readAhead.Abandon());
         _samples.Dispose();
         _reader.Dispose();
         _rollups.Dispose();
@@ -213,15 +220,22 @@ internal sealed class RollupCursor : IRollupCursor
         }
     }
 
+    private void CoverCurrent()
+    {
+        _readAheads.TryAdd(_sampleRange, new ReadAhead(_snapshot, _series, isLatestOnly: false));
+        _readAheads[_sampleRange].Cover(_position, (_, _) => _sampleRange, _cancellationToken);
+    }
+
     private void ReadSamples(TimeRange range)
     {
-        range = range.Intersect(_selection.Range);
+        _sampleRange = range = range.Intersect(_selection.Range);
         _chunks.Clear();
+        _tier?.Reset();
         for (int index = _series.Heads[_position]; index >= 0; index = _series[index].Next)
         {
             if (_series[index].Source < _snapshot.FirstRollup)
             {
-                _snapshot.CollectChunks(_series[index].Source, _series[index].Series, range, _chunks, _missing);
+                _snapshot.CollectChunks(_series[index].Source, _series[index].Series, range, _chunks, _missing, toDecode: false, _tier);
             }
         }
 

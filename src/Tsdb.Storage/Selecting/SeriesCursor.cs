@@ -1,9 +1,11 @@
 using System.Buffers;
 using Tsdb.Model.Reading;
+using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Columns;
 using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Chunks.Reading;
+using Tsdb.Storage.Tiering.Reading;
 
 namespace Tsdb.Storage.Selecting;
 
@@ -11,8 +13,6 @@ namespace Tsdb.Storage.Selecting;
 /// <remarks>The cursors of one query share the snapshot and the immutable list of series.</remarks>
 internal sealed class SeriesCursor : ISeriesCursor
 {
-    private const long RecentNs = 3600 * Timestamps.NsPerSecond;
-
     private readonly SourceSnapshot _snapshot;
     private readonly PartJoiner _series;
     private readonly TimeRange _range;
@@ -25,12 +25,15 @@ internal sealed class SeriesCursor : ISeriesCursor
     private readonly bool _needsSample; // a chunk that overlaps the range is not enough
     private readonly MergedColumnReader _columns = new();
     private readonly LatestSampleReader? _latest; // null if all samples are read
-    private readonly TimeRange? _recent; // where the latest sample is looked for first; null if the whole range is read
-    private readonly bool _isTyped;
+    private readonly LatestRanges? _latestRanges; // null if the whole range is read
+    private readonly bool _narrowsFloats;
+    private readonly bool _narrowsOpaque;
+    private readonly TierReader? _tier; // null if no source is tiered, as is _readAhead
     private readonly MergedOpaqueReader _opaque = new();
     private readonly List<ChunkSlice> _chunks = [];
     private readonly List<ChunkSlice> _opaqueChunks = [];
     private readonly ArrayBufferWriter<byte> _labels = new(512);
+    private ReadAhead? _readAhead; // shared with the forks
     private int _position = -1;
     private bool _hasLabels;
     private bool _hasOpaque; // collected for the current series
@@ -62,11 +65,13 @@ internal sealed class SeriesCursor : ISeriesCursor
         _missing = _notes is null ? null : new MissingChunks(_notes);
         _cancellationToken = cancellationToken;
         _latest = selection.LatestOnly && rollupSamples is null ? new LatestSampleReader(_columns, _range) : null;
-        _isTyped = selection.IsTyped;
-        if (_latest is not null && (_isTyped || Timestamps.AddSaturating(_range.MinTimeNs, 2 * RecentNs) < _range.MaxTimeNs))
+        _narrowsFloats = !selection.IsTyped && Timestamps.AddSaturating(_range.MinTimeNs, 2 * LatestRanges.RecentNs) < _range.MaxTimeNs;
+        _narrowsOpaque = selection.IsTyped || selection.LatestHistogramOnly;
+        _latestRanges = _latest is not null && (_narrowsFloats || _narrowsOpaque) ? new LatestRanges(snapshot, series, _range) : null;
+        if (snapshot.Tier is not null)
         {
-            long newestNs = Math.Min(_range.MaxTimeNs, snapshot.NewestNs);
-            _recent = _range with { MinTimeNs = Math.Max(_range.MinTimeNs, Timestamps.AddSaturating(newestNs, -RecentNs)) };
+            _readAhead = new ReadAhead(snapshot, series, isLatestOnly: _latest is not null);
+            _tier = new TierReader(selection, isLatestOnly: _latest is not null, CoverCurrent, cancellationToken);
         }
     }
 
@@ -87,7 +92,7 @@ internal sealed class SeriesCursor : ISeriesCursor
             ObjectDisposedException.ThrowIf(_isDisposed, this);
             if (!_hasOpaque)
             {
-                TimeRange range = _isTyped && _recent is { } recent ? RangeOfLatest(recent, CollectOpaque, _opaqueChunks) : _range;
+                TimeRange range = RangeOf(_position, SampleKind.Histogram);
                 CollectOpaque(range);
                 _opaque.Reset(_opaqueChunks, range);
                 _hasOpaque = true;
@@ -147,7 +152,7 @@ internal sealed class SeriesCursor : ISeriesCursor
         _position++;
         _hasLabels = false;
         _hasOpaque = false;
-        CollectChunks(!_isTyped && _recent is { } recent ? RangeOfLatest(recent, CollectChunks, _chunks) : _range);
+        CollectChunks(RangeOf(_position, SampleKind.Float));
         if (_latest is null)
         {
             _columns.Reset(_chunks, _range);
@@ -171,7 +176,7 @@ internal sealed class SeriesCursor : ISeriesCursor
 
         // The fork gets no memory account, so the series are charged only once.
         var selection = new SeriesSelection([], _range) { Notes = _notes, LatestOnly = _latest is not null };
-        var fork = new SeriesCursor(_snapshot, _series, selection, _rollupSamples?.Fork(), _readsSamples, _cancellationToken);
+        var fork = new SeriesCursor(_snapshot, _series, selection, _rollupSamples?.Fork(), _readsSamples, _cancellationToken) { _readAhead = _readAhead };
         _snapshot.Share();
         return fork;
     }
@@ -192,7 +197,12 @@ internal sealed class SeriesCursor : ISeriesCursor
         }
 
         _isDisposed = true;
-        _snapshot.Dispose();
+        if (_snapshot.TryDispose())
+        {
+            _readAhead?.Abandon();
+        }
+
+        _tier?.Dispose();
         _columns.Dispose();
         _latest?.Dispose();
         _opaque.Close();
@@ -224,29 +234,20 @@ internal sealed class SeriesCursor : ISeriesCursor
         return false;
     }
 
-    // The latest sample is not before the first one of any unmasked chunk. Finding such a chunk among the recent ones saves verifying all the older ones.
-    private TimeRange RangeOfLatest(TimeRange recent, Action<TimeRange> collect, List<ChunkSlice> chunks)
-    {
-        foreach (TimeRange searched in (ReadOnlySpan<TimeRange>)[recent, _range])
-        {
-            collect(searched);
-            if (chunks.Where(chunk => chunk.Hidden is null && chunk.MinTimeNs <= _range.MaxTimeNs).Max(chunk => (long?)chunk.MinTimeNs) is { } startNs)
-            {
-                return _range with { MinTimeNs = Math.Max(_range.MinTimeNs, startNs) };
-            }
-        }
+    private TimeRange RangeOf(int position, SampleKind kind) =>
+        _latestRanges is not null && (kind == SampleKind.Float ? _narrowsFloats : _narrowsOpaque) ? _latestRanges.Of(position, kind) : _range;
 
-        return _range;
-    }
+    private void CoverCurrent() => _readAhead!.Cover(_position, RangeOf, _cancellationToken);
 
     private void CollectChunks(TimeRange range)
     {
         _chunks.Clear();
+        _tier?.Reset();
         bool mayHaveOpaque = false;
         bool toDecode = _latest is null; // one sample is not worth caching the decoded series
         for (int index = _series.Heads[_position]; index >= 0; index = _series[index].Next)
         {
-            mayHaveOpaque |= _snapshot.CollectChunks(_series[index].Source, _series[index].Series, range, _chunks, _missing, toDecode);
+            mayHaveOpaque |= _snapshot.CollectChunks(_series[index].Source, _series[index].Series, range, _chunks, _missing, toDecode, _tier);
         }
 
         MayHaveHistograms = mayHaveOpaque;
@@ -260,7 +261,7 @@ internal sealed class SeriesCursor : ISeriesCursor
         _opaqueChunks.Clear();
         for (int index = _series.Heads[_position]; index >= 0; index = _series[index].Next)
         {
-            _snapshot.CollectOpaque(_series[index].Source, _series[index].Series, range, _opaqueChunks, _missing);
+            _snapshot.CollectOpaque(_series[index].Source, _series[index].Series, range, _opaqueChunks, _missing, _tier);
         }
 
         ReportMissing(_opaqueChunks);

@@ -12,6 +12,7 @@ namespace Tsdb.Storage.Selecting;
 /// <remarks>
 /// As in Prometheus, a chunk that overlaps the range is enough, unless it is masked there. That never reads a block's chunks. For
 /// <see cref="SeriesSelection.LabelsOnly"/> a sample must be in the range, and a chunk is decoded if the index cannot tell (see <see cref="ChunkTimes"/>).
+/// A tiered chunk then counts, so that labels never need the store.
 /// </remarks>
 internal sealed class SeriesPresence(SourceSnapshot snapshot, SeriesSelection selection, CancellationToken cancellationToken) : IDisposable
 {
@@ -45,7 +46,7 @@ internal sealed class SeriesPresence(SourceSnapshot snapshot, SeriesSelection se
         }
 
         bool? known = source < snapshot.Series.Length ? null : snapshot.HasSampleByIndex(source, series, selection.Range, _times ??= new ChunkTimes());
-        return known ?? Decode(source, series);
+        return known ?? (snapshot.IsTiered(source) || Decode(source, series));
     }
 
     /// <summary>Keeps the matches of a source of samples that have data, and of these the first <see cref="SeriesSelection.Limit"/> by labels.</summary>

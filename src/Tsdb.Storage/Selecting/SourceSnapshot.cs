@@ -10,6 +10,8 @@ using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Masking;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Rollups;
+using Tsdb.Storage.Tiering.Reading;
+using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Storage.Selecting;
 
@@ -42,6 +44,9 @@ internal sealed class SourceSnapshot : IDisposable
     /// <summary>The rollup blocks, oldest writes first; empty unless requested.</summary>
     public IReadOnlyList<Block> Rollups => _rollups;
 
+    /// <summary>The storage tier; null if none of the blocks is tiered.</summary>
+    public StorageTier? Tier { get; private set; }
+
     /// <summary>The time of the newest sample of any series in the memtables and blocks.</summary>
     public long NewestNs => Memtables.SelectMany(shard => shard).Select(memtable => memtable.Range).Concat(_blocks.Select(block => block.Meta.Range))
         .Where(range => !range.IsEmpty).Max(range => (long?)range.MaxTimeNs) ?? long.MinValue;
@@ -56,7 +61,8 @@ internal sealed class SourceSnapshot : IDisposable
     /// <param name="blocks">The published blocks.</param>
     /// <param name="masks">The sample masks.</param>
     /// <param name="range">The range.</param>
-    public static SourceSnapshot Take(Shard[] shards, BlockSet blocks, SampleMasks masks, TimeRange range)
+    /// <param name="omitted">Blocks to leave out; may be null.</param>
+    public static SourceSnapshot Take(Shard[] shards, BlockSet blocks, SampleMasks masks, TimeRange range, IReadOnlyCollection<Block>? omitted = null)
     {
         var snapshot = new SourceSnapshot { Memtables = new List<ShardMemtable>[shards.Length] };
         for (int i = 0; i < shards.Length; i++)
@@ -66,6 +72,12 @@ internal sealed class SourceSnapshot : IDisposable
 
         snapshot.Series = Array.ConvertAll(shards, shard => shard.Series);
         blocks.Hold(range, snapshot._blocks);
+        foreach (Block block in omitted?.Where(snapshot._blocks.Remove) ?? [])
+        {
+            block.Release();
+        }
+
+        snapshot.Tier = snapshot._blocks.Find(block => block.IsTiered)?.Tier;
         try
         {
             snapshot.Mask(masks);
@@ -84,6 +96,19 @@ internal sealed class SourceSnapshot : IDisposable
         ObjectDisposedException.ThrowIf(!samples.TryAcquire(), samples);
         return new SourceSnapshot { Memtables = [[samples]], Series = [series] };
     }
+
+    /// <summary>Creates a snapshot of one local block that the caller holds, without masks.</summary>
+    public static SourceSnapshot Of(Block block)
+    {
+        ObjectDisposedException.ThrowIf(!block.TryAcquire(), block);
+        return new SourceSnapshot { _blocks = { block } };
+    }
+
+    /// <summary>Returns true if a source is a tiered block.</summary>
+    public bool IsTiered(int source) => Tier is not null && source >= Series.Length && source < FirstRollup && _blocks[source - Series.Length].IsTiered;
+
+    /// <summary>Returns a range of a series in a tiered block.</summary>
+    public TieredRow TieredRowOf(int source, uint series, TimeRange range) => new(_blocks[source - Series.Length], series, range, _masks?[source]?.Of(series));
 
     /// <summary>Also acquires the rollup blocks of a range. Must be called before the snapshot is shared.</summary>
     public void TakeRollups(RollupSet rollups, TimeRange range)
@@ -174,9 +199,10 @@ internal sealed class SourceSnapshot : IDisposable
     /// <param name="into">Receives the chunks.</param>
     /// <param name="missing">Receives the corrupt chunks; if null, a corrupt chunk throws.</param>
     /// <param name="toDecode">True if the samples will be read; frequently read series are then returned already decoded.</param>
+    /// <param name="tier">Reads tiered chunks. Without it they have no bytes, and only show where samples are.</param>
     /// <returns>False if the source definitely has no opaque values of the series.</returns>
     public bool CollectChunks(
-        int source, uint series, TimeRange range, List<ChunkSlice> into, MissingChunks? missing = null, bool toDecode = false)
+        int source, uint series, TimeRange range, List<ChunkSlice> into, MissingChunks? missing = null, bool toDecode = false, TierReader? tier = null)
     {
         if (source >= FirstRollup)
         {
@@ -185,7 +211,11 @@ internal sealed class SourceSnapshot : IDisposable
 
         bool mayHaveOpaque = false;
         int first = into.Count;
-        if (source >= Series.Length)
+        if (IsTiered(source))
+        {
+            mayHaveOpaque = CollectTiered(source, TieredRowOf(source, series, range), SampleKind.Float, into, missing, tier);
+        }
+        else if (source >= Series.Length)
         {
             int block = source - Series.Length;
             mayHaveOpaque = _blocks[block].CollectChunks(series, range, block, into, missing);
@@ -213,7 +243,7 @@ internal sealed class SourceSnapshot : IDisposable
     }
 
     /// <summary>Like <see cref="CollectChunks"/>, for opaque chunks and leaves.</summary>
-    public void CollectOpaque(int source, uint series, TimeRange range, List<ChunkSlice> into, MissingChunks? missing = null)
+    public void CollectOpaque(int source, uint series, TimeRange range, List<ChunkSlice> into, MissingChunks? missing = null, TierReader? tier = null)
     {
         if (source >= FirstRollup)
         {
@@ -221,7 +251,11 @@ internal sealed class SourceSnapshot : IDisposable
         }
 
         int first = into.Count;
-        if (source >= Series.Length)
+        if (IsTiered(source))
+        {
+            CollectTiered(source, TieredRowOf(source, series, range), SampleKind.Histogram, into, missing, tier);
+        }
+        else if (source >= Series.Length)
         {
             int block = source - Series.Length;
             _blocks[block].CollectOpaque(series, range, block, into, missing);
@@ -239,11 +273,14 @@ internal sealed class SourceSnapshot : IDisposable
     }
 
     /// <summary>Releases all sources if this is the last user.</summary>
-    public void Dispose()
+    public void Dispose() => TryDispose();
+
+    /// <summary>Like <see cref="Dispose"/>; returns true if this was the last user.</summary>
+    public bool TryDispose()
     {
         if (Interlocked.Decrement(ref _users) != 0)
         {
-            return;
+            return false;
         }
 
         foreach (List<ShardMemtable> memtables in Memtables)
@@ -256,7 +293,11 @@ internal sealed class SourceSnapshot : IDisposable
         _rollups.ForEach(block => block.Release());
         _rollups.Clear();
         Memtables = [];
+        return true;
     }
+
+    private bool CollectTiered(int source, in TieredRow row, SampleKind kind, List<ChunkSlice> into, MissingChunks? missing, TierReader? tier) =>
+        tier?.Collect(row, kind, source - Series.Length, into, missing) ?? row.DescribeChunks(kind, source - Series.Length, into);
 
     private void Hide(int source, uint series, TimeRange range, List<ChunkSlice> chunks, int first, MissingChunks? missing)
     {

@@ -31,7 +31,7 @@ internal static class DirectoryContent
     public static IReadOnlyList<string> RecordFiles { get; } = [MetadataFile.Name, ExemplarFile.Name, TombstoneFile.Name, TombstoneFile.CopyName,
         DatabaseFile.Name, DatabaseFile.UnlabeledName, SchemaFile.Name, TenantsName, RulesName];
 
-    /// <summary>The immutable files of a block. Blocks from earlier versions have no parity file.</summary>
+    /// <summary>The immutable files of a block. Blocks from earlier versions have no parity file, and tiered ones no chunks.</summary>
     public static IReadOnlyList<string> BlockFiles { get; } = [BlockNames.Chunks, BlockNames.Index, BlockNames.Meta, BlockNames.Parity];
 
     /// <summary>

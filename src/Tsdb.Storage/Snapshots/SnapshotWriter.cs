@@ -11,6 +11,7 @@ using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Schema;
 using Tsdb.Storage.Telemetry;
+using Tsdb.Storage.Tiering.Store;
 using Tsdb.Storage.Wal.Format;
 using Tsdb.Storage.Wal.Writing;
 
@@ -91,12 +92,17 @@ internal sealed class SnapshotWriter(
             foreach (BlockId id in content.Added)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                ShareBlock(id, snapshot, shared);
+                ShareBlock(id, isTiered: blocks.Exists(block => block.Meta.Id == id && block.IsTiered), snapshot, shared);
             }
 
             foreach (ShardEdit log in content.Shards)
             {
                 EndLog(log, snapshot);
+            }
+
+            if (published.Files.Tier is { } tier)
+            {
+                _files.Replace(snapshot.TierFile, new TierFile(tier.Options.Address).Encode()); // a server on the snapshot must get a holder of its own
             }
 
             _files.SyncDirectory(snapshot.Blocks);
@@ -192,14 +198,14 @@ internal sealed class SnapshotWriter(
         }
     }
 
-    private void ShareBlock(BlockId id, DataDirectory snapshot, SharedFiles shared)
+    private void ShareBlock(BlockId id, bool isTiered, DataDirectory snapshot, SharedFiles shared)
     {
         string from = Path.Combine(dataDirectory.Blocks, id.ToString());
         string to = Path.Combine(snapshot.Blocks, id.ToString());
         _files.CreateDirectory(to);
         bool isExcluded = ExcludedBlocks.Any(block => block.Id == id); // a corrupt block is included as is, and may lack a file
         foreach (string name in DirectoryContent.BlockFiles.Where(
-            name => (!isExcluded && name != BlockNames.Parity) || _files.FileExists(Path.Combine(from, name))))
+            name => (!isExcluded && name != BlockNames.Parity && !(isTiered && name == BlockNames.Chunks)) || _files.FileExists(Path.Combine(from, name))))
         {
             shared.Share(Path.Combine(from, name), Path.Combine(to, name));
         }

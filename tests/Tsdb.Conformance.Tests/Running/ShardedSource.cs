@@ -35,7 +35,7 @@ internal sealed class ShardedSource(ISeriesSource source) : ISeriesSource, IRemo
 
         Stream ResultOf(ShardSet shards)
         {
-            using PartResult result = _member.EvaluatePart(tenant, request, shards, cancellationToken);
+            using PartResult result = _member.EvaluatePart(tenant, request, shards, allowsPartial: false, cancellationToken);
             return new MemoryStream([.. result.Chunks.SelectMany(static chunk => chunk)]);
         }
     }

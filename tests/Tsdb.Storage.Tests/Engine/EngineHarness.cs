@@ -23,9 +23,9 @@ internal sealed class EngineHarness : IAsyncDisposable
 
     public static async Task<EngineHarness> OpenAsync(
         IFileSystem files, int shards = 2, StorageOptions? options = null, TimeProvider? time = null, string folder = "/data",
-        ILoggerFactory? logging = null)
+        ILoggerFactory? logging = null, int seed = 7)
     {
-        var services = new StorageServices(files, time ?? TimeProvider.System, new Random(7), logging ?? NullLoggerFactory.Instance);
+        var services = new StorageServices(files, time ?? TimeProvider.System, new Random(seed), logging ?? NullLoggerFactory.Instance);
         StorageOptions settings = (options ?? new StorageOptions { MemtableBytes = 1 << 20, WalSegmentBytes = 1 << 20 }) with { ShardCount = shards };
         return new EngineHarness(await StorageEngine.OpenAsync(folder, settings, services, CancellationToken.None));
     }

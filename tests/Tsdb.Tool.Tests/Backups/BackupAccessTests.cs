@@ -1,6 +1,7 @@
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
+using Tsdb.Model.Objects;
 using Tsdb.Server.Access;
 using Tsdb.Tool.Backups;
 
@@ -88,7 +89,7 @@ public sealed class BackupAccessTests
 
     private async Task BackUpAndRestoreAsync()
     {
-        using IBackupStore store = _harness.OpenDirectoryStore();
+        using IObjectStore store = _harness.OpenDirectoryStore();
         await _harness.BackUpAsync(store);
         await _harness.RestoreAsync(store, Restored);
     }

@@ -1,3 +1,4 @@
+using Tsdb.Model.Objects;
 using Tsdb.Testing.Files;
 using Tsdb.Tool.Backups;
 
@@ -15,7 +16,7 @@ public sealed class BackupCrashTests
         var backups = new InMemoryFileSystem(); // only this separate backup disk loses power
         var images = new List<(string Call, InMemoryFileSystem Disk)>();
         backups.BeforeCall = (call, path) => images.Add(($"{call} {path}", backups.Crash(survivors, images.Count)));
-        using (IBackupStore original = harness.OpenDirectoryStore(backups))
+        using (IObjectStore original = harness.OpenDirectoryStore(backups))
         {
             await harness.BackUpAsync(original);
             await harness.BackUpAsync(original);
@@ -26,7 +27,7 @@ public sealed class BackupCrashTests
         Assert.That(images, Has.Count.GreaterThan(30));
         foreach ((string call, InMemoryFileSystem image) in images)
         {
-            using IBackupStore store = harness.OpenDirectoryStore(image);
+            using IObjectStore store = harness.OpenDirectoryStore(image);
             foreach (string backup in await BackupCatalog.ListAsync(store, CancellationToken.None))
             {
                 await RestoreAndCompareAsync(store, backup, call);
@@ -36,7 +37,7 @@ public sealed class BackupCrashTests
             await RestoreAndCompareAsync(store, next.Name, call);
         }
 
-        async Task RestoreAndCompareAsync(IBackupStore store, string backup, string call)
+        async Task RestoreAndCompareAsync(IObjectStore store, string backup, string call)
         {
             var disk = new InMemoryFileSystem();
             await harness.RestoreAsync(store, "/restored", backup, disk);
@@ -50,7 +51,7 @@ public sealed class BackupCrashTests
         var harness = new BackupHarness();
         await harness.RunAsync(samples: 10);
         string[] samples = await harness.ReadAsync();
-        using IBackupStore store = harness.OpenDirectoryStore();
+        using IObjectStore store = harness.OpenDirectoryStore();
         await harness.BackUpAsync(store);
         var images = new List<(string Call, InMemoryFileSystem Disk)>();
         var disk = new InMemoryFileSystem();

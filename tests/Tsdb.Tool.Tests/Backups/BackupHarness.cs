@@ -5,6 +5,8 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Objects;
+using Tsdb.ObjectStorage;
 using Tsdb.Storage;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.S3;
@@ -30,7 +32,7 @@ internal sealed class BackupHarness
     public List<CorruptionException> Corruptions { get; } = [];
 
     /// <summary>Opens a store on the test S3 server.</summary>
-    public static IBackupStore Open(
+    public static IObjectStore Open(
         S3Server server, string directory = "db", string secretKey = S3Server.SecretKey, string bucket = S3Server.Bucket, S3Options? options = null)
     {
         var credentials = new BasicAWSCredentials(S3Server.AccessKey, secretKey);
@@ -39,7 +41,7 @@ internal sealed class BackupHarness
     }
 
     /// <summary>Opens a store in the backup directory.</summary>
-    public IBackupStore OpenDirectoryStore(IFileSystem? disk = null) => new DirectoryStore(disk ?? Disk, BackupPath);
+    public IObjectStore OpenDirectoryStore(IFileSystem? disk = null) => new LockedDirectoryStore(disk ?? Disk, BackupPath);
 
     public Task<TimeSeriesDatabase> OpenDatabaseAsync(string directory = DataPath) => OpenDatabaseAsync(Disk, directory);
 
@@ -71,7 +73,7 @@ internal sealed class BackupHarness
     public FakeTimeProvider Clock { get; } = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero)) { AutoAdvanceAmount = TimeSpan.FromSeconds(1) };
 
     /// <summary>Backs up the data directory, and prunes old backups if a number to keep is given.</summary>
-    public async Task<(BackupCatalog Catalog, TransferStats Tally)> BackUpAsync(IBackupStore store, IFileSystem? disk = null, int? keepCount = null)
+    public async Task<(BackupCatalog Catalog, TransferStats Tally)> BackUpAsync(IObjectStore store, IFileSystem? disk = null, int? keepCount = null)
     {
         var stats = new TransferStats();
         IReadOnlyList<string> earlier = await BackupCatalog.ListAsync(store, CancellationToken.None);
@@ -85,7 +87,7 @@ internal sealed class BackupHarness
         return (catalog, stats);
     }
 
-    public async Task<TransferStats> RestoreAsync(IBackupStore store, string directory, string? backup = null, IFileSystem? disk = null)
+    public async Task<TransferStats> RestoreAsync(IObjectStore store, string directory, string? backup = null, IFileSystem? disk = null)
     {
         var stats = new TransferStats();
         string name = await BackupCatalog.FindAsync(store, backup, CancellationToken.None);

@@ -46,7 +46,7 @@ public sealed class BackupSourceTests
     [Test]
     public async Task OpenAsync_DirectoryInUse_UsesTemporarySnapshot()
     {
-        var backups = new DirectoryStore(PhysicalFileSystem.Instance, _directory["backups"]);
+        var backups = new LockedDirectoryStore(PhysicalFileSystem.Instance, _directory["backups"]);
         using (backups)
         using (BackupSource source = await OpenAsync(new Server(_database)))
         {

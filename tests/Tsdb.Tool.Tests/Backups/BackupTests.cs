@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Objects;
 using Tsdb.Testing.S3;
 using Tsdb.Tool.Backups;
 
@@ -13,7 +14,7 @@ public sealed class BackupTests(bool isS3)
 {
     private BackupHarness _harness = null!;
     private S3Server? _server;
-    private IBackupStore _store = null!;
+    private IObjectStore _store = null!;
 
     [SetUp]
     public async Task WriteAndOpenStore()
@@ -100,11 +101,11 @@ public sealed class BackupTests(bool isS3)
     {
         Assert.That(
             async () => await _harness.RestoreAsync(_store, "/restored"),
-            Throws.TypeOf<BackupStoreException>().With.Message.Contains("No backups found at"));
+            Throws.TypeOf<ObjectStoreException>().With.Message.Contains("No backups found at"));
         (BackupCatalog catalog, _) = await _harness.BackUpAsync(_store);
         Assert.That(
             async () => await _harness.RestoreAsync(_store, "/restored", "yesterday's"),
-            Throws.TypeOf<BackupStoreException>().With.Message.Contains($"the newest is {catalog.Name}"));
+            Throws.TypeOf<ObjectStoreException>().With.Message.Contains($"the newest is {catalog.Name}"));
     }
 
     [Test]

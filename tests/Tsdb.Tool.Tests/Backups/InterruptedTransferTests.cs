@@ -1,3 +1,5 @@
+using Tsdb.Model.Objects;
+using Tsdb.ObjectStorage;
 using Tsdb.Testing.Processes;
 using Tsdb.Testing.S3;
 using Tsdb.Tool.Backups;
@@ -9,7 +11,7 @@ public sealed class InterruptedTransferTests
 {
     private BackupHarness _harness = null!;
     private S3Server _server = null!;
-    private IBackupStore _store = null!;
+    private IObjectStore _store = null!;
 
     [SetUp]
     public void Open()
@@ -34,7 +36,7 @@ public sealed class InterruptedTransferTests
         _server.ShouldAbort = (method, key) => method == "PUT" && IsPart(key) && Interlocked.Decrement(ref remaining) < 0;
         Assert.That(
             async () => await _harness.BackUpAsync(_store),
-            Throws.TypeOf<BackupStoreException>()
+            Throws.TypeOf<ObjectStoreException>()
                 .With.Message.Contains("s3://backups/db/parts/").And.Message.Contains("run the command again to resume"));
         int uploaded = _server.Objects.Keys.Count(IsPart);
         Assert.That(await BackupCatalog.ListAsync(_store, CancellationToken.None), Is.Empty);
@@ -71,7 +73,7 @@ public sealed class InterruptedTransferTests
         (BackupCatalog catalog, _) = await _harness.BackUpAsync(_store);
         BackupFile large = catalog.Files.First(file => file.Parts.Count > 1);
         _server.ShouldAbort = (method, key) => method == "GET" && key.EndsWith(large.Parts[1], StringComparison.Ordinal);
-        Assert.That(async () => await _harness.RestoreAsync(_store, "/restored"), Throws.TypeOf<BackupStoreException>().With.Message.Contains(large.Parts[1]));
+        Assert.That(async () => await _harness.RestoreAsync(_store, "/restored"), Throws.TypeOf<ObjectStoreException>().With.Message.Contains(large.Parts[1]));
 
         _server.ShouldAbort = (_, _) => false;
         TransferStats stats = await _harness.RestoreAsync(_store, "/restored");
@@ -151,10 +153,10 @@ public sealed class InterruptedTransferTests
     {
         await _harness.RunAsync();
         _server.ShouldHang = (method, _) => method == stalledMethod;
-        using IBackupStore store = BackupHarness.Open(_server, options: new S3Options { IdleTimeout = TimeSpan.FromMilliseconds(500), Retries = 0 });
+        using IObjectStore store = BackupHarness.Open(_server, options: new S3Options { IdleTimeout = TimeSpan.FromMilliseconds(500), Retries = 0 });
         Assert.That(
             async () => await _harness.BackUpAsync(store),
-            Throws.TypeOf<BackupStoreException>().With.Message.Contains("idle for 0.5 s").And.Message.Contains("run the command again"));
+            Throws.TypeOf<ObjectStoreException>().With.Message.Contains("idle for 0.5 s").And.Message.Contains("run the command again"));
     }
 
     [Test]
@@ -163,7 +165,7 @@ public sealed class InterruptedTransferTests
         await _harness.RunAsync();
         int requests = 0;
         _server.ShouldHang = (_, _) => Interlocked.Increment(ref requests) == 5;
-        using IBackupStore store = BackupHarness.Open(_server, options: new S3Options { IdleTimeout = TimeSpan.FromSeconds(2) });
+        using IObjectStore store = BackupHarness.Open(_server, options: new S3Options { IdleTimeout = TimeSpan.FromSeconds(2) });
         await _harness.BackUpAsync(store);
         await _harness.RestoreAsync(store, "/restored");
         Assert.That(await _harness.ReadAsync("/restored"), Is.EqualTo(await _harness.ReadAsync()));
@@ -178,7 +180,7 @@ public sealed class InterruptedTransferTests
         _server.ShouldAbort = (method, key) =>
             method == "GET" && key.StartsWith("db/backups/", StringComparison.Ordinal) && _server.Objects.TryRemove(part, out _);
 
-        Assert.That(async () => await _harness.BackUpAsync(_store), Throws.TypeOf<BackupStoreException>().With.Message.Contains("deleted during the backup"));
+        Assert.That(async () => await _harness.BackUpAsync(_store), Throws.TypeOf<ObjectStoreException>().With.Message.Contains("deleted during the backup"));
 
         await _harness.BackUpAsync(_store);
         Assert.That(_server.Objects.Keys, Does.Contain(part));
@@ -189,9 +191,9 @@ public sealed class InterruptedTransferTests
     public async Task BackUp_RequestRejected_ReportsCauseAndRemedy(string bucket, string secretKey, string cause, string hint)
     {
         await _harness.RunAsync();
-        using IBackupStore store = BackupHarness.Open(_server, secretKey: secretKey, bucket: bucket);
+        using IObjectStore store = BackupHarness.Open(_server, secretKey: secretKey, bucket: bucket);
         Assert.That(
-            async () => await _harness.BackUpAsync(store), Throws.TypeOf<BackupStoreException>().With.Message.Contains(cause).And.Message.Contains(hint));
+            async () => await _harness.BackUpAsync(store), Throws.TypeOf<ObjectStoreException>().With.Message.Contains(cause).And.Message.Contains(hint));
         Assert.That(_server.Objects, Is.Empty);
     }
 

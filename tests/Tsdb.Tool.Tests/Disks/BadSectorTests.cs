@@ -83,7 +83,7 @@ public sealed class BadSectorTests
     private async Task<bool> TryBackUpAsync(string badFile, string restored)
     {
         var errors = new List<CorruptionException>();
-        using var store = new DirectoryStore(PhysicalFileSystem.Instance, restored + ".backup");
+        using var store = new LockedDirectoryStore(PhysicalFileSystem.Instance, restored + ".backup");
         try
         {
             var writer = new BackupWriter(PhysicalFileSystem.Instance, Data, store, new TransferStats(), TimeProvider.System, errors.Add);

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Tsdb.Model.Objects;
+using Tsdb.ObjectStorage;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.S3;
 using Tsdb.Tool.Backups;
@@ -63,7 +65,7 @@ public sealed class BackupVerbTests
         }
 
         var console = new TextConsole();
-        using var store = new DirectoryStore(Storage.Files.PhysicalFileSystem.Instance, _directory["backups"]);
+        using var store = new LockedDirectoryStore(Storage.Files.PhysicalFileSystem.Instance, _directory["backups"]);
         await BackupsVerb.ShowAsync(store, console.Console, CancellationToken.None);
         Assert.That(console.Rows.Skip(1).Select(row => row.Split('|')[^1]), Is.EqualTo(new[] { "0.0", "0.0" }));
     }
@@ -106,7 +108,7 @@ public sealed class BackupVerbTests
         {
             Assert.That(
                 async () => await RunAsync(BackupsVerb.Create(), directory),
-                Throws.TypeOf<BackupStoreException>().With.Message.Contains($"No backups found at {directory}"));
+                Throws.TypeOf<ObjectStoreException>().With.Message.Contains($"No backups found at {directory}"));
         }
 
         Assert.That(Directory.Exists(_directory["missing"]), Is.False);

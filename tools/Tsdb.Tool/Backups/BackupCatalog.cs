@@ -1,4 +1,5 @@
 using System.Globalization;
+using Tsdb.Model.Objects;
 
 namespace Tsdb.Tool.Backups;
 
@@ -36,7 +37,7 @@ internal sealed record BackupCatalog(string Name, IReadOnlyList<BackupFile> File
         name.Split('-')[0], TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time) ? time : default;
 
     /// <summary>The names of the backups in a store, oldest first.</summary>
-    public static async Task<IReadOnlyList<string>> ListAsync(IBackupStore store, CancellationToken cancellationToken) =>
+    public static async Task<IReadOnlyList<string>> ListAsync(IObjectStore store, CancellationToken cancellationToken) =>
     [
         .. from found in await store.ListAsync(Directory, cancellationToken)
            where found.Name.EndsWith(Extension, StringComparison.Ordinal)
@@ -44,17 +45,17 @@ internal sealed record BackupCatalog(string Name, IReadOnlyList<BackupFile> File
     ];
 
     /// <summary>Returns the name of the requested backup, or of the newest.</summary>
-    /// <exception cref="BackupStoreException">There is no such backup.</exception>
-    public static async Task<string> FindAsync(IBackupStore store, string? requestedName, CancellationToken cancellationToken)
+    /// <exception cref="ObjectStoreException">There is no such backup.</exception>
+    public static async Task<string> FindAsync(IObjectStore store, string? requestedName, CancellationToken cancellationToken)
     {
         IReadOnlyList<string> all = await ListAsync(store, cancellationToken);
         return all.LastOrDefault(name => requestedName is null || name == requestedName)
-            ?? throw new BackupStoreException(
+            ?? throw new ObjectStoreException(
                 all.Count == 0 ? $"No backups found at {store.Address}." : $"Backup {requestedName} not found at {store.Address}; the newest is {all[^1]}.");
     }
 
     /// <summary>Reads a catalog.</summary>
-    public static async Task<BackupCatalog> ReadAsync(IBackupStore store, string name, CancellationToken cancellationToken)
+    public static async Task<BackupCatalog> ReadAsync(IObjectStore store, string name, CancellationToken cancellationToken)
     {
         using StoredBytes bytes = await store.ReadAsync(PathOf(name), cancellationToken);
         return BackupCatalogFile.Decode(bytes.Memory.Span, $"{store.Address}/{PathOf(name)}");

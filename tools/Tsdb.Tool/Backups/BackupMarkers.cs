@@ -1,3 +1,5 @@
+using Tsdb.Model.Objects;
+
 namespace Tsdb.Tool.Backups;
 
 /// <summary>
@@ -10,7 +12,7 @@ namespace Tsdb.Tool.Backups;
 /// </remarks>
 /// <param name="store">The store.</param>
 /// <param name="time">The clock for retry delays and marker renewal.</param>
-internal sealed class BackupMarkers(IBackupStore store, TimeProvider time)
+internal sealed class BackupMarkers(IObjectStore store, TimeProvider time)
 {
     /// <summary>The directory of the markers in a store.</summary>
     public const string Directory = "running";
@@ -61,7 +63,7 @@ internal sealed class BackupMarkers(IBackupStore store, TimeProvider time)
         {
             await store.DeleteAsync(PathOf(_backup), cancellationToken);
         }
-        catch (BackupStoreException)
+        catch (ObjectStoreException)
         {
             // The user may be allowed to write but not to delete. A later run with that permission removes the marker.
         }

@@ -1,9 +1,11 @@
+using Tsdb.Model.Objects;
+
 namespace Tsdb.Tool.Backups;
 
 /// <summary>Deletes old backups and unreferenced parts.</summary>
 /// <param name="store">The backup store.</param>
 /// <param name="time">Measures elapsed time only.</param>
-internal sealed class BackupPruner(IBackupStore store, TimeProvider time)
+internal sealed class BackupPruner(IObjectStore store, TimeProvider time)
 {
     // Measured by the store's clock. A younger part may belong to a backup that is running or will resume.
     private static readonly TimeSpan MinPartAge = TimeSpan.FromDays(1);

@@ -1,7 +1,10 @@
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
+using Tsdb.Model.Objects;
 using Tsdb.Storage.Blocks.Format;
+using Tsdb.Storage.Blocks.Repair;
 using Tsdb.Storage.Manifests;
+using Tsdb.Tool.Tiering;
 
 namespace Tsdb.Tool.Backups;
 
@@ -11,7 +14,7 @@ namespace Tsdb.Tool.Backups;
 /// <param name="dataDirectory">The new directory.</param>
 /// <param name="store">The backup store.</param>
 /// <param name="stats">Receives progress.</param>
-internal sealed class BackupRestorer(IFileSystem files, string dataDirectory, IBackupStore store, TransferStats stats)
+internal sealed class BackupRestorer(IFileSystem files, string dataDirectory, IObjectStore store, TransferStats stats)
 {
     private const int MaxConcurrentParts = 4;
     private const string TempExtension = ".tmp";
@@ -21,10 +24,13 @@ internal sealed class BackupRestorer(IFileSystem files, string dataDirectory, IB
     private readonly List<byte> _leaves = []; // of the file being written
     private IWritableFile? _file;
 
+    /// <summary>Takes the blocks that are due for a storage tier; null to keep all blocks local.</summary>
+    public RestoreTier? Tier { private get; init; }
+
     /// <summary>Downloads, verifies and writes every part that an earlier attempt has not restored.</summary>
     /// <exception cref="DataFolderException">The directory has other content.</exception>
     /// <exception cref="CorruptionException">The backup is corrupt.</exception>
-    /// <exception cref="BackupStoreException">The store cannot be read.</exception>
+    /// <exception cref="ObjectStoreException">The store cannot be read.</exception>
     public async Task RestoreAsync(BackupCatalog catalog, CancellationToken cancellationToken)
     {
         stats.AddExpected(catalog.LengthBytes);
@@ -47,10 +53,36 @@ internal sealed class BackupRestorer(IFileSystem files, string dataDirectory, IB
         marker.End();
     }
 
+    // Block by block, so that the disk needs room for only one of those that go to the tier.
     private async Task WriteAsync(BackupCatalog catalog, CancellationToken cancellationToken)
     {
+        foreach (IGrouping<string, BackupFile> group in catalog.Files.GroupBy(file => Path.GetDirectoryName(PathOf(file))!))
+        {
+            bool isBlock = group.Any(file => Path.GetFileName(file.Path) == BlockNames.Meta);
+            if (isBlock && Tier?.Has(group.Key) == true)
+            {
+                stats.Add(group.Sum(file => file.Digest.LengthBytes), isTransferred: false);
+                _directories.UnionWith([group.Key, Path.GetDirectoryName(group.Key)!]);
+                continue;
+            }
+
+            await WriteAsync(group, cancellationToken);
+            if (isBlock && BlockMetaFile.TryRead(files, Path.Combine(group.Key, BlockNames.Meta)) is { } meta)
+            {
+                if (meta.FilesId != meta.Id && !group.Any(file => Path.GetFileName(file.Path) == BlockNames.Parity))
+                {
+                    BlockRepairer.ReplaceParity(files, group.Key, meta); // it was tiered when it was backed up
+                }
+
+                await (Tier?.AddIfDueAsync(meta, cancellationToken) ?? Task.CompletedTask);
+            }
+        }
+    }
+
+    private async Task WriteAsync(IEnumerable<BackupFile> group, CancellationToken cancellationToken)
+    {
         await using var window = new WorkWindow<Piece>(MaxConcurrentParts, Write, cancellationToken);
-        foreach (BackupFile file in catalog.Files)
+        foreach (BackupFile file in group)
         {
             for (int part = 0; part < file.Parts.Count; part++)
             {

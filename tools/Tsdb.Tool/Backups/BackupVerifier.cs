@@ -1,4 +1,5 @@
 using Tsdb.Model.Errors;
+using Tsdb.Model.Objects;
 
 namespace Tsdb.Tool.Backups;
 
@@ -6,14 +7,14 @@ namespace Tsdb.Tool.Backups;
 /// <param name="store">The backup store.</param>
 /// <param name="stats">Receives progress.</param>
 /// <param name="onCorrupt">Called for each corrupt part, with the first backup that references it.</param>
-internal sealed class BackupVerifier(IBackupStore store, TransferStats stats, Action<string, Exception> onCorrupt)
+internal sealed class BackupVerifier(IObjectStore store, TransferStats stats, Action<string, Exception> onCorrupt)
 {
     private const int MaxConcurrentParts = 4;
 
     private readonly StoredParts _parts = new(store);
 
     /// <summary>Verifies all backups, continuing after corruption.</summary>
-    /// <exception cref="BackupStoreException">The store cannot be listed.</exception>
+    /// <exception cref="ObjectStoreException">The store cannot be listed.</exception>
     public async Task VerifyAsync(CancellationToken cancellationToken)
     {
         var referenced = new Dictionary<string, (string Backup, BackupFile File, int Part)>(StringComparer.Ordinal);
@@ -60,7 +61,7 @@ internal sealed class BackupVerifier(IBackupStore store, TransferStats stats, Ac
             (StoredBytes bytes, _) = await _parts.ReadAsync(file, part, cancellationToken);
             bytes.Dispose();
         }
-        catch (Exception error) when (error is CorruptionException or BackupStoreException)
+        catch (Exception error) when (error is CorruptionException or ObjectStoreException)
         {
             onCorrupt(backup, error);
         }

@@ -1,9 +1,9 @@
 using System.Buffers;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
+using Tsdb.Model.Objects;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Files;
-using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Snapshots;
 
 namespace Tsdb.Tool.Backups;
@@ -19,7 +19,7 @@ namespace Tsdb.Tool.Backups;
 /// <param name="time">Measures elapsed time only.</param>
 /// <param name="onCorrupt">Called for corrupt block files, which are backed up as they are, and for a corrupt catalog of the newest backup.</param>
 internal sealed class BackupWriter(
-    IFileSystem files, string directory, IBackupStore store, TransferStats stats, TimeProvider time, Action<CorruptionException> onCorrupt)
+    IFileSystem files, string directory, IObjectStore store, TransferStats stats, TimeProvider time, Action<CorruptionException> onCorrupt)
 {
     private const int MaxConcurrentParts = 4;
 
@@ -30,11 +30,12 @@ internal sealed class BackupWriter(
     /// <summary>Uploads the missing parts, then the catalog.</summary>
     /// <param name="name">A unique name for the backup.</param>
     /// <param name="cancellationToken">Cancels the backup; the next one reuses the uploaded parts.</param>
-    /// <exception cref="BackupStoreException">The store cannot be read or written.</exception>
+    /// <exception cref="ObjectStoreException">The store cannot be read or written.</exception>
     public async Task<BackupCatalog> WriteAsync(string name, CancellationToken cancellationToken)
     {
-        string[] paths = [.. DirectoryContent.List(files, new DataDirectory(directory), Manifest.Read(files, directory)).Where(CheckExists)];
-        stats.AddExpected(paths.Sum(LengthOf));
+        using var source = new BackupFiles(files, new DataDirectory(directory));
+        string[] paths = source.List(onCorrupt);
+        stats.AddExpected(paths.Sum(path => LengthOf(source, path)));
         await _markers.BeginBackupAsync(name, cancellationToken);
         await LoadExistingAsync(cancellationToken);
         Dictionary<string, FileDigest> digests = ReadDigests(paths);
@@ -43,7 +44,7 @@ internal sealed class BackupWriter(
         {
             foreach (string path in paths)
             {
-                written.Add(await WriteFileAsync(path, digests.TryGetValue(path, out FileDigest digest) ? digest : null, window, cancellationToken));
+                written.Add(await WriteFileAsync(source, path, digests.TryGetValue(path, out FileDigest digest) ? digest : null, window, cancellationToken));
             }
 
             await window.CompleteAsync();
@@ -63,7 +64,7 @@ internal sealed class BackupWriter(
         missing.ExceptWith(await ListPartsAsync(cancellationToken));
         if (missing.Count > 0)
         {
-            throw new BackupStoreException(
+            throw new ObjectStoreException(
                 $"{missing.Count} parts at {store.Address} were deleted during the backup. Run the backup again to upload them.");
         }
     }
@@ -86,7 +87,7 @@ internal sealed class BackupWriter(
         {
             onCorrupt(error); // without the catalog no file is known, so every file is read
         }
-        catch (BackupStoreException)
+        catch (ObjectStoreException)
         {
             // Another backup to the same store may have deleted this catalog. If the store itself fails, the next request reports it.
         }
@@ -114,7 +115,8 @@ internal sealed class BackupWriter(
         return digests;
     }
 
-    private async Task<BackupFile> WriteFileAsync(string path, FileDigest? expected, WorkWindow<int> window, CancellationToken cancellationToken)
+    private async Task<BackupFile> WriteFileAsync(
+        BackupFiles source, string path, FileDigest? expected, WorkWindow<int> window, CancellationToken cancellationToken)
     {
         string name = path.Replace(Path.DirectorySeparatorChar, '/');
         if (expected is { } digest && _known.TryGetValue(digest, out BackupFile? same) && same.Parts.All(_stored.Contains))
@@ -128,7 +130,7 @@ internal sealed class BackupWriter(
             return await WriteTokensAsync(cancellationToken);
         }
 
-        using IReadableFile file = files.OpenForReading(Path.Combine(directory, path));
+        using IReadableFile file = source.Open(path, cancellationToken);
         var parts = new List<string>();
         var leaves = new List<byte>();
         for (int part = 0; part < BackupFile.PartCountOf(file.LengthBytes); part++)
@@ -189,21 +191,9 @@ internal sealed class BackupWriter(
         return length;
     }
 
-    private bool CheckExists(string path)
+    private static long LengthOf(BackupFiles source, string path)
     {
-        string full = Path.Combine(directory, path);
-        bool exists = files.FileExists(full);
-        if (!exists)
-        {
-            onCorrupt(new CorruptionException(full, 0, "the file is missing"));
-        }
-
-        return exists;
-    }
-
-    private long LengthOf(string path)
-    {
-        using IReadableFile file = files.OpenForReading(Path.Combine(directory, path));
+        using IReadableFile file = source.Open(path, CancellationToken.None);
         return file.LengthBytes;
     }
 }

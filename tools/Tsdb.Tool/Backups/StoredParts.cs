@@ -1,11 +1,12 @@
 using Tsdb.Model.Errors;
+using Tsdb.Model.Objects;
 using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Tool.Backups;
 
 /// <summary>Reads parts of backups, and checks the bytes of each before it returns them. Safe for concurrent use.</summary>
 /// <param name="store">The backup store.</param>
-internal sealed class StoredParts(IBackupStore store)
+internal sealed class StoredParts(IObjectStore store)
 {
     /// <summary>Reads a part; the caller disposes its bytes.</summary>
     /// <returns>The bytes, and the leaves of the Merkle tree over them.</returns>

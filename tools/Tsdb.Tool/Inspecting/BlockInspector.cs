@@ -2,6 +2,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Reading;
+using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Tool.Inspecting;
 
@@ -31,8 +32,14 @@ internal sealed class BlockInspector(IFileSystem files, InspectionReport report,
         }
 
         ShowMeta(meta);
-        bool isIndexIntact = _fileView.Show(Path.Combine(directory, BlockNames.Index), BlockFileFormat.IndexMagic, meta.Id, meta.Index);
-        bool isChunksFrameIntact = _fileView.Show(Path.Combine(directory, BlockNames.Chunks), BlockFileFormat.ChunksMagic, meta.Id, meta.Chunks);
+        bool isIndexIntact = _fileView.Show(Path.Combine(directory, BlockNames.Index), BlockFileFormat.IndexMagic, meta.FilesId, meta.Index);
+        if (meta.Tier is { } tiered)
+        {
+            report.Note($"The chunks are in the storage tier, under {ObjectNames.DirectoryOf(tiered.Id)}. tsdb verify --tier verifies them.");
+            return;
+        }
+
+        bool isChunksFrameIntact = _fileView.Show(Path.Combine(directory, BlockNames.Chunks), BlockFileFormat.ChunksMagic, meta.FilesId, meta.Chunks);
         if (isIndexIntact && isChunksFrameIntact)
         {
             report.TryCheck(() => ShowSeries(directory));

@@ -13,6 +13,8 @@ using Tsdb.Storage.Files;
 using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Masking;
 using Tsdb.Storage.Recovery;
+using Tsdb.Storage.Tiering.Store;
+using Tsdb.Tool.Tiering;
 
 namespace Tsdb.Tool.Repairing;
 
@@ -24,10 +26,20 @@ namespace Tsdb.Tool.Repairing;
 /// <param name="services">The file system, clock and random source.</param>
 /// <param name="report">Receives a message for each action.</param>
 /// <param name="allowsUnlocked">As <see cref="StorageOptions.AllowUnlockedFolder"/>.</param>
-internal sealed class DataDirectoryRepairer(DataDirectory directory, StorageServices services, Action<string> report, bool allowsUnlocked = false)
+/// <param name="tier">The directory's storage tier; null if it has none.</param>
+internal sealed class DataDirectoryRepairer(
+    DataDirectory directory, StorageServices services, Action<string> report, bool allowsUnlocked = false, StorageTier? tier = null)
 {
     private readonly IFileSystem _files = services.Files;
-    private readonly BlockFiles _blocks = new(directory, services.Files, services.Time, services.Random, NullLogger.Instance);
+    private readonly BlockFiles _blocks = new(directory, services.Files, services.Time, services.Random, NullLogger.Instance)
+    {
+        Tier = tier,
+    };
+
+    /// <summary>True to repair only the local files of tiered blocks.</summary>
+    public bool SkipsTier { private get; init; }
+
+    private TieredBlockRepairer Tiered => new(tier is null ? throw DirectoryTier.Unknown(directory) : _blocks, report);
 
     /// <summary>Repairs all corrupt blocks.</summary>
     /// <returns>The number of repaired blocks.</returns>
@@ -54,6 +66,16 @@ internal sealed class DataDirectoryRepairer(DataDirectory directory, StorageServ
             repaired += TryRepair(id, manifest, cancellationToken) ? 1 : 0;
         }
 
+        foreach (BlockMeta block in manifest.State.Blocks.Select(_blocks.TryReadMeta).OfType<BlockMeta>().Where(block => block.Tier is not null && !SkipsTier))
+        {
+            (bool isRepaired, bool isIntact) = Tiered.RepairAsync(block, cancellationToken).GetAwaiter().GetResult();
+            repaired += isRepaired ? 1 : 0;
+            if (!isIntact)
+            {
+                Salvage(_blocks.Open(block.Id), manifest, cancellationToken);
+            }
+        }
+
         return repaired;
     }
 
@@ -71,6 +93,11 @@ internal sealed class DataDirectoryRepairer(DataDirectory directory, StorageServ
             report($"The {BlockNames.Meta} of block {id} was corrupt and has been rebuilt from the block's index.");
         }
 
+        if (_blocks.TryReadMeta(id) is { Tier: not null } tiered && FindIntact(id) is null)
+        {
+            isRepaired |= Tiered.TryRestoreIndexAsync(tiered, cancellationToken).GetAwaiter().GetResult();
+        }
+
         var errors = new List<CorruptionException>();
         Block block;
         try
@@ -85,20 +112,37 @@ internal sealed class DataDirectoryRepairer(DataDirectory directory, StorageServ
             return true;
         }
 
-        Block? salvaged = null;
         try
         {
             new BlockScrubber(block, errors.Add).Run();
-            if (errors.Count == 0)
-            {
-                return TryRebuildParity(block.Meta) || isMetaRebuilt || isRepaired;
-            }
+        }
+        catch
+        {
+            block.Release();
+            throw;
+        }
 
+        if (errors.Count == 0)
+        {
+            block.Release();
+            return TryRebuildParity(block.Meta) || isMetaRebuilt || isRepaired;
+        }
+
+        errors.ForEach(corruption => report(corruption.Message));
+        Salvage(block, manifest, cancellationToken);
+        return true;
+    }
+
+    // Releases the block.
+    private void Salvage(Block block, Manifest manifest, CancellationToken cancellationToken)
+    {
+        Block? salvaged = null;
+        try
+        {
             salvaged = CopyIntact(block, cancellationToken);
-            errors.ForEach(corruption => report(corruption.Message));
-            long lost = block.Meta.SampleCount - (salvaged?.Meta.SampleCount ?? 0);
+            long lost = block.IsTiered ? block.Corruption.SampleCount : block.Meta.SampleCount - (salvaged?.Meta.SampleCount ?? 0);
             string rest = salvaged is null ? "" : $"; the rest were copied to block {salvaged.Meta.Id}";
-            report($"Block {id}: {lost} of {block.Meta.SampleCount} samples are lost{rest}.");
+            report($"Block {block.Meta.Id}: {lost} of {block.Meta.SampleCount} samples are lost{rest}.");
         }
         finally
         {
@@ -106,8 +150,7 @@ internal sealed class DataDirectoryRepairer(DataDirectory directory, StorageServ
             block.Release();
         }
 
-        Replace(id, salvaged?.Meta.Id, manifest);
-        return true;
+        Replace(block.Meta.Id, salvaged?.Meta.Id, manifest);
     }
 
     // Returns the block's metadata, or null if the block is corrupt.
@@ -165,7 +208,7 @@ internal sealed class DataDirectoryRepairer(DataDirectory directory, StorageServ
         {
             Missing = new MissingChunks(new ReadingNotes()),
         };
-        while (compactor.Advance())
+        while (compactor.Advance(cancellationToken))
         {
             cancellationToken.ThrowIfCancellationRequested();
         }

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using Spectre.Console;
+using Tsdb.Model.Objects;
+using Tsdb.ObjectStorage;
 using Tsdb.Storage.Files;
 using Tsdb.Tool.Backups;
 using Tsdb.Tool.Display;
@@ -37,7 +39,7 @@ internal static class BackupVerb
         command.SetAction(async (parsed, cancellationToken) =>
         {
             string path = LocalDirectory.Parse(parsed.GetValue(directory)!);
-            using IBackupStore store = stores.Open(parsed, parsed.GetValue(to)!);
+            using IObjectStore store = stores.Open(parsed, parsed.GetValue(to)!);
             using HttpClient client = ServerOption.Connect(parsed.GetValue(server)!, SnapshotTimeout);
             using BackupSource source = await BackupSource.OpenAsync(PhysicalFileSystem.Instance, path, client, parsed.GetValue(unlocked), cancellationToken);
             return await RunAsync(source, store, parsed.GetValue(keep), cancellationToken);
@@ -45,7 +47,7 @@ internal static class BackupVerb
         return command;
     }
 
-    private static async Task<int> RunAsync(BackupSource source, IBackupStore store, int? keepCount, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(BackupSource source, IObjectStore store, int? keepCount, CancellationToken cancellationToken)
     {
         int errorCount = 0;
         var stats = new TransferStats();

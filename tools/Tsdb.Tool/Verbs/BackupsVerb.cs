@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Spectre.Console;
+using Tsdb.Model.Objects;
 using Tsdb.Tool.Backups;
 using Tsdb.Tool.Display;
 
@@ -19,7 +20,7 @@ internal static class BackupsVerb
         var stores = new StoreOptions(command);
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            using IBackupStore store = stores.Open(parsed, parsed.GetValue(at)!);
+            using IObjectStore store = stores.Open(parsed, parsed.GetValue(at)!);
             await BackupCatalog.FindAsync(store, requestedName: null, cancellationToken); // throws when there is none: an empty list would look like success
             int errorCount = parsed.GetValue(verify) ? await VerifyAsync(store, cancellationToken) : 0;
             if (errorCount == 0)
@@ -33,7 +34,7 @@ internal static class BackupsVerb
     }
 
     /// <summary>Shows the backups of a store: the size of each, and what it takes beyond those before it.</summary>
-    public static async Task ShowAsync(IBackupStore store, IAnsiConsole console, CancellationToken cancellationToken)
+    public static async Task ShowAsync(IObjectStore store, IAnsiConsole console, CancellationToken cancellationToken)
     {
         var parts = new HashSet<string>(StringComparer.Ordinal);
         Table table = new Table().AddColumn("backup").AddColumn("files").AddColumn("MB").AddColumn("MB added");
@@ -55,7 +56,7 @@ internal static class BackupsVerb
         console.Write(table);
     }
 
-    private static async Task<int> VerifyAsync(IBackupStore store, CancellationToken cancellationToken)
+    private static async Task<int> VerifyAsync(IObjectStore store, CancellationToken cancellationToken)
     {
         int errorCount = 0;
         var stats = new TransferStats();

@@ -27,6 +27,7 @@ internal static class CommandTree
             BackupsVerb.Create(),
             RestoreVerb.Create(),
             ClusterVerb.Create(),
+            TierVerb.Create(),
             TokenVerb.Create(),
             TenantVerb.Create(),
             CertificateVerb.Create(),

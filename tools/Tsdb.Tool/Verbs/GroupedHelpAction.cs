@@ -14,13 +14,14 @@ internal sealed class GroupedHelpAction : SynchronousCommandLineAction
         ("Monitoring commands", ["rules", "scrape"]),
         ("Maintenance commands", ["inspect", "verify", "repair"]),
         ("Backup commands", ["backup", "backups", "restore"]),
-        ("Administration commands", ["cluster", "token", "tenant", "certificate"]),
+        ("Administration commands", ["cluster", "tier", "token", "tenant", "certificate"]),
     ];
 
     private static readonly (string Heading, string[] Names)[] OptionGroups =
     [
         ("CSV options", ["--columns", "--time-format", "--date-order", "--timezone", "--delimiter", "--decimal"]),
         ("S3 options", ["--endpoint", "--region", "--profile"]),
+        ("Storage tier options", ["--tier", "--tier-after", "--tier-endpoint", "--tier-region"]),
         ("Connection options", ["--server", "--connections", "--lines-per-request", "--token", "--tenant"]),
         ("General options", ["--help", "--version"]),
     ];

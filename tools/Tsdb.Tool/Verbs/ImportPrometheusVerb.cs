@@ -3,6 +3,7 @@ using System.Globalization;
 using Spectre.Console;
 using Tsdb.Embedded;
 using Tsdb.Ingest.PrometheusData;
+using Tsdb.ObjectStorage;
 using Tsdb.Storage.Files;
 using Tsdb.Tool.Backups;
 using Tsdb.Tool.Display;

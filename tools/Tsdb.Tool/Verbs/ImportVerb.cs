@@ -3,6 +3,7 @@ using Spectre.Console;
 using Tsdb.Embedded;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.ObjectStorage;
 using Tsdb.Storage;
 using Tsdb.Tool.Backups;
 using Tsdb.Tool.Display;

@@ -4,8 +4,10 @@ using Spectre.Console;
 using Tsdb.Model.Files;
 using Tsdb.Storage;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Tiering.Store;
 using Tsdb.Tool.Display;
 using Tsdb.Tool.Repairing;
+using Tsdb.Tool.Tiering;
 
 namespace Tsdb.Tool.Verbs;
 
@@ -15,16 +17,20 @@ internal static class RepairVerb
     public static Command Create()
     {
         var directory = new Argument<string>("directory") { Description = "Data directory; must not be in use by a server" };
+        var skipTier = new Option<bool>("--skip-tier") { Description = "Do not download and verify the blocks in the storage tier" };
         var command = new Command(
             "repair",
             "Repair corrupt blocks and rebuild a corrupt MANIFEST.\nCopies the intact chunks of corrupt blocks to new blocks and reports what is lost.\n"
             + "The corrupt originals are moved to the quarantine directory.")
         {
             directory,
+            skipTier,
         };
         Option<bool> unlocked = UnlockedDirectoryOption.AddTo(command);
         command.SetAction((parsed, cancellationToken) => Task.Run(
-            () => Run(parsed.GetValue(directory)!, PhysicalFileSystem.Instance, ResultConsole.Create(), parsed.GetValue(unlocked), cancellationToken),
+            () => Run(
+                parsed.GetValue(directory)!, PhysicalFileSystem.Instance, ResultConsole.Create(), parsed.GetValue(unlocked), parsed.GetValue(skipTier),
+                cancellationToken),
             cancellationToken));
         return command;
     }
@@ -35,12 +41,14 @@ internal static class RepairVerb
 
     /// <summary>Repairs a data directory on the given file system.</summary>
     public static void Run(string directory, IFileSystem disk, IAnsiConsole console, CancellationToken cancellationToken) =>
-        Run(directory, disk, console, allowsUnlocked: false, cancellationToken);
+        Run(directory, disk, console, allowsUnlocked: false, skipsTier: false, cancellationToken);
 
-    private static void Run(string directory, IFileSystem disk, IAnsiConsole console, bool allowsUnlocked, CancellationToken cancellationToken)
+    private static void Run(string directory, IFileSystem disk, IAnsiConsole console, bool allowsUnlocked, bool skipsTier, CancellationToken cancellationToken)
     {
         var services = new StorageServices(disk, TimeProvider.System, Random.Shared, NullLoggerFactory.Instance);
-        int repaired = new DataDirectoryRepairer(new DataDirectory(directory), services, console.WriteLine, allowsUnlocked).Repair(cancellationToken);
+        var data = new DataDirectory(directory);
+        using StorageTier? tier = DirectoryTier.TryOpen(disk, data);
+        int repaired = new DataDirectoryRepairer(data, services, console.WriteLine, allowsUnlocked, tier) { SkipsTier = skipsTier }.Repair(cancellationToken);
         console.WriteLine(repaired == 0
             ? "No corrupt blocks found."
             : $"Repaired {repaired} block(s). The server repairs the WAL, checkpoints and other files at its next startup and logs each repair.");

@@ -1,8 +1,12 @@
 using System.CommandLine;
 using Spectre.Console;
+using Tsdb.Model.Objects;
+using Tsdb.Model.Time;
+using Tsdb.ObjectStorage;
 using Tsdb.Storage.Files;
 using Tsdb.Tool.Backups;
 using Tsdb.Tool.Display;
+using Tsdb.Tool.Tiering;
 
 namespace Tsdb.Tool.Verbs;
 
@@ -14,22 +18,38 @@ internal static class RestoreVerb
         var from = new Argument<string>("from") { Description = $"Backup location: {StoreOptions.LocationFormats}" };
         var directory = new Argument<string>("directory") { Description = "New data directory; must be empty or not exist" };
         var backup = new Option<string?>("--backup") { Description = "Backup name, as shown by tsdb backups [default: newest]" };
+        var tier = new Option<string?>("--tier") { Description = $"Storage tier for the blocks that are due: {StoreOptions.LocationFormats} [default: none]" };
+        var after = new Option<string>("--tier-after") { Description = "Age from which blocks are due", DefaultValueFactory = _ => "30d" };
+        Option<Uri?> endpoint = ServerOption.Create("--tier-endpoint", "S3 endpoint of the tier [default: --endpoint]");
+        var region = new Option<string?>("--tier-region") { Description = "Bucket region of the tier [default: --region]" };
         var command = new Command("restore", "Restore data, tenants and access tokens from a backup.\nVerifies all data. Run the command again to resume.")
         {
-            from, directory, backup,
+            from, directory, backup, tier, after, endpoint, region,
         };
         var stores = new StoreOptions(command);
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            using IBackupStore store = stores.Open(parsed, parsed.GetValue(from)!);
+            using IObjectStore store = stores.Open(parsed, parsed.GetValue(from)!);
             string name = await BackupCatalog.FindAsync(store, parsed.GetValue(backup), cancellationToken);
             BackupCatalog catalog = await BackupCatalog.ReadAsync(store, name, cancellationToken);
             string path = LocalDirectory.Parse(parsed.GetValue(directory)!);
             var stats = new TransferStats();
-            var restorer = new BackupRestorer(PhysicalFileSystem.Instance, path, store, stats);
+            using RestoreTier? tiering = parsed.GetValue(tier) is not { } url ? null : new RestoreTier(
+                PhysicalFileSystem.Instance,
+                new DataDirectory(path),
+                stores.TierAt(parsed, url, parsed.GetValue(endpoint), parsed.GetValue(region)),
+                PrometheusDuration.TryParse(parsed.GetValue(after), out TimeSpan age) && age >= TimeSpan.FromHours(1)
+                    ? age
+                    : throw new FormatException($"{after.Name} must be a duration of at least 1h, such as 30d."));
+            var restorer = new BackupRestorer(PhysicalFileSystem.Instance, path, store, stats) { Tier = tiering };
             await TransferProgress.RunAsync("Restoring", "fetched", stats, () => restorer.RestoreAsync(catalog, cancellationToken));
             IAnsiConsole console = ResultConsole.Create();
             console.WriteLine($"Restored backup {name} to {path}.");
+            if (tiering is not null)
+            {
+                console.WriteLine($"{tiering.Count} blocks are in the tier: start the server with --storage-tier-url {parsed.GetValue(tier)}.");
+            }
+
             console.WriteLine(BackupAccess.DescribeRestored(PhysicalFileSystem.Instance, path));
             console.WriteLine("Server settings and cluster membership are not part of a backup.");
             if (SnapshotShards.TryRead(PhysicalFileSystem.Instance, path) is { } owned)

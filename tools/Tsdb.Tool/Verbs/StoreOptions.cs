@@ -1,5 +1,8 @@
 using System.CommandLine;
+using Tsdb.Model.Objects;
+using Tsdb.ObjectStorage;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Tiering.Store;
 using Tsdb.Tool.Backups;
 
 namespace Tsdb.Tool.Verbs;
@@ -29,7 +32,7 @@ internal sealed class StoreOptions
     }
 
     /// <summary>Opens the backup store at an address.</summary>
-    public IBackupStore Open(ParseResult parsed, string address)
+    public IObjectStore Open(ParseResult parsed, string address)
     {
         var options = new S3Options
         {
@@ -41,8 +44,14 @@ internal sealed class StoreOptions
         // The SDK builds its own STS client for role and web-identity credentials, and configures it from the environment alone.
         Export("AWS_PROFILE", options.Profile);
         Export("AWS_REGION", options.Region);
-        return BackupStores.Open(address, options, PhysicalFileSystem.Instance);
+        IObjectStore store = ObjectStores.Open(address, options, PhysicalFileSystem.Instance);
+        return store is DirectoryStore ? new LockedDirectoryStore(PhysicalFileSystem.Instance, store.Address) : store;
     }
+
+    /// <summary>Returns the address of a storage tier, whose endpoint and region default to those of the backups.</summary>
+    public TierAddress TierAt(ParseResult parsed, string url, Uri? endpoint, string? region) => S3Address.TryParse(url) is null
+        ? new TierAddress(LocalDirectory.Parse(url))
+        : new TierAddress(url, (endpoint ?? parsed.GetValue(_endpoint))?.AbsoluteUri, region ?? parsed.GetValue(_region));
 
     private static void Export(string variable, string? value)
     {

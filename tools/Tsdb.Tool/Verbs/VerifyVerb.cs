@@ -17,7 +17,8 @@ internal static class VerifyVerb
     public static Command Create()
     {
         var directory = new Argument<string>("directory") { Description = "Data directory; may be in use by a server" };
-        var samples = new Option<bool>("--samples") { Description = "Also decode every sample in the blocks (several times slower)" };
+        var samples = new Option<bool>("--samples") { Description = "Also decode every sample in the local blocks (several times slower)" };
+        var tier = new Option<bool>("--tier") { Description = "Also download and verify the blocks in the storage tier" };
         var command = new Command(
             "verify",
             "Verify the checksums and hashes of a data directory.\n"
@@ -25,9 +26,11 @@ internal static class VerifyVerb
         {
             directory,
             samples,
+            tier,
         };
-        command.SetAction((parsed, cancellationToken) =>
-            RunAsync(parsed.GetValue(directory)!, parsed.GetValue(samples), ResultConsole.Create(), cancellationToken));
+        command.SetAction((parsed, cancellationToken) => RunAsync(
+            parsed.GetValue(directory)!, PhysicalFileSystem.Instance, parsed.GetValue(samples), parsed.GetValue(tier), ResultConsole.Create(),
+            cancellationToken));
         return command;
     }
 
@@ -38,11 +41,15 @@ internal static class VerifyVerb
 
     /// <summary>Verifies a data directory on the given file system.</summary>
     /// <returns>The exit code: 1 if corruption was found.</returns>
-    public static async Task<int> RunAsync(string directory, IFileSystem disk, bool readsSamples, IAnsiConsole console, CancellationToken cancellationToken)
+    public static Task<int> RunAsync(string directory, IFileSystem disk, bool readsSamples, IAnsiConsole console, CancellationToken cancellationToken) =>
+        RunAsync(directory, disk, readsSamples, readsTier: false, console, cancellationToken);
+
+    private static async Task<int> RunAsync(
+        string directory, IFileSystem disk, bool readsSamples, bool readsTier, IAnsiConsole console, CancellationToken cancellationToken)
     {
         var report = new InspectionReport(console);
         var stats = new VerifyStats();
-        var verifier = new DataDirectoryVerifier(disk, new DataDirectory(directory), report, stats, readsSamples);
+        var verifier = new DataDirectoryVerifier(disk, new DataDirectory(directory), report, stats, readsSamples) { ReadsTier = readsTier };
         TimeSpan took = await WorkProgress.RunAsync(
             "Verifying",
             () => stats.ExpectedBytes,

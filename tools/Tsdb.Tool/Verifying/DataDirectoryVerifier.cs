@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
@@ -6,7 +7,9 @@ using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Blocks.Repair;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Manifests;
+using Tsdb.Storage.Tiering.Store;
 using Tsdb.Tool.Inspecting;
+using Tsdb.Tool.Tiering;
 
 namespace Tsdb.Tool.Verifying;
 
@@ -26,6 +29,11 @@ internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory dir
     // One block is read while another is hashed. More would only take CPU time from a server on the same machine.
     private const int MaxConcurrentBlocks = 2;
 
+    private readonly ConcurrentQueue<BlockMeta> _tiered = [];
+
+    /// <summary>True to download the tiered blocks and compare their Merkle roots; false to verify only their local files.</summary>
+    public bool ReadsTier { private get; init; }
+
     /// <summary>Verifies everything, continuing after corruption.</summary>
     /// <exception cref="DataFolderException">It is not a data directory.</exception>
     public void Verify(CancellationToken cancellationToken)
@@ -33,6 +41,7 @@ internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory dir
         ManifestState? state = null;
         report.TryCheck(() => state = Manifest.Read(files, directory.Path));
         VerifyBlocks(state, cancellationToken);
+        VerifyTiered(cancellationToken);
         new WalVerifier(files, directory, report, stats).Verify(state, cancellationToken);
         new RecordVerifier(files, directory, report, stats).Verify();
     }
@@ -41,7 +50,9 @@ internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory dir
     private void VerifyBlocks(ManifestState? state, CancellationToken cancellationToken)
     {
         BlockId[] first = [.. state?.Blocks ?? BlocksOnDisk()];
-        stats.AddExpected(first.Sum(id => BlockMetaFile.TryRead(files, Path.Combine(PathOf(id), BlockNames.Meta))?.SizeBytes ?? 0));
+        stats.AddExpected(first.Sum(id => BlockMetaFile.TryRead(files, Path.Combine(PathOf(id), BlockNames.Meta)) is not { } meta ? 0
+            : meta.Tier is null ? meta.SizeBytes
+            : meta.Index.LengthBytes + (ReadsTier ? meta.SizeBytes : 0)));
         VerifyBlocks(first, cancellationToken);
         VerifyBlocks([.. (Manifest.TryRead(files, directory.Path)?.Blocks ?? []).Except(first)], cancellationToken);
     }
@@ -75,7 +86,11 @@ internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory dir
                 found.Add(parity);
             }
 
-            if (readsSamples)
+            if (block.IsTiered)
+            {
+                _tiered.Enqueue(block.Meta);
+            }
+            else if (readsSamples)
             {
                 new BlockVerifier(block, found.Add).Verify();
             }
@@ -94,8 +109,38 @@ internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory dir
         }
 
         stats.Finish(FileKind.Block);
-        return found.Count > 0 && Manifest.TryRead(files, directory.Path)?.Blocks.Contains(id) is not false ? found : [];
+        return found.Count > 0 && IsListed(id) ? found : [];
     }
+
+    private void VerifyTiered(CancellationToken cancellationToken)
+    {
+        if (_tiered.IsEmpty)
+        {
+            return;
+        }
+
+        if (!ReadsTier)
+        {
+            report.Note($"The chunks of {_tiered.Count} tiered blocks were skipped; --tier downloads and verifies them:");
+            report.Note(string.Join(' ', _tiered.Select(block => block.Id).Order()));
+            return;
+        }
+
+        using StorageTier tier = DirectoryTier.TryOpen(files, directory) ?? throw DirectoryTier.Unknown(directory);
+        foreach (BlockMeta block in _tiered.OrderBy(block => block.Id))
+        {
+            foreach (TieredFile file in (TieredFile[])[TieredFile.ChunksOf(block), TieredFile.IndexOf(block)])
+            {
+                if (!tier.Files.MatchesAsync(file, (_, part) => stats.Read(part.Length), cancellationToken).GetAwaiter().GetResult() && IsListed(block.Id))
+                {
+                    string path = $"{tier.Store.Address}/{ObjectNames.FileOf(file.Block, file.Name)}";
+                    report.AddCorruption(path, 0, $"a part is missing, or does not match the Merkle root of block {block.Id}");
+                }
+            }
+        }
+    }
+
+    private bool IsListed(BlockId id) => Manifest.TryRead(files, directory.Path)?.Blocks.Contains(id) is not false;
 
     private void Report(List<CorruptionException> found)
     {

@@ -10,6 +10,7 @@ using Tsdb.Storage.Files;
 using Tsdb.Storage.Metadata;
 using Tsdb.Storage.Schema;
 using Tsdb.Storage.Snapshots;
+using Tsdb.Storage.Tiering.Store;
 using Tsdb.Storage.Tombstones;
 using Tsdb.Tool.Backups;
 using Tsdb.Tool.Inspecting;
@@ -39,6 +40,7 @@ internal sealed class RecordVerifier(IFileSystem files, DataDirectory directory,
         Check(TenantFile.Name, (bytes, path) => TenantFile.Decode(bytes, path));
         Check(UsageFile.Name, (bytes, path) => UsageFile.Decode(bytes, path));
         Check(DirectoryContent.ShardsName, (bytes, path) => SnapshotShards.Decode(bytes, path));
+        Check(Path.GetFileName(directory.TierFile), (bytes, path) => TierFile.Decode(bytes, path));
         Check(PositionFile.Name, (bytes, path) => PositionFile.Decode(bytes, path));
         Check(ActiveQueryFile.Name, CheckQueries);
     }

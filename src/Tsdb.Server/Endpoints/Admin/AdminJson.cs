@@ -17,4 +17,5 @@ namespace Tsdb.Server.Endpoints.Admin;
 [JsonSerializable(typeof(TenantInfo), TypeInfoPropertyName = "Tenant")]
 [JsonSerializable(typeof(TenantInfo[]), TypeInfoPropertyName = "Tenants")]
 [JsonSerializable(typeof(TenantLimits))]
+[JsonSerializable(typeof(TierStatusResponse), TypeInfoPropertyName = "TierStatus")]
 internal sealed partial class AdminJson : JsonSerializerContext;

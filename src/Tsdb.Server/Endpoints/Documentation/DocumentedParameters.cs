@@ -30,7 +30,8 @@ internal static class DocumentedParameters
     public static DocumentedParameter Limit { get; } = new("limit", "The maximum number of results. Default: 0, which means no limit.");
 
     public static DocumentedParameter Partial { get; } = new(
-        "partial", "allow to omit an unavailable shard group with a warning, or deny to respond with 503. Default: the setting Query:PartialResults.");
+        "partial",
+        "allow to omit an unavailable shard group or storage tier with a warning, or deny to respond with 503. Default: the setting Query:PartialResults.");
 
     public static DocumentedParameter Timeout { get; } = new("timeout", "The query timeout, such as 30s. Capped by the setting Query:Timeout.");
 

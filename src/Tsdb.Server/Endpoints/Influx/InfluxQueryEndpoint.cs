@@ -109,6 +109,7 @@ internal sealed class InfluxQueryEndpoint(
             Database = parameters.Find("db"),
             RetentionPolicy = parameters.Find("rp"),
             Running = new VisibleQueries(context, active, access, time),
+            AllowsPartial = !script.ChangesData && host.AllowsPartial(context),
         };
         if (!script.ReadsSeries && !script.ChangesData)
         {

@@ -39,8 +39,11 @@ internal sealed class ExplainEndpoint(DatabaseHost host, QueryGate gate, ICluste
     private async Task HandleAsync(HttpContext context)
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
-        QueryParameters queryParameters =
-            QueryRequest.Parameters(parameters) with { Explain = parameters.Flag("analyze") ? ExplainMode.Measure : ExplainMode.Plan };
+        QueryParameters queryParameters = QueryRequest.Parameters(parameters) with
+        {
+            Explain = parameters.Flag("analyze") ? ExplainMode.Measure : ExplainMode.Plan,
+            AllowsPartial = host.AllowsPartial(context),
+        };
         bool isInstant = parameters.Find("start") is null;
         long timestampMs = isInstant ? parameters.Time("time", time.GetUtcNow().ToUnixTimeMilliseconds()) : 0;
         (long startMs, long endMs, long stepMs) = isInstant

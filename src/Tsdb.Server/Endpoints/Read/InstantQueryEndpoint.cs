@@ -34,7 +34,7 @@ internal sealed class InstantQueryEndpoint(DatabaseHost host, QueryGate gate, Ti
     private async Task HandleAsync(HttpContext context)
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
-        QueryParameters queryParameters = QueryRequest.Parameters(parameters);
+        QueryParameters queryParameters = QueryRequest.Parameters(parameters) with { AllowsPartial = host.AllowsPartial(context) };
         long timestampMs = parameters.Time("time", time.GetUtcNow().ToUnixTimeMilliseconds());
         string query = parameters.Find("query") ?? "";
         TimeSeriesDatabase database = host.ReadableFor(context);

@@ -38,7 +38,11 @@ internal sealed class RangeQueryEndpoint(DatabaseHost host, QueryGate gate, Serv
     private async Task HandleAsync(HttpContext context)
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
-        QueryParameters queryParameters = QueryRequest.Parameters(parameters) with { BypassCache = QueryRequest.BypassesCache(parameters, context.Request) };
+        QueryParameters queryParameters = QueryRequest.Parameters(parameters) with
+        {
+            BypassCache = QueryRequest.BypassesCache(parameters, context.Request),
+            AllowsPartial = host.AllowsPartial(context),
+        };
         (long startMs, long endMs, long stepMs) = QueryRequest.Grid(parameters, options.Query.MaxPointsPerSeries);
         string query = parameters.Find("query") ?? "";
         TimeSeriesDatabase database = host.ReadableFor(context);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Encoding;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
@@ -52,4 +53,28 @@ internal readonly record struct ChunkEntry
 
     /// <summary>Bytes of the whole frame.</summary>
     public long FrameBytes => (long)ChunkFrame.OverheadBytes + LengthBytes + StartTimestampsLengthBytes;
+
+    /// <summary>Returns the view of the chunk that readers decode.</summary>
+    /// <param name="frame">Its verified frame; null for a view without bytes.</param>
+    /// <param name="verified">When mapped bytes were verified.</param>
+    /// <param name="rank">The rank of its samples.</param>
+    /// <param name="columns">What the block's sealed chunks share.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public unsafe ChunkSlice ToSlice(byte* frame, LostPageStamp verified, long rank, ISharedColumns? columns) => new()
+    {
+        Data = frame + ChunkFrame.HeaderBytes,
+        LengthBytes = frame is null ? 0 : LengthBytes,
+        Count = Column.Count,
+        Codec = Codec,
+        Unit = Unit,
+        Kind = Kind,
+        Checked = verified,
+        MinTimeNs = Column.MinTimeNs,
+        MaxTimeNs = Column.MaxTimeNs,
+        Rank = rank,
+        TimestampColumnId = Column.Id,
+        TimestampColumn = ColumnNumber,
+        Ordinal = Ordinal,
+        Sealed = IsSealed ? columns : null,
+    };
 }

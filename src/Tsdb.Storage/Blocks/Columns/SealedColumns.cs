@@ -14,7 +14,7 @@ namespace Tsdb.Storage.Blocks.Columns;
 /// </summary>
 internal sealed unsafe class SealedColumns : ISharedColumns
 {
-    private readonly BlockFile _chunks;
+    private readonly BlockFile? _chunks; // null in a tiered block, whose readers supply the bytes
     private readonly TimestampColumns _columns;
     private readonly CodebookSet _codebooks;
     private readonly CheckedParts _checked; // the columns whose checksum matched
@@ -22,7 +22,7 @@ internal sealed unsafe class SealedColumns : ISharedColumns
 
     /// <summary>Reads the codebooks.</summary>
     /// <exception cref="CorruptionException">The codebooks are corrupt.</exception>
-    public SealedColumns(Section codebooks, TimestampColumns columns, BlockFile chunks, DecodedValues decoded)
+    public SealedColumns(Section codebooks, TimestampColumns columns, BlockFile? chunks, DecodedValues decoded)
     {
         _decoded = decoded;
         _chunks = chunks;
@@ -52,13 +52,22 @@ internal sealed unsafe class SealedColumns : ISharedColumns
     {
         ThrowIfCorrupt(column);
         (long offsetBytes, int lengthBytes) = _columns.FrameOf(column);
-        if (!TimestampColumnDecoder.TryDecode(new ReadOnlySpan<byte>(_chunks.PointerTo(offsetBytes, lengthBytes), lengthBytes), _codebooks, timestampsNs))
-        {
-            throw new CorruptionException(_chunks.Path, offsetBytes, $"a timestamp column does not decode to {timestampsNs.Length} timestamps");
-        }
-
+        DecodeTimestamps(column, new ReadOnlySpan<byte>(_chunks!.PointerTo(offsetBytes, lengthBytes), lengthBytes), _chunks.Path, timestampsNs);
         ThrowIfCorrupt(column); // a page may have been lost meanwhile
     }
+
+    /// <summary>Decodes a timestamp column from its verified bytes, which are from the file <paramref name="path"/>.</summary>
+    /// <exception cref="CorruptionException">They are invalid.</exception>
+    public void DecodeTimestamps(int column, ReadOnlySpan<byte> bytes, string path, Span<long> timestampsNs)
+    {
+        if (!TimestampColumnDecoder.TryDecode(bytes, _codebooks, timestampsNs))
+        {
+            throw new CorruptionException(path, FrameOf(column).OffsetBytes, $"a timestamp column does not decode to {timestampsNs.Length} timestamps");
+        }
+    }
+
+    /// <inheritdoc cref="TimestampColumns.FrameOf"/>
+    public (long OffsetBytes, int LengthBytes) FrameOf(int column) => _columns.FrameOf(column);
 
     /// <inheritdoc/>
     public CachedValues FindValues(in ChunkSlice chunk) => new(_decoded.Find(chunk.Ordinal), 0);
@@ -107,7 +116,7 @@ internal sealed unsafe class SealedColumns : ISharedColumns
 
         (long offsetBytes, int lengthBytes) = _columns.FrameOf(column);
         int frameBytes = lengthBytes + sizeof(uint);
-        if (!ChunkFrame.IsIntact(new ReadOnlySpan<byte>(_chunks.PointerTo(offsetBytes, frameBytes), frameBytes)))
+        if (!ChunkFrame.IsIntact(new ReadOnlySpan<byte>(_chunks!.PointerTo(offsetBytes, frameBytes), frameBytes)))
         {
             return new CorruptionException(_chunks.Path, offsetBytes, "the checksum of a timestamp column does not match");
         }

@@ -14,17 +14,16 @@ namespace Tsdb.Storage.Blocks.Columns;
 /// </remarks>
 internal sealed unsafe class StoredChunks
 {
-    private readonly BlockFile _chunks;
+    private readonly BlockFile? _chunks; // null in a tiered block
     private readonly ChunkIndex _index;
     private readonly SealedColumns? _sealed; // null in blocks without sealed chunks
     private readonly BlockCorruption _corruption;
     private readonly CheckedParts _checked; // chunks whose data and timestamp checksums matched
 
-    public StoredChunks(BlockFile index, BlockFile chunks, BlockCorruption corruption, DecodeCacheBudget budget)
+    public StoredChunks(BlockFile index, BlockFile? chunks, BlockCorruption corruption, DecodeCacheBudget budget)
     {
         _corruption = corruption;
         _chunks = chunks;
-        _chunks.EntryOf(SectionType.Chunks);
         var columns = new TimestampColumns(index.SectionOf(SectionType.TimestampColumns), index.EntryOf(SectionType.TimestampColumns).Version);
         _index = new ChunkIndex(index.SectionOf(SectionType.ChunkIndex), columns);
         _sealed = index.Has(SectionType.Codebooks)
@@ -36,6 +35,13 @@ internal sealed unsafe class StoredChunks
     public int SeriesCount => _index.RowCount;
 
     public int ChunkCount => _index.ChunkCount;
+
+    /// <summary>What the sealed chunks share; null if there are none.</summary>
+    public SealedColumns? Sealed => _sealed;
+
+    /// <summary>The file <c>chunks.dat</c>.</summary>
+    /// <exception cref="InvalidOperationException">The block is tiered.</exception>
+    public BlockFile File => _chunks ?? throw new InvalidOperationException("BUG: the chunks of a tiered block were read as if they were local.");
 
     /// <summary>Memory usage, excluding mapped files.</summary>
     public long MemoryBytes => _checked.MemoryBytes + (_sealed?.MemoryBytes ?? 0);
@@ -126,7 +132,7 @@ internal sealed unsafe class StoredChunks
         {
             if (entry.Codec is not (ChunkCodec.Opaque or ChunkCodec.HistogramColumns))
             {
-                throw new CorruptionException(_chunks.Path, entry.OffsetBytes, $"an opaque chunk has the unexpected codec {entry.Codec}");
+                throw new CorruptionException(File.Path, entry.OffsetBytes, $"an opaque chunk has the unexpected codec {entry.Codec}");
             }
 
             if (entry.Range.Overlaps(range))
@@ -140,17 +146,17 @@ internal sealed unsafe class StoredChunks
     /// <exception cref="CorruptionException">The data is corrupt, or the block has no sealed chunks.</exception>
     public void ReadTimestamps(in ChunkEntry entry, Span<long> timestampsNs)
     {
-        SealedColumns columns = _sealed ?? throw new CorruptionException(_chunks.Path, entry.OffsetBytes, "the block of a sealed chunk has no codebooks");
+        SealedColumns columns = _sealed ?? throw new CorruptionException(File.Path, entry.OffsetBytes, "the block of a sealed chunk has no codebooks");
         columns.DecodeTimestamps(entry.ColumnNumber, timestampsNs);
     }
 
     /// <summary>Verifies the checksums of a chunk and its shared timestamps; returns the error, or null.</summary>
     public CorruptionException? Check(in ChunkEntry entry)
     {
-        byte* frame = _chunks.PointerTo(entry.OffsetBytes, entry.FrameBytes);
+        byte* frame = File.PointerTo(entry.OffsetBytes, entry.FrameBytes);
         if (entry.FrameBytes > int.MaxValue || !ChunkFrame.IsIntact(new ReadOnlySpan<byte>(frame, (int)entry.FrameBytes), entry.Codec))
         {
-            return new CorruptionException(_chunks.Path, entry.OffsetBytes, "the checksum of a chunk does not match");
+            return new CorruptionException(File.Path, entry.OffsetBytes, "the checksum of a chunk does not match");
         }
 
         return entry.IsSealed ? _sealed?.Check(entry.ColumnNumber) : null;
@@ -158,30 +164,14 @@ internal sealed unsafe class StoredChunks
 
     private void Add(in ChunkEntry entry, long rank, List<ChunkSlice> into, MissingChunks? missing)
     {
-        byte* frame = _chunks.PointerTo(entry.OffsetBytes, entry.FrameBytes);
+        byte* frame = File.PointerTo(entry.OffsetBytes, entry.FrameBytes);
         long lostPages = LostPages.Count;
         if (!_checked.Contains(entry.Ordinal, lostPages) && !TryCheck(entry, lostPages, rank, missing))
         {
             return;
         }
 
-        into.Add(new ChunkSlice
-        {
-            Data = frame + ChunkFrame.HeaderBytes,
-            LengthBytes = entry.LengthBytes,
-            Count = entry.Column.Count,
-            Codec = entry.Codec,
-            Unit = entry.Unit,
-            Kind = entry.Kind,
-            Checked = LostPageStamp.Of(lostPages),
-            MinTimeNs = entry.Column.MinTimeNs,
-            MaxTimeNs = entry.Column.MaxTimeNs,
-            Rank = rank,
-            TimestampColumnId = entry.Column.Id,
-            TimestampColumn = entry.ColumnNumber,
-            Ordinal = entry.Ordinal,
-            Sealed = entry.IsSealed ? _sealed : null,
-        });
+        into.Add(entry.ToSlice(frame, LostPageStamp.Of(lostPages), rank, _sealed));
     }
 
     private bool TryCheck(in ChunkEntry entry, long lostPages, long rank, MissingChunks? missing)

@@ -12,16 +12,21 @@ internal sealed unsafe class BlockFile : IDisposable
     private readonly IReadableFile _file;
     private readonly IMappedFile _map;
     private readonly BlockFrame _frame;
-    private readonly SectionEntry[] _sections;
+    private readonly SectionEntry[] _sections = [];
     private long _lostPages; // of this file, at the last verification
     private long _allLostPages; // of all files, at the last verification
 
-    private BlockFile(IReadableFile file, IMappedFile map, ulong magic, BlockId id, Action<CorruptionException>? onDispensable)
+    private BlockFile(IReadableFile file, IMappedFile map, string path)
     {
         _file = file;
         _map = map;
         _allLostPages = LostPages.Count;
-        _frame = new BlockFrame(map, file.Path);
+        _frame = new BlockFrame(map, path);
+    }
+
+    private BlockFile(IReadableFile file, IMappedFile map, ulong magic, BlockId id, Action<CorruptionException>? onDispensable)
+        : this(file, map, file.Path)
+    {
         _frame.CheckHeader(magic, id);
         _sections = [.. _frame.ReadFooter(magic).Where(entry => IsIntact(entry, onDispensable))];
     }
@@ -65,6 +70,22 @@ internal sealed unsafe class BlockFile : IDisposable
         catch
         {
             map?.Dispose();
+            file.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Maps downloaded chunks without checking the header and the footer, so that a missing part costs only its own chunks.</summary>
+    /// <param name="file">The file, owned from now on.</param>
+    /// <param name="origin">Its location in the tier, for messages.</param>
+    public static BlockFile OpenDownloaded(IReadableFile file, string origin)
+    {
+        try
+        {
+            return new BlockFile(file, file.Map(), origin);
+        }
+        catch
+        {
             file.Dispose();
             throw;
         }

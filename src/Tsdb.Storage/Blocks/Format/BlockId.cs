@@ -53,6 +53,13 @@ internal readonly record struct BlockId(UInt128 Value) : IComparable<BlockId>
         return true;
     }
 
+    /// <summary>Reads an id from its text.</summary>
+    /// <exception cref="FormatException">It is not an id.</exception>
+    public static BlockId Parse(string? text) => TryParse(text, out BlockId id) ? id : throw new FormatException("an id is not a ULID");
+
+    /// <summary>When the id was generated.</summary>
+    public DateTimeOffset Created => DateTimeOffset.FromUnixTimeMilliseconds((long)(Value >> 80));
+
     /// <summary>Writes the id at the start of <paramref name="destination"/>.</summary>
     public void Write(Span<byte> destination) => BinaryPrimitives.WriteUInt128BigEndian(destination, Value);
 

@@ -1,6 +1,7 @@
 using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
+using Tsdb.Storage.Tombstones;
 
 namespace Tsdb.Storage.Blocks.Format;
 
@@ -16,11 +17,21 @@ internal sealed record BlockMeta
     /// <summary>The version of blocks of rollups.</summary>
     public const int RollupFormatVersion = 3;
 
-    /// <summary>The version of blocks with columnar histograms, and the newest this release reads.</summary>
-    public const int CurrentFormatVersion = 5;
+    /// <summary>The version of blocks with columnar histograms.</summary>
+    public const int HistogramFormatVersion = 5;
+
+    /// <summary>The version of blocks that are or were tiered, and the newest this release reads.</summary>
+    public const int CurrentFormatVersion = 6;
 
     /// <summary>The block's id, also its directory name.</summary>
     public required BlockId Id { get; init; }
+
+    /// <summary>The id in the headers of its data files. It differs from <see cref="Id"/> if they were written for another block.</summary>
+    public BlockId FilesId
+    {
+        get => field == default ? Id : field;
+        init;
+    }
 
     /// <summary>The version of the format its files are in.</summary>
     public int FormatVersion { get; init; } = FirstFormatVersion;
@@ -64,6 +75,15 @@ internal sealed record BlockMeta
     /// <summary>The names of the rules by which this block's samples have been completely rolled up.</summary>
     public IReadOnlyList<string> RolledUp { get; init; } = [];
 
+    /// <summary>Where its chunks are if it is tiered; null if <c>chunks.dat</c> is local.</summary>
+    public TierLocation? Tier { get; init; }
+
+    /// <summary>Deletions that came with the block from another shard group. They apply to it whatever their sequence numbers.</summary>
+    public IReadOnlyList<Tombstone> Deletions { get; init; } = [];
+
+    /// <summary>The part of <see cref="SizeBytes"/> that belonged to other shard groups when the block came from one of them.</summary>
+    public long ForeignBytes { get; init; }
+
     /// <summary>The digest of <c>chunks.dat</c>.</summary>
     public required FileDigest Chunks { get; init; }
 
@@ -72,4 +92,7 @@ internal sealed record BlockMeta
 
     /// <summary>Bytes of both data files.</summary>
     public long SizeBytes => Chunks.LengthBytes + Index.LengthBytes;
+
+    /// <summary>Returns the metadata of a new block that shares this block's data files and replaces it.</summary>
+    public BlockMeta Successor(BlockId id) => this with { Id = id, FilesId = FilesId, FormatVersion = CurrentFormatVersion, Replaces = [Id] };
 }

@@ -71,6 +71,7 @@ internal static class BlockMetaFile
     private static void WriteMembers(Utf8JsonWriter json, BlockMeta meta)
     {
         WriteDescription(json, meta);
+        TierMembers.Write(json, meta);
         json.WriteStartObject("files"u8);
         WriteDigest(json, BlockNames.Chunks, meta.Chunks);
         WriteDigest(json, BlockNames.Index, meta.Index);
@@ -139,7 +140,7 @@ internal static class BlockMetaFile
     private static BlockMeta ReadMembers(JsonElement root, string path)
     {
         JsonElement files = root.GetProperty("files"u8);
-        return ReadDescription(root, path) with
+        return TierMembers.Read(root, ReadDescription(root, path), path) with
         {
             Chunks = ReadDigest(files.GetProperty(BlockNames.Chunks)),
             Index = ReadDigest(files.GetProperty(BlockNames.Index)),
@@ -176,8 +177,7 @@ internal static class BlockMetaFile
         };
     }
 
-    private static BlockId ReadId(JsonElement member) =>
-        BlockId.TryParse(member.GetString(), out BlockId id) ? id : throw new FormatException("an id is not a ULID");
+    private static BlockId ReadId(JsonElement member) => BlockId.Parse(member.GetString());
 
     private static FileDigest ReadDigest(JsonElement member) =>
         new(member.GetProperty("lengthBytes"u8).GetInt64(), member.GetProperty("merkleSha256"u8).GetString() ?? "");

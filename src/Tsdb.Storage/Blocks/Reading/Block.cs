@@ -10,6 +10,7 @@ using Tsdb.Storage.Blocks.Lookup;
 using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Threads;
+using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Storage.Blocks.Reading;
 
@@ -23,7 +24,7 @@ internal sealed class Block : ILabelIndex
     private readonly ObsoleteBlocks _obsolete;
     private readonly string _directory;
     private readonly BlockFile _indexFile;
-    private readonly BlockFile _chunksFile;
+    private readonly BlockFile? _chunksFile; // null in a tiered block
     private readonly BlockLabelIndex _labels;
     private readonly StoredChunks _chunks;
     private readonly ReferenceCount _holders = new();
@@ -35,8 +36,8 @@ internal sealed class Block : ILabelIndex
         string directory,
         BlockMeta meta,
         BlockFile indexFile,
-        BlockFile chunksFile,
-        Action<CorruptionException>? onCorruption)
+        BlockFile? chunksFile,
+        BlockCorruption corruption)
     {
         _obsolete = obsolete;
         _directory = directory;
@@ -44,7 +45,7 @@ internal sealed class Block : ILabelIndex
         _chunksFile = chunksFile;
         Meta = meta;
         _labels = new BlockLabelIndex(indexFile);
-        Corruption = new BlockCorruption(meta.Id, meta.ChunkCount, onCorruption);
+        Corruption = corruption;
         _chunks = new StoredChunks(indexFile, chunksFile, Corruption, budget);
         if (_labels.SeriesCount != meta.SeriesCount || _chunks.SeriesCount != meta.SeriesCount || _chunks.ChunkCount != meta.ChunkCount)
         {
@@ -59,7 +60,23 @@ internal sealed class Block : ILabelIndex
 
     public BlockFile IndexFile => _indexFile;
 
-    public BlockFile ChunksFile => _chunksFile;
+    /// <inheritdoc cref="StoredChunks.File"/>
+    public BlockFile ChunksFile => _chunks.File;
+
+    /// <summary>True if the chunks are in the storage tier. Only the index can then be read through this class.</summary>
+    public bool IsTiered => _chunksFile is null;
+
+    /// <summary>The storage tier of the data directory; null if it has none.</summary>
+    public StorageTier? Tier { get; private init; }
+
+    /// <summary>The location of the chunks, for messages.</summary>
+    public string ChunksPath => _chunksFile?.Path ?? $"{Tier?.Store.Address}/{ObjectNames.DirectoryOf(Meta.Tier!.Id)}/{BlockNames.Chunks}";
+
+    /// <inheritdoc cref="StoredChunks.Sealed"/>
+    public SealedColumns? Sealed => _chunks.Sealed;
+
+    // In a downloaded copy, the index belongs to the tiered block.
+    private bool BorrowsIndex { get; init; }
 
     /// <summary>The error if index pages have become unreadable since they were verified; otherwise null.</summary>
     public CorruptionException? IndexCorruption
@@ -103,6 +120,7 @@ internal sealed class Block : ILabelIndex
     /// </param>
     /// <param name="obsolete">Deletes the block on request; if null, a failed deletion is not retried.</param>
     /// <param name="budget">The budget for cached decoded values; null disables the cache.</param>
+    /// <param name="tier">Has the chunks of a tiered block.</param>
     /// <exception cref="CorruptionException">A file is missing or corrupt.</exception>
     /// <exception cref="DataFolderException">The block is of a newer version.</exception>
     public static Block Open(
@@ -111,7 +129,8 @@ internal sealed class Block : ILabelIndex
         Action<CorruptionException>? onCorruption = null,
         Action<CorruptionException>? onDispensable = null,
         ObsoleteBlocks? obsolete = null,
-        DecodeCacheBudget? budget = null)
+        DecodeCacheBudget? budget = null,
+        StorageTier? tier = null)
     {
         BlockMeta meta = BlockMetaFile.Read(files, Path.Combine(directory, BlockNames.Meta));
         BlockFile? index = null;
@@ -119,10 +138,14 @@ internal sealed class Block : ILabelIndex
         try
         {
             index = BlockFile.Open(
-                files, Path.Combine(directory, BlockNames.Index), BlockFileFormat.IndexMagic, meta.Id, meta.Index.LengthBytes, onDispensable);
-            chunks = BlockFile.Open(files, Path.Combine(directory, BlockNames.Chunks), BlockFileFormat.ChunksMagic, meta.Id, meta.Chunks.LengthBytes);
+                files, Path.Combine(directory, BlockNames.Index), BlockFileFormat.IndexMagic, meta.FilesId, meta.Index.LengthBytes, onDispensable);
+            chunks = meta.Tier is null
+                ? BlockFile.Open(files, Path.Combine(directory, BlockNames.Chunks), BlockFileFormat.ChunksMagic, meta.FilesId, meta.Chunks.LengthBytes)
+                : null;
+            chunks?.EntryOf(SectionType.Chunks);
             obsolete ??= new ObsoleteBlocks(files, NullLogger.Instance);
-            var block = new Block(obsolete, budget ?? new DecodeCacheBudget(limitBytes: 0), directory, meta, index, chunks, onCorruption);
+            var corruption = new BlockCorruption(meta.Id, meta.ChunkCount, onCorruption);
+            var block = new Block(obsolete, budget ?? new DecodeCacheBudget(limitBytes: 0), directory, meta, index, chunks, corruption) { Tier = tier };
 
             // Verification paged in the whole index, which is not needed again until a query reads it.
             block.ReleasePages();
@@ -136,6 +159,16 @@ internal sealed class Block : ILabelIndex
         }
     }
 
+    /// <summary>Opens a local copy of this tiered block, which the caller holds meanwhile. Corruption that is found in it is recorded here too.</summary>
+    /// <param name="directory">The directory that <see cref="Delete"/> removes.</param>
+    /// <param name="chunks">The downloaded chunks, owned from now on.</param>
+    public Block OpenCopy(string directory, IReadableFile chunks) => new(
+        _obsolete, new DecodeCacheBudget(limitBytes: 0), directory, Meta with { Tier = null }, _indexFile,
+        BlockFile.OpenDownloaded(chunks, ChunksPath), Corruption)
+    {
+        BorrowsIndex = true,
+    };
+
     /// <summary>Acquires a reference; returns false if the last one was already released.</summary>
     public bool TryAcquire() => _holders.TryAcquire();
 
@@ -148,8 +181,12 @@ internal sealed class Block : ILabelIndex
         }
 
         _chunks.ReleaseDecoded();
-        _indexFile.Dispose();
-        _chunksFile.Dispose();
+        _chunksFile?.Dispose();
+        if (!BorrowsIndex)
+        {
+            _indexFile.Dispose();
+        }
+
         if (_isDeleted)
         {
             _obsolete.Delete(_directory);
@@ -257,6 +294,6 @@ internal sealed class Block : ILabelIndex
     public void ReleasePages()
     {
         _indexFile.ReleasePages();
-        _chunksFile.ReleasePages();
+        _chunksFile?.ReleasePages();
     }
 }

@@ -14,7 +14,7 @@ internal static class BlockRepairer
         string path = Path.Combine(directory, BlockNames.Parity);
         try
         {
-            var parity = ParityFile.Of(meta.Chunks.LengthBytes, meta.Index.LengthBytes, BlockMetaFile.Encode(meta).Length);
+            var parity = ParityFile.Of(meta.Tier is null ? meta.Chunks.LengthBytes : 0, meta.Index.LengthBytes, BlockMetaFile.Encode(meta).Length);
             parity.Build(files, directory);
             using (IWritableFile file = files.CreateFile(path))
             {
@@ -39,9 +39,15 @@ internal static class BlockRepairer
             return false;
         }
 
+        ReplaceParity(files, directory, meta);
+        return true;
+    }
+
+    /// <summary>Like <see cref="WriteParity"/>, for a block that may have a parity file.</summary>
+    public static void ReplaceParity(IFileSystem files, string directory, BlockMeta meta)
+    {
         TryDelete(files, Path.Combine(directory, BlockNames.Parity));
         WriteParity(files, directory, meta);
-        return true;
     }
 
     /// <summary>Returns the corruption in a block's parity file; null if the file is intact or absent.</summary>

@@ -18,8 +18,19 @@ internal sealed class BlockScrubber(Block block, Action<CorruptionException> onC
 {
     private readonly ArrayBufferWriter<byte> _labels = new(512);
 
-    /// <summary>Checks the whole block, continuing after corruption.</summary>
+    /// <summary>Checks the block's local files, continuing after corruption.</summary>
     public void Run()
+    {
+        if (!block.IsTiered)
+        {
+            CheckChunks();
+        }
+
+        using FileScan index = block.IndexFile.StartScan(onCorruption);
+        Compare(index, block.IndexFile.Path, block.Meta.Index);
+    }
+
+    private void CheckChunks()
     {
         using FileScan chunks = block.ChunksFile.StartScan(onCorruption);
         for (uint row = 0; row < block.SeriesCount; row++)
@@ -38,8 +49,6 @@ internal sealed class BlockScrubber(Block block, Action<CorruptionException> onC
         }
 
         Compare(chunks, block.ChunksFile.Path, block.Meta.Chunks);
-        using FileScan index = block.IndexFile.StartScan(onCorruption);
-        Compare(index, block.IndexFile.Path, block.Meta.Index);
     }
 
     private void CheckChunks(uint row, FileScan chunks)

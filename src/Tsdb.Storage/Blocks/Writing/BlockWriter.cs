@@ -174,7 +174,7 @@ internal sealed class BlockWriter : IDisposable
         _chunks.Dispose(); // Windows cannot rename a directory with open files
         BlockMeta meta = _initialMeta with
         {
-            FormatVersion = _hasHistogramColumns ? BlockMeta.CurrentFormatVersion
+            FormatVersion = _hasHistogramColumns ? BlockMeta.HistogramFormatVersion
                 : RollupNs != 0 ? BlockMeta.RollupFormatVersion
                 : _initialMeta.FormatVersion,
             Range = _range,

@@ -11,6 +11,7 @@ import { Card } from "../../widgets/Card";
 import { Dialog } from "../../widgets/Dialog";
 import { Form } from "../../widgets/Form";
 import { type Column, VirtualTable } from "../../widgets/VirtualTable";
+import type { TierStatus } from "./Tier";
 
 interface Block {
   id: string;
@@ -21,6 +22,7 @@ interface Block {
   samples: number;
   bytes: number;
   rollupMs: number;
+  tiered: boolean;
 }
 
 export interface Disk {
@@ -30,9 +32,11 @@ export interface Disk {
   logBytes: number;
   freeBytes?: number;
   outage?: string;
+  tier?: TierStatus;
 }
 
-const kindOf = ({ level, rollupMs }: Block) => (rollupMs ? `rollup ${humanizeDuration(rollupMs)}` : level === 0 ? "flushed" : `compacted, level ${level}`);
+const kindOf = ({ level, rollupMs, tiered }: Block) =>
+  tiered ? "tiered" : rollupMs ? `rollup ${humanizeDuration(rollupMs)}` : level === 0 ? "flushed" : `compacted, level ${level}`;
 const timeText = (time: number) => formatTime(Math.floor(time / second) * second, utc.value);
 const numberColumn = (key: "series" | "samples" | "bytes", title: string, format: (value: number) => string): Column<Block> => ({
   key,

@@ -6,6 +6,7 @@ import { Card, DescriptionList, Tile } from "../../widgets/Card";
 import { useRequest } from "../../widgets/hooks";
 import { ErrorNotice, Notice } from "../../widgets/Notice";
 import { Blocks, type Disk } from "./Blocks";
+import { Tier } from "./Tier";
 
 const warningMetrics = {
   storage_damaged_samples: "Corrupt samples excluded from reads",
@@ -27,6 +28,7 @@ export function Overview() {
   const { data, error, reload } = useRequest(load, [], { every: 5 * second });
   if (!data) return <ErrorNotice error={error} />;
   const [metric, disk, runtime, build] = data;
+  const blockBytes = disk.tier ? disk.tier.localBytes + disk.tier.cacheBytes : metric("storage_block_bytes") + metric("storage_rollup_bytes");
   const bytes = (name: string) => formatBytes(metric(name));
   const count = (name: string) => formatCount(metric(name));
   const meanTime = (name: string) => formatSeconds(metric(`${name}_sum`) / metric(`${name}_count`));
@@ -50,7 +52,7 @@ export function Overview() {
         <Tile name="Samples" value={formatCompact(metric("storage_block_samples") + metric("storage_head_samples"))}>
           Retention: {runtime.storageRetention}
         </Tile>
-        <Tile name="Disk usage" value={formatBytes(metric("storage_block_bytes") + metric("storage_rollup_bytes") + disk.logBytes)}>
+        <Tile name="Disk usage" value={formatBytes(blockBytes + disk.logBytes)}>
           {disk.freeBytes !== undefined && `${formatBytes(disk.freeBytes)} free`}
         </Tile>
         <Tile name="Memory usage" value={bytes("dotnet_process_memory_working_set_bytes")}>
@@ -60,6 +62,7 @@ export function Overview() {
           {build.applicationVersion} on {runtime.hostname}
         </Tile>
       </div>
+      {disk.tier && <Tier status={disk.tier} />}
       <Blocks disk={disk} onCompacted={reload} />
       <div class="cards small">
         <Card title="Storage">

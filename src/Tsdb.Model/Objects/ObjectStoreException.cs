@@ -1,0 +1,10 @@
+namespace Tsdb.Model.Objects;
+
+/// <summary>An object store cannot be read or written.</summary>
+/// <param name="message">The failure, its location and the remedy.</param>
+/// <param name="innerException">The cause.</param>
+internal sealed class ObjectStoreException(string message, Exception? innerException = null) : IOException(message, innerException)
+{
+    /// <summary>True if the store responded that the object does not exist.</summary>
+    public bool IsMissing { get; init; }
+}

@@ -1,0 +1,51 @@
+using Tsdb.Model.Files;
+
+namespace Tsdb.ObjectStorage;
+
+/// <summary>Reads a range of a file sequentially. Not thread-safe.</summary>
+/// <param name="file">The file, owned from now on.</param>
+/// <param name="offsetBytes">The start of the range.</param>
+/// <param name="lengthBytes">Its length.</param>
+internal sealed class FileRangeStream(IReadableFile file, long offsetBytes, int lengthBytes) : Stream
+{
+    private int _readBytes;
+
+    public override bool CanRead => true;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => false;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position
+    {
+        get => throw new NotSupportedException();
+        set => throw new NotSupportedException();
+    }
+
+    public override int Read(byte[] buffer, int offset, int count)
+    {
+        int read = file.Read(offsetBytes + _readBytes, buffer.AsSpan(offset, Math.Min(count, lengthBytes - _readBytes)));
+        _readBytes += read;
+        return read;
+    }
+
+    public override void Flush() => throw new NotSupportedException();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing)
+        {
+            file.Dispose();
+        }
+
+        base.Dispose(disposing);
+    }
+}

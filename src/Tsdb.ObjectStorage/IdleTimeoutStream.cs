@@ -1,0 +1,110 @@
+namespace Tsdb.ObjectStorage;
+
+/// <summary>A connection with an idle timeout in both directions. When it expires, the connection is closed and pending calls fail.</summary>
+internal sealed class IdleTimeoutStream : Stream
+{
+    private readonly Stream _connection;
+    private readonly TimeSpan _idleTimeout;
+    private readonly Timer _timer;
+    private volatile bool _timedOut;
+
+    /// <summary>Wraps a connection and starts the idle timer.</summary>
+    /// <param name="connection">The connection, owned from now on.</param>
+    /// <param name="idleTimeout">The idle timeout.</param>
+    public IdleTimeoutStream(Stream connection, TimeSpan idleTimeout)
+    {
+        _connection = connection;
+        _idleTimeout = idleTimeout;
+        _timer = new Timer(_ => Abort(), null, idleTimeout, Timeout.InfiniteTimeSpan);
+    }
+
+    /// <inheritdoc/>
+    public override bool CanRead => true;
+
+    /// <inheritdoc/>
+    public override bool CanWrite => true;
+
+    /// <inheritdoc/>
+    public override bool CanSeek => false;
+
+    /// <inheritdoc/>
+    public override long Length => throw new NotSupportedException();
+
+    /// <inheritdoc/>
+    public override long Position
+    {
+        get => throw new NotSupportedException();
+        set => throw new NotSupportedException();
+    }
+
+    /// <inheritdoc/>
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+        WatchAsync(() => _connection.ReadAsync(buffer, cancellationToken));
+
+    /// <inheritdoc/>
+    public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) => await WatchAsync(async () =>
+    {
+        await _connection.WriteAsync(buffer, cancellationToken);
+        return buffer.Length;
+    });
+
+    /// <inheritdoc/>
+    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+    /// <inheritdoc/>
+    public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+    /// <inheritdoc/>
+    public override int Read(byte[] buffer, int offset, int count) => ReadAsync(buffer, offset, count, CancellationToken.None).GetAwaiter().GetResult();
+
+    /// <inheritdoc/>
+    public override void Write(byte[] buffer, int offset, int count) => WriteAsync(buffer, offset, count, CancellationToken.None).GetAwaiter().GetResult();
+
+    /// <inheritdoc/>
+    public override void Flush() => _connection.Flush();
+
+    /// <inheritdoc/>
+    public override Task FlushAsync(CancellationToken cancellationToken) => _connection.FlushAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    /// <inheritdoc/>
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    /// <inheritdoc/>
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing)
+        {
+            _timer.Dispose();
+            _connection.Dispose();
+        }
+
+        base.Dispose(disposing);
+    }
+
+    private void Abort()
+    {
+        _timedOut = true;
+        _connection.Dispose();
+    }
+
+    private async ValueTask<int> WatchAsync(Func<ValueTask<int>> transfer)
+    {
+        try
+        {
+            _timer.Change(_idleTimeout, Timeout.InfiniteTimeSpan); // idle time between requests is allowed, so the timer restarts here
+            int transferred = await transfer();
+            _timer.Change(_idleTimeout, Timeout.InfiniteTimeSpan);
+            return transferred;
+        }
+        catch (Exception closed) when (_timedOut && closed is IOException or ObjectDisposedException)
+        {
+            string message = $"The storage connection was idle for {_idleTimeout.TotalSeconds:0.#} s";
+            throw new IOException(message, new TimeoutException(message, closed));
+        }
+    }
+}

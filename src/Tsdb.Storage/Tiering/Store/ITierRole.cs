@@ -1,0 +1,17 @@
+namespace Tsdb.Storage.Tiering.Store;
+
+/// <summary>What the storage tier needs to know about a node's cluster. Safe for concurrent use.</summary>
+internal interface ITierRole
+{
+    /// <summary>The id of the node.</summary>
+    string Node { get; }
+
+    /// <summary>True if the node uploads. The others adopt what it has uploaded.</summary>
+    bool IsPrimary { get; }
+
+    /// <summary>Why no node may upload yet; null if nothing prevents it.</summary>
+    string? UploadObstacle { get; }
+
+    /// <summary>Returns true if a node has been removed from the cluster.</summary>
+    bool IsRemoved(string node);
+}

@@ -1,0 +1,34 @@
+using System.Text.RegularExpressions;
+using Tsdb.Storage.Blocks.Format;
+
+namespace Tsdb.Storage.Tiering.Store;
+
+/// <summary>The names of the objects in a storage tier. Part of the file formats (docs/formats.md#storage-tier).</summary>
+internal static partial class ObjectNames
+{
+    /// <summary>Has a directory for each uploaded block.</summary>
+    public const string Blocks = "blocks";
+
+    /// <summary>Has an object for each data directory, which lists the blocks that it needs.</summary>
+    public const string Holders = "holders";
+
+    /// <summary>Has an empty object for each block that no holder listed.</summary>
+    public const string Trash = "trash";
+
+    /// <summary>The size of each part of a data file but the last.</summary>
+    public const int PartBytes = 16 << 20;
+
+    public static string DirectoryOf(BlockId block) => $"{Blocks}/{block}";
+
+    public static string FileOf(BlockId block, string name) => $"{DirectoryOf(block)}/{name}";
+
+    public static string HolderOf(BlockId holder) => $"{Holders}/{holder}";
+
+    public static string MarkOf(BlockId block) => $"{Trash}/{block}";
+
+    /// <summary>Returns true for a name that an upload creates in a block's directory, including that of an interrupted write.</summary>
+    public static bool IsUploaded(string name) => UploadedName().IsMatch(name);
+
+    [GeneratedRegex(@"^((chunks|index)\.[0-9]+|parity\.dat|meta\.json)(\.tmp)?$")]
+    private static partial Regex UploadedName();
+}

@@ -1,0 +1,87 @@
+using System.Text.Json;
+using Tsdb.Model.Errors;
+using Tsdb.Model.Files;
+using Tsdb.Storage.Blocks.Format;
+using Tsdb.Storage.Files;
+using Tsdb.Storage.Records;
+
+namespace Tsdb.Storage.Tiering.Store;
+
+/// <summary>The content of the file <c>TIER</c> (docs/formats.md#storage-tier). Immutable.</summary>
+/// <param name="Address">The storage tier, for the tools that work on the data directory.</param>
+internal sealed record TierFile(TierAddress Address)
+{
+    private const int FormatVersion = 1;
+
+    /// <summary>The name of this directory's holder; null until one is written, and in a snapshot.</summary>
+    public BlockId? Holder { get; init; }
+
+    /// <summary>The runs of this directory that may have written the holder last. If another has, this directory is a clone.</summary>
+    public IReadOnlyList<BlockId> Writers { get; init; } = [];
+
+    /// <summary>The hash of what the holder lists, so that a start needs no request.</summary>
+    public UInt128 Published { get; init; }
+
+    /// <summary>When garbage was last collected, in Unix milliseconds.</summary>
+    public long CollectedMs { get; init; }
+
+    /// <summary>The local block that is being uploaded, and its id in the tier.</summary>
+    public (BlockId Block, BlockId Id)? Upload { get; init; }
+
+    /// <summary>Reads the file of a data directory; null if it has none.</summary>
+    /// <exception cref="CorruptionException">It is corrupt.</exception>
+    /// <exception cref="DataFolderException">It has a newer version.</exception>
+    public static TierFile? TryRead(IFileSystem files, DataDirectory directory) =>
+        files.FileExists(directory.TierFile) ? Decode(files.ReadWhole(directory.TierFile), directory.TierFile) : null;
+
+    /// <summary>Decodes the file's bytes.</summary>
+    /// <inheritdoc cref="TryRead" path="/exception"/>
+    public static TierFile Decode(ReadOnlySpan<byte> bytes, string path) => ChecksummedJson.Decode(bytes, path, root =>
+    {
+        RequireVersion(root, path);
+        return new TierFile(new TierAddress(TextOf("url")!, TextOf("endpoint"), TextOf("region")))
+        {
+            Holder = TextOf("holder") is { } holder ? BlockId.Parse(holder) : null,
+            Writers = [.. root.GetProperty("writers"u8).EnumerateArray().Select(writer => BlockId.Parse(writer.GetString()))],
+            Published = TierMembers.ReadHash(root.GetProperty("published"u8)),
+            CollectedMs = root.GetProperty("collectedMs"u8).GetInt64(),
+            Upload = TextOf("uploadOf") is { } block ? (BlockId.Parse(block), BlockId.Parse(TextOf("uploadId"))) : null,
+        };
+
+        string? TextOf(string name) => root.GetProperty(name).GetString();
+    });
+
+    /// <summary>Checks the version of this file or of a holder.</summary>
+    /// <exception cref="DataFolderException">It is newer.</exception>
+    public static void RequireVersion(JsonElement root, string path)
+    {
+        if (root.GetProperty("formatVersion"u8).GetInt32() is > FormatVersion and var version)
+        {
+            throw new DataFolderException(path, $"{path} has format version {version}; this release reads up to version {FormatVersion}.");
+        }
+    }
+
+    /// <summary>Writes the version of this file or of a holder.</summary>
+    public static void WriteVersion(Utf8JsonWriter json) => json.WriteNumber("formatVersion"u8, FormatVersion);
+
+    /// <summary>The file's bytes.</summary>
+    public byte[] Encode() => ChecksummedJson.Encode(json =>
+    {
+        WriteVersion(json);
+        json.WriteString("url"u8, Address.Url);
+        json.WriteString("endpoint"u8, Address.Endpoint);
+        json.WriteString("region"u8, Address.Region);
+        json.WriteString("holder"u8, Holder?.ToString());
+        json.WriteStartArray("writers"u8);
+        foreach (BlockId writer in Writers)
+        {
+            json.WriteStringValue(writer.ToString());
+        }
+
+        json.WriteEndArray();
+        json.WriteString("published"u8, TierMembers.Format(Published));
+        json.WriteNumber("collectedMs"u8, CollectedMs);
+        json.WriteString("uploadOf"u8, Upload?.Block.ToString());
+        json.WriteString("uploadId"u8, Upload?.Id.ToString());
+    });
+}

@@ -1,0 +1,10 @@
+namespace Tsdb.Storage.Tiering;
+
+/// <summary>What a data directory keeps where.</summary>
+/// <param name="LocalBytes">The size of the local blocks, and of the indexes of the tiered ones.</param>
+/// <param name="TieredBytes">The size of the tiered blocks in the store.</param>
+/// <param name="TieredBlocks">The number of tiered blocks.</param>
+/// <param name="PendingBlocks">The number of local blocks that are due.</param>
+/// <param name="CacheBytes">The size of the cache.</param>
+/// <param name="LastError">Why tiering or garbage collection fails; null if their last attempts succeeded.</param>
+internal sealed record TierStatus(long LocalBytes, long TieredBytes, int TieredBlocks, int PendingBlocks, long CacheBytes, string? LastError);
