@@ -129,6 +129,11 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
     {
         (long samples, long bytes) = (context.Budget.HeldSamples, context.Budget.HeldBytes);
         InfluxSeries[] tables = [];
+        if (store.Schema.LossWarning is { } warning)
+        {
+            context.Notes.Warn(warning);
+        }
+
         string? error = deadline.Try(() => tables = [.. Run(statement, context, parameters.Running)]);
 
         // Only the result stays in memory.

@@ -119,7 +119,7 @@ public sealed class ChangeTests
             $"{Lines}\nmixed v=\"text \\\"\\\\\nnext\",tiny=5e-324,u=7u,b=t -5\nmixed v=1.5 20\n"
             + string.Concat(Enumerable.Range(0, 30_000).Select(i => $"long,h=a\\ b f={i}i {9_000_000 + i}\n")) + "long f=0i 0",
             options => options with { Query = new() { MaxBytesPerQuery = 1 << 20 } });
-        await source.RunAsync("CREATE RETENTION POLICY p ON d DURATION INF REPLICATION 1");
+        await source.RunAsync("CREATE RETENTION POLICY p ON d DURATION INF REPLICATION 1; ALTER RETENTION POLICY p ON d DEFAULT");
         await source.WriteAsync("mixed v=\"in p\" 1", policy: "p");
         await source.WriteAsync("other v=1 1", database: "");
         await using TestDatabase target = await TestDatabase.OpenAsync();
@@ -129,8 +129,8 @@ public sealed class ChangeTests
             PipeReader.Create(new ReadOnlySequence<byte>(dump)),
             new LineProtocolRequest { ReceivedNs = 0, TakesDatabasesFromComments = true, TakesPoliciesFromComments = true });
 
-        const string Queries = "SELECT * FROM /^[am]/; SELECT v::float FROM mixed; SELECT * FROM p././; SELECT * FROM tsdb.././; " +
-            "SELECT count(f), sum(f) FROM long GROUP BY *; SHOW FIELD KEYS; SHOW SERIES";
+        const string Queries = "SELECT * FROM autogen./^[am]/; SELECT v::float FROM autogen.mixed; SELECT * FROM /./; SELECT * FROM tsdb.././; " +
+            "SHOW RETENTION POLICIES; SELECT count(f), sum(f) FROM autogen.long GROUP BY *; SHOW FIELD KEYS; SHOW SERIES";
         Assert.That(report.Errors, Is.Empty);
         Assert.That(await target.RunAsync(Queries), Is.EqualTo(await source.RunAsync(Queries)).And.Contain("30000i").And.Contain("in p").And.Contain("other"));
     }

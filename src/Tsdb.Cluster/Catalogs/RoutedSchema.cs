@@ -20,6 +20,9 @@ namespace Tsdb.Cluster.Catalogs;
 internal sealed class RoutedSchema(TenantStore tenant, CatalogClient client, CatalogCache cache, LatestMap latest) : SchemaView(tenant.Id), IDatabaseList
 {
     /// <inheritdoc/>
+    public override string? LossWarning => tenant.Schema.LossWarning;
+
+    /// <inheritdoc/>
     public bool AreLabels => latest.Value.LabelsDatabases;
 
     /// <inheritdoc/>
@@ -31,6 +34,9 @@ internal sealed class RoutedSchema(TenantStore tenant, CatalogClient client, Cat
         await cache.RenewAsync(cancellationToken).ConfigureAwait(false);
         return Generation;
     }
+
+    /// <inheritdoc/>
+    public override long OldestKeptNs(string database, string policyLabel) => tenant.Schema.OldestKeptNs(database, policyLabel);
 
     /// <inheritdoc/>
     public override ValueTask SaveAsync(CancellationToken cancellationToken) => cache.ConfirmAsync(cancellationToken);

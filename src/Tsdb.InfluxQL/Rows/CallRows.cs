@@ -56,9 +56,10 @@ internal sealed class CallRows(SelectPlan plan, Grouping grouping, Func<TimeRang
         {
             int[] calls = [.. scan];
             var setup = new ReducerSetup(plan.Windows, scan.Key.Range.MinTimeNs == long.MinValue ? 0 : scan.Key.Range.MinTimeNs, context);
+            Variable input = scan.Key.Input with { IsTransient = calls.All(call => _calls[call].Reduction?.Name == "count") };
             foreach (Scanner scanner in scannersOf(scan.Key.Range))
             {
-                scanner.Scan(scan.Key.Input, scan.Key.Range, scan.Key.Edge, (series, run) =>
+                scanner.Scan(input, scan.Key.Range, scan.Key.Edge, (series, run) =>
                 {
                     Group group = grouping.Of(series);
                     if (!reducers.TryGetValue(group, out Reducer?[]? own))

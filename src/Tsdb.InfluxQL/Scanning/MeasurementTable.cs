@@ -62,6 +62,12 @@ internal sealed class MeasurementTable : Table
             return;
         }
 
+        if (isText && variable.IsTransient && !latestOnly)
+        {
+            ReadOpaque(field, range, isWanted, sink, latestOnly, isText, isTransient: true);
+            return;
+        }
+
         if (!latestOnly)
         {
             Read(field, variable.Type, range, isWanted, sink, latestOnly);
@@ -122,7 +128,8 @@ internal sealed class MeasurementTable : Table
         }
     }
 
-    private void ReadOpaque(FieldEntry field, TimeRange range, Func<SourceSeries, bool> isWanted, RunSink sink, bool latestOnly, bool isText)
+    private void ReadOpaque(
+        FieldEntry field, TimeRange range, Func<SourceSeries, bool> isWanted, RunSink sink, bool latestOnly, bool isText, bool isTransient = false)
     {
         var buffer = new RunBuffer(sink);
         var values = new OpaqueDecoder(_context);
@@ -137,6 +144,10 @@ internal sealed class MeasurementTable : Table
 
             buffer.Flush(series);
             _context.CountSeries(count);
+            if (isTransient)
+            {
+                values.Release();
+            }
         }
     }
 

@@ -95,7 +95,7 @@ internal sealed class RowFilter
 
         var last = new PointColumn(_context);
         SourceSeries? current = null;
-        _table.Read(_fields[^1], range, _ => true, (series, run) =>
+        _table.Read(_fields[^1] with { IsTransient = true }, range, _ => true, (series, run) =>
         {
             Complete(next: series);
             last.Add(run);

@@ -37,7 +37,7 @@ internal sealed record Scope(string? Database, string? Policy, DatabaseSchema Sc
     /// <summary>Returns the label that holds a tag in a measurement. A name that cannot be a tag gives a label that no series has.</summary>
     public string LabelOf(string measurement, string tag) =>
         tag == SchemaNames.DatabaseLabel && Database is not null ? Schema.DatabaseTags.GetValueOrDefault(measurement)?.Label ?? "exported_db"
-        : IsInternal(tag) ? ""
+        : IsInternal(tag) || tag == Schema.DatabaseTags.GetValueOrDefault(measurement)?.Label ? ""
         : tag;
 }
 

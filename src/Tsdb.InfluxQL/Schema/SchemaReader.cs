@@ -46,7 +46,7 @@ internal sealed class SchemaReader(StatementContext context)
 
     /// <summary>Returns the scopes of a database in one policy: the named one if it is declared, or else the default one.</summary>
     public Scope[] InPolicy(string database, string? policy) =>
-        [.. ExistingScopes(database).Select(scope => scope with { Policy = scope.Schema.DeclaredPolicies.IsEmpty ? null : scope.Schema.PolicyLabel(policy) })];
+        [.. ExistingScopes(database).Select(scope => scope with { Policy = scope.Schema.PolicyLabel(policy) })];
 
     /// <summary>Returns the measurements that a source names.</summary>
     /// <param name="scope">Where to look.</param>
@@ -87,6 +87,36 @@ internal sealed class SchemaReader(StatementContext context)
                 yield return measurement;
             }
         }
+    }
+
+    /// <summary>Adds the policies and fields that only labels show, because the catalog was full or has lost entries.</summary>
+    public Scope WithUnlisted(Scope scope)
+    {
+        DatabaseSchema schema = scope.Schema;
+        foreach (FieldType type in (FieldType[])[FieldType.Float64, FieldType.Text])
+        {
+            ISeriesSource source = type == FieldType.Text ? Store.TypedSeries : Store.Series;
+            foreach (string name in ValuesOf(source, SchemaNames.PolicyLabel).Where(name => !schema.DeclaredPolicies.ContainsKey(name)))
+            {
+                PolicyEntry policy = PolicyEntry.Autogen with { Name = name, IsDefault = false, IsBase = false, Position = schema.Policies[^1].Position + 1 };
+                schema = schema.Policies.Append(policy).Aggregate(schema, (all, entry) => all.With(entry));
+            }
+
+            IEnumerable<FieldEntry> fields =
+                from field in ValuesOf(source, SchemaNames.FieldLabel)
+                from metric in ValuesOf(source, LabelNames.MetricName, new LabelMatcher(MatchType.Equal, SchemaNames.FieldLabel, field))
+                select new FieldEntry(SchemaNames.MeasurementOf(metric, field), field, [type], OwnsMetricName: false);
+            foreach (FieldEntry field in fields.Where(field => !scope.Schema.FieldsOf(field.Measurement).ContainsKey(field.Name)))
+            {
+                FieldEntry? number = schema.FieldsOf(field.Measurement).GetValueOrDefault(field.Name);
+                schema = schema.With(field with { Types = [.. number?.Types ?? [], type] });
+            }
+        }
+
+        return scope with { Schema = schema };
+
+        IReadOnlyList<string> ValuesOf(ISeriesSource source, string label, params LabelMatcher[] matchers) =>
+            source.LabelValues(label, context.Selection([.. matchers, .. scope.Matchers()], TimeRange.All), context.Stop);
     }
 
     /// <summary>Omits the fields that only other policies have. The catalog does not distinguish policies.</summary>

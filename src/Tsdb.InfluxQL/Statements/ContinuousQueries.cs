@@ -33,7 +33,8 @@ internal sealed class ContinuousQueries(StatementContext context)
     public void Create(CreateContinuousQueryStatement statement)
     {
         string database = _schema.ExistingScopes(statement.Database)[^1].CatalogName;
-        _ = Plan(new ContinuousQuery(statement), context with { Database = statement.Database, Policy = null }, TimeRange.All); // fail now, not at each run
+        StatementContext own = context with { Database = statement.Database, Policy = null };
+        _ = (Plan(new ContinuousQuery(statement), own, TimeRange.All), Selection.Resolve(statement.Query.Target!, own)); // fail now, not at each run
         if (Find(database, statement.Name) is not { } existing)
         {
             context.ChangeSchema(new SchemaChange(database, new ContinuousQueryEntry(statement.Name, statement.Text, context.NowNs)));

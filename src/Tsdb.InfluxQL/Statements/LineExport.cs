@@ -28,8 +28,8 @@ internal sealed class LineExport(StatementContext context)
         string[] databases = !context.Store.DatabasesAreLabels ? [database ?? SchemaNames.DefaultDatabase]
             : database is not null ? [database]
             : [.. _schema.Databases().Union(context.Store.Series.LabelValues(SchemaNames.DatabaseLabel, context.Selection([], TimeRange.All), context.Stop))];
-        Scope[][] scopes = [.. databases.Select(_schema.ExistingScopes)];
-        IEnumerable<string> definitions = databases.Where(name => name != SchemaNames.DefaultDatabase).Select(name => $"CREATE DATABASE {Quote(name)}\n");
+        Scope[][] scopes = [.. databases.Select(name => _schema.ExistingScopes(name).Select(_schema.WithUnlisted).ToArray())];
+        IEnumerable<string> definitions = databases.Zip(scopes, (name, own) => name == SchemaNames.DefaultDatabase ? "" : Define(name, own[^1].Schema));
         yield return Text($"# DDL\n{string.Concat(definitions)}# DML\n");
 
         // Series without a database come before the first comment that names one.
@@ -52,6 +52,15 @@ internal sealed class LineExport(StatementContext context)
             }
         }
     }
+
+    // Without the durations, by which InfluxDB would reject what is kept here unless they are enforced.
+    private static string Define(string database, DatabaseSchema schema) => string.Concat(
+        from policy in schema.Policies
+        where !policy.IsBase
+        select $"CREATE RETENTION POLICY {Quote(policy.Name)} ON {Quote(database)} DURATION INF REPLICATION 1{(policy.IsDefault ? " DEFAULT" : "")}\n")
+        .Insert(0, schema.Policies.FirstOrDefault(policy => policy.IsBase) is { } first && !schema.DeclaredPolicies.IsEmpty
+            ? $"CREATE DATABASE {Quote(database)} WITH NAME {Quote(first.Name)}\n"
+            : $"CREATE DATABASE {Quote(database)}\n");
 
     private static byte[] Text(string text) => Encoding.UTF8.GetBytes(text);
 

@@ -90,6 +90,11 @@ internal sealed class Policies(StatementContext context)
         PolicyEntry created = With(new PolicyEntry(options.Name!, 0, 0, 1, IsDefault: false, isBase, position), options);
         if (policies.FirstOrDefault(policy => policy.Name == created.Name) is not { } existing)
         {
+            if (isBase && created.Name != PolicyEntry.Autogen.Name && _schema.Listed(scope with { Policy = "" }, TimeRange.All, _ => true).Any())
+            {
+                context.Notes.Warn($"the retention policy {created.Name} takes over the existing data of autogen, and dropping it deletes that data");
+            }
+
             Store(scope, policies, created);
         }
         else if (existing != created with { IsDefault = existing.IsDefault || created.IsDefault, IsBase = existing.IsBase, Position = existing.Position })

@@ -26,17 +26,26 @@ internal static class Selection
             .Select(series => new InfluxSeries(series.Group.Name, series.Group.Tags, columns, series.Rows.TimesNs, series.Rows.Columns, series.Rows.Count));
     }
 
+    /// <summary>Returns the database in the catalog and the policy of <c>INTO</c>. An unknown policy would overwrite the default one, so it fails.</summary>
+    public static (string Database, string? Policy) Resolve(MeasurementSource target, StatementContext context)
+    {
+        var schema = new SchemaReader(context);
+        (Scope scope, string? policy) = (schema.ExistingScopes(schema.DatabaseName(target.Database))[^1], target.Policy ?? context.Policy);
+        return string.IsNullOrEmpty(policy) || scope.Schema.Policies.Any(known => known.Name == policy)
+            ? (scope.CatalogName, policy)
+            : throw new StatementException($"retention policy not found: {policy}");
+    }
+
     /// <summary>Writes the result through the line protocol writer, so that its limits, catalog and durability apply. Returns the number of lines.</summary>
     public static long WriteInto(MeasurementSource target, SelectPlan plan, StatementContext context)
     {
-        var schema = new SchemaReader(context);
-        string database = schema.ExistingScopes(schema.DatabaseName(target.Database))[^1].CatalogName;
+        (string database, string? policy) = Resolve(target, context);
         var lines = new LineText(plan.Columns);
         List<GroupRows> result = SelectExecutor.Execute(plan, TimeRange.All, context);
         foreach (ReadOnlyMemory<byte> batch in lines.Format(result, target.Name))
         {
             context.Budget.ThrowIfStopped();
-            if (context.Store.WriteAsync(database, target.Policy ?? context.Policy, batch, context.Stop).AsTask().GetAwaiter().GetResult() is { } error)
+            if (context.Store.WriteAsync(database, policy, batch, context.Stop).AsTask().GetAwaiter().GetResult() is { } error)
             {
                 throw new StatementException($"the result was written only in part: {error}");
             }

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Recognizes the DDL statements at the start of an InfluxDB 1 dump. Only the names in <c>CREATE DATABASE</c> are used.</summary>
+/// <summary>Recognizes the DDL statements at the start of an InfluxDB 1 dump. Only names and the default policy are used.</summary>
 internal static partial class DefinitionStatement
 {
     private const string Name = """("(?>[^"\\]|\\.)+"|[^\s";]+)""";
@@ -18,6 +18,12 @@ internal static partial class DefinitionStatement
             ? (Unquote(names[1].Value), names[2].Success ? Unquote(names[2].Value) : null)
             : null;
 
+    /// <summary>Returns the names in <c>CREATE RETENTION POLICY policy ON name … DEFAULT</c>; null for any other line.</summary>
+    public static (string Database, string Policy)? TryReadDefault(ReadOnlySpan<byte> line) =>
+        IsAt(line.TrimStart(" \t"u8), 0) && CreateDefault().Match(Encoding.UTF8.GetString(line)) is { Success: true, Groups: var names }
+            ? (Unquote(names[2].Value), Unquote(names[1].Value))
+            : null;
+
     private static string Unquote(string name) =>
         name[0] == '"' ? Escape().Replace(name[1..^1], escape => escape.Value == @"\n" ? "\n" : escape.Value[1..]) : name;
 
@@ -27,6 +33,9 @@ internal static partial class DefinitionStatement
     // At most 7 words precede NAME: DURATION d REPLICATION n SHARD DURATION d.
     [GeneratedRegex($@"\A\s*CREATE\s+DATABASE\s+{Name}(?:\s+WITH\s+(?:\S+\s+){{0,7}}?NAME\s+{Name})?", RegexOptions.IgnoreCase)]
     private static partial Regex CreateDatabase();
+
+    [GeneratedRegex($@"\A\s*CREATE\s+RETENTION\s+POLICY\s+{Name}\s+ON\s+{Name}\s+(?:\S+\s+){{0,7}}DEFAULT\b", RegexOptions.IgnoreCase)]
+    private static partial Regex CreateDefault();
 
     [GeneratedRegex(@"\\.")]
     private static partial Regex Escape();

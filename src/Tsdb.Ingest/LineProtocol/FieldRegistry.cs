@@ -63,7 +63,12 @@ internal sealed class FieldRegistry(SeriesMapper mapper)
         return owns;
     }
 
-    /// <summary>Records the new name of the line's tag <c>db</c>, if it was renamed.</summary>
+    /// <summary>Applies the label that the measurement has for its tag <c>db</c>; false if the line has another tag of that name.</summary>
+    public bool TryApplyDatabaseTag() => mapper.RenamedDatabaseTag.IsEmpty
+        || _catalog?.ReadCached(mapper.Scope.Database).DatabaseTags.GetValueOrDefault(Encoding.UTF8.GetString(mapper.Measurement)) is not { } entry
+        || mapper.TryRenameDatabaseTag(Encoding.UTF8.GetBytes(entry.Label));
+
+    /// <summary>Records the label for the measurement's tag <c>db</c>, once a line needs it or restricts its choice.</summary>
     public void RegisterDatabaseTag()
     {
         if (!mapper.RenamedDatabaseTag.IsEmpty)

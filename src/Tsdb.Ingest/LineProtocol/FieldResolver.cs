@@ -44,7 +44,7 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
         if (fault == LineFault.None)
         {
             _registry.Select(target.Schema);
-            fault = CheckFields(text, ref faultAt);
+            fault = _registry.TryApplyDatabaseTag() ? CheckFields(text, ref faultAt) : LineFault.TagHoldsDatabaseTag;
         }
 
         if (fault != LineFault.None)

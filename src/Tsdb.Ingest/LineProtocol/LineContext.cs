@@ -12,7 +12,7 @@ internal sealed class LineContext
     /// <summary>The maximum number of databases in a report, and of policies that a request declares.</summary>
     public const int MaxNames = 1000;
 
-    private readonly List<(string Database, string Policy)> _listed = []; // by the DDL, and not yet declared
+    private readonly List<(string Database, string Policy, bool IsDefault)> _listed = []; // by the DDL, and not yet declared
     private readonly Dictionary<string, DatabaseSchema> _schemas = []; // including the declarations
     private readonly List<SchemaChange> _declarations = [];
     private List<string> _databases = [];
@@ -66,7 +66,11 @@ internal sealed class LineContext
         }
         else if (DefinitionStatement.TryRead(line) is var (created, listed))
         {
-            fault = List(Resolve(created), listed);
+            fault = List(Resolve(created), listed, isDefault: false);
+        }
+        else if (DefinitionStatement.TryReadDefault(line) is var (owner, chosen))
+        {
+            fault = List(Resolve(owner), chosen, isDefault: true);
         }
         else
         {
@@ -94,7 +98,7 @@ internal sealed class LineContext
         return _takesDatabases ? database : _database;
     }
 
-    private LineFault List(string database, string? policy)
+    private LineFault List(string database, string? policy, bool isDefault)
     {
         if (!_takesPolicies || policy is null)
         {
@@ -106,13 +110,13 @@ internal sealed class LineContext
             return LineFault.TooManyPolicies;
         }
 
-        _listed.Insert(policy == PolicyEntry.Autogen.Name ? 0 : _listed.Count, (database, policy));
+        _listed.Insert(policy == PolicyEntry.Autogen.Name && !isDefault ? 0 : _listed.Count, (database, policy, isDefault));
         return LineFault.None;
     }
 
     private void DeclareListed()
     {
-        foreach ((string database, string policy) in _listed)
+        foreach ((string database, string policy, _) in _listed)
         {
             Declare(database, policy);
         }
@@ -130,7 +134,9 @@ internal sealed class LineContext
         }
 
         bool isFirst = schema.DeclaredPolicies.IsEmpty;
-        entry = PolicyEntry.Autogen with { Name = policy, IsDefault = isFirst, IsBase = isFirst, Position = isFirst ? 0 : schema.Policies[^1].Position + 1 };
+        bool isDefault = _listed.Find(listed => listed.IsDefault && listed.Database == database).Policy is { } chosen
+            && _catalog!.ReadCached(database).DeclaredPolicies.IsEmpty ? policy == chosen : isFirst;
+        entry = PolicyEntry.Autogen with { Name = policy, IsDefault = isDefault, IsBase = isFirst, Position = isFirst ? 0 : schema.Policies[^1].Position + 1 };
         _schemas[database] = schema.With(entry);
         _declarations.Add(new SchemaChange(database, entry));
         return entry;

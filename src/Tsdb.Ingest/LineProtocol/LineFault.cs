@@ -31,6 +31,7 @@ internal enum LineFault : byte
     LabelValueTooLong,
     ReservedName,
     ReservedTag,
+    TagHoldsDatabaseTag,
     StringTooLong,
     TooManyPolicies,
     BeyondRetention,

@@ -42,6 +42,7 @@ internal static class LineFaultText
             $"a label value is longer than the limit of {options.MaxLabelValueBytes} bytes (setting {nameof(options.MaxLabelValueBytes)})",
         LineFault.ReservedName => "__name__ is reserved for the metric name; it is allowed only as a tag whose value equals the measurement",
         LineFault.ReservedTag => $"the tag keys {SchemaNames.FieldLabel} and {SchemaNames.PolicyLabel} are reserved",
+        LineFault.TagHoldsDatabaseTag => "this measurement stores its tag db as the label exported_db, so no other tag can have that name",
         LineFault.StringTooLong => $"a string is longer than the limit of {options.MaxStringBytes} bytes (setting {nameof(options.MaxStringBytes)})",
         LineFault.TooManyPolicies => $"a request may declare at most {LineContext.MaxNames} retention policies",
         LineFault.BeyondRetention => "the sample is older than the retention period",

@@ -61,10 +61,9 @@ internal sealed class LineSession
         _target = target;
         _cache.SelectTenant(target.Appender.Tenant);
         _scale = new TimestampScale(request);
-        _oldestNs = Math.Max(target.Appender.OldestAcceptedTimestampNs, Timestamps.EarliestNs);
         _cache.CheckEvictions();
         Context.Begin(request, target.Schema);
-        _reader.Scope = Context.CurrentScope();
+        UpdateScope();
         _reader.StoresOpaque = _options.StoreStrings && target.TypedAppender is not null;
         _opaque = default;
         _line = 1;
@@ -220,7 +219,7 @@ internal sealed class LineSession
         }
         else if (Context.TryApply(line, out LineFault contextFault))
         {
-            _reader.Scope = Context.CurrentScope();
+            UpdateScope();
             if (contextFault != LineFault.None)
             {
                 Reject(contextFault, window, 0);
@@ -229,6 +228,13 @@ internal sealed class LineSession
 
         // Only a string can contain a line feed, and a rejected line is skipped to the first one after its fault.
         _line += status == LineStatus.Point && !_reader.Fields.HasOpaque ? 1 : line.Count((byte)'\n');
+    }
+
+    private void UpdateScope()
+    {
+        CacheScope scope = _reader.Scope = Context.CurrentScope();
+        long byPolicyNs = _target.Schema?.OldestKeptNs(scope.Database, scope.Policy) ?? long.MinValue;
+        _oldestNs = Math.Max(Math.Max(_target.Appender.OldestAcceptedTimestampNs, byPolicyNs), Timestamps.EarliestNs);
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
@@ -339,7 +345,7 @@ internal sealed class LineSession
             _tally.StringsWritten += _opaque.Strings;
             _opaque = default;
             _cache.CheckEvictions();
-            _reader.Scope = Context.CurrentScope(); // a long request must register a dropped field again
+            UpdateScope(); // a long request must register a dropped field again
         }
     }
 

@@ -29,6 +29,7 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
     private TextRange _measurement;
     private TextRange _renamed;
     private int _labelCount;
+    private int? _databaseTag; // its position among the labels
 
     /// <summary>The scope of the current line.</summary>
     public CacheScope Scope { get; private set; } = CacheScope.None;
@@ -36,7 +37,7 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
     /// <summary>The current line's measurement, unescaped.</summary>
     public ReadOnlySpan<byte> Measurement => _measurement.Of(_text.WrittenSpan);
 
-    /// <summary>The new name of the current line's tag <c>db</c>; empty if none was renamed.</summary>
+    /// <summary>The name that the current line's tag <c>db</c> has or would have; empty unless the line has it, or has <c>exported_db</c>.</summary>
     public ReadOnlySpan<byte> RenamedDatabaseTag => _renamed.Of(_text.WrittenSpan);
 
     private static ReadOnlySpan<byte> RenamedPrefix => "exported_"u8;
@@ -83,13 +84,22 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
             _labelCount++;
         }
 
-        if (scope.Database.Length > 0 && FindLabel(DatabaseName) is { } own)
+        _databaseTag = scope.Database.Length > 0 ? FindLabel(DatabaseName) : null;
+        if (_databaseTag is not null || (scope.Database.Length > 0 && FindLabel("exported_db"u8) is not null))
         {
-            RenameLabel(own);
+            TextRange name = Append([], DatabaseName);
+            do
+            {
+                name = Append(RenamedPrefix, name.Of(_text.WrittenSpan));
+            }
+            while (!TryRenameDatabaseTag(name));
         }
 
         return LineFault.None;
     }
+
+    /// <summary>Gives the line's tag <c>db</c>, if any, the name that it has in its measurement; false if another tag has that name.</summary>
+    public bool TryRenameDatabaseTag(ReadOnlySpan<byte> name) => TryRenameDatabaseTag(Append([], name));
 
     /// <summary>Checks that a field can become a series.</summary>
     /// <param name="key">The field's key as written.</param>
@@ -171,19 +181,28 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
         return null;
     }
 
-    // Adds the prefix repeatedly until the name is unique.
-    private void RenameLabel(int label)
+    private bool TryRenameDatabaseTag(TextRange name)
     {
-        TextRange name = _labels[2 * label];
-        do
+        if (FindLabel(name.Of(_text.WrittenSpan)) is { } taken && taken != _databaseTag)
         {
-            int start = _text.WrittenCount;
-            _text.Write(RenamedPrefix);
-            _text.Write(name.Of(_text.WrittenSpan));
-            name = new TextRange(start, _text.WrittenCount - start);
+            return false;
         }
-        while (FindLabel(name.Of(_text.WrittenSpan)) is not null);
-        _labels[2 * label] = _renamed = name;
+
+        _renamed = name;
+        if (_databaseTag is { } label)
+        {
+            _labels[2 * label] = name;
+        }
+
+        return true;
+    }
+
+    private TextRange Append(ReadOnlySpan<byte> prefix, ReadOnlySpan<byte> name)
+    {
+        int start = _text.WrittenCount;
+        _text.Write(prefix);
+        _text.Write(name);
+        return new TextRange(start, _text.WrittenCount - start);
     }
 
     private void BuildMetricName(ReadOnlySpan<byte> key)

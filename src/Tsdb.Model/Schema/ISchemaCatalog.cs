@@ -7,6 +7,9 @@ internal interface ISchemaCatalog
     /// <summary>Changes when a field is removed or a policy changes, which invalidates what writers have cached.</summary>
     long Generation { get; }
 
+    /// <summary>Says that entries were lost to corruption, until an operator has acknowledged it; null otherwise.</summary>
+    string? LossWarning => null;
+
     /// <summary>The databases that have entries, unordered.</summary>
     IReadOnlyCollection<string> Databases { get; }
 
@@ -26,6 +29,9 @@ internal interface ISchemaCatalog
 
     /// <summary>Like <see cref="DatabaseSchema.PolicyLabel"/> of <see cref="ReadCached"/>.</summary>
     string PolicyLabel(string database, string? policy);
+
+    /// <summary>Returns the oldest timestamp that the duration of a policy keeps now, if it is enforced.</summary>
+    long OldestKeptNs(string database, string policyLabel) => long.MinValue;
 
     /// <summary>Records that a field is written with a type. It is durable after <see cref="SaveAsync(CancellationToken)"/>.</summary>
     /// <returns>The field's entry; null if the catalog is full.</returns>

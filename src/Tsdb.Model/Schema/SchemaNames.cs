@@ -21,4 +21,8 @@ internal static class SchemaNames
     /// <summary>Returns the metric name of a field.</summary>
     public static string MetricName(string measurement, string field) =>
         field == ValueField ? measurement : measurement == "prometheus" ? field : $"{measurement}_{field}";
+
+    /// <summary>The inverse of <see cref="MetricName"/>.</summary>
+    public static string MeasurementOf(string metricName, string field) =>
+        field == ValueField ? metricName : metricName.Length > field.Length + 1 ? metricName[..^(field.Length + 1)] : "prometheus";
 }

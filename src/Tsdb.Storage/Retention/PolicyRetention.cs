@@ -65,9 +65,14 @@ internal sealed class PolicyRetention(bool isEnforced, RetentionClock clock, Cha
     public TimeSpan? ShortestOf(TenantId tenant) =>
         _limits.Count == 0 ? null : _limits.Where(limit => limit.Tenant == tenant).Min(limit => (TimeSpan?)limit.Duration);
 
+    /// <summary>The oldest timestamp that one policy of a database keeps now.</summary>
+    public long OldestKeptNs(DatabaseSchema schema, string database, string label) =>
+        isEnforced && schema.DeclaredPolicies.Values.FirstOrDefault(policy => policy.Label == label) is { DurationNs: > 0 } found && Applies(database, found)
+            ? OldestKeptNs(found)
+            : long.MinValue;
+
     /// <summary>The oldest timestamp that each policy keeps now.</summary>
-    public IEnumerable<long> OldestKeptByPolicy() =>
-        _limits.Select(limit => Timestamps.AddSaturating(Timestamps.FromDateTimeOffset(clock.GetUtcNow()), -limit.Policy.DurationNs));
+    public IEnumerable<long> OldestKeptByPolicy() => _limits.Select(limit => OldestKeptNs(limit.Policy));
 
     /// <inheritdoc/>
     public ISeriesMask? MaskOf(Block block) => _limits.Count == 0 ? null : _masks.Of(block);
@@ -83,7 +88,11 @@ internal sealed class PolicyRetention(bool isEnforced, RetentionClock clock, Cha
     };
 
     // Without either label, the rule would also expire all that was written by other protocols.
-    private bool Applies(Limit limit) => isEnforced && (limit.Database.Length > 0 || !limit.Policy.IsBase);
+    private bool Applies(string database, PolicyEntry policy) => isEnforced && (database.Length > 0 || !policy.IsBase);
+
+    private bool Applies(Limit limit) => Applies(limit.Database, limit.Policy);
+
+    private long OldestKeptNs(PolicyEntry policy) => Timestamps.AddSaturating(Timestamps.FromDateTimeOffset(clock.GetUtcNow()), -policy.DurationNs);
 
     private sealed record Limit(TenantId Tenant, string Database, PolicyEntry Policy)
     {

@@ -18,6 +18,7 @@ internal sealed class SchemaStore : IDisposable
     private readonly UnsavedChanges<SchemaEdit> _unsaved;
     private readonly Action<SchemaState> _onChanged;
     private readonly ILogger _log;
+    private readonly Func<bool>? _hasCorruptCopy; // null if there was none at the start
     private volatile SchemaState _state = SchemaState.Empty;
     private SchemaState _saved;
     private bool _needsEndMark;
@@ -40,7 +41,11 @@ internal sealed class SchemaStore : IDisposable
             Open(bytes, files, directory);
         }
 
+        _hasCorruptCopy = HasCorruptCopy() ? HasCorruptCopy : null;
         onChanged(_saved = _state);
+
+        bool HasCorruptCopy() => files.DirectoryExists(directory.Quarantine)
+            && files.List(directory.Quarantine).Any(name => name.StartsWith($"{SchemaFile.Name}-", StringComparison.Ordinal));
     }
 
     public SchemaState State => _state;
@@ -49,6 +54,12 @@ internal sealed class SchemaStore : IDisposable
 
     /// <summary>Describes the corruption that made the store lose entries when it was opened; null if there was none.</summary>
     public string? Loss { get; private set; }
+
+    /// <summary>The warning for queries while a corrupt file is in the quarantine directory; null otherwise.</summary>
+    public string? LossWarning => _hasCorruptCopy?.Invoke() == true
+        ? "the schema catalog was corrupt, so fields, types and retention policies may be missing; "
+            + $"to end this warning, delete quarantine/{SchemaFile.Name}-* in the data directory"
+        : null;
 
     /// <summary>Changes the state atomically, and returns the result.</summary>
     public SchemaState Update(Func<SchemaState, SchemaState> change)

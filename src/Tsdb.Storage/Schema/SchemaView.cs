@@ -7,6 +7,9 @@ namespace Tsdb.Storage.Schema;
 internal abstract class SchemaView(TenantId tenant) : ISchemaCatalog
 {
     /// <inheritdoc/>
+    public abstract string? LossWarning { get; }
+
+    /// <inheritdoc/>
     public long Generation => Cached.Of(tenant).Generation;
 
     /// <inheritdoc/>
@@ -26,6 +29,9 @@ internal abstract class SchemaView(TenantId tenant) : ISchemaCatalog
 
     /// <inheritdoc/>
     public string PolicyLabel(string database, string? policy) => ReadCached(database).PolicyLabel(policy);
+
+    /// <inheritdoc/>
+    public abstract long OldestKeptNs(string database, string policyLabel);
 
     /// <inheritdoc/>
     public FieldEntry? Register(string database, string measurement, string field, FieldType type) =>

@@ -9,7 +9,13 @@ namespace Tsdb.Storage.Tenants;
 internal sealed class TenantSchema(StoredData stored, TenantAppender writer, CommitChange commit) : SchemaView(writer.Tenant)
 {
     /// <inheritdoc/>
+    public override string? LossWarning => stored.Schema.LossWarning;
+
+    /// <inheritdoc/>
     protected override SchemaState Cached => stored.Schema.State;
+
+    /// <inheritdoc/>
+    public override long OldestKeptNs(string database, string policyLabel) => stored.Policies.OldestKeptNs(ReadCached(database), database, policyLabel);
 
     /// <inheritdoc/>
     public override ValueTask SaveAsync(CancellationToken cancellationToken) => stored.Schema.SaveAsync(cancellationToken);

@@ -42,7 +42,7 @@ internal static class ExportVerb
         var end = new Option<string?>("--end") { Description = "End time, in the same formats as --start [default: latest]" };
         var format = new Option<string?>("--format")
         {
-            Description = "json (lossless), victoriametrics, csv or lp (line protocol) [default: csv or lp by the file name, otherwise json]",
+            Description = "json (all but strings), victoriametrics, csv or lp (line protocol) [default: csv or lp by the file name, otherwise json]",
             HelpName = "format",
         };
         format.AcceptOnlyFromAmong([.. Formats.Keys, LineProtocol]);

@@ -44,7 +44,7 @@ internal static partial class QueryVerb
             {
                 throw new FormatException(isInfluxQL
                     ? $"{unusable.Name} applies only to PromQL. In InfluxQL, use a condition such as WHERE time > now() - 1h."
-                    : $"{unusable.Name} applies only to InfluxQL. In PromQL, use a matcher such as {{db=\"telegraf\"}}.");
+                    : $"{unusable.Name} applies only to InfluxQL, such as SELECT or SHOW. In PromQL, use a matcher such as {{db=\"telegraf\"}}.");
             }
 
             var parameters = new Dictionary<string, string> { [isInfluxQL ? "q" : "query"] = query };

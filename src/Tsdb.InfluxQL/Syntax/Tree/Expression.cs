@@ -40,6 +40,9 @@ internal enum VariableRole
 internal sealed record Variable(string Name, VariableRole Role = VariableRole.Any, FieldType Type = FieldType.None) : Expression
 {
     public bool IsTime => Name.Equals("time", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>True if the reader holds the values of only one series at a time.</summary>
+    public bool IsTransient { get; init; }
 }
 
 internal sealed record Literal(FieldValue Value) : Expression;
