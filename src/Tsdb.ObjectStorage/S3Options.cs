@@ -20,4 +20,7 @@ internal sealed record S3Options
 
     /// <summary>What precedes <c>endpoint</c> and <c>region</c> in the options that error messages suggest.</summary>
     public string OptionPrefix { get; init; } = "--";
+
+    /// <summary>How a user repeats the work after a failure, for messages.</summary>
+    public string RetryAdvice { get; init; } = "run the command again to resume";
 }

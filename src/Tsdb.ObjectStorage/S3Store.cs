@@ -23,8 +23,8 @@ internal sealed class S3Store(IAmazonS3 client, S3Address address) : IObjectStor
     /// <inheritdoc/>
     public string Address => address.ToString();
 
-    /// <inheritdoc cref="S3Options.OptionPrefix"/>
-    public string OptionPrefix { private get; init; } = "--";
+    /// <summary>Supplies the wording of remedies.</summary>
+    public S3Options Options { private get; init; } = new();
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<StoredObject>> ListAsync(string directory, CancellationToken cancellationToken)
@@ -176,11 +176,11 @@ internal sealed class S3Store(IAmazonS3 client, S3Address address) : IObjectStor
             "Check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or the profile.",
         AmazonServiceException { ErrorCode: "RequestTimeTooSkewed" } => "Correct the system clock.",
         AmazonServiceException { ErrorCode: "PermanentRedirect" or "AuthorizationHeaderMalformed" or "IllegalLocationConstraintException" } =>
-            $"Specify the bucket's region with {OptionPrefix}region.",
+            $"Specify the bucket's region with {Options.OptionPrefix}region.",
         AmazonServiceException { StatusCode: HttpStatusCode.Forbidden } =>
             "The credentials need s3:ListBucket on the bucket and s3:GetObject, s3:PutObject and s3:DeleteObject on its objects.",
-        AmazonServiceException { StatusCode: not 0 } => "Try again to resume.",
+        AmazonServiceException { StatusCode: not 0 } => $"If the failure is temporary, {Options.RetryAdvice}.",
         AmazonClientException { InnerException: null } => "Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or specify a profile.",
-        _ => $"Check the network and the {OptionPrefix}endpoint address, then try again to resume.",
+        _ => $"Check the network and the {Options.OptionPrefix}endpoint address, then {Options.RetryAdvice}.",
     };
 }

@@ -82,6 +82,7 @@ internal static class TierSettings
             IdleTimeout = TimeSpan.FromSeconds(10),
             Retries = 2,
             OptionPrefix = "--storage-tier-",
+            RetryAdvice = "try again",
         },
         PhysicalFileSystem.Instance);
 

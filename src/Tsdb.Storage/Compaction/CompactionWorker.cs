@@ -80,7 +80,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
         var picker = new CompactionPicker(retention.Longest, maxBytes);
         if (published.Files.Tier is { } tier)
         {
-            TierWindows = new TierWindows(tier.Options.After, picker.LongestTier, picker.MaxBytes, retention.Clock);
+            TierWindows = new TierWindows(tier.Options.After, picker.LongestTier, picker.MaxBytes, time);
             picker.IsLeftOut = TierWindows.Includes;
         }
 

@@ -8,7 +8,7 @@ namespace Tsdb.Storage.Compaction;
 /// <param name="after">A window is due once its end is this old; null for never.</param>
 /// <param name="tier">The tier of the windows, as in <see cref="CompactionTiers"/>.</param>
 /// <param name="maxBytes">A larger window has a unit for each day.</param>
-/// <param name="clock">The clock.</param>
+/// <param name="clock">The system clock. Unlike retention, tiering is undone if it was wrong.</param>
 internal sealed class TierWindows(TimeSpan? after, int tier, long maxBytes, TimeProvider clock)
 {
     // With fewer samples in a window, a tiered block would save no space.

@@ -156,7 +156,8 @@ public sealed class TierTests
             Task<(int Status, string Text)> query = server.TrySendAsync(History.ColdQuery);
             do
             {
-                Assert.That(await server.WriteOnceAsync(string.Join('\n', Enumerable.Range(0, 1000).Select(i => $"live,id={i} value={rounds}"))), Is.EqualTo(204));
+                string lines = string.Join('\n', Enumerable.Range(0, 1000).Select(i => $"live,id={i} value={rounds}"));
+                Assert.That(await server.WriteOnceAsync(lines), Is.EqualTo(204));
             }
             while (await Task.WhenAny(query, Task.Delay(100)) != query);
 

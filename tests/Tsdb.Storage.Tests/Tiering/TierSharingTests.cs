@@ -96,7 +96,8 @@ public sealed class TierSharingTests
         await node.PassGraceAsync();
         Assert.That(store.Blocks, Has.Length.EqualTo(1));
 
-        string holder = store.Names.Single(name => name.StartsWith("holders/", StringComparison.Ordinal) && name != $"holders/{node.Tiering.Holder.State.Holder}");
+        string own = $"holders/{node.Tiering.Holder.State.Holder}";
+        string holder = store.Names.Single(name => name.StartsWith("holders/", StringComparison.Ordinal) && name != own);
         store[holder][20] ^= 1;
         Assert.That(node.PassGraceAsync, Throws.TypeOf<UnavailableException>().With.Message.Contains(holder));
         Assert.That(store.Names, Has.None.StartsWith("trash/"));

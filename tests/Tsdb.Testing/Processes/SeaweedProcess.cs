@@ -74,7 +74,8 @@ public sealed class SeaweedProcess : IAsyncDisposable
     /// <summary>Returns the total size of the objects below a prefix of the bucket, as the filer lists them.</summary>
     public async Task<long> SizeOfAsync(string prefix)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, $"/buckets/history/{prefix}/?limit=10000") { Headers = { { "Accept", "application/json" } } };
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"/buckets/history/{prefix}/?limit=10000");
+        request.Headers.Add("Accept", "application/json");
         using HttpResponseMessage response = await _peer!.Client.SendAsync(request);
         JsonElement entries = JsonElement.Parse(await response.Content.ReadAsStringAsync()).GetProperty("Entries");
         long bytes = 0;
