@@ -303,8 +303,11 @@ public sealed class StorageEngine : IAsyncDisposable
     public Task ReclaimAsync(CancellationToken cancellationToken)
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
-        return _compaction.ReclaimAsync(cancellationToken);
+        return _compaction.ReclaimAsync(includesTiered: true, cancellationToken);
     }
+
+    /// <summary>Like <see cref="ReclaimAsync"/>, but leaves the tiered blocks to the background compaction.</summary>
+    internal Task ReclaimLocalAsync(CancellationToken cancellationToken) => _compaction.ReclaimAsync(includesTiered: false, cancellationToken);
 
     /// <summary>
     /// Flushes the head and compacts blocks until there is nothing left to compact. On completion the flushed WAL is deleted and no WAL file has preallocated

@@ -181,12 +181,12 @@ internal sealed partial class ShardRouter : IAsyncDisposable
                 Repeat(ExpireAsync, ExpiryInterval));
         }
 
-        // Compaction by itself waits until a quarter of a block is deleted.
+        // Compaction by itself waits until a quarter of a block is deleted. Tiered blocks stay, because the other group refers to them.
         async Task ReclaimAsync(CancellationToken stop)
         {
             if (storage.LastPurge is var last && last != reclaimed && _context.Map.IsSettled)
             {
-                await storage.ReclaimAsync(stop).ConfigureAwait(false);
+                await storage.ReclaimLocalAsync(stop).ConfigureAwait(false);
                 reclaimed = last;
             }
         }

@@ -109,10 +109,10 @@ internal sealed class CompactionWorker : IAsyncDisposable
 
     /// <summary>Reclaims the disk space of samples deleted so far, unthrottled, without combining blocks.</summary>
     /// <exception cref="UnavailableException">A block could not be written or the engine is closing. No data is lost.</exception>
-    public Task ReclaimAsync(CancellationToken cancellationToken) => RunUnthrottledAsync(
+    public Task ReclaimAsync(bool includesTiered, CancellationToken cancellationToken) => RunUnthrottledAsync(
         stop =>
         {
-            Func<PlannedCompaction?> next = WithDeletedByNow(includesTiered: true);
+            Func<PlannedCompaction?> next = WithDeletedByNow(includesTiered);
             Drop(stop);
             Reclaim(next, stop);
         },

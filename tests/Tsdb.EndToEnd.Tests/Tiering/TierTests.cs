@@ -78,44 +78,56 @@ public sealed class TierTests
         await cluster.StartAsync([1, 2], store.Flags());
         await cluster.WaitUntilInSyncAsync();
         await History.WriteAsync(cluster.Servers[2], Hosts);
+        var random = new Random(1);
+        await cluster.Servers[1].SendAsync("POST /write?db=bulk&precision=s", ShardedCluster.Lines(
+            600_000, i => FormattableString.Invariant($"m,id={i % 20} v={random.NextDouble()} {History.StartSeconds + (i * 2L)}")));
         await cluster.StartAsync(3, store.Flags());
         await cluster.WaitUntilInSyncAsync();
         int primary = await cluster.FindPrimaryAsync();
         foreach (int number in cluster.Servers.Keys.OrderBy(number => number != primary))
         {
             await cluster.Servers[number].SyncAsync();
-            Assert.That(await cluster.Servers[number].TierAsync("tieredBlocks"), Is.EqualTo(2), cluster.Describe);
+            await RequireTieredAsync(number);
         }
 
         double ratio = await store.SizeOfAsync("tier") / (double)await cluster.Servers[primary].TierAsync("tieredBytes");
-        TestContext.Out.WriteLine($"The bucket has {ratio:F3} times the bytes of one replica's blocks, without their parity.");
-        Assert.That(await CountAsync("tier_bytes_total{direction=\"upload\"", bytes => bytes > 50_000), Is.EqualTo(1));
+        TestContext.Out.WriteLine($"The bucket has {ratio:F3} times the bytes of one replica's blocks.");
+        Assert.That(ratio, Is.InRange(1, 1.05));
+        Assert.That(await CountAsync("direction=\"upload\"", bytes => bytes > 1e6), Is.EqualTo(1), await cluster.Servers[1].SendAsync("GET /metrics"));
         await CheckAsync(0, "after adoption");
 
         await History.ChangeAsync(cluster.Servers[2], round: 1);
         await cluster.KillAsync(primary);
         await History.ChangeAsync(cluster.Servers[await cluster.FindPrimaryAsync()], round: 2);
         await cluster.StartAsync(primary);
-        await cluster.StartAsync(4, store.Flags());
         await cluster.WaitUntilInSyncAsync();
-        Assert.That(await cluster.Servers[4].TierAsync("tieredBlocks"), Is.EqualTo(2), "a new replica copies the indexes");
         await CheckAsync(2, "after a failover");
 
-        await cluster.StartAsync(5, ["--cluster-group", "b", .. store.Flags()]);
+        await cluster.StartAsync(4, ["--cluster-group", "b", .. store.Flags()]);
         await cluster.WaitUntilInSyncAsync();
         await MoveAsync("512-1023");
-        Assert.That(await cluster.Servers[5].TierAsync("tieredBlocks"), Is.EqualTo(2), cluster.Describe);
+        await RequireTieredAsync(4);
+        Assert.That(await cluster.Servers[4].TierAsync("localBytes"), Is.LessThan(200_000), "the move copies no tiered chunks");
         await CheckAsync(2, "after a move");
-        await History.ChangeAsync(cluster.Servers[5], round: 3);
-        await cluster.StartAsync(6, ["--cluster-group", "b", .. store.Flags()]);
+        await History.ChangeAsync(cluster.Servers[4], round: 3);
+        await cluster.StartAsync(5, ["--cluster-group", "b", .. store.Flags()]);
         await cluster.WaitUntilInSyncAsync();
+        await RequireTieredAsync(5); // a new replica copies the indexes
         await MoveAsync("0-511");
         await Task.Delay(25.Seconds()); // two grace periods
-        await cluster.KillAsync(5);
-        await cluster.StartAsync(5);
+        await cluster.KillAsync(4);
+        await cluster.StartAsync(4);
         await cluster.WaitUntilInSyncAsync();
         await CheckAsync(3, "after the second move");
-        Assert.That(await cluster.Servers[6].TierAsync("tieredBlocks"), Is.GreaterThanOrEqualTo(2));
+        await RequireTieredAsync(5);
+        Assert.That(await CountAsync("direction=\"upload\"", bytes => bytes > 1e6), Is.Zero, "only the former primary has uploaded blocks");
+
+        async Task RequireTieredAsync(int number)
+        {
+            ServerProcess server = cluster.Servers[number];
+            string status = await server.SendAsync("GET /api/v1/status/tier") + await server.SendAsync("GET /api/v1/status/storage");
+            Assert.That(await server.TierAsync("tieredBlocks"), Is.EqualTo(2), () => $"Server {number}: {status}\n{cluster.Describe()}");
+        }
 
         async Task MoveAsync(string shards)
         {

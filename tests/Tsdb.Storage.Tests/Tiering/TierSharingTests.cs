@@ -132,6 +132,7 @@ public sealed class TierSharingTests
             }
 
             await source.Engine.DeleteStoredAsync([[]], TimeRange.All, shards, CancellationToken.None);
+            await source.Engine.ReclaimLocalAsync(CancellationToken.None);
             await source.PassGraceAsync();
             await destination.PassGraceAsync();
             Assert.That(store.Requests, Has.None.Contains("chunks."));

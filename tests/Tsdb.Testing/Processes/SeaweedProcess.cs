@@ -77,7 +77,7 @@ public sealed class SeaweedProcess : IAsyncDisposable
         using var request = new HttpRequestMessage(HttpMethod.Get, $"/buckets/history/{prefix}/?limit=10000");
         request.Headers.Add("Accept", "application/json");
         using HttpResponseMessage response = await _peer!.Client.SendAsync(request);
-        JsonElement entries = JsonElement.Parse(await response.Content.ReadAsStringAsync()).GetProperty("Entries");
+        JsonElement entries = JsonElement.Parse(await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync()).GetProperty("Entries");
         long bytes = 0;
         for (int i = 0; entries.ValueKind == JsonValueKind.Array && i < entries.GetArrayLength(); i++)
         {

@@ -20,6 +20,7 @@ namespace Tsdb.Storage.Tiering.Reading;
 internal sealed unsafe class TierReader(SeriesSelection selection, bool isLatestOnly, Action onMiss, CancellationToken cancellationToken) : IDisposable
 {
     private const int MaxRefetches = 2; // of one extent
+    private const int MaxCopyBytes = 256 << 10; // this much scratch memory is wasted on a miss
     private const int MaxColumnBytes = 2 << 20;
     private const int BytesPerColumn = 64; // in addition to its frame
 
@@ -60,13 +61,15 @@ internal sealed unsafe class TierReader(SeriesSelection selection, bool isLatest
     {
         _entries.Clear();
         bool hasOpaque = row.FindChunks(kind, withStatistics: isLatestOnly, _entries);
+        byte* copied = isLatestOnly ? null : TryCopyAll(row.Block);
         foreach (ref readonly ChunkEntry entry in CollectionsMarshal.AsSpan(_entries))
         {
+            byte* frame = copied is null ? null : copied + (entry.OffsetBytes - _entries[0].OffsetBytes);
             if (row.IndexHasLatestOf(entry))
             {
                 into.Add(IndexedSample.Of(entry, rank));
             }
-            else if (TryAdd(row.Block, entry, rank, into) == Outcome.Corrupt)
+            else if (TryAdd(row.Block, entry, frame, rank, into) == Outcome.Corrupt)
             {
                 var corruption = new CorruptionException(row.Block.ChunksPath, entry.OffsetBytes, "a chunk is missing, or its checksum does not match");
                 row.Block.Corruption.Add(entry, corruption);
@@ -80,12 +83,32 @@ internal sealed unsafe class TierReader(SeriesSelection selection, bool isLatest
     /// <inheritdoc/>
     public void Dispose() => _scratch.Dispose();
 
-    private Outcome TryAdd(Block block, in ChunkEntry entry, long rank, List<ChunkSlice> into)
+    // The chunks of a series are adjacent, and a read of the cache is a system call. Returns null unless they are all cached.
+    private byte* TryCopyAll(Block block)
+    {
+        long lengthBytes = 0;
+        foreach (ref readonly ChunkEntry entry in CollectionsMarshal.AsSpan(_entries))
+        {
+            if (entry.OffsetBytes != _entries[0].OffsetBytes + lengthBytes || (lengthBytes += entry.FrameBytes) > MaxCopyBytes)
+            {
+                return null;
+            }
+        }
+
+        byte* frames = lengthBytes == 0 ? null : _scratch.Allocate((int)lengthBytes);
+        return frames is not null && block.Tier!.Fetcher.TryReadCached(block.Meta.Tier!.Id, _entries[0].OffsetBytes, new Span<byte>(frames, (int)lengthBytes))
+            ? frames
+            : null;
+    }
+
+    private Outcome TryAdd(Block block, in ChunkEntry entry, byte* copied, long rank, List<ChunkSlice> into)
     {
         int frameBytes = checked((int)entry.FrameBytes);
-        byte* frame = _scratch.Allocate(frameBytes);
+        byte* frame = copied is null ? _scratch.Allocate(frameBytes) : copied;
         CopiedColumns? columns = null;
-        Outcome outcome = ReadFrame(block, entry.OffsetBytes, new Span<byte>(frame, frameBytes), entry.Codec);
+        Outcome outcome = copied is not null && ChunkFrame.IsIntact(new ReadOnlySpan<byte>(frame, frameBytes), entry.Codec)
+            ? Outcome.Read
+            : ReadFrame(block, entry.OffsetBytes, new Span<byte>(frame, frameBytes), entry.Codec);
         if (outcome == Outcome.Read && entry.IsSealed)
         {
             columns = CollectionsMarshal.GetValueRefOrAddDefault(_columns, block, out _) ??= new CopiedColumns(block);
