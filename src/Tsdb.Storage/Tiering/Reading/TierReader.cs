@@ -20,13 +20,13 @@ namespace Tsdb.Storage.Tiering.Reading;
 internal sealed unsafe class TierReader(SeriesSelection selection, bool isLatestOnly, Action onMiss, CancellationToken cancellationToken) : IDisposable
 {
     private const int MaxRefetches = 2; // of one extent
-    private const int MaxCopyBytes = 256 << 10; // this much scratch memory is wasted on a miss
+    private const int MaxWindowedBlocks = 128; // 4 MiB of buffers
     private const int MaxColumnBytes = 2 << 20;
     private const int BytesPerColumn = 64; // in addition to its frame
 
     private readonly ChunkScratch _scratch = new(selection.Memory);
     private readonly List<ChunkEntry> _entries = [];
-    private readonly Dictionary<Block, CopiedColumns> _columns = [];
+    private readonly Dictionary<Block, Source> _sources = [];
     private readonly Dictionary<ExtentId, int> _refetches = [];
     private long _columnBytes;
 
@@ -43,7 +43,11 @@ internal sealed unsafe class TierReader(SeriesSelection selection, bool isLatest
         _scratch.Reset();
         if (_columnBytes > MaxColumnBytes)
         {
-            _columns.Clear();
+            foreach (Source source in _sources.Values)
+            {
+                source.Columns?.Frames.Clear();
+            }
+
             _columnBytes = 0;
         }
     }
@@ -61,15 +65,14 @@ internal sealed unsafe class TierReader(SeriesSelection selection, bool isLatest
     {
         _entries.Clear();
         bool hasOpaque = row.FindChunks(kind, withStatistics: isLatestOnly, _entries);
-        byte* copied = isLatestOnly ? null : TryCopyAll(row.Block);
+        Source source = SourceOf(row.Block);
         foreach (ref readonly ChunkEntry entry in CollectionsMarshal.AsSpan(_entries))
         {
-            byte* frame = copied is null ? null : copied + (entry.OffsetBytes - _entries[0].OffsetBytes);
             if (row.IndexHasLatestOf(entry))
             {
                 into.Add(IndexedSample.Of(entry, rank));
             }
-            else if (TryAdd(row.Block, entry, frame, rank, into) == Outcome.Corrupt)
+            else if (TryAdd(source, entry, rank, into) == Outcome.Corrupt)
             {
                 var corruption = new CorruptionException(row.Block.ChunksPath, entry.OffsetBytes, "a chunk is missing, or its checksum does not match");
                 row.Block.Corruption.Add(entry, corruption);
@@ -81,69 +84,71 @@ internal sealed unsafe class TierReader(SeriesSelection selection, bool isLatest
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _scratch.Dispose();
-
-    // The chunks of a series are adjacent, and a read of the cache is a system call. Returns null unless they are all cached.
-    private byte* TryCopyAll(Block block)
+    public void Dispose()
     {
-        long lengthBytes = 0;
-        foreach (ref readonly ChunkEntry entry in CollectionsMarshal.AsSpan(_entries))
+        _scratch.Dispose();
+        foreach (Source source in _sources.Values)
         {
-            if (entry.OffsetBytes != _entries[0].OffsetBytes + lengthBytes || (lengthBytes += entry.FrameBytes) > MaxCopyBytes)
-            {
-                return null;
-            }
+            source.ChunkWindow?.Dispose();
+            source.ColumnWindow?.Dispose();
         }
-
-        byte* frames = lengthBytes == 0 ? null : _scratch.Allocate((int)lengthBytes);
-        return frames is not null && block.Tier!.Fetcher.TryReadCached(block.Meta.Tier!.Id, _entries[0].OffsetBytes, new Span<byte>(frames, (int)lengthBytes))
-            ? frames
-            : null;
     }
 
-    private Outcome TryAdd(Block block, in ChunkEntry entry, byte* copied, long rank, List<ChunkSlice> into)
+    private static bool IsIntact(ReadOnlySpan<byte> frame, ChunkCodec? codec) =>
+        codec is { } expected ? ChunkFrame.IsIntact(frame, expected) : ChunkFrame.IsIntact(frame);
+
+    private Source SourceOf(Block block)
+    {
+        return CollectionsMarshal.GetValueRefOrAddDefault(_sources, block, out _)
+            ??= new Source(block, block.Sealed is null ? null : new CopiedColumns(block), NewWindow(), NewWindow());
+
+        CacheWindow? NewWindow() => _sources.Count <= MaxWindowedBlocks ? new CacheWindow(block.Tier!.Fetcher, block.Meta) : null;
+    }
+
+    private Outcome TryAdd(Source source, in ChunkEntry entry, long rank, List<ChunkSlice> into)
     {
         int frameBytes = checked((int)entry.FrameBytes);
-        byte* frame = copied is null ? _scratch.Allocate(frameBytes) : copied;
-        CopiedColumns? columns = null;
-        Outcome outcome = copied is not null && ChunkFrame.IsIntact(new ReadOnlySpan<byte>(frame, frameBytes), entry.Codec)
-            ? Outcome.Read
-            : ReadFrame(block, entry.OffsetBytes, new Span<byte>(frame, frameBytes), entry.Codec);
-        if (outcome == Outcome.Read && entry.IsSealed)
+        byte* frame = _scratch.Allocate(frameBytes);
+        Outcome outcome = ReadFrame(source.Block, source.ChunkWindow, entry.OffsetBytes, new Span<byte>(frame, frameBytes), entry.Codec);
+        if (outcome == Outcome.Read && entry.IsSealed && !source.Columns!.Frames.ContainsKey(entry.ColumnNumber))
         {
-            columns = CollectionsMarshal.GetValueRefOrAddDefault(_columns, block, out _) ??= new CopiedColumns(block);
-            outcome = columns.Frames.ContainsKey(entry.ColumnNumber) ? Outcome.Read : ReadColumn(block, entry.ColumnNumber, columns);
+            outcome = ReadColumn(source, entry.ColumnNumber);
         }
 
         if (outcome == Outcome.Read)
         {
-            into.Add(entry.ToSlice(frame, verified: default, rank, columns));
+            into.Add(entry.ToSlice(frame, verified: default, rank, source.Columns));
         }
 
         return outcome;
     }
 
-    private Outcome ReadColumn(Block block, int column, CopiedColumns columns)
+    private Outcome ReadColumn(Source source, int column)
     {
-        (long offsetBytes, int lengthBytes) = block.Sealed!.FrameOf(column);
-        byte[] frame = new byte[lengthBytes + sizeof(uint)];
-        Outcome outcome = ReadFrame(block, offsetBytes, frame, codec: null);
+        (long offsetBytes, int lengthBytes) = source.Block.Sealed!.FrameOf(column);
+        byte[] frame = GC.AllocateUninitializedArray<byte>(lengthBytes + sizeof(uint));
+        Outcome outcome = ReadFrame(source.Block, source.ColumnWindow, offsetBytes, frame, codec: null);
         if (outcome == Outcome.Read)
         {
-            columns.Frames.Add(column, frame);
+            source.Columns!.Frames.Add(column, frame);
             _columnBytes += frame.Length + BytesPerColumn;
         }
 
         return outcome;
     }
 
-    private Outcome ReadFrame(Block block, long offsetBytes, Span<byte> frame, ChunkCodec? codec)
+    private Outcome ReadFrame(Block block, CacheWindow? window, long offsetBytes, Span<byte> frame, ChunkCodec? codec)
     {
+        if (window?.TryRead(offsetBytes, frame) == true && IsIntact(frame, codec))
+        {
+            return Outcome.Read;
+        }
+
         (ExtentFetcher fetcher, BlockId id) = (block.Tier!.Fetcher, block.Meta.Tier!.Id);
         while (true)
         {
             Outcome outcome = fetcher.TryReadCached(id, offsetBytes, frame) ? Outcome.Read : Fetch(block, offsetBytes, frame);
-            if (outcome != Outcome.Read || (codec is { } expected ? ChunkFrame.IsIntact(frame, expected) : ChunkFrame.IsIntact(frame)))
+            if (outcome != Outcome.Read || IsIntact(frame, codec))
             {
                 return outcome;
             }
@@ -183,4 +188,7 @@ internal sealed unsafe class TierReader(SeriesSelection selection, bool isLatest
         cancellationToken.ThrowIfCancellationRequested();
         selection.GiveWay?.Invoke(cancellationToken);
     }
+
+    /// <summary>What this reader keeps for one block. Chunks and timestamp columns are in different parts of its file.</summary>
+    private sealed record Source(Block Block, CopiedColumns? Columns, CacheWindow? ChunkWindow, CacheWindow? ColumnWindow);
 }
