@@ -349,7 +349,7 @@ public sealed class StorageEngine : IAsyncDisposable
         _disposed = true;
         try
         {
-            await (Tiering?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
+            await (Tiering?.DisposeAsync().AsTask() ?? Task.CompletedTask).ConfigureAwait(false);
             await _compaction.DisposeAsync().ConfigureAwait(false);
             await _flushing.DrainAsync().ConfigureAwait(false);
             await _flushing.DisposeAsync().ConfigureAwait(false);

@@ -15,7 +15,7 @@ internal sealed class ReadAhead(SourceSnapshot snapshot, PartJoiner series, bool
     private const int BatchesPerCache = 8; // leaves room for concurrent queries
 
     private readonly Lock _gate = new();
-    private readonly CancellationTokenSource _abandoned = new(); // has no timer or wait handle, so needs no disposal
+    private volatile bool _isAbandoned;
     private int _planned; // guarded by _gate: the position of the first series that no batch has covered
 
     /// <summary>Starts fetching the batch that has a series, unless that has been done.</summary>
@@ -41,12 +41,12 @@ internal sealed class ReadAhead(SourceSnapshot snapshot, PartJoiner series, bool
                 }
             }
 
-            tier.Fetcher.Prefetch(batch?.Files ?? [], _abandoned.Token);
+            tier.Fetcher.Prefetch(batch?.Files ?? [], () => _isAbandoned);
         }
     }
 
     /// <summary>Drops the requests that have not begun.</summary>
-    public void Abandon() => _abandoned.Cancel();
+    public void Abandon() => _isAbandoned = true;
 
     private bool Add(RangePlan batch, SampleKind kind, TimeRange range)
     {

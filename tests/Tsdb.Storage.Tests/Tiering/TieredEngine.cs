@@ -111,7 +111,7 @@ internal sealed class TieredEngine(MemoryObjectStore? store) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await (Harness?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await (Harness?.DisposeAsync().AsTask() ?? Task.CompletedTask);
         Harness = null!;
     }
 }

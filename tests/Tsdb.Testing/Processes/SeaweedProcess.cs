@@ -67,7 +67,7 @@ public sealed class SeaweedProcess : IAsyncDisposable
     /// <summary>Kills it, and keeps its data.</summary>
     public async Task KillAsync()
     {
-        await (_peer?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await (_peer?.DisposeAsync().AsTask() ?? Task.CompletedTask);
         _peer = null;
     }
 

@@ -77,8 +77,8 @@ internal sealed class ExtentFetcher(TierStore store, ExtentCache cache, TimeProv
 
     /// <summary>Starts fetching extents into the cache.</summary>
     /// <param name="files">The ascending numbers of the extents that will be read, by file.</param>
-    /// <param name="abandoned">Drops the requests that have not begun.</param>
-    public void Prefetch(IEnumerable<(TieredFile File, IEnumerable<long> Extents)> files, CancellationToken abandoned)
+    /// <param name="isAbandoned">Returns true to drop the requests that have not begun.</param>
+    public void Prefetch(IEnumerable<(TieredFile File, IEnumerable<long> Extents)> files, Func<bool> isAbandoned)
     {
         // The files are read side by side, so each one's first range comes before any second.
         var queue = new ConcurrentQueue<Fetch>(
@@ -92,7 +92,7 @@ internal sealed class ExtentFetcher(TierStore store, ExtentCache cache, TimeProv
         {
             for (bool hasFailed = false; queue.TryDequeue(out Fetch? fetch); hasFailed |= fetch.Failure is not null)
             {
-                await RunAsync(fetch, isDropped: hasFailed || abandoned.IsCancellationRequested).ConfigureAwait(false);
+                await RunAsync(fetch, isDropped: hasFailed || isAbandoned()).ConfigureAwait(false);
             }
         }
     }
