@@ -1,11 +1,7 @@
-using System.Diagnostics;
 using System.Globalization;
-using System.Text;
 using System.Text.Json;
 using Tsdb.EndToEnd.Tests.Sharding;
-using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
-using Tsdb.Testing.Samples;
 
 namespace Tsdb.EndToEnd.Tests.Tiering;
 

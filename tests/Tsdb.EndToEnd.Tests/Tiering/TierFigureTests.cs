@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text;
-using System.Text.Json;
 using Tsdb.EndToEnd.Tests.Sharding;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;

@@ -1,14 +1,10 @@
 using Tsdb.Model.Errors;
-using Tsdb.Model.Labels;
 using Tsdb.Model.Objects;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
-using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
-using Tsdb.Storage.Tiering;
 using Tsdb.Storage.Tiering.Store;
-using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 using Tsdb.Testing.Samples;
 using static Tsdb.Storage.Tests.Tiering.TieredEngine;

@@ -5,7 +5,6 @@ using Tsdb.Embedded;
 using Tsdb.Ingest.PrometheusData;
 using Tsdb.ObjectStorage;
 using Tsdb.Storage.Files;
-using Tsdb.Tool.Backups;
 using Tsdb.Tool.Display;
 using Tsdb.Tool.Sending;
 

@@ -5,7 +5,6 @@ using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.ObjectStorage;
 using Tsdb.Storage;
-using Tsdb.Tool.Backups;
 using Tsdb.Tool.Display;
 using Tsdb.Tool.Sending;
 
