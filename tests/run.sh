@@ -48,7 +48,7 @@ check_scripts() {
         tools/packaging/*.sh tools/packaging/debian/p*
 }
 
-page=src/Tsdb.Server/Ui
+page=src/Tsdb.AspNetCore/Ui
 check_page() {
     run npm run check --prefix "$page"
     run "$page/node_modules/.bin/biome" lint --error-on-warnings src/Tsdb.Server/wwwroot/app.js src/Tsdb.Server/wwwroot/style.css \

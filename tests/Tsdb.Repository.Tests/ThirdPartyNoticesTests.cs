@@ -29,7 +29,7 @@ public sealed class ThirdPartyNoticesTests
     [Test]
     public void Notices_ListEveryNpmPackageOfTheWebPage()
     {
-        JsonNode packages = Read("src/Tsdb.Server/Ui/package-lock.json")["packages"]!;
+        JsonNode packages = Read("src/Tsdb.AspNetCore/Ui/package-lock.json")["packages"]!;
         var shipped = new HashSet<string>();
         AddDependenciesOf(packages[""]!);
 
