@@ -14,7 +14,7 @@ export class BackgroundLines {
     const [width, height] = [Math.ceil(source.width), Math.ceil(source.height)];
     const coverage = new Coverage(width, height, source.ratio);
     const xs = Int32Array.from({ length: source.last - source.first + 1 }, (_, i) => Math.floor(source.x(source.first + i)));
-    for (const { tops } of traces) coverage.addLine(xs, source.ys(tops));
+    for (const trace of traces) coverage.addLine(xs, source.ys(trace));
 
     this.image = new OffscreenCanvas(width, height);
     const context = this.image.getContext("2d");

@@ -1,3 +1,4 @@
+import { signal } from "@preact/signals";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { type Interval, transformed } from "../series/grid";
 import { isDark } from "../state/preferences";
@@ -16,6 +17,9 @@ interface Props {
   onBack: () => void;
 }
 
+/** The chart that the pointer or the keyboard was last in. */
+const activeChart = signal<object | undefined>(undefined);
+
 export function Chart({ scene, interval, onZoom, onBack }: Props) {
   const host = useRef<HTMLDivElement>(null);
   const overlay = useRef<HTMLCanvasElement>(null);
@@ -25,6 +29,9 @@ export function Chart({ scene, interval, onZoom, onBack }: Props) {
   const target = { grid: scene.grid, interval, onZoom };
   const [gestures] = useState(() => new Gestures(target));
   gestures.target = target;
+  const activate = (event: Event) => {
+    if (event.type !== "pointermove" || !cursor.value?.isPinned) activeChart.value = gestures;
+  };
 
   const plotState = { scene, interval: gestures.preview.value ?? interval, utc: utc.value };
   const selection = gestures.selection.value;
@@ -61,7 +68,7 @@ export function Chart({ scene, interval, onZoom, onBack }: Props) {
   }
 
   return (
-    <div class="chart">
+    <div class="chart" onPointerDownCapture={activate} onPointerMoveCapture={activate} onKeyDownCapture={activate}>
       <div class="canvas" ref={host} />
       {box && (
         <div
@@ -80,7 +87,7 @@ export function Chart({ scene, interval, onZoom, onBack }: Props) {
           {selection && <div class="selection" style={{ left: `${selection.from * 100}%`, right: `${100 - selection.to * 100}%` }} />}
         </div>
       )}
-      {box && <Tooltip plotState={plotState} box={box} />}
+      {box && <Tooltip plotState={plotState} box={box} isActive={activeChart.value === gestures} />}
       <div class="sr-only" aria-live="polite">
         {announcement}
       </div>

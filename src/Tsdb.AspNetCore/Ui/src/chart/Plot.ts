@@ -4,11 +4,13 @@ import type { Interval } from "../series/grid";
 import { gray } from "../series/styles";
 import { second } from "../text/duration";
 import { BackgroundLines } from "./BackgroundLines";
+import { paintExemplars } from "./paintExemplars";
 import { paintHeatmap } from "./paintHeatmap";
 import { paintLine, paintLines } from "./paintLine";
 import { Surface } from "./Surface";
 import type { Scene, Trace } from "./scene";
 import { timeLabels } from "./timeAxis";
+import type { Tick } from "./valueAxis";
 
 export interface PlotState {
   scene: Scene;
@@ -25,6 +27,7 @@ export interface Box {
 }
 
 const font = "12px system-ui, sans-serif";
+const axisWidth = (ticks: Tick[]) => 20 + 7 * Math.max(3, ...ticks.map((tick) => tick.text.length));
 const color = (variable: string) => () => getComputedStyle(document.documentElement).getPropertyValue(variable);
 
 /** The chart's canvas. uPlot does the layout, computes the time ticks and draws the axes; a draw hook paints the data. */
@@ -81,10 +84,11 @@ export class Plot {
     const axis = { font, stroke: color("--muted"), grid: { stroke: color("--grid"), width: 1 }, ticks: { show: false }, gap: 8 };
     const hasLongLabels = () => this.state.interval.end - this.state.interval.start < 20 * second;
     const ticks = () => this.state.scene.axis.ticks;
+    const rightAxesWidth = () => this.state.scene.rightAxes.reduce((sum, { ticks }) => sum + axisWidth(ticks), 0);
     return {
       ms: 1,
       tzDate: (time) => (this.state.utc ? uPlot.tzDate(new Date(time), "Etc/UTC") : new Date(time)),
-      padding: [12, () => (hasLongLabels() ? 44 : 28), 0, 0],
+      padding: [12, () => Math.max(hasLongLabels() ? 44 : 28, rightAxesWidth()), 0, 0],
       cursor: { show: false },
       legend: { show: false },
       scales: { y: { range: [0, 1] } },
@@ -99,7 +103,7 @@ export class Plot {
         },
         {
           ...axis,
-          size: () => 20 + 7 * Math.max(3, ...ticks().map((tick) => tick.text.length)),
+          size: () => axisWidth(ticks()),
           splits: () => ticks().map((tick) => tick.height),
           values: () => ticks().map((tick) => tick.text),
         },
@@ -119,24 +123,49 @@ export class Plot {
     paintLines(surface, coloredTraces, isPreview);
   }
 
+  /** Painted into the padding, because the number of uPlot's axes is fixed when it is created. */
+  private paintRightAxes(surface: Surface) {
+    const { context, ratio, width, height } = surface;
+    Object.assign(context, { font: font.replace("12", String(12 * ratio)), textAlign: "left", textBaseline: "middle", fillStyle: surface.color("--muted") });
+    let x = width;
+    for (const { ticks } of this.state.scene.rightAxes) {
+      for (const tick of ticks) {
+        const y = Math.round((1 - tick.height) * height);
+        context.fillRect(Math.round(x), y, 4 * ratio, ratio);
+        context.fillText(tick.text, x + 8 * ratio, y);
+      }
+      x += axisWidth(ticks) * ratio;
+    }
+  }
+
   private paint() {
     const {
       ctx: context,
       bbox: { left, top, width, height },
     } = this.plot;
     if (width < 1 || height < 1) return;
-    const { heatmap } = this.state.scene;
+    const { grid, heatmap, exemplars } = this.state.scene;
+    const { start, end } = this.state.interval;
     const surface = this.surface(context);
     const { ratio } = surface;
     const overhang = heatmap ? 0 : 3 * ratio; // keeps a dot at the edge from being clipped
     context.save();
     context.translate(Math.round(left), Math.round(top));
+    this.paintRightAxes(surface);
+    context.save();
     context.beginPath();
     context.rect(-overhang, -overhang, width + 2 * overhang, height + 2 * overhang);
     context.clip();
 
     if (heatmap) paintHeatmap(surface, heatmap);
     else this.paintTraces(surface);
+    context.restore();
+    if (exemplars)
+      paintExemplars(
+        surface,
+        grid,
+        exemplars.filter(({ time }) => time >= start && time <= end),
+      );
     context.restore();
     this.onDrawn({ left: left / ratio, top: top / ratio, width: width / ratio, height: height / ratio });
   }

@@ -1,5 +1,5 @@
 import { type Interval, indexAt, stepCount } from "../series/grid";
-import type { Scene } from "./scene";
+import type { Scene, Trace } from "./scene";
 import { heightOf, type ValueAxis } from "./valueAxis";
 
 /** The plot area of a canvas in device pixels, and the mapping of steps and values to it. */
@@ -11,21 +11,19 @@ export class Surface {
   readonly ratio = devicePixelRatio;
   private readonly originPx: number;
   private readonly scratch: Float64Array;
-  private readonly axis: ValueAxis;
   private readonly style = getComputedStyle(document.documentElement);
 
   constructor(
     readonly context: CanvasRenderingContext2D,
     readonly width: number,
     readonly height: number,
-    { grid, axis }: Scene,
+    { grid }: Scene,
     { start, end }: Interval,
   ) {
     this.first = Math.max(0, indexAt(grid, start) - 1);
     this.last = Math.min(stepCount(grid) - 1, indexAt(grid, end) + 1);
     this.stepPx = (grid.step / (end - start)) * width;
     this.originPx = ((grid.start - start) / (end - start)) * width;
-    this.axis = axis;
     this.scratch = new Float64Array(this.last - this.first + 1);
   }
 
@@ -33,20 +31,16 @@ export class Surface {
     return this.originPx + index * this.stepPx;
   }
 
-  y(value: number) {
-    return (1 - heightOf(this.axis, value)) * this.height;
+  y(axis: ValueAxis, value: number) {
+    return (1 - heightOf(axis, value)) * this.height;
   }
 
   /** Returns `y` for the steps from `first` to `last`. The array is reused by the next call. */
-  ys(values: Float64Array): Float64Array {
-    const {
-      scratch,
-      first,
-      height,
-      axis: { isLog, low, high },
-    } = this;
+  ys({ axis, tops: values }: Trace): Float64Array {
+    const { scratch, first, height } = this;
+    const { isLog, low, high } = axis;
     const scale = height / (high - low);
-    for (let i = 0; i < scratch.length; i++) scratch[i] = isLog ? this.y(values[first + i]) : (high - values[first + i]) * scale;
+    for (let i = 0; i < scratch.length; i++) scratch[i] = isLog ? this.y(axis, values[first + i]) : (high - values[first + i]) * scale;
     return scratch;
   }
 

@@ -2,16 +2,17 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { nameLabel } from "../promql/labels";
 import { colorOf } from "../series/styles";
 import { isPhone } from "../state/preferences";
-import { clamp } from "../text/numbers";
+import { clamp, formatValue } from "../text/numbers";
 import { formatTime } from "../text/time";
-import { bucketAt, cursor, nearestTo, type Reading } from "./cursor";
+import { bucketAt, cursor, exemplarAt, nearestTo, type Reading } from "./cursor";
 import type { Box, PlotState } from "./Plot";
 import { Swatch } from "./Swatch";
+import type { PlacedExemplar } from "./scene";
 
 const gapPx = 12;
 
-/** The cursor line, with its values on the side that has more space. */
-export function Tooltip({ plotState: { scene, interval, utc }, box }: { plotState: PlotState; box: Box }) {
+/** The cursor line, and in the active chart its values, on the side that has more space. */
+export function Tooltip({ plotState: { scene, interval, utc }, box, isActive }: { plotState: PlotState; box: Box; isActive: boolean }) {
   const tip = useRef<HTMLDivElement>(null);
   const at = cursor.value;
   const fraction = at ? (at.time - interval.start) / (interval.end - interval.start) : -1;
@@ -28,14 +29,17 @@ export function Tooltip({ plotState: { scene, interval, utc }, box }: { plotStat
     element.style.translate = `${Math.round(left)}px ${Math.round(top)}px`;
   });
   if (!at || fraction < 0 || fraction > 1) return null;
+  const line = <div class="cursor" style={{ translate: `${x}px ${box.top}px`, height: `${box.height}px` }} />;
+  if (!isActive) return line;
 
+  const exemplar = exemplarAt(scene, at);
   const readings = nearestTo(scene, at);
   const shown = readings.slice(0, isPhone.value ? 3 : 8);
   const bucket = scene.heatmap && bucketAt(scene, scene.heatmap, at);
   const marked = bucket ?? shown.at(0);
   return (
     <>
-      <div class="cursor" style={{ translate: `${x}px ${box.top}px`, height: `${box.height}px` }} />
+      {line}
       {marked && (
         <div class="marker" style={{ translate: `${x}px ${y(marked.height)}px`, background: `var(${bucket ? "--ink" : colorOf(shown[0].trace.style)})` }} />
       )}
@@ -53,10 +57,27 @@ export function Tooltip({ plotState: { scene, interval, utc }, box }: { plotStat
         {shown.map(readingRow)}
         {readings.length > shown.length && <p class="muted">and {readings.length - shown.length} more</p>}
         {!marked && <p>No value</p>}
+        {exemplar && <ExemplarDetails exemplar={exemplar} utc={utc} />}
       </div>
     </>
   );
 }
+
+const ExemplarDetails = ({ exemplar: { time, value, unit, labels }, utc }: { exemplar: PlacedExemplar; utc: boolean }) => (
+  <div class="exemplar">
+    <p>
+      <strong>◆ Exemplar {formatValue(value, unit)}</strong> <span class="muted">{formatTime(time, utc)}</span>
+    </p>
+    {[...labels].map(([name, text]) => (
+      <p key={name}>
+        <span class="muted">
+          <bdi>{name}</bdi>=
+        </span>
+        <bdi>{text}</bdi>
+      </p>
+    ))}
+  </div>
+);
 
 const readingRow = ({ trace, text }: Reading) => (
   <div class="row" key={trace.line.id}>

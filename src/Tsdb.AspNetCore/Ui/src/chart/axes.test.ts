@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
 import { hour } from "../text/duration";
-import { plain } from "../text/numbers";
+import { plain, type Unit } from "../text/numbers";
+import { describe, readingsAt } from "./cursor";
+import { lineScene, type StyledLine, withExemplars } from "./scene";
 import { timeLabels } from "./timeAxis";
 import { heightOf, type ValueAxis, valueAxis } from "./valueAxis";
 
@@ -25,3 +27,25 @@ test("explicit min and max are not rounded", () => expect(valueAxis(0, 100, plai
 
 test("time ticks show the date when it changes", () =>
   expect(timeLabels([-2 * hour, -hour, 0], hour, true)).toEqual(["22:00\nDec 31", "23:00", "00:00\nJan 1"]));
+
+const grid = { start: 0, end: 1000, step: 1000 };
+const styled = (unit: Unit, max: number): StyledLine => ({
+  line: { id: String(max), position: 0, labels: new Map(), unit, values: new Float64Array([0, max]), min: 0, max, mean: max / 2, last: max },
+  style: 0,
+  title: new Map(),
+});
+
+test.each([false, true])("each unit has its own axis, which agrees with the tooltip (stacked: %s)", (stack) => {
+  const lines = [styled({ of: "bytes" }, 4 * 1024 ** 3), styled(plain, 3), styled({ of: "seconds" }, 0.5)];
+  const scene = lineScene(lines, grid, { ...automatic, stack });
+  expect([scene.axis, ...scene.rightAxes].map((axis) => texts(axis).at(-1))).toEqual(["4 GiB", "3", "500 ms"]);
+  expect(readingsAt(scene, 1000).map(({ height, text }) => `${text()} at ${height}`)).toEqual(["4 GiB at 1", "3 at 1", "500 ms at 1"]);
+});
+
+test("an exemplar is placed at its value on an axis of its unit, otherwise at the bottom, and is read out with its labels", () => {
+  const exemplar = { time: 1000, value: 2, labels: new Map([["trace_id", "abc"]]), seriesLabels: new Map() };
+  const exemplars = (["seconds", "bytes"] as const).map((of) => ({ ...exemplar, unit: { of } }));
+  const scene = withExemplars(lineScene([styled({ of: "seconds" }, 4)], grid, { ...automatic, stack: false }), exemplars);
+  expect(scene.exemplars?.map(({ height }) => height)).toEqual([0.5, 0]);
+  expect(describe(scene, { time: 1000, height: 0.6 }, true)).toContain("exemplar 2 s, trace_id abc");
+});

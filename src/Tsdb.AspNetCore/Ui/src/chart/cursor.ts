@@ -4,7 +4,7 @@ import { indexAt, timeAt } from "../series/grid";
 import type { Heatmap } from "../series/heatmap";
 import { clamp, formatValue } from "../text/numbers";
 import { formatTime } from "../text/time";
-import type { Scene, Trace } from "./scene";
+import type { PlacedExemplar, Scene, Trace } from "./scene";
 import { heightOf } from "./valueAxis";
 
 export interface Cursor {
@@ -16,6 +16,7 @@ export interface Cursor {
   isPinned?: boolean;
 }
 
+/** Shared by all charts of a page. Each draws the line at its time; only the one that the user is in shows values. */
 export const cursor = signal<Cursor | undefined>(undefined);
 export const cursorTime = computed(() => cursor.value?.time);
 
@@ -29,13 +30,13 @@ export interface Reading {
 }
 
 /** Returns the lines that have a value at `time`, from bottom to top. */
-export function readingsAt({ grid, axis, traces }: Scene, time: number): Reading[] {
+export function readingsAt({ grid, traces }: Scene, time: number): Reading[] {
   const index = indexAt(grid, time);
   return traces
     .filter((trace) => !Number.isNaN(trace.tops[index]))
     .map((trace) => ({
       trace,
-      height: clamp(heightOf(axis, trace.tops[index]) || 0, 0, 1),
+      height: clamp(heightOf(trace.axis, trace.tops[index]) || 0, 0, 1),
       text: () => formatValue(trace.line.values[index], trace.line.unit),
     }))
     .sort((a, b) => a.height - b.height);
@@ -45,7 +46,7 @@ export function readingsAt({ grid, axis, traces }: Scene, time: number): Reading
 export function nearestTo(scene: Scene, at: Cursor): Reading[] {
   const index = indexAt(scene.grid, at.time);
   const distance = ({ trace, height }: Reading) => {
-    const isInside = trace.bases && (height - at.height) * (heightOf(scene.axis, trace.bases[index]) - at.height) < 0;
+    const isInside = trace.bases && (height - at.height) * (heightOf(trace.axis, trace.bases[index]) - at.height) < 0;
     return trace.line.id === at.lineId ? -1 : isInside ? 0 : Math.abs(height - at.height);
   };
   return readingsAt(scene, at.time).sort((a, b) => distance(a) - distance(b));
@@ -62,8 +63,24 @@ export function bucketAt({ grid }: Scene, { bounds, columns, boundUnit, countUni
   };
 }
 
+/** Returns the exemplar nearest to the cursor, among those within a step or 1% of the time range. */
+export function exemplarAt({ grid, exemplars = [] }: Scene, at: Cursor): PlacedExemplar | undefined {
+  const range = grid.end - grid.start;
+  const distance = ({ time, height }: PlacedExemplar) => Math.hypot((3 * (time - at.time)) / range, height - at.height); // a chart is about 3 times as wide as high
+  return exemplars
+    .filter(({ time }) => Math.abs(time - at.time) <= Math.max(grid.step, range / 100))
+    .sort((a, b) => distance(a) - distance(b))
+    .at(0);
+}
+
 /** The screen reader text for the cursor position. */
 export function describe(scene: Scene, at: Cursor, utc: boolean): string {
+  const exemplar = exemplarAt(scene, at);
+  const details = exemplar ? [`exemplar ${formatValue(exemplar.value, exemplar.unit)}`, ...[...exemplar.labels].map((pair) => pair.join(" "))] : [];
+  return [describeValue(scene, at, utc), ...details].join(", ");
+}
+
+function describeValue(scene: Scene, at: Cursor, utc: boolean): string {
   const time = formatTime(timeAt(scene.grid, indexAt(scene.grid, at.time)), utc);
   if (scene.heatmap) {
     const { bounds, count } = bucketAt(scene, scene.heatmap, at);

@@ -4,7 +4,7 @@ import type { Trace } from "./scene";
 
 /** Uses hairlines, which paint 10 times faster, for previews and for lines so noisy that they would cover the plot. */
 export function paintLines(surface: Surface, traces: Trace[], isPreview: boolean) {
-  const travelPx = traces.reduce((sum, { tops }) => sum + travelOf(surface.ys(tops), surface.height), 0);
+  const travelPx = traces.reduce((sum, trace) => sum + travelOf(surface.ys(trace), surface.height), 0);
   const isDense = travelPx * surface.ratio > (surface.width * surface.height) / 4;
   for (const trace of traces.toReversed()) {
     if (isPreview || isDense) paintLine(surface, { ...trace, style: trace.style % colorCount }, 1 / surface.ratio);
@@ -19,7 +19,8 @@ function travelOf(ys: Float64Array, height: number): number {
 }
 
 /** Paints a line with its gaps. An isolated sample is drawn as a dot, and an infinity as a triangle at the edge. */
-export function paintLine(surface: Surface, { tops, bases, style }: Trace, widthPx: number, color = colorOf(style)) {
+export function paintLine(surface: Surface, trace: Trace, widthPx: number, color = colorOf(trace.style)) {
+  const { axis, tops, bases, style } = trace;
   const { context, ratio } = surface;
   context.strokeStyle = context.fillStyle = surface.color(color);
   context.lineWidth = widthPx * ratio;
@@ -27,35 +28,35 @@ export function paintLine(surface: Surface, { tops, bases, style }: Trace, width
   context.setLineDash(dashOf(style).map((length) => length * ratio));
   for (let from = surface.first; from <= surface.last; from++) {
     if (Math.abs(tops[from]) === Infinity) paintInfinity(surface, from, tops[from] > 0);
-    if (!Number.isFinite(surface.y(tops[from]))) continue;
+    if (!Number.isFinite(surface.y(axis, tops[from]))) continue;
     let to = from;
-    while (to < surface.last && Number.isFinite(surface.y(tops[to + 1]))) to++;
-    if (bases) paintArea(surface, tops, bases, from, to);
-    if (to > from) paintRun(surface, tops, from, to);
+    while (to < surface.last && Number.isFinite(surface.y(axis, tops[to + 1]))) to++;
+    if (bases) paintArea(surface, trace, bases, from, to);
+    if (to > from) paintRun(surface, trace, from, to);
 
     // A segment only a few pixels long is as hard to see as a single sample.
     if (to === from || (to - from) * surface.stepPx < 4 * ratio) {
       context.beginPath();
-      context.arc(surface.x(to), surface.y(tops[to]), (widthPx + 1) * ratio, 0, 2 * Math.PI);
+      context.arc(surface.x(to), surface.y(axis, tops[to]), (widthPx + 1) * ratio, 0, 2 * Math.PI);
       context.fill();
     }
     from = to;
   }
 }
 
-function paintRun(surface: Surface, values: Float64Array, from: number, to: number) {
+function paintRun(surface: Surface, { axis, tops }: Trace, from: number, to: number) {
   const { context } = surface;
   context.beginPath();
-  for (let i = from; i <= to; i++) context.lineTo(surface.x(i), surface.y(values[i]));
+  for (let i = from; i <= to; i++) context.lineTo(surface.x(i), surface.y(axis, tops[i]));
   context.stroke();
 }
 
-function paintArea(surface: Surface, tops: Float64Array, bases: Float64Array, from: number, to: number) {
+function paintArea(surface: Surface, { axis, tops }: Trace, bases: Float64Array, from: number, to: number) {
   const { context } = surface;
   context.beginPath();
-  for (let i = from; i <= to; i++) context.lineTo(surface.x(i), surface.y(tops[i]));
+  for (let i = from; i <= to; i++) context.lineTo(surface.x(i), surface.y(axis, tops[i]));
   for (let i = to; i >= from; i--) {
-    const y = surface.y(bases[i]);
+    const y = surface.y(axis, bases[i]);
     context.lineTo(surface.x(i), Number.isNaN(y) ? surface.height : y);
   }
   context.globalAlpha = 0.3;

@@ -1,6 +1,7 @@
 import type { SyntaxNode } from "@lezer/common";
 import { parser } from "@prometheus-io/lezer-promql";
 import { matcherText, nameLabel, quote } from "./labels";
+import { maskMacros } from "./macros";
 
 /** A fragment of a query, with its position. */
 export interface Span {
@@ -21,7 +22,7 @@ export interface Selector extends Span {
   matchers: Matcher[];
 }
 
-export const parse = (query: string) => parser.parse(query);
+export const parse = (query: string) => parser.parse(maskMacros(query));
 export const textOf = (query: string, node: SyntaxNode | null) => (node ? query.slice(node.from, node.to) : "");
 export const replaced = (query: string, span: Span, text: string) => query.slice(0, span.from) + text + query.slice(span.to);
 export const braces = (matchers: string[]) => `{${matchers.join(",")}}`;

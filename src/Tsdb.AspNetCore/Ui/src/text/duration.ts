@@ -6,13 +6,17 @@ export const day = 24 * hour;
 export const year = 365 * day;
 
 const formatUnits = { y: year, d: day, h: hour, m: minute, s: second, ms: 1 };
-const parseUnits: Record<string, number> = { ...formatUnits, w: 7 * day, min: minute };
-const part = /(\d+(?:\.\d+)?)\s*(ms|min|[ywdhms])\s*/g;
+const words = { sec: second, second, min: minute, minute, hr: hour, hour, day, week: 7 * day, month: 30 * day, year };
+const symbols: Record<string, number> = { ...formatUnits, w: words.week, M: words.month };
+const unitsByWord = new Map(Object.entries(words));
+const part = /(\d+(?:\.\d+)?)\s*([a-z]+)\s*/gi;
 
-/** Parses `1h30m`, `5 min` or a number of seconds. */
+const sizeOf = (unit: string) => (Object.hasOwn(symbols, unit) ? symbols[unit] : (unitsByWord.get(unit.toLowerCase().replace(/s$/, "")) ?? NaN));
+
+/** Parses `1h30m`, `5 min`, `2 hours` or a number of seconds. A month is 30 days. */
 export function parseDuration(text: string): number | undefined {
   const normalized = text.trim().replace(/^[\d.]+$/, "$&s");
-  const total = Math.round([...normalized.matchAll(part)].reduce((sum, [, count, unit]) => sum + Number(count) * parseUnits[unit], 0));
+  const total = Math.round([...normalized.matchAll(part)].reduce((sum, [, count, unit]) => sum + Number(count) * sizeOf(unit), 0));
   return normalized.replace(part, "") === "" && total > 0 && total <= 1000 * year ? total : undefined;
 }
 

@@ -5,6 +5,8 @@ export interface Unit {
 
 export const plain: Unit = { of: "plain" };
 
+export const isSameUnit = (a: Unit, b: Unit) => a.of === b.of && !a.perSecond === !b.perSecond;
+
 type Multiple = [size: number, suffix: string];
 
 const multiples: Record<Unit["of"], Multiple[]> = {

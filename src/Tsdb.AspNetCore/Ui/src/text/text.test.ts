@@ -35,6 +35,38 @@ test.each(["last 2d", "2026-11-24 10:30 to 10:55", "1958-01-01 to 2020-01-01", "
   expect(period && formatPeriod(period, false)).toBe(text);
 });
 
+const now = Date.parse("2026-03-31T12:34:56.789+02:00");
+
+test.each(
+  Object.entries({
+    "now-1h": hour,
+    "now - 90m to now": 90 * minute,
+    "Last 2 hours": 2 * hour,
+    "last hour": hour,
+    "past 1 week": 7 * day,
+    "3 days ago": 3 * day,
+  }),
+)("the period '%s' follows the clock", (text, range) => expect(parsePeriod(text, false, now)).toEqual({ range, end: undefined }));
+
+test.each(
+  Object.entries({
+    today: "2026-03-31 to 12:34:57",
+    yesterday: "2026-03-30 to 2026-03-31",
+    "now-1d/d": "2026-03-30 to 2026-03-31 12:34:57",
+    "now-2d/d to now-2d/d": "2026-03-29 to 2026-03-30", // 23 hours long
+    "now-1M/M to now-1M/M": "2026-02-01 to 2026-03-01",
+    "now/w to now/w": "2026-03-30 to 2026-04-06",
+    "now-1y/y to now/h": "2025-01-01 to 2026-03-31 13:00",
+  }),
+)("the period '%s' is aligned to the local calendar", (text, expected) => {
+  const period = parsePeriod(text, false, now);
+  expect(period && formatPeriod(period, false)).toBe(expected);
+});
+
+test.each(["now", "now+1h", "now-1x", "now-1d/x", "now-999999999M/d", "last", "last 2 constructors", "2026-11-24"])("rejects the period '%s'", (text) =>
+  expect(parsePeriod(text, false, now)).toBeUndefined(),
+);
+
 test("rejects a period that ends before it starts", () => expect(parsePeriod("2020 to 1958", true)).toBeUndefined());
 
 test.each<[number, Unit, string]>([

@@ -26,16 +26,52 @@ export const isoTime = (time: number) => new Date(time).toISOString().replace(".
 
 const calendar = /^(\d{4})(?:-(\d\d)(?:-(\d\d)(?:[T ](\d\d?):(\d\d)(:\d\d(?:\.\d+)?)?)?)?)?\s*(Z|UTC)?(?:([+-])(\d\d?):?(\d\d)?)?$/i;
 
-/** Parses any prefix of ISO 8601, Unix seconds or milliseconds, `now` and `now-1h`. `utc` applies if the text has no zone. */
-export function parseTime(text: string, utc: boolean): number | undefined {
+/** Parses any prefix of ISO 8601, Unix seconds or milliseconds, and relative times. `utc` applies if the text has no zone. */
+export function parseTime(text: string, utc: boolean, isEnd = false, now = Date.now()): number | undefined {
   const fields = calendar.exec(text);
   let time = NaN;
   if (fields) time = calendarTime(fields, utc);
   else if (/^\d{13}$/.test(text)) time = Number(text);
   else if (/^-?\d+(\.\d+)?$/.test(text)) time = Math.round(Number(text) * second);
-  else if (text === "now") time = Date.now();
-  else if (text.startsWith("now-")) time = Date.now() - (parseDuration(text.slice(4)) ?? NaN);
+  else time = relativeTime(text, utc, isEnd, now);
   return time >= earliest && time <= latest ? time : undefined;
+}
+
+/** Parses `2 hours ago`, `today`, `yesterday` and Grafana's `now-1h` and `now-1d/d`. Rounding moves a start back and an end forward. */
+function relativeTime(text: string, utc: boolean, isEnd: boolean, now: number): number {
+  const normalized = text
+    .replace(/^today$/i, "now/d")
+    .replace(/^yesterday$/i, "now-1d/d")
+    .replace(/^(.+) ago$/i, "now-$1");
+  const fields = /^[nN](?:ow|OW)\s*(?:([+-])([^/]+))?(?:\/([yMwdhms]))?$/.exec(normalized);
+  if (!fields) return NaN;
+  const [, sign, amount, unit] = fields;
+  const direction = sign === "-" ? -1 : 1;
+  if (!unit) return sign ? now + direction * (parseDuration(amount) ?? NaN) : now;
+
+  // Days, months and years vary in length, so rounded times are computed on the wall clock.
+  const wall = new Date(now + offsetAt(now, utc) * minute);
+  const [, count, calendarUnit] = /^\s*(\d+)([yM])\s*$/.exec(amount ?? "") ?? [];
+  if (calendarUnit) addMonths(wall, direction * Number(count) * (calendarUnit === "y" ? 12 : 1));
+  else if (sign) wall.setTime(wall.getTime() + direction * (parseDuration(amount) ?? NaN));
+  const rounded = new Date(roundedTo(unit, wall, Number(isEnd)));
+  return Number.isNaN(rounded.getTime()) ? NaN : Date.parse(rounded.toISOString().slice(0, utc ? undefined : -1));
+}
+
+function addMonths(date: Date, count: number) {
+  const dayOfMonth = date.getUTCDate();
+  date.setUTCMonth(date.getUTCMonth() + count);
+  if (date.getUTCDate() !== dayOfMonth) date.setUTCDate(0); // the month is shorter
+}
+
+/** Returns the start of the unit that contains `date`, or of the one `later` units after it. Weeks start on Monday. */
+function roundedTo(unit: string, date: Date, later: number): number {
+  const [year, month] = [date.getUTCFullYear(), date.getUTCMonth()];
+  if (unit === "y") return Date.UTC(year + later, 0);
+  if (unit === "M") return Date.UTC(year, month + later);
+  if (unit === "w") return Date.UTC(year, month, date.getUTCDate() - ((date.getUTCDay() + 6) % 7) + 7 * later);
+  const size = parseDuration(`1${unit}`) ?? NaN;
+  return (Math.floor(date.getTime() / size) + later) * size;
 }
 
 function calendarTime(fields: string[], utc: boolean): number {
@@ -46,18 +82,26 @@ function calendarTime(fields: string[], utc: boolean): number {
   return Date.parse(`${date}T${hours.padStart(2, "0")}:${minutes}${seconds}${offset}`);
 }
 
-/** Parses `1h`, `last 2d`, `2026-11-24 10:30 to 10:55` or `1958 to 2020`. */
-export function parsePeriod(text: string, utc: boolean): Period | undefined {
-  const [from, to, more] = text.trim().split(/\s+to\s+/i);
-  if (to === undefined) {
-    const range = parseDuration(from.replace(/^last\s*/i, ""));
-    return range ? { range, end: undefined } : undefined;
+/** Parses `1h`, `last 2 hours`, `now-1h`, `yesterday`, `now-2d/d to now-1d/d`, `2026-11-24 10:30 to 10:55` or `1958 to 2020`. */
+export function parsePeriod(text: string, utc: boolean, now = Date.now()): Period | undefined {
+  const [from, given, more] = text.trim().split(/\s+to\s+/i);
+  if (given === undefined) {
+    const range = parseDuration(from.replace(/^(last|past)\s*(?=\d)/i, "").replace(/^(last|past)\s+/i, "1 "));
+    if (range) return { range, end: undefined };
+    if (Number.isNaN(relativeTime(from, utc, false, now))) return undefined;
   }
-  const onDayOf = (time: number, side: string) => parseTime(/^\d\d?:/.test(side) ? `${wallClock(time, utc).slice(0, 10)} ${side}` : side, utc);
-  const start = onDayOf(Date.now(), from);
+  const to = given ?? (/^yesterday$/i.test(from) ? from : "now");
+  const onDayOf = (time: number, side: string) => (/^\d\d?:/.test(side) ? `${wallClock(time, utc).slice(0, 10)} ${side}` : side);
+  const start = parseTime(onDayOf(now, from), utc, false, now);
   if (start === undefined || more !== undefined) return undefined;
-  const end = onDayOf(start, to);
-  return end !== undefined && end > start ? { range: end - start, end } : undefined;
+  const end = parseTime(onDayOf(start, to), utc, true, now);
+  if (end === undefined || end <= start) return undefined;
+  if (end !== now) return { range: end - start, end };
+
+  // The range follows the clock only if its start does too.
+  const followsClock = parseTime(from, utc, false, now + 1) === start + 1;
+  const lastSecond = Math.ceil(now / second) * second;
+  return followsClock ? { range: end - start, end: undefined } : { range: lastSecond - start, end: lastSecond };
 }
 
 /** Returns the shortest text that round-trips through `parsePeriod`. */

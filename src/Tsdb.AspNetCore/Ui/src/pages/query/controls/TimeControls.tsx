@@ -24,7 +24,7 @@ export function TimeControls() {
 
   const apply = (input: HTMLInputElement) => {
     const period = input.value === text ? {} : parsePeriod(input.value, utc);
-    input.setCustomValidity(period ? "" : "Enter a duration, such as 1h or 2d, or a time range, such as 2026-11-24 10:30 to 10:55.");
+    input.setCustomValidity(period ? "" : "Enter a time range, such as 1h, last 2 days, now-1d/d to now, or 2026-11-24 10:30 to 10:55.");
     if (!input.reportValidity()) return;
     submit(period);
     reset();

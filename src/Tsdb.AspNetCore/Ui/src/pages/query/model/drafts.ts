@@ -1,6 +1,7 @@
 import { computed, signal } from "@preact/signals";
 import { formatQuery } from "../../../api/queries";
 import { isInfluxQL } from "../../../influxql/statements";
+import { keepingMacros } from "../../../promql/macros";
 import { addToHistory } from "../../../state/preferences";
 import { navigate, view } from "../../../state/url";
 import type { View } from "../../../state/view";
@@ -51,7 +52,7 @@ export async function formatDrafts() {
   for (const [position, query] of drafts.value.entries()) {
     if (isInfluxQL(query)) continue;
     try {
-      const formatted = query.trim() && (await formatQuery(query));
+      const formatted = query.trim() && (await keepingMacros(query, formatQuery));
       if (drafts.value[position] === query) setDraft(position, formatted);
     } catch (error) {
       failure.value = { cause: new QueryFailure({ query, position }, error as Error) };

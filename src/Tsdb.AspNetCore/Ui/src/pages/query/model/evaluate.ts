@@ -1,5 +1,6 @@
 import { queryInflux } from "../../../api/influx";
 import { explain, lookbackOf, type PlanNode, queryInstant, queryRange } from "../../../api/queries";
+import { expandQuery } from "../../../api/sampling";
 import { gridOf, resampled } from "../../../influxql/drawing";
 import { isInfluxQL } from "../../../influxql/statements";
 import { type Grid, stepFor } from "../../../series/grid";
@@ -49,23 +50,24 @@ export const stepOf = ({ range, step }: Pick<View, "range" | "step">) =>
   step ?? stepFor(range, innerWidth - (isWide.peek() && !sidebarCollapsed.value ? 360 : 100));
 
 export async function evaluate(request: Request, signal: AbortSignal): Promise<Result> {
-  const { targets, db, isConfirmed, display, grid, instant } = request;
+  const { targets, db, isConfirmed, display, grid, range, instant } = request;
   const startedAt = performance.now();
   const forEachQuery = <T>(send: (target: QueryTarget) => Promise<T>) =>
     Promise.all(targets.map(async (target) => ({ ...target, ...(await send(target).catch((error) => Promise.reject(new QueryFailure(target, error)))) })));
-  const fetchSeries = ({ query }: QueryTarget) => {
+  const expanded = (query: string) => expandQuery(query, grid, signal, range);
+  const fetchSeries = async ({ query }: QueryTarget) => {
     if (isInfluxQL(query)) return queryInflux(query, db, grid, isConfirmed, signal);
     return instant === undefined
-      ? queryRange(query, grid, { limit: maxLines }, signal)
-      : queryInstant(query, instant, { limit: maxRows, lookback_delta: lookbackOf(grid.step) }, signal);
+      ? queryRange(await expanded(query), grid, { limit: maxLines }, signal)
+      : queryInstant(await expanded(query), instant, { limit: maxRows, lookback_delta: lookbackOf(grid.step) }, signal);
   };
-  const fetchPlan = ({ query }: QueryTarget) =>
-    isInfluxQL(query) ? Promise.reject(new Error("Only PromQL queries can be explained.")) : explain(query, grid, signal);
+  const fetchPlan = async ({ query }: QueryTarget) =>
+    isInfluxQL(query) ? Promise.reject(new Error("Only PromQL queries can be explained.")) : explain(await expanded(query), grid, signal);
 
   const plans = display === "explain" ? await forEachQuery(fetchPlan) : [];
   const responses = display === "explain" ? [] : await forEachQuery(fetchSeries);
   const elapsedMs = performance.now() - startedAt;
-  const drawnGrid = gridOf(responses, grid, (range) => stepOf({ range, step: undefined }));
+  const drawnGrid = gridOf(responses, grid, (drawnRange) => stepOf({ range: drawnRange, step: undefined }));
   const areSingleRows = responses.every((response) => response.tables?.every((table) => table.rows.length < 2));
   const drawn = display === "chart" && !areSingleRows ? responses.map((response) => resampled(response, drawnGrid)) : [];
   const isAveraged = drawn.some((response) => response.isAveraged);

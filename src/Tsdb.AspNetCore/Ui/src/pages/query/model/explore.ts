@@ -1,5 +1,6 @@
 import { describeMetric, findSeries } from "../../../api/catalog";
 import { queryInstant } from "../../../api/queries";
+import { sampleIntervalOf } from "../../../api/sampling";
 import { grouped, groupingLabels, maxGroups } from "../../../promql/grouping";
 import { selectorsOf } from "../../../promql/selectors";
 import { maxLines } from "../../../series/lines";
@@ -54,7 +55,6 @@ export async function defaultQueryFor(selector: string, { range, end }: Period, 
 
 /** At least 4 steps, 4 sample intervals and 1 min. OpenTelemetry SDKs send one sample per minute, for which a 1 min window returns no rate. */
 async function rateWindow(selector: string, range: number, end: number, signal?: AbortSignal): Promise<string> {
-  const samples = `(${selector}[${formatDuration(range)}])`;
-  const gap = await probe(`min((ts_of_last_over_time${samples} - ts_of_first_over_time${samples}) / (count_over_time${samples} - 1))`, end, signal);
-  return formatDuration(Math.max(minute, 4 * stepOf({ range, step: undefined }), Math.round((4 * (gap?.values[0] || 0) * second) / minute) * minute));
+  const interval = (await sampleIntervalOf(selector, range, end, signal)) ?? 0;
+  return formatDuration(Math.max(minute, 4 * stepOf({ range, step: undefined }), Math.round((4 * interval) / minute) * minute));
 }

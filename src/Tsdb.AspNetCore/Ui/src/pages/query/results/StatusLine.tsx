@@ -78,7 +78,9 @@ function StepMenu({ step }: { step: number }) {
 function Progress({ since, targets }: Request & { since: number }) {
   const seconds = Math.floor((useNow() - since) / second);
   const { data } = useRequest(activeQueries, [], { after: 5 * second, every: second });
-  const own = data?.find((active) => targets.some(({ query }) => query === active.query));
+
+  // The server sees the query with its macros expanded.
+  const own = data?.find((active) => targets.some(({ query }) => active.query.startsWith(query.split("$")[0])));
   return seconds < 1 ? null : (
     <strong>
       {own?.state ?? "running"} for {seconds} s{own && `: ${formatCompact(own.seriesRead)} series and ${formatCompact(own.samplesRead)} samples read`}
