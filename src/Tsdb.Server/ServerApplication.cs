@@ -8,41 +8,44 @@ using Microsoft.AspNetCore.ResponseCompression;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using Scalar.AspNetCore;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Endpoints;
+using Tsdb.AspNetCore.Endpoints.Admin;
+using Tsdb.AspNetCore.Endpoints.Export;
+using Tsdb.AspNetCore.Endpoints.Influx;
+using Tsdb.AspNetCore.Endpoints.Otlp;
+using Tsdb.AspNetCore.Endpoints.Setup;
+using Tsdb.AspNetCore.Endpoints.Status;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Hosting;
+using Tsdb.AspNetCore.Queries;
+using Tsdb.AspNetCore.Transport;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Query;
 using Tsdb.Query.Analysis;
-using Tsdb.Server.Access;
 using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.ContinuousQueries;
-using Tsdb.Server.Endpoints;
 using Tsdb.Server.Endpoints.Admin;
 using Tsdb.Server.Endpoints.Documentation;
-using Tsdb.Server.Endpoints.Export;
 using Tsdb.Server.Endpoints.Import;
 using Tsdb.Server.Endpoints.Influx;
 using Tsdb.Server.Endpoints.Monitoring;
 using Tsdb.Server.Endpoints.Operations;
 using Tsdb.Server.Endpoints.Otlp;
-using Tsdb.Server.Endpoints.Read;
-using Tsdb.Server.Endpoints.RemoteWrite;
 using Tsdb.Server.Endpoints.Status;
-using Tsdb.Server.Endpoints.Streaming;
-using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
-using Tsdb.Server.Live;
 using Tsdb.Server.Monitoring;
 using Tsdb.Server.Push;
-using Tsdb.Server.Queries;
 using Tsdb.Server.Ruler;
 using Tsdb.Server.Telemetry;
 using Tsdb.Server.Tenants;
 using Tsdb.Server.Transport;
-using Tsdb.Server.Transport.Requests;
 using Tsdb.Storage.Files;
 
 namespace Tsdb.Server;
@@ -50,18 +53,11 @@ namespace Tsdb.Server;
 /// <summary>Builds the server from its settings and runs it.</summary>
 internal static class ServerApplication
 {
+    // In addition to those of EndpointServices.
     private static readonly Type[] Endpoints =
     [
-        typeof(InfluxWriteEndpoint), typeof(RemoteWriteEndpoint), typeof(OtlpMetricsEndpoint), typeof(InfluxQueryEndpoint), typeof(PingEndpoint),
-        typeof(HealthEndpoint), typeof(InstantQueryEndpoint), typeof(RangeQueryEndpoint), typeof(ExplainEndpoint), typeof(SeriesEndpoint),
-        typeof(LabelNamesEndpoint), typeof(LabelValuesEndpoint), typeof(MetricMetadataEndpoint), typeof(ActiveQueriesEndpoint), typeof(StreamEndpoints),
-        typeof(BuildInfoEndpoint), typeof(NotificationsEndpoint), typeof(ExemplarsEndpoint), typeof(QueryTextEndpoints), typeof(RemoteReadEndpoint),
-        typeof(FederateEndpoint), typeof(CardinalityEndpoint), typeof(SettingsEndpoints), typeof(RuntimeInfoEndpoint), typeof(DatabaseEndpoints),
-        typeof(ClusterStatusEndpoint), typeof(ClusterEndpoints), typeof(ClusterVerifyEndpoint), typeof(TokenEndpoints), typeof(ProbeEndpoints),
-        typeof(WebPageEndpoints), typeof(InfluxDeleteEndpoint), typeof(BucketsEndpoint), typeof(OrganizationsEndpoint),
-        typeof(ReadyEndpoint), typeof(ImportEndpoints), typeof(NativeFormatEndpoints), typeof(ExportEndpoints), typeof(PushEndpoints),
-        typeof(TierEndpoints),
-        typeof(StorageStatusEndpoint), typeof(TenantEndpoints), typeof(AccessStatusEndpoint), typeof(SignInEndpoints), typeof(CancelQueryEndpoint),
+        typeof(SettingsEndpoints), typeof(RuntimeInfoEndpoint), typeof(ClusterStatusEndpoint), typeof(ClusterEndpoints), typeof(ClusterVerifyEndpoint),
+        typeof(TokenEndpoints), typeof(PushEndpoints), typeof(TierEndpoints), typeof(TenantEndpoints), typeof(AccessStatusEndpoint), typeof(SignInEndpoints),
         typeof(ShardEndpoints), typeof(TargetEndpoints), typeof(AlertmanagersEndpoint), typeof(ReloadEndpoint), typeof(RuleEndpoints),
     ];
 
@@ -246,7 +242,7 @@ internal static class ServerApplication
     {
         if (OpenFileLimit.Read() is { } files && OpenFileLimit.ConnectionsOf(files, wanted) is var connections && connections < wanted)
         {
-            bool isSufficient = wanted == Settings.HttpMaxConnections.Default && connections >= wanted / 2; // at least half of an unchanged default
+            bool isSufficient = wanted == HttpSettings.MaxConnections.Default && connections >= wanted / 2; // at least half of an unchanged default
             ServerLog.ConnectionLimitLowered(logger, isSufficient ? LogLevel.Debug : LogLevel.Warning, connections, wanted, files);
         }
     }
@@ -275,13 +271,13 @@ internal static class ServerApplication
             services.AddHostedService(provider => provider.GetRequiredService<UdpListener>());
         }
 
-        AddQueries(services, options.Query);
-        services.AddSingleton(new ParsedQueries(options.Query.Features, options.Query.Syntax));
-        services.AddSingleton<LineProtocolReceiver>();
-        services.AddSingleton<ImportReceiver>();
-        services.AddSingleton<MessageDecoder>();
-        services.AddSingleton<CsrfGuard>();
-        services.AddSingleton<StatementGuard>();
+        services.AddSingleton(new QueryMemory(options.Query.MaxTotalBytes));
+        services.AddSingleton<QueryThreads>();
+        services.AddSingleton<RunOnQueryThread>(provider => provider.GetRequiredService<QueryThreads>().RunAsync);
+        services.AddSingleton<IDatabaseHost>(provider => provider.GetRequiredService<DatabaseHost>());
+        services.AddSingleton<IClusterView>(provider => provider.GetRequiredService<IClusterHost>());
+        services.AddSingleton<IContinuousQueryRunner>(provider => provider.GetRequiredService<ContinuousQueryService>());
+        services.AddEndpoints(options);
         services.AddAccess(options);
         foreach (Type endpoint in options.Monitoring.HasRulesApi ? [.. Endpoints, typeof(RulerEndpoints)] : Endpoints)
         {
@@ -297,7 +293,9 @@ internal static class ServerApplication
             compression.MimeTypes = [.. ResponseCompressionDefaults.MimeTypes, JsonLineWriter.Type, CsvWriter.Type];
         });
         services.Configure<GzipCompressionProviderOptions>(gzip => gzip.Level = CompressionLevel.Fastest);
-        services.AddApiDocument(ErrorJson.Default, OtlpResponseJson.Default, InfluxJson.Default, StatusJson.Default, AdminJson.Default, MonitoringJson.Default);
+        services.AddApiDocument(
+            ErrorJson.Default, OtlpResponseJson.Default, InfluxJson.Default, DatabaseStatusJson.Default, StatusJson.Default, SnapshotJson.Default,
+            AdminJson.Default, MonitoringJson.Default);
         services.ConfigureHttpJsonOptions(json => json.SerializerOptions.NumberHandling = JsonNumberHandling.Strict);
         services.AddOpenTelemetry()
             .ConfigureResource(resource => resource.AddService("tsdb", serviceVersion: ProductVersion.Text, autoGenerateServiceInstanceId: false))
@@ -309,36 +307,6 @@ internal static class ServerApplication
         if (options.Telemetry.Endpoint is { } receiver)
         {
             TelemetryExport.Add(services, receiver, options.Telemetry);
-        }
-    }
-
-    private static void AddQueries(IServiceCollection services, QueryOptions options)
-    {
-        services.AddSingleton(options);
-        services.AddSingleton(new QueryMemory(options.MaxTotalBytes));
-        services.AddSingleton<ActiveQueries>();
-        services.AddSingleton<QueryMetrics>();
-        services.AddSingleton(provider => OpenQueryLog(options.LogFile, provider));
-        services.AddSingleton<QueryRecorder>();
-        services.AddSingleton<ThreadClock>();
-        services.AddSingleton<QueryGate>();
-        services.AddSingleton<QueryThreads>();
-        services.AddSingleton<RunOnQueryThread>(provider => provider.GetRequiredService<QueryThreads>().RunAsync);
-        services.AddSingleton<LiveQueries>();
-        services.AddSingleton<StreamPump>();
-    }
-
-    private static QueryLog OpenQueryLog(string path, IServiceProvider provider)
-    {
-        try
-        {
-            return new QueryLog(provider.GetRequiredService<IFileSystem>(), path, provider.GetRequiredService<ILogger<QueryLog>>());
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new SettingException(
-                $"{Settings.QueryLogFile.Key} ({Settings.QueryLogFile.Option}) is \"{path}\", which cannot be written: {error.Message.TrimEnd('.')}. " +
-                "Specify a file in an existing, writable directory, or none.");
         }
     }
 

@@ -55,13 +55,20 @@ public sealed class DirectoryLayeringTests
             ["Sources", "Relabeling", "Http", "Discovery/Kubernetes", "Discovery", "Notifying", "RemoteWrite", "Configuration", "Scraping"],
         ["Tsdb.Cluster"] = ["Placement", "Consensus", "Discovery", "Security", "Transport", "Joining", "Nodes",
             "Forwarding", TypeUse.Root, "Repair", "Following", "Groups", "Catalogs", "Routing", "Reading", "Moves", "Sharding", "Membership"],
+        ["Tsdb.AspNetCore"] =
+        [
+            "Access", "Configuration", "Transport/Requests", "Transport", "Json", "Errors", "Tenants", "Hosting", "Queries", "Responses", "Access/Guarding",
+            "Endpoints/Documentation", "Endpoints", "Endpoints/Read", "Endpoints/RemoteWrite", "Endpoints/Otlp", "Endpoints/Influx/Encoders",
+            "Endpoints/Influx", "Endpoints/Status", "Endpoints/Admin", "Endpoints/Operations", "Endpoints/Import", "Endpoints/Export",
+            "Live", "Endpoints/Streaming",
+            "Endpoints/Setup",
+        ],
         ["Tsdb.Server"] =
         [
-            "Access", "Configuration", "Transport/Requests", "Transport", "Json", "Errors", "Access/Registering", "Tenants",
-            "Clustering/Forwarding", "Clustering", "Queries", "Responses", "Hosting", "ContinuousQueries", "Push", "Ruler", "Monitoring", "Access/Guarding",
-            "Endpoints/Documentation", "Endpoints", "Endpoints/Read", "Endpoints/RemoteWrite", "Endpoints/Otlp", "Endpoints/Influx/Encoders",
-            "Endpoints/Influx", "Endpoints/Status", "Endpoints/Admin",
-            "Endpoints/Operations", "Endpoints/Import", "Endpoints/Export", "Endpoints/Monitoring", "Live", "Endpoints/Streaming",
+            "Access", "Configuration", "Transport", "Access/Registering", "Tenants",
+            "Clustering/Forwarding", "Clustering", "Hosting", "ContinuousQueries", "Push", "Ruler", "Monitoring", "Access/Guarding",
+            "Endpoints/Documentation", "Endpoints/Otlp", "Endpoints/Influx", "Endpoints/Status", "Endpoints/Admin",
+            "Endpoints/Operations", "Endpoints/Import", "Endpoints/Monitoring",
             "Telemetry", TypeUse.Root,
         ],
     };

@@ -18,7 +18,8 @@ public sealed class ProjectReferenceTests
         ["Tsdb.Cluster"] = ["Tsdb.Embedded", "Tsdb.Storage", "Tsdb.Query", "Tsdb.Ingest", "Tsdb.Model"],
         ["Tsdb.Rules"] = ["Tsdb.Embedded"],
         ["Tsdb.Monitoring"] = ["Tsdb.Rules"],
-        ["Tsdb.Server"] = ["Tsdb.Monitoring", "Tsdb.ObjectStorage", "Tsdb.Cluster", "Tsdb.Embedded", "Tsdb.Ingest", "Tsdb.Query", "Tsdb.Model"],
+        ["Tsdb.AspNetCore"] = ["Tsdb.Embedded"],
+        ["Tsdb.Server"] = ["Tsdb.AspNetCore", "Tsdb.Monitoring", "Tsdb.ObjectStorage", "Tsdb.Cluster", "Tsdb.Embedded"],
         ["Tsdb.Tool"] = ["Tsdb.Monitoring", "Tsdb.ObjectStorage", "Tsdb.Embedded", "Tsdb.Storage"],
     };
 
@@ -48,9 +49,9 @@ public sealed class ProjectReferenceTests
     {
         IEnumerable<string> offenders =
             from file in CheckedProjects
-            where Path.GetFileNameWithoutExtension(file) is not ("Tsdb.Server" or "Tsdb.Cluster")
+            where Path.GetFileNameWithoutExtension(file) is not ("Tsdb.AspNetCore" or "Tsdb.Server" or "Tsdb.Cluster")
             let text = File.ReadAllText(file)
-            where text.Contains("AspNetCore", StringComparison.Ordinal) || text.Contains("Sdk.Web", StringComparison.Ordinal)
+            where text.Contains("Microsoft.AspNetCore", StringComparison.Ordinal) || text.Contains("Sdk.Web", StringComparison.Ordinal)
             select Repository.Relative(file);
 
         Assert.That(offenders, Is.Empty);

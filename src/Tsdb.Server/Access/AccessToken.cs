@@ -1,3 +1,5 @@
+using Tsdb.AspNetCore.Access;
+
 namespace Tsdb.Server.Access;
 
 /// <summary>An access token. Only the hash of its secret is stored. Immutable.</summary>

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Tsdb.AspNetCore.Access;
 using Tsdb.Model.Errors;
 using Tsdb.Storage.Records;
 using Tsdb.Storage.Snapshots;

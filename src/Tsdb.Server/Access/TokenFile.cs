@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Tsdb.AspNetCore.Access;
 using Tsdb.Model.Errors;
 using Tsdb.Storage.Records;
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Tsdb.AspNetCore.Access;
 using Tsdb.Storage.Records;
 
 namespace Tsdb.Server.Access;

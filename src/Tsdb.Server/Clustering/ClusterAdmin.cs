@@ -1,10 +1,10 @@
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Repair;
 using Tsdb.Cluster.Sharding;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Clustering;
 

@@ -1,5 +1,5 @@
-using Tsdb.Server.Access;
-using Tsdb.Server.Transport;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Transport;
 
 namespace Tsdb.Server.Clustering;
 

@@ -1,8 +1,10 @@
+using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Hosting;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Server.Configuration;
-using Tsdb.Server.Transport.Requests;
 using Tsdb.Storage;
 using Tsdb.Storage.Tiering.Store;
 
@@ -10,19 +12,19 @@ namespace Tsdb.Server.Clustering;
 
 /// <summary>The server's view of its cluster. Safe for concurrent use once the node has started.</summary>
 /// <remarks>No member refers to a type of Tsdb.Cluster, so that a single server never loads that assembly and its dependencies.</remarks>
-internal interface IClusterHost : IHostedService
+internal interface IClusterHost : IClusterView, IHostedService
 {
     /// <summary>The server's settings, including the committed cluster-wide values.</summary>
-    ServerOptions Options { get; }
+    new ServerOptions Options { get; }
 
-    /// <summary>False for a witness or a gateway, which opens no database.</summary>
-    bool HasSamples { get; }
+    /// <inheritdoc/>
+    EndpointOptions IClusterView.Options => Options;
 
     /// <summary>True if this node can serve reads without forwarding them.</summary>
     bool ServesReads { get; }
 
     /// <summary>True once the cluster has had a second shard group. Requests must then use <see cref="Route"/>.</summary>
-    bool IsSharded => RoutingVersion > 0;
+    bool IClusterView.IsSharded => RoutingVersion > 0;
 
     /// <summary>The version of the shard map of a sharded cluster; otherwise 0.</summary>
     long RoutingVersion { get; }
@@ -32,15 +34,6 @@ internal interface IClusterHost : IHostedService
 
     /// <summary>True if the server must restart in process: it needs a full resync, or it has left the cluster.</summary>
     bool MustRestart { get; }
-
-    /// <summary>This server's cluster address, as host:port; null for a single server.</summary>
-    string? NodeName { get; }
-
-    /// <summary>Why this node is not ready for traffic; null if it is ready.</summary>
-    string? UnreadyReason { get; }
-
-    /// <summary>Why local data may lack acknowledged writes; null if it is current. In a sharded cluster each group adds its own warning.</summary>
-    string? StaleReason { get; }
 
     /// <summary>False if local data may lack acknowledged writes, also in a sharded cluster. A primary may then have been replaced.</summary>
     bool IsCurrent { get; }
@@ -60,6 +53,9 @@ internal interface IClusterHost : IHostedService
     /// <summary>The operator's commands.</summary>
     /// <exception cref="RequestException">The server is not in a cluster.</exception>
     ClusterAdmin Admin { get; }
+
+    /// <inheritdoc/>
+    Task<string> IClusterView.SnapshotNodeAsync(bool withHead, CancellationToken cancellationToken) => Admin.SnapshotNodeAsync(withHead, cancellationToken);
 
     /// <summary>Joins or creates the cluster at the first start, and starts listening for other nodes.</summary>
     /// <exception cref="TsdbException">The node cannot start.</exception>
@@ -89,14 +85,6 @@ internal interface IClusterHost : IHostedService
     /// <param name="allowsPartial">True to omit an unavailable group with a warning, from reads that take warnings.</param>
     /// <exception cref="UnavailableException">The database is not open.</exception>
     TimeSeriesDatabase Route(TenantStore tenant, bool allowsPartial);
-
-    /// <summary>Serves a request with <paramref name="local"/> on the primary or on a node that routes, and forwards it on any other node.</summary>
-    /// <exception cref="UnavailableException">There is no primary now, or this server is a standby.</exception>
-    Task ServeAtPrimaryAsync(HttpContext context, RequestDelegate local);
-
-    /// <summary>Waits until the in-sync replicas have the changes that are not in the WAL, such as database names.</summary>
-    /// <exception cref="UnavailableException">They do not confirm in time, or this node is no longer the primary.</exception>
-    Task ReplicateAsync(CancellationToken cancellationToken);
 
     /// <summary>Rejects a change on a standby, which receives all changes from its primary.</summary>
     /// <exception cref="UnavailableException">This server is a standby.</exception>

@@ -1,4 +1,6 @@
 using System.Net.Sockets;
+using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Cluster;
 using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Joining;
@@ -10,7 +12,6 @@ using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Clustering.Forwarding;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Tenants;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Clustering;
 
@@ -44,10 +45,10 @@ internal sealed partial class NodeRuntime(
     /// <inheritdoc cref="IClusterHost.SingleGroupEnded"/>
     public CancellationToken SingleGroupEnded => _router?.SingleGroupEnded ?? CancellationToken.None;
 
-    /// <inheritdoc cref="IClusterHost.UnreadyReason"/>
+    /// <inheritdoc cref="AspNetCore.Hosting.IClusterView.UnreadyReason"/>
     public string? UnreadyReason => _role is { } role ? role.NotReadyReason : Joining;
 
-    /// <inheritdoc cref="IClusterHost.StaleReason"/>
+    /// <inheritdoc cref="AspNetCore.Hosting.IClusterView.StaleReason"/>
     public string? StaleReason => _role is { } role ? role.StaleReason : Joining;
 
     /// <inheritdoc cref="IClusterHost.AcceptsWrites"/>

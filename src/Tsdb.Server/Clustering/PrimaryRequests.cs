@@ -1,11 +1,11 @@
 using System.Buffers;
 using Microsoft.Net.Http.Headers;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Cluster.Forwarding;
 using Tsdb.Cluster.Membership;
 using Tsdb.Model.Errors;
 using Tsdb.Server.Clustering.Forwarding;
 using Tsdb.Server.Configuration;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Clustering;
 

@@ -1,10 +1,10 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http.Features;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Cluster.Forwarding;
-using Tsdb.Server.Access;
 using Tsdb.Server.Clustering.Forwarding;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Clustering;
 

@@ -1,11 +1,11 @@
 using System.Runtime.CompilerServices;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Tenants;
+using Tsdb.AspNetCore.Transport;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Cluster.Sharding;
 using Tsdb.Model.Errors;
-using Tsdb.Server.Access;
-using Tsdb.Server.Clustering.Forwarding;
 using Tsdb.Server.Configuration;
-using Tsdb.Server.Tenants;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Clustering;
 
@@ -19,7 +19,7 @@ internal sealed class RequestProxy(NodeRuntime runtime, ServerOptions options, R
     private readonly long _maxReplayBytesAtPrimary = Math.Min(4 << 20, budget.LimitBytes / 16);
     private readonly long _maxReplayBytes = Math.Min(64 << 20, budget.LimitBytes / 4);
 
-    /// <inheritdoc cref="IClusterHost.ServeAtPrimaryAsync"/>
+    /// <inheritdoc cref="AspNetCore.Hosting.IClusterView.ServeAtPrimaryAsync"/>
     public Task ServeAsync(HttpContext context, RequestDelegate local)
     {
         if (!options.Cluster.IsMember)

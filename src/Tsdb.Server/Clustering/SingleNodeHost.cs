@@ -1,7 +1,7 @@
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
 using Tsdb.Model.Placement;
 using Tsdb.Server.Configuration;
-using Tsdb.Server.Transport.Requests;
 using Tsdb.Storage;
 using Tsdb.Storage.Tiering.Store;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Tsdb.AspNetCore.Configuration;
 using Tsdb.Model.Files;
 using Tsdb.Server.Configuration;
 using Tsdb.Storage.Files;

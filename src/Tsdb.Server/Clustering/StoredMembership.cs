@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Tsdb.AspNetCore.Configuration;
 using Tsdb.Cluster.Membership;
 using Tsdb.Model.Files;
 using Tsdb.Server.Configuration;

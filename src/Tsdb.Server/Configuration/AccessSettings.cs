@@ -1,4 +1,5 @@
-using Tsdb.Server.Access;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Configuration;
 
 namespace Tsdb.Server.Configuration;
 

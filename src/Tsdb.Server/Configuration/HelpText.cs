@@ -1,3 +1,5 @@
+using Tsdb.AspNetCore.Configuration;
+
 namespace Tsdb.Server.Configuration;
 
 /// <summary>Formats <c>--help</c>: one section per group of <see cref="Settings"/>, and one line per option.</summary>

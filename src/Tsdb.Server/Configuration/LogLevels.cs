@@ -1,3 +1,5 @@
+using Tsdb.AspNetCore.Configuration;
+
 namespace Tsdb.Server.Configuration;
 
 /// <summary>Validates the framework's <c>Logging</c> section, where an error would otherwise abort startup with a stack trace.</summary>

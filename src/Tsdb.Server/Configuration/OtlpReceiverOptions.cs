@@ -1,12 +1,12 @@
+using Tsdb.AspNetCore.Configuration;
 using Tsdb.Ingest.Otlp;
 
 namespace Tsdb.Server.Configuration;
 
 /// <summary>OTLP receiver settings.</summary>
 /// <param name="Listen">The gRPC address; HTTP uses the next port. Null disables both listeners.</param>
-/// <param name="MaxRequestBytes">The maximum decoded size of a request.</param>
 /// <param name="Translation">How metrics are translated to series.</param>
-internal sealed record OtlpReceiverOptions(ListenAddress? Listen, long MaxRequestBytes, OtlpOptions Translation)
+internal sealed record OtlpReceiverOptions(ListenAddress? Listen, OtlpOptions Translation)
 {
     /// <summary>Reads the OTLP settings.</summary>
     /// <param name="reader">The source of the settings.</param>
@@ -23,7 +23,7 @@ internal sealed record OtlpReceiverOptions(ListenAddress? Listen, long MaxReques
                 $"{Settings.AllowAnonymous.Option}.");
         }
 
-        return new OtlpReceiverOptions(listen, reader.Get(OtlpSettings.MaxRequestBytes), new OtlpOptions
+        return new OtlpReceiverOptions(listen, new OtlpOptions
         {
             Translation = reader.Get(OtlpSettings.TranslationStrategy),
             PromoteResourceAttributes = [.. reader.GetAll(OtlpSettings.PromoteResourceAttributes).OfType<string>()],

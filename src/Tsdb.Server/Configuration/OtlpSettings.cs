@@ -1,3 +1,4 @@
+using Tsdb.AspNetCore.Configuration;
 using Tsdb.Ingest.Otlp;
 
 namespace Tsdb.Server.Configuration;
@@ -19,9 +20,6 @@ internal static class OtlpSettings
             return text == "none" || ListenAddress.TryParse(text, out value);
         },
     };
-
-    public static Setting<long> MaxRequestBytes { get; } = SettingTypes.Size(
-        "Otlp:MaxRequestBytes", 32L << 20, 1L << 10, 1L << 30, "Maximum OTLP request, decompressed.");
 
     public static Setting<OtlpTranslation> TranslationStrategy { get; } = SettingTypes.Choice(
         "Otlp:TranslationStrategy", OtlpTranslation.UnderscoreEscapingWithSuffixes,
@@ -58,7 +56,7 @@ internal static class OtlpSettings
     /// <summary>All OTLP settings, in <c>--help</c> order.</summary>
     public static IReadOnlyList<Setting> All { get; } =
     [
-        Listen, MaxRequestBytes, TranslationStrategy, PromoteResourceAttributes, PromoteAllResourceAttributes, IgnoreResourceAttributes,
+        Listen, WriteSettings.MaxOtlpBytes, TranslationStrategy, PromoteResourceAttributes, PromoteAllResourceAttributes, IgnoreResourceAttributes,
         KeepIdentifyingResourceAttributes, PromoteScopeMetadata, ConvertHistogramsToNhcb, KeepStartTimes,
     ];
 

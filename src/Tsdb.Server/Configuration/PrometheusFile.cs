@@ -1,3 +1,4 @@
+using Tsdb.AspNetCore.Configuration;
 using Tsdb.Model.Files;
 using Tsdb.Monitoring.Configuration;
 using Tsdb.Rules;

@@ -1,3 +1,5 @@
+using Tsdb.AspNetCore.Configuration;
+
 namespace Tsdb.Server.Configuration;
 
 /// <summary>The settings of an identity provider.</summary>

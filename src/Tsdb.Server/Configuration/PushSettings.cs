@@ -1,3 +1,5 @@
+using Tsdb.AspNetCore.Configuration;
+
 namespace Tsdb.Server.Configuration;
 
 /// <summary>The <see cref="Settings"/> of the Pushgateway API.</summary>

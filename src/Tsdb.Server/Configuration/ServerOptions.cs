@@ -1,13 +1,13 @@
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Configuration;
 using Tsdb.Model.Errors;
 using Tsdb.Server.Access;
 
 namespace Tsdb.Server.Configuration;
 
 /// <summary>The validated settings of a server. <see cref="Settings"/> gives the unit, default and range of each.</summary>
-internal sealed record ServerOptions
+internal sealed record ServerOptions : EndpointOptions
 {
-    public required string DataDirectory { get; init; }
-
     /// <summary>The listen addresses; at least one.</summary>
     public required IReadOnlyList<ListenAddress> Listen { get; init; }
 
@@ -28,10 +28,6 @@ internal sealed record ServerOptions
 
     public required ClusterOptions Cluster { get; init; }
 
-    public required HttpOptions Http { get; init; }
-
-    public required WriteOptions Write { get; init; }
-
     /// <summary>The listener for line protocol over UDP; null if it is off.</summary>
     public UdpOptions? Udp { get; init; }
 
@@ -42,21 +38,17 @@ internal sealed record ServerOptions
     /// <summary>The settings of scraping, rules and alerts.</summary>
     public required MonitoringOptions Monitoring { get; init; }
 
-    public required QueryOptions Query { get; init; }
-
-    /// <summary>The settings of live queries.</summary>
-    public required StreamOptions Stream { get; init; }
-
     /// <summary>The export of the server's own telemetry.</summary>
     public required TelemetryOptions Telemetry { get; init; }
-
-    public required Storage.StorageOptions Storage { get; init; }
 
     /// <summary>The effective value of every setting as text, including defaults, in <c>--help</c> order.</summary>
     public required IReadOnlyList<(Setting Setting, IReadOnlyList<string> Values)> InEffect { get; init; }
 
     /// <summary>The configuration sources, lowest precedence first.</summary>
     public required IReadOnlyList<SettingLayer> Layers { get; init; }
+
+    /// <inheritdoc/>
+    public override bool HasRulesApi => Monitoring.HasRulesApi;
 
     /// <summary>Reads and validates all settings.</summary>
     /// <exception cref="SettingException">A setting is invalid, unknown, or conflicts with another.</exception>
@@ -89,7 +81,7 @@ internal sealed record ServerOptions
             Write = WriteOptions.Read(reader),
             Udp = UdpOptions.Read(reader, allowsNonLoopback),
             Otlp = OtlpReceiverOptions.Read(reader, allowsNonLoopback),
-            Query = QueryOptions.Read(reader),
+            Query = QueryOptions.Read(reader) with { AllowsPartial = reader.Get(ShardingSettings.PartialResults) == PartialResults.Allow },
             Push = PushOptions.Read(reader),
             Monitoring = MonitoringOptions.Read(reader),
             Stream = StreamOptions.Read(reader),
@@ -121,7 +113,7 @@ internal sealed record ServerOptions
         MaxFields = (int)reader.Get(Settings.WriteMaxFields),
         MaxExemplars = (int)reader.Get(Settings.StorageMaxExemplars),
         AllowUnlockedFolder = reader.Get(Settings.StorageAllowUnlockedFolder),
-        LabelsDatabasesWhenNew = reader.Get(Settings.WriteAddDatabaseLabel) ?? true,
+        LabelsDatabasesWhenNew = reader.Get(WriteSettings.AddDatabaseLabel) ?? true,
         Tier = TierSettings.Read(reader),
         CollectGarbage = true,
         NewSeriesHeapLimit = reader.Get(MemorySettings.NewSeriesHeapLimit),

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Tsdb.AspNetCore.Configuration;
 
 namespace Tsdb.Server.Configuration;
 

@@ -1,4 +1,5 @@
 using System.Collections;
+using Tsdb.AspNetCore.Configuration;
 
 namespace Tsdb.Server.Configuration;
 

@@ -1,7 +1,9 @@
+using Tsdb.AspNetCore.Configuration;
+
 namespace Tsdb.Server.Configuration;
 
 /// <summary>Reads settings from layers, where the last takes precedence, and rejects invalid or unknown ones. Used by one thread, at startup.</summary>
-internal sealed class SettingReader
+internal sealed class SettingReader : ISettingReader
 {
     private readonly IReadOnlyList<SettingLayer> _layers;
 
@@ -23,8 +25,7 @@ internal sealed class SettingReader
     /// <summary>Returns true if any layer sets the setting.</summary>
     public bool IsSet(Setting setting) => Find(setting).Layer is not null;
 
-    /// <summary>Returns the value of a single-valued setting.</summary>
-    /// <exception cref="SettingException">The value is invalid, out of range, or given more than once.</exception>
+    /// <inheritdoc/>
     public T Get<T>(Setting<T> setting)
     {
         (IReadOnlyList<string> values, SettingLayer? layer) = Find(setting);
@@ -36,8 +37,7 @@ internal sealed class SettingReader
         };
     }
 
-    /// <summary>Returns the values of a repeatable setting; empty if it is unset and its default is null.</summary>
-    /// <exception cref="SettingException">A value is invalid or out of range.</exception>
+    /// <inheritdoc/>
     public IReadOnlyList<T> GetAll<T>(Setting<T> setting)
     {
         (IReadOnlyList<string> values, SettingLayer? layer) = Find(setting);

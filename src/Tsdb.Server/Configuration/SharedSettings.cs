@@ -1,3 +1,5 @@
+using Tsdb.AspNetCore.Configuration;
+
 namespace Tsdb.Server.Configuration;
 
 /// <summary>Cluster-wide settings, which make all nodes store, expire and roll up the same data.</summary>
@@ -7,8 +9,8 @@ internal static class SharedSettings
     [
         Settings.StorageRetention, Settings.StorageRetentionRules, Settings.StorageRollupRules, Settings.StorageRetentionBytes,
         Settings.StorageEnforceRetentionPolicies, Settings.WriteMaxFields, TierSettings.Url, TierSettings.After, TierSettings.Grace,
-        Settings.WriteAddDatabaseLabel, Settings.WriteMaxLineBytes, Settings.WriteMaxLabels, Settings.WriteMaxLabelNameBytes, Settings.WriteMaxLabelValueBytes,
-        Settings.WriteMaxStringBytes, Settings.WriteStoreStrings,
+        WriteSettings.AddDatabaseLabel, WriteSettings.MaxLineBytes, WriteSettings.MaxLabels, WriteSettings.MaxLabelNameBytes, WriteSettings.MaxLabelValueBytes,
+        WriteSettings.MaxStringBytes, WriteSettings.StoreStrings,
         OtlpSettings.TranslationStrategy, OtlpSettings.PromoteResourceAttributes, OtlpSettings.PromoteAllResourceAttributes,
         OtlpSettings.IgnoreResourceAttributes, OtlpSettings.KeepIdentifyingResourceAttributes, OtlpSettings.ConvertHistogramsToNhcb,
         OtlpSettings.KeepStartTimes, OtlpSettings.PromoteScopeMetadata,

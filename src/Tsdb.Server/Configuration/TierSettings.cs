@@ -1,3 +1,4 @@
+using Tsdb.AspNetCore.Configuration;
 using Tsdb.Model.Objects;
 using Tsdb.ObjectStorage;
 using Tsdb.Storage.Files;

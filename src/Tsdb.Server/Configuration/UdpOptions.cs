@@ -1,4 +1,5 @@
 using System.Net;
+using Tsdb.AspNetCore.Configuration;
 
 namespace Tsdb.Server.Configuration;
 

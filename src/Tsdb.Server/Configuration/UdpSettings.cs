@@ -1,3 +1,4 @@
+using Tsdb.AspNetCore.Configuration;
 using Tsdb.Ingest.LineProtocol;
 
 namespace Tsdb.Server.Configuration;

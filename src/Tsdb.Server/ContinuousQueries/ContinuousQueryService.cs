@@ -1,12 +1,14 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Threading.Channels;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Hosting;
+using Tsdb.AspNetCore.Queries;
+using Tsdb.AspNetCore.Tenants;
 using Tsdb.InfluxQL;
 using Tsdb.Model.Time;
 using Tsdb.Server.Clustering;
-using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
-using Tsdb.Server.Queries;
 using Tsdb.Server.Tenants;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Threads;
@@ -15,7 +17,7 @@ namespace Tsdb.Server.ContinuousQueries;
 
 /// <summary>Runs the continuous queries of all tenants, while this node is the primary; of several shard groups, that of virtual shard 0.</summary>
 /// <remarks>The progress is in the schema catalog, so the next primary continues where this one stopped. Repeating a run is idempotent.</remarks>
-internal sealed partial class ContinuousQueryService : BackgroundService
+internal sealed partial class ContinuousQueryService : BackgroundService, IContinuousQueryRunner
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
@@ -42,7 +44,7 @@ internal sealed partial class ContinuousQueryService : BackgroundService
         _written = _meter.CreateCounter<long>("continuous_query_written_rows", "{row}", "Rows that continuous queries wrote.");
     }
 
-    /// <summary>Reports that a continuous query may have been created.</summary>
+    /// <inheritdoc/>
     public void Wake() => _changes.Writer.TryWrite(true);
 
     /// <inheritdoc/>

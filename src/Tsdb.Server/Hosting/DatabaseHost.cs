@@ -1,12 +1,14 @@
+using Tsdb.AspNetCore.Hosting;
+using Tsdb.AspNetCore.Queries;
+using Tsdb.AspNetCore.Tenants;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Query;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
-using Tsdb.Server.Queries;
 using Tsdb.Server.Tenants;
-using Tsdb.Server.Transport.Requests;
 using Tsdb.Storage;
 
 namespace Tsdb.Server.Hosting;
@@ -23,7 +25,7 @@ internal sealed partial class DatabaseHost(
     TimeProvider time,
     ILoggerFactory logging,
     IHostApplicationLifetime lifetime,
-    ILogger<DatabaseHost> logger) : IHostedService, IAsyncDisposable
+    ILogger<DatabaseHost> logger) : IDatabaseHost, IHostedService, IAsyncDisposable
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
@@ -33,7 +35,7 @@ internal sealed partial class DatabaseHost(
     private volatile TimeSeriesDatabase? _opening; // set while opening; cleared on failure and on close
     private volatile TimeSeriesDatabase? _database;
 
-    /// <summary>True once the database is open.</summary>
+    /// <inheritdoc/>
     public bool IsReady => _database is not null;
 
     /// <summary>Completes when the database is open; fails when it could not be opened.</summary>
@@ -42,33 +44,24 @@ internal sealed partial class DatabaseHost(
     /// <summary>Why the database could not be opened; null otherwise.</summary>
     public Exception? Failure { get; private set; }
 
-    /// <summary>The open database.</summary>
-    /// <exception cref="UnavailableException">The database is still opening; the message reports the progress.</exception>
-    /// <exception cref="RequestException">This node is a witness or a gateway.</exception>
+    /// <inheritdoc/>
     public TimeSeriesDatabase Database => _database ?? throw NotReady();
 
-    /// <summary>Returns the open database of the request's tenant, which covers all shard groups. Read the request's parameters first.</summary>
-    /// <exception cref="UnavailableException">The database is still opening.</exception>
+    /// <inheritdoc/>
     public TimeSeriesDatabase For(HttpContext context) => For(context.Tenant(), AllowsPartial(context));
 
-    /// <summary>Returns true if a request's result may omit an unavailable shard group or storage tier. Read the request's parameters first.</summary>
+    /// <inheritdoc/>
     public bool AllowsPartial(HttpContext context) => (cluster.IsSharded || cluster.Options.Storage.Tier is not null)
         && (QueryRequest.AllowsPartial(RequestParameters.Of(context)) ?? options.Query.AllowsPartial);
 
-    /// <summary>Returns the open database of a tenant, which covers all shard groups.</summary>
-    /// <param name="tenant">The tenant.</param>
-    /// <param name="allowsPartial">True to omit an unavailable group with a warning.</param>
-    /// <exception cref="UnavailableException">The database is still opening.</exception>
+    /// <inheritdoc/>
     public TimeSeriesDatabase For(Tenant tenant, bool allowsPartial = false)
     {
         TimeSeriesDatabase local = (IsReady ? tenant.Database : null) ?? throw NotReady();
         return cluster.IsSharded ? cluster.Route(local.Tenant, allowsPartial) : local;
     }
 
-    /// <summary>
-    /// Like <see cref="For(HttpContext)"/>, but while the database is opening, the default tenant can already run queries that need only blocks.
-    /// </summary>
-    /// <exception cref="UnavailableException">The server is starting.</exception>
+    /// <inheritdoc/>
     public TimeSeriesDatabase ReadableFor(HttpContext context) =>
         context.Tenant().IsDefault && _opening is { } opening && !cluster.IsSharded ? opening : For(context);
 
@@ -76,8 +69,7 @@ internal sealed partial class DatabaseHost(
     /// <param name="tenant">The tenant in the local engine.</param>
     public ITenantData DataOf(TenantStore tenant) => cluster.IsSharded ? cluster.Route(tenant, allowsPartial: false).Open.Data : tenant;
 
-    /// <summary>The readiness check: throws unless this node should receive requests.</summary>
-    /// <exception cref="UnavailableException">The node is not ready; the message gives the reason.</exception>
+    /// <inheritdoc/>
     public void ThrowIfNotReady()
     {
         if (cluster.HasSamples && Database.Outage is { } outage)

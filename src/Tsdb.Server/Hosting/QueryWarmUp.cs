@@ -1,13 +1,13 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Queries;
+using Tsdb.AspNetCore.Responses;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Files;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Time;
 using Tsdb.Query;
 using Tsdb.Query.Results;
-using Tsdb.Server.Configuration;
-using Tsdb.Server.Queries;
-using Tsdb.Server.Responses;
-using Tsdb.Server.Transport.Requests;
 using Tsdb.Storage;
 
 namespace Tsdb.Server.Hosting;

@@ -1,8 +1,8 @@
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Errors;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
-using Tsdb.Server.Transport.Requests;
 using ClusterSettings = System.Collections.Generic.IReadOnlyList<(string Key, System.Collections.Generic.IReadOnlyList<string> Values)>;
 
 namespace Tsdb.Server.Hosting;

@@ -1,3 +1,5 @@
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Tenants;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Server.Access;

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Tsdb.AspNetCore.Configuration;
 using Tsdb.Model.Files;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Server.Configuration;

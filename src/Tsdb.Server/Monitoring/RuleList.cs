@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
-using Tsdb.Server.Json;
+using Tsdb.AspNetCore.Json;
 
 namespace Tsdb.Server.Monitoring;
 

@@ -1,3 +1,4 @@
+using Tsdb.AspNetCore.Json;
 using Tsdb.Model.Matching;
 using Tsdb.Monitoring.Relabeling;
 using Tsdb.Query.Results;
@@ -6,7 +7,6 @@ using Tsdb.Rules.Evaluation;
 using Tsdb.Rules.Files;
 using Tsdb.Rules.Scheduling;
 using Tsdb.Rules.Templates;
-using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Monitoring;
 

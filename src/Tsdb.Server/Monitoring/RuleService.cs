@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Tsdb.AspNetCore.Queries;
+using Tsdb.AspNetCore.Tenants;
 using Tsdb.Model.Placement;
 using Tsdb.Monitoring.Configuration;
 using Tsdb.Monitoring.Sources;
@@ -7,7 +9,6 @@ using Tsdb.Rules.Files;
 using Tsdb.Rules.Scheduling;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
-using Tsdb.Server.Queries;
 using Tsdb.Server.Ruler;
 using Tsdb.Server.Tenants;
 using Tsdb.Storage.Threads;

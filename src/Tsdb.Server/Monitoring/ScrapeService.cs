@@ -1,3 +1,5 @@
+using Tsdb.AspNetCore.Json;
+using Tsdb.AspNetCore.Tenants;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Time;
@@ -7,8 +9,6 @@ using Tsdb.Monitoring.Relabeling;
 using Tsdb.Monitoring.Scraping;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Server.Configuration;
-using Tsdb.Server.Json;
-using Tsdb.Server.Tenants;
 
 namespace Tsdb.Server.Monitoring;
 

@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using Tsdb.AspNetCore.Queries;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Writing;
@@ -6,7 +7,6 @@ using Tsdb.Query;
 using Tsdb.Query.Results;
 using Tsdb.Rules.Evaluation;
 using Tsdb.Rules.Files;
-using Tsdb.Server.Queries;
 
 namespace Tsdb.Server.Monitoring;
 

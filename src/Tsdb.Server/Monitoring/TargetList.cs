@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 using System.Text.Json.Serialization;
-using Tsdb.Server.Json;
+using Tsdb.AspNetCore.Json;
 
 namespace Tsdb.Server.Monitoring;
 

@@ -1,3 +1,4 @@
+using Tsdb.AspNetCore.Tenants;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Server.Clustering;

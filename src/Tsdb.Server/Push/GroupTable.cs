@@ -1,6 +1,6 @@
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Labels;
 using Tsdb.Server.Configuration;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Push;
 

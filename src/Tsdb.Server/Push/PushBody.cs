@@ -1,11 +1,11 @@
 using System.Runtime.InteropServices;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Metadata;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Writing;
 using Tsdb.Server.Configuration;
-using Tsdb.Server.Transport.Requests;
 using Tsdb.Storage;
 
 namespace Tsdb.Server.Push;

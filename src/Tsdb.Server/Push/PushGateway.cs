@@ -1,3 +1,6 @@
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Tenants;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
@@ -5,12 +8,10 @@ using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
-using Tsdb.Server.Access;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Tenants;
-using Tsdb.Server.Transport.Requests;
 using Tsdb.Storage;
 using Tsdb.Storage.Threads;
 

@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Tenants;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
-using Tsdb.Server.Access;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;

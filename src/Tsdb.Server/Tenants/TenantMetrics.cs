@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Tsdb.AspNetCore.Tenants;
 
 namespace Tsdb.Server.Tenants;
 

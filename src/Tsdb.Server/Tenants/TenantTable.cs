@@ -1,11 +1,13 @@
 using System.Collections.Immutable;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Tenants;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Query;
 using Tsdb.Server.Access;
 using Tsdb.Server.Access.Registering;
-using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Tenants;
 

@@ -1,3 +1,4 @@
+using Tsdb.AspNetCore.Transport;
 using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Transport;

@@ -1,8 +1,8 @@
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using Tsdb.AspNetCore.Transport;
 using Tsdb.Server.Configuration;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Transport;
 
@@ -22,7 +22,6 @@ internal static class KestrelSetup
     public static void AddTransport(this WebApplicationBuilder builder, ServerOptions options)
     {
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>, PinnedBlockPoolFactory>();
-        builder.Services.AddSingleton<RequestBudget>();
         builder.WebHost.UseSockets(sockets =>
         {
             sockets.IOQueueCount = Math.Min(Environment.ProcessorCount, 16);

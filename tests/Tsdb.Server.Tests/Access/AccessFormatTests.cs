@@ -1,3 +1,4 @@
+using Tsdb.AspNetCore.Access;
 using Tsdb.Model.Errors;
 using Tsdb.Server.Access;
 using Tsdb.Testing.Files;

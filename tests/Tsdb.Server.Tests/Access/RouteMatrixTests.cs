@@ -1,6 +1,6 @@
 using System.Net.Http.Headers;
 using System.Text.RegularExpressions;
-using Tsdb.Server.Access;
+using Tsdb.AspNetCore.Access;
 using Tsdb.Server.Tests.Tenants;
 
 namespace Tsdb.Server.Tests.Access;

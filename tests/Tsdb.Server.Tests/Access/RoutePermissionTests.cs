@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
-using Tsdb.Server.Access;
+using Tsdb.AspNetCore.Access;
 
 namespace Tsdb.Server.Tests.Access;
 

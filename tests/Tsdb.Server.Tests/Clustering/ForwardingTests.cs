@@ -1,9 +1,9 @@
 using System.IO.Pipelines;
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Errors;
 using Tsdb.Server.Tenants;
-using Tsdb.Server.Transport.Requests;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Clustering;

@@ -1,9 +1,9 @@
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Tests.Configuration;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Tests.Clustering;
 

@@ -1,7 +1,7 @@
 using System.Buffers;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Server.Clustering.Forwarding;
 using Tsdb.Server.Tests.Configuration;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Tests.Clustering;
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Tsdb.AspNetCore.Configuration;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Tests.Configuration;

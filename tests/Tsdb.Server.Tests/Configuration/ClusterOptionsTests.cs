@@ -1,5 +1,5 @@
 using System.Net;
-using Tsdb.Server.Configuration;
+using Tsdb.AspNetCore.Configuration;
 
 namespace Tsdb.Server.Tests.Configuration;
 

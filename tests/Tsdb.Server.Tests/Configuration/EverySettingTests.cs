@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Tsdb.AspNetCore.Configuration;
 using Tsdb.Server.Configuration;
 using Tsdb.Testing.Files;
 

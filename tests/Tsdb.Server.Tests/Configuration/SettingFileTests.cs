@@ -1,4 +1,5 @@
 using System.Text;
+using Tsdb.AspNetCore.Configuration;
 using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Tests.Configuration;

@@ -1,3 +1,4 @@
+using Tsdb.AspNetCore.Configuration;
 using Tsdb.Model.Writing;
 using Tsdb.Server.Configuration;
 
@@ -8,8 +9,8 @@ public sealed class SettingTests
     [Test]
     public void Names_EverySetting_AreDerivedFromKey()
     {
-        Assert.That(Settings.QueryMaxPointsPerSeries.Option, Is.EqualTo("--query-max-points-per-series"));
-        Assert.That(Settings.QueryMaxPointsPerSeries.Variable, Is.EqualTo("TSDB__Query__MaxPointsPerSeries"));
+        Assert.That(QuerySettings.MaxPointsPerSeries.Option, Is.EqualTo("--query-max-points-per-series"));
+        Assert.That(QuerySettings.MaxPointsPerSeries.Variable, Is.EqualTo("TSDB__Query__MaxPointsPerSeries"));
         Assert.That(Settings.DataDirectory.Option, Is.EqualTo("--data-dir"));
     }
 
@@ -81,17 +82,17 @@ public sealed class SettingTests
     [TestCase("1m\u00A030s")]
     [TestCase("00:01:30")]
     public void Duration_AnyFormat_IsParsed(string text) =>
-        Assert.That(Read((Settings.QueryTimeout.Key, text)).Query.Timeout, Is.EqualTo(TimeSpan.FromSeconds(90)));
+        Assert.That(Read((QuerySettings.Timeout.Key, text)).Query.Timeout, Is.EqualTo(TimeSpan.FromSeconds(90)));
 
     [TestCase("5000.0", true)]
     [TestCase("5000.5", false)]
     [TestCase("5,000", false)]
     public void Count_DecimalPoint_IsAcceptedOnlyForIntegers(string text, bool isAccepted) =>
-        Assert.That(() => Read((Settings.QueryMaxSamples.Key, text)).Query.MaxSamples, isAccepted ? Is.EqualTo(5000) : Throws.TypeOf<SettingException>());
+        Assert.That(() => Read((QuerySettings.MaxSamples.Key, text)).Query.MaxSamples, isAccepted ? Is.EqualTo(5000) : Throws.TypeOf<SettingException>());
 
     [Test]
     public void Read_Choice_IgnoresCase() =>
-        Assert.That(Read((Settings.WriteDurability.Key, "Interval")).Write.Durability, Is.EqualTo(Durability.Interval));
+        Assert.That(Read((WriteSettings.Durability.Key, "Interval")).Write.Durability, Is.EqualTo(Durability.Interval));
 
     [Test]
     public void Read_Forever_MeansNoRetention() => Assert.That(Read((Settings.StorageRetention.Key, "forever")).Storage.Retention, Is.Null);

@@ -2,10 +2,10 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
-using Tsdb.Server.Access;
-using Tsdb.Server.Endpoints;
-using Tsdb.Server.Errors;
-using Tsdb.Server.Json;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Endpoints;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Json;
 
 namespace Tsdb.Server.Tests.Errors;
 

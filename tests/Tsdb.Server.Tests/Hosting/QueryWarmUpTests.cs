@@ -11,7 +11,7 @@ public sealed class QueryWarmUpTests
     {
         var files = new InMemoryFileSystem();
         files.CreateDirectory("/logs");
-        Tsdb.Server.Configuration.QueryOptions options = SettingTests.Read().Query with { LogFile = "/logs/queries.log" };
+        Tsdb.AspNetCore.Configuration.QueryOptions options = SettingTests.Read().Query with { LogFile = "/logs/queries.log" };
         await using var warmUp = new QueryWarmUp(options, files, TimeProvider.System);
 
         await warmUp.WhenDone;

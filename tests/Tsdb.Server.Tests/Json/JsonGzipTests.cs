@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.IO.Compression;
-using Tsdb.Server.Json;
+using Tsdb.AspNetCore.Json;
 
 namespace Tsdb.Server.Tests.Json;
 

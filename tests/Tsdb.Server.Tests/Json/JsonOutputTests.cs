@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
-using Tsdb.Server.Json;
+using Tsdb.AspNetCore.Json;
 
 namespace Tsdb.Server.Tests.Json;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
+using Tsdb.AspNetCore.Json;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Labels;
-using Tsdb.Server.Json;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Tests.Json;
 

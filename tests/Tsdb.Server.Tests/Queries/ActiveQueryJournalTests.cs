@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
+using Tsdb.AspNetCore.Queries;
 using Tsdb.Model.Files;
-using Tsdb.Server.Queries;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Queries;

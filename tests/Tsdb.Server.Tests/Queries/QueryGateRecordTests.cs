@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
-using Tsdb.Server.Queries;
+using Tsdb.AspNetCore.Queries;
 
 namespace Tsdb.Server.Tests.Queries;
 

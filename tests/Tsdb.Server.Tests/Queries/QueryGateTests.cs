@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Time.Testing;
+using Tsdb.AspNetCore.Queries;
 using Tsdb.Model.Errors;
 using Tsdb.Query;
 using Tsdb.Query.Errors;
-using Tsdb.Server.Queries;
 
 namespace Tsdb.Server.Tests.Queries;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Tsdb.AspNetCore.Queries;
 using Tsdb.Query;
-using Tsdb.Server.Queries;
 using Tsdb.Server.Tests.Configuration;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Logging;
@@ -27,7 +27,7 @@ internal sealed class QueryHarness(TimeProvider time) : IDisposable
 
     public QueryGate Gate(int concurrency, int queue)
     {
-        Tsdb.Server.Configuration.QueryOptions options = SettingTests.Read().Query with
+        Tsdb.AspNetCore.Configuration.QueryOptions options = SettingTests.Read().Query with
         {
             MaxConcurrency = concurrency,
             QueueLength = queue,

@@ -1,5 +1,5 @@
+using Tsdb.AspNetCore.Queries;
 using Tsdb.Model.Files;
-using Tsdb.Server.Queries;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Logging;
 

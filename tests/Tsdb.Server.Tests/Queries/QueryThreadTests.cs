@@ -1,4 +1,4 @@
-using Tsdb.Server.Queries;
+using Tsdb.AspNetCore.Queries;
 
 namespace Tsdb.Server.Tests.Queries;
 

@@ -1,5 +1,5 @@
+using Tsdb.AspNetCore.Queries;
 using Tsdb.Model.Errors;
-using Tsdb.Server.Queries;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Queries;

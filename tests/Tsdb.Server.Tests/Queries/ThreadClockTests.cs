@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Tsdb.Server.Queries;
+using Tsdb.AspNetCore.Queries;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Queries;

@@ -1,10 +1,11 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
+using Tsdb.AspNetCore.Tenants;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Errors;
 using Tsdb.Query;
 using Tsdb.Server.Tenants;
-using Tsdb.Server.Transport.Requests;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Tenants;

@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Routing;
-using Tsdb.Server.Transport;
+using Tsdb.AspNetCore.Transport;
 
 namespace Tsdb.Server.Tests.Transport;
 

@@ -1,4 +1,4 @@
-using Tsdb.Server.Transport;
+using Tsdb.AspNetCore.Transport;
 
 namespace Tsdb.Server.Tests.Transport;
 

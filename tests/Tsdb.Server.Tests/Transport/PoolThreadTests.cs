@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using Tsdb.Server.Transport;
+using Tsdb.AspNetCore.Transport;
 
 namespace Tsdb.Server.Tests.Transport;
 

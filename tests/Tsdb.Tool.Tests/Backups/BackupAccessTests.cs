@@ -1,3 +1,4 @@
+using Tsdb.AspNetCore.Access;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;

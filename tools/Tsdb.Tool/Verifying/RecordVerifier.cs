@@ -1,8 +1,8 @@
+using Tsdb.AspNetCore.Queries;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Monitoring.RemoteWrite;
 using Tsdb.Server.Access;
-using Tsdb.Server.Queries;
 using Tsdb.Server.Ruler;
 using Tsdb.Storage.Databases;
 using Tsdb.Storage.Exemplars;

@@ -1,5 +1,6 @@
 using System.Security.Claims;
-using Tsdb.Server.Transport.Requests;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Transport.Requests;
 
 namespace Tsdb.Server.Access.Guarding;
 

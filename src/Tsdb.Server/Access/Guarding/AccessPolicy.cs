@@ -1,3 +1,6 @@
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Access.Guarding;
+using Tsdb.AspNetCore.Tenants;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Tenants;
@@ -5,7 +8,7 @@ using Tsdb.Server.Tenants;
 namespace Tsdb.Server.Access.Guarding;
 
 /// <summary>Authorization policy: whether authentication is required, and which permissions anonymous requests have. Safe for concurrent use.</summary>
-internal sealed class AccessPolicy(ServerOptions options, RegistryStore registry, TenantTable tenants, TimeProvider time)
+internal sealed class AccessPolicy(ServerOptions options, RegistryStore registry, TenantTable tenants, TimeProvider time) : IAccessPolicy
 {
     /// <summary>
     /// True if anonymous permissions are configured, tokens exist, or an identity provider is configured. A server that allows all anonymous access keeps doing
@@ -21,7 +24,7 @@ internal sealed class AccessPolicy(ServerOptions options, RegistryStore registry
     /// <summary>The permissions of a request without credentials.</summary>
     public AccessRights AnonymousRights => options.Anonymous ?? AccessRights.None;
 
-    /// <summary>The permissions of a request. Authentication must have run already.</summary>
+    /// <inheritdoc/>
     public AccessRights RightsOf(HttpContext context) =>
         !IsEnforced ? AccessRights.All
         : context.User.Identity is KnownIdentity known ? known.Rights
@@ -34,11 +37,11 @@ internal sealed class AccessPolicy(ServerOptions options, RegistryStore registry
         : RequestSecret.Find(context.Request) is { } secret && FindToken(secret) is { Tenants: not null } token ? token.Scope
         : TenantScope.All;
 
-    /// <summary>Returns true if a request may read server-wide status, which discloses all tenants.</summary>
+    /// <inheritdoc/>
     public bool CanReadServerStatus(HttpContext context) =>
         !IsEnforced || ScopeOf(context).IsAll || (!tenants.AreInUse && ScopeOf(context).Includes(tenants.Default.Name));
 
-    /// <summary>Returns true if a request may see a tenant's activity: its own tenant's, or any if its scope is all tenants and it names none.</summary>
+    /// <inheritdoc/>
     public bool CanMonitor(HttpContext context, Tenant? tenant) =>
         tenant == context.Tenant() || (ScopeOf(context).IsAll && context.Request.NamedTenant() is null);
 
@@ -51,10 +54,14 @@ internal sealed class AccessPolicy(ServerOptions options, RegistryStore registry
             && (policy.Scope != RouteScope.Server || (policy.Permission == AccessRights.Admin ? ScopeOf(context).IsAll : CanReadServerStatus(context)));
     }
 
-    /// <summary>Returns true if a long-running request, such as a live stream, is still authorized.</summary>
+    /// <inheritdoc/>
     public bool StillAllows(HttpContext context) =>
         context.Features.Get<Tenant>() is not { IsBeingDeleted: true }
         && (!IsEnforced || (Allows(context) && (context.User.Identity is not KnownIdentity known || IsStillValid(known))));
+
+    /// <inheritdoc/>
+    public string? NameCaller(HttpContext context) =>
+        context.User.Identity is KnownIdentity known ? $"{(known.Token is null ? "User" : "Token")} {known.Name}" : null;
 
     /// <summary>Returns the token for a secret, even if it has expired; null if the secret is unknown.</summary>
     public AccessToken? FindToken(string secret) => HasTokens ? registry.Current.Tokens.GetValueOrDefault(TokenSecret.HashOf(secret)) : null;

@@ -1,3 +1,5 @@
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Access.Guarding;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
@@ -16,9 +18,9 @@ internal static class AccessSetup
         services.AddSingleton<Authenticator>();
         services.AddSingleton<BrowserSignIn>();
         services.AddSingleton<AccessPolicy>();
+        services.AddSingleton<IAccessPolicy>(provider => provider.GetRequiredService<AccessPolicy>());
         services.AddSingleton<AnonymousClients>();
         services.AddSingleton<FailedAuthThrottle>();
-        services.AddSingleton<AuditLog>();
         services.AddSingleton<FirstTokenGuard>();
         services.AddHostedService(provider => provider.GetRequiredService<FirstTokenGuard>());
         services.AddSingleton<RegistryChanges>();

@@ -1,4 +1,4 @@
-using Tsdb.Server.Transport.Requests;
+using Tsdb.AspNetCore.Transport.Requests;
 
 namespace Tsdb.Server.Access.Guarding;
 

@@ -1,11 +1,11 @@
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Authentication;
+using Tsdb.AspNetCore.Transport;
 using Tsdb.Model.Errors;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Tenants;
-using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Access.Guarding;
 

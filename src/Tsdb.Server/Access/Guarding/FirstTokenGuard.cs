@@ -1,9 +1,10 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using Tsdb.AspNetCore.Access.Guarding;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
-using Tsdb.Server.Transport.Requests;
 using Tsdb.Storage.Files;
 
 namespace Tsdb.Server.Access.Guarding;

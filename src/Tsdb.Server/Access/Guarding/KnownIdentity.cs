@@ -1,6 +1,7 @@
 using System.Security.Claims;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Server.Configuration;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Access.Guarding;
 

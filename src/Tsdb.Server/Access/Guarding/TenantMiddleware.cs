@@ -1,6 +1,8 @@
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Tenants;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Tenants;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Access.Guarding;
 
@@ -40,7 +42,7 @@ internal sealed class TenantMiddleware(RequestDelegate next, AccessPolicy access
 
         // The 403 does not reveal whether the tenant exists.
         return scope.Includes(name)
-            ? tenants.Find(name) ?? throw TenantChanges.Unknown(name)
+            ? tenants.Find(name) ?? throw TenantRequests.Unknown(name)
             : throw new RequestException(StatusCodes.Status403Forbidden, $"Access is limited to tenant {string.Join(" or ", scope.Names)}.");
     }
 }

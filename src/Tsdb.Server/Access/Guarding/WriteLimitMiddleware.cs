@@ -1,5 +1,6 @@
-using Tsdb.Server.Errors;
-using Tsdb.Server.Tenants;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Tenants;
 
 namespace Tsdb.Server.Access.Guarding;
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Tsdb.AspNetCore.Access;
 
 namespace Tsdb.Server.Access.Registering;
 

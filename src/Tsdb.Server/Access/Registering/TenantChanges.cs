@@ -1,5 +1,7 @@
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Tenants;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Placement;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Access.Registering;
 
@@ -10,10 +12,6 @@ internal static class TenantChanges
     public const int MaxTenants = 10_000;
 
     private const int MaxNameLength = 64;
-
-    /// <summary>Creates the error for an unknown tenant.</summary>
-    public static RequestException Unknown(string name) =>
-        new(StatusCodes.Status404NotFound, $"Unknown tenant {name}: create it with tsdb tenant create.");
 
     /// <summary>Adds a tenant unless it exists.</summary>
     /// <exception cref="RequestException">The name cannot be used, or there are too many tenants.</exception>
@@ -71,7 +69,7 @@ internal static class TenantChanges
     /// <summary>Returns the entry of a tenant.</summary>
     /// <exception cref="RequestException">There is no such tenant.</exception>
     public static TenantEntry Find(this Registry registry, string name) =>
-        registry.Tenants.GetValueOrDefault(name) ?? (new TenantEntry(name) is { IsBuiltIn: true } builtIn ? builtIn : throw Unknown(name));
+        registry.Tenants.GetValueOrDefault(name) ?? (new TenantEntry(name) is { IsBuiltIn: true } builtIn ? builtIn : throw TenantRequests.Unknown(name));
 
     private static Registry Set(this Registry registry, TenantEntry tenant) => registry with { Tenants = registry.Tenants.SetItem(tenant.Name, tenant) };
 

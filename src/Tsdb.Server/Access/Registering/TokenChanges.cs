@@ -1,4 +1,5 @@
-using Tsdb.Server.Transport.Requests;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Transport.Requests;
 
 namespace Tsdb.Server.Access.Registering;
 

@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Hashing;
-using Tsdb.Server.Transport.Requests;
 using Tsdb.Storage.Files;
 
 namespace Tsdb.Server.Access.Registering;

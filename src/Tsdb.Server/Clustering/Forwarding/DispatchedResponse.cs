@@ -1,7 +1,7 @@
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http.Features;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Cluster.Forwarding;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Clustering.Forwarding;
 

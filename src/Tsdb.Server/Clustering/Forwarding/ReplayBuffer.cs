@@ -1,5 +1,5 @@
 using System.Buffers;
-using Tsdb.Server.Transport.Requests;
+using Tsdb.AspNetCore.Transport.Requests;
 
 namespace Tsdb.Server.Clustering.Forwarding;
 

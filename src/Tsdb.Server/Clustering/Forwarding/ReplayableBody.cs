@@ -2,7 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http.Features;
-using Tsdb.Server.Transport.Requests;
+using Tsdb.AspNetCore.Transport.Requests;
 
 namespace Tsdb.Server.Clustering.Forwarding;
 

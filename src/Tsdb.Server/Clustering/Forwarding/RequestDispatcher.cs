@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http.Features;
+using Tsdb.AspNetCore.Transport;
 using Tsdb.Cluster.Forwarding;
 using Tsdb.Model.Errors;
 using Tsdb.Server.Configuration;

@@ -4,7 +4,6 @@ namespace Tsdb.Server.Endpoints.Admin;
 
 /// <summary>Serializes admin responses. Each entry is also a named schema in the OpenAPI document.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
-[JsonSerializable(typeof(Snapshot))]
 [JsonSerializable(typeof(JoinTokenResponse), TypeInfoPropertyName = "JoinToken")]
 [JsonSerializable(typeof(PromotionResponse), TypeInfoPropertyName = "Promotion")]
 [JsonSerializable(typeof(RecoveryResponse), TypeInfoPropertyName = "Recovery")]

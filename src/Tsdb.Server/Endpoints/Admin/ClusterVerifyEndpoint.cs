@@ -1,10 +1,12 @@
 using System.ComponentModel;
 using System.Globalization;
+using Tsdb.AspNetCore.Endpoints;
+using Tsdb.AspNetCore.Endpoints.Admin;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Json;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Cluster.Repair;
 using Tsdb.Server.Clustering;
-using Tsdb.Server.Endpoints.Documentation;
-using Tsdb.Server.Json;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Admin;
 

@@ -1,11 +1,13 @@
 using System.ComponentModel;
+using Tsdb.AspNetCore.Endpoints;
+using Tsdb.AspNetCore.Endpoints.Admin;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Json;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Sharding;
 using Tsdb.Model.Placement;
 using Tsdb.Server.Clustering;
-using Tsdb.Server.Endpoints.Documentation;
-using Tsdb.Server.Json;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Admin;
 

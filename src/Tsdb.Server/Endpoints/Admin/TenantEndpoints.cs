@@ -1,19 +1,23 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization.Metadata;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Endpoints;
+using Tsdb.AspNetCore.Endpoints.Admin;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Json;
+using Tsdb.AspNetCore.Tenants;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
 using Tsdb.Server.Access;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Clustering;
-using Tsdb.Server.Endpoints.Documentation;
-using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
-using Tsdb.Server.Json;
 using Tsdb.Server.Push;
 using Tsdb.Server.Ruler;
 using Tsdb.Server.Tenants;
-using Tsdb.Server.Transport.Requests;
 using Tsdb.Storage.Statistics;
 
 namespace Tsdb.Server.Endpoints.Admin;

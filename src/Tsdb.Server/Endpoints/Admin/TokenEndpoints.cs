@@ -1,12 +1,15 @@
 using System.ComponentModel;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Endpoints;
+using Tsdb.AspNetCore.Endpoints.Admin;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Json;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Server.Access;
 using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Access.Registering;
-using Tsdb.Server.Endpoints.Documentation;
-using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
-using Tsdb.Server.Json;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Admin;
 

@@ -2,9 +2,11 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
-using Tsdb.Server.Access;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Tenants;
 using Tsdb.Server.Configuration;
-using Tsdb.Server.Tenants;
 
 namespace Tsdb.Server.Endpoints.Documentation;
 

@@ -5,7 +5,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
-using Tsdb.Server.Json;
+using Tsdb.AspNetCore.Json;
 
 namespace Tsdb.Server.Endpoints.Documentation;
 

@@ -1,9 +1,9 @@
 using System.Buffers.Text;
 using System.Text.Unicode;
+using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Labels;
-using Tsdb.Server.Configuration;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Import;
 
@@ -55,13 +55,13 @@ internal static class GroupingKey
 
         if (labels.Count >= limits.MaxLabels)
         {
-            throw InvalidPath($"a series has at most {limits.MaxLabels} labels, including its name (setting {Settings.WriteMaxLabels.Key})");
+            throw InvalidPath($"a series has at most {limits.MaxLabels} labels, including its name (setting {WriteSettings.MaxLabels.Key})");
         }
 
         foreach ((string name, string value) in labels)
         {
-            CheckLength($"the name of the label {name}", name, limits.MaxLabelNameBytes, Settings.WriteMaxLabelNameBytes);
-            CheckLength($"the value of the label {name}", value, limits.MaxLabelValueBytes, Settings.WriteMaxLabelValueBytes);
+            CheckLength($"the name of the label {name}", name, limits.MaxLabelNameBytes, WriteSettings.MaxLabelNameBytes);
+            CheckLength($"the value of the label {name}", value, limits.MaxLabelValueBytes, WriteSettings.MaxLabelValueBytes);
         }
     }
 

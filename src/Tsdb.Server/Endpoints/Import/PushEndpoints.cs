@@ -1,19 +1,21 @@
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Endpoints;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Endpoints.Import;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Tenants;
+using Tsdb.AspNetCore.Transport;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
 using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
-using Tsdb.Server.Access;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
-using Tsdb.Server.Endpoints.Documentation;
-using Tsdb.Server.Errors;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Push;
-using Tsdb.Server.Tenants;
-using Tsdb.Server.Transport;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Import;
 

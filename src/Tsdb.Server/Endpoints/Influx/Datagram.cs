@@ -1,7 +1,8 @@
 using System.Net;
 using Microsoft.AspNetCore.Http.Features;
+using Tsdb.AspNetCore.Endpoints.Influx;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Server.Configuration;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Influx;
 

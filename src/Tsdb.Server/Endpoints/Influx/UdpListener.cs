@@ -1,10 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
+using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Transport;
 using Tsdb.Model.Time;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
-using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Endpoints.Influx;
 

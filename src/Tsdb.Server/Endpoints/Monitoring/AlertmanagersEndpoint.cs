@@ -1,9 +1,10 @@
-using Tsdb.Server.Access;
-using Tsdb.Server.Endpoints.Documentation;
-using Tsdb.Server.Errors;
-using Tsdb.Server.Json;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Endpoints;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Json;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Server.Monitoring;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Monitoring;
 

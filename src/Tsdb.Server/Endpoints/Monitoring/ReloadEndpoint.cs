@@ -1,10 +1,11 @@
-using Tsdb.Server.Access;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Endpoints;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Transport;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Server.Configuration;
-using Tsdb.Server.Endpoints.Documentation;
-using Tsdb.Server.Errors;
 using Tsdb.Server.Monitoring;
-using Tsdb.Server.Transport;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Monitoring;
 

@@ -1,16 +1,17 @@
 using Microsoft.AspNetCore.Http.Features;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Endpoints;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Tenants;
+using Tsdb.AspNetCore.Transport;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Time;
 using Tsdb.Rules.Files;
 using Tsdb.Rules.Yaml;
-using Tsdb.Server.Access;
 using Tsdb.Server.Configuration;
-using Tsdb.Server.Endpoints.Documentation;
-using Tsdb.Server.Errors;
 using Tsdb.Server.Monitoring;
 using Tsdb.Server.Ruler;
-using Tsdb.Server.Tenants;
-using Tsdb.Server.Transport;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Monitoring;
 

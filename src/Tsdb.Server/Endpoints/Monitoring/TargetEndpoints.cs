@@ -1,14 +1,15 @@
 using System.Globalization;
 using System.Text.Json;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Endpoints;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Json;
+using Tsdb.AspNetCore.Tenants;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
-using Tsdb.Server.Access;
-using Tsdb.Server.Endpoints.Documentation;
-using Tsdb.Server.Errors;
-using Tsdb.Server.Json;
 using Tsdb.Server.Monitoring;
-using Tsdb.Server.Tenants;
-using Tsdb.Server.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Monitoring;
 

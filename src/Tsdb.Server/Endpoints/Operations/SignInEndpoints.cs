@@ -1,8 +1,9 @@
 using Microsoft.AspNetCore.Authentication;
-using Tsdb.Server.Access;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Endpoints;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Transport;
 using Tsdb.Server.Access.Guarding;
-using Tsdb.Server.Errors;
-using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Endpoints.Operations;
 

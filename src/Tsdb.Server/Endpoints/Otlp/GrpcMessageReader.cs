@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http.Features;
-using Tsdb.Server.Transport.Requests;
+using Tsdb.AspNetCore.Transport.Requests;
 
 namespace Tsdb.Server.Endpoints.Otlp;
 

@@ -4,6 +4,7 @@ using System.Globalization;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
+using Tsdb.AspNetCore.Endpoints.Otlp;
 
 namespace Tsdb.Server.Endpoints.Otlp;
 

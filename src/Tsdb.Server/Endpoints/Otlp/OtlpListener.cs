@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Tsdb.AspNetCore.Endpoints.Otlp;
 using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Endpoints.Otlp;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using Tsdb.AspNetCore.Endpoints.Otlp;
 
 namespace Tsdb.Server.Endpoints.Otlp;
 

@@ -1,10 +1,12 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
-using Tsdb.Server.Access;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Endpoints;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Json;
+using Tsdb.AspNetCore.Tenants;
 using Tsdb.Server.Access.Guarding;
-using Tsdb.Server.Endpoints.Documentation;
-using Tsdb.Server.Errors;
-using Tsdb.Server.Json;
 using Tsdb.Server.Tenants;
 
 namespace Tsdb.Server.Endpoints.Status;

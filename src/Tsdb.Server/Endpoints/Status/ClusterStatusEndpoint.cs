@@ -1,14 +1,15 @@
 using System.ComponentModel;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Endpoints;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Json;
 using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Placement;
-using Tsdb.Server.Access;
 using Tsdb.Server.Clustering;
-using Tsdb.Server.Endpoints.Documentation;
-using Tsdb.Server.Errors;
-using Tsdb.Server.Json;
 
 namespace Tsdb.Server.Endpoints.Status;
 

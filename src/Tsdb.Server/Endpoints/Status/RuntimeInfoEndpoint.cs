@@ -1,13 +1,14 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.Json.Serialization;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Endpoints;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Json;
 using Tsdb.Model.Time;
-using Tsdb.Server.Access;
 using Tsdb.Server.Clustering;
-using Tsdb.Server.Configuration;
-using Tsdb.Server.Endpoints.Documentation;
-using Tsdb.Server.Errors;
-using Tsdb.Server.Json;
 using Tsdb.Server.Monitoring;
 
 namespace Tsdb.Server.Endpoints.Status;

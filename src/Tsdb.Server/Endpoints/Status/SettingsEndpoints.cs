@@ -2,12 +2,13 @@ using System.ComponentModel;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using Tsdb.Server.Access;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Endpoints;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Json;
 using Tsdb.Server.Clustering;
-using Tsdb.Server.Configuration;
-using Tsdb.Server.Endpoints.Documentation;
-using Tsdb.Server.Errors;
-using Tsdb.Server.Json;
 using Tsdb.Server.Monitoring;
 
 namespace Tsdb.Server.Endpoints.Status;

@@ -5,14 +5,9 @@ namespace Tsdb.Server.Endpoints.Status;
 /// <summary>Serializes status responses. Each entry is also a named schema in the OpenAPI document.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(AccessStatus), TypeInfoPropertyName = "Access")]
-[JsonSerializable(typeof(ActiveQuery[]), TypeInfoPropertyName = "ActiveQueries")]
-[JsonSerializable(typeof(BuildInfo))]
-[JsonSerializable(typeof(Cardinality))]
-[JsonSerializable(typeof(NameCount[]), TypeInfoPropertyName = "Counts")]
 [JsonSerializable(typeof(ClusterStatusResponse), TypeInfoPropertyName = "ClusterStatus")]
 [JsonSerializable(typeof(ClusterNodeStatus), TypeInfoPropertyName = "ClusterNode")]
 [JsonSerializable(typeof(YamlConfiguration), TypeInfoPropertyName = "Configuration")]
 [JsonSerializable(typeof(Dictionary<string, string>), TypeInfoPropertyName = "Flags")]
 [JsonSerializable(typeof(RuntimeInfo))]
-[JsonSerializable(typeof(StorageStatus), TypeInfoPropertyName = "Storage")]
 internal sealed partial class StatusJson : JsonSerializerContext;

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
+using Tsdb.AspNetCore.Endpoints.Export;
 using Tsdb.Embedded;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Samples;
-using Tsdb.Server.Endpoints.Export;
 using Tsdb.Server.Hosting;
 
 namespace Tsdb.Server.Tests.Endpoints.Export;

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
-using Tsdb.Server.Queries;
+using Tsdb.AspNetCore.Queries;
 using Tsdb.Server.Tenants;
 using Tsdb.Server.Tests.Tenants;
 using Tsdb.Testing.Files;

@@ -1,4 +1,4 @@
-using Tsdb.Server.Configuration;
+using Tsdb.AspNetCore.Configuration;
 
 namespace Tsdb.Server.Tests.Endpoints.Influx;
 
@@ -7,11 +7,11 @@ public sealed class LineLimitSettingTests
 {
     private static readonly (string Key, string Small, string Line)[] Limits =
     [
-        (Settings.WriteMaxLineBytes.Key, "1KiB", $"m,{Labels(30)} value=1"),
-        (Settings.WriteMaxLabels.Key, "30", $"m,{Labels(30)} value=1"),
-        (Settings.WriteMaxLabelNameBytes.Key, "16", $"m,{new string('n', 17)}=v value=1"),
-        (Settings.WriteMaxLabelValueBytes.Key, "16", $"m,n={new string('v', 17)} value=1"),
-        (Settings.WriteMaxStringBytes.Key, "16", $"m s=\"{new string('s', 17)}\""),
+        (WriteSettings.MaxLineBytes.Key, "1KiB", $"m,{Labels(30)} value=1"),
+        (WriteSettings.MaxLabels.Key, "30", $"m,{Labels(30)} value=1"),
+        (WriteSettings.MaxLabelNameBytes.Key, "16", $"m,{new string('n', 17)}=v value=1"),
+        (WriteSettings.MaxLabelValueBytes.Key, "16", $"m,n={new string('v', 17)} value=1"),
+        (WriteSettings.MaxStringBytes.Key, "16", $"m s=\"{new string('s', 17)}\""),
     ];
 
     [TestCaseSource(nameof(Limits))]
@@ -34,7 +34,7 @@ public sealed class LineLimitSettingTests
     public async Task Post_MaximumLimits_AcceptLargestLine()
     {
         await using RunningServer server = await RunningServer.StartAsync(
-            (Settings.WriteMaxLineBytes.Key, "4MiB"), (Settings.WriteMaxLabels.Key, "1024"), (Settings.WriteMaxLabelValueBytes.Key, "1MiB"));
+            (WriteSettings.MaxLineBytes.Key, "4MiB"), (WriteSettings.MaxLabels.Key, "1024"), (WriteSettings.MaxLabelValueBytes.Key, "1MiB"));
         string value = new('v', 1 << 20);
         Assert.That((await server.WriteAsync("/write", $"large,a={value},b={value},c={value} value=1 1000000000")).Status, Is.EqualTo(204));
         Response query = await server.GetAsync("/api/v1/query?query=count(large)&time=1");

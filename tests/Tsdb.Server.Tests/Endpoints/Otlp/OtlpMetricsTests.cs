@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Net.Http.Headers;
+using Tsdb.AspNetCore.Endpoints.Otlp;
 using Tsdb.Ingest.Otlp;
-using Tsdb.Server.Endpoints.Otlp;
 using Tsdb.Testing.Logging;
 
 namespace Tsdb.Server.Tests.Endpoints.Otlp;

@@ -1,4 +1,4 @@
-using Tsdb.Server.Endpoints.Read;
+using Tsdb.AspNetCore.Endpoints.Read;
 
 namespace Tsdb.Server.Tests.Endpoints.Read;
 

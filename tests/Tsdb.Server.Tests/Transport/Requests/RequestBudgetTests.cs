@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Net.Http.Headers;
 using Microsoft.Extensions.DependencyInjection;
-using Tsdb.Server.Transport.Requests;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Testing.Processes;
 using Tsdb.Testing.RemoteWrite;
 

@@ -1,0 +1,64 @@
+namespace Tsdb.AspNetCore.Access;
+
+/// <summary>Endpoint metadata that every route must declare: who may call it, whose data it concerns, and which node of a cluster serves it.</summary>
+/// <param name="Permission">The permission that the caller needs.</param>
+/// <param name="Scope">The tenant scope that the caller needs.</param>
+/// <param name="Forwarding">Where the request is served.</param>
+internal sealed record RoutePolicy(AccessRights Permission, RouteScope Scope, RouteForwarding Forwarding)
+{
+    /// <summary>Probes, sign-in and static files, which disclose no data.</summary>
+    public static RoutePolicy Public { get; } = new(AccessRights.None, RouteScope.None, RouteForwarding.Never);
+
+    /// <summary>Pages and build information, for any reader of any tenant.</summary>
+    public static RoutePolicy AnyReader { get; } = new(AccessRights.Read, RouteScope.None, RouteForwarding.Never);
+
+    /// <summary>Reads a tenant's data.</summary>
+    public static RoutePolicy TenantRead { get; } = new(AccessRights.Read, RouteScope.Tenant, RouteForwarding.ToDataNode);
+
+    /// <summary>Runs InfluxQL on a tenant's data. The statements decide which permissions and which node are needed.</summary>
+    public static RoutePolicy TenantStatements { get; } = TenantRead with { OtherPermissions = AccessRights.Write | AccessRights.Admin };
+
+    /// <summary>Reports a tenant's state on this node.</summary>
+    public static RoutePolicy TenantStatus { get; } = new(AccessRights.Read, RouteScope.Tenant, RouteForwarding.Never);
+
+    /// <summary>Writes a tenant's data.</summary>
+    public static RoutePolicy TenantWrite { get; } = new(AccessRights.Write, RouteScope.Tenant, RouteForwarding.ToPrimary);
+
+    /// <summary>Changes a tenant's rule groups.</summary>
+    public static RoutePolicy TenantRules { get; } = new(AccessRights.Rules, RouteScope.Tenant, RouteForwarding.ToHomePrimary);
+
+    /// <summary>Deletes a tenant's data.</summary>
+    public static RoutePolicy TenantDeletion { get; } = new(AccessRights.Admin, RouteScope.Tenant, RouteForwarding.ToPrimary);
+
+    /// <summary>Reports the state of this node, across tenants.</summary>
+    public static RoutePolicy ServerStatus { get; } = new(AccessRights.Read, RouteScope.Server, RouteForwarding.Never);
+
+    /// <summary>Administers this node or its cluster.</summary>
+    public static RoutePolicy ServerAdmin { get; } = new(AccessRights.Admin, RouteScope.Server, RouteForwarding.Never);
+
+    /// <summary>True for the route that creates access tokens, which a local caller may use without credentials while there are none.</summary>
+    public bool CreatesTokens { get; init; }
+
+    /// <summary>Permissions that each also admit a caller. The endpoint must then check what the request needs.</summary>
+    public AccessRights OtherPermissions { get; init; }
+
+    /// <summary>The policy of a request's route. The 404 and 405 responses are for readers, so that anonymous clients cannot list the routes.</summary>
+    public static RoutePolicy Of(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<RoutePolicy>() ?? AnyReader;
+
+    /// <summary>Checks that every route declares a policy.</summary>
+    /// <exception cref="InvalidOperationException">A route declares none.</exception>
+    public static void RequireForAll(IEndpointRouteBuilder routes)
+    {
+        string[] undeclared =
+        [
+            .. from source in routes.DataSources
+               from endpoint in source.Endpoints
+               where endpoint.Metadata.GetMetadata<RoutePolicy>() is null
+               select endpoint.DisplayName,
+        ];
+        if (undeclared.Length > 0)
+        {
+            throw new InvalidOperationException($"These routes declare no {nameof(RoutePolicy)}: {string.Join("; ", undeclared)}.");
+        }
+    }
+}

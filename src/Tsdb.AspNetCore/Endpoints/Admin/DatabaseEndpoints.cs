@@ -1,0 +1,56 @@
+using System.ComponentModel;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Hosting;
+using Tsdb.AspNetCore.Json;
+using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Embedded;
+
+namespace Tsdb.AspNetCore.Endpoints.Admin;
+
+/// <summary><c>/api/v1/admin/tsdb</c>: the TSDB admin API of Prometheus, and manual compaction.</summary>
+internal sealed class DatabaseEndpoints(IDatabaseHost host, IClusterView cluster) : IEndpoint
+{
+    private static readonly string[] PostAndPut = [HttpMethods.Post, HttpMethods.Put];
+
+    /// <inheritdoc/>
+    public void Map(IEndpointRouteBuilder routes)
+    {
+        routes.MapCommand("/api/v1/admin/tsdb/compact", context => host.Database.CompactAsync(context.RequestAborted)).Documented(
+            "Administration", "Flushes and compacts everything now", "Returns 204 when the head is flushed and no compaction is pending.");
+        routes.MapAdmin("/api/v1/admin/tsdb/snapshot", SnapshotAsync, PostAndPut).Documented(
+            "Administration",
+            "Creates a snapshot",
+            "The snapshot contains every write acknowledged before the request, can be opened as a data directory, and shares its files with the original.",
+            new DocumentedParameter("skip_head", "true to omit the samples that are not in a block yet."));
+        routes.MapCommand("/api/v1/admin/tsdb/delete_series", DeleteAsync, PostAndPut, RoutePolicy.TenantDeletion).Documented(
+            "Administration",
+            "Deletes samples",
+            "Deletes the samples in the time range from the series that match any selector. Returns 204 when the deletion is durable. Samples written " +
+            "later are kept, even at the same timestamps. A request with an unknown, empty or repeated parameter deletes nothing.",
+            DocumentedParameters.Match with { IsRequired = true },
+            DocumentedParameters.Start,
+            DocumentedParameters.End);
+        routes.MapCommand("/api/v1/admin/tsdb/clean_tombstones", context => host.Database.ReclaimAsync(context.RequestAborted), PostAndPut).Documented(
+            "Administration", "Reclaims the disk space of deleted samples", "Returns 204 when no block contains deleted samples.");
+    }
+
+    private async Task SnapshotAsync(HttpContext context)
+    {
+        RequestParameters parameters = await RequestParameters.ReadAsync(context);
+        (TimeSeriesDatabase database, bool withHead) = (host.Database, !parameters.Flag("skip_head"));
+        string directory = await (cluster.IsSharded
+            ? cluster.SnapshotNodeAsync(withHead, context.RequestAborted)
+            : database.SnapshotAsync(withHead, context.RequestAborted));
+        await Envelope.WriteAsync(context, new Snapshot(Path.GetFileName(directory)), SnapshotJson.Default.Snapshot);
+    }
+
+    private async Task DeleteAsync(HttpContext context)
+    {
+        var request = DeletionRequest.Read(await RequestParameters.ReadAsync(context));
+        await host.For(context).DeleteAsync(request.Selectors, request.Range, context.RequestAborted);
+    }
+}
+
+[Description("The name of the snapshot's directory under snapshots/ in the data directory.")]
+internal sealed record Snapshot(string Name);

@@ -1,0 +1,123 @@
+using System.Globalization;
+using Tsdb.AspNetCore.Json;
+using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Time;
+using Tsdb.Query.Results;
+
+namespace Tsdb.AspNetCore.Endpoints.Export;
+
+/// <summary>Writes one CSV row per sample, with label, value and timestamp columns.</summary>
+internal sealed class CsvWriter : ISampleWriter
+{
+    public const string Type = "text/csv";
+
+    private const string Value = "__value__";
+    private const string Timestamp = "__timestamp__";
+    private const int MaxCellBytes = 40; // a value or a timestamp, plus a comma
+
+    private readonly (string Name, TimeFormat? Time)[] _columns;
+    private readonly bool _hasHeader;
+    private byte[][] _cells = []; // the label cells of the current series
+
+    private CsvWriter((string Name, TimeFormat? Time)[] columns, bool hasHeader)
+    {
+        _columns = columns;
+        _hasHeader = hasHeader;
+    }
+
+    /// <inheritdoc/>
+    public string ContentType => Type;
+
+    /// <inheritdoc/>
+    public long ResolutionNs => _columns.Min(column => column.Time?.ResolutionNs) ?? 1;
+
+    /// <summary>Creates a writer for the requested columns, in VictoriaMetrics syntax: <c>__name__,job,__value__,__timestamp__:unix_s</c>.</summary>
+    /// <exception cref="RequestException">A timestamp format is unknown.</exception>
+    public static CsvWriter Of(string format, bool hasHeader) => new([.. format.Split(',').Select(Column)], hasHeader);
+
+    /// <summary>Creates a writer with a header row and a column for each label, the value and the timestamp.</summary>
+    public static CsvWriter Of(IEnumerable<string> labelNames) =>
+        new([.. labelNames.Append(Value).Select(name => (name, (TimeFormat?)null)), Column(Timestamp + ":rfc3339")], hasHeader: true);
+
+    /// <inheritdoc/>
+    public void Begin(JsonOutput output)
+    {
+        if (_hasHeader)
+        {
+            output.Raw(System.Text.Encoding.UTF8.GetBytes(string.Join(',', _columns.Select(column => Quoted(column.Name))) + "\n"));
+        }
+    }
+
+    /// <inheritdoc/>
+    public void BeginSeries(ReadOnlySpan<byte> labels)
+    {
+        var set = LabelSet.FromTrusted(labels);
+        _cells = [.. _columns.Select(column => System.Text.Encoding.UTF8.GetBytes(Quoted(set[column.Name])))];
+    }
+
+    /// <inheritdoc/>
+    public void Write(JsonOutput output, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values)
+    {
+        for (int i = 0; i < values.Length; i++)
+        {
+            for (int column = 0; column < _cells.Length; column++)
+            {
+                output.Raw(column == 0 ? ""u8 : ","u8);
+                if (_columns[column].Time is { } time)
+                {
+                    WriteAscii(output, time.Format(timestampsNs[i]));
+                }
+                else if (_columns[column].Name == Value)
+                {
+                    PrometheusNumber.TryFormat(values[i], output.GetSpan(MaxCellBytes), out int length);
+                    output.Advance(length);
+                }
+                else
+                {
+                    output.Raw(_cells[column]);
+                }
+            }
+
+            output.Raw("\n"u8);
+        }
+    }
+
+    private static (string Name, TimeFormat? Time) Column(string text)
+    {
+        if (text.Split(':') is not [Timestamp, .. var format])
+        {
+            return (text, null);
+        }
+
+        return (Timestamp, format switch
+        {
+            [] or ["unix_ms"] => Unix(Timestamps.NsPerMillisecond),
+            ["unix_s"] => Unix(Timestamps.NsPerSecond),
+            ["unix_ns"] => Unix(1),
+            ["rfc3339"] => new TimeFormat(Timestamps.NsPerMillisecond, DateText),
+            _ => throw RequestException.InvalidParameter(
+                "format", $"unknown timestamp format in {text}: {Timestamp} accepts :unix_s, :unix_ms, :unix_ns or :rfc3339"),
+        });
+    }
+
+    private static TimeFormat Unix(long unitNs) =>
+        new(unitNs, timestampNs => ((timestampNs / unitNs) - (timestampNs % unitNs < 0 ? 1 : 0)).ToString(CultureInfo.InvariantCulture));
+
+    private static string DateText(long timestampNs) =>
+        Timestamps.ToDateTimeOffset(timestampNs).ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture);
+
+    private static void WriteAscii(JsonOutput output, string text)
+    {
+        Span<byte> buffer = output.GetSpan(MaxCellBytes);
+        System.Text.Encoding.ASCII.TryGetBytes(text, buffer, out int length);
+        output.Advance(length);
+    }
+
+    // The importer trims whitespace around unquoted cells.
+    private static string Quoted(string text) => text.AsSpan().IndexOfAny("\",\r\n") < 0 && text.AsSpan().Trim(" \t").Length == text.Length
+        ? text
+        : $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+
+    private sealed record TimeFormat(long ResolutionNs, Func<long, string> Format);
+}

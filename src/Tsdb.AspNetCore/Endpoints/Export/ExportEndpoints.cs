@@ -1,0 +1,198 @@
+using System.Globalization;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Hosting;
+using Tsdb.AspNetCore.Json;
+using Tsdb.AspNetCore.Queries;
+using Tsdb.AspNetCore.Tenants;
+using Tsdb.AspNetCore.Transport;
+using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.InfluxQL;
+using Tsdb.Model.Matching;
+using Tsdb.Model.Reading;
+using Tsdb.Model.Time;
+
+namespace Tsdb.AspNetCore.Endpoints.Export;
+
+/// <summary><c>/api/v1/export</c>: exports raw samples as text that this and other databases can import.</summary>
+/// <remarks>
+/// An export may take hours, so the query timeout does not apply. It is streamed at the client's pace, with limited concurrency; further exports wait. On a
+/// corrupt block the connection is aborted, so that a partial export cannot look complete.
+/// </remarks>
+internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, TimeProvider time) : IEndpoint
+{
+    private const string LineProtocol = "lp";
+    private const string LineLengthName = "max_rows_per_line";
+    private const string LosslessName = "lossless";
+    private const string StaleName = "stale";
+    private const int SamplesPerLine = 10_000;
+    private const int MaxSamplesPerLine = 500_000; // at up to 47 bytes each, they fit the longest line that an import accepts
+
+    private readonly QueryLimiter _slots = new(Math.Max(2, Environment.ProcessorCount), int.MaxValue, "Too many exports are queued.", time);
+
+    /// <inheritdoc/>
+    public void Map(IEndpointRouteBuilder routes)
+    {
+        Map(
+            routes,
+            "/api/v1/export",
+            "Exports series as JSON lines or line protocol",
+            "Returns all samples of the matching series in VictoriaMetrics' JSON line format, which /api/v1/import accepts. Timestamps are in milliseconds.",
+            (context, parameters, query) => parameters.Find("format") == LineProtocol
+                ? WriteLinesAsync(context, parameters, query)
+                : WriteSamplesAsync(context, parameters, query, (_, _) => JsonWriterFor(parameters)),
+            DocumentedParameters.Match with { Description = $"{DocumentedParameters.Match.Description} Required, unless format={LineProtocol}." },
+            new DocumentedParameter("format", $"{LineProtocol} for line protocol, with strings, field types, nanoseconds, databases and retention policies."),
+            new DocumentedParameter("db", $"The database to export with format={LineProtocol}. Default: all databases."),
+            new DocumentedParameter(LosslessName, "true to include native histograms, nanoseconds and NaN payloads, which only this server can import."),
+            new DocumentedParameter(LineLengthName, $"Maximum samples per line; longer series span several lines. Default: {SamplesPerLine}."),
+            new DocumentedParameter(StaleName, "true to write staleness markers as \"stale\" instead of null."));
+        Map(
+            routes,
+            "/api/v1/export/csv",
+            "Exports series as CSV",
+            "Returns all samples of the matching series, one per row, in a format that /api/v1/import/csv accepts.",
+            (context, parameters, query) => WriteSamplesAsync(context, parameters, query, CsvWriterFor),
+            DocumentedParameters.Match with { IsRequired = true },
+            new DocumentedParameter(
+                "format",
+                "Comma-separated columns: label names, __value__, and __timestamp__ with an optional :unix_s, :unix_ms, :unix_ns or :rfc3339 suffix. " +
+                "Default: all labels, the value and the timestamp, with a header row."),
+            new DocumentedParameter("header", "true to write a header row when format is given."));
+    }
+
+    private delegate ISampleWriter WriterFactory(RequestParameters parameters, Func<IReadOnlyList<string>> labelNames);
+
+    private delegate Task Exporter(HttpContext context, RequestParameters parameters, RunningQuery query);
+
+    private void Map(
+        IEndpointRouteBuilder routes,
+        string path,
+        string summary,
+        string description,
+        Exporter export,
+        params DocumentedParameter[] parameters) => routes
+        .MapMethods(path, ReadMethods.GetAndPost, context => HandleAsync(context, export))
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
+        .Documented(
+            "Query",
+            summary,
+            $"{description} The Warning and {ExportLosses.HeaderName} headers report data that the format omits. The response is streamed, with no size limit.",
+            [
+                .. parameters, DocumentedParameters.Start, DocumentedParameters.End,
+                new DocumentedParameter(
+                    ExportLosses.CountAllName,
+                    $"true for exact counts of omitted data, which reads the series twice. Default: {ExportLosses.DefaultMaxChecked} samples are checked."),
+            ]);
+
+    private async Task HandleAsync(HttpContext context, Exporter export)
+    {
+        // A tenant with its own limit waits only for its own exports, because those of other tenants may take hours.
+        using IDisposable slot = await (context.Tenant().ExportLimiter ?? _slots).AcquireAsync(context.RequestAborted);
+        RequestParameters parameters = await RequestParameters.ReadAsync(context);
+        long started = time.GetTimestamp();
+        using RunningQuery query = active.Add(QueryDescription.Of(context));
+        using CancellationTokenRegistration onAdminCancel = query.AdminCancellation.Token.Register(context.Abort);
+        try
+        {
+            query.State = QueryState.Responding;
+            await export(context, parameters, query);
+        }
+        finally
+        {
+            active.Remove(query);
+            context.Tenant().Count(new Usage(Samples: 0, Queries: 1, time.GetElapsedTime(started)));
+        }
+    }
+
+    private async Task WriteLinesAsync(HttpContext context, RequestParameters parameters, RunningQuery query)
+    {
+        if (parameters.All(SelectorParameter.Name).Any(selector => selector.Length > 0))
+        {
+            throw RequestException.InvalidParameter(SelectorParameter.Name, $"format={LineProtocol} exports whole databases; select one with db");
+        }
+
+        TimeRange range = MetadataRange.Read(parameters);
+        CancellationToken stop = context.RequestAborted;
+        var request = new InfluxQueryParameters { Memory = context.Tenant().QueryMemory, Progress = query.Progress };
+        context.Response.ContentType = "text/plain; charset=utf-8";
+        var output = new JsonOutput(context.Response);
+        await PoolThread.Entered;
+        foreach (ReadOnlyMemory<byte> lines in host.For(context.Tenant()).Open.InfluxQL.ExportLines(parameters.Find("db"), range, request, stop))
+        {
+            output.Raw(lines.Span);
+            await output.FlushIfLargeAsync(stop);
+        }
+
+        await output.EndAsync(stop);
+    }
+
+    private async Task WriteSamplesAsync(HttpContext context, RequestParameters parameters, RunningQuery query, WriterFactory writerFor)
+    {
+        IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors = SelectorParameter.ReadRequired(parameters, mayMatchAll: true);
+        TimeRange range = MetadataRange.Read(parameters);
+        int lineLength = LineLength(parameters);
+        CancellationToken stop = context.RequestAborted;
+        ISeriesSource source = host.For(context).SeriesSource;
+        SeriesSelection[] selections = [.. selectors.Select(matchers => new SeriesSelection(matchers, range) { Memory = query.Memory, AsWritten = true })];
+        ISampleWriter writer = writerFor(parameters, () => MetadataRange.Union(selections, selection => source.LabelNames(selection, stop)));
+        var losses = new ExportLosses();
+        if (writer is not JsonLineWriter { IsLossless: true })
+        {
+            await PoolThread.Entered;
+            long maxChecked = parameters.Flag(ExportLosses.CountAllName) ? long.MaxValue : ExportLosses.DefaultMaxChecked;
+            losses.Count(SelectedSeries.Of(source, selections, stop), writer, maxChecked, stop);
+        }
+
+        losses.Report(context.Response);
+        context.Response.ContentType = writer.ContentType;
+        var output = new JsonOutput(context.Response);
+        writer.Begin(output);
+        await WriteAsync(output, SelectedSeries.Of(source, selections, stop), writer, lineLength, stop);
+        await output.EndAsync(stop);
+    }
+
+    private static async Task WriteAsync(JsonOutput output, IEnumerable<ISeriesCursor> series, ISampleWriter writer, int lineLength, CancellationToken stop)
+    {
+        var samples = new ExportedSeries(lineLength, writer.WritesMarkers);
+        foreach (ISeriesCursor cursor in series)
+        {
+            writer.BeginSeries(cursor.Labels);
+            samples.Begin();
+            while (samples.MoveNext(cursor.Columns))
+            {
+                writer.Write(output, samples.TimestampsNs, samples.Values);
+                await output.FlushIfLargeAsync(stop);
+            }
+
+            if (writer is JsonLineWriter { IsLossless: true } lossless && cursor.MayHaveHistograms)
+            {
+                await lossless.WriteHistogramsAsync(output, cursor.Histograms, lineLength, stop);
+            }
+        }
+    }
+
+    private static JsonLineWriter JsonWriterFor(RequestParameters parameters)
+    {
+        bool isLossless = parameters.Flag(LosslessName);
+        return new JsonLineWriter(new JsonValues(isLossless, WritesStaleAsText: isLossless || parameters.Flag(StaleName)));
+    }
+
+    private static CsvWriter CsvWriterFor(RequestParameters parameters, Func<IReadOnlyList<string>> labelNames) =>
+        parameters.Find("format") is { } format
+            ? CsvWriter.Of(format, parameters.Flag("header"))
+            : CsvWriter.Of(labelNames());
+
+    private static int LineLength(RequestParameters parameters)
+    {
+        if (parameters.Find(LineLengthName) is not { } text)
+        {
+            return SamplesPerLine;
+        }
+
+        return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int length) && length > 0
+            ? Math.Min(length, MaxSamplesPerLine)
+            : throw RequestException.InvalidParameter(LineLengthName, $"expected a positive integer, got \"{text}\"");
+    }
+}

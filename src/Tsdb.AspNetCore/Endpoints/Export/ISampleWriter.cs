@@ -1,0 +1,30 @@
+using Tsdb.AspNetCore.Json;
+
+namespace Tsdb.AspNetCore.Endpoints.Export;
+
+/// <summary>Writes samples in one export format. Used by one request.</summary>
+internal interface ISampleWriter
+{
+    string ContentType { get; }
+
+    /// <summary>Whether staleness markers are written.</summary>
+    bool WritesMarkers => false;
+
+    /// <summary>Timestamps are truncated to a multiple of this.</summary>
+    long ResolutionNs { get; }
+
+    /// <summary>Writes the header, if the format has one.</summary>
+    void Begin(JsonOutput output)
+    {
+    }
+
+    /// <summary>Starts a new series.</summary>
+    /// <param name="labels">Its canonical labels.</param>
+    void BeginSeries(ReadOnlySpan<byte> labels);
+
+    /// <summary>Writes samples of the current series. Called repeatedly for a long series.</summary>
+    /// <param name="output">The destination.</param>
+    /// <param name="timestampsNs">The samples' times, ascending.</param>
+    /// <param name="values">One value per timestamp.</param>
+    void Write(JsonOutput output, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values);
+}

@@ -1,0 +1,51 @@
+using Tsdb.AspNetCore.Json;
+using Tsdb.InfluxQL;
+
+namespace Tsdb.AspNetCore.Endpoints.Influx.Encoders;
+
+/// <summary>Encodes InfluxQL results in one format. The calls nest: document, statement, series, rows. Used by one request.</summary>
+internal abstract class ResultEncoder(JsonText output)
+{
+    protected JsonText Output { get; } = output;
+
+    /// <summary>Writes the error of a whole request, in place of any document.</summary>
+    public abstract void WriteError(string message);
+
+    public abstract void BeginDocument(int statementCount);
+
+    public abstract void BeginStatement(StatementPart statement);
+
+    public abstract void BeginSeries(SeriesPart part);
+
+    /// <summary>Writes the rows of the current series from <paramref name="start"/> up to, but not including, <paramref name="end"/>.</summary>
+    public abstract void WriteRows(InfluxSeries series, int start, int end, ResultTimes times);
+
+    public virtual void EndSeries(SeriesPart part)
+    {
+    }
+
+    public virtual void EndStatement(StatementPart statement)
+    {
+    }
+
+    public virtual void EndDocument()
+    {
+    }
+}
+
+/// <summary>What one document holds of a statement's result.</summary>
+/// <param name="Id">The statement's index in the request.</param>
+/// <param name="Error">Its error; null on success.</param>
+/// <param name="Warnings">Its warnings.</param>
+/// <param name="SeriesCount">The number of series in this document.</param>
+/// <param name="IsPartial">True if the next document continues the result.</param>
+internal readonly record struct StatementPart(int Id, string? Error, IReadOnlyList<string> Warnings, int SeriesCount, bool IsPartial);
+
+/// <summary>The rows of a series that one document holds.</summary>
+internal readonly record struct SeriesPart(InfluxSeries Series, int Start, int RowCount)
+{
+    public int End => Start + RowCount;
+
+    /// <summary>True if the next document continues the series.</summary>
+    public bool IsPartial => End < Series.RowCount;
+}

@@ -1,0 +1,35 @@
+using Tsdb.Model.Schema;
+using Tsdb.Storage;
+
+namespace Tsdb.AspNetCore.Endpoints.Influx;
+
+/// <summary>The database and retention policy that a bucket of the InfluxDB 2 API stands for.</summary>
+/// <param name="Database">The database.</param>
+/// <param name="Policy">The policy; null for the database's default policy.</param>
+internal readonly record struct InfluxBucket(string Database, string? Policy)
+{
+    /// <summary>Splits <c>database/policy</c>, as InfluxDB 1.8 does, if the policy is empty or exists. Any other bucket is a database.</summary>
+    /// <remarks>
+    /// Buckets such as <c>home/kitchen</c> and <c>home/garage</c> must not overwrite each other. A name that is already listed stays whole too, so that the
+    /// series which release 0.2.0 stored under it continue.
+    /// </remarks>
+    /// <param name="name">The bucket.</param>
+    /// <param name="data">The tenant's data.</param>
+    /// <param name="areLabels">Whether databases are labels.</param>
+    /// <param name="cancellationToken">Cancels the wait for a sharded cluster's schema.</param>
+    public static async ValueTask<InfluxBucket> ResolveAsync(string name, ITenantData data, bool areLabels, CancellationToken cancellationToken)
+    {
+        await data.Schema.BeginWriteAsync(cancellationToken); // a socket thread must not block, so it reads the writers' copy
+        int slash = name.IndexOf('/', StringComparison.Ordinal);
+        if (slash <= 0 || data.Databases.Contains(name))
+        {
+            return new InfluxBucket(name, null);
+        }
+
+        (string database, string policy) = (name[..slash], name[(slash + 1)..]);
+        DatabaseSchema schema = data.Schema.ReadCached(areLabels ? database : "");
+        return policy.Length == 0 ? new InfluxBucket(database, null)
+            : schema.Policies.Any(declared => declared.Name == policy) ? new InfluxBucket(database, policy)
+            : new InfluxBucket(name, null);
+    }
+}

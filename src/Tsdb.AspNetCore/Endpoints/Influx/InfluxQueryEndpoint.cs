@@ -1,0 +1,145 @@
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Access.Guarding;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Endpoints.Influx.Encoders;
+using Tsdb.AspNetCore.Hosting;
+using Tsdb.AspNetCore.Queries;
+using Tsdb.AspNetCore.Tenants;
+using Tsdb.AspNetCore.Transport;
+using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.InfluxQL;
+using Tsdb.Query.Syntax;
+
+namespace Tsdb.AspNetCore.Endpoints.Influx;
+
+/// <summary><c>GET</c> and <c>POST /query</c>: InfluxQL, as InfluxDB 1 serves it.</summary>
+internal sealed class InfluxQueryEndpoint(
+    IDatabaseHost host, QueryGate gate, IClusterView cluster, StatementGuard guard, IAccessPolicy access, AuditLog audit, ActiveQueries active,
+    TimeProvider time, IContinuousQueryRunner? continuousQueries = null) : IEndpoint
+{
+    private const int MaxInlineLength = 4096; // characters; longer queries take too long to parse on a socket thread
+
+    private const string NoFlux = "Flux is not supported; use InfluxQL at /query, or PromQL at /api/v1/query.";
+
+    /// <inheritdoc/>
+    public void Map(IEndpointRouteBuilder routes)
+    {
+        routes.MapMethods("/query", ReadMethods.GetAndPost, HandleAsync)
+            .WithMetadata(RoutePolicy.TenantStatements, InfluxErrorForm.Query, InlineRequests.Allowed)
+            .Documented(
+                "Influx",
+                "Runs InfluxQL statements",
+                "Runs the statements in order. A syntax error fails the request with 400; any other error is in the result of its statement, and the later " +
+                "ones are not executed. The Accept header selects JSON, text/csv or application/x-msgpack. SELECT and SHOW need the read permission; " +
+                "CREATE, ALTER and INTO need write; DELETE, DROP and KILL need admin.",
+                new("q", "One or more statements, separated by semicolons. May be a file in a multipart form.") { IsRequired = true },
+                new("db", "The database of statements that name none."),
+                new("rp", "The retention policy of statements that name none."),
+                new("params", "A JSON object with the values of placeholders such as $host: strings, numbers or Booleans."),
+                new("epoch", "Returns times as integers in this unit: ns, u, ms, s, m or h. Default: RFC 3339."),
+                new("chunked", "true for one document per series, or per chunk_size rows of it."),
+                new("chunk_size", $"The most rows of a chunk. Default: {ResultFormat.DefaultChunkRows}."),
+                new("pretty", "true to indent JSON."),
+                new(StatementGuard.ReadOnlyName, "true to reject the request with 403 if a statement would change something."),
+                DocumentedParameters.Timeout,
+                DocumentedParameters.Partial);
+        routes.MapPost("/api/v2/query", _ => throw new RequestException(StatusCodes.Status400BadRequest, NoFlux))
+            .WithMetadata(RoutePolicy.TenantRead, InfluxErrorForm.V2)
+            .ExcludeFromDescription();
+    }
+
+    private async Task HandleAsync(HttpContext context)
+    {
+        RequestParameters parameters = await RequestParameters.ReadAsync(context);
+        if (parameters.Find("q") is not { } text || string.IsNullOrWhiteSpace(text))
+        {
+            throw new RequestException(StatusCodes.Status400BadRequest, "missing required parameter \"q\"");
+        }
+
+        string? values = parameters.Find("params");
+        if (text.Length + (values?.Length ?? 0) > MaxInlineLength)
+        {
+            await PoolThread.Entered;
+        }
+
+        InfluxScript script = Parse(context, text, values);
+        AccessRights needed = guard.RightsFor(script);
+        if (needed == AccessRights.Read && script.ReadsSeries)
+        {
+            await AuthorizeAndRunAsync(context);
+            return;
+        }
+
+        await PoolThread.Entered;
+        await (needed.HasFlag(AccessRights.Admin) ? audit.ServeAsync(context, AuthorizeAndRunAsync) : AuthorizeAndRunAsync(context));
+
+        Task AuthorizeAndRunAsync(HttpContext _)
+        {
+            guard.Check(context, needed);
+            return script.ChangesData ? cluster.ServeAtPrimaryAsync(context, _ => RunAsync(context, text, script)) : RunAsync(context, text, script);
+        }
+    }
+
+    private InfluxScript Parse(HttpContext context, string text, string? values)
+    {
+        try
+        {
+            return host.For(context).Open.InfluxQL.Parse(text, BoundParameters.Parse(values));
+        }
+        catch (QuerySyntaxException error)
+        {
+            throw new RequestException(StatusCodes.Status400BadRequest, $"error parsing query: {error.Message}");
+        }
+    }
+
+    private async Task RunAsync(HttpContext context, string text, InfluxScript script)
+    {
+        var parameters = RequestParameters.Of(context);
+        if (script.ReadsSeries && script.Access.HasFlag(InfluxAccess.Write) && context.Tenant().CheckWriteLimits() is { } rejection)
+        {
+            throw rejection;
+        }
+
+        // A change must not be derived from a partial result.
+        InfluxEngine engine = (script.ChangesData ? host.For(context.Tenant()) : host.For(context)).Open.InfluxQL;
+        var request = new InfluxQueryParameters
+        {
+            Database = parameters.Find("db"),
+            RetentionPolicy = parameters.Find("rp"),
+            Running = new VisibleQueries(context, active, access, time),
+            AllowsPartial = !script.ChangesData && host.AllowsPartial(context),
+        };
+        if (!script.ReadsSeries && !script.ChangesData)
+        {
+            // SHOW QUERIES and KILL QUERY are needed most when the queue is full.
+            await RespondAsync(context, script, engine.Execute(script, request, context.RequestAborted), context.RequestAborted);
+            return;
+        }
+
+        await gate.RunAsync(
+            InfluxQueryDescription.Of(context, text, script),
+            running => engine.Execute(script, running.Adapt(request), running.Stop),
+            (result, running) =>
+            {
+                running.StatementError = result.Statements.FirstOrDefault(statement => statement.Error is not null)?.Error;
+                return RespondAsync(context, script, result, running.Stop);
+            },
+            QueryRequest.Timeout(parameters),
+            context.RequestAborted);
+    }
+
+    private async Task RespondAsync(HttpContext context, InfluxScript script, InfluxResult result, CancellationToken stop)
+    {
+        using (result)
+        {
+            if (script.ChangesData)
+            {
+                continuousQueries?.Wake();
+                await cluster.ReplicateAsync(stop);
+            }
+
+            context.Response.Headers["X-Influxdb-Version"] = InfluxIdentity.Version;
+            await ResultResponse.WriteAsync(context, result.Statements, stop);
+        }
+    }
+}

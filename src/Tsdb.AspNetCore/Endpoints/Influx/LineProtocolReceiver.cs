@@ -1,0 +1,121 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Hosting;
+using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Ingest;
+using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Writing;
+using Tsdb.Storage.Databases;
+
+namespace Tsdb.AspNetCore.Endpoints.Influx;
+
+/// <summary>The line-protocol handling shared by the Influx write endpoints. Safe for concurrent use.</summary>
+internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterView cluster, TimeProvider time, ILogger<LineProtocolReceiver> logger)
+{
+    private const long MaxBufferedBytes = 256 << 20; // an all-or-nothing body is buffered in memory
+
+    private int _loggedPrecisions; // one bit per precision
+
+    /// <summary>Writes the valid lines of the body and completes once they have the requested durability.</summary>
+    /// <param name="context">The request.</param>
+    /// <param name="dialect">Determines which parameters apply.</param>
+    /// <param name="precision">The timestamp unit; null if the request gives none.</param>
+    /// <exception cref="RequestException">A parameter or the encoding is invalid.</exception>
+    /// <exception cref="RequestTooLargeException">The body exceeds the configured limit.</exception>
+    /// <exception cref="Model.Errors.UnavailableException">The database cannot accept writes now.</exception>
+    public async Task<WriteReport> ReceiveAsync(HttpContext context, InfluxDialect dialect, LineProtocolPrecision? precision)
+    {
+        WriteOptions write = cluster.Options.Write;
+        Embedded.TimeSeriesDatabase open = host.For(context);
+        bool addsLabel = write.AddDatabaseLabel ?? open.Databases.AreLabels;
+        string database = context.Request.Query[dialect.DatabaseParameter].ToString();
+        string? policy = dialect.PolicyParameter is { } parameter ? (string?)context.Request.Query[parameter] : null;
+        if (dialect.HasBuckets)
+        {
+            (database, policy) = await InfluxBucket.ResolveAsync(database, open.Open.Data, addsLabel, context.RequestAborted);
+        }
+
+        int? knownNames = cluster.IsSharded ? null : open.Databases.Count; // routed names are replicated by their owner
+        var request = new LineProtocolRequest
+        {
+            ReceivedNs = ReceiveTime.NsOf(context, time),
+            Precision = precision ?? LineProtocolPrecision.Nanoseconds,
+            DetectsPrecision = precision is null && write.DetectPrecision,
+            DatabaseLabel = addsLabel ? database : null,
+            TakesDatabasesFromComments = addsLabel && database.Length == 0,
+            RetentionPolicy = policy,
+            TakesPoliciesFromComments = true,
+            Durability = DurabilityOf(context.Request, dialect, write),
+            MaxBodyBytes = write.MaxLineProtocolBytes,
+            MaxBodySetting = WriteSettings.MaxLineProtocolBytes.Key,
+        };
+        await using var body = RequestBody.Open(context, write.MaxLineProtocolBytes, WriteSettings.MaxLineProtocolBytes);
+        WriteReport report = dialect.HasWriteModes && IsFlag(context.Request, InfluxDialect.AcceptPartialName, "false")
+            ? await WriteAllOrNothingAsync(context, open, body.Reader, request)
+            : await open.WriteLineProtocolAsync(body.Reader, request, context.RequestAborted);
+        await RememberAsync(open.Databases, report.WrittenLines > 0 ? database : null, report.Databases);
+
+        // Only the names from before the write were replicated with it. A concurrent request may have added this request's name. A dump's header has no
+        // samples with which its policies would be replicated.
+        if (knownNames is not null && (open.Databases.Count != knownNames || (report.WrittenLines == 0 && report.HasDeclaredPolicies)))
+        {
+            await cluster.ReplicateAsync(context.RequestAborted);
+        }
+
+        if (report.DetectedPrecision is { } detected)
+        {
+            LogOnce(detected);
+        }
+
+        return report;
+    }
+
+    private static bool IsFlag(HttpRequest request, string name, string value) =>
+        string.Equals(request.Query[name], value, StringComparison.OrdinalIgnoreCase);
+
+    // Waiting for fsync anyway is a stronger guarantee, so no_sync never causes a rejection.
+    private static Durability DurabilityOf(HttpRequest request, InfluxDialect dialect, WriteOptions write) =>
+        dialect.HasWriteModes && write.AllowWeakerDurability && IsFlag(request, InfluxDialect.NoSyncName, "true")
+            ? Durability.Interval
+            : DurabilityParameter.Read(request, write);
+
+    // All or nothing: validate every line before writing any.
+    private async Task<WriteReport> WriteAllOrNothingAsync(HttpContext context, Embedded.TimeSeriesDatabase open, PipeReader body, LineProtocolRequest request)
+    {
+        using PooledBytes text = await PooledBytes.ReadAsync(context, body, Math.Min(request.MaxBodyBytes, MaxBufferedBytes))
+            ?? throw new RequestTooLargeException(Math.Min(request.MaxBodyBytes, MaxBufferedBytes), request.MaxBodySetting);
+        WriteReport check = LineCheck.Read(text.Memory.Span, request, cluster.Options.Write.Lines, open.Appender);
+        return check.IsComplete
+            ? await open.WriteLineProtocolAsync(PipeReader.Create(new ReadOnlySequence<byte>(text.Memory)), request, context.RequestAborted)
+            : check;
+    }
+
+    private static async ValueTask RememberAsync(DatabaseNames databases, string? named, IReadOnlyList<string> inComments)
+    {
+        if (!string.IsNullOrEmpty(named))
+        {
+            await databases.AddAsync(named);
+        }
+
+        foreach (string name in inComments)
+        {
+            await databases.AddAsync(name);
+        }
+    }
+
+    // Logs once per precision, because such a client sends it on every write.
+    private void LogOnce(LineProtocolPrecision detected)
+    {
+        int bit = 1 << (int)detected;
+        if ((Interlocked.Or(ref _loggedPrecisions, bit) & bit) == 0)
+        {
+            LogDetectedPrecision(logger, detected.ToString().ToLowerInvariant(), WriteSettings.DetectPrecision.Key);
+        }
+    }
+
+    [LoggerMessage(1, LogLevel.Information,
+        "A write has no precision parameter; interpreting its timestamps as {Unit}, which puts the first one between 2000 and tomorrow. " +
+        "The setting {Setting} disables this detection. This is logged once per unit")]
+    private static partial void LogDetectedPrecision(ILogger logger, string unit, string setting);
+}

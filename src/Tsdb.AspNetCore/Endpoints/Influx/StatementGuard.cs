@@ -1,0 +1,65 @@
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Access.Guarding;
+using Tsdb.AspNetCore.Hosting;
+using Tsdb.AspNetCore.Tenants;
+using Tsdb.AspNetCore.Transport;
+using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.InfluxQL;
+using Tsdb.InfluxQL.Syntax.Tree;
+
+namespace Tsdb.AspNetCore.Endpoints.Influx;
+
+/// <summary>Makes the checks that middleware makes for other routes. For <c>/query</c> they depend on the statements. Safe for concurrent use.</summary>
+internal sealed class StatementGuard(IAccessPolicy access, CsrfGuard csrf, IClusterView cluster)
+{
+    /// <summary>The parameter with which a client, such as the web UI, rules out changes.</summary>
+    public const string ReadOnlyName = "read_only";
+
+    /// <summary>Returns the permissions that statements need.</summary>
+    public AccessRights RightsFor(InfluxScript script) =>
+        (script.Access.HasFlag(InfluxAccess.Read) ? AccessRights.Read : 0)
+        | (script.Access.HasFlag(InfluxAccess.Write) ? AccessRights.Write : 0)
+        | (script.Access.HasFlag(InfluxAccess.Admin) || ExpiresData(script) ? AccessRights.Admin : 0);
+
+    /// <exception cref="RequestException">The request may not run statements that need these permissions.</exception>
+    public void Check(HttpContext context, AccessRights needed)
+    {
+        if ((needed & ~access.RightsOf(context)) is not AccessRights.None and var missing)
+        {
+            throw new RequestException(StatusCodes.Status403Forbidden, $"These statements require the {AccessRightsText.Of(missing)} permission.");
+        }
+
+        if ((needed & ~AccessRights.Read) == AccessRights.None)
+        {
+            return;
+        }
+
+        var parameters = RequestParameters.Of(context);
+        if (parameters.Flag(ReadOnlyName))
+        {
+            throw new RequestException(
+                StatusCodes.Status403Forbidden, $"Nothing was run, because a statement would change something (parameter {ReadOnlyName}).");
+        }
+
+        csrf.Check(context.Request);
+
+        // Over plain HTTP a browser marks no GET as cross-origin, not even that of an image. Other clients may use GET, as InfluxDB allows.
+        if (needed != AccessRights.Write && HttpMethods.IsGet(context.Request.Method)
+            && context.Request.Headers.UserAgent.ToString().StartsWith("Mozilla/", StringComparison.Ordinal))
+        {
+            throw new RequestException(StatusCodes.Status403Forbidden, "A browser must send statements that change data with POST.");
+        }
+
+        // A server without tenants ignores their names, but must not delete the default tenant's data for another.
+        if (needed.HasFlag(AccessRights.Admin) && (context.Request.NamedTenant() ?? parameters.Find(TenantRequests.Parameter)) is { } named
+            && named != context.Tenant().Name)
+        {
+            throw TenantRequests.Unknown(named);
+        }
+    }
+
+    // An enforced duration deletes data.
+    private bool ExpiresData(InfluxScript script) => cluster.Options.Storage.EnforceRetentionPolicies
+        && script.Statements.Any(statement =>
+            statement is DefinePolicyStatement { Policy.DurationNs: > 0 } or CreateDatabaseStatement { Policy.DurationNs: > 0 });
+}

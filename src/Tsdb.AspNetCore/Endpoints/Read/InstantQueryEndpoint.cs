@@ -1,0 +1,61 @@
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Hosting;
+using Tsdb.AspNetCore.Queries;
+using Tsdb.AspNetCore.Responses;
+using Tsdb.AspNetCore.Transport;
+using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Embedded;
+using Tsdb.Query;
+using Tsdb.Query.Syntax;
+
+namespace Tsdb.AspNetCore.Endpoints.Read;
+
+/// <summary><c>/api/v1/query</c>: a PromQL expression at one time.</summary>
+internal sealed class InstantQueryEndpoint(IDatabaseHost host, QueryGate gate, TimeProvider time) : IEndpoint
+{
+    /// <inheritdoc/>
+    public void Map(IEndpointRouteBuilder routes) => routes
+        .MapMethods("/api/v1/query", ReadMethods.GetAndPost, HandleAsync)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, InlineRequests.Allowed)
+        .Documented(
+            "Query",
+            "Evaluates an instant query",
+            "Returns the Prometheus API response format: values are strings, and timestamps are Unix seconds.",
+            new("query", "The PromQL expression.") { IsRequired = true },
+            new("time", "The evaluation time: fractional Unix seconds or RFC 3339. Default: now."),
+            DocumentedParameters.Timeout,
+            DocumentedParameters.Limit,
+            DocumentedParameters.Lookback,
+            DocumentedParameters.Partial,
+            new("stats", "Any non-empty value includes query statistics in the response."));
+
+    private async Task HandleAsync(HttpContext context)
+    {
+        RequestParameters parameters = await RequestParameters.ReadAsync(context);
+        QueryParameters queryParameters = QueryRequest.Parameters(parameters) with { AllowsPartial = host.AllowsPartial(context) };
+        long timestampMs = parameters.Time("time", time.GetUtcNow().ToUnixTimeMilliseconds());
+        string query = parameters.Find("query") ?? "";
+        TimeSeriesDatabase database = host.ReadableFor(context);
+        try
+        {
+            await gate.RunAsync(
+                QueryDescription.Of(context, query, timestampMs, timestampMs, stepMs: 0),
+                running => database.Query(query, timestampMs, running.Adapt(queryParameters), running.Stop),
+                async (result, running) =>
+                {
+                    using (result)
+                    {
+                        await QueryResultWriter.WriteAsync(context, result, QueryRequest.WantsStatistics(parameters), running);
+                    }
+                },
+                queryParameters.Timeout,
+                context.RequestAborted);
+        }
+        catch (QuerySyntaxException error)
+        {
+            throw RequestException.InvalidParameter("query", error.Message);
+        }
+    }
+}

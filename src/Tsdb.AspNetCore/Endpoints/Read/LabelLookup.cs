@@ -1,0 +1,82 @@
+using Tsdb.AspNetCore.Hosting;
+using Tsdb.AspNetCore.Json;
+using Tsdb.AspNetCore.Queries;
+using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Model.Matching;
+using Tsdb.Model.Placement;
+using Tsdb.Model.Reading;
+using Tsdb.Model.Time;
+
+namespace Tsdb.AspNetCore.Endpoints.Read;
+
+/// <summary>A request for series, label names or label values. Like a query, it runs inline if it was quick last time.</summary>
+internal sealed class LabelLookup
+{
+    private readonly HttpContext _context;
+    private readonly RequestParameters _parameters;
+    private readonly TimeRange _range;
+
+    private LabelLookup(HttpContext context, RequestParameters parameters)
+    {
+        _context = context;
+        _parameters = parameters;
+        Limit = parameters.Limit();
+        _range = MetadataRange.Read(parameters);
+    }
+
+    /// <summary>The most results to send.</summary>
+    public int Limit { get; }
+
+    /// <summary>The warnings and infos of the response.</summary>
+    public ReadingNotes Notes { get; } = new();
+
+    /// <summary>Describes the request. Its shape covers a form's parameters too, and stays the same while a dashboard's range moves.</summary>
+    public QueryDescription Description
+    {
+        get
+        {
+            bool isOpen = _range.MinTimeNs == long.MinValue || _range.MaxTimeNs == long.MaxValue;
+            var shape = new HashCode();
+            shape.Add((_context.Request.Path.Value, Limit, isOpen ? -1 : unchecked(_range.MaxTimeNs - _range.MinTimeNs)));
+            foreach (string selector in _parameters.All(SelectorParameter.Name))
+            {
+                shape.Add(selector);
+            }
+
+            return QueryDescription.Of(_context) with { Shape = shape.ToHashCode() };
+        }
+    }
+
+    /// <summary>Reads the parameters, except the selectors.</summary>
+    /// <exception cref="RequestException">A parameter is invalid.</exception>
+    public static async ValueTask<LabelLookup> ReadAsync(HttpContext context) => new(context, await RequestParameters.ReadAsync(context));
+
+    /// <summary>Returns one selection per selector. Call during the evaluation, because parsing may take too long for a socket thread.</summary>
+    /// <exception cref="RequestException">A selector is invalid, or a required one is missing.</exception>
+    public IReadOnlyList<SeriesSelection> Selections(RunningQuery running, bool requiresSelector)
+    {
+        // One more than the limit shows that the response is truncated.
+        int limit = Limit == int.MaxValue ? Limit : Limit + 1;
+        Action<CancellationToken>? giveWay = running.StartInlineTimer();
+        TenantId? tenant = running.Description.Tenant?.Id;
+        IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors =
+            requiresSelector ? SelectorParameter.ReadRequired(_parameters, tenant: tenant) : SelectorParameter.Read(_parameters, tenant: tenant);
+        return
+        [
+            .. MetadataRange.Selections(selectors, _range, Notes)
+                .Select(selection => selection with { Memory = running.Memory, Limit = limit, GiveWay = giveWay }),
+        ];
+    }
+
+    /// <summary>Responds with the sorted union of the strings that each selection has.</summary>
+    public Task ListAsync(IDatabaseHost host, QueryGate gate, Func<ISeriesSource, SeriesSelection, CancellationToken, IReadOnlyList<string>> list)
+    {
+        ISeriesSource source = host.ReadableFor(_context).SeriesSource;
+        return gate.RunAsync(
+            Description,
+            running => MetadataRange.Union(Selections(running, requiresSelector: false), selection => list(source, selection, running.Stop)),
+            (strings, running) => Envelope.WriteStringsAsync(_context, strings, Limit, Notes, running.Stop),
+            timeout: null,
+            _context.RequestAborted);
+    }
+}

@@ -1,0 +1,84 @@
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Hosting;
+using Tsdb.AspNetCore.Json;
+using Tsdb.AspNetCore.Queries;
+using Tsdb.AspNetCore.Transport;
+using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Reading;
+
+namespace Tsdb.AspNetCore.Endpoints.Read;
+
+/// <summary><c>/api/v1/series</c>: the label sets of the series that match and have samples in a time range.</summary>
+internal sealed class SeriesEndpoint(IDatabaseHost host, QueryGate gate) : IEndpoint
+{
+    private const int BytesPerSeries = 160; // a label set's objects, its entries in the set and the list
+
+    /// <inheritdoc/>
+    public void Map(IEndpointRouteBuilder routes) => routes
+        .MapMethods("/api/v1/series", ReadMethods.GetAndPost, HandleAsync)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, InlineRequests.Allowed)
+        .Documented(
+            "Series and labels",
+            "Lists series",
+            "Returns the label sets of the series that match any of the selectors and have samples in the time range.",
+            DocumentedParameters.Match with { IsRequired = true },
+            DocumentedParameters.Start,
+            DocumentedParameters.End,
+            DocumentedParameters.Limit,
+            DocumentedParameters.Partial);
+
+    private async Task HandleAsync(HttpContext context)
+    {
+        LabelLookup lookup = await LabelLookup.ReadAsync(context);
+        ISeriesSource source = host.ReadableFor(context).SeriesSource;
+        await gate.RunAsync(
+            lookup.Description,
+            running => Collect(source, lookup.Selections(running, requiresSelector: true), running),
+            (series, running) => RespondAsync(context, series, lookup.Limit, lookup.Notes, running.Stop),
+            timeout: null,
+            context.RequestAborted);
+    }
+
+    private static async Task RespondAsync(HttpContext context, List<LabelSet> series, int limit, ReadingNotes notes, CancellationToken stop)
+    {
+        JsonOutput output = Envelope.Begin(context);
+        output.Raw("["u8);
+        int count = Math.Min(series.Count, limit);
+        for (int i = 0; i < count; i++)
+        {
+            if (i > 0)
+            {
+                output.Raw(","u8);
+            }
+
+            LabelsWriter.Write(output, series[i].Canonical);
+            await output.FlushIfLargeAsync(stop);
+        }
+
+        output.Raw("]"u8);
+        await Envelope.EndAsync(output, notes, isTruncated: count < series.Count, stop);
+    }
+
+    private static List<LabelSet> Collect(ISeriesSource source, IReadOnlyList<SeriesSelection> selections, RunningQuery running)
+    {
+        var found = new HashSet<LabelSet>();
+        foreach (SeriesSelection selection in selections)
+        {
+            using ISeriesCursor cursor = source.Select(selection with { LabelsOnly = true }, running.Stop);
+            while (cursor.MoveNext())
+            {
+                running.Stop.ThrowIfCancellationRequested();
+                selection.GiveWay?.Invoke(running.Stop);
+                running.Memory.Take(cursor.Labels.Length + BytesPerSeries);
+                found.Add(LabelSet.FromTrusted(cursor.Labels));
+            }
+        }
+
+        List<LabelSet> sorted = [.. found];
+        sorted.Sort();
+        return sorted;
+    }
+}

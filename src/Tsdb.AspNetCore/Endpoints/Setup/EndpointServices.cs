@@ -1,0 +1,82 @@
+using Tsdb.AspNetCore.Access.Guarding;
+using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Endpoints.Admin;
+using Tsdb.AspNetCore.Endpoints.Export;
+using Tsdb.AspNetCore.Endpoints.Import;
+using Tsdb.AspNetCore.Endpoints.Influx;
+using Tsdb.AspNetCore.Endpoints.Operations;
+using Tsdb.AspNetCore.Endpoints.Otlp;
+using Tsdb.AspNetCore.Endpoints.Read;
+using Tsdb.AspNetCore.Endpoints.RemoteWrite;
+using Tsdb.AspNetCore.Endpoints.Status;
+using Tsdb.AspNetCore.Endpoints.Streaming;
+using Tsdb.AspNetCore.Hosting;
+using Tsdb.AspNetCore.Live;
+using Tsdb.AspNetCore.Queries;
+using Tsdb.AspNetCore.Transport;
+using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Model.Files;
+using Tsdb.Query;
+using Tsdb.Query.Analysis;
+
+namespace Tsdb.AspNetCore.Endpoints.Setup;
+
+/// <summary>Registers the endpoints that a server and an application share.</summary>
+internal static class EndpointServices
+{
+    private static readonly Type[] Endpoints =
+    [
+        typeof(InfluxWriteEndpoint), typeof(RemoteWriteEndpoint), typeof(OtlpMetricsEndpoint), typeof(InfluxQueryEndpoint), typeof(PingEndpoint),
+        typeof(HealthEndpoint), typeof(InstantQueryEndpoint), typeof(RangeQueryEndpoint), typeof(ExplainEndpoint), typeof(SeriesEndpoint),
+        typeof(LabelNamesEndpoint), typeof(LabelValuesEndpoint), typeof(MetricMetadataEndpoint), typeof(ActiveQueriesEndpoint), typeof(StreamEndpoints),
+        typeof(BuildInfoEndpoint), typeof(NotificationsEndpoint), typeof(ExemplarsEndpoint), typeof(QueryTextEndpoints), typeof(RemoteReadEndpoint),
+        typeof(FederateEndpoint), typeof(CardinalityEndpoint), typeof(DatabaseEndpoints), typeof(ProbeEndpoints), typeof(WebPageEndpoints),
+        typeof(InfluxDeleteEndpoint), typeof(BucketsEndpoint), typeof(OrganizationsEndpoint), typeof(ReadyEndpoint), typeof(ImportEndpoints),
+        typeof(NativeFormatEndpoints), typeof(ExportEndpoints), typeof(StorageStatusEndpoint), typeof(CancelQueryEndpoint),
+    ];
+
+    /// <summary>Adds each shared <see cref="IEndpoint"/> and its services.</summary>
+    /// <remarks>
+    /// The host adds logging, the clock, the file system, <see cref="QueryMemory"/>, <see cref="IDatabaseHost"/>, <see cref="IClusterView"/> and
+    /// <see cref="IAccessPolicy"/>.
+    /// </remarks>
+    public static void AddEndpoints(this IServiceCollection services, EndpointOptions options)
+    {
+        services.AddSingleton(options);
+        services.AddSingleton(options.Query);
+        services.AddSingleton(new ParsedQueries(options.Query.Features, options.Query.Syntax));
+        services.AddSingleton<ActiveQueries>();
+        services.AddSingleton<QueryMetrics>();
+        services.AddSingleton(provider => OpenQueryLog(options.Query.LogFile, provider));
+        services.AddSingleton<QueryRecorder>();
+        services.AddSingleton<ThreadClock>();
+        services.AddSingleton<QueryGate>();
+        services.AddSingleton<LiveQueries>();
+        services.AddSingleton<StreamPump>();
+        services.AddSingleton<RequestBudget>();
+        services.AddSingleton<LineProtocolReceiver>();
+        services.AddSingleton<ImportReceiver>();
+        services.AddSingleton<MessageDecoder>();
+        services.AddSingleton<CsrfGuard>();
+        services.AddSingleton<StatementGuard>();
+        services.AddSingleton<AuditLog>();
+        foreach (Type endpoint in Endpoints)
+        {
+            services.AddSingleton(typeof(IEndpoint), endpoint);
+        }
+    }
+
+    private static QueryLog OpenQueryLog(string path, IServiceProvider provider)
+    {
+        try
+        {
+            return new QueryLog(provider.GetRequiredService<IFileSystem>(), path, provider.GetRequiredService<ILogger<QueryLog>>());
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new SettingException(
+                $"{QuerySettings.LogFile.Key} ({QuerySettings.LogFile.Option}) is \"{path}\", which cannot be written: {error.Message.TrimEnd('.')}. " +
+                "Specify a file in an existing, writable directory, or none.");
+        }
+    }
+}

@@ -1,0 +1,115 @@
+using System.IO.Pipelines;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Tsdb.AspNetCore.Transport;
+
+namespace Tsdb.AspNetCore.Json;
+
+/// <summary>Writes JSON as a response and sends it; call <see cref="EndAsync"/> at the end. Not thread-safe.</summary>
+/// <remarks>An exception before the first flush leaves the response empty, so that an error can be sent instead.</remarks>
+internal sealed class JsonOutput : JsonText
+{
+    private const int FlushBytes = 128 << 10;
+
+    // Like Text, this leaves quotes in messages and non-ASCII names readable. Responses are never embedded in HTML.
+    private static readonly JsonWriterOptions WriterOptions = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    private readonly HttpResponse _response;
+    private readonly PipeWriter _pipe;
+    private readonly ResponseBuffer _text;
+    private int _sinceFlush;
+    private bool _isFlushed;
+
+    /// <summary>Starts a response.</summary>
+    /// <param name="response">The response.</param>
+    /// <param name="suitsJsonGzip">True for JSON with many strings, which <see cref="JsonGzip"/> compresses well.</param>
+    public JsonOutput(HttpResponse response, bool suitsJsonGzip = false)
+        : this(response, new ResponseBuffer(response, suitsJsonGzip))
+    {
+    }
+
+    private JsonOutput(HttpResponse response, ResponseBuffer text)
+        : base(text)
+    {
+        _response = response;
+        _pipe = response.BodyWriter;
+        _text = text;
+    }
+
+    public HttpContext Context => _response.HttpContext;
+
+    /// <summary>Responds with a record, without the Prometheus envelope. By default a newline follows it, as in InfluxDB.</summary>
+    public static Task RespondAsync<T>(HttpContext context, T body, JsonTypeInfo<T> type, bool newline = true, CancellationToken? stop = null)
+    {
+        context.Response.ContentType = "application/json";
+        var output = new JsonOutput(context.Response);
+        output.Serialize(body, type);
+        output.Raw(newline ? "\n"u8 : ""u8);
+        return output.EndAsync(stop ?? context.RequestAborted).AsTask();
+    }
+
+    /// <summary>Writes a value with System.Text.Json.</summary>
+    public void Serialize<T>(T value, JsonTypeInfo<T> type)
+    {
+        Commit();
+        using var writer = new Utf8JsonWriter(_text, WriterOptions);
+        JsonSerializer.Serialize(writer, value, type);
+        _sinceFlush += (int)writer.BytesCommitted;
+    }
+
+    /// <inheritdoc/>
+    public override void Commit()
+    {
+        _sinceFlush += Uncommitted;
+        base.Commit();
+    }
+
+    /// <summary>Flushes once enough output has accumulated, waiting for a slow client.</summary>
+    public ValueTask FlushIfLargeAsync(CancellationToken cancellationToken) =>
+        _sinceFlush + Uncommitted < FlushBytes ? ValueTask.CompletedTask : FlushAndContinueAsync(cancellationToken);
+
+    /// <summary>Sends the rest of the response. If nothing was flushed yet, it is sent in one piece with a Content-Length.</summary>
+    public async ValueTask EndAsync(CancellationToken cancellationToken)
+    {
+        if (_isFlushed)
+        {
+            // The response is chunked. Send the final chunk now; otherwise the client waits until the request pipeline has finished.
+            Commit();
+            _text.Drain(isLast: true);
+            await _response.CompleteAsync().WaitAsync(cancellationToken);
+            return;
+        }
+
+        await FlushAsync(isLast: true, cancellationToken);
+    }
+
+    private async ValueTask FlushAndContinueAsync(CancellationToken cancellationToken)
+    {
+        await FlushAsync(isLast: false, cancellationToken);
+        await PoolThread.Entered; // there is more to write
+    }
+
+    private async ValueTask FlushAsync(bool isLast, CancellationToken cancellationToken)
+    {
+        Commit();
+        _sinceFlush = 0;
+        if (_isFlushed)
+        {
+            _text.Drain(isLast);
+            await _pipe.FlushAsync(cancellationToken);
+            return;
+        }
+
+        // The last chance to send an error instead. The first flush is not cancelable: a partial one could be neither withdrawn nor followed by an error.
+        cancellationToken.ThrowIfCancellationRequested();
+        _isFlushed = true;
+        _text.Drain(isLast);
+        if (isLast && !_response.HasStarted)
+        {
+            _response.ContentLength = _text.DrainedBytes;
+        }
+
+        await _pipe.FlushAsync(CancellationToken.None);
+    }
+}

@@ -1,0 +1,203 @@
+using System.Diagnostics.CodeAnalysis;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Hosting;
+using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Model.Errors;
+using Tsdb.Model.Time;
+using Tsdb.Query.Errors;
+
+namespace Tsdb.AspNetCore.Queries;
+
+/// <summary>
+/// Admission control for queries: limits concurrency and queue length, enforces the timeout, cancels on disconnect, and records active and finished queries. A
+/// query runs on a dedicated thread, or inline if it was fast last time. Safe for concurrent use.
+/// </summary>
+internal sealed class QueryGate(
+    QueryOptions options, ActiveQueries active, QueryRecorder recorder, TimeProvider time, ThreadClock? clock = null, IClusterView? cluster = null)
+    : IDisposable
+{
+    private readonly QueryLimiter _slots = new(
+        options.MaxConcurrency,
+        options.QueueLength,
+        $"Too many queries: {options.MaxConcurrency} are running and {options.QueueLength} are queued " +
+        $"(settings {QuerySettings.MaxConcurrency.Key} and {QuerySettings.QueueLength.Key}).",
+        time);
+
+    private readonly QueryLimiter _longSlots = new(options.MaxConcurrency, queueLength: 0, rejection: "", time);
+    private readonly QueryThreads _threads = new(time, clock);
+    private readonly QuickQueries _quick = new();
+
+    /// <summary>Waits for a concurrency slot, evaluates a query and sends its response.</summary>
+    /// <param name="description">Describes the query in logs.</param>
+    /// <param name="evaluate">Evaluates the query, on a dedicated thread or inline. Must observe <see cref="RunningQuery.Stop"/>.</param>
+    /// <param name="respond">Sends the response. It owns the result, so it is called even if <see cref="RunningQuery.Stop"/> is already canceled.</param>
+    /// <param name="timeout">The client's timeout, which can only shorten the configured one.</param>
+    /// <param name="clientDisconnected">Canceled when the client disconnects.</param>
+    /// <exception cref="UnavailableException">The queue is full.</exception>
+    /// <exception cref="TimeoutException">The query timed out while queued, running or sending its response.</exception>
+    /// <exception cref="OperationCanceledException">The client disconnected.</exception>
+    public async Task RunAsync<T>(
+        QueryDescription description,
+        Func<RunningQuery, T> evaluate,
+        Func<T, RunningQuery, Task> respond,
+        TimeSpan? timeout,
+        CancellationToken clientDisconnected)
+    {
+        long start = time.GetTimestamp();
+        TimeSpan allowed = timeout < options.Timeout ? timeout.Value : options.Timeout;
+        using var stop = new CancellationTokenSource(description.HasOwnTimeouts ? Timeout.InfiniteTimeSpan : allowed, time);
+        using CancellationTokenRegistration onDisconnect = clientDisconnected.UnsafeRegister(Cancel, stop);
+        using RunningQuery query = active.Add(description);
+        using CancellationTokenRegistration onAdminCancel = query.AdminCancellation.Token.UnsafeRegister(Cancel, stop);
+        query.Stop = stop.Token;
+        recorder.Metrics.Queued();
+        Exception? failure = null;
+        try
+        {
+            await respond(await EvaluateAsync(query, evaluate, start), query);
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested && !clientDisconnected.IsCancellationRequested)
+        {
+            failure = query.AdminCancellation.IsCancellationRequested
+                ? new RequestException(StatusCodes.Status422UnprocessableEntity, "The query was canceled by an administrator.")
+                : TimedOut(query.State, allowed);
+            throw failure;
+        }
+        catch (Exception error)
+        {
+            failure = error;
+            throw;
+        }
+        finally
+        {
+            active.Remove(query);
+            recorder.Record(EndOf(query, time.GetElapsedTime(start), failure, clientDisconnected.IsCancellationRequested));
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _threads.Dispose();
+
+    private static void Cancel(object? stop) => ((CancellationTokenSource)stop!).Cancel();
+
+    private static TimeoutException TimedOut(QueryState state, TimeSpan allowed)
+    {
+        string phase = state switch
+        {
+            QueryState.Waiting => "the query queue",
+            QueryState.Running => "expression evaluation",
+            _ => "response transmission",
+        };
+        return new TimeoutException(
+            $"query timed out in {phase}: it took longer than {PrometheusDuration.Format(allowed)} (setting {QuerySettings.Timeout.Key}).");
+    }
+
+    private static QueryEnd EndOf(RunningQuery query, TimeSpan elapsed, Exception? failure, bool clientDisconnected)
+    {
+        var response = failure is null ? null : Failure.Of(failure, clientDisconnected);
+        return response is null && query.StatementError is { } error
+            ? new QueryEnd(query, elapsed, "execution", Failure.Translated(error))
+            : new QueryEnd(query, elapsed, response?.ErrorType ?? "ok", response?.Message);
+    }
+
+    private async Task<T> EvaluateAsync<T>(RunningQuery query, Func<RunningQuery, T> evaluate, long start)
+    {
+        // A tenant's excess queries wait in its own queue, and get only the CPU time that other tenants leave unused.
+        QueryLimiter? tenantSlots = query.Description.Tenant?.QueryLimiter;
+        using IDisposable? tenantSlot = tenantSlots is null ? null : await tenantSlots.AcquireAsync(query.Description.IsNeverRejected, query.Stop);
+        bool isThrottled = query.Description.IsBackground || tenantSlots is { IsOverrun: true };
+        using var slot = new Slot(await _slots.AcquireAsync(query.Description.IsNeverRejected, query.Stop), _longSlots);
+        try
+        {
+            query.QueueTime = time.GetElapsedTime(start);
+            recorder.Metrics.Started(query.QueueTime);
+            long started = time.GetTimestamp();
+            if (isThrottled)
+            {
+                slot.MarkLong();
+            }
+
+            query.IsLong = () =>
+                isThrottled || (query.State == QueryState.Responding && time.GetElapsedTime(started) - query.EvaluationTime > QueryThreads.ThrottleAfter);
+            query.CallHelper = work => _threads.RunHelper(work, isThrottled: query.IsLong());
+            T Timed(RunningQuery running) // without the handoff to a thread, which would keep a quick query from ever running inline
+            {
+                long begun = time.GetTimestamp();
+                T value = evaluate(running);
+                _quick.Record(running.Description, time.GetElapsedTime(begun));
+                return value;
+            }
+
+            // In a sharded cluster a query blocks for responses, which the socket threads must be free to receive.
+            if (isThrottled || cluster is { IsSharded: true } || !_quick.Contains(query.Description) || !TryInline<T>(query, Timed, out T? result))
+            {
+                result = await _threads.RunAsync(() => active.RunJournaled(query, Timed), () =>
+                {
+                    isThrottled = true;
+                    slot.MarkLong();
+                }, isThrottled);
+            }
+
+            query.EvaluationTime = time.GetElapsedTime(started);
+            recorder.Metrics.Evaluated();
+            query.State = QueryState.Responding;
+            return result;
+        }
+        finally
+        {
+            query.Description.Tenant?.Count(new Usage(Samples: 0, Queries: 1, time.GetElapsedTime(start) - query.QueueTime));
+        }
+    }
+
+    private static bool TryInline<T>(RunningQuery query, Func<RunningQuery, T> evaluate, [MaybeNullWhen(false)] out T result)
+    {
+        query.State = QueryState.Running;
+        query.InlineTimeout = QuickQueries.InlineTimeout;
+        try
+        {
+            result = evaluate(query); // not journaled: it succeeded last time and has a short time limit
+            return true;
+        }
+        catch (QueryTimeoutException error) when (error.Timeout == QuickQueries.InlineTimeout)
+        {
+            query.ResetMemory();
+            result = default;
+            return false;
+        }
+        finally
+        {
+            query.InlineTimeout = null;
+        }
+    }
+
+    // A query that becomes long trades its slot for one of the second pool, if one is free, so that it does not block dashboards.
+    private sealed class Slot(IDisposable held, QueryLimiter longSlots) : IDisposable
+    {
+        private readonly Lock _gate = new();
+        private bool _canTrade = true; // guarded by _gate, as is held
+
+        public void MarkLong()
+        {
+            lock (_gate)
+            {
+                if (_canTrade && longSlots.TryAcquire() is { } longSlot)
+                {
+                    _canTrade = false;
+                    held.Dispose();
+                    held = longSlot;
+                }
+            }
+        }
+
+        public void Dispose()
+        {
+            lock (_gate)
+            {
+                _canTrade = false;
+                held.Dispose();
+            }
+        }
+    }
+}

@@ -1,0 +1,125 @@
+using System.Diagnostics;
+using Tsdb.InfluxQL;
+using Tsdb.Query;
+using Tsdb.Query.Errors;
+
+namespace Tsdb.AspNetCore.Queries;
+
+/// <summary>A query from admission to the end of its response. Evaluated on one thread; other threads may read its state.</summary>
+internal sealed class RunningQuery : IDisposable
+{
+    private readonly Func<MemoryAccount> _openMemory;
+    private MemoryAccount? _memory;
+    private volatile QueryState _state = QueryState.Waiting;
+
+    /// <summary>Creates a queued query.</summary>
+    /// <param name="id">Its ID, unique within the process.</param>
+    /// <param name="description">Describes it in logs.</param>
+    /// <param name="admitted">Its arrival time.</param>
+    /// <param name="openMemory">Opens its memory account on first use.</param>
+    public RunningQuery(long id, QueryDescription description, DateTimeOffset admitted, Func<MemoryAccount> openMemory)
+    {
+        Id = id;
+        Description = description;
+        Admitted = admitted;
+        _openMemory = openMemory;
+    }
+
+    public long Id { get; }
+
+    public QueryDescription Description { get; }
+
+    /// <summary>The arrival time.</summary>
+    public DateTimeOffset Admitted { get; }
+
+    public QueryState State
+    {
+        get => _state;
+        set => _state = value;
+    }
+
+    /// <summary>The time spent queued; set when it starts running.</summary>
+    public TimeSpan QueueTime { get; set; }
+
+    /// <summary>The evaluation time; set when evaluation ends.</summary>
+    public TimeSpan EvaluationTime { get; set; }
+
+    /// <summary>Canceled on disconnect, on timeout, or by an administrator.</summary>
+    public CancellationToken Stop { get; set; }
+
+    /// <summary>Canceled when an administrator cancels the query.</summary>
+    public CancellationTokenSource AdminCancellation { get; } = new(); // has no timer or wait handle, so it is never disposed and can be canceled at any time
+
+    /// <summary>Returns true once the query is throttled; set when it starts running.</summary>
+    public Func<bool> IsLong { get; set; } = static () => false;
+
+    /// <summary>Runs work on a helper thread; set when the query starts running.</summary>
+    public Action<IThreadPoolWorkItem> CallHelper { get; set; } = static _ => { };
+
+    /// <summary>The time limit of inline evaluation; null for none.</summary>
+    public TimeSpan? InlineTimeout { get; set; }
+
+    /// <summary>The error of an InfluxQL statement, which fails within a successful response.</summary>
+    public string? StatementError { get; set; }
+
+    /// <summary>Evaluation progress, updated by the query engine.</summary>
+    public QueryProgress Progress { get; } = new();
+
+    /// <summary>The memory account for work other than PromQL evaluation. Released when the response has been sent.</summary>
+    public MemoryAccount Memory => _memory ??= _openMemory();
+
+    /// <summary>The memory that the query currently uses.</summary>
+    public long HeldBytes => Progress.HeldBytes + (_memory?.HeldBytes ?? 0);
+
+    /// <summary>Adds this query's progress, memory and helpers to evaluation parameters.</summary>
+    public QueryParameters Adapt(QueryParameters parameters) => parameters with
+    {
+        Progress = Progress,
+        Memory = Description.Tenant?.QueryMemory,
+        CallHelper = CallHelper,
+        GiveWay = StartInlineTimer() ?? QueryThread.Throttle,
+    };
+
+    /// <summary>Adds this query's progress and memory to evaluation parameters.</summary>
+    public InfluxQueryParameters Adapt(InfluxQueryParameters parameters) => parameters with
+    {
+        Progress = Progress,
+        Memory = Description.Tenant?.QueryMemory,
+        GiveWay = StartInlineTimer() ?? QueryThread.Throttle,
+    };
+
+    /// <summary>Returns a callback that throws once <see cref="InlineTimeout"/> has passed; null if there is no such limit.</summary>
+    public Action<CancellationToken>? StartInlineTimer() => InlineTimeout is { } timeout ? ThrowAfter(timeout) : null;
+
+    /// <summary>Releases what was charged to <see cref="Memory"/>, before the evaluation starts again.</summary>
+    public void ResetMemory() => Interlocked.Exchange(ref _memory, null)?.Dispose();
+
+    /// <inheritdoc/>
+    public void Dispose() => _memory?.Dispose();
+
+    // Polls the clock: such a short timer would wake 2 threads per query, which costs 10% of a small one.
+    private static Action<CancellationToken> ThrowAfter(TimeSpan timeout)
+    {
+        long start = Stopwatch.GetTimestamp();
+        return _ =>
+        {
+            if (Stopwatch.GetElapsedTime(start) >= timeout)
+            {
+                throw new QueryTimeoutException(timeout);
+            }
+        };
+    }
+}
+
+/// <summary>The phase of a query.</summary>
+internal enum QueryState
+{
+    /// <summary>Queued for a concurrency slot.</summary>
+    Waiting,
+
+    /// <summary>Being evaluated.</summary>
+    Running,
+
+    /// <summary>Sending its response.</summary>
+    Responding,
+}

@@ -1,0 +1,34 @@
+using Microsoft.AspNetCore.Http.Features;
+using Tsdb.AspNetCore.Transport.Requests;
+
+namespace Tsdb.AspNetCore.Tenants;
+
+/// <summary>Access to the tenant of a request.</summary>
+internal static class TenantRequests
+{
+    /// <summary>The tenant header of Grafana, Mimir and Loki.</summary>
+    public const string Header = "X-Scope-OrgID";
+
+    /// <summary>This server's own tenant header, which is honored even if no tenants exist.</summary>
+    public const string OwnHeader = "X-Tsdb-Tenant";
+
+    /// <summary>The tenant parameter, for links and for clients that cannot set headers.</summary>
+    public const string Parameter = "tenant";
+
+    /// <summary>Returns the tenant that a request was authorized for.</summary>
+    public static Tenant Tenant(this HttpContext context) => context.Features.GetRequiredFeature<Tenant>();
+
+    /// <summary>Returns the tenant that a request names, before authorization; null for none.</summary>
+    /// <exception cref="RequestException">It names two different tenants.</exception>
+    public static string? NamedTenant(this HttpRequest request) =>
+        Reconcile(Reconcile(request.Headers[Header], request.Headers[OwnHeader]), request.Query[Parameter]) is { Length: > 0 } name ? name : null;
+
+    /// <summary>Returns the error for a tenant that does not exist.</summary>
+    public static RequestException Unknown(string name) =>
+        new(StatusCodes.Status404NotFound, $"Unknown tenant {name}: create it with tsdb tenant create.");
+
+    private static string? Reconcile(string? one, string? other) =>
+        string.IsNullOrEmpty(one) ? other
+        : string.IsNullOrEmpty(other) || one == other ? one
+        : throw new RequestException(StatusCodes.Status400BadRequest, $"The request specifies conflicting tenants: {one} and {other}.");
+}

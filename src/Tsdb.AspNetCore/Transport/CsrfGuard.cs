@@ -1,0 +1,92 @@
+using System.Net;
+using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Transport.Requests;
+
+namespace Tsdb.AspNetCore.Transport;
+
+/// <summary>CSRF protection: distinguishes cross-origin browser requests from those of the server's own pages and of non-browser clients. Immutable.</summary>
+/// <remarks>
+/// Browsers send <c>Origin</c> with every state-changing request, and pages cannot forge it. Matching the request's <c>Host</c> is not enough, because of DNS
+/// rebinding. The host must also be a name of this server: an IP address, <c>localhost</c>, the machine's name, or one from
+/// <see cref="HttpSettings.TrustedOrigins"/>.
+/// </remarks>
+internal sealed class CsrfGuard
+{
+    private const string Localhost = "localhost";
+
+    private readonly HashSet<string> _names = new(StringComparer.OrdinalIgnoreCase) { Localhost };
+    private readonly HashSet<string> _trusted; // origins, and names with or without a port
+
+    /// <summary>Collects the server's names.</summary>
+    public CsrfGuard(EndpointOptions options)
+    {
+        _trusted = new HashSet<string>(options.Http.TrustedOrigins, StringComparer.OrdinalIgnoreCase);
+        _names.UnionWith(_trusted);
+        foreach (string name in new[] { Environment.MachineName, Dns.GetHostName() })
+        {
+            _names.Add(name);
+            _names.Add(name + ".local"); // mDNS
+        }
+    }
+
+    /// <summary>Returns true if the origin is configured as trusted.</summary>
+    public bool IsTrusted(string origin) =>
+        _trusted.Count > 0 && (_trusted.Contains(origin) || (Uri.TryCreate(origin, UriKind.Absolute, out Uri? page) && _trusted.Contains(page.Authority)));
+
+    /// <summary>Throws unless the request is from a non-browser client, the server's own pages, or a trusted origin.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="action">The action to name in the error message.</param>
+    /// <exception cref="RequestException">The request is cross-origin.</exception>
+    public void Check(HttpRequest request, string action = "modify server state")
+    {
+        string origin = request.Headers.Origin.ToString();
+        string site = request.Headers["Sec-Fetch-Site"].ToString(); // the relation between the page's origin and the target
+        if (origin.Length == 0)
+        {
+            if (site is "cross-site" or "same-site")
+            {
+                throw Rejection($"Cross-origin request rejected: a request without an Origin header may not {action}.");
+            }
+
+            return;
+        }
+
+        if (IsTrusted(origin))
+        {
+            return;
+        }
+
+        if (!Uri.TryCreate(origin, UriKind.Absolute, out Uri? page))
+        {
+            throw Rejection($"Cross-origin request rejected: a page with an opaque origin (Origin: {origin}), such as a local file, may not {action}.");
+        }
+
+        bool isSameOrigin = site switch
+        {
+            "same-origin" => true,
+            "" or "none" => IsAddressOf(request.Host, page) || request.Headers["X-Forwarded-Host"].Any(hosts => IsForwardedFor(hosts, page)),
+            _ => false,
+        };
+        if (!isSameOrigin || !IsOwnName(page.Host))
+        {
+            string reason = isSameOrigin ? $"{page.Host} is not a known host name of this server" : "it is not this server's origin";
+            throw Rejection(
+                $"Cross-origin request rejected: {origin} may not {action}, because {reason}. To allow it, set {HttpSettings.TrustedOrigins.Key} to {origin} " +
+                $"({HttpSettings.TrustedOrigins.Option} {origin}).");
+        }
+    }
+
+    private static RequestException Rejection(string message) => new(StatusCodes.Status403Forbidden, message);
+
+    // Each proxy in a chain may append the Host that it received.
+    private static bool IsForwardedFor(string? hosts, Uri page) =>
+        hosts is not null && hosts.Split(',', StringSplitOptions.TrimEntries).Any(host => IsAddressOf(new HostString(host), page));
+
+    // Behind a TLS-terminating proxy, a missing port is the default port of the page's scheme.
+    private static bool IsAddressOf(HostString host, Uri page) =>
+        host.HasValue && string.Equals(host.Host, page.Host, StringComparison.OrdinalIgnoreCase)
+        && (host.Port ?? (page.IsDefaultPort ? page.Port : -1)) == page.Port;
+
+    private bool IsOwnName(string host) =>
+        _names.Contains(host) || IPAddress.TryParse(host, out _) || host.EndsWith("." + Localhost, StringComparison.OrdinalIgnoreCase);
+}

@@ -1,0 +1,58 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Threading.RateLimiting;
+using Tsdb.Model.Errors;
+
+namespace Tsdb.AspNetCore.Transport.Requests;
+
+/// <summary>Limits the concurrent queries or exports of the server or of one tenant, with a bounded FIFO queue. Safe for concurrent use.</summary>
+/// <param name="count">The concurrency limit.</param>
+/// <param name="queueLength">The maximum number of queued queries.</param>
+/// <param name="rejection">The error message for a full queue.</param>
+/// <param name="time">The clock.</param>
+[SuppressMessage("Design", "CA1001", Justification = "Disposal only fails queued queries, and those of a limiter that was replaced must still run.")]
+internal sealed class QueryLimiter(int count, int queueLength, string rejection, TimeProvider time)
+{
+    private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1); // a dashboard's panels arrive together and finish within this time
+
+    private readonly ConcurrencyLimiter _slots = new(new ConcurrencyLimiterOptions { PermitLimit = count, QueueLimit = int.MaxValue });
+    private int _queued; // the queries that count towards the queue length
+    private long _lastWithoutWaiting = time.GetTimestamp();
+
+    /// <summary>The concurrency limit.</summary>
+    public int Count => count;
+
+    /// <summary>True if every query has been queued for longer than a burst lasts: the demand exceeds the limit.</summary>
+    public bool IsOverrun => time.GetElapsedTime(Volatile.Read(ref _lastWithoutWaiting)) > Burst;
+
+    /// <summary>Returns a slot if one is free, else null. Disposing the slot releases it.</summary>
+    public IDisposable? TryAcquire() => _slots.AttemptAcquire() is { IsAcquired: true } slot ? slot : null;
+
+    /// <summary>Waits for a slot. Disposing the slot releases it.</summary>
+    /// <exception cref="UnavailableException">The queue is full.</exception>
+    public ValueTask<IDisposable> AcquireAsync(CancellationToken stop) => AcquireAsync(isNeverRejected: false, stop);
+
+    /// <summary>Like the other overload. A query that is never rejected waits in order, but is not included in the queue length.</summary>
+    public async ValueTask<IDisposable> AcquireAsync(bool isNeverRejected, CancellationToken stop)
+    {
+        stop.ThrowIfCancellationRequested();
+        if (TryAcquire() is { } free)
+        {
+            Volatile.Write(ref _lastWithoutWaiting, time.GetTimestamp());
+            return free;
+        }
+
+        if (isNeverRejected)
+        {
+            return await _slots.AcquireAsync(1, stop);
+        }
+
+        try
+        {
+            return Interlocked.Increment(ref _queued) <= queueLength ? await _slots.AcquireAsync(1, stop) : throw new UnavailableException(rejection, Burst);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _queued);
+        }
+    }
+}

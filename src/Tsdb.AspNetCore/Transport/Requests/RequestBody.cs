@@ -1,0 +1,156 @@
+using System.IO.Compression;
+using System.IO.Pipelines;
+using System.Text.Json;
+using Microsoft.AspNetCore.Http.Features;
+using Tsdb.AspNetCore.Configuration;
+using Tsdb.Ingest;
+using ZstdSharp;
+using ZstdSharp.Unsafe;
+
+namespace Tsdb.AspNetCore.Transport.Requests;
+
+/// <summary>A request's body, decoded while it is read. Dispose it when the request is served.</summary>
+/// <remarks>The reader must count decoded bytes and stop at the limit. Bodies are streamed, so a decompression bomb costs no memory.</remarks>
+internal sealed class RequestBody : IAsyncDisposable
+{
+    private const int DecodedChunkBytes = 128 << 10;
+
+    // RFC 8878 recommends supporting 8 MiB windows and allows rejecting larger ones, with which a small body could demand much memory.
+    private const int MaxZstdWindowLog = 23;
+
+    // Covers the connection's read-ahead buffer and the parser's batch.
+    private const long StreamingBytes = 2 << 20;
+
+    private readonly MeteredReader _reader;
+    private readonly Stream? _decoder;
+
+    private RequestBody(MeteredReader reader, Stream? decoder)
+    {
+        _reader = reader;
+        _decoder = decoder;
+    }
+
+    /// <summary>The decoded bytes. Reading throws <see cref="RequestException"/> if the encoding is corrupt.</summary>
+    public PipeReader Reader => _reader;
+
+    /// <summary>Opens a request's body.</summary>
+    /// <param name="context">The request; its Content-Encoding may be gzip, zstd, identity or missing.</param>
+    /// <param name="limitBytes">The largest decoded size.</param>
+    /// <param name="limit">The setting that configures the limit.</param>
+    /// <exception cref="RequestTooLargeException">The declared size is over the limit.</exception>
+    /// <exception cref="RequestException">The encoding is unsupported.</exception>
+    public static RequestBody Open(HttpContext context, long limitBytes, Setting limit)
+    {
+        Admit(context, limitBytes, limitBytes, limit);
+        string encoding = context.Request.Headers.ContentEncoding.ToString();
+        Stream? decoder = encoding.ToLowerInvariant() switch
+        {
+            "" or "identity" => null,
+            "gzip" or "x-gzip" => new GZipStream(context.Request.Body, CompressionMode.Decompress),
+            "zstd" => OpenZstd(context.Request.Body),
+            _ => throw new RequestException(
+                StatusCodes.Status415UnsupportedMediaType, $"The Content-Encoding \"{encoding}\" is not supported; use gzip, zstd or identity."),
+        };
+        if (decoder is null)
+        {
+            return new RequestBody(new MeteredReader(context.Request.BodyReader, RequestMemory.Of(context), StreamingBytes), null);
+        }
+
+        var wrapped = new DecoderStream(decoder, encoding);
+        var decoded = PipeReader.Create(wrapped, new StreamPipeReaderOptions(bufferSize: DecodedChunkBytes));
+        long windowBytes = decoder is DecompressionStream ? 1 << MaxZstdWindowLog : 0;
+        return new RequestBody(new MeteredReader(decoded, RequestMemory.Of(context), StreamingBytes + windowBytes), wrapped);
+    }
+
+    /// <summary>Reserves memory for a parser that buffers the entire body, until the request ends.</summary>
+    /// <param name="context">A request other than a write, which therefore has a small limit.</param>
+    /// <param name="factor">How many bytes the parser needs for each byte of the body.</param>
+    /// <inheritdoc cref="RequestMemory.Reserve" path="/exception"/>
+    public static void ReserveForParsing(HttpContext context, int factor)
+    {
+        long limitBytes = context.Features.Get<IHttpMaxRequestBodySizeFeature>()?.MaxRequestBodySize ?? StreamingBytes;
+        RequestMemory.Of(context).Reserve(Math.Min(context.Request.ContentLength ?? limitBytes, limitBytes) * factor);
+    }
+
+    /// <summary>Parses a small JSON body.</summary>
+    /// <exception cref="JsonException">It is not JSON.</exception>
+    public static Task<JsonDocument> ReadJsonAsync(HttpContext context)
+    {
+        ReserveForParsing(context, factor: 8); // the document's index has 12 bytes for each value
+        return JsonDocument.ParseAsync(context.Request.Body, cancellationToken: context.RequestAborted);
+    }
+
+    /// <summary>Returns a string member of a JSON body; null if the body has none of that name.</summary>
+    /// <exception cref="JsonException">The string is not valid Unicode, which the parser does not check.</exception>
+    public static string? TextOf(JsonElement body, string name)
+    {
+        try
+        {
+            return body.ValueKind == JsonValueKind.Object && body.TryGetProperty(name, out JsonElement member) && member.ValueKind == JsonValueKind.String
+                ? member.GetString()
+                : null;
+        }
+        catch (InvalidOperationException error)
+        {
+            throw new JsonException(error.Message, error);
+        }
+    }
+
+    /// <summary>Rejects a body whose declared length exceeds a limit. Otherwise the reader must enforce the limit.</summary>
+    /// <param name="context">The request.</param>
+    /// <param name="maxBodyBytes">The maximum encoded length.</param>
+    /// <param name="limitBytes">The limit to name in the error.</param>
+    /// <param name="limit">The setting that configures the limit.</param>
+    /// <exception cref="RequestTooLargeException">The declared length exceeds the limit.</exception>
+    public static void Admit(HttpContext context, long maxBodyBytes, long limitBytes, Setting limit)
+    {
+        if (context.Request.ContentLength > maxBodyBytes)
+        {
+            CheckDeclaredLength(context, limitBytes, limit);
+        }
+
+        if (SizeLimit(context) is { } size)
+        {
+            size.MaxRequestBodySize = null; // the reader's limit names the setting that changes it
+        }
+    }
+
+    /// <summary>Rejects a request whose declared length exceeds a limit, before anything is read.</summary>
+    /// <exception cref="RequestTooLargeException">The declared length exceeds the limit.</exception>
+    public static void CheckDeclaredLength(HttpContext context, long limitBytes, Setting limit)
+    {
+        if (context.Request.ContentLength is not { } declaredBytes || declaredBytes <= limitBytes)
+        {
+            return;
+        }
+
+        // Without a size limit Kestrel drains the body for a few seconds, so that a client that is still sending can read the response.
+        if (SizeLimit(context) is { } size)
+        {
+            size.MaxRequestBodySize = null;
+        }
+
+        throw new RequestTooLargeException(limitBytes, limit.Key);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        _reader.Release();
+        if (_decoder is not null)
+        {
+            await Reader.CompleteAsync();
+            await _decoder.DisposeAsync();
+        }
+    }
+
+    private static IHttpMaxRequestBodySizeFeature? SizeLimit(HttpContext context) =>
+        context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size ? size : null;
+
+    private static DecompressionStream OpenZstd(Stream body)
+    {
+        var stream = new DecompressionStream(body, DecodedChunkBytes, checkEndOfStream: true, leaveOpen: true);
+        stream.SetParameter(ZSTD_dParameter.ZSTD_d_windowLogMax, MaxZstdWindowLog);
+        return stream;
+    }
+}

@@ -1,0 +1,58 @@
+using System.Diagnostics.Metrics;
+using Tsdb.AspNetCore.Configuration;
+
+namespace Tsdb.AspNetCore.Transport.Requests;
+
+/// <summary>The memory that the bodies of all requests share, each through its <see cref="RequestMemory"/>. Safe for concurrent use.</summary>
+internal sealed class RequestBudget : IDisposable
+{
+    private readonly Meter _meter = new("Tsdb.Requests");
+    private long _usedBytes;
+    private long _rejections;
+
+    /// <summary>Creates an unused budget.</summary>
+    public RequestBudget(EndpointOptions options)
+    {
+        LimitBytes = options.Http.MaxTotalRequestBytes;
+        _meter.CreateObservableGauge("request_memory", () => UsedBytes, "By", "Memory in use by request bodies.");
+        _meter.CreateObservableCounter(
+            "request_memory_rejections", () => Volatile.Read(ref _rejections), "{request}", "Requests rejected with 503 at the request body memory limit.");
+    }
+
+    /// <summary>The size of the budget.</summary>
+    public long LimitBytes { get; }
+
+    /// <summary>The bytes currently in use.</summary>
+    public long UsedBytes => Volatile.Read(ref _usedBytes);
+
+    /// <summary>Reserves bytes; returns false, and reserves nothing, if the budget would be exceeded.</summary>
+    public bool TryReserve(long bytes)
+    {
+        if (Interlocked.Add(ref _usedBytes, bytes) <= LimitBytes)
+        {
+            return true;
+        }
+
+        Release(bytes);
+        Interlocked.Increment(ref _rejections);
+        return false;
+    }
+
+    /// <summary>Reserves bytes for an optional buffer; returns false if less than half of the budget would remain free.</summary>
+    public bool TryReserveSpare(long bytes)
+    {
+        if (Interlocked.Add(ref _usedBytes, bytes) <= LimitBytes / 2)
+        {
+            return true;
+        }
+
+        Release(bytes);
+        return false;
+    }
+
+    /// <summary>Releases reserved bytes.</summary>
+    public void Release(long bytes) => Interlocked.Add(ref _usedBytes, -bytes);
+
+    /// <inheritdoc/>
+    public void Dispose() => _meter.Dispose();
+}

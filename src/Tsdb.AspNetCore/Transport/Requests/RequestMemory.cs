@@ -1,0 +1,96 @@
+using System.Buffers;
+using System.Numerics;
+using Tsdb.AspNetCore.Configuration;
+using Tsdb.Model.Errors;
+
+namespace Tsdb.AspNetCore.Transport.Requests;
+
+/// <summary>One request's share of the <see cref="RequestBudget"/>. Whatever it still holds is released when the request ends. Not thread-safe.</summary>
+/// <remarks>A request never waits for memory: several that each hold a part would wait for each other.</remarks>
+internal sealed class RequestMemory(HttpContext context) : IDisposable
+{
+    private const long FreeBytes = 16 << 10; // small requests are served however large the others are, and do not touch the shared counter
+    private const int PooledShare = 64; // the shared pool keeps dozens of arrays of each size after they are returned
+
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
+
+    private RequestBudget? _budget; // null while the request has stayed within FreeBytes
+    private long _heldBytes;
+
+    private RequestBudget Budget => _budget ??= OpenBudget();
+
+    /// <summary>Returns the account of a request, creating it on first use.</summary>
+    public static RequestMemory Of(HttpContext context)
+    {
+        if (context.Features.Get<RequestMemory>() is not { } memory)
+        {
+            context.Features.Set(memory = new RequestMemory(context));
+        }
+
+        return memory;
+    }
+
+    /// <summary>Accounts for bytes that are about to be allocated.</summary>
+    /// <exception cref="RequestException">The request alone needs more than the budget (413).</exception>
+    /// <exception cref="UnavailableException">Other requests hold too much now (503).</exception>
+    public void Reserve(long bytes)
+    {
+        long charged = Charged(_heldBytes + bytes);
+        if (charged > 0 && charged > Budget.LimitBytes)
+        {
+            throw new RequestException(
+                StatusCodes.Status413PayloadTooLarge,
+                $"The request body needs more memory than the limit of {Budget.LimitBytes} bytes for all requests " +
+                $"(setting {MemorySettings.MaxTotalRequestBytes.Key}). Split it into smaller requests.");
+        }
+
+        if (charged > 0 && !Budget.TryReserve(charged - Charged(_heldBytes)))
+        {
+            throw new UnavailableException(
+                $"Request bodies in flight exceed the limit of {Budget.LimitBytes} bytes (setting {MemorySettings.MaxTotalRequestBytes.Key}). Retry later.",
+                RetryAfter);
+        }
+
+        _heldBytes += bytes;
+    }
+
+    /// <summary>Releases bytes that were reserved.</summary>
+    public void Release(long bytes)
+    {
+        _budget?.Release(Charged(_heldBytes) - Charged(_heldBytes - bytes));
+        _heldBytes -= bytes;
+    }
+
+    /// <summary>Reserves and returns an array of at least this length.</summary>
+    /// <inheritdoc cref="Reserve" path="/exception"/>
+    public byte[] Rent(int length)
+    {
+        long pooledLength = BitOperations.RoundUpToPowerOf2((uint)Math.Max(length, 16));
+        bool isPooled = IsPooled(pooledLength);
+        Reserve(isPooled ? pooledLength : length);
+        return isPooled ? ArrayPool<byte>.Shared.Rent((int)pooledLength) : GC.AllocateUninitializedArray<byte>(length);
+    }
+
+    /// <summary>Releases an array from <see cref="Rent"/>.</summary>
+    public void Return(byte[] array)
+    {
+        Release(array.Length);
+        if (BitOperations.IsPow2(array.Length) && IsPooled(array.Length))
+        {
+            ArrayPool<byte>.Shared.Return(array);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => Release(_heldBytes);
+
+    private static long Charged(long heldBytes) => Math.Max(0, heldBytes - FreeBytes);
+
+    private bool IsPooled(long length) => length <= FreeBytes || length <= Budget.LimitBytes / PooledShare;
+
+    private RequestBudget OpenBudget()
+    {
+        context.Response.RegisterForDispose(this);
+        return context.RequestServices.GetRequiredService<RequestBudget>();
+    }
+}

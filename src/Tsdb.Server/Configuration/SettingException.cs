@@ -1,4 +1,0 @@
-namespace Tsdb.Server.Configuration;
-
-/// <summary>A setting is invalid or unknown, which aborts startup. The message names the setting and its source.</summary>
-internal sealed class SettingException(string message) : Exception(message);
