@@ -1,15 +1,17 @@
 #!/usr/bin/env bash
 # Downloads missing third-party programs that the tests run, and unpacks the current Debian releases under the home directory, where tests look
-# for them. Installs nothing and does not need root. Requires apt, and micromamba for SeaweedFS; without them, the affected tests are skipped.
+# for them. Installs nothing and does not need root. Requires apt, and micromamba for SeaweedFS and DuckDB; without them, the affected tests are skipped.
 set -euo pipefail
 target=$HOME/.cache/tsdb-peers
 
-# Debian has no SeaweedFS.
-if ! command -v weed > /dev/null && [ ! -x "$target/usr/bin/weed" ] && command -v micromamba > /dev/null; then
-    mkdir -p "$target/usr/bin"
-    micromamba create --yes --quiet --prefix "$target/seaweedfs" --channel conda-forge seaweedfs \
-        && ln -s "$target/seaweedfs/bin/weed" "$target/usr/bin/weed" || echo "SeaweedFS could not be installed."
-fi
+for entry in weed:seaweedfs duckdb:duckdb-cli; do
+    program=${entry%:*} package=${entry#*:}
+    if ! command -v "$program" > /dev/null && [ ! -x "$target/usr/bin/$program" ] && command -v micromamba > /dev/null; then
+        mkdir -p "$target/usr/bin"
+        micromamba create --yes --quiet --prefix "$target/$package" --channel conda-forge "$package" \
+            && ln -s "$target/$package/bin/$program" "$target/usr/bin/$program" || echo "$package could not be installed."
+    fi
+done
 
 packages=()
 for program in prometheus:prometheus promtool:promtool vmctl:victoria-metrics influx:influxdb-client influxd:influxdb \

@@ -25,14 +25,22 @@ internal sealed class ExportDownload(HttpClient client, FileInfo file)
         }
     }
 
+    /// <summary>Posts a form, and returns the response before its body has arrived.</summary>
+    /// <exception cref="HttpRequestException">The response is an error.</exception>
+    public async Task<HttpResponseMessage> PostAsync(string path, IEnumerable<KeyValuePair<string, string>> form, CancellationToken cancellationToken)
+    {
+        using var message = new HttpRequestMessage(HttpMethod.Post, path) { Content = new FormUrlEncodedContent(form) };
+        HttpResponseMessage response = await client.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+        await EnsureSuccessAsync(response, cancellationToken);
+        return response;
+    }
+
     /// <summary>Posts a form, and appends the response to <paramref name="output"/>.</summary>
     /// <returns>What the server omitted.</returns>
     public async Task<OmittedSamples> AppendAsync(
         Stream output, string path, IEnumerable<KeyValuePair<string, string>> form, CancellationToken cancellationToken)
     {
-        using var message = new HttpRequestMessage(HttpMethod.Post, path) { Content = new FormUrlEncodedContent(form) };
-        using HttpResponseMessage response = await client.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-        await EnsureSuccessAsync(response, cancellationToken);
+        using HttpResponseMessage response = await PostAsync(path, form, cancellationToken);
         await using Stream body = await response.Content.ReadAsStreamAsync(cancellationToken);
 
         // Concatenated gzip members decompress as one stream.

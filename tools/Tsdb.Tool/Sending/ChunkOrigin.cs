@@ -17,9 +17,14 @@ internal sealed record ChunkOrigin(string File, long LinesBefore, LineProtocolPr
     /// <summary>The <see cref="ImportParameters"/> for a <see cref="Format"/>.</summary>
     public IReadOnlyDictionary<string, string> Parameters { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
+    /// <summary>For lines converted from a table, the number of the first row of each; otherwise null.</summary>
+    public IReadOnlyList<long>? FirstRows { get; init; }
+
     /// <summary>Describes a rejected line by its position in the file.</summary>
     /// <param name="line">Its number among these lines, from 1.</param>
     /// <param name="reason">Why it was rejected.</param>
     /// <param name="text">The line.</param>
-    public string Describe(long line, string? reason, string? text) => $"{File}, line {LinesBefore + line}: {reason}: {text}";
+    public string Describe(long line, string? reason, string? text) => FirstRows is null
+        ? $"{File}, line {LinesBefore + line}: {reason}: {text}"
+        : $"{File}, series in row {FirstRows.ElementAtOrDefault((int)line - 1)}: {reason}: {text}";
 }

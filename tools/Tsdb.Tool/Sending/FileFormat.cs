@@ -13,6 +13,8 @@ internal static partial class FileFormat
     private const string Series = """([a-zA-Z_:][a-zA-Z0-9_:]*([ \t]*\{[^\n]*\})?|\{"[^:\n]*"(,[^\n]*)?\})""";
     private const string Sample = Series + @"[ \t]+([-+.0-9][-+.0-9eE]*|NaN|[-+]?Inf)";
 
+    private static ReadOnlySpan<byte> ParquetMagic => "PAR1"u8;
+
     /// <summary>The format of a file; null for line protocol.</summary>
     /// <param name="sample">Its start.</param>
     /// <param name="name">Its name.</param>
@@ -42,11 +44,24 @@ internal static partial class FileFormat
         return JsonName().IsMatch(name) || text.StartsWith('{') ? ImportFormat.JsonLines : null;
     }
 
+    /// <summary>Whether a file is Parquet, by its name or by the magic number at both its ends. Leaves the stream at its start.</summary>
+    public static bool IsParquet(Stream file, string name) => name.EndsWith(".parquet", StringComparison.OrdinalIgnoreCase)
+        || (file.CanSeek && file.Length > 2 * ParquetMagic.Length && HasParquetMagic(file, file.Length - ParquetMagic.Length) && HasParquetMagic(file, 0));
+
     /// <summary>The unit that the first timestamp of JSON lines or an exposition format shows; null if it shows none.</summary>
     public static LineProtocolPrecision? DetectUnit(TextSample sample, ImportFormat format)
     {
         Match first = (format == ImportFormat.JsonLines ? JsonTimestamp() : SampleTimestamp()).Match(TextOf(sample));
         return long.TryParse(first.Groups["time"].ValueSpan, CultureInfo.InvariantCulture, out long timestamp) ? TimestampUnit.Detect(timestamp) : null;
+    }
+
+    private static bool HasParquetMagic(Stream file, long offset)
+    {
+        Span<byte> found = stackalloc byte[ParquetMagic.Length];
+        file.Position = offset;
+        file.ReadExactly(found);
+        file.Position = 0;
+        return found.SequenceEqual(ParquetMagic);
     }
 
     private static string TextOf(TextSample sample) => System.Text.Encoding.Latin1.GetString(sample.Lines).TrimStart();

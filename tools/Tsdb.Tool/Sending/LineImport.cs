@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using System.Runtime.CompilerServices;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.LineProtocol;
@@ -15,6 +16,8 @@ namespace Tsdb.Tool.Sending;
 /// <param name="note">Receives notices for the user.</param>
 internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? specifiedUnit, int linesPerRequest, Action<string> note)
 {
+    private const string ParquetNeedsFile = "Parquet must be a complete file, and cannot be read from a pipe or through gzip or zstd";
+
     private double _readBytes; // written without a lock: a progress bar that reads an old value is right again a moment later
 
     /// <summary>The files' format; null to detect it per file.</summary>
@@ -22,6 +25,9 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
 
     /// <summary>Whether the files are line protocol, whatever they look like.</summary>
     public bool IsLineProtocol { get; init; }
+
+    /// <summary>Whether the files are Parquet, whatever they look like.</summary>
+    public bool IsParquet { get; init; }
 
     /// <summary>The <see cref="ImportParameters"/> that the user has stated.</summary>
     public IReadOnlyDictionary<string, string> Parameters { get; init; } = ReadOnlyDictionary<string, string>.Empty;
@@ -39,19 +45,13 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
     {
         double before = ReadBytes;
         var file = new LineFile(name, specifiedUnit, TimeProvider.System);
+        bool isParquet = IsParquet || (Format is null && !IsLineProtocol && FileFormat.IsParquet(bytes, name));
         long lines = 0;
         try
         {
-            System.Text.Encoding? encoding = ImportParameters.Read(ImportFormat.Csv, Parameters.GetValueOrDefault).Encoding;
-            await using ImportText plain = await PlainText.OpenAsync(bytes, encoding, cancellationToken);
-            await using Stream text = plain.Reader.AsStream();
-            if (plain.SourceEncoding is { } source && encoding is null)
-            {
-                note($"{name}: detected encoding {source.WebName.ToUpperInvariant()}");
-            }
-
-            IAsyncEnumerable<TextChunk> chunks = OpenFormatted(name, plain.Sample)?.ReadAsync(text, cancellationToken)
-                ?? file.ReadAsync(text, linesPerRequest, cancellationToken);
+            IAsyncEnumerable<TextChunk> chunks = !isParquet ? ReadTextAsync(bytes, name, file, cancellationToken)
+                : bytes.CanSeek ? new ParquetFile(name, Parameters, note).ReadAsync(bytes, cancellationToken)
+                : throw new InvalidDataException(ParquetNeedsFile);
             await foreach (TextChunk chunk in chunks)
             {
                 long start = lines;
@@ -72,7 +72,7 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
         catch (Exception failure) when (failure is InvalidDataException or MalformedMessageException)
         {
             await target.CompleteAsync();
-            string where = lines == 0 ? "" : $" after line {lines} (earlier lines were sent)";
+            string where = lines == 0 ? "" : isParquet ? " to its end (some rows were sent)" : $" after line {lines} (earlier lines were sent)";
             throw new IOException($"{name} cannot be read{where}: {failure.Message.TrimEnd('.')}.", failure);
         }
 
@@ -91,6 +91,29 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
         {
             progress.AddInFlight(start, end);
             chunk.OnAcknowledged = () => progress.Acknowledge(start);
+        }
+    }
+
+    private async IAsyncEnumerable<TextChunk> ReadTextAsync(
+        Stream bytes, string name, LineFile file, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        System.Text.Encoding? encoding = ImportParameters.Read(ImportFormat.Csv, Parameters.GetValueOrDefault).Encoding;
+        await using ImportText plain = await PlainText.OpenAsync(bytes, encoding, cancellationToken);
+        if (plain.Sample.Lines.StartsWith("PAR1\u0015"u8)) // the magic number, and the first byte of a page header
+        {
+            throw new InvalidDataException(ParquetNeedsFile);
+        }
+
+        await using Stream text = plain.Reader.AsStream();
+        if (plain.SourceEncoding is { } source && encoding is null)
+        {
+            note($"{name}: detected encoding {source.WebName.ToUpperInvariant()}");
+        }
+
+        await foreach (TextChunk chunk in OpenFormatted(name, plain.Sample)?.ReadAsync(text, cancellationToken)
+            ?? file.ReadAsync(text, linesPerRequest, cancellationToken))
+        {
+            yield return chunk;
         }
     }
 

@@ -11,6 +11,7 @@ internal static class ExportVerb
 {
     private const double Megabyte = 1e6;
     private const string LineProtocol = "lp";
+    private const string Parquet = "parquet";
 
     // The time until the response starts: the server queues exports beyond its limit.
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromHours(1);
@@ -25,7 +26,10 @@ internal static class ExportVerb
     public static Command Create()
     {
         const string timeFormats = "RFC 3339, Unix seconds, now, or an offset such as -1h";
-        var file = new Argument<string>("file") { Description = "Output file: JSON lines, CSV for .csv, or line protocol for .lp; add .gz to compress" };
+        var file = new Argument<string>("file")
+        {
+            Description = "Output file: JSON lines, CSV for .csv, Parquet for .parquet, or line protocol for .lp; add .gz to compress text",
+        };
         file.Validators.Add(result =>
         {
             if (result.Tokens is [{ Value: var name }] && (name == "-" || Path.GetExtension(name) is ".zst" or ".zip" or ".bz2" or ".xz"))
@@ -42,10 +46,10 @@ internal static class ExportVerb
         var end = new Option<string?>("--end") { Description = "End time, in the same formats as --start [default: latest]" };
         var format = new Option<string?>("--format")
         {
-            Description = "json (all but strings), victoriametrics, csv or lp (line protocol) [default: csv or lp by the file name, otherwise json]",
+            Description = "json (all but strings), victoriametrics, csv, parquet or lp (line protocol) [default: by the file name, otherwise json]",
             HelpName = "format",
         };
-        format.AcceptOnlyFromAmong([.. Formats.Keys, LineProtocol]);
+        format.AcceptOnlyFromAmong([.. Formats.Keys, Parquet, LineProtocol]);
         var database = new Option<string?>("--db") { Description = "Database to export as line protocol [default: all databases]" };
         var command = new Command(
             "export",
@@ -53,7 +57,8 @@ internal static class ExportVerb
             + "Metadata, exemplars and rollups are not exported; use tsdb backup for those.\n"
             + "The victoriametrics and csv formats omit native histograms and truncate timestamps to milliseconds.\n"
             + "Only lp keeps strings and field types; it omits native histograms, NaN and staleness markers.\n"
-            + "Run the command again to resume an interrupted export, except of lp. Exits with 1 if native histograms were omitted.")
+            + "Run the command again to resume an interrupted export, except of lp and parquet.\n"
+            + "Exits with 1 if native histograms were omitted, or if parquet without --match omitted strings.")
         {
             file, server, match, database, start, end, format,
         };
@@ -65,7 +70,7 @@ internal static class ExportVerb
             string[] selectors = parsed.GetValue(match) is { Length: > 0 } given ? given : ["{__name__!=\"\"}"];
             (string? from, string? to) = (parsed.GetValue(start), parsed.GetValue(end));
             string chosen = parsed.GetValue(format)
-                ?? Path.GetExtension(name).ToLowerInvariant() switch { ".csv" => "csv", ".lp" => LineProtocol, _ => "json" };
+                ?? Path.GetExtension(name).ToLowerInvariant() switch { ".csv" => "csv", ".parquet" => Parquet, ".lp" => LineProtocol, _ => "json" };
             if (parsed.GetResult(chosen == LineProtocol ? match : (Option)database) is not null)
             {
                 throw new FormatException("Line protocol is selected with --db, and the other formats with --match.");
@@ -80,10 +85,15 @@ internal static class ExportVerb
                 return 0;
             }
 
-            var request = new ExportRequest(selectors, Seconds(from, now), Seconds(to, now), Formats[chosen])
+            var request = new ExportRequest(selectors, Seconds(from, now), Seconds(to, now), chosen == Parquet ? ExportFormat.Lossless : Formats[chosen])
             {
                 TypedTimes = $"{from} {to}",
             };
+            if (chosen == Parquet)
+            {
+                return await ExportParquetAsync(client, request, target, isEverything: parsed.GetResult(match) is null, cancellationToken);
+            }
+
             var export = new SeriesExport(client, request, target) { Caller = ServerOption.Caller };
             try
             {
@@ -113,6 +123,29 @@ internal static class ExportVerb
             }
         });
         return command;
+    }
+
+    private static async Task<int> ExportParquetAsync(
+        HttpClient client, ExportRequest request, FileInfo file, bool isEverything, CancellationToken cancellationToken)
+    {
+        if (file.Extension == ".gz")
+        {
+            throw new FormatException("Parquet is already compressed: omit .gz from the file name.");
+        }
+
+        var export = new ParquetExport(client, request, file);
+        TimeSpan took = await WorkProgress.RunAsync(
+            "Exporting", () => 0, () => 0, _ => $"{export.Samples:N0} samples", () => export.RunAsync(cancellationToken));
+        LoadProgress.Console.WriteLine($"{export.Samples:N0} samples, {new FileInfo(file.FullName).Length / Megabyte:N1} MB in {took.TotalSeconds:F1} s");
+
+        // A server that does not report omissions predates typed fields.
+        TypedFields typed = export.Omitted.Exact ? await TypedFields.ListAsync(client, cancellationToken) : new TypedFields([], HasIntegers: false);
+        foreach (string loss in export.Omitted.Describe().Concat(typed.Describe(export.WideValues)))
+        {
+            LoadProgress.Console.MarkupLineInterpolated($"[yellow]{loss}[/]");
+        }
+
+        return isEverything && typed.Strings.Count > 0 ? 1 : 0;
     }
 
     private static async Task ExportLinesAsync(ExportDownload download, (string Name, string? Value)[] form, CancellationToken cancellationToken)

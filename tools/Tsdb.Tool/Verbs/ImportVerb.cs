@@ -10,11 +10,12 @@ using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Verbs;
 
-/// <summary><c>tsdb import</c>: imports line protocol and other text formats into a server or a data directory.</summary>
+/// <summary><c>tsdb import</c>: imports line protocol and other formats into a server or a data directory.</summary>
 internal static class ImportVerb
 {
     private const string StandardInput = "-";
     private const string Lines = "lines";
+    private const string Parquet = "parquet";
 
     private static readonly Dictionary<string, ImportFormat> Formats = new()
     {
@@ -41,16 +42,16 @@ internal static class ImportVerb
         var dataDirectory = new Option<string?>("--data-dir") { Description = "Data directory to write to without a server; created if missing" };
         var format = new Option<string?>("--format")
         {
-            Description = "lines, json, prometheus, openmetrics or csv [default: detected per file]",
+            Description = "lines, json, prometheus, openmetrics, csv or parquet [default: detected per file]",
             HelpName = "format",
         };
-        format.AcceptOnlyFromAmong([Lines, .. Formats.Keys]);
+        format.AcceptOnlyFromAmong([Lines, .. Formats.Keys, Parquet]);
         var again = new Option<bool>("--again") { Description = "Start from the beginning instead of resuming an interrupted import" };
         var command = new Command(
             "import",
             "Import samples from files.\n"
             + "Reads line protocol (including influx_inspect export dumps), JSON lines as exported by this server or VictoriaMetrics,\n"
-            + "the Prometheus and OpenMetrics text formats, and CSV.\n"
+            + "the Prometheus and OpenMetrics text formats, CSV and Parquet.\n"
             + "Importing is idempotent. Run the command again to resume an interrupted import. Exits with 1 if any line was rejected.")
         {
             files, format, again,
@@ -78,8 +79,9 @@ internal static class ImportVerb
             string? formatName = parsed.GetValue(format);
             var import = new LineImport(target, unit, parsed.GetValue(sendOptions.LinesPerRequest), LoadProgress.Console.WriteLine)
             {
-                Format = formatName is null or Lines ? null : Formats[formatName],
+                Format = formatName is null or Lines or Parquet ? null : Formats[formatName],
                 IsLineProtocol = formatName == Lines,
+                IsParquet = formatName == Parquet,
                 Parameters = parameters,
             };
             string settings = $"{formatName} {string.Join(' ', parameters)}{ServerOption.Caller}";

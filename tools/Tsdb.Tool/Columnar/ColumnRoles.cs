@@ -1,0 +1,161 @@
+using Parquet.Schema;
+using Tsdb.Model.Labels;
+
+namespace Tsdb.Tool.Columnar;
+
+/// <summary>What the columns of a Parquet file mean (docs/import-export.md). Not changed after <see cref="Of"/>.</summary>
+internal sealed class ColumnRoles
+{
+    private const string Example = "such as --columns time:time,host:label,temperature:metric";
+
+    private readonly List<DataField> _times = [];
+
+    /// <summary>The column of the timestamps.</summary>
+    public DataField Time => _times[0];
+
+    /// <summary>The columns that are a label each, with its name.</summary>
+    public List<(DataField Field, string Name)> Labels { get; } = [];
+
+    /// <summary>The columns that are maps of labels.</summary>
+    public List<MapField> Maps { get; } = [];
+
+    /// <summary>The labels from the names of directories.</summary>
+    public Dictionary<string, string> PathLabels { get; } = [];
+
+    /// <summary>The columns of values, with the name of their metric; null if a label has the name.</summary>
+    public List<(DataField Field, string? Name)> Metrics { get; } = [];
+
+    /// <summary>The column of native histograms, if any.</summary>
+    public DataField? Histogram { get; private set; }
+
+    /// <summary>Determines the roles.</summary>
+    /// <param name="fields">The file's columns.</param>
+    /// <param name="path">Its full path, whose Hive partitions (<c>host=a</c>) are further columns.</param>
+    /// <param name="described">The user's description of the columns; null to infer their roles.</param>
+    /// <exception cref="InvalidDataException">They are ambiguous, or do not fit the description.</exception>
+    public static ColumnRoles Of(IReadOnlyList<Field> fields, string path, string? described)
+    {
+        var roles = new ColumnRoles();
+        roles.AddPartitions(fields, path);
+        if (described is null)
+        {
+            roles.Infer(fields);
+        }
+        else
+        {
+            Array.ForEach(described.Split(',', StringSplitOptions.TrimEntries), column => roles.Assign(fields, column));
+        }
+
+        roles.Complete();
+        return roles;
+    }
+
+    private void AddPartitions(IReadOnlyList<Field> fields, string path)
+    {
+        foreach (string directory in Path.GetDirectoryName(path)!.Split(Path.DirectorySeparatorChar))
+        {
+            if (directory.Split('=', 2).Select(Uri.UnescapeDataString).ToArray() is [{ Length: > 0 } name, var value]
+                && fields.All(field => field.Name != name) && !PathLabels.TryAdd(name, value == "__HIVE_DEFAULT_PARTITION__" ? "" : value))
+            {
+                throw new InvalidDataException($"its path has two partitions named \"{name}\"");
+            }
+        }
+    }
+
+    private void Infer(IReadOnlyList<Field> fields)
+    {
+        string[] names = [.. fields.Select(field => field.Name), .. PathLabels.Keys];
+        bool isExport = names.Contains(ExportSchema.Metric) && (names.Contains(ExportSchema.Value) || names.Contains(ExportSchema.Histogram));
+        if (isExport && PathLabels.Remove(ExportSchema.Metric, out string? metric))
+        {
+            PathLabels[LabelNames.MetricName] = metric;
+        }
+
+        foreach (Field field in fields)
+        {
+            switch (ColumnKinds.Of(field))
+            {
+                case ColumnKind.Time:
+                    _times.Add((DataField)field);
+                    break;
+                case ColumnKind.Map:
+                    Maps.Add((MapField)field);
+                    break;
+                case ColumnKind.Text when isExport && field.Name == ExportSchema.Histogram:
+                    Histogram = (DataField)field;
+                    break;
+                case ColumnKind.Text:
+                    Labels.Add(((DataField)field, isExport && field.Name == ExportSchema.Metric ? LabelNames.MetricName : field.Name));
+                    break;
+                case ColumnKind.Real:
+                case ColumnKind.Integer when field.Name == ExportSchema.Value:
+                    Metrics.Add(((DataField)field, field.Name));
+                    break;
+                case ColumnKind.Integer:
+                    throw new InvalidDataException($"the column \"{field.Name}\" could be a label or a metric; describe the columns, {Example}");
+                default:
+                    throw new InvalidDataException($"the column \"{field.Name}\" has an unsupported type; to skip it, describe the others, {Example}");
+            }
+        }
+    }
+
+    private void Assign(IReadOnlyList<Field> fields, string column)
+    {
+        string[] parts = column.Split(':', 3);
+        (string source, string role) = (parts[0], parts.ElementAtOrDefault(1) ?? "");
+        if (role is "label" or "ignore" && PathLabels.Remove(source, out string? value))
+        {
+            if (role == "label" && !PathLabels.TryAdd(parts.ElementAtOrDefault(2) ?? source, value))
+            {
+                throw new InvalidDataException($"--columns names the label \"{parts[2]}\" twice");
+            }
+
+            return;
+        }
+
+        Field field = fields.FirstOrDefault(field => field.Name == source)
+            ?? (int.TryParse(source, out int number) ? fields.ElementAtOrDefault(number - 1) : null)
+            ?? throw new InvalidDataException($"it has no column \"{source}\", only {string.Join(", ", fields.Select(field => field.Name))}");
+        string name = parts.ElementAtOrDefault(2) ?? field.Name;
+        switch (role, ColumnKinds.Of(field))
+        {
+            case ("time", ColumnKind.Time or ColumnKind.Integer) when parts.Length == 2:
+                _times.Add((DataField)field);
+                break;
+            case ("label", ColumnKind.Map):
+                Maps.Add((MapField)field);
+                break;
+            case ("label", ColumnKind.Text or ColumnKind.Integer):
+                Labels.Add(((DataField)field, name));
+                break;
+            case ("metric", ColumnKind.Real or ColumnKind.Integer):
+                Metrics.Add(((DataField)field, name));
+                break;
+            case ("ignore", _):
+                break;
+            default:
+                throw new InvalidDataException(
+                    $"\"{column}\" in --columns must be COLUMN:time for timestamps or integers, COLUMN:label[:NAME] for strings, integers or maps, "
+                    + "COLUMN:metric[:NAME] for numbers, or COLUMN:ignore");
+        }
+    }
+
+    private void Complete()
+    {
+        bool hasNames = PathLabels.ContainsKey(LabelNames.MetricName) || Labels.Any(label => label.Name == LabelNames.MetricName);
+        string? problem = _times.Count != 1 ? $"it needs one time column, and has {_times.Count}"
+            : Metrics.Count == 0 && Histogram is null ? "it has no column of values"
+            : hasNames && Metrics.Count > 1 ? $"it has a column of metric names, and {Metrics.Count} columns of values instead of one"
+            : Metrics.DistinctBy(metric => metric.Name).Count() < Metrics.Count ? "two columns have the same metric name"
+            : null;
+        if (problem is not null)
+        {
+            throw new InvalidDataException($"{problem}; describe the columns, {Example}");
+        }
+
+        if (hasNames && Metrics.Count == 1)
+        {
+            Metrics[0] = (Metrics[0].Field, null);
+        }
+    }
+}

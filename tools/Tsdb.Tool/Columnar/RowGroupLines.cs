@@ -1,0 +1,169 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using Parquet.Schema;
+using Tsdb.Model.Labels;
+using Entries = System.ArraySegment<System.ReadOnlyMemory<char>>;
+
+namespace Tsdb.Tool.Columnar;
+
+/// <summary>A row group in memory, which is imported as JSON lines. Used by one caller.</summary>
+internal sealed class RowGroupLines
+{
+    private const int MaxRowsPerLine = 10_000;
+    private const int MaxHistogramCharsPerLine = 1 << 20;
+
+    private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    private readonly List<(string Name, ReadOnlyMemory<char>[] Rows)> _labels = [];
+    private readonly List<(Entries[] Keys, Entries[] Values)> _maps = [];
+    private readonly List<(string? Name, double?[] Rows)> _metrics = [];
+    private readonly Dictionary<string, string> _pathLabels;
+    private readonly long[] _timesNs;
+    private ReadOnlyMemory<char>[] _histograms = [];
+
+    private RowGroupLines(long[] timesNs, Dictionary<string, string> pathLabels) => (_timesNs, _pathLabels) = (timesNs, pathLabels);
+
+    /// <summary>The number of rows.</summary>
+    public int Count => _timesNs.Length;
+
+    /// <summary>Reads the columns that have a role.</summary>
+    public static async Task<RowGroupLines> ReadAsync(ColumnReader columns, ColumnRoles roles, long? integerUnitNs)
+    {
+        var rows = new RowGroupLines(await columns.ReadTimesAsync(roles.Time, integerUnitNs), roles.PathLabels);
+        foreach ((DataField field, string name) in roles.Labels)
+        {
+            rows._labels.Add((name, await columns.ReadTextsAsync(field)));
+        }
+
+        foreach (MapField map in roles.Maps)
+        {
+            (Entries[] keys, Entries[] values) = (await columns.ReadEntriesAsync(map.Key), await columns.ReadEntriesAsync(map.Value));
+            rows._maps.Add(keys.Zip(values).All(row => row.First.Count == row.Second.Count)
+                ? (keys, values)
+                : throw new InvalidDataException($"the file is corrupt: the keys and values of the column \"{map.Name}\" do not match"));
+        }
+
+        foreach ((DataField field, string? name) in roles.Metrics)
+        {
+            rows._metrics.Add((name, await columns.ReadValuesAsync(field)));
+        }
+
+        rows._histograms = roles.Histogram is null ? [] : await columns.ReadTextsAsync(roles.Histogram);
+        return rows;
+    }
+
+    /// <summary>Writes consecutive rows that have the same labels, as a line per column of values.</summary>
+    /// <param name="start">The first row.</param>
+    /// <param name="output">Receives the lines.</param>
+    /// <returns>The row after them, and how many lines and samples were written.</returns>
+    /// <exception cref="JsonException">A histogram is not JSON.</exception>
+    public (int End, int Lines, int Samples) Write(int start, IBufferWriter<byte> output)
+    {
+        int end = start + 1;
+        for (long chars = 0; end < Count && end - start < MaxRowsPerLine && chars < MaxHistogramCharsPerLine && HaveSameLabels(start, end); end++)
+        {
+            chars += _histograms.Length == 0 ? 0 : _histograms[end].Length;
+        }
+
+        using var json = new Utf8JsonWriter(output, Options);
+        (int lines, int samples) = (0, 0);
+        foreach ((string? name, double?[] values) in _metrics)
+        {
+            WriteLine(name, "values", row => values[row] is not null, row => WriteValue(json, values[row]!.Value));
+        }
+
+        if (_histograms.Length > 0)
+        {
+            WriteLine(null, "histograms", row => !_histograms[row].IsEmpty, row => json.WriteRawValue(_histograms[row].ToString().ReplaceLineEndings(" ")));
+        }
+
+        return (end, lines, samples);
+
+        void WriteLine(string? name, string member, Func<int, bool> hasSample, Action<int> writeSample)
+        {
+            int[] rows = [.. Enumerable.Range(start, end - start).Where(hasSample)];
+            if (rows.Length == 0)
+            {
+                return;
+            }
+
+            json.WriteStartObject();
+            WriteLabels(json, name, start);
+            json.WriteStartArray(member);
+            Array.ForEach(rows, writeSample);
+            json.WriteEndArray();
+            json.WriteStartArray("timestamps"u8);
+            Array.ForEach(rows, row => json.WriteNumberValue(_timesNs[row]));
+            json.WriteEndArray();
+            json.WriteString("precision"u8, "ns"u8);
+            json.WriteEndObject();
+            json.Flush();
+            json.Reset();
+            output.Write("\n"u8);
+            (lines, samples) = (lines + 1, samples + rows.Length);
+        }
+    }
+
+    private static void WriteValue(Utf8JsonWriter json, double value)
+    {
+        if (double.IsFinite(value))
+        {
+            json.WriteNumberValue(value);
+        }
+        else
+        {
+            json.WriteStringValue(double.IsNaN(value) ? $"NaN:{BitConverter.DoubleToUInt64Bits(value):x16}" : value.ToString(CultureInfo.InvariantCulture));
+        }
+    }
+
+    private static bool AreEqual(Entries left, Entries right)
+    {
+        bool areEqual = left.Count == right.Count;
+        for (int i = 0; areEqual && i < left.Count; i++)
+        {
+            areEqual = left[i].Span.SequenceEqual(right[i].Span);
+        }
+
+        return areEqual;
+    }
+
+    private bool HaveSameLabels(int left, int right) =>
+        _labels.TrueForAll(label => label.Rows[left].Span.SequenceEqual(label.Rows[right].Span))
+        && _maps.TrueForAll(map => AreEqual(map.Values[left], map.Values[right]) && AreEqual(map.Keys[left], map.Keys[right]));
+
+    // A label that occurs twice is written twice, and the receiver rejects the line.
+    private void WriteLabels(Utf8JsonWriter json, string? metric, int row)
+    {
+        json.WriteStartObject("metric"u8);
+        WriteLabel(LabelNames.MetricName, metric);
+        foreach ((string name, string value) in _pathLabels)
+        {
+            WriteLabel(name, value);
+        }
+
+        foreach ((string name, ReadOnlyMemory<char>[] rows) in _labels)
+        {
+            WriteLabel(name, rows[row].Span);
+        }
+
+        foreach ((Entries[] keys, Entries[] values) in _maps)
+        {
+            for (int i = 0; i < keys[row].Count; i++)
+            {
+                WriteLabel(keys[row][i].Span, values[row][i].Span);
+            }
+        }
+
+        json.WriteEndObject();
+
+        void WriteLabel(ReadOnlySpan<char> name, ReadOnlySpan<char> value)
+        {
+            if (!value.IsEmpty)
+            {
+                json.WriteString(name, value);
+            }
+        }
+    }
+}

@@ -1,0 +1,137 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using System.Text.Json;
+using Tsdb.Ingest.Importing.JsonLines;
+using Tsdb.Model.Time;
+using Tsdb.Tool.Columnar;
+
+namespace Tsdb.Tool.Exporting;
+
+/// <summary>Converts the server's lossless export to a Parquet file as it arrives. Used once; <see cref="Samples"/> may be read concurrently.</summary>
+/// <param name="client">The server.</param>
+/// <param name="request">What to export.</param>
+/// <param name="file">The file. It is replaced only by a complete export.</param>
+internal sealed class ParquetExport(HttpClient client, ExportRequest request, FileInfo file)
+{
+    private const double MinWideInteger = 1L << 53;
+
+    private readonly JsonArrays _arrays = new();
+    private readonly List<string> _histograms = [];
+    private long _samples;
+
+    /// <summary>Samples received.</summary>
+    public long Samples => Interlocked.Read(ref _samples);
+
+    /// <summary>The values that are so large that they may be rounded integers.</summary>
+    public long WideValues { get; private set; }
+
+    /// <summary>What the server omitted; only releases up to 0.2.0 do.</summary>
+    public OmittedSamples Omitted { get; private set; } = OmittedSamples.None;
+
+    /// <summary>Exports everything.</summary>
+    /// <exception cref="IOException">A network or disk error.</exception>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        var download = new ExportDownload(client, file);
+        using HttpResponseMessage response = await download.PostAsync(
+            "api/v1/export", [.. request.Parameters([]), new("lossless", "true"), new("stale", "true")], cancellationToken);
+        Omitted = OmittedSamples.Of(response);
+        try
+        {
+            await using (FileStream output = download.Part.Create())
+            {
+                ParquetSampleWriter writer = await ParquetSampleWriter.CreateAsync(output, cancellationToken);
+                await CopyAsync(await response.Content.ReadAsStreamAsync(cancellationToken), writer, cancellationToken);
+                await writer.CompleteAsync(cancellationToken);
+                output.Flush(flushToDisk: true);
+            }
+
+            download.Complete();
+        }
+        finally
+        {
+            download.Part.Delete(); // it cannot be resumed
+        }
+    }
+
+    private async Task CopyAsync(Stream body, ParquetSampleWriter writer, CancellationToken cancellationToken)
+    {
+        PipeReader lines = PipeReader.Create(body, new StreamPipeReaderOptions(bufferSize: 1 << 20));
+        for (bool isAtEnd = false; !isAtEnd;)
+        {
+            ReadResult read = await lines.ReadAsync(cancellationToken);
+            ReadOnlySequence<byte> rest = read.Buffer;
+            while (rest.PositionOf((byte)'\n') is { } end)
+            {
+                ReadOnlySequence<byte> line = rest.Slice(0, end);
+                writer.BeginSeries(Parse(line.IsSingleSegment ? line.FirstSpan : line.ToArray()));
+                for (int i = 0; i < _arrays.Timestamps.Length; i++)
+                {
+                    Add(writer, i);
+                    if (writer.IsFull)
+                    {
+                        await writer.FlushAsync(cancellationToken);
+                    }
+                }
+
+                Interlocked.Add(ref _samples, _arrays.Timestamps.Length);
+                rest = rest.Slice(rest.GetPosition(1, end));
+            }
+
+            isAtEnd = read.IsCompleted;
+            Expect(!isAtEnd || rest.IsEmpty);
+            lines.AdvanceTo(rest.Start, rest.End);
+        }
+
+        await lines.CompleteAsync();
+    }
+
+    private void Add(ParquetSampleWriter writer, int index)
+    {
+        long timestampNs = unchecked((_arrays.Timestamps[index] * Timestamps.NsPerMillisecond) + (_arrays.Nanos.IsEmpty ? 0 : _arrays.Nanos[index]));
+        double? value = _histograms.Count == 0 ? _arrays.Values[index] : null;
+        WideValues += value is { } number && double.IsFinite(number) && Math.Abs(number) >= MinWideInteger ? 1 : 0;
+        writer.Add(timestampNs, value, value is null ? _histograms[index] : null);
+    }
+
+    // Returns the labels, and leaves the samples in the fields.
+    private Dictionary<string, string> Parse(ReadOnlySpan<byte> line)
+    {
+        _arrays.Clear();
+        _histograms.Clear();
+        ReadOnlySpan<byte> metric = [];
+        var cursor = new JsonCursor(line);
+        Expect(cursor.TryTake((byte)'{'));
+        do
+        {
+            Expect(cursor.TryTakeString(out ReadOnlySpan<byte> name) && cursor.TryTake((byte)':'));
+            Expect(name.SequenceEqual("metric"u8) ? cursor.TryTakeValue(out metric)
+                : name.SequenceEqual("values"u8) ? _arrays.TryTakeValues(ref cursor)
+                : name.SequenceEqual("timestamps"u8) ? _arrays.TryTakeTimestamps(ref cursor)
+                : name.SequenceEqual("nanos"u8) ? _arrays.TryTakeNanos(ref cursor)
+                : name.SequenceEqual("histograms"u8) ? TryTakeHistograms(ref cursor)
+                : cursor.TrySkipValue()); // the precision of an export is always milliseconds
+        }
+        while (cursor.TryTake((byte)','));
+        Expect(_arrays.Values.Length + _histograms.Count == _arrays.Timestamps.Length);
+        return JsonSerializer.Deserialize<Dictionary<string, string>>(metric)!;
+    }
+
+    private bool TryTakeHistograms(scoped ref JsonCursor cursor)
+    {
+        for (bool hasMore = cursor.TryTake((byte)'['); hasMore && cursor.TryTakeValue(out ReadOnlySpan<byte> text); hasMore = cursor.TryTake((byte)','))
+        {
+            _histograms.Add(System.Text.Encoding.UTF8.GetString(text));
+        }
+
+        return cursor.TryTake((byte)']');
+    }
+
+    private static void Expect(bool isValid)
+    {
+        if (!isValid)
+        {
+            throw new IOException("The server's response is truncated or is not an export of JSON lines.");
+        }
+    }
+}

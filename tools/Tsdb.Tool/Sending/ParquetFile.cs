@@ -1,0 +1,109 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using Parquet;
+using Tsdb.Ingest.Importing;
+using Tsdb.Ingest.LineProtocol;
+using Tsdb.Tool.Columnar;
+
+namespace Tsdb.Tool.Sending;
+
+/// <summary>Reads a Parquet file, one row group at a time, as chunks of JSON lines.</summary>
+/// <param name="name">The file's path.</param>
+/// <param name="parameters">The <see cref="ImportParameters"/> that the user has stated.</param>
+/// <param name="note">Receives notices for the user.</param>
+internal sealed class ParquetFile(string name, IReadOnlyDictionary<string, string> parameters, Action<string> note)
+{
+    private const int ChunkBytes = 4 << 20;
+    private const long MaxValuesPerRowGroup = 50_000_000; // at about 40 bytes each in memory
+
+    /// <summary>Reads the rows.</summary>
+    /// <exception cref="InvalidDataException">The file is corrupt or ambiguous.</exception>
+    public async IAsyncEnumerable<TextChunk> ReadAsync(Stream file, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        if (parameters.Keys.Except([ImportParameters.Columns, ImportParameters.Precision]).Any())
+        {
+            throw new InvalidDataException("of the options that describe a file, only --columns and --precision apply to Parquet");
+        }
+
+        await using ParquetReader reader = await DecodeAsync(() => ParquetReader.CreateAsync(file, cancellationToken: cancellationToken));
+        ColumnRoles roles = await DecodeAsync(async () =>
+        {
+            await DataChecksum.VerifyAsync(file, reader.CustomMetadata.GetValueOrDefault(DataChecksum.Key), cancellationToken);
+            return ColumnRoles.Of(reader.Schema.Fields, Path.GetFullPath(name), parameters.GetValueOrDefault(ImportParameters.Columns));
+        });
+        if (roles.PathLabels.Count > 0)
+        {
+            note($"{name}: labels from the path: {string.Join(", ", roles.PathLabels.Select(label => $"{label.Key}={label.Value}"))}");
+        }
+
+        long rowsBefore = 0;
+        foreach (ParquetRowGroupReader group in reader.RowGroups.Where(group => group.RowCount != 0))
+        {
+            if (group.RowGroup.Columns.Sum(column => Math.Abs((double)(column.MetaData?.NumValues ?? 0))) > MaxValuesPerRowGroup)
+            {
+                throw new InvalidDataException($"a row group has more than {MaxValuesPerRowGroup:N0} values; write the file with smaller row groups");
+            }
+
+            RowGroupLines rows = await DecodeAsync(() => RowGroupLines.ReadAsync(new ColumnReader(group, rowsBefore, cancellationToken), roles, UnitNs()));
+            for (int row = 0; row < rows.Count;)
+            {
+                if (TakeChunk(rows, rowsBefore, ref row) is { } chunk)
+                {
+                    yield return chunk;
+                }
+            }
+
+            rowsBefore += rows.Count;
+        }
+    }
+
+    // Parquet.Net reports corrupt input with whichever exception its decoders run into.
+    private static async Task<T> DecodeAsync<T>(Func<Task<T>> decode)
+    {
+        try
+        {
+            return await decode();
+        }
+        catch (Exception failure) when (failure is not (InvalidDataException or OperationCanceledException))
+        {
+            throw new InvalidDataException($"the file is truncated, corrupt, or not in a supported form of Parquet ({failure.Message.TrimEnd('.')})", failure);
+        }
+    }
+
+    private long? UnitNs() =>
+        parameters.TryGetValue(ImportParameters.Precision, out string? text) && LineProtocolPrecisions.TryParseV1(text, out LineProtocolPrecision unit)
+            ? LineProtocolPrecisions.NsPerUnit(unit)
+            : null;
+
+    // Null if the rows have no samples.
+    private TextChunk? TakeChunk(RowGroupLines rows, long rowsBefore, ref int row)
+    {
+        var text = new ArrayBufferWriter<byte>();
+        var firstRows = new List<long>();
+        long samples = 0;
+        while (row < rows.Count && text.WrittenCount < ChunkBytes)
+        {
+            long number = rowsBefore + row + 1;
+            try
+            {
+                (row, int lines, int count) = rows.Write(row, text);
+                firstRows.AddRange(Enumerable.Repeat(number, lines));
+                samples += count;
+            }
+            catch (JsonException failure)
+            {
+                throw new InvalidDataException($"a histogram of the series in row {number} is not JSON", failure);
+            }
+        }
+
+        if (samples == 0)
+        {
+            return null;
+        }
+
+        var chunk = TextChunk.Copy(text.WrittenSpan, firstRows.Count, samples);
+        chunk.Origin = new ChunkOrigin(name, 0, LineProtocolPrecision.Nanoseconds, null) { Format = ImportFormat.JsonLines, FirstRows = firstRows };
+        return chunk;
+    }
+}
