@@ -1,6 +1,7 @@
 using System.Net;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
@@ -138,6 +139,12 @@ internal sealed class S3Store(IAmazonS3 client, S3Address address) : IObjectStor
             or InvalidOperationException or InvalidDataException or ProcessAWSCredentialException) // the last three: a profile that the SDK cannot use
         {
             Exception cause = CauseOf(failure);
+            if (cause is AmazonServiceException { ErrorCode: "RequestTimeTooSkewed" })
+            {
+                // The SDK compensates for a wrong clock, but keeps its offset once the clock is right again, so that every later request would fail.
+                AWSConfigs.ManualClockCorrection = TimeSpan.Zero;
+            }
+
             throw new ObjectStoreException(
                 $"s3://{address.Bucket}/{key} could not be {operation}: {FirstSentenceOf(cause.Message)}. {HintFor(cause)}", failure)
             {

@@ -58,10 +58,11 @@ internal sealed class HttpExchange
     }
 
     /// <summary>Sends the response, or half of its body and then closes the connection.</summary>
-    public async Task RespondAsync(HttpStatusCode status, byte[] body, bool isAborted = false)
+    public async Task RespondAsync(HttpStatusCode status, byte[] body, bool isAborted = false, string? header = null)
     {
+        header = header is null ? "" : $"{header}\r\n";
         string length = status == HttpStatusCode.NoContent ? "" : $"Content-Length: {body.Length}\r\n";
-        await _stream.WriteAsync(Encoding.ASCII.GetBytes($"HTTP/1.1 {(int)status} {status}\r\n{length}\r\n"));
+        await _stream.WriteAsync(Encoding.ASCII.GetBytes($"HTTP/1.1 {(int)status} {status}\r\n{header}{length}\r\n"));
         await _stream.WriteAsync(body.AsMemory(0, isAborted ? body.Length / 2 : body.Length));
         if (isAborted)
         {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Security;
 using System.Security.Cryptography;
@@ -8,7 +9,7 @@ using System.Text;
 namespace Tsdb.Testing.S3;
 
 /// <summary>
-/// An in-process S3-compatible server with one bucket and the operations that backups need: put, get, list and delete of whole objects. It verifies the
+/// An in-process S3-compatible server with one bucket and the operations in use: put, list, delete, and get of objects and ranges. It verifies the
 /// signature and payload hash of every request, requires Content-MD5 like a bucket with Object Lock, and drops connections on demand. It also serves the STS
 /// actions that issue temporary credentials. Thread-safe.
 /// </summary>
@@ -65,6 +66,17 @@ public sealed class S3Server : IDisposable
 
     /// <summary>Given a request's method and key, returns true to never respond while keeping the connection open.</summary>
     public Func<string, string, bool> ShouldHang { get; set; } = (_, _) => false;
+
+    /// <summary>Given a request's method and key, returns true to respond with 503 SlowDown.</summary>
+    public Func<string, string, bool> ShouldThrottle { get; set; } = (_, _) => false;
+
+    /// <summary>How far the clock that signatures are checked against is ahead of the system clock.</summary>
+    public TimeSpan ClockOffset { get; set; }
+
+    /// <summary>True to send the whole object in response to a range request, as HTTP allows.</summary>
+    public bool IgnoresRanges { get; set; }
+
+    private DateTimeOffset SigningTime => TimeProvider.System.GetUtcNow() + ClockOffset;
 
     /// <inheritdoc/>
     public void Dispose()
@@ -128,13 +140,17 @@ public sealed class S3Server : IDisposable
         {
             await Sts.HandleAsync(exchange);
         }
-        else if (signature.Validate(exchange, TimeProvider.System.GetUtcNow(), Region) is { } fault)
+        else if (signature.Validate(exchange, SigningTime, Region) is { } fault)
         {
             await RejectAsync(exchange, HttpStatusCode.Forbidden, fault);
         }
         else if (exchange.Method == "PUT" && exchange.Headers.GetValueOrDefault("Content-MD5") != Md5Of(exchange.Body))
         {
             await RejectAsync(exchange, HttpStatusCode.BadRequest, "BadDigest");
+        }
+        else if (ShouldThrottle(exchange.Method, key))
+        {
+            await RejectAsync(exchange, HttpStatusCode.ServiceUnavailable, "SlowDown");
         }
         else if (path[0] != Bucket)
         {
@@ -172,7 +188,9 @@ public sealed class S3Server : IDisposable
                 await exchange.RespondAsync(HttpStatusCode.OK, Encoding.UTF8.GetBytes(List(exchange.Target)), isAborted);
                 break;
             case "GET" when Objects.TryGetValue(key, out byte[]? bytes):
-                await exchange.RespondAsync(HttpStatusCode.OK, bytes, isAborted);
+                await (exchange.Headers.TryGetValue("Range", out string? range) && !IgnoresRanges
+                    ? SendRangeAsync(exchange, bytes, RangeHeaderValue.Parse(range).Ranges.Single())
+                    : exchange.RespondAsync(HttpStatusCode.OK, bytes, isAborted));
                 break;
             case "GET":
                 await RejectAsync(exchange, HttpStatusCode.NotFound, "NoSuchKey");
@@ -181,6 +199,14 @@ public sealed class S3Server : IDisposable
                 await RejectAsync(exchange, HttpStatusCode.NotImplemented, "NotImplemented");
                 break;
         }
+    }
+
+    private Task SendRangeAsync(HttpExchange exchange, byte[] bytes, RangeItemHeaderValue range)
+    {
+        (int first, int last) = ((int)range.From!, (int)Math.Min(range.To!.Value, bytes.Length - 1));
+        return first > last
+            ? RejectAsync(exchange, HttpStatusCode.RequestedRangeNotSatisfiable, "InvalidRange")
+            : exchange.RespondAsync(HttpStatusCode.PartialContent, bytes[first..(last + 1)], header: $"Content-Range: bytes {first}-{last}/{bytes.Length}");
     }
 
     private string List(string target)
@@ -205,6 +231,6 @@ public sealed class S3Server : IDisposable
     private static string Md5Of(byte[] body) => Convert.ToBase64String(MD5.HashData(body));
 #pragma warning restore CA5351
 
-    private static Task RejectAsync(HttpExchange exchange, HttpStatusCode status, string code) =>
-        exchange.RespondAsync(status, Encoding.UTF8.GetBytes($"<Error><Code>{code}</Code><Message>Test server error: {code}.</Message></Error>"));
+    private Task RejectAsync(HttpExchange exchange, HttpStatusCode status, string code) => exchange.RespondAsync(
+        status, Encoding.UTF8.GetBytes($"<Error><Code>{code}</Code><Message>Test server error: {code}.</Message></Error>"), header: $"Date: {SigningTime:R}");
 }

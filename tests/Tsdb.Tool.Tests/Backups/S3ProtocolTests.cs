@@ -1,0 +1,83 @@
+using Tsdb.Model.Objects;
+using Tsdb.ObjectStorage;
+using Tsdb.Testing.S3;
+
+namespace Tsdb.Tool.Tests.Backups;
+
+/// <summary>The behavior of S3 that backups and the storage tier rely on: paged listings, throttling, ranges and clock skew.</summary>
+public sealed class S3ProtocolTests
+{
+    private static readonly byte[] Content = [0, 1, 2, 3, 4, 5, 6, 7];
+
+    private S3Server _server = null!;
+    private IObjectStore _store = null!;
+
+    [SetUp]
+    public async Task StartAsync()
+    {
+        _server = new S3Server();
+        _store = BackupHarness.Open(_server, options: new S3Options { Retries = 2 });
+        await _store.WriteAsync("a/0", Content, CancellationToken.None);
+    }
+
+    [TearDown]
+    public void Stop()
+    {
+        _store.Dispose();
+        _server.Dispose();
+    }
+
+    [Test]
+    public async Task List_SeveralPages_ReturnsAllObjects()
+    {
+        _server.PageSize = 2;
+        foreach (int name in Enumerable.Range(1, 4))
+        {
+            await _store.WriteAsync($"a/{name}", Content, CancellationToken.None);
+        }
+
+        Assert.That((await _store.ListAsync("a", CancellationToken.None)).Select(item => item.Name), Is.EqualTo((string[])["0", "1", "2", "3", "4"]));
+    }
+
+    [Test]
+    public async Task Open_Throttled_IsRetried()
+    {
+        int requests = 0;
+        _server.ShouldThrottle = (_, _) => ++requests == 1;
+
+        Assert.That((await ReadAsync(0, 8), requests), Is.EqualTo(("0001020304050607", 2)));
+    }
+
+    [TestCase(2, 3, "020304")]
+    [TestCase(6, 100, "0607")]
+    [TestCase(8, 1, "")]
+    public async Task Open_Range_EndsWithTheObject(int offset, int length, string expected) => Assert.That(await ReadAsync(offset, length), Is.EqualTo(expected));
+
+    [Test]
+    public async Task Open_RangeIgnored_Fails()
+    {
+        _server.IgnoresRanges = true;
+
+        await Assert.ThatAsync(() => ReadAsync(2, 3), Throws.TypeOf<ObjectStoreException>().With.Message.Contains("does not support range requests"));
+    }
+
+    [Test]
+    [NonParallelizable] // the SDK's clock correction is static
+    public async Task Open_ClockSkewedAndThenCorrected_Recovers()
+    {
+        _server.ClockOffset = TimeSpan.FromHours(2);
+        Assert.That(await ReadAsync(1, 1), Is.EqualTo("01"));
+
+        _server.ClockOffset = TimeSpan.Zero;
+        await Assert.ThatAsync(() => ReadAsync(1, 1), Throws.TypeOf<ObjectStoreException>().With.Message.EndsWith("Correct the system clock."));
+        Assert.That(await ReadAsync(1, 1), Is.EqualTo("01"));
+    }
+
+    private async Task<string> ReadAsync(int offset, int length)
+    {
+        await using Stream range = await _store.OpenAsync("a/0", offset, length, CancellationToken.None);
+        using var copy = new MemoryStream();
+        await range.CopyToAsync(copy);
+        return Convert.ToHexString(copy.ToArray());
+    }
+}
