@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using Tsdb.EndToEnd.Tests.Sharding;
 using Tsdb.Testing.Processes;
 

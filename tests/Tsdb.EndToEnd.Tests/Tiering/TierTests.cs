@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Text;
-using System.Text.Json;
 using Tsdb.EndToEnd.Tests.Sharding;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;

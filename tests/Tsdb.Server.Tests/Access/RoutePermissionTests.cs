@@ -69,6 +69,8 @@ public sealed class RoutePermissionTests
             POST /api/v1/admin/tenants admin
             PUT /api/v1/admin/tenants admin
             GET /api/v1/admin/tenants/defaults admin
+            POST /api/v1/admin/tier/forget admin
+            POST /api/v1/admin/tier/sync admin
             DELETE /api/v1/admin/tokens admin
             GET /api/v1/admin/tokens admin
             POST /api/v1/admin/tokens admin

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Reflection;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Tsdb.AspNetCore.Configuration;
@@ -53,6 +54,9 @@ public sealed partial class EverySettingTests
         ["Query:LogFile"] = "queries.log",
         ["Storage:RetentionRules"] = "{env=\"dev\"} 7d",
         ["Storage:RollupRules"] = "{env=\"prod\"} 5m 2y",
+        ["Storage:TierUrl"] = "s3://bucket/tsdb",
+        ["Storage:TierEndpoint"] = "http://store.example:8333",
+        ["Storage:TierRegion"] = "eu-central-1",
     };
 
     // These settings only relax the validation of another setting, so they do not appear in the options.
@@ -66,6 +70,11 @@ public sealed partial class EverySettingTests
         ["Write:UdpDatabase"] = ["--write-udp-listen", "127.0.0.1:1"],
         ["Write:UdpPrecision"] = ["--write-udp-listen", "127.0.0.1:1"],
         ["Write:UdpToken"] = ["--write-udp-listen", "127.0.0.1:1"],
+        ["Storage:TierAfter"] = ["--storage-tier-url", "s3://bucket/tsdb"],
+        ["Storage:TierEndpoint"] = ["--storage-tier-url", "s3://bucket/tsdb"],
+        ["Storage:TierRegion"] = ["--storage-tier-url", "s3://bucket/tsdb"],
+        ["Storage:TierCacheBytes"] = ["--storage-tier-url", "s3://bucket/tsdb"],
+        ["Storage:TierGrace"] = ["--storage-tier-url", "s3://bucket/tsdb"],
         ["Cluster:Witness"] = ["--cluster-join", "first:9202"],
         ["Oidc:Audience"] = ["--oidc-authority", "https://login.example/"],
         ["Oidc:RightsClaim"] = ["--oidc-authority", "https://login.example/"],
@@ -149,7 +158,7 @@ public sealed partial class EverySettingTests
         ServerOptions or ClusterOptions or HttpOptions or WriteOptions or OtlpReceiverOptions or Ingest.Otlp.OtlpOptions or QueryOptions
             or MonitoringOptions or Storage.StorageOptions => string.Join(
             ';',
-            value.GetType().GetProperties()
+            value.GetType().GetProperties(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
                 .Where(property => property.Name != nameof(ServerOptions.InEffect)).Select(property => TextOf(property.GetValue(value)))),
         _ => value.ToString()!,
     };

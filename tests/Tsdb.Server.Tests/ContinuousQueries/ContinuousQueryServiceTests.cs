@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Tsdb.Server.Tests.Endpoints.Influx;
 using Tsdb.Server.Tests.Tenants;
 using Tsdb.Testing.Logging;
@@ -26,7 +27,7 @@ public sealed class ContinuousQueryServiceTests
         await harness.RestartAsync(whileDown: () => Task.Delay(TimeSpan.FromSeconds(2)));
 
         await ExpectWindowsAsync(TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() - first);
-        Assert.That((await harness.AdministerAsync("GET /metrics")).Text, Does.Match("continuous_query_runs_total.*outcome=\"ok\""));
+        await ExpectRunAsync(async () => (await harness.AdministerAsync("GET /metrics")).Text, "ok");
 
         async Task<string> RowsAsync(string query) => InfluxRequests.RowsOf(await harness.SendAsync(secret, $"POST /query?db=d&epoch=s&q={query}"));
 
@@ -48,6 +49,12 @@ public sealed class ContinuousQueryServiceTests
             () => Task.FromResult(logging.Logger.Messages.Any(entry => entry.Message.Contains("will be retried: total on d: ", StringComparison.Ordinal))),
             Eventually.MaxWait,
             () => "The failure was not logged.");
-        Assert.That((await server.GetAsync("/metrics")).Text, Does.Match("continuous_query_runs_total.*outcome=\"error\""));
+        await ExpectRunAsync(async () => (await server.GetAsync("/metrics")).Text, "error");
     }
+
+    // A run is counted only after its effects are visible.
+    private static Task ExpectRunAsync(Func<Task<string>> scrape, string outcome) => Eventually.HoldsAsync(
+        async () => Regex.IsMatch(await scrape(), $"continuous_query_runs_total.*outcome=\"{outcome}\""),
+        Eventually.MaxWait,
+        () => $"No run was counted as {outcome}.");
 }

@@ -1,8 +1,5 @@
 using Tsdb.Model.Errors;
 using Tsdb.Model.Objects;
-using Tsdb.Model.Placement;
-using Tsdb.Model.Reading;
-using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Tiering;
 using Tsdb.Testing.Files;

@@ -3,7 +3,6 @@ using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
-using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Tests.Engine;
 using Tsdb.Storage.Tests.Schema;

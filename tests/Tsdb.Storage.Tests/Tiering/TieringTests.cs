@@ -1,7 +1,4 @@
 using Tsdb.Model.Errors;
-using Tsdb.Model.Objects;
-using Tsdb.Model.Matching;
-using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Tiering.Store;

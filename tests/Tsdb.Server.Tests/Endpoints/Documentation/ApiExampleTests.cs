@@ -13,9 +13,12 @@ public sealed class ApiExampleTests
         "exemplars":[{"timeUnixNano":"1700000000000000000","asDouble":1.5,"traceId":"5b8efff798038103d269b633813fc60c"}]}]}}]}]}]}
         """;
 
-    // These need a multi-node cluster, so only their error responses are checked.
+    // These need more than one node, so only their error responses are checked.
     private static readonly string[] ExpectedToFail =
-        [.. ((string[])["promote", "drain", "remove", "recover", "move", "decommission"]).Select(verb => $"POST /api/v1/admin/cluster/{verb}")];
+    [
+        .. ((string[])["promote", "drain", "remove", "recover", "move", "decommission"]).Select(verb => $"POST /api/v1/admin/cluster/{verb}"),
+        "POST /api/v1/admin/tier/forget",
+    ];
 
     private static readonly string[] Queries =
     [
@@ -37,7 +40,7 @@ public sealed class ApiExampleTests
             """);
         await using ServerProcess server = await ServerProcess.StartAsync(
             directory["data"], "--otlp-listen", "none", "--allow-anonymous", "--query-timeout", "1h", "--cluster-init", "--cluster-listen", "127.0.0.1:0",
-            "--prometheus-config", directory["prometheus.yml"]);
+            "--prometheus-config", directory["prometheus.yml"], "--storage-tier-url", directory["tier"]);
         Client = server.Client;
         Document = await ApiDocument.OfAsync(Client);
 
