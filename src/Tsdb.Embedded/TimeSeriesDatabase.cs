@@ -90,6 +90,8 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// <summary>The parser of text formats, for the server's Pushgateway endpoint, which validates a whole body before it writes.</summary>
     internal ImportWriter Importer => Open.Import;
 
+    internal TimeSeriesDatabaseOptions Options => _options;
+
     internal OpenDatabase Open => _state.Open is var root && _tenant is null ? root : _tenant!; // throws once the database is closed
 
     private OpenDatabase Root => _tenant is null ? Open : throw new InvalidOperationException("Not available on a tenant view: use the root database.");

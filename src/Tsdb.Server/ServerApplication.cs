@@ -25,7 +25,6 @@ using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Query;
-using Tsdb.Query.Analysis;
 using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Clustering;

@@ -61,7 +61,7 @@ public sealed class DirectoryLayeringTests
             "Endpoints/Documentation", "Endpoints", "Endpoints/Read", "Endpoints/RemoteWrite", "Endpoints/Otlp", "Endpoints/Influx/Encoders",
             "Endpoints/Influx", "Endpoints/Status", "Endpoints/Admin", "Endpoints/Operations", "Endpoints/Import", "Endpoints/Export",
             "Live", "Endpoints/Streaming",
-            "Endpoints/Setup",
+            "Endpoints/Setup", "Application", "Metrics", TypeUse.Root,
         ],
         ["Tsdb.Server"] =
         [

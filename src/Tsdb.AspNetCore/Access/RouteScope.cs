@@ -1,5 +1,3 @@
-using Tsdb.AspNetCore.Tenants;
-
 namespace Tsdb.AspNetCore.Access;
 
 /// <summary>Whose data a route reads or changes.</summary>

@@ -16,6 +16,9 @@ internal record EndpointOptions
 
     public required Storage.StorageOptions Storage { get; init; }
 
+    /// <summary>True in an application, which has no tenants, access tokens, cluster, scraping or API reference.</summary>
+    public bool IsApplication { get; init; }
+
     /// <summary>True if the ruler API is served.</summary>
     public virtual bool HasRulesApi => false;
 }

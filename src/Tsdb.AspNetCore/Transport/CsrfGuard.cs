@@ -16,11 +16,13 @@ internal sealed class CsrfGuard
 
     private readonly HashSet<string> _names = new(StringComparer.OrdinalIgnoreCase) { Localhost };
     private readonly HashSet<string> _trusted; // origins, and names with or without a port
+    private readonly bool _isApplication;
 
     /// <summary>Collects the server's names.</summary>
     public CsrfGuard(EndpointOptions options)
     {
         _trusted = new HashSet<string>(options.Http.TrustedOrigins, StringComparer.OrdinalIgnoreCase);
+        _isApplication = options.IsApplication;
         _names.UnionWith(_trusted);
         foreach (string name in new[] { Environment.MachineName, Dns.GetHostName() })
         {
@@ -67,7 +69,10 @@ internal sealed class CsrfGuard
             "" or "none" => IsAddressOf(request.Host, page) || request.Headers["X-Forwarded-Host"].Any(hosts => IsForwardedFor(hosts, page)),
             _ => false,
         };
-        if (!isSameOrigin || !IsOwnName(page.Host))
+
+        // A browser sends an application's credentials only to the host that they are for, so a page under a rebound name is anonymous.
+        bool isSignedIn = _isApplication && request.HttpContext.User.Identity is { IsAuthenticated: true };
+        if (!isSameOrigin || !(isSignedIn || IsOwnName(page.Host)))
         {
             string reason = isSameOrigin ? $"{page.Host} is not a known host name of this server" : "it is not this server's origin";
             throw Rejection(

@@ -18,6 +18,9 @@ internal sealed class ProtobufWriter
     /// <summary>What was written; valid until the next write.</summary>
     public ReadOnlySpan<byte> Written => _bytes.WrittenSpan;
 
+    /// <inheritdoc cref="Written"/>
+    public ReadOnlyMemory<byte> WrittenMemory => _bytes.WrittenMemory;
+
     /// <summary>How many bytes were written.</summary>
     public int Length => _bytes.WrittenCount;
 

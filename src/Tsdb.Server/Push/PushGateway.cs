@@ -1,5 +1,4 @@
 using Tsdb.AspNetCore.Access;
-using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;

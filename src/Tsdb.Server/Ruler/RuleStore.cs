@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Tsdb.AspNetCore.Access;
-using Tsdb.AspNetCore.Tenants;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Samples;

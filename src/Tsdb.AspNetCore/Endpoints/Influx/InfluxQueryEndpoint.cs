@@ -8,6 +8,7 @@ using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.InfluxQL;
+using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.Query.Syntax;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx;
@@ -76,6 +77,11 @@ internal sealed class InfluxQueryEndpoint(
         Task AuthorizeAndRunAsync(HttpContext _)
         {
             guard.Check(context, needed);
+            if (continuousQueries is null && script.Statements.Any(statement => statement is CreateContinuousQueryStatement))
+            {
+                throw new RequestException(StatusCodes.Status400BadRequest, "Nothing was run: an application does not run continuous queries.");
+            }
+
             return script.ChangesData ? cluster.ServeAtPrimaryAsync(context, _ => RunAsync(context, text, script)) : RunAsync(context, text, script);
         }
     }

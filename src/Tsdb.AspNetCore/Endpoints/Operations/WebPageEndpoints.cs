@@ -1,12 +1,13 @@
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Routing.Patterns;
 using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Errors;
 
 namespace Tsdb.AspNetCore.Endpoints.Operations;
 
 /// <summary>Serves the web UI at <c>/</c> and its assets: the build of <c>Ui</c>, or the plain page in <c>wwwroot</c> if there is none.</summary>
-internal sealed class WebPageEndpoints : IEndpoint
+internal sealed class WebPageEndpoints(EndpointOptions options) : IEndpoint
 {
     private const string Built = "page/";
     private const string Plain = "wwwroot/";
@@ -49,16 +50,18 @@ internal sealed class WebPageEndpoints : IEndpoint
 
     private static Task Redirect(HttpContext context, string query)
     {
-        context.Response.Redirect($"{context.Request.PathBase}/{query}");
+        string path = context.Request.Path.ToUriComponent().TrimEnd('/');
+        context.Response.Redirect($"{context.Request.PathBase}{path[..path.LastIndexOf('/')]}/{query}"); // the page is the parent of each link
         return Task.CompletedTask;
     }
 
-    private static Task ServePageAsync(HttpContext context)
+    private Task ServePageAsync(HttpContext context)
     {
         // The page uses relative URLs, so a path prefix needs a trailing slash.
-        if (!context.Request.Path.HasValue)
+        if (context.Request.Path.Value?.EndsWith('/') != true)
         {
-            return Redirect(context, context.Request.QueryString.ToString());
+            context.Response.Redirect($"{context.Request.PathBase}{context.Request.Path}/{context.Request.QueryString}");
+            return Task.CompletedTask;
         }
 
         // The page displays untrusted data such as label values, so only its own script may run, and Trusted Types block HTML injection. The nonce lets the
@@ -68,7 +71,8 @@ internal sealed class WebPageEndpoints : IEndpoint
             $"style-src 'self' 'nonce-{nonce}'; style-src-attr 'unsafe-inline'";
         context.Response.Headers.CacheControl = "no-cache";
         context.Response.ContentType = "text/html; charset=utf-8";
-        string page = new WebPageFile((IsBuilt ? Built : Plain) + Index).ReadText();
+        string page = new WebPageFile((IsBuilt ? Built : Plain) + Index).ReadText()
+            .Replace("HOST_KIND", options.IsApplication ? "application" : "server", StringComparison.Ordinal);
         return context.Response.WriteAsync(page.Replace("STYLE_NONCE", nonce, StringComparison.Ordinal), context.RequestAborted);
     }
 }

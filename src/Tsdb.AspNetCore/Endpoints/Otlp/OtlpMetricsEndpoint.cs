@@ -14,7 +14,8 @@ using Tsdb.Storage.Telemetry;
 namespace Tsdb.AspNetCore.Endpoints.Otlp;
 
 /// <summary><c>POST /v1/metrics</c>: receives OTLP metrics, also at the paths that Prometheus and VictoriaMetrics use.</summary>
-internal sealed partial class OtlpMetricsEndpoint(IDatabaseHost host, EndpointOptions options, TimeProvider time, ILogger<OtlpMetricsEndpoint> logger) : IEndpoint
+internal sealed partial class OtlpMetricsEndpoint(IDatabaseHost host, EndpointOptions options, TimeProvider time, ILogger<OtlpMetricsEndpoint> logger)
+    : IEndpoint
 {
     /// <summary>The path that OpenTelemetry exporters append to a base URL.</summary>
     public const string Path = "/v1/metrics";

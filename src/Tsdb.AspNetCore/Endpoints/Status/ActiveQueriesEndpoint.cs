@@ -5,7 +5,6 @@ using Tsdb.AspNetCore.Endpoints.Documentation;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Queries;
-using Tsdb.AspNetCore.Tenants;
 
 namespace Tsdb.AspNetCore.Endpoints.Status;
 
@@ -19,7 +18,9 @@ internal sealed class ActiveQueriesEndpoint(ActiveQueries queries, IAccessPolicy
         .Documented("Status", "Lists active queries", "Queries that are queued, running or sending their response, oldest first.");
 
     private Task HandleAsync(HttpContext context) => Envelope.WriteAsync(
-        context, [.. queries.List().Where(query => access.CanMonitor(context, query.Description.Tenant)).Select(Describe)], DatabaseStatusJson.Default.ActiveQueries);
+        context,
+        [.. queries.List().Where(query => access.CanMonitor(context, query.Description.Tenant)).Select(Describe)],
+        DatabaseStatusJson.Default.ActiveQueries);
 
     private ActiveQuery Describe(RunningQuery query) => new(
         query.Id,

@@ -3,7 +3,7 @@ using ZstdSharp;
 namespace Tsdb.AspNetCore.Transport.Requests;
 
 /// <summary>Wraps a decompression stream and converts its errors to 400 responses. Owns the stream. Read-only.</summary>
-internal sealed class DecoderStream(Stream decoder, string encoding) : Stream
+internal class DecoderStream(Stream decoder, string encoding) : Stream
 {
     /// <inheritdoc/>
     public override bool CanRead => true;

@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using System.IO.Pipelines;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http.Features;
@@ -46,7 +45,7 @@ internal sealed class RequestBody : IAsyncDisposable
         Stream? decoder = encoding.ToLowerInvariant() switch
         {
             "" or "identity" => null,
-            "gzip" or "x-gzip" => new GZipStream(context.Request.Body, CompressionMode.Decompress),
+            "gzip" or "x-gzip" => StrictGzipStream.Open(context.Request.Body),
             "zstd" => OpenZstd(context.Request.Body),
             _ => throw new RequestException(
                 StatusCodes.Status415UnsupportedMediaType, $"The Content-Encoding \"{encoding}\" is not supported; use gzip, zstd or identity."),

@@ -91,6 +91,6 @@ internal sealed class RequestMemory(HttpContext context) : IDisposable
     private RequestBudget OpenBudget()
     {
         context.Response.RegisterForDispose(this);
-        return context.RequestServices.GetRequiredService<RequestBudget>();
+        return context.Features.Get<RequestBudget>() ?? context.RequestServices.GetRequiredService<RequestBudget>(); // an application sets the feature
     }
 }

@@ -1,8 +1,7 @@
-using System.ComponentModel;
-using System.Text.Json.Serialization;
 using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Endpoints;
 using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Endpoints.Status;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Tenants;
@@ -32,16 +31,6 @@ internal sealed class AccessStatusEndpoint(AccessPolicy access, TenantTable tena
             access.CanReadServerStatus(context),
             context.User.Identity?.AuthenticationType == BrowserSignIn.CookieScheme,
             browsers.IsEnabled);
-        return Envelope.WriteAsync(context, status, StatusJson.Default.Access);
+        return Envelope.WriteAsync(context, status, DatabaseStatusJson.Default.Access);
     }
 }
-
-[Description("The caller's identity and permissions.")]
-internal sealed record AccessStatus(
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] string? Name,
-    string Allow,
-    string Tenant,
-    string[] Tenants,
-    [property: Description("False if the caller is restricted to specific tenants.")] bool WholeServer,
-    [property: Description("True for a browser that signed in at the identity provider.")] bool SignedIn,
-    [property: Description("True if browsers can sign in at /login.")] bool CanSignIn);

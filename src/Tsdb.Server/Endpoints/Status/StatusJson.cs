@@ -4,7 +4,6 @@ namespace Tsdb.Server.Endpoints.Status;
 
 /// <summary>Serializes status responses. Each entry is also a named schema in the OpenAPI document.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
-[JsonSerializable(typeof(AccessStatus), TypeInfoPropertyName = "Access")]
 [JsonSerializable(typeof(ClusterStatusResponse), TypeInfoPropertyName = "ClusterStatus")]
 [JsonSerializable(typeof(ClusterNodeStatus), TypeInfoPropertyName = "ClusterNode")]
 [JsonSerializable(typeof(YamlConfiguration), TypeInfoPropertyName = "Configuration")]

@@ -94,7 +94,8 @@ public sealed partial class ApiDocumentTests
         var described = _document.Operations.SelectMany(entry => _document.ParametersOf(entry.Operation)).Distinct().ToArray();
         string[] read =
         [
-            .. from file in Directory.GetFiles(Path.Combine(RepositoryPaths.Root, "src/Tsdb.Server/Endpoints"), "*.cs", SearchOption.AllDirectories)
+            .. from project in (string[])["src/Tsdb.Server", "src/Tsdb.AspNetCore"]
+               from file in Directory.GetFiles(Path.Combine(RepositoryPaths.Root, project, "Endpoints"), "*.cs", SearchOption.AllDirectories)
                from match in ParameterRead().Matches(File.ReadAllText(file))
                select match.Groups[1].Value,
         ];

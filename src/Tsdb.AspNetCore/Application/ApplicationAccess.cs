@@ -1,0 +1,57 @@
+using Microsoft.AspNetCore.Authorization;
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Access.Guarding;
+using Tsdb.AspNetCore.Tenants;
+using Tsdb.AspNetCore.Transport.Requests;
+
+namespace Tsdb.AspNetCore.Application;
+
+/// <summary>Authorization in an application, which decides who may call. The <see cref="TsdbEndpointOptions"/> of a route decide what. Immutable.</summary>
+internal sealed class ApplicationAccess(IHostEnvironment environment) : IAccessPolicy
+{
+    /// <summary>Rejects a request that may not use its route. The application's authorization must have run already.</summary>
+    /// <exception cref="RequestException">The request is rejected.</exception>
+    public void Check(HttpContext context)
+    {
+        if (!environment.IsDevelopment() && !HasAuthorization(context.GetEndpoint()!.Metadata) && LocalRequests.WhyNotLocal(context) is { } reason)
+        {
+            throw new RequestException(
+                StatusCodes.Status403Forbidden,
+                $"Only local requests are served, and this one is not: {reason}. Call RequireAuthorization or AllowAnonymous on the result of MapTsdb.");
+        }
+
+        var policy = RoutePolicy.Of(context);
+        AccessRights rights = RightsOf(context);
+        if (!rights.HasFlag(policy.Permission) && (rights & policy.OtherPermissions) == 0)
+        {
+            string option = policy.Permission == AccessRights.Write ? nameof(TsdbEndpointOptions.AllowWrites) : nameof(TsdbEndpointOptions.AllowAdmin);
+            throw new RequestException(StatusCodes.Status403Forbidden, $"This route is disabled: set {option} in the options of MapTsdb.");
+        }
+
+        // As on a server without tenants, Grafana's header is ignored except for deletions.
+        if ((policy.Permission == AccessRights.Admin || context.Request.Headers.ContainsKey(TenantRequests.OwnHeader))
+            && context.Request.NamedTenant() is { } named && named != context.Tenant().Name)
+        {
+            throw new RequestException(StatusCodes.Status404NotFound, $"Unknown tenant {named}: an application serves only the default tenant.");
+        }
+    }
+
+    /// <inheritdoc/>
+    public AccessRights RightsOf(HttpContext context) => context.GetEndpoint()!.Metadata.GetRequiredMetadata<TsdbEndpointOptions>().Rights;
+
+    /// <inheritdoc/>
+    public bool CanReadServerStatus(HttpContext context) => true;
+
+    /// <inheritdoc/>
+    public bool CanMonitor(HttpContext context, Tenant? tenant) => true;
+
+    /// <inheritdoc/>
+    public bool StillAllows(HttpContext context) => true;
+
+    /// <inheritdoc/>
+    public string? NameCaller(HttpContext context) => context.User.Identity is { IsAuthenticated: true } user ? $"User {user.Name}" : null;
+
+    // A fallback policy is no decision about these routes: it usually admits every customer who has signed in.
+    private static bool HasAuthorization(EndpointMetadataCollection metadata) =>
+        metadata.Any(item => item is IAuthorizeData or AuthorizationPolicy or IAuthorizationRequirementData or IAllowAnonymous);
+}

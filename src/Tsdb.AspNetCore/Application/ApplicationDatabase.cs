@@ -1,0 +1,65 @@
+using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Hosting;
+using Tsdb.AspNetCore.Tenants;
+using Tsdb.Embedded;
+using Tsdb.Model.Errors;
+
+namespace Tsdb.AspNetCore.Application;
+
+/// <summary>An application's database: one tenant on one node, which the host opens and closes. Safe for concurrent use.</summary>
+internal sealed class ApplicationDatabase(TimeSeriesDatabase database, EndpointOptions options) : IDatabaseHost, IClusterView
+{
+    /// <inheritdoc/>
+    public bool IsReady => database.IsOpen;
+
+    /// <inheritdoc/>
+    public TimeSeriesDatabase Database => IsReady ? database : throw new UnavailableException("The database is not open.", TimeSpan.FromSeconds(1));
+
+    /// <inheritdoc/>
+    public EndpointOptions Options => options;
+
+    /// <inheritdoc/>
+    public bool IsSharded => false;
+
+    /// <inheritdoc/>
+    public bool HasSamples => true;
+
+    /// <inheritdoc/>
+    public string? NodeName => null;
+
+    /// <inheritdoc/>
+    public string? UnreadyReason => null;
+
+    /// <inheritdoc/>
+    public string? StaleReason => null;
+
+    /// <inheritdoc/>
+    public TimeSeriesDatabase For(HttpContext context) => Database;
+
+    /// <inheritdoc/>
+    public TimeSeriesDatabase For(Tenant tenant, bool allowsPartial = false) => Database;
+
+    /// <inheritdoc/>
+    public TimeSeriesDatabase ReadableFor(HttpContext context) => Database;
+
+    /// <inheritdoc/>
+    public bool AllowsPartial(HttpContext context) => false;
+
+    /// <inheritdoc/>
+    public void ThrowIfNotReady()
+    {
+        if (Database.Outage is { } outage)
+        {
+            throw outage;
+        }
+    }
+
+    /// <inheritdoc/>
+    public Task ServeAtPrimaryAsync(HttpContext context, RequestDelegate local) => local(context);
+
+    /// <inheritdoc/>
+    public Task ReplicateAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public Task<string> SnapshotNodeAsync(bool withHead, CancellationToken cancellationToken) => Database.SnapshotAsync(withHead, cancellationToken);
+}

@@ -1,0 +1,14 @@
+using System.ComponentModel;
+using System.Text.Json.Serialization;
+
+namespace Tsdb.AspNetCore.Endpoints.Status;
+
+[Description("The caller's identity and permissions.")]
+internal sealed record AccessStatus(
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] string? Name,
+    string Allow,
+    string Tenant,
+    string[] Tenants,
+    [property: Description("False if the caller is restricted to specific tenants.")] bool WholeServer,
+    [property: Description("True for a browser that signed in at the identity provider.")] bool SignedIn,
+    [property: Description("True if browsers can sign in at /login.")] bool CanSignIn);

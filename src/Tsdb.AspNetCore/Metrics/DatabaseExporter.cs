@@ -1,0 +1,48 @@
+using OpenTelemetry;
+using OpenTelemetry.Metrics;
+using Tsdb.Embedded;
+using Tsdb.Ingest.Otlp;
+using Tsdb.Storage.Telemetry;
+
+namespace Tsdb.AspNetCore.Metrics;
+
+/// <summary>Writes each export as an OTLP request, so that names, labels and metadata are those of the receiver. The SDK calls it from one thread.</summary>
+internal sealed partial class DatabaseExporter(TimeSeriesDatabase database, ILogger logger) : BaseExporter<Metric>
+{
+    private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
+
+    private readonly OtlpRequestWriter _request = new();
+    private readonly LogThrottle _failures = new(database.Options.TimeProvider, LogInterval);
+    private readonly LogThrottle _rejections = new(database.Options.TimeProvider, LogInterval);
+
+    /// <inheritdoc/>
+    public override ExportResult Export(in Batch<Metric> batch)
+    {
+        try
+        {
+            // The SDK's interface is synchronous, and its reader has a thread of its own.
+            OtlpReport report = database.WriteOtlpAsync(_request.Write(ParentProvider.GetResource(), batch)).AsTask().GetAwaiter().GetResult();
+            if (report.Message.Length > 0 && _rejections.IsDue())
+            {
+                LogRejected(logger, report.RejectedPoints, report.Message);
+            }
+
+            return report.RejectedPoints == 0 ? ExportResult.Success : ExportResult.Failure;
+        }
+        catch (Exception error) // the SDK would report it only to its event source
+        {
+            if (_failures.IsDue())
+            {
+                LogFailed(logger, error);
+            }
+
+            return ExportResult.Failure;
+        }
+    }
+
+    [LoggerMessage(1, LogLevel.Error, "Cannot store the application's metrics; the next interval retries. Logged at most once per minute")]
+    private static partial void LogFailed(ILogger logger, Exception error);
+
+    [LoggerMessage(2, LogLevel.Warning, "The application's metrics were stored with {Count} data points rejected: {Reason}. Logged at most once per minute")]
+    private static partial void LogRejected(ILogger logger, long count, string reason);
+}

@@ -1,0 +1,37 @@
+using Tsdb.AspNetCore;
+using Tsdb.AspNetCore.Metrics;
+using Tsdb.Embedded;
+
+#pragma warning disable IDE0130 // by convention, DI extension methods use the container's namespace
+namespace Microsoft.Extensions.DependencyInjection;
+#pragma warning restore IDE0130
+
+/// <summary>Records the metrics of a process in its database.</summary>
+public static class TsdbMetricsServiceCollectionExtensions
+{
+    /// <summary>
+    /// Stores the <c>System.Diagnostics.Metrics</c> instruments of this process at each interval and at shutdown, under the names and labels that the OTLP
+    /// receiver gives them. The application's own OpenTelemetry setup, if it has one, is not affected.
+    /// </summary>
+    /// <param name="services">The container's services.</param>
+    /// <param name="configure">Sets the options.</param>
+    /// <returns>The same service collection, for chaining.</returns>
+    /// <exception cref="InvalidOperationException"><c>AddTimeSeriesDatabase</c> was not called before.</exception>
+    public static IServiceCollection AddTsdbMetrics(this IServiceCollection services, Action<TsdbMetricsOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+
+        // The host stops its services in reverse order, and the last export needs an open database.
+        if (!services.Any(service => service.ServiceType == typeof(TimeSeriesDatabase)))
+        {
+            throw new InvalidOperationException("AddTsdbMetrics needs a database: call AddTimeSeriesDatabase first.");
+        }
+
+        services.AddOptions<TsdbMetricsOptions>()
+            .Configure(options => configure?.Invoke(options))
+            .Validate(
+                options => options.Interval >= TimeSpan.FromMilliseconds(10) && options.Interval <= TimeSpan.FromDays(1),
+                "The Interval of AddTsdbMetrics must be between 10 ms and 1 day.");
+        return services.AddHostedService<MetricsRecorder>();
+    }
+}

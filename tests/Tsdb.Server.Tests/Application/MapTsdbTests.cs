@@ -1,0 +1,169 @@
+using System.IO.Compression;
+using System.Net;
+using System.Net.WebSockets;
+using System.Security.Claims;
+using Microsoft.AspNetCore.Authentication.Cookies;
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Tsdb.Server.Tests.Application;
+
+public sealed class MapTsdbTests
+{
+    private const string Remote = "Test-Peer: 203.0.113.7";
+    private const string Operator = "Test-Role: ops";
+
+    private TestApplication _app = null!;
+
+    [OneTimeSetUp]
+    public async Task StartAsync()
+    {
+        _app = await TestApplication.StartAsync(
+            builder =>
+            {
+                builder.Configuration["Tsdb:Write:MaxLineProtocolBytes"] = "1MiB";
+                builder.Services.AddResponseCompression().AddDataProtection().UseEphemeralDataProtectionProvider();
+                builder.Services.AddAuthentication(CookieAuthenticationDefaults.AuthenticationScheme).AddCookie();
+                builder.Services.AddAuthorizationBuilder()
+                    .AddPolicy("ops", policy => policy.RequireRole("ops"))
+                    .SetFallbackPolicy(new AuthorizationPolicyBuilder().RequireAssertion(_ => true).Build());
+            },
+            app =>
+            {
+                app.Use(Impersonate).UsePathBase("/shop").UseResponseCompression().UseRouting().UseAuthorization();
+                app.MapTsdb("/tsdb");
+                app.MapTsdb("/open").AllowAnonymous();
+                app.MapGroup("/ops").RequireAuthorization("ops").MapTsdb("/tsdb", options => options.AllowWrites = options.AllowAdmin = true);
+                app.MapFallback(() => "the application's page");
+            });
+        Assert.That(await _app.SendAsync("POST /ops/tsdb/write?db=home", "room,name=attic temperature=21.5", Operator), Is.EqualTo("204 "));
+    }
+
+    [OneTimeTearDown]
+    public async Task StopAsync() => await _app.DisposeAsync();
+
+    // The requests of Grafana's Prometheus and InfluxDB data sources, and of the web UI.
+    [TestCase("POST /tsdb/api/v1/query", "query=1%2B1&time=4", "[4,\"2\"]")]
+    [TestCase("POST /tsdb/api/v1/query", "query=room_temperature", "\"21.5\"")]
+    [TestCase("POST /tsdb/api/v1/query_range", "query=vector(7)&start=0&end=1000&step=1", "[1000,\"7\"]")]
+    [TestCase("POST /tsdb/api/v1/series", "match[]=room_temperature", "attic")]
+    [TestCase("POST /tsdb/api/v1/labels", "", "\"name\"")]
+    [TestCase("POST /tsdb/api/v1/query_exemplars", "query=room_temperature", "success")]
+    [TestCase("GET /tsdb/api/v1/label/__name__/values", null, "room_temperature")]
+    [TestCase("GET /tsdb/api/v1/metadata", null, "success")]
+    [TestCase("GET /tsdb/api/v1/status/buildinfo", null, "\"version\":\"3.")]
+    [TestCase("GET /tsdb/api/v1/status/access", null, "\"allow\":\"read\"")]
+    [TestCase("GET /tsdb/api/v1/status/tsdb", null, "room_temperature")]
+    [TestCase("GET /tsdb/api/v1/status/storage", null, "logBytes")]
+    [TestCase("GET /tsdb/api/v1/stream/poll?query=room_temperature&step=100ms", null, "21.5")]
+    [TestCase("GET /tsdb/query?db=home&q=SELECT temperature FROM room", null, "21.5")]
+    [TestCase("GET /shop/tsdb/", null, "<title>")]
+    public async Task Read_FromLoopback_IsServed(string request, string? body, string expected) =>
+        Assert.That(await _app.SendAsync(request, body), Does.StartWith("200").And.Contain(expected));
+
+    [TestCase("GET /tsdb?query=up", "302 /tsdb/?query=up")]
+    [TestCase("GET /shop/tsdb", "302 /shop/tsdb/")]
+    [TestCase("GET /shop/tsdb/graph?g0.expr=up", "302 /shop/tsdb/?query=up")]
+    [TestCase("GET /tsdb/api/v1/rules", "404 {")]
+    [TestCase("GET /tsdb/api/v1/query?query=(", "400 {\"status\":\"error\"")]
+    [TestCase("GET /orders", "200 the application's page")]
+    public async Task Request_OtherPaths_AreRedirectedOrRejected(string request, string expected) =>
+        Assert.That(await _app.SendAsync(request), Does.StartWith(expected));
+
+    [TestCase(Remote)]
+    [TestCase("X-Forwarded-For: 203.0.113.7")]
+    [TestCase("Host: shop.example")]
+    public async Task Read_NotLocal_NeedsAPolicyOtherThanTheFallback(string header)
+    {
+        Assert.That(await _app.SendAsync("GET /tsdb/api/v1/labels", null, header), Does.StartWith("403").And.Contain("RequireAuthorization"));
+        Assert.That(await _app.SendAsync("GET /tsdb/", null, header), Does.StartWith("403"));
+        Assert.That(await _app.SendAsync("GET /open/api/v1/labels", null, header), Does.StartWith("200"));
+        Assert.That(await _app.SendAsync("GET /ops/tsdb/api/v1/labels", null, header), Does.StartWith("302").And.Contain("Login"));
+        Assert.That(await _app.SendAsync("GET /ops/tsdb/api/v1/labels", null, header, Operator), Does.StartWith("200"));
+    }
+
+    [Test]
+    public async Task Read_NotLocalInDevelopment_IsServed()
+    {
+        await using TestApplication app = await TestApplication.StartAsync(_ => { }, host => host.MapTsdb(), "Development");
+        Assert.That(await app.SendAsync("GET /tsdb/api/v1/labels", null, "X-Forwarded-For: 203.0.113.7"), Does.StartWith("200"));
+    }
+
+    [TestCase("POST /tsdb/write", "a b=1", "AllowWrites")]
+    [TestCase("POST /tsdb/v1/metrics", "", "AllowWrites")]
+    [TestCase("POST /tsdb/api/v1/admin/tsdb/delete_series", "match[]=room_temperature", "AllowAdmin")]
+    [TestCase("POST /tsdb/query", "db=home&q=DROP MEASUREMENT room", "admin permission")]
+    public async Task Change_WithoutOptIn_IsRejected(string request, string body, string expected) =>
+        Assert.That(await _app.SendAsync(request, body), Does.StartWith("403").And.Contain(expected));
+
+    [Test]
+    public async Task Delete_WithOptIn_DeletesOnlyForTheSameOriginAndTenant()
+    {
+        const string Delete = "POST /ops/tsdb/api/v1/admin/tsdb/delete_series?match[]=old_level";
+        await _app.SendAsync("POST /ops/tsdb/write", "old level=1", Operator);
+
+        Assert.That(await _app.SendAsync(Delete, null, Operator, "Origin: https://other.example"), Does.StartWith("403").And.Contain("Cross-origin"));
+        Assert.That(await _app.SendAsync(Delete, null, Operator, "X-Scope-OrgID: other"), Does.StartWith("404"));
+        Assert.That(await _app.SendAsync("GET /tsdb/api/v1/query?query=old_level"), Does.Contain("old_level"));
+        Assert.That(await _app.SendAsync(Delete, null, Operator, "Host: shop.example", "Origin: https://shop.example"), Is.EqualTo("204 "));
+        Assert.That(await _app.SendAsync("GET /tsdb/api/v1/query?query=old_level"), Does.Not.Contain("old_level"));
+    }
+
+    [Test]
+    public async Task Write_LargeBody_IsLimitedByTheConfiguration()
+    {
+        string lines = string.Concat(Enumerable.Range(0, 20_000).Select(i => $"large value={i} {1_700_000_000_000_000_000 + i}\n"));
+        Assert.That(await _app.SendAsync("POST /ops/tsdb/write", lines, Operator), Is.EqualTo("204 "));
+        Assert.That(await _app.SendAsync("POST /ops/tsdb/write", lines + lines, Operator), Does.StartWith("413").And.Contain("Write:MaxLineProtocolBytes"));
+    }
+
+    [Test]
+    public async Task CreateContinuousQuery_WhichNothingWouldRun_IsRejected() => Assert.That(
+        await _app.SendAsync("POST /ops/tsdb/query", "q=CREATE CONTINUOUS QUERY c ON home BEGIN SELECT max(a) INTO b FROM c GROUP BY time(1m) END", Operator),
+        Does.StartWith("400").And.Contain("does not run continuous queries"));
+
+    [Test]
+    public async Task Query_BehindCompressionMiddleware_IsCompressedOnce()
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, "/tsdb/api/v1/query_range?query=vector(7)&start=0&end=999&step=1");
+        request.Headers.Add("Accept-Encoding", "gzip");
+        using HttpResponseMessage response = await _app.Client.SendAsync(request);
+        using var reader = new StreamReader(new GZipStream(await response.Content.ReadAsStreamAsync(), CompressionMode.Decompress));
+        Assert.That(await reader.ReadToEndAsync(), Does.Contain("[999,\"7\"]"));
+    }
+
+    [Test]
+    public async Task Stream_OverWebSocket_SendsResults()
+    {
+        using var socket = new ClientWebSocket();
+        await socket.ConnectAsync(new Uri($"ws://{_app.Client.BaseAddress!.Authority}/tsdb/api/v1/stream?query=room_temperature&step=100ms"), default);
+        byte[] message = new byte[4096];
+        WebSocketReceiveResult received = await socket.ReceiveAsync(message, default);
+        Assert.That(System.Text.Encoding.UTF8.GetString(message, 0, received.Count), Does.Contain("21.5"));
+    }
+
+    [TestCase("Tsdb:Query:QueueLength", "many", "must be 0 to 100000")]
+    [TestCase("Tsdb:Query:Timeout", "5s", "AddTimeSeriesDatabase")]
+    public async Task MapTsdb_BadSetting_NamesIt(string key, string value, string expected) => await Assert.ThatAsync(
+        () => TestApplication.StartAsync(builder => builder.Configuration[key] = value, app => app.MapTsdb()),
+        Throws.InvalidOperationException.With.Message.Contain(key).And.Message.Contain(expected));
+
+    // Stands in for a remote peer and for the application's sign-in.
+    private static Task Impersonate(HttpContext context, RequestDelegate next)
+    {
+        if (context.Request.Headers["Test-Peer"] is [{ } peer])
+        {
+            context.Connection.RemoteIpAddress = IPAddress.Parse(peer);
+        }
+
+        if (context.Request.Headers["Test-Role"] is [{ } role])
+        {
+            context.User = new ClaimsPrincipal(new ClaimsIdentity([new Claim(ClaimTypes.Role, role)], "Test"));
+        }
+
+        return next(context);
+    }
+}
