@@ -28,7 +28,7 @@ internal sealed class MetricsRecorder(
         MeterProviderBuilder builder = Sdk.CreateMeterProviderBuilder()
             .SetResourceBuilder(resource)
             .AddMeter([.. settings.Meters])
-            .AddView(instrument => excluded.Any(pattern => Matches(pattern, instrument)) ? MetricStreamConfiguration.Drop : null)
+            .AddView(instrument => ViewOf(instrument, excluded))
             .AddReader(new PeriodicExportingMetricReader(new DatabaseExporter(database, logger), (int)settings.Interval.TotalMilliseconds));
         settings.ConfigureProvider?.Invoke(builder);
         _provider = builder.Build();
@@ -56,6 +56,12 @@ internal sealed class MetricsRecorder(
 
     /// <summary>Exports once more, and stops listening.</summary>
     public void Dispose() => Interlocked.Exchange(ref _provider, null)?.Dispose();
+
+    // The SDK preallocates 2,000 tag sets (150 KB) per instrument, and the GC's budget grows with the live heap. The runtime's gauges have at most 5.
+    private static MetricStreamConfiguration? ViewOf(Instrument instrument, string[] excluded) =>
+        excluded.Any(pattern => Matches(pattern, instrument)) ? MetricStreamConfiguration.Drop
+        : instrument is { IsObservable: true, Meter.Name: "System.Runtime" } ? new MetricStreamConfiguration { CardinalityLimit = 32 }
+        : null;
 
     private static bool Matches(string pattern, Instrument instrument) =>
         FileSystemName.MatchesSimpleExpression(pattern, instrument.Meter.Name) || FileSystemName.MatchesSimpleExpression(pattern, instrument.Name);

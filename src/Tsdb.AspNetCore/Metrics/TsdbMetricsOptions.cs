@@ -14,10 +14,11 @@ public sealed class TsdbMetricsOptions
     public IList<string> Meters { get; } = ["*"];
 
     /// <summary>
-    /// The names of meters and instruments to omit, in which <c>*</c> matches any text. Default: the database's own meters, and the instruments of
-    /// ASP.NET Core that cost CPU time in each request but add little to <c>http.server.request.duration</c>.
+    /// The names of meters and instruments to omit, in which <c>*</c> matches any text. Default: the database's own meters, .NET's private ones, and the
+    /// instruments of ASP.NET Core that cost CPU time in each request but add little to <c>http.server.request.duration</c>.
     /// </summary>
-    public IList<string> Excluded { get; } = ["Tsdb", "Tsdb.*", "aspnetcore.memory_pool.*", "aspnetcore.routing.match_attempts", "kestrel.queued_requests"];
+    public IList<string> Excluded { get; } =
+        ["Tsdb", "Tsdb.*", "Private.*", "aspnetcore.memory_pool.*", "aspnetcore.routing.match_attempts", "kestrel.queued_requests"];
 
     /// <summary>Configures OpenTelemetry's SDK further, such as its views, resource and exemplar filter. Default: none.</summary>
     public Action<MeterProviderBuilder>? ConfigureProvider { get; set; }
