@@ -20,6 +20,7 @@ public sealed class ProjectReferenceTests
         ["Tsdb.Monitoring"] = ["Tsdb.Rules"],
         ["Tsdb.AspNetCore"] = ["Tsdb.Embedded"],
         ["Tsdb.Server"] = ["Tsdb.AspNetCore", "Tsdb.Monitoring", "Tsdb.ObjectStorage", "Tsdb.Cluster", "Tsdb.Embedded"],
+        ["Tsdb.Aspire.Hosting"] = [],
         ["Tsdb.Tool"] = ["Tsdb.Monitoring", "Tsdb.ObjectStorage", "Tsdb.Embedded", "Tsdb.Storage"],
     };
 
