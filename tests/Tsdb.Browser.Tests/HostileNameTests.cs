@@ -41,7 +41,7 @@ public sealed class HostileNameTests : WebPageTest
         await ExpectPlainTextAsync(Page.Locator(".history"), "<img src=x");
         await Link("Explore labels").ClickAsync();
         await ExpectPlainTextAsync(Page.Locator(".cards"), Value);
-        await Link("Storage").First.ClickAsync();
+        await Link("Cardinality").First.ClickAsync();
         await ExpectPlainTextAsync(Field("Series count by metric name"), Name);
 
         await NavigateAsync($"?query={Uri.EscapeDataString($"{{`{Name}`, `{Label}`=\"othr\"}}")}");

@@ -59,6 +59,7 @@ public sealed class JourneyTests : WebPageTest
         await Expect(Page.Locator(".chip")).ToHaveTextAsync(["instance=127.0.0.1:19100", "job=node"]);
         await Expect(Page.Locator("th")).ToHaveTextAsync(["Visible", "cpu", "mode", "Min", "Mean", "Max", "Last"]);
         await WaitUntilAsync("isPainted('--series-0') && isPainted('--series-7')");
+        await Expect(Rows.Locator("td:nth-child(3)")).ToContainTextAsync(["idle", "idle", "user", "user", "system", "system"]); // the largest first
 
         await HoverAsync(0.5f);
         await Expect(Tooltip).ToContainTextAsync(new Regex("^2026-11-24 10:40:00 UTC.*and 8 more$"));
@@ -77,7 +78,7 @@ public sealed class JourneyTests : WebPageTest
         string[] legend = await HideAndZoomAsync();
         Assert.That(await LegendAsync(), Is.EqualTo(legend));
 
-        await Rows.First.GetByRole(AriaRole.Checkbox).UncheckAsync();
+        await Rows.Nth(2).GetByRole(AriaRole.Checkbox).UncheckAsync();
         legend = await LegendAsync();
         await Page.GoBackAsync();
         await Expect(TimeRange).ToHaveValueAsync("2026-11-24 10:25 to 10:55");
@@ -243,11 +244,16 @@ public sealed class JourneyTests : WebPageTest
         return legend;
     }
 
-    /// <summary>Returns the labels, style and visibility of the first 10 legend rows.</summary>
+    /// <summary>Returns the labels, style and visibility of the first 10 legend rows by mode. The default order depends on the time range.</summary>
     private async Task<string[]> LegendAsync()
     {
         await Expect(Rows.Nth(9)).ToBeAttachedAsync();
+        if (await Page.Locator("th[aria-sort]").CountAsync() == 0)
+        {
+            await Button("mode").ClickAsync();
+        }
+
         return await Rows.EvaluateAllAsync<string[]>(
-            "rows => rows.slice(0, 10).map(row => row.querySelector('input').checked + row.querySelector('button').outerHTML)");
+            "rows => rows.slice(0, 10).map(row => row.querySelector('input').checked + row.querySelector('button').outerHTML).sort()");
     }
 }

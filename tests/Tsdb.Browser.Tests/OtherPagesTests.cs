@@ -8,7 +8,7 @@ namespace Tsdb.Browser.Tests;
 public sealed class OtherPagesTests : WebPageTest
 {
     [Test]
-    public async Task Storage_DrillDown_OpensLabelsThenGraph()
+    public async Task Cardinality_DrillDown_OpensLabelsThenGraph()
     {
         await OpenAsync("?page=storage" + HalfHour);
         await Field("Series count by metric name").GetByText("node_cpu_seconds_total").ClickAsync();
@@ -50,9 +50,12 @@ public sealed class OtherPagesTests : WebPageTest
     public async Task TokensAndTenants_CreatedInUi_ControlAccess()
     {
         using var directory = new TemporaryDirectory();
-        await using ServerProcess server = await ServerProcess.StartAsync(directory.Path);
+        await using ServerProcess server = await ServerProcess.StartAsync(directory["data"], "--storage-tier-url", directory["tier"]);
         string address = server.Client.BaseAddress!.AbsoluteUri;
-        await OpenAsync(address + "?page=server&tab=tenants");
+        await OpenAsync(address + "?page=server");
+        await Expect(Field("Storage tier")).ToContainTextAsync("0 blocks");
+        await CheckAppearanceAsync("tier");
+        await Link("Tenants").ClickAsync();
         await Button("New tenant").ClickAsync();
         await Field("Name").FillAsync("shop");
         await Field("Series").FillAsync("10");
@@ -76,16 +79,29 @@ public sealed class OtherPagesTests : WebPageTest
         string tenantSecret = await CreateTokenAsync("clerk", "shop");
         await CheckAppearanceAsync("tokens");
 
-        await OpenAsync(address + "?query=orders", new() { HttpCredentials = new() { Username = "any", Password = tenantSecret } });
+        ExpectConsoleErrors("status of 401");
+        await OpenAsync(address + "?query=orders");
+        await SignInAsync("wrong");
+        await Expect(Notice).ToContainTextAsync("The token is unknown or has been revoked.");
+        await CheckAppearanceAsync("sign-in");
+        await SignInAsync(tenantSecret);
         await Expect(Status).ToContainTextAsync("1 series");
-        (string, string)[] pages = [("Storage", "orders"), ("Activity", "No active queries"), ("Connect", "OrgID: shop"), ("Server", "Limit: 4")];
+        await Page.ReloadAsync();
+        await Expect(Status).ToContainTextAsync("1 series");
+        await NavigateAsync("?query=orders&range=1m&live=1s");
+        await WaitUntilAsync("performance.getEntries().filter(entry => entry.name.endsWith('/query_range') && entry.responseStatus === 200).length >= 3");
+        Assert.That(Page.Url, Does.Not.Contain(tenantSecret));
+        (string, string)[] pages = [("Cardinality", "orders"), ("Activity", "No active queries"), ("Connect", "OrgID: shop"), ("Server", "Limit: 4")];
         foreach ((string page, string text) in pages)
         {
             await Link(page).ClickAsync();
             await ExpectTextAsync(text);
         }
 
-        await OpenAsync(address + "?page=server&tab=tokens", new() { HttpCredentials = new() { Username = "any", Password = adminSecret } });
+        await NavigateAsync("?page=server&tab=tokens");
+        await Button("Sign out").ClickAsync();
+        await Field("Stay signed in on this device").CheckAsync();
+        await SignInAsync(adminSecret);
         await Rows.Filter(new() { HasText = "clerk" }).GetByText("Revoke").ClickAsync();
         await Dialog.Locator("[type=submit]").ClickAsync();
         await Expect(Rows).ToHaveCountAsync(1);
@@ -94,6 +110,15 @@ public sealed class OtherPagesTests : WebPageTest
         await Dialog.Locator("input").FillAsync("shop");
         await Button("Delete tenant").ClickAsync();
         await Expect(Rows).ToHaveCountAsync(1);
+
+        // A lasting session outlives the tab's storage, until its token stops working.
+        await Page.EvaluateAsync("sessionStorage.clear()");
+        await Page.ReloadAsync();
+        await Expect(Rows).ToHaveCountAsync(1);
+        await Page.EvaluateAsync("localStorage.setItem('tsdb.token/', 'revoked')");
+        await Page.ReloadAsync();
+        await Expect(Notice).ToContainTextAsync("Signed out");
+        Assert.That(await Page.EvaluateAsync<bool>("'tsdb.token/' in localStorage"), Is.False);
         await ClosePageAsync();
     }
 
@@ -146,6 +171,12 @@ public sealed class OtherPagesTests : WebPageTest
     {
         using HttpResponseMessage created = await server.Client.PostAsync("/api/v1/admin/cluster/token", null);
         return JsonElement.Parse(await created.Content.ReadAsStringAsync()).GetProperty("data").GetProperty("token").GetString()!;
+    }
+
+    private async Task SignInAsync(string secret)
+    {
+        await Field("Access token").FillAsync(secret);
+        await Button("Sign in").ClickAsync();
     }
 
     private async Task<string> CreateTokenAsync(string name, string? tenant)

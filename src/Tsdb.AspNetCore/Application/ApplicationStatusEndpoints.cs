@@ -28,7 +28,7 @@ internal sealed class ApplicationStatusEndpoints(IAccessPolicy access) : IEndpoi
         string tenant = context.Tenant().Name;
         string rights = AccessRightsText.Of(access.RightsOf(context));
         var status = new AccessStatus(
-            context.User.Identity?.Name, rights, tenant, [tenant], WholeServer: false, SignedIn: false, CanSignIn: false);
+            context.User.Identity?.Name, rights, tenant, [tenant], WholeServer: false, SignedIn: false, CanSignIn: false, AcceptsTokens: false);
         return Envelope.WriteAsync(context, status, DatabaseStatusJson.Default.Access);
     }
 }

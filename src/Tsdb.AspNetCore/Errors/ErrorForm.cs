@@ -34,7 +34,9 @@ internal abstract class ErrorForm
 
         if (failure.Status == StatusCodes.Status401Unauthorized)
         {
-            response.Headers.WWWAuthenticate = "Basic realm=\"TsdbServer\""; // browsers then prompt for the token as a password
+            // Some clients send a password only after a Basic challenge. A browser would prompt for it, so a page that has its own form gets Bearer.
+            string scheme = context.Request.Headers.XRequestedWith == "XMLHttpRequest" ? "Bearer" : "Basic";
+            response.Headers.WWWAuthenticate = $"{scheme} realm=\"TsdbServer\"";
         }
 
         SetHeaders(response, failure);

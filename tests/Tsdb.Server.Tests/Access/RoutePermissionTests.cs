@@ -6,13 +6,14 @@ namespace Tsdb.Server.Tests.Access;
 
 public sealed class RoutePermissionTests
 {
-    /// <summary>Lists every method and path of a server, with the permission that it requires.</summary>
+    /// <summary>Lists every method and path of a server, with the permission that it requires. The files of the web UI need none.</summary>
     internal static IEnumerable<(string Method, string Path, string Permission, RouteScope Scope)> Of(RunningServer server) =>
         from endpoint in server.Endpoints
         let path = "/" + endpoint.RoutePattern.RawText!.TrimStart('/')
         from method in endpoint.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? ["GET"]
         where method is not "HEAD" and not "OPTIONS" and not "CONNECT"
         let policy = endpoint.Metadata.GetRequiredMetadata<RoutePolicy>()
+        where !policy.HasSignInForm
         orderby path, method
         select (method, path, AccessRightsText.Of(policy.Permission), policy.Scope);
 
@@ -24,6 +25,17 @@ public sealed class RoutePermissionTests
         application.MapGet("/forgotten", _ => Task.CompletedTask);
 
         Assert.That(() => RoutePolicy.RequireForAll(application), Throws.InvalidOperationException.With.Message.EndsWith("RoutePolicy: HTTP: GET /forgotten."));
+    }
+
+    [Test]
+    public async Task RoutesWithSignInForm_AreOnlyPageRedirectsAndAssets()
+    {
+        await using RunningServer server = await RunningServer.StartAsync();
+
+        IEnumerable<string> paths =
+            from endpoint in server.Endpoints where endpoint.Metadata.GetRequiredMetadata<RoutePolicy>().HasSignInForm select endpoint.RoutePattern.RawText;
+
+        Assert.That(paths, Has.All.Match(@"^/(|graph|query|targets|rules|alerts|assets/.+|.+\.(js|css|svg))$"));
     }
 
     [Test]

@@ -14,6 +14,7 @@ internal sealed class WebPageEndpoints(EndpointOptions options) : IEndpoint
     private const string Index = "index.html";
 
     private static readonly bool IsBuilt = WebPageFile.Resources.Contains(Built + Index);
+    private static readonly RoutePolicy Policy = RoutePolicy.AnyReader with { HasSignInForm = IsBuilt };
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
@@ -29,7 +30,7 @@ internal sealed class WebPageEndpoints(EndpointOptions options) : IEndpoint
         routes.Map(RoutePatternFactory.Parse("/query", null, new RouteValueDictionary { ["link"] = new PrometheusLink() }), RedirectToPage)
             .WithOrder(-1)
             .ExcludeFromDescription()
-            .WithMetadata(new HttpMethodMetadata([HttpMethods.Get]), RoutePolicy.AnyReader, ErrorForm.Plain);
+            .WithMetadata(new HttpMethodMetadata([HttpMethods.Get]), Policy, ErrorForm.Plain);
         foreach (string directory in new[] { Built, Plain })
         {
             foreach (string resource in WebPageFile.Resources.Where(name => name.StartsWith(directory, StringComparison.Ordinal) && name != directory + Index))
@@ -39,7 +40,7 @@ internal sealed class WebPageEndpoints(EndpointOptions options) : IEndpoint
         }
 
         void MapGet(string path, RequestDelegate handler) =>
-            routes.MapGet(path, handler).ExcludeFromDescription().WithMetadata(RoutePolicy.AnyReader, ErrorForm.Plain);
+            routes.MapGet(path, handler).ExcludeFromDescription().WithMetadata(Policy, ErrorForm.Plain);
     }
 
     private static Task RedirectToPage(HttpContext context)

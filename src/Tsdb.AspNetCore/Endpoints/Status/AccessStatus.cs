@@ -11,4 +11,5 @@ internal sealed record AccessStatus(
     string[] Tenants,
     [property: Description("False if the caller is restricted to specific tenants.")] bool WholeServer,
     [property: Description("True for a browser that signed in at the identity provider.")] bool SignedIn,
-    [property: Description("True if browsers can sign in at /login.")] bool CanSignIn);
+    [property: Description("True if browsers can sign in at /login.")] bool CanSignIn,
+    [property: Description("True if an access token can change the caller's permissions.")] bool AcceptsTokens);

@@ -11,6 +11,7 @@ import "./styles/monitoring.css";
 import { effect } from "@preact/signals";
 import { render } from "preact";
 import { App } from "./frame/App";
+import { followResults } from "./pages/query/model/exemplars";
 import { followUrl } from "./pages/query/model/runner";
 import { isDark } from "./state/preferences";
 
@@ -20,4 +21,5 @@ effect(() => {
 
 // Start the query from the URL while the page is rendering.
 followUrl();
+followResults();
 render(<App />, document.body);

@@ -13,7 +13,9 @@ internal sealed class AccessMiddleware(
     public Task InvokeAsync(HttpContext context)
     {
         var policy = RoutePolicy.Of(context);
-        if (policy.Permission == AccessRights.None)
+
+        // With an identity provider, a page request must be rejected, because that starts the sign-in.
+        if (policy.Permission == AccessRights.None || (policy.HasSignInForm && !browsers.IsEnabled))
         {
             return next(context);
         }

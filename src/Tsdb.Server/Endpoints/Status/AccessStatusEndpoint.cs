@@ -30,7 +30,8 @@ internal sealed class AccessStatusEndpoint(AccessPolicy access, TenantTable tena
             names,
             access.CanReadServerStatus(context),
             context.User.Identity?.AuthenticationType == BrowserSignIn.CookieScheme,
-            browsers.IsEnabled);
+            browsers.IsEnabled,
+            access.IsEnforced && access.HasTokens);
         return Envelope.WriteAsync(context, status, DatabaseStatusJson.Default.Access);
     }
 }

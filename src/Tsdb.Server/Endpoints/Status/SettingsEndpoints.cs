@@ -13,7 +13,7 @@ using Tsdb.Server.Monitoring;
 
 namespace Tsdb.Server.Endpoints.Status;
 
-/// <summary><c>/api/v1/status/config</c> and <c>/api/v1/status/flags</c>: the effective settings, as YAML and by option name.</summary>
+/// <summary><c>/api/v1/status/config</c>, <c>flags</c> and <c>settings</c>: the effective settings as YAML, by flag, and with descriptions.</summary>
 internal sealed class SettingsEndpoints(IClusterHost cluster, MonitoringHost? monitoring = null) : IEndpoint
 {
     private static readonly JsonSerializerOptions Quoted = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -30,7 +30,17 @@ internal sealed class SettingsEndpoints(IClusterHost cluster, MonitoringHost? mo
         routes.MapGet("/api/v1/status/flags", context => Envelope.WriteAsync(context, Flags(), StatusJson.Default.Flags))
             .WithMetadata(RoutePolicy.ServerStatus, ErrorForm.Prometheus)
             .Documented("Status", "Returns the effective settings by flag", "A map from command-line flags, without leading dashes, to their values.");
+        routes.MapGet("/api/v1/status/settings", context => Envelope.WriteAsync(context, Described(), StatusJson.Default.Settings))
+            .WithMetadata(RoutePolicy.ServerStatus, ErrorForm.Prometheus)
+            .Documented("Status", "Returns the effective settings with descriptions", "The flag, value, default and description of each setting.");
     }
+
+    private DescribedSetting[] Described() =>
+    [
+        .. from entry in Shown
+           let setting = entry.Setting
+           select new DescribedSetting(setting.Option, string.Join(',', entry.Values), setting.DefaultRule ?? setting.DefaultText, setting.Description),
+    ];
 
     private Dictionary<string, string> Flags() => Shown.ToDictionary(entry => entry.Setting.Option.TrimStart('-'), entry => string.Join(',', entry.Values));
 
@@ -60,3 +70,6 @@ internal sealed class SettingsEndpoints(IClusterHost cluster, MonitoringHost? mo
 
 [Description("The effective settings.")]
 internal sealed record YamlConfiguration(string Yaml);
+
+[Description("A setting and its effective value.")]
+internal sealed record DescribedSetting(string Flag, string Value, string Default, [property: Description("Markdown.")] string Description);

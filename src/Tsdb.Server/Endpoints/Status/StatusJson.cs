@@ -8,5 +8,6 @@ namespace Tsdb.Server.Endpoints.Status;
 [JsonSerializable(typeof(ClusterNodeStatus), TypeInfoPropertyName = "ClusterNode")]
 [JsonSerializable(typeof(YamlConfiguration), TypeInfoPropertyName = "Configuration")]
 [JsonSerializable(typeof(Dictionary<string, string>), TypeInfoPropertyName = "Flags")]
+[JsonSerializable(typeof(DescribedSetting[]), TypeInfoPropertyName = "Settings")]
 [JsonSerializable(typeof(RuntimeInfo))]
 internal sealed partial class StatusJson : JsonSerializerContext;

@@ -100,7 +100,7 @@ public sealed class OperationsTests
             "/write", "/api/v2/write", "/api/v1/write", "/query", "/ping", "/health", "/api/v1/query", "/api/v1/query_range", "/api/v1/explain",
             "/v1/metrics", "/api/v1/otlp/v1/metrics", "/opentelemetry/v1/metrics", "/api/v1/series", "/api/v1/labels",
             "/api/v1/label/{name}/values", "/api/v1/status/buildinfo", "/api/v1/status/tsdb", "/api/v1/status/config", "/api/v1/status/flags",
-            "/api/v1/status/storage", "/api/v1/status/tier", "/api/v1/admin/tier/sync", "/api/v1/admin/tier/forget",
+            "/api/v1/status/storage", "/api/v1/status/settings", "/api/v1/status/tier", "/api/v1/admin/tier/sync", "/api/v1/admin/tier/forget",
             "/api/v1/status/runtimeinfo", "/api/v1/status/active_queries", "/api/v1/admin/tsdb/compact", "/api/v1/admin/tsdb/snapshot",
             "/api/v1/admin/tsdb/delete_series", "/api/v1/admin/tsdb/clean_tombstones",
             "/api/v1/status/cluster", "/api/v1/admin/cluster/token", "/api/v1/admin/cluster/promote",

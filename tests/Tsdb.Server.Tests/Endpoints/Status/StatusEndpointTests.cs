@@ -70,6 +70,16 @@ public sealed class StatusEndpointTests
     }
 
     [Test]
+    public async Task Settings_Get_DescribesEverySetting()
+    {
+        Dictionary<string, JsonElement> settings =
+            (await _server.GetAsync("/api/v1/status/settings")).Data.EnumerateArray().ToDictionary(setting => setting.GetProperty("flag").GetString()!);
+        Assert.That(settings["--query-timeout"].GetProperty("value").GetString(), Is.EqualTo("90s"));
+        Assert.That(settings["--query-lookback-delta"].GetProperty("default").GetString(), Is.EqualTo("5m"));
+        Assert.That(settings.Values.Select(setting => setting.GetProperty("description").GetString()), Has.None.Empty);
+    }
+
+    [Test]
     public async Task RuntimeInfo_Get_ReturnsTimesAndRetention()
     {
         JsonElement info = (await _server.GetAsync("/api/v1/status/runtimeinfo")).Data;

@@ -1,5 +1,6 @@
 import { tenant } from "../state/url";
 import { second } from "../text/duration";
+import { setToken, signInRequest, token } from "./token";
 
 export type Parameters = Record<string, string | number | string[] | undefined>;
 
@@ -25,17 +26,13 @@ export const serverUnreachable = () => new ApiError("Server unreachable.", 0);
 /** Includes the path prefix, without a trailing slash. */
 export const serverUrl = location.origin + location.pathname.replace(/\/[^/]*$/, "");
 
-let secret: string | undefined;
+/** The challenge with which the server requests a token. An application that hosts the page, or a proxy, has a sign-in of its own. */
+const tokenChallenge = 'Bearer realm="TsdbServer"';
 
-/** Sends a token with all further requests from this page. */
-export function setBearerToken(token: string) {
-  secret = token;
-}
-
-export async function send(method: string, path: string, parameters: Parameters = {}, signal?: AbortSignal): Promise<Response> {
+export async function send(method: string, path: string, parameters: Parameters = {}, signal?: AbortSignal, secret = token.peek()): Promise<Response> {
   const form = new URLSearchParams(Object.entries(parameters).flatMap(([name, values]) => [values ?? []].flat().map((value) => [name, String(value)])));
   const hasBody = method === "POST" || method === "PUT";
-  const headers = new Headers();
+  const headers = new Headers({ "X-Requested-With": "XMLHttpRequest" }); // avoids a Basic challenge, at which the browser would prompt
   if (tenant.peek()) headers.set("X-Scope-OrgID", encodeURIComponent(tenant.peek()));
   if (secret) headers.set("Authorization", `Bearer ${secret}`);
 
@@ -43,8 +40,13 @@ export async function send(method: string, path: string, parameters: Parameters 
   const response = await fetch(url, { method, headers, signal, body: hasBody ? form : undefined }).catch(() => {
     throw serverUnreachable();
   });
-  if (!response.ok) throw await toApiError(response);
-  return response;
+  if (response.ok) return response;
+  const error = await toApiError(response);
+  if (response.headers.get("WWW-Authenticate") === tokenChallenge && secret === token.peek()) {
+    if (secret) setToken(undefined);
+    if (secret || !signInRequest.peek()) signInRequest.value = { reason: secret && error.message };
+  }
+  throw error;
 }
 
 async function toApiError(response: Response): Promise<ApiError> {

@@ -1,6 +1,7 @@
 import { signal } from "@preact/signals";
 import { replaceView, tenant } from "../state/url";
 import { get, send } from "./client";
+import { setToken, token } from "./token";
 
 export interface Access {
   name: string | null;
@@ -10,6 +11,7 @@ export interface Access {
   wholeServer: boolean;
   signedIn: boolean;
   canSignIn: boolean;
+  acceptsTokens: boolean;
 }
 
 export interface Tenant {
@@ -71,8 +73,20 @@ export async function readAccess(signal?: AbortSignal) {
 
 export const hasSignedOut = signal(false);
 
-/** Clears the page instead of reloading it, which would make the identity provider sign the same user in again. */
+/** Keeps the token if the server accepts it for reading. */
+export async function signIn(secret: string, isLasting: boolean) {
+  if (!/^[!-~]+$/.test(secret)) throw new Error("A token consists of ASCII characters, without spaces.");
+  await send("GET", "api/v1/status/access", {}, undefined, secret);
+  setToken(secret, isLasting);
+}
+
 export async function signOut() {
+  if (token.value) {
+    setToken(undefined);
+    return location.reload();
+  }
+
+  // Clears the page instead of reloading it, which would make the identity provider sign the same user in again.
   await send("POST", "logout");
   replaceView({ queries: [""] });
   hasSignedOut.value = true;

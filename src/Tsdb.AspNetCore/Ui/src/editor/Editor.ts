@@ -45,7 +45,8 @@ const highlighter = tagHighlighter([
   { tag: [tags.comment, tags.bracket], class: "muted" },
 ]);
 
-const promQL = new PromQLExtension().activateCompletion(false).asExtension();
+// Only the server marks errors. The linter knows neither macros nor the server's extensions, and its marks outlive the text that they were made for.
+const promQL = new PromQLExtension().activateCompletion(false).activateLinter(false).asExtension();
 const languageOf = (text: string) => (isInfluxQL(text) ? influxLanguage : promQL);
 const language = new Compartment();
 const languageSwitch = EditorState.transactionExtender.of(({ startState, newDoc }) => {

@@ -4,6 +4,7 @@ import type { SyntaxNode } from "@lezer/common";
 import { analyzeCompletion, ContextKind, HybridComplete } from "@prometheus-io/codemirror-promql/dist/esm/complete/hybrid";
 import { getFunction } from "@prometheus-io/codemirror-promql/dist/esm/types/function";
 import { describeMetric, labelNames, labelValues, metricNames } from "../api/catalog";
+import { histogramNames, needsHistogram } from "../promql/histograms";
 import { containing, labelText, nameLabel, quote } from "../promql/labels";
 import { braces, metricText, parse, selectorsOf, textOf, unquote } from "../promql/selectors";
 import { queryHistory } from "../state/preferences";
@@ -69,7 +70,10 @@ async function fromServer(kinds: ContextKind[], query: string, node: SyntaxNode,
     return values.map((label) => ({ label, apply: escaped(label, quote) }));
   }
   if (kinds.includes(ContextKind.MetricName) && !(kinds.includes(ContextKind.LabelName) && others.length)) {
-    const names = await metricNames(typed, maxSuggestions + 1, signal);
+    // A classic histogram has 3 names, of which 1 is kept.
+    const names = needsHistogram(query, pos)
+      ? histogramNames(await metricNames(typed, 3 * maxSuggestions + 3, signal))
+      : await metricNames(typed, maxSuggestions + 1, signal);
     return names.map((label) => ({ label, detail: "metric", apply: escaped(label, metricText), info: helpOf }));
   }
   if (kinds.includes(ContextKind.LabelName)) {

@@ -1,5 +1,6 @@
 import { useEffect, useErrorBoundary, useLayoutEffect, useState } from "preact/hooks";
 import { hasSignedOut, readAccess } from "../api/status";
+import { signInRequest } from "../api/token";
 import { fieldToFocus } from "../pages/query/model/drafts";
 import { stop } from "../pages/query/model/runner";
 import { navigate, view } from "../state/url";
@@ -8,8 +9,11 @@ import { ErrorNotice } from "../widgets/Notice";
 import { Header } from "./Header";
 import { routes } from "./routes";
 import { ShortcutHelp } from "./ShortcutHelp";
+import { SignIn } from "./SignIn";
 
-export function App() {
+export const App = () => (signInRequest.value ? <SignIn {...signInRequest.value} /> : <Pages />);
+
+function Pages() {
   const { page, tenant, queries } = view.value;
   const { title, Page } = routes[page];
   const [showsShortcuts, setShowsShortcuts] = useState(false);

@@ -1,4 +1,5 @@
 import { access, signOut } from "../api/status";
+import { signInRequest, token } from "../api/token";
 import icon from "../icon.svg";
 import { metricsAreOpen } from "../pages/query/controls/MetricList";
 import { fitsFullHeader, isDark, isWide, switchTheme } from "../state/preferences";
@@ -76,7 +77,7 @@ function Identity() {
         Deselect tenant <bdi>{selected}</bdi>
       </Link>
     ) : null;
-  const { name, tenant, tenants, signedIn, canSignIn } = access.value;
+  const { name, tenant, tenants, signedIn, canSignIn, acceptsTokens } = access.value;
   const choices = [...new Set([...tenants, selected || tenant])];
   return (
     <div class="row identity muted">
@@ -92,7 +93,17 @@ function Identity() {
       )}
       {name && <bdi>{name}</bdi>}
       {canSignIn && !name && <a href="login">Sign in</a>}
-      {signedIn && (
+      {acceptsTokens && !canSignIn && !name && (
+        <Button
+          class="quiet"
+          onClick={() => {
+            signInRequest.value = {};
+          }}
+        >
+          Sign in
+        </Button>
+      )}
+      {(signedIn || token.value) && (
         <Button class="quiet" onClick={() => signOut().catch((error) => alert(`Sign-out failed: ${error.message}`))}>
           Sign out
         </Button>

@@ -1,18 +1,18 @@
 import { ActivityPage } from "../pages/activity/ActivityPage";
+import { CardinalityPage } from "../pages/cardinality/CardinalityPage";
 import { ConnectPage } from "../pages/connect/ConnectPage";
 import { AlertsPage } from "../pages/monitoring/AlertsPage";
 import { RulesPage } from "../pages/monitoring/RulesPage";
 import { TargetsPage } from "../pages/monitoring/TargetsPage";
 import { QueryPage } from "../pages/query/QueryPage";
 import { ServerPage } from "../pages/server/ServerPage";
-import { StoragePage } from "../pages/storage/StoragePage";
 
 export const routes = {
   query: { title: "Query", Page: QueryPage },
   alerts: { title: "Alerts", Page: AlertsPage },
   rules: { title: "Rules", Page: RulesPage },
   targets: { title: "Targets", Page: TargetsPage },
-  storage: { title: "Storage", Page: StoragePage },
+  cardinality: { title: "Cardinality", Page: CardinalityPage },
   activity: { title: "Activity", Page: ActivityPage },
   connect: { title: "Connect", Page: ConnectPage },
   server: { title: "Server", Page: ServerPage },

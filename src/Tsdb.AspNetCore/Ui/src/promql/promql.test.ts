@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { grouped } from "./grouping";
+import { histogramNames, needsHistogram } from "./histograms";
 import { splitLabels, toLabels } from "./labels";
 import { errorRange, metricText, selectorsOf, withMatcher } from "./selectors";
 import { unitOfQuery } from "./units";
@@ -41,3 +42,11 @@ test("a label missing from some series is a differing label", () =>
     common: new Map([["job", "a"]]),
     differing: ["constructor"],
   }));
+
+test.each(Object.entries({ "histogram_quantile(0.9, sum by (le) (rate(a": true, "histogram_quantile(0.9, a) / b": false, "rate(histogram_a": false }))(
+  "knows whether the end of %s needs a histogram",
+  (query, needs) => expect(needsHistogram(query, query.length)).toBe(needs),
+);
+
+test("the sum and count of a histogram are not suggested in its place", () =>
+  expect(histogramNames(["a", "a_bucket", "a_count", "a_sum"])).toEqual(["a_bucket", "a"]));

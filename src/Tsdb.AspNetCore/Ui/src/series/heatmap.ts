@@ -12,6 +12,7 @@ import type { Series, TargetResponse } from "./response";
 export interface Distribution {
   id: string;
   query: string;
+  position: number;
   labels: Labels;
   series: Series[];
 }
@@ -43,7 +44,7 @@ export function distributionsOf(responses: TargetResponse[]): Distribution[] {
   return responses.flatMap(({ query, position, series: all }) =>
     [...groupBy(all, (series) => labelsText(without(series.labels, "le")))]
       .filter(([, series]) => series.length > 1 || isNative(series[0]))
-      .map(([key, series]) => ({ id: hash(position + key), query, labels: without(series[0].labels, "le"), series })),
+      .map(([key, series]) => ({ id: hash(position + key), query, position, labels: without(series[0].labels, "le"), series })),
   );
 }
 

@@ -3,6 +3,7 @@ import { unitOfQuery, unitOfValues } from "../promql/units";
 import { parseValue, plain, type Unit } from "../text/numbers";
 import { compareNaturally, hash } from "../text/strings";
 import { type Grid, indexAt, stepCount } from "./grid";
+import { groupBy } from "./groupBy";
 import type { Series, TargetResponse } from "./response";
 
 export const maxLines = 500;
@@ -20,6 +21,8 @@ export interface Line {
   max: number;
   mean: number;
   last: number;
+  /** From 0 to 1: the size of the mean, relative to the largest among the lines on the same axis. */
+  prominence: number;
 }
 
 export interface LineSet {
@@ -40,9 +43,13 @@ export function linesOf(responses: TargetResponse[], grid: Grid): LineSet {
       const unit = labels.has(nameLabel) && queryUnit === plain ? unitOfValues(labels.get(nameLabel)) : queryUnit;
       const values = onGrid(series, grid);
       const id = hash(position + labelsText(namesDiffer ? labels : without(labels, nameLabel)));
-      return { id, position, labels, unit: series.histograms.length ? plain : unit, values, ...summarize(values) };
+      return { id, position, labels, unit: series.histograms.length ? plain : unit, values, prominence: 0, ...summarize(values) };
     });
   });
+  for (const onAxis of groupBy(lines, ({ unit }) => `${unit.of} ${!unit.perSecond}`).values()) {
+    const largest = Math.max(...onAxis.map(({ mean }) => Math.abs(mean) || 0));
+    for (const line of onAxis) line.prominence = Math.abs(line.mean) / largest || 0;
+  }
   const { common, differing } = splitLabels(lines.map((line) => line.labels));
   const byLabels = (a: Line, b: Line) => {
     const name = differing.find((name) => a.labels.get(name) !== b.labels.get(name)) ?? "";
@@ -50,6 +57,9 @@ export function linesOf(responses: TargetResponse[], grid: Grid): LineSet {
   };
   return { lines: lines.sort((a, b) => a.position - b.position || byLabels(a, b)), common, differing, hasSeveralQueries: responses.length > 1 };
 }
+
+/** The name of a series that no label tells apart from others: its metric, or else its query on one line. */
+export const seriesName = (labels: Labels, query: string) => labels.get(nameLabel) ?? query.trim().replace(/\s+/g, " ");
 
 /** The line limit of each query, so that a large result does not crowd out a small one. */
 function fairShare(counts: number[]): number {

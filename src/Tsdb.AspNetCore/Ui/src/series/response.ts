@@ -48,6 +48,8 @@ export interface QueryTarget {
 
 export type TargetResponse = QueryTarget & QueryResponse;
 
+export const queryAt = (targets: QueryTarget[], position: number) => targets.find((target) => target.position === position)?.query ?? "";
+
 export const queryLetter = (position: number) => String.fromCharCode(65 + position);
 
 function histogramText({ count, sum, buckets = [] }: Histogram): string {

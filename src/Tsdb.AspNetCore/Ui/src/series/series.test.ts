@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
 import { toLabels } from "../promql/labels";
+import { belongsTo, thinned } from "./exemplars";
 import { toCsv, toJson } from "./export";
 import { gridFor, stepFor } from "./grid";
 import { distributionsOf, heatmapOf } from "./heatmap";
-import { linesOf } from "./lines";
+import { linesOf, seriesName } from "./lines";
 import type { Series, TargetResponse } from "./response";
 import { assignStyles } from "./styles";
 
@@ -15,14 +16,14 @@ const series = (labels: Record<string, string>, ...values: number[]): Series => 
   histograms: [],
 });
 const response = (...series: Series[]): TargetResponse => ({ query: "q", position: 0, series, isTruncated: false, samplesRead: 0, warnings: [], infos: [] });
-const lines = (from: number, to: number) => Array.from({ length: to - from }, (_, i) => ({ id: String(from + i), mean: from + i }));
+const lines = (from: number, to: number) => Array.from({ length: to - from }, (_, i) => ({ id: String(from + i), prominence: (from + i) / to }));
 
 test("the step limits a graph to between 120 and 1,000 points, depending on its width", () =>
   expect([10, 900, 9000].map((width) => stepFor(1_800_000, width))).toEqual([15_000, 5000, 2000]));
 
 test("a grid before 1970 covers its period", () => expect(gridFor({ range: 20, end: -15 }, 10)).toEqual({ start: -40, end: -10, step: 10 }));
 
-test("the lines with the largest means get styles, in line order", () => expect(assignStyles(lines(0, 30), [])).toEqual(lines(6, 30).map(({ id }) => id)));
+test("the most prominent lines get styles, in line order", () => expect(assignStyles(lines(0, 30), [])).toEqual(lines(6, 30).map(({ id }) => id)));
 
 test("an absent line keeps its style while unused styles remain", () => expect(assignStyles(lines(1, 3), ["0", "2"])).toEqual(["0", "2", "1"]));
 
@@ -65,3 +66,29 @@ test("CSV export quotes fields and escapes formulas", () =>
 
 test("JSON export uses the API format", () =>
   expect(JSON.parse([...toJson([response(series({ a: "b" }, NaN))])].join(""))).toEqual([{ query: "q", metric: { a: "b" }, values: [[0, "NaN"]] }]));
+
+test("prominence compares sizes within a unit", () => {
+  const all = [series({ __name__: "a_bytes" }, 4e9), series({ __name__: "b_bytes" }, 1e9), series({ __name__: "c" }, -2), series({ __name__: "d" }, NaN)];
+  expect(linesOf([response(...all)], grid).lines.map((line) => line.prominence)).toEqual([1, 0.25, 1, 0]);
+});
+
+test("a lone series is named after its metric, or else its query", () =>
+  expect([seriesName(toLabels({ __name__: "up" }), "up > 0"), seriesName(toLabels({}), "sum(\n  up\n)")]).toEqual(["up", "sum( up )"]));
+
+const exemplar = (time: number, value: number) => ({
+  time,
+  value,
+  unit: { of: "plain" as const },
+  labels: toLabels({}),
+  seriesLabels: toLabels({ __name__: "a_bucket", le: "1", job: "x" }),
+});
+
+test("of exemplars at nearly the same time, the largest is kept", () =>
+  expect(thinned([exemplar(1, 1), exemplar(2, 9), exemplar(3, 2), exemplar(900, 1)], grid).map(({ time }) => time)).toEqual([2, 900]));
+
+test("an exemplar belongs to the lines that aggregate its series", () =>
+  expect([{}, { job: "x", le: "5" }, { job: "y" }].map((labels) => belongsTo(exemplar(0, 0), toLabels(labels as Record<string, string>)))).toEqual([
+    true,
+    true,
+    false,
+  ]));

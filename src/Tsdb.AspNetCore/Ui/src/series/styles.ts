@@ -14,16 +14,16 @@ export const dashOf = (style: number) => dashes[Math.floor(style / colorCount)] 
 export const colorOf = (style: number) => (style === gray ? "--series-other" : `--series-${style % colorCount}`);
 
 /**
- * Returns the ID of the line assigned to each style. Existing assignments are kept. New lines with the largest mean get the unused styles first,
+ * Returns the ID of the line assigned to each style. Existing assignments are kept. The most prominent new lines get the unused styles first,
  * then those of removed lines.
  */
-export function assignStyles(lines: Pick<Line, "id" | "mean">[], previous: string[]): string[] {
+export function assignStyles(lines: Pick<Line, "id" | "prominence">[], previous: string[]): string[] {
   const assignments = previous.slice(0, styleCount);
   const present = new Set(lines.map((line) => line.id));
   const styles = Array.from({ length: styleCount }, (_, style) => style);
   const free = [...styles.slice(assignments.length), ...styles.slice(0, assignments.length).filter((style) => !present.has(assignments[style]))];
   const newLines = lines.filter((line) => !assignments.includes(line.id));
-  const largest = new Set(newLines.toSorted((a, b) => compare(b.mean || 0, a.mean || 0)).slice(0, free.length));
+  const largest = new Set(newLines.toSorted((a, b) => compare(b.prominence, a.prominence)).slice(0, free.length));
   for (const [i, line] of newLines.filter((line) => largest.has(line)).entries()) assignments[free[i]] = line.id;
   return assignments;
 }

@@ -1,11 +1,11 @@
 import { formatDuration, hour, parseDuration } from "../text/duration";
 import { isoTime, type Period, parseTime } from "../text/time";
 
-export const pages = ["query", "alerts", "rules", "targets", "storage", "activity", "connect", "server"] as const;
+export const pages = ["query", "alerts", "rules", "targets", "cardinality", "activity", "connect", "server"] as const;
 export const displays = ["chart", "table", "explain"] as const;
 export const maxQueries = 10;
 
-const switches = ["stack", "zero", "log", "utc", "steps"] as const;
+const switches = ["stack", "zero", "log", "utc", "steps", "noexemplars"] as const;
 const lists = ["off", "hide", "colors"] as const;
 const texts = ["tenant", "db", "tab", "match", "only", "heat", "min", "max"] as const;
 
@@ -25,12 +25,15 @@ export interface View
 const each = <Name extends string, T>(names: readonly Name[], read: (name: Name) => T) =>
   Object.fromEntries(names.map((name) => [name, read(name)])) as Record<Name, T>;
 
+/** Links from earlier releases name pages that have moved. */
+const currentPage = (page: string, tab: string) => (page === "storage" ? "cardinality" : page === "server" && tab === "queries" ? "activity" : page);
+
 /** Invalid parameters keep their defaults. */
 export function parseView(search: string): View {
   const parameters = new URLSearchParams(search);
   const text = (name: string) => parameters.get(name) ?? "";
   return {
-    page: pages.find((page) => page === text("page")) ?? "query",
+    page: pages.find((page) => page === currentPage(text("page"), text("tab"))) ?? "query",
     display: displays.find((display) => display === text("view")) ?? "chart",
     queries: parameters.has("query")
       ? parameters

@@ -17,12 +17,11 @@ export const matchesSearch = (text: string, search: string) =>
     .split(/\s+/)
     .every((word) => text.toLowerCase().includes(word));
 
-/** Returns the candidate with the smallest edit distance from `text`. */
-export function closest(text: string, candidates: string[]): string | undefined {
-  return candidates
-    .map((candidate) => ({ candidate, edits: editDistance(text, candidate) }))
-    .sort((a, b) => a.edits - b.edits)
-    .at(0)?.candidate;
+/** Returns what `text` may have meant, best first: all candidates that contain it, or else those with the smallest edit distance. */
+export function closest(text: string, candidates: string[]): string[] {
+  const ranked = [...new Set(candidates)].map((candidate) => ({ candidate, edits: editDistance(text, candidate) })).sort((a, b) => a.edits - b.edits);
+  const longer = ranked.filter(({ candidate }) => candidate.toLowerCase().includes(text.toLowerCase()));
+  return (longer.length ? longer : ranked.filter(({ edits }) => edits === ranked[0].edits)).map(({ candidate }) => candidate);
 }
 
 function editDistance(a: string, b: string): number {

@@ -86,6 +86,9 @@ test.each(["0.30000000000000004", "1e-07", "1e+21", "-0", "NaN", "+Inf", "-Inf"]
 test("sorts numbers numerically", () =>
   expect(["cpu10", "+Inf", "0.5", "cpu2", "0.25"].sort(compareNaturally)).toEqual(["0.25", "0.5", "+Inf", "cpu2", "cpu10"]));
 
-test("finds the closest match", () => expect(closest("usr", ["idle", "irq", "user"])).toBe("user"));
+test("finds the closest match", () => expect(closest("usr", ["idle", "irq", "user"])).toEqual(["user"]));
+
+test("finds every name that contains the text", () =>
+  expect(closest("weather", ["weather_temperature", "leather", "weather_wind"])).toEqual(["weather_wind", "weather_temperature"]));
 
 test("the hash used in links is FNV-1a", () => expect(hash("a")).toBe((0xe40c292c).toString(36)));

@@ -1,12 +1,11 @@
-import { useRef } from "preact/hooks";
 import { serverMetrics } from "../../api/status";
 import { second } from "../../text/duration";
 import { formatCompact } from "../../text/numbers";
 import { Tile } from "../../widgets/Card";
 import { useRequest } from "../../widgets/hooks";
+import { type Reading, ratesOf, rateWindow, withReading } from "./rates";
 
-const maxReadings = 60;
-const perSecond = (rate: number) => `${formatCompact(Number(rate.toFixed(1)))}/s`;
+const perSecond = (rate: number) => `${formatCompact(Number(rate < 1 ? rate.toPrecision(1) : rate.toFixed(1)))}/s`;
 const counters = [
   { name: "Samples written", metric: "ingest_samples_written_total", format: perSecond },
   { name: "Queries", metric: "query_ended_total", format: perSecond },
@@ -14,30 +13,32 @@ const counters = [
   { name: "CPU usage (cores)", metric: "dotnet_process_cpu_time_seconds_total", format: (rate: number) => rate.toFixed(2) },
 ];
 
-/** Server-wide rates, sampled every second while the page is open. */
+/** Outlives the page, so that a return to it does not start the window again. */
+let readings: Reading[] = [];
+
+async function poll(signal: AbortSignal) {
+  const metrics = await serverMetrics(signal);
+  readings = withReading(readings, { metrics, at: performance.now() });
+  return readings;
+}
+
+/** Server-wide rates over the last minute, sampled every second while the page is open. */
 export function Load() {
-  const readings = useRef<{ at: number; metrics: (name: string) => number }[]>([]);
-  useRequest(
-    async (signal) => {
-      readings.current = [...readings.current.slice(-maxReadings), { metrics: await serverMetrics(signal), at: performance.now() / second }];
-    },
-    [],
-    { every: second },
-  );
-  const ratesOf = (metric: string) =>
-    readings.current.slice(1).map((now, i) => {
-      const before = readings.current[i];
-      return Math.max(0, now.metrics(metric) - before.metrics(metric)) / (now.at - before.at);
-    });
+  const { data = [] } = useRequest(poll, [], { every: second });
+  const width = rateWindow / second;
   return (
     <div class="tiles">
       {counters.map(({ name, metric, format }) => {
-        const rates = ratesOf(metric);
-        const maxRate = Math.max(1, ...rates);
-        const points = rates.toReversed().map((rate, age) => `${maxReadings - 1 - age},${1 - rate / maxRate}`);
+        const { mean, seconds, each } = ratesOf(data, metric);
+        const maxRate = Math.max(1, ...each);
+        const points = each.toReversed().map((rate, age) => `${width - age},${1 - rate / maxRate}`);
+
+        // Until the window is full, the next batch may just not have arrived yet.
+        const isKnown = mean > 0 || seconds >= width;
         return (
-          <Tile key={name} name={name} value={rates.length ? format(rates[rates.length - 1]) : "–"}>
-            <svg class="spark" viewBox={`0 0 ${maxReadings - 1} 1`} preserveAspectRatio="none" aria-hidden="true">
+          <Tile key={name} name={name} value={isKnown ? format(mean) : "–"}>
+            {seconds ? `${isKnown ? "Mean of" : "None in"} the last ${Math.round(seconds)} s` : "Measuring"}
+            <svg class="spark" viewBox={`0 0 ${width} 1`} preserveAspectRatio="none" aria-hidden="true">
               <polyline points={points.join(" ")} />
             </svg>
           </Tile>

@@ -5,7 +5,6 @@ import { Card, DescriptionList, Snippet } from "../../widgets/Card";
 import { useRequest } from "../../widgets/hooks";
 import { ErrorNotice, Notice } from "../../widgets/Notice";
 import { ClusterDiagram, hostOf, type Node } from "./ClusterDiagram";
-import { readSettings } from "./Settings";
 import { Moves, ShardGroups } from "./Shards";
 import { type Group, isSharded, type Move } from "./shardMap";
 
@@ -18,7 +17,7 @@ interface Status {
 }
 
 async function load(signal: AbortSignal): Promise<Status> {
-  const settings = await readSettings(signal);
+  const settings = await get<Record<string, string>>("status/flags", signal);
   const isMember = settings["cluster-init"] === "true" || settings["cluster-join"] !== "none" || settings["cluster-listen"] !== "none";
   return isMember ? get<Status>("status/cluster", signal) : { nodes: [] };
 }

@@ -68,7 +68,7 @@ export function Overview() {
         <Card title="Storage">
           <DescriptionList
             of={{
-              Blocks: bytes("storage_block_bytes"),
+              [disk.tier ? "Blocks, local and tiered" : "Blocks"]: bytes("storage_block_bytes"),
               "Block indexes (included)": bytes("storage_block_index_bytes"),
               "Bytes per sample": formatBytes(metric("storage_block_bytes") / metric("storage_block_samples")),
               Rollups: bytes("storage_rollup_bytes"),

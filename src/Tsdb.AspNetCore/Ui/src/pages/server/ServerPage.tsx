@@ -1,7 +1,6 @@
 import { access, isAdmin } from "../../api/status";
 import { view } from "../../state/url";
 import { Link } from "../../widgets/Button";
-import { ActiveQueries } from "../activity/ActiveQueries";
 import { Cluster } from "./Cluster";
 import { Overview } from "./Overview";
 import { OwnTenant } from "./OwnTenant";
@@ -11,7 +10,6 @@ import { Tokens } from "./Tokens";
 
 const tabs = [
   { tab: "", title: "Overview", Content: Overview },
-  { tab: "queries", title: "Queries", Content: ActiveQueries },
   { tab: "settings", title: "Settings", Content: Settings },
   { tab: "tokens", title: "Tokens", Content: Tokens, needsAdmin: true },
   { tab: "tenants", title: "Tenants", Content: Tenants, needsAdmin: true },

@@ -1,29 +1,39 @@
 import { useState } from "preact/hooks";
 import { get } from "../../api/client";
-import { matchesSearch } from "../../text/strings";
-import { Card, DescriptionList } from "../../widgets/Card";
+import { compare, matchesSearch } from "../../text/strings";
+import { Card } from "../../widgets/Card";
 import { Search } from "../../widgets/Form";
 import { retryUntilSuccess, useRequest } from "../../widgets/hooks";
 import { ErrorNotice } from "../../widgets/Notice";
+import { Table } from "../../widgets/Table";
 
-export const readSettings = (signal: AbortSignal) => get<Record<string, string>>("status/flags", signal);
+interface Setting {
+  flag: string;
+  value: string;
+  default: string;
+  /** Markdown, with code spans and links into the manual. */
+  description: string;
+}
 
 export function Settings() {
   const [search, setSearch] = useState("");
-  const { data, error } = useRequest(readSettings, [], retryUntilSuccess);
-  const found = Object.entries(data ?? {})
-    .map(([name, value]) => [`--${name}`, value || "–"])
-    .filter((setting) => matchesSearch(setting.join(" "), search));
+  const { data, error } = useRequest((signal) => get<Setting[]>("status/settings", signal), [], retryUntilSuccess);
+  const found = (data ?? []).filter(({ flag, value, description }) => matchesSearch(`${flag} ${value} ${description}`, search));
   return (
-    <Card
-      title="Effective settings"
-      description="Listed by command-line flag. Run the server with --help for descriptions."
-      actions={<Search label="Search settings" value={search} onInput={setSearch} />}
-    >
+    <Card title="Effective settings" description="Listed by command-line flag." actions={<Search label="Search settings" value={search} onInput={setSearch} />}>
       <ErrorNotice error={error} />
       {found.length ? (
         <div class="settings">
-          <DescriptionList of={Object.fromEntries(found.sort())} />
+          <Table
+            label="Settings"
+            rows={found.sort((a, b) => compare(a.flag, b.flag))}
+            keyOf={(row) => row.flag}
+            columns={[
+              ["Setting", nameCell, "main"],
+              ["Value", (row) => <code>{row.value || "–"}</code>],
+              ["Default", (row) => <span class="muted">{row.default || "–"}</span>],
+            ]}
+          />
         </div>
       ) : (
         data && <p class="muted">No matching settings.</p>
@@ -31,3 +41,15 @@ export function Settings() {
     </Card>
   );
 }
+
+const nameCell = ({ flag, description }: Setting) => (
+  <>
+    <code>{flag}</code>
+    <p class="muted">
+      {description
+        .replace(/\[([^\]]+)\]\([^)]+\)/g, "$1")
+        .split("`")
+        .map((text, i) => (i % 2 ? <code key={i}>{text}</code> : text))}
+    </p>
+  </>
+);

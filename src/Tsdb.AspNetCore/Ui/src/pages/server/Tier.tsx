@@ -1,5 +1,5 @@
 import { formatBytes, formatCount, pluralize } from "../../text/numbers";
-import { Card, DescriptionList } from "../../widgets/Card";
+import { Card, Tile } from "../../widgets/Card";
 import { Notice } from "../../widgets/Notice";
 
 export interface TierStatus {
@@ -12,19 +12,25 @@ export interface TierStatus {
 }
 
 export const Tier = ({ status }: { status: TierStatus }) => (
-  <Card title="Storage tier" description="Old blocks are in object storage. Their indexes stay local, and queries cache what they read.">
+  <Card title="Storage tier" description="Blocks older than --storage-tier-after move to --storage-tier-url.">
     {status.lastError && (
       <Notice kind="warning" title="Tiering is delayed">
         {status.lastError}
       </Notice>
     )}
-    <DescriptionList
-      of={{
-        Local: formatBytes(status.localBytes),
-        Tiered: `${formatBytes(status.tieredBytes)} in ${pluralize(status.tieredBlocks, "block")}`,
-        Cached: formatBytes(status.cacheBytes),
-        "Blocks to upload": formatCount(status.pendingBlocks),
-      }}
-    />
+    <div class="tiles">
+      <Tile name="Tiered" value={formatBytes(status.tieredBytes)}>
+        {pluralize(status.tieredBlocks, "block")}
+      </Tile>
+      <Tile name="Local" value={formatBytes(status.localBytes)}>
+        Includes the indexes of tiered blocks
+      </Tile>
+      <Tile name="Cached" value={formatBytes(status.cacheBytes)}>
+        Tiered samples that queries have read
+      </Tile>
+      <Tile name="Blocks to upload" value={formatCount(status.pendingBlocks)}>
+        Old enough, but still local
+      </Tile>
+    </div>
   </Card>
 );

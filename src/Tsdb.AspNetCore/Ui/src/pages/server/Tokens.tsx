@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
-import { call, get, setBearerToken } from "../../api/client";
+import { call, get } from "../../api/client";
 import { access, readAccess } from "../../api/status";
+import { setToken } from "../../api/token";
 import { utc } from "../../state/url";
 import { formatTime } from "../../text/time";
 import { Button } from "../../widgets/Button";
@@ -93,8 +94,8 @@ function NewToken({ isFirst, onCreated }: { isFirst: boolean; onCreated: () => v
     });
     setNewToken(response);
 
-    // Otherwise the browser would prompt for the secret before the user could copy it.
-    if (isFirst) setBearerToken(response.secret);
+    // Otherwise the sign-in form would replace the secret before the user could copy it.
+    if (isFirst) setToken(response.secret);
     onCreated();
     await readAccess();
   };
@@ -102,7 +103,7 @@ function NewToken({ isFirst, onCreated }: { isFirst: boolean; onCreated: () => v
     return (
       <>
         <Snippet title="Token secret. Copy it now: it will not be shown again." text={newToken.secret} />
-        <p class="muted">To sign in from a browser, enter it as the password with any username.</p>
+        <p class="muted">To use it in a browser, enter it in the sign-in form.</p>
         {newToken.withoutToken.length > 0 && (
           <Notice kind="warning">These clients connected without a token and now need one: {newToken.withoutToken.join("; ")}</Notice>
         )}

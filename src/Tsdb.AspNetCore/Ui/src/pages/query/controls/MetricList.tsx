@@ -62,7 +62,7 @@ function MetricDetails({ name }: { name: string }) {
           {metadata.type} · <bdi>{metadata.help}</bdi>
         </p>
       )}
-      <Link to={{ page: "storage", match: metricText(name) }}>Explore labels</Link>
+      <Link to={{ page: "cardinality", match: metricText(name) }}>Explore labels</Link>
     </div>
   );
 }

@@ -1,4 +1,5 @@
 import { findSeries, labelNames, labelValues, metricNames } from "../../../api/catalog";
+import { histogramNames, needsHistogram } from "../../../promql/histograms";
 import { containing, matcherText, nameLabel, quote } from "../../../promql/labels";
 import { braces, type Matcher, replaced, type Selector } from "../../../promql/selectors";
 import { closest } from "../../../text/strings";
@@ -11,8 +12,8 @@ export interface Diagnosis {
   newest?: number;
   /** The first matcher that eliminates all remaining series. */
   failingMatcher?: Matcher;
-  /** A similar existing name, and the query corrected with it. */
-  suggestion?: { text: string; query: string };
+  /** Similar existing names, each with the query corrected with it. */
+  suggestions?: { text: string; query: string }[];
 }
 
 /** Diagnoses why a selector returned no series. */
@@ -27,31 +28,29 @@ export async function diagnose(query: string, selector: Selector, signal: AbortS
       return {
         selector,
         failingMatcher: matcher,
-        suggestion: matcher.operator === "=" ? await suggestionFor(query, selector, matcher, braces(passed), signal) : undefined,
+        suggestions: matcher.operator === "=" ? await suggestionsFor(query, selector, matcher, braces(passed), signal) : undefined,
       };
     passed.push(matcher.text);
   }
   return { selector };
 }
 
-async function suggestionFor(query: string, selector: Selector, failingMatcher: Matcher, match: string, signal: AbortSignal) {
+async function suggestionsFor(query: string, selector: Selector, failingMatcher: Matcher, match: string, signal: AbortSignal) {
   const { name, value } = failingMatcher;
   if (name === nameLabel) {
-    const text = closest(value, await similarNames(value, signal));
-    if (!text) return undefined;
+    const similar = await similarNames(value, signal);
     const others = selector.matchers.filter((matcher) => matcher !== failingMatcher).map((matcher) => matcher.text);
-    const isBare = failingMatcher.from === selector.from && /^[a-z_]\w*$/i.test(text);
-    return { text, query: isBare ? replaced(query, failingMatcher, text) : replaced(query, selector, braces([quote(text), ...others])) };
+    return closest(value, needsHistogram(query, selector.to) ? histogramNames(similar) : similar).map((text) => {
+      const isBare = failingMatcher.from === selector.from && /^[a-z_]\w*$/i.test(text);
+      return { text, query: isBare ? replaced(query, failingMatcher, text) : replaced(query, selector, braces([quote(text), ...others])) };
+    });
   }
   const scope = { match, limit: maxCandidates };
-  const otherValue = closest(value, await labelValues(name, scope, signal));
-  const otherName = otherValue
-    ? name
-    : closest(
-        name,
-        (await labelNames(scope, signal)).filter((label) => label !== nameLabel),
-      );
-  return otherName ? { text: otherValue ?? otherName, query: replaced(query, failingMatcher, matcherText(otherName, "=", otherValue ?? value)) } : undefined;
+  const corrected = (otherName: string, otherValue: string) => replaced(query, failingMatcher, matcherText(otherName, "=", otherValue));
+  const values = closest(value, await labelValues(name, scope, signal));
+  if (values.length) return values.map((text) => ({ text, query: corrected(name, text) }));
+  const names = (await labelNames(scope, signal)).filter((label) => label !== nameLabel);
+  return closest(name, names).map((text) => ({ text, query: corrected(text, value) }));
 }
 
 /** A single typo leaves one half of a name intact. */

@@ -19,6 +19,9 @@ export const currentField = signal(0);
 export const fieldToFocus = signal<number | undefined>(undefined);
 
 export function setDraft(position: number, text: string) {
+  // An error of Format concerns a text that was never run, so no later run would clear it.
+  const target = failure.value?.cause.target;
+  if (target?.position === position && target.query !== text && target.query !== view.value.queries[position]) failure.value = undefined;
   drafts.value = drafts.value.map((draft, i) => (i === position ? text : draft));
 }
 

@@ -1,11 +1,14 @@
 import { computed } from "@preact/signals";
-import { heatScene, lineScene, type StyledLine } from "../../../chart/scene";
+import { heatScene, lineScene, type StyledLine, withExemplars } from "../../../chart/scene";
 import { nameLabel } from "../../../promql/labels";
+import { belongsTo } from "../../../series/exemplars";
 import { hasObservations, heatmapOf } from "../../../series/heatmap";
-import { queryLetter } from "../../../series/response";
+import { seriesName } from "../../../series/lines";
+import { queryAt, queryLetter } from "../../../series/response";
 import { gray } from "../../../series/styles";
 import { view } from "../../../state/url";
 import type { View } from "../../../state/view";
+import { exemplars } from "./exemplars";
 import { result, styleAssignments } from "./runner";
 
 // Each setting is observed separately, so that a zoom or a time zone change does not rebuild the scene.
@@ -22,12 +25,13 @@ export interface LegendRow extends StyledLine {
 
 export const legendRows = computed((): LegendRow[] => {
   if (!result.value) return [];
-  const { lines, differing, hasSeveralQueries } = result.value;
+  const { lines, differing, hasSeveralQueries, targets } = result.value;
   const isolated = lines.find((line) => line.id === only.value);
   const hidden = new Set(hide.value);
   return lines.map((line) => {
     const title = new Map(hasSeveralQueries ? [["query", queryLetter(line.position)]] : []);
-    for (const [name, value] of line.labels) if (differing.length ? differing.includes(name) : name === nameLabel) title.set(name, value);
+    for (const [name, value] of line.labels) if (differing.includes(name)) title.set(name, value);
+    if (title.size === Number(hasSeveralQueries)) title.set(nameLabel, seriesName(line.labels, queryAt(targets, line.position)));
     const style = styleAssignments.value.indexOf(line.id);
     return { line, title, style: style === gray && line === isolated ? 0 : style, isShown: isolated ? line === isolated : !hidden.has(line.id) };
   });
@@ -39,7 +43,7 @@ export const distribution = computed(() => {
   return all.find(({ id }) => id === heat.value) ?? all.find(hasObservations) ?? all.at(0);
 });
 
-export const scene = computed(() => {
+const plainScene = computed(() => {
   if (!result.value) return undefined;
   const { grid } = result.value;
   if (distribution.value) return heatScene(heatmapOf(distribution.value, grid), grid);
@@ -48,5 +52,14 @@ export const scene = computed(() => {
     legendRows.value.filter((row) => row.isShown),
     grid,
     options,
+  );
+});
+
+export const scene = computed(() => {
+  if (!plainScene.value || !exemplars.value.length) return plainScene.value;
+  const drawn = distribution.value ? [distribution.value] : plainScene.value.traces.map(({ line }) => line);
+  return withExemplars(
+    plainScene.value,
+    exemplars.value.filter((exemplar) => drawn.some(({ position, labels }) => position === exemplar.position && belongsTo(exemplar, labels))),
   );
 });

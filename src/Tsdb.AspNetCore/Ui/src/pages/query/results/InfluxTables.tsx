@@ -3,12 +3,13 @@ import { hasTime, isNumber } from "../../../influxql/tables";
 import { nameLabel, splitLabels } from "../../../promql/labels";
 import { groupBy } from "../../../series/groupBy";
 import type { Cell, Table } from "../../../series/response";
+import { isPhone } from "../../../state/preferences";
 import { utc } from "../../../state/url";
 import { clamp, formatCount } from "../../../text/numbers";
-import { formatTime } from "../../../text/time";
 import { type Column, VirtualTable } from "../../../widgets/VirtualTable";
 import { maxRows } from "../model/evaluate";
 import { CommonLabels } from "./labelCells";
+import { timeColumn } from "./timeColumn";
 
 interface Row {
   table: Table;
@@ -24,7 +25,7 @@ function columnOf(key: string, title: string, rows: Row[], cellOf: (row: Row) =>
   return {
     key,
     title,
-    widthPx: clamp(24 + 8 * length, 60, 640),
+    widthPx: clamp(24 + 8 * length, 60, isPhone.value ? 170 : 640),
     isNumber: isNumeric,
     sortBy: isNumeric ? (row) => Number(cellOf(row) ?? NaN) : textOf,
     cell: (row) => <bdi title={textOf(row)}>{textOf(row)}</bdi>,
@@ -35,20 +36,19 @@ function layoutOf(tables: Table[]) {
   const all = tables.flatMap((table) => table.rows.map((cells) => ({ table, cells })));
   const rows = all.slice(0, maxRows);
   const { common, differing } = splitLabels(tables.map(labelsOf));
-  const columns = [
-    ...differing.map((name) => columnOf(`tag ${name}`, name === nameLabel ? "name" : name, rows, (row) => labelsOf(row.table).get(name) ?? "")),
-    ...tables[0].columns.map((title, i): Column<Row> => {
-      const column = columnOf(`column ${i}`, title, rows, (row) => row.cells[i]);
-      const cell = (row: Row) => <span class="muted">{formatTime(Number(row.cells[0]), utc.value)}</span>;
-      return i === 0 && hasTime(tables[0]) ? { ...column, widthPx: 250, isNumber: false, cell } : column;
-    }),
-  ];
+  const tags = differing.map((name) => columnOf(`tag ${name}`, name === nameLabel ? "name" : name, rows, (row) => labelsOf(row.table).get(name) ?? ""));
+  const fields = tables[0].columns.map((title, i) => columnOf(`column ${i}`, title, rows, (row) => row.cells[i])).slice(Number(hasTime(tables[0])));
+  const time = hasTime(tables[0]) ? [timeColumn(tables[0].columns[0], rows, (row) => Number(row.cells[0]))] : [];
+  const columns = isPhone.value ? [...time, ...tags, ...fields] : [...tags, ...time, ...fields];
   return { common, columns, rows, isCut: all.length > rows.length };
 }
 
 /** The rows of an InfluxQL response. The series of a statement share a table if they have the same columns. */
 export function InfluxTables({ tables }: { tables: Table[] }) {
-  const layouts = useMemo(() => [...groupBy(tables, ({ statement, columns }) => JSON.stringify([statement, columns])).values()].map(layoutOf), [tables]);
+  const layouts = useMemo(
+    () => [...groupBy(tables, ({ statement, columns }) => JSON.stringify([statement, columns])).values()].map(layoutOf),
+    [tables, isPhone.value, utc.value],
+  );
   return (
     <>
       {[...layouts.entries()].map(([key, { common, columns, rows, isCut }]) => (

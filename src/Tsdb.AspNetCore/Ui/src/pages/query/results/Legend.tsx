@@ -41,7 +41,10 @@ export function Legend({ shown }: { shown: Result }) {
   const [search, setSearch] = useState("");
   const all = legendRows.value;
   const rows = useMemo(
-    () => (search ? all.filter((row) => matchesSearch([...row.title].map((pair) => pair.join("=")).join(" "), search)) : all),
+    () =>
+      all
+        .filter((row) => !search || matchesSearch([...row.title].map((pair) => pair.join("=")).join(" "), search))
+        .sort((a, b) => b.line.prominence - a.line.prominence),
     [all, search],
   );
   const columns = useMemo(() => columnsOf(shown), [shown, isPhone.value]);
@@ -63,7 +66,7 @@ export function Legend({ shown }: { shown: Result }) {
   );
 }
 
-function columnsOf({ lines, differing, grid }: Result): Column<LegendRow>[] {
+function columnsOf({ lines, differing, grid, targets }: Result): Column<LegendRow>[] {
   const statColumn = (key: "min" | "mean" | "max" | "last", title: string): Column<LegendRow> => ({
     key,
     title,
@@ -74,7 +77,7 @@ function columnsOf({ lines, differing, grid }: Result): Column<LegendRow>[] {
   });
   return [
     { key: "shown", title: <span class="sr-only">Visible</span>, widthPx: isTouch.value ? 96 : 72, cell: keyCell },
-    ...labelColumns(lines, differing, (row: LegendRow) => row.line),
+    ...labelColumns(lines, differing, targets, (row: LegendRow) => row.line),
     ...(isPhone.value ? [] : [statColumn("min", "Min"), statColumn("mean", "Mean"), statColumn("max", "Max")]),
     { ...statColumn("last", "Last"), title: <ValueTitle />, cell: ({ line }) => <Value line={line} grid={grid} /> },
   ];

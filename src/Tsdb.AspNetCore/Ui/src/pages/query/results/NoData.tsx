@@ -12,6 +12,7 @@ import { periodUpTo } from "../model/explore";
 import { result } from "../model/runner";
 
 const maxSelectors = 5;
+const maxSuggestions = 8;
 
 /** Explains an empty result and suggests how to find data. */
 export function NoData({ target: { query, position } }: { target: QueryTarget }) {
@@ -29,7 +30,7 @@ export function NoData({ target: { query, position } }: { target: QueryTarget })
   return <>{data?.query === query && data.found.map((found) => <Reason key={found.selector.from} position={position} {...found} />)}</>;
 }
 
-function Reason({ selector, newest, failingMatcher, suggestion, position }: Diagnosis & { position: number }) {
+function Reason({ selector, newest, failingMatcher, suggestions = [], position }: Diagnosis & { position: number }) {
   const { range, end = Date.now(), utc } = view.value;
   if (failingMatcher) {
     return (
@@ -43,13 +44,15 @@ function Reason({ selector, newest, failingMatcher, suggestion, position }: Diag
             No series match <code>{failingMatcher.text}</code>
           </>
         )}
-        {suggestion ? (
+        {suggestions.length ? (
           <>
             . Did you mean{" "}
-            <Button onClick={() => submitAt(position, suggestion.query)}>
-              <code>{suggestion.text}</code>
-            </Button>
-            ?
+            {suggestions.slice(0, maxSuggestions).map(({ text, query }) => (
+              <Button key={text} onClick={() => submitAt(position, query)}>
+                <code>{text}</code>
+              </Button>
+            ))}
+            {suggestions.length > maxSuggestions && ` or one of ${suggestions.length - maxSuggestions} more`}?
           </>
         ) : (
           "."

@@ -14,9 +14,13 @@ import { SampleTable } from "./SampleTable";
 import { StatusLine } from "./StatusLine";
 import { Toolbar } from "./Toolbar";
 
+const isEmpty = ({ plans, responses }: Result) => !plans.length && responses.every((response) => !response.series.length && !response.tables?.length);
+
 export function Results() {
-  const shown = result.value?.display === view.value.display ? result.value : undefined;
-  const isStale = shown && (failure.value || wasStopped.value);
+  // After a failure, an earlier graph or table is still of use. The hints of an earlier empty result would mislead.
+  const hasFailed = failure.value || wasStopped.value;
+  const shown = result.value?.display === view.value.display && !(hasFailed && isEmpty(result.value)) ? result.value : undefined;
+  const isStale = shown && hasFailed;
   const heatmap = scene.value?.heatmap;
   return (
     <section class={isStale ? "card results stale" : "card results"} aria-label="Query results" aria-busy={running.value !== undefined}>
@@ -57,7 +61,7 @@ function Body({ shown }: { shown: Result }) {
       </div>
     );
   }
-  if (shown.responses.every((response) => !response.series.length && !response.tables?.length)) {
+  if (isEmpty(shown)) {
     return (
       <div class="chart empty" role="status">
         <h2>No data</h2>

@@ -1,8 +1,9 @@
 import { useMemo, useState } from "preact/hooks";
 import { type Labels, splitLabels } from "../../../promql/labels";
 import { exactSamples, type TargetResponse } from "../../../series/response";
+import { isPhone } from "../../../state/preferences";
 import { utc } from "../../../state/url";
-import { formatCount, parseValue } from "../../../text/numbers";
+import { clamp, formatCount, parseValue } from "../../../text/numbers";
 import { matchesSearch } from "../../../text/strings";
 import { formatTime } from "../../../text/time";
 import { Button, copy } from "../../../widgets/Button";
@@ -11,6 +12,7 @@ import { Menu } from "../../../widgets/Menu";
 import { type Column, VirtualTable } from "../../../widgets/VirtualTable";
 import { maxRows } from "../model/evaluate";
 import { CommonLabels, labelColumns } from "./labelCells";
+import { timeColumn } from "./timeColumn";
 
 interface Row {
   labels: Labels;
@@ -30,15 +32,18 @@ function rowsOf(responses: TargetResponse[], search: string): Row[] {
   return rows;
 }
 
+/** On a phone, a time that all rows share is shown once, which leaves its width to the labels. */
 function layoutOf(responses: TargetResponse[]) {
   const all = responses.flatMap(({ position, series }) => series.map(({ labels }) => ({ labels, position })));
   const { common, differing } = splitLabels(all.map(({ labels }) => labels));
-  const columns: Column<Row>[] = [
-    ...labelColumns(all, differing, (row: Row) => row),
-    { key: "time", title: "Time", widthPx: 250, sortBy: (row) => row.time, cell: (row) => <span class="muted">{formatTime(row.time, utc.value)}</span> },
-    { key: "value", title: "Value", widthPx: 200, isNumber: true, sortBy: (row) => parseValue(row.value), cell: valueCell },
-  ];
-  return { common, columns };
+  const labels = labelColumns(all, differing, responses, (row: Row) => row);
+  const rows = isPhone.value ? rowsOf(responses, "") : [];
+  const time = timeColumn("Time", rows, (row) => row.time);
+  const widthPx = isPhone.value ? clamp(24 + 8 * Math.max(...rows.map((row) => row.value.length)), 72, 180) : 200;
+  const value: Column<Row> = { key: "value", title: "Value", widthPx, isNumber: true, sortBy: (row) => parseValue(row.value), cell: valueCell };
+  if (!isPhone.value) return { common, columns: [...labels, time, value] };
+  const hasOneTime = rows.every((row) => row.time === rows[0].time);
+  return hasOneTime ? { common, sharedTime: rows.at(0)?.time, columns: [...labels, value] } : { common, columns: [time, ...labels, value] };
 }
 
 /** A long value, such as a histogram, opens in a popover with one line per bucket. */
@@ -60,12 +65,13 @@ const valueCell = ({ value }: Row) =>
 
 export function SampleTable({ responses }: { responses: TargetResponse[] }) {
   const [search, setSearch] = useState("");
-  const { common, columns } = useMemo(() => layoutOf(responses), [responses]);
+  const { common, sharedTime, columns } = useMemo(() => layoutOf(responses), [responses, isPhone.value, utc.value]);
   const rows = useMemo(() => rowsOf(responses, search), [responses, search]);
   return (
     <div class="samples">
       <div class="row wrapping table-head">
         <CommonLabels labels={common} />
+        {sharedTime !== undefined && <span class="muted">{formatTime(sharedTime, utc.value)}</span>}
         {rows.length > maxRows && <span class="muted">Showing the first {formatCount(maxRows)} rows. Search for a series, or export all rows.</span>}
         <Search label="Search series" value={search} onInput={setSearch} />
       </div>

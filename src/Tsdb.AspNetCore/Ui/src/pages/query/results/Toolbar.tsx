@@ -7,6 +7,7 @@ import { displays } from "../../../state/view";
 import { Button, CopyButton, Link } from "../../../widgets/Button";
 import { Field, Form } from "../../../widgets/Form";
 import { Menu } from "../../../widgets/Menu";
+import { exemplars } from "../model/exemplars";
 import { asLines, distribution } from "../model/presentation";
 import { result } from "../model/runner";
 
@@ -70,7 +71,7 @@ export function Toolbar() {
 }
 
 function Switches() {
-  const { display, steps } = view.value;
+  const { display, steps, noexemplars } = view.value;
   const isHeatmap = distribution.value !== undefined;
   if (display === "explain" || (!result.value?.lines.length && result.value?.responses.every((response) => response.tables))) return null;
   if (display === "table")
@@ -91,6 +92,11 @@ function Switches() {
           </Button>
         </>
       ) : null}
+      {(noexemplars || exemplars.value.length > 0) && (
+        <Button class="quiet" aria-pressed={!noexemplars} onClick={() => replaceView({ noexemplars: !noexemplars })}>
+          Exemplars
+        </Button>
+      )}
       {!isHeatmap &&
         switches.map(([name, title]) => (
           <Button key={name} class="quiet" aria-pressed={view.value[name]} onClick={() => replaceView({ [name]: !view.value[name] })}>

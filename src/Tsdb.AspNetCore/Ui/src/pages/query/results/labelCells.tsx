@@ -1,7 +1,8 @@
 import { isInfluxQL } from "../../../influxql/statements";
 import { type Labels, labelTitle, matcherText, nameLabel } from "../../../promql/labels";
 import { withMatcher } from "../../../promql/selectors";
-import { queryLetter } from "../../../series/response";
+import { seriesName } from "../../../series/lines";
+import { type QueryTarget, queryAt, queryLetter } from "../../../series/response";
 import { isPhone } from "../../../state/preferences";
 import { clamp } from "../../../text/numbers";
 import { Button, copy } from "../../../widgets/Button";
@@ -31,8 +32,8 @@ export const CommonLabels = ({ labels }: { labels: Labels }) => (
   </div>
 );
 
-/** A column for the query, if there are several, and one for each label that differs. The last fills the remaining width. */
-export function labelColumns<Row>(all: Labeled[], differing: string[], seriesOf: (row: Row) => Labeled): Column<Row>[] {
+/** A column for the query, if there are several or no label differs, and one for each label that differs. The last fills the remaining width. */
+export function labelColumns<Row>(all: Labeled[], differing: string[], targets: QueryTarget[], seriesOf: (row: Row) => Labeled): Column<Row>[] {
   const columns = differing.slice(0, maxColumns).map((name): Column<Row> => {
     const valueIn = (row: Row) => seriesOf(row).labels.get(name) ?? "";
     const length = all.reduce((longest, { labels }) => Math.max(longest, labels.get(name)?.length ?? 0), name.length + 1);
@@ -44,9 +45,21 @@ export function labelColumns<Row>(all: Labeled[], differing: string[], seriesOf:
       cell: (row) => valueIn(row) && <LabelMenu name={name} value={valueIn(row)} position={seriesOf(row).position} />,
     };
   });
-  if (!columns.length || all.some(({ position }) => position !== all[0].position)) {
-    const letterOf = (row: Row) => queryLetter(seriesOf(row).position);
-    columns.unshift({ key: "query", title: "Query", widthPx: 68, cell: letterOf, sortBy: letterOf });
+  const hasSeveralQueries = all.some(({ position }) => position !== all[0].position);
+  if (!columns.length || hasSeveralQueries) {
+    const needsNames = all.some(({ labels }) => !differing.some((name) => labels.has(name)));
+    const textOf = (row: Row) => {
+      const series = seriesOf(row);
+      const name = needsNames && seriesName(series.labels, queryAt(targets, series.position));
+      return [hasSeveralQueries && queryLetter(series.position), name].filter(Boolean).join(": ");
+    };
+    columns.unshift({
+      key: "query",
+      title: hasSeveralQueries ? "Query" : "Series",
+      widthPx: !needsNames ? 68 : isPhone.value ? 120 : 170,
+      cell: (row) => <bdi title={textOf(row)}>{textOf(row)}</bdi>,
+      sortBy: textOf,
+    });
   }
   columns[columns.length - 1].fills = true;
   return columns;

@@ -14,7 +14,7 @@ const sum = (counts: NamedCount[]) => counts.reduce((total, count) => total + co
 const withLabel = (name: string) => `{${matcherText(name, "!=", "")}}`;
 const withPair = (pair: string) => `{${matcherText(pair.slice(0, pair.indexOf("=")), "=", pair.slice(pair.indexOf("=") + 1))}}`;
 
-export function StoragePage() {
+export function CardinalityPage() {
   const { match } = view.value;
   return match ? <Selection key={match} match={match} /> : <Overview />;
 }
