@@ -12,6 +12,7 @@ using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Endpoints;
 using Tsdb.AspNetCore.Endpoints.Admin;
+using Tsdb.AspNetCore.Endpoints.Dashboards;
 using Tsdb.AspNetCore.Endpoints.Export;
 using Tsdb.AspNetCore.Endpoints.Influx;
 using Tsdb.AspNetCore.Endpoints.Otlp;
@@ -294,7 +295,7 @@ internal static class ServerApplication
         services.Configure<GzipCompressionProviderOptions>(gzip => gzip.Level = CompressionLevel.Fastest);
         services.AddApiDocument(
             ErrorJson.Default, OtlpResponseJson.Default, InfluxJson.Default, DatabaseStatusJson.Default, StatusJson.Default, SnapshotJson.Default,
-            AdminJson.Default, MonitoringJson.Default);
+            AdminJson.Default, MonitoringJson.Default, DashboardJson.Default);
         services.ConfigureHttpJsonOptions(json => json.SerializerOptions.NumberHandling = JsonNumberHandling.Strict);
         services.AddOpenTelemetry()
             .ConfigureResource(resource => resource.AddService("tsdb", serviceVersion: ProductVersion.Text, autoGenerateServiceInstanceId: false))

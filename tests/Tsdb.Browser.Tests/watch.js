@@ -26,7 +26,7 @@ window.watched = { texts: [], fontPx: 0, drawnAt: [], longestTask: 0, inputAt: 0
 {
   const { fetch } = window;
   window.fetch = (address, request) => {
-    request?.body?.delete("timeout");
+    request?.body?.delete?.("timeout");
     return fetch(address, request);
   };
 }

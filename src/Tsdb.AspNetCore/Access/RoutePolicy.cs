@@ -27,6 +27,9 @@ internal sealed record RoutePolicy(AccessRights Permission, RouteScope Scope, Ro
     /// <summary>Changes a tenant's rule groups.</summary>
     public static RoutePolicy TenantRules { get; } = new(AccessRights.Rules, RouteScope.Tenant, RouteForwarding.ToHomePrimary);
 
+    /// <summary>Changes a tenant's dashboards.</summary>
+    public static RoutePolicy TenantDashboards { get; } = new(AccessRights.Write, RouteScope.Tenant, RouteForwarding.ToHomePrimary);
+
     /// <summary>Deletes a tenant's data.</summary>
     public static RoutePolicy TenantDeletion { get; } = new(AccessRights.Admin, RouteScope.Tenant, RouteForwarding.ToPrimary);
 

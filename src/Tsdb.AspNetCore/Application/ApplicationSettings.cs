@@ -13,7 +13,7 @@ internal sealed class ApplicationSettings(IConfiguration configuration) : ISetti
         HttpSettings.MaxConnections, HttpSettings.MaxRequestBytes, HttpSettings.TrustedOrigins, MemorySettings.MaxTotalRequestBytes,
         QuerySettings.MaxConcurrency, QuerySettings.QueueLength, QuerySettings.SlowLogThreshold, QuerySettings.LogFile,
         WriteSettings.AllowWeakerDurability, WriteSettings.DetectPrecision, WriteSettings.MaxLineProtocolBytes, WriteSettings.MaxRemoteWriteBytes,
-        WriteSettings.MaxOtlpBytes, .. StreamSettings.All,
+        WriteSettings.MaxOtlpBytes, .. StreamSettings.All, .. DashboardSettings.All,
     ];
 
     /// <summary>Combines the configuration with the options of the database.</summary>
@@ -28,6 +28,7 @@ internal sealed class ApplicationSettings(IConfiguration configuration) : ISetti
             Storage = database.Storage,
             Http = HttpOptions.Read(this),
             Stream = StreamOptions.Read(this),
+            DashboardsDirectory = DashboardSettings.ReadDirectory(this),
             Write = WriteOptions.Read(this) with { Durability = database.Durability, Lines = database.LineProtocol },
             Query = QueryOptions.Read(this) with
             {

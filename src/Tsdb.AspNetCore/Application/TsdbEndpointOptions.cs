@@ -7,7 +7,7 @@ namespace Tsdb.AspNetCore;
 /// <summary>What the routes of one <c>MapTsdb</c> call allow in addition to reading. They allow it to every caller that passes their authorization.</summary>
 public sealed class TsdbEndpointOptions
 {
-    /// <summary>Whether to accept samples: line protocol, remote write, OTLP and imports. Default false.</summary>
+    /// <summary>Whether to accept samples (line protocol, remote write, OTLP and imports) and changes of dashboards. Default false.</summary>
     public bool AllowWrites { get; set; }
 
     /// <summary>Whether to allow deletions, snapshots, compaction and canceling queries. Default false.</summary>

@@ -19,6 +19,9 @@ internal record EndpointOptions
     /// <summary>True in an application, which has no tenants, access tokens, cluster, scraping or API reference.</summary>
     public bool IsApplication { get; init; }
 
+    /// <summary>The directory of read-only dashboards; null for none.</summary>
+    public required string? DashboardsDirectory { get; init; }
+
     /// <summary>True if the ruler API is served.</summary>
     public virtual bool HasRulesApi => false;
 }

@@ -40,6 +40,10 @@ internal sealed partial class CatalogReceiver(StoredData stored, ILogger log)
             {
                 LogRemoved(log, "continuous query", query.Text, change.Database);
             }
+            else if (change.Entry is DashboardEntry dashboard)
+            {
+                LogRemoved(log, "dashboard", dashboard.Id, change.Database);
+            }
         }
     }
 

@@ -21,6 +21,9 @@ internal sealed record DatabaseSchema
 
     public ImmutableDictionary<string, ContinuousQueryEntry> ContinuousQueries { get; private init; } = [];
 
+    /// <summary>By ID.</summary>
+    public ImmutableDictionary<string, DashboardEntry> Dashboards { get; private init; } = [];
+
     /// <summary>The stored policies; see <see cref="Policies"/>.</summary>
     public ImmutableDictionary<string, PolicyEntry> DeclaredPolicies { get; private init; } = [];
 
@@ -31,7 +34,7 @@ internal sealed record DatabaseSchema
     /// <summary>Every stored entry.</summary>
     public IEnumerable<SchemaEntry> Entries =>
         Measurements.Values.SelectMany(fields => fields.Values).Concat<SchemaEntry>(DatabaseTags.Values).Concat(DeclaredPolicies.Values)
-            .Concat(ContinuousQueries.Values);
+            .Concat(ContinuousQueries.Values).Concat(Dashboards.Values);
 
     public ImmutableSortedDictionary<string, FieldEntry> FieldsOf(string measurement) => Measurements.GetValueOrDefault(measurement, NoFields);
 
@@ -49,6 +52,7 @@ internal sealed record DatabaseSchema
         },
         DatabaseTagEntry tag => this with { DatabaseTags = DatabaseTags.SetItem(tag.Measurement, tag) },
         PolicyEntry policy => this with { DeclaredPolicies = DeclaredPolicies.SetItem(policy.Name, policy) },
+        DashboardEntry dashboard => this with { Dashboards = Dashboards.SetItem(dashboard.Id, dashboard) },
         _ => this with { ContinuousQueries = ContinuousQueries.SetItem(((ContinuousQueryEntry)entry).Name, (ContinuousQueryEntry)entry) },
     };
 
@@ -64,6 +68,7 @@ internal sealed record DatabaseSchema
         },
         DatabaseTagEntry tag => this with { DatabaseTags = DatabaseTags.Remove(tag.Measurement) },
         PolicyEntry policy => this with { DeclaredPolicies = DeclaredPolicies.Remove(policy.Name) },
+        DashboardEntry dashboard => this with { Dashboards = Dashboards.Remove(dashboard.Id) },
         _ => this with { ContinuousQueries = ContinuousQueries.Remove(((ContinuousQueryEntry)entry).Name) },
     };
 

@@ -1,6 +1,6 @@
 namespace Tsdb.Model.Schema;
 
-/// <summary>One tenant's measurements, field types, retention policies and continuous queries. Safe for concurrent use.</summary>
+/// <summary>One tenant's measurements, field types, retention policies, continuous queries and dashboards. Safe for concurrent use.</summary>
 /// <remarks>A database is named by the value of its series' <see cref="SchemaNames.DatabaseLabel"/>, which is empty for series without it.</remarks>
 internal interface ISchemaCatalog
 {

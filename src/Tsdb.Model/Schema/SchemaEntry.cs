@@ -40,3 +40,8 @@ internal sealed record PolicyEntry(string Name, long DurationNs, long ShardDurat
 /// <param name="Text">The statement that created it.</param>
 /// <param name="CompletedNs">The time of the last completed run; before the first one, the time of creation.</param>
 internal sealed record ContinuousQueryEntry(string Name, string Text, long CompletedNs) : SchemaEntry;
+
+/// <summary>A dashboard of the web UI. It belongs to the database without a name, which cannot be dropped.</summary>
+/// <param name="Id">The name in its URL.</param>
+/// <param name="Json">The dashboard.</param>
+internal sealed record DashboardEntry(string Id, string Json) : SchemaEntry;

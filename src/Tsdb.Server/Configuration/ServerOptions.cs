@@ -85,6 +85,7 @@ internal sealed record ServerOptions : EndpointOptions
             Push = PushOptions.Read(reader),
             Monitoring = MonitoringOptions.Read(reader),
             Stream = StreamOptions.Read(reader),
+            DashboardsDirectory = DashboardSettings.ReadDirectory(reader),
             Telemetry = TelemetryOptions.Read(reader),
             Storage = WithMemtables(ReadStorage(reader), reader),
             InEffect = [.. Settings.All.Select(setting => (setting, reader.TextsOf(setting)))],

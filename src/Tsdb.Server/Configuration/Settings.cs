@@ -186,6 +186,7 @@ internal static class Settings
         ("HTTP", HttpSettings.All),
         ("Pushgateway API", PushSettings.All),
         ("Live queries", StreamSettings.All),
+        ("Dashboards", DashboardSettings.All),
         ("Telemetry", TelemetrySettings.All),
     ];
 

@@ -15,6 +15,7 @@ namespace Tsdb.Storage.Schema;
 ///  2 database tag:      measurement | label
 ///  3 policy:            name | duration | shard duration | replication | is default | is base | position
 ///  4 continuous query:  name | text | completed
+///  5 dashboard:         ID | JSON
 /// </code>
 /// Authoritative: docs/formats.md#schema.
 /// </remarks>
@@ -26,6 +27,7 @@ internal static class SchemaCodec
         DatabaseTag = 2,
         Policy = 3,
         ContinuousQuery = 4,
+        Dashboard = 5,
     }
 
     /// <summary>Encodes edits as payloads of whole edits.</summary>
@@ -58,7 +60,7 @@ internal static class SchemaCodec
         while (!reader.IsAtEnd)
         {
             var tenant = new TenantId((uint)reader.Number(0, uint.MaxValue));
-            var kind = (Kind)reader.Number((long)Kind.Field, (long)Kind.ContinuousQuery);
+            var kind = (Kind)reader.Number((long)Kind.Field, (long)Kind.Dashboard);
             (bool isRemoval, string database) = (reader.Flag(), reader.String());
             edits.Add(new SchemaEdit(tenant, new SchemaChange(database, ReadEntry(kind, ref reader), isRemoval)));
         }
@@ -83,6 +85,8 @@ internal static class SchemaCodec
                 return new DatabaseTagEntry(reader.String(), reader.String());
             case Kind.Policy:
                 return new PolicyEntry(reader.String(), reader.Number(), reader.Number(), reader.Int32(), reader.Flag(), reader.Flag(), reader.Int32());
+            case Kind.Dashboard:
+                return new DashboardEntry(reader.String(), reader.String());
             default:
                 return new ContinuousQueryEntry(reader.String(), reader.String(), reader.Number());
         }
@@ -98,6 +102,7 @@ internal static class SchemaCodec
             PolicyEntry policy => (Kind.Policy, [policy.Name],
                 [policy.DurationNs, policy.ShardDurationNs, policy.Replication, Of(policy.IsDefault), Of(policy.IsBase), policy.Position]),
             ContinuousQueryEntry query => (Kind.ContinuousQuery, [query.Name, query.Text], [query.CompletedNs]),
+            DashboardEntry dashboard => (Kind.Dashboard, [dashboard.Id, dashboard.Json], []),
             _ => throw new ArgumentException($"{edit.Change.Entry} has no encoding.", nameof(edit)),
         };
         payload.WriteZigZag(edit.Tenant.Value);

@@ -58,13 +58,15 @@ internal sealed record SchemaTable
     private static IEnumerable<SchemaEntry> Unshared(DatabaseSchema schema, DatabaseSchema other) => schema.Measurements
         .Where(measurement => !ReferenceEquals(measurement.Value, other.FieldsOf(measurement.Key)))
         .SelectMany(measurement => measurement.Value.Values)
-        .Concat<SchemaEntry>(schema.DatabaseTags.Values).Concat(schema.DeclaredPolicies.Values).Concat(schema.ContinuousQueries.Values);
+        .Concat<SchemaEntry>(schema.DatabaseTags.Values).Concat(schema.DeclaredPolicies.Values).Concat(schema.ContinuousQueries.Values)
+        .Concat(ReferenceEquals(schema.Dashboards, other.Dashboards) ? [] : schema.Dashboards.Values);
 
     private static SchemaEntry? Find(DatabaseSchema schema, SchemaEntry entry) => entry switch
     {
         FieldEntry field => schema.FieldsOf(field.Measurement).GetValueOrDefault(field.Name),
         DatabaseTagEntry tag => schema.DatabaseTags.GetValueOrDefault(tag.Measurement),
         PolicyEntry policy => schema.DeclaredPolicies.GetValueOrDefault(policy.Name),
+        DashboardEntry dashboard => schema.Dashboards.GetValueOrDefault(dashboard.Id),
         _ => schema.ContinuousQueries.GetValueOrDefault(((ContinuousQueryEntry)entry).Name),
     };
 
@@ -76,7 +78,7 @@ internal sealed record SchemaTable
     // Writers that cached a field stay right as long as it keeps its types and, once it has a numeric one, its labels.
     private bool AffectsWriters(SchemaChange change) => (change.Entry, Find(Read(change.Database), change.Entry)) switch
     {
-        (ContinuousQueryEntry, _) => false,
+        (ContinuousQueryEntry or DashboardEntry, _) => false,
         (PolicyEntry, _) => true,
         (FieldEntry field, FieldEntry known) when !change.IsRemoval =>
             known.Types.Except(field.Types).Any() || (field.OwnsMetricName != known.OwnsMetricName && known.Types is not [FieldType.Text]),

@@ -4,9 +4,13 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.InfluxQL;
 
-/// <summary>Whatever happens to the data, <c>SELECT *</c> returns each line as a real InfluxDB does.</summary>
+/// <summary>
+/// Whatever happens to the data, <c>SELECT *</c> returns each line as a real InfluxDB does. A dashboard, which shares the catalog, is kept too.
+/// </summary>
 public sealed class LineRoundTripTests
 {
+    private const string Dashboard = """{"formatVersion":1,"title":"Kept","panels":[]}""";
+
     private WrittenLines _lines = null!;
 
     [OneTimeSetUp]
@@ -18,14 +22,14 @@ public sealed class LineRoundTripTests
         using var directory = new TemporaryDirectory();
         await using (ServerProcess killed = await ServerProcess.StartAsync(directory["data"]))
         {
-            await _lines.WriteAsync(killed);
+            await WriteAsync(killed);
             await killed.KillAsync();
         }
 
         await using ServerProcess server = await ServerProcess.StartAsync(directory["data"]);
-        await _lines.CheckAsync(server, "after SIGKILL");
+        await CheckAsync(server, "after SIGKILL");
         await server.SendAsync("POST /api/v1/admin/tsdb/compact");
-        await _lines.CheckAsync(server, "after compaction");
+        await CheckAsync(server, "after compaction");
 
         await server.TerminateAsync();
         await server.WaitForExitAsync();
@@ -33,7 +37,7 @@ public sealed class LineRoundTripTests
         await DotnetCommand.RunAsync(directory.Path, tool, "backup", "data", "backups");
         await DotnetCommand.RunAsync(directory.Path, tool, "restore", "backups", "restored");
         await using ServerProcess restored = await ServerProcess.StartAsync(directory["restored"]);
-        await _lines.CheckAsync(restored, "after backup and restore");
+        await CheckAsync(restored, "after backup and restore");
     }
 
     [Test]
@@ -44,11 +48,11 @@ public sealed class LineRoundTripTests
         await using var cluster = new ClusterHarness();
         await cluster.StartAsync([1, 2, 3]);
         await cluster.WaitUntilInSyncAsync();
-        await _lines.WriteAsync(cluster.Servers[2]);
+        await WriteAsync(cluster.Servers[2]);
 
         await cluster.KillAsync(await cluster.FindPrimaryAsync());
         int primary = await cluster.FindPrimaryAsync();
-        await _lines.CheckAsync(cluster.Servers[primary], "after a failover");
+        await CheckAsync(cluster.Servers[primary], "after a failover");
 
         await cluster.StartAsync(Enumerable.Range(1, 3).Single(number => !cluster.Servers.ContainsKey(number)));
         await cluster.StartAsync(4, "--cluster-group", "b");
@@ -59,8 +63,23 @@ public sealed class LineRoundTripTests
             await cluster.WaitForMovesAsync(primary, phases => phases.Length == 0);
             foreach ((int number, ServerProcess server) in cluster.Servers)
             {
-                await _lines.CheckAsync(server, $"at server {number}, after the move of the shards {shards}");
+                await CheckAsync(server, $"at server {number}, after the move of the shards {shards}");
             }
+
+            await cluster.Servers[4].SendAsync($"PUT /api/v1/dashboards/{shards}", new StringContent(Dashboard));
+            Assert.That(await cluster.Servers[primary].SendAsync($"GET /api/v1/dashboards/{shards}"), Does.Contain(Dashboard));
         }
+    }
+
+    private async Task WriteAsync(ServerProcess server)
+    {
+        await _lines.WriteAsync(server);
+        await server.SendAsync("PUT /api/v1/dashboards/kept", new StringContent(Dashboard));
+    }
+
+    private async Task CheckAsync(ServerProcess server, string when)
+    {
+        await _lines.CheckAsync(server, when);
+        Assert.That(await server.SendAsync("GET /api/v1/dashboards/kept"), Does.Contain(Dashboard), when);
     }
 }

@@ -93,6 +93,9 @@ public sealed class RoutePermissionTests
             PUT /api/v1/admin/tsdb/delete_series admin
             POST /api/v1/admin/tsdb/snapshot admin
             PUT /api/v1/admin/tsdb/snapshot admin
+            POST /api/v1/dashboards write
+            DELETE /api/v1/dashboards/{id} write
+            PUT /api/v1/dashboards/{id} write
             POST /api/v1/import write
             POST /api/v1/import/csv write
             POST /api/v1/import/native write

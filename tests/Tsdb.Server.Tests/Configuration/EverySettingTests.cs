@@ -52,6 +52,7 @@ public sealed partial class EverySettingTests
         ["Alertmanager:Url"] = "http://alertmanager.example:9093",
         ["Http:ExternalUrl"] = "https://metrics.example",
         ["Query:LogFile"] = "queries.log",
+        ["Dashboards:Directory"] = "dashboards",
         ["Storage:RetentionRules"] = "{env=\"dev\"} 7d",
         ["Storage:RollupRules"] = "{env=\"prod\"} 5m 2y",
         ["Storage:TierUrl"] = "s3://bucket/tsdb",

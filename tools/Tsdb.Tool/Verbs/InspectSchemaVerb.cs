@@ -14,7 +14,7 @@ internal static class InspectSchemaVerb
     public static Command Create()
     {
         var path = new Argument<string>("path") { Description = "Data directory, or its SCHEMA file" };
-        var command = new Command("schema", "Show the fields, retention policies and continuous queries of line protocol.") { path };
+        var command = new Command("schema", "Show the fields, retention policies and continuous queries of line protocol, and the dashboards.") { path };
         command.SetAction(parsed => Run(parsed.GetValue(path)!, ResultConsole.Create()));
         return command;
     }
@@ -77,6 +77,7 @@ internal static class InspectSchemaVerb
         ],
         ContinuousQueryEntry query =>
             ["continuous query", FieldText.Quoted(query.Name), $"{FieldText.Quoted(query.Text)}, run through {FieldText.Time(query.CompletedNs)}"],
+        DashboardEntry dashboard => ["dashboard", FieldText.Quoted(dashboard.Id), $"{FieldText.Number(dashboard.Json.Length)} characters"],
         _ => throw new System.Diagnostics.UnreachableException(),
     };
 }

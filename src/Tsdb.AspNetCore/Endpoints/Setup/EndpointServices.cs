@@ -1,6 +1,8 @@
 using Tsdb.AspNetCore.Access.Guarding;
 using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Dashboards;
 using Tsdb.AspNetCore.Endpoints.Admin;
+using Tsdb.AspNetCore.Endpoints.Dashboards;
 using Tsdb.AspNetCore.Endpoints.Export;
 using Tsdb.AspNetCore.Endpoints.Import;
 using Tsdb.AspNetCore.Endpoints.Influx;
@@ -32,7 +34,7 @@ internal static class EndpointServices
         typeof(BuildInfoEndpoint), typeof(NotificationsEndpoint), typeof(ExemplarsEndpoint), typeof(QueryTextEndpoints), typeof(RemoteReadEndpoint),
         typeof(FederateEndpoint), typeof(CardinalityEndpoint), typeof(DatabaseEndpoints), typeof(ProbeEndpoints), typeof(WebPageEndpoints),
         typeof(InfluxDeleteEndpoint), typeof(BucketsEndpoint), typeof(OrganizationsEndpoint), typeof(ReadyEndpoint), typeof(ImportEndpoints),
-        typeof(NativeFormatEndpoints), typeof(ExportEndpoints), typeof(StorageStatusEndpoint), typeof(CancelQueryEndpoint),
+        typeof(NativeFormatEndpoints), typeof(ExportEndpoints), typeof(StorageStatusEndpoint), typeof(CancelQueryEndpoint), typeof(DashboardEndpoints),
     ];
 
     /// <summary>Adds each shared <see cref="IEndpoint"/> and its services.</summary>
@@ -60,6 +62,8 @@ internal static class EndpointServices
         services.AddSingleton<CsrfGuard>();
         services.AddSingleton<StatementGuard>();
         services.AddSingleton<AuditLog>();
+        services.AddSingleton<DashboardStore>();
+        services.AddSingleton<DashboardFiles>();
         foreach (Type endpoint in Endpoints)
         {
             services.AddSingleton(typeof(IEndpoint), endpoint);

@@ -20,6 +20,7 @@ internal static class OpenApiSetup
 
     private static readonly Dictionary<string, string> PathParts = new()
     {
+        ["id"] = "The ID of a dashboard.",
         ["name"] = "The label name.",
         ["orgID"] = "The ID of the organization.",
         ["job"] = "The job label of all series in the group; base64url-encoded after job@base64.",

@@ -56,7 +56,9 @@ public sealed class ApiExampleTests
 
         foreach ((string method, string path, _) in Document.Operations.Where(entry => !entry.Path.EndsWith("/leave", StringComparison.Ordinal)))
         {
-            await CheckAsync(method, path, succeeds: !ExpectedToFail.Contains($"{method} {path}"), (name, example) => name == "id" ? running : example);
+            bool isDashboard = path.StartsWith("/api/v1/dashboards", StringComparison.Ordinal);
+            await CheckAsync(
+                method, path, succeeds: !ExpectedToFail.Contains($"{method} {path}"), (name, example) => name == "id" && !isDashboard ? running : example);
             await CheckAsync(method, path, succeeds: null, (name, example) => name is "body" or "query" or "match[]" or "q" or "limit" ? "non{sense" : example);
         }
 

@@ -29,7 +29,7 @@ export const serverUrl = location.origin + location.pathname.replace(/\/[^/]*$/,
 /** The challenge with which the server requests a token. An application that hosts the page, or a proxy, has a sign-in of its own. */
 const tokenChallenge = 'Bearer realm="TsdbServer"';
 
-export async function send(method: string, path: string, parameters: Parameters = {}, signal?: AbortSignal, secret = token.peek()): Promise<Response> {
+export async function send(method: string, path: string, parameters: Parameters | Blob = {}, signal?: AbortSignal, secret = token.peek()): Promise<Response> {
   const form = new URLSearchParams(Object.entries(parameters).flatMap(([name, values]) => [values ?? []].flat().map((value) => [name, String(value)])));
   const hasBody = method === "POST" || method === "PUT";
   const headers = new Headers({ "X-Requested-With": "XMLHttpRequest" }); // avoids a Basic challenge, at which the browser would prompt
@@ -37,7 +37,7 @@ export async function send(method: string, path: string, parameters: Parameters 
   if (secret) headers.set("Authorization", `Bearer ${secret}`);
 
   const url = `${serverUrl}/${path}${hasBody || !form.size ? "" : `?${form}`}`;
-  const response = await fetch(url, { method, headers, signal, body: hasBody ? form : undefined }).catch(() => {
+  const response = await fetch(url, { method, headers, signal, body: parameters instanceof Blob ? parameters : hasBody ? form : undefined }).catch(() => {
     throw serverUnreachable();
   });
   if (response.ok) return response;

@@ -11,7 +11,8 @@ const maxRemembered = 200;
 /** Saves a request on each refresh. Entries are valid for the 15 min in which their range ends. */
 const remembered = new Map<string, number>();
 
-async function measure(selector: string, window: number, end: number, signal?: AbortSignal): Promise<number | undefined> {
+/** Like `sampleIntervalOf`, for exactly one window and without a cache. */
+export async function measureSampleInterval(selector: string, window: number, end: number, signal?: AbortSignal): Promise<number | undefined> {
   const samples = `(${selector}[${formatDuration(window)}])`;
   const query = `max((ts_of_last_over_time${samples} - ts_of_first_over_time${samples}) / (count_over_time${samples} - 1))`;
   const response = await queryInstant(query, end, { limit: 1, timeout: "2s" }, signal).catch(() => undefined);
@@ -23,7 +24,9 @@ async function measure(selector: string, window: number, end: number, signal?: A
 export async function sampleIntervalOf(selector: string, range: number, end: number, signal?: AbortSignal): Promise<number | undefined> {
   const key = JSON.stringify([tenant.peek(), selector, Math.floor(end / recent)]);
   const interval =
-    remembered.get(key) ?? (await measure(selector, recent, end, signal)) ?? (range > recent ? await measure(selector, range, end, signal) : undefined);
+    remembered.get(key) ??
+    (await measureSampleInterval(selector, recent, end, signal)) ??
+    (range > recent ? await measureSampleInterval(selector, range, end, signal) : undefined);
   if (remembered.size >= maxRemembered) remembered.clear();
   if (interval) remembered.set(key, interval);
   return interval;

@@ -1,6 +1,7 @@
 import { ActivityPage } from "../pages/activity/ActivityPage";
 import { CardinalityPage } from "../pages/cardinality/CardinalityPage";
 import { ConnectPage } from "../pages/connect/ConnectPage";
+import { DashboardsPage } from "../pages/dashboards/DashboardsPage";
 import { AlertsPage } from "../pages/monitoring/AlertsPage";
 import { RulesPage } from "../pages/monitoring/RulesPage";
 import { TargetsPage } from "../pages/monitoring/TargetsPage";
@@ -9,6 +10,7 @@ import { ServerPage } from "../pages/server/ServerPage";
 
 export const routes = {
   query: { title: "Query", Page: QueryPage },
+  dashboards: { title: "Dashboards", Page: DashboardsPage },
   alerts: { title: "Alerts", Page: AlertsPage },
   rules: { title: "Rules", Page: RulesPage },
   targets: { title: "Targets", Page: TargetsPage },

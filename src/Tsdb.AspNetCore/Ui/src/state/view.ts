@@ -1,7 +1,7 @@
 import { formatDuration, hour, parseDuration } from "../text/duration";
 import { isoTime, type Period, parseTime } from "../text/time";
 
-export const pages = ["query", "alerts", "rules", "targets", "cardinality", "activity", "connect", "server"] as const;
+export const pages = ["query", "dashboards", "alerts", "rules", "targets", "cardinality", "activity", "connect", "server"] as const;
 export const displays = ["chart", "table", "explain"] as const;
 export const maxQueries = 10;
 
@@ -20,6 +20,8 @@ export interface View
   queries: string[];
   step: number | undefined;
   live: number | undefined;
+  /** The selected values of a dashboard's variables. */
+  variables: [name: string, value: string][];
 }
 
 const each = <Name extends string, T>(names: readonly Name[], read: (name: Name) => T) =>
@@ -45,6 +47,7 @@ export function parseView(search: string): View {
     end: parseTime(text("end"), false), // links from the minimal page use local time without a zone
     step: parseDuration(text("step")),
     live: parseDuration(text("live")),
+    variables: [...parameters].filter(([name]) => name.startsWith("var-")).map(([name, value]) => [name.slice("var-".length), value]),
     ...each(switches, (name) => text(name) === "1"),
     ...each(lists, (name) => (text(name) ? text(name).split(".") : [])),
     ...each(texts, text),
@@ -53,8 +56,9 @@ export function parseView(search: string): View {
 
 /** The query string, without defaults. */
 export function formatView(view: View): string {
+  const isDashboard = view.page === "dashboards" && view.tab !== ""; // each has its own default range
   const settings = {
-    range: view.range !== hour && formatDuration(view.range),
+    range: (view.range !== hour || isDashboard) && formatDuration(view.range),
     end: view.end !== undefined && isoTime(view.end),
     step: view.step && formatDuration(view.step),
     live: view.live && formatDuration(view.live),
@@ -66,6 +70,7 @@ export function formatView(view: View): string {
   const parameters = new URLSearchParams(view.page === "query" ? {} : { page: view.page });
   if (view.queries.some(Boolean)) for (const query of view.queries) parameters.append("query", query);
   for (const [name, value] of Object.entries(settings)) if (value) parameters.set(name, value);
+  if (isDashboard) for (const [name, value] of view.variables) parameters.append(`var-${name}`, value);
   return parameters.size ? `?${parameters}`.replaceAll("%3A", ":") : "";
 }
 

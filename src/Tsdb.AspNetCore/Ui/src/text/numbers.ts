@@ -1,5 +1,5 @@
 export interface Unit {
-  of: "plain" | "bytes" | "seconds" | "ratio";
+  of: "plain" | "bytes" | "bits" | "seconds" | "ratio";
   perSecond?: boolean;
 }
 
@@ -12,6 +12,7 @@ type Multiple = [size: number, suffix: string];
 const multiples: Record<Unit["of"], Multiple[]> = {
   plain: [" p", " n", " µ", " m", "", " k", " M", " G", " T", " P", " E"].map((suffix, i) => [Number(`1e${3 * i - 12}`), suffix]),
   bytes: [" B", " KiB", " MiB", " GiB", " TiB", " PiB", " EiB"].map((suffix, i) => [1024 ** i, suffix]),
+  bits: [" bit", " kbit", " Mbit", " Gbit", " Tbit", " Pbit"].map((suffix, i) => [1000 ** i, suffix]),
   seconds: [
     [1e-9, " ns"],
     [1e-6, " µs"],

@@ -83,17 +83,18 @@ function Choices({ onDone }: { onDone: () => void }) {
   );
 }
 
-export function LiveMenu() {
+/** @param interval The time between refreshes, if it does not depend on the step of the query page. */
+export function LiveMenu({ interval }: { interval?: number }) {
   const { live, end } = view.value;
   const isOn = live && end === undefined;
   return (
     <Menu
       class="quiet"
-      title="Auto refresh, at most once per step"
+      title={view.value.page === "query" ? "Auto refresh, at most once per step" : "Auto refresh"}
       label={
         <>
           <span class={isOn ? "indicator on" : "indicator"} />
-          {isOn ? `Live ${humanizeDuration(refreshInterval())}` : "Live"}
+          {isOn ? `Live ${humanizeDuration(interval ?? refreshInterval())}` : "Live"}
           <Icon name="down" />
         </>
       }

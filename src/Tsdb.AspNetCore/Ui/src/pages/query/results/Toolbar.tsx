@@ -7,6 +7,8 @@ import { displays } from "../../../state/view";
 import { Button, CopyButton, Link } from "../../../widgets/Button";
 import { Field, Form } from "../../../widgets/Form";
 import { Menu } from "../../../widgets/Menu";
+import { saveFile } from "../../../widgets/saveFile";
+import { AddToDashboard } from "../../dashboards/AddToDashboard";
 import { exemplars } from "../model/exemplars";
 import { asLines, distribution } from "../model/presentation";
 import { result } from "../model/runner";
@@ -65,6 +67,7 @@ export function Toolbar() {
           </>
         )}
       </Menu>
+      <AddToDashboard />
       <CopyButton label="Copy link" text={link} />
     </div>
   );
@@ -128,7 +131,5 @@ async function download(name: string, write: (responses: TargetResponse[]) => It
     chunks.push(new Blob([chunk]));
     await maybeYield();
   }
-  const href = URL.createObjectURL(new Blob(chunks));
-  Object.assign(document.createElement("a"), { href, download: name }).click();
-  URL.revokeObjectURL(href);
+  saveFile(name, new Blob(chunks));
 }

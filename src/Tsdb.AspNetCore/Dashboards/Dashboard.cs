@@ -1,0 +1,61 @@
+using System.ComponentModel;
+
+namespace Tsdb.AspNetCore.Dashboards;
+
+/// <summary>A dashboard, as it is stored, exported and sent to the web UI. Specification: docs/dashboards.md#format.</summary>
+[Description("A dashboard.")]
+internal sealed record Dashboard(
+    [property: Description("Always 1.")] int FormatVersion,
+    string Title,
+    [property: Description("In reading order. They fill rows of 24 columns.")] IReadOnlyList<Panel> Panels,
+    string? Description = null,
+    [property: Description("The default time range, such as 1h.")] string? Range = null,
+    [property: Description("The default refresh interval, such as 30s.")] string? Refresh = null,
+    IReadOnlyList<Variable>? Variables = null)
+{
+    public const int CurrentFormat = 1;
+}
+
+/// <summary>A panel, or the heading of a section.</summary>
+internal sealed record Panel(
+    [property: Description("timeseries, stat, table, heatmap, or section for a heading.")] string Type,
+    string Title = "",
+    string? Description = null,
+    [property: Description("In columns, 1 to 24. Default: 12.")] int? Width = null,
+    [property: Description("In rows of 38 px, 2 to 40. Default: 8.")] int? Height = null,
+    IReadOnlyList<PanelQuery>? Queries = null,
+    [property: Description("By default it is inferred from the metric names.")] string? Unit = null,
+    [property: Description("For a stat or table: mean, min or max over the time range. Default: the value at its end.")] string? Reduce = null,
+    bool? Stack = null,
+    bool? Log = null,
+    double? Min = null,
+    double? Max = null,
+    [property: Description("For a section: true to hide its panels at first.")] bool? Collapsed = null)
+{
+    public const string TimeSeries = "timeseries";
+    public const string Stat = "stat";
+    public const string Table = "table";
+    public const string Heatmap = "heatmap";
+    public const string Section = "section";
+
+    public const int Columns = 24;
+    public const int MinHeight = 2;
+    public const int MaxHeight = 40;
+    public const int MaxQueries = 26;
+}
+
+/// <summary>A query of a panel.</summary>
+internal sealed record PanelQuery(
+    [property: Description("PromQL, with variables and macros.")] string Query,
+    [property: Description("The name of each series, with {{label}} for the value of a label.")] string? Legend = null);
+
+/// <summary>A variable: a choice among a label's values or among fixed values, or else free text.</summary>
+internal sealed record Variable(
+    string Name,
+    [property: Description("The label whose values are offered.")] string? Label = null,
+    [property: Description("Selects the series whose label values are offered.")] string? Match = null,
+    IReadOnlyList<string>? Values = null,
+    IReadOnlyList<string>? Default = null,
+    [property: Description("True to allow several values, or all.")] bool? Multiple = null,
+    [property: Description("The regular expression for all values. Default: their alternation.")] string? All = null,
+    bool? Hidden = null);

@@ -1,0 +1,70 @@
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
+
+namespace Tsdb.AspNetCore.Dashboards;
+
+/// <summary>A valid dashboard, read from this server's format or from Grafana's.</summary>
+/// <param name="Dashboard">The dashboard.</param>
+/// <param name="Skipped">Describes each part of a Grafana dashboard that was left out or changed.</param>
+internal sealed partial record DashboardDocument(Dashboard Dashboard, IReadOnlyList<string> Skipped)
+{
+    /// <summary>The maximum length of a document. Grafana's are about 10 times as long as their conversion.</summary>
+    public const int MaxBytes = 4 << 20;
+
+    // Queries are full of quotes and operators, which the default encoder would write as \u0022.
+    private static readonly StoredJson Format = new(new JsonSerializerOptions(StoredJson.Default.Options)
+    {
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    });
+
+    /// <summary>Returns the stored form.</summary>
+    public string ToJson() => JsonSerializer.Serialize(Dashboard, Format.Dashboard);
+
+    /// <summary>Reads the result of <see cref="ToJson"/>.</summary>
+    public static DashboardDocument OfStored(string json) => new(JsonSerializer.Deserialize(json, Format.Dashboard)!, []);
+
+    /// <summary>Reads UTF-8, with or without a byte order mark.</summary>
+    /// <exception cref="DashboardException">It is not a valid dashboard.</exception>
+    public static DashboardDocument Parse(ReadOnlyMemory<byte> utf8)
+    {
+        utf8 = utf8.Span.StartsWith(Text.Preamble) ? utf8[Text.Preamble.Length..] : utf8;
+        try
+        {
+            using var json = JsonDocument.Parse(utf8);
+            JsonElement version = json.RootElement.Member("formatVersion");
+            DashboardDocument document = version.ValueKind == JsonValueKind.Undefined ? GrafanaDashboard.Convert(json.RootElement)
+                : version.Number() == Dashboard.CurrentFormat ? new(JsonSerializer.Deserialize(utf8.Span, Format.Dashboard)!, [])
+                : throw new DashboardException($"formatVersion: this version reads only {Dashboard.CurrentFormat}.");
+            DashboardRules.Check(document.Dashboard);
+            return document;
+        }
+        catch (JsonException error)
+        {
+            string reason = Internals().Replace(error.Message, "").Replace(".NET member contained in type", "member of", StringComparison.Ordinal);
+            string path = error.Path is { Length: > 2 } ? $" ({error.Path[2..]})" : "";
+            throw new DashboardException($"line {error.LineNumber + 1}, column {error.BytePositionInLine + 1}{path}: {reason}");
+        }
+        catch (InvalidOperationException error) // the parser does not check the encoding of strings
+        {
+            throw new DashboardException($"A string is not valid Unicode: {error.Message}");
+        }
+    }
+
+    private static UTF8Encoding Text { get; } = new(encoderShouldEmitUTF8Identifier: true);
+
+    [GeneratedRegex(@" (Path: \$|LineNumber: ).*| Consider updating .*| Change the reader options\.|Tsdb\.AspNetCore\.Dashboards\.|System\.(\w+\.)*")]
+    private static partial Regex Internals();
+
+    [JsonSourceGenerationOptions(
+        PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+        AllowDuplicateProperties = false,
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true)]
+    [JsonSerializable(typeof(Dashboard))]
+    private sealed partial class StoredJson : JsonSerializerContext;
+}

@@ -1,0 +1,79 @@
+using System.Diagnostics.CodeAnalysis;
+using Tsdb.Model.Time;
+
+namespace Tsdb.AspNetCore.Dashboards;
+
+/// <summary>The conditions on a dashboard that its JSON types do not express. Queries are checked when they run, because they contain variables.</summary>
+internal static class DashboardRules
+{
+    private const int MaxTitleLength = 200;
+    private const int MaxDescriptionLength = 10_000; // the list of dashboards includes it
+    private const int MaxPanels = 500;
+    private const int MaxVariables = 50;
+
+    private static readonly string[] Types = [Panel.TimeSeries, Panel.Stat, Panel.Table, Panel.Heatmap, Panel.Section];
+    private static readonly string[] Reductions = ["mean", "min", "max"];
+    private static readonly string[] Units =
+        ["number", "per-second", "bytes", "bytes-per-second", "bits-per-second", "seconds", "milliseconds", "ratio", "percent"];
+
+    public static bool IsDuration([NotNullWhen(true)] string? text) =>
+        text is not null && PrometheusDuration.TryParse(text, out TimeSpan duration) && duration > TimeSpan.Zero;
+
+    public static bool IsVariableName([NotNullWhen(true)] string? name) =>
+        name is [not (>= '0' and <= '9'), ..] and not ['_', '_', ..] && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_');
+
+    /// <exception cref="DashboardException">A condition does not hold.</exception>
+    public static void Check(Dashboard dashboard)
+    {
+        Require(dashboard.Title.Trim().Length > 0 && dashboard.Title.Length <= MaxTitleLength, "title", $"must have 1 to {MaxTitleLength} characters");
+        Require(dashboard.Description is not { Length: > MaxDescriptionLength }, "description", $"must have at most {MaxDescriptionLength} characters");
+        Require(dashboard.Range is null || IsDuration(dashboard.Range), "range", "must be a duration, such as 1h");
+        Require(dashboard.Refresh is null || IsDuration(dashboard.Refresh), "refresh", "must be a duration, such as 30s");
+        CheckEach(dashboard.Panels, "panels", MaxPanels, Check);
+        var names = new HashSet<string>();
+        CheckEach(dashboard.Variables, "variables", MaxVariables, (variable, path) =>
+        {
+            Require(IsVariableName(variable.Name), $"{path}.name", "must consist of letters, digits and _, and not start with a digit or __");
+            Require(names.Add(variable.Name), $"{path}.name", "is used by another variable");
+            Require(variable.Label is not "", $"{path}.label", "must not be empty");
+            Require(variable.Label is null || variable.Values is null, path, "must not have both a label and values");
+            Require(variable.Match is null || variable.Label is not null, $"{path}.match", "needs a label");
+            CheckEach(variable.Values, $"{path}.values", int.MaxValue);
+            CheckEach(variable.Default, $"{path}.default", variable.Multiple == true ? int.MaxValue : 1);
+        });
+    }
+
+    private static void Check(Panel panel, string path)
+    {
+        RequireOneOf(Types, panel.Type, $"{path}.type");
+        RequireOneOf(Units, panel.Unit, $"{path}.unit");
+        RequireOneOf(Reductions, panel.Reduce, $"{path}.reduce");
+        Require(panel.Width is null or (>= 1 and <= Panel.Columns), $"{path}.width", $"must be 1 to {Panel.Columns}");
+        Require(panel.Height is null or (>= Panel.MinHeight and <= Panel.MaxHeight), $"{path}.height", $"must be {Panel.MinHeight} to {Panel.MaxHeight}");
+        Require(double.IsFinite(panel.Min ?? 0) && double.IsFinite(panel.Max ?? 0) && !(panel.Min >= panel.Max), path, "must have a min below its max");
+        bool isSection = panel.Type == Panel.Section;
+        Require(isSection != panel.Queries?.Count > 0, $"{path}.queries", isSection ? "must be omitted for a section" : "must have a query");
+        CheckEach(panel.Queries, $"{path}.queries", Panel.MaxQueries, (query, at) => Require(query.Query.Trim() != "", $"{at}.query", "must not be empty"));
+    }
+
+    private static void CheckEach<T>(IReadOnlyList<T>? items, string path, int maxCount, Action<T, string>? check = null)
+    {
+        Require(!(items?.Count > maxCount), path, $"has {items?.Count} items, and may have {maxCount}");
+        foreach ((int index, T item) in (items ?? []).Index())
+        {
+            Require(item is not null, $"{path}[{index}]", "must not be null");
+            check?.Invoke(item, $"{path}[{index}]");
+        }
+    }
+
+    private static void RequireOneOf(string[] allowed, string? value, string path) =>
+        Require(value is null || allowed.Contains(value), path, $"must be one of {string.Join(", ", allowed)}");
+
+    private static void Require([DoesNotReturnIf(false)] bool condition, string path, string reason)
+    {
+        if (!condition)
+        {
+            throw new DashboardException($"{path} {reason}.");
+        }
+    }
+}

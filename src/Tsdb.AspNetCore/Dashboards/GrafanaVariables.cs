@@ -1,0 +1,94 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+
+namespace Tsdb.AspNetCore.Dashboards;
+
+/// <summary>Converts the variables of a Grafana dashboard.</summary>
+internal static partial class GrafanaVariables
+{
+    private const string AllValues = "$__all";
+
+    /// <param name="dashboard">The dashboard.</param>
+    /// <param name="skipped">Receives a description of what was left out or changed.</param>
+    public static Variable[] Convert(JsonElement dashboard, List<string> skipped)
+    {
+        // An export for sharing replaces each constant with ${INPUT}, which may also appear in queries.
+        Variable[] inputs =
+        [
+            .. from input in dashboard.Member("__inputs").Items()
+               let name = input.Member("name").Text()
+               where input.Member("type").Text() == "constant" && DashboardRules.IsVariableName(name)
+               select new Variable(name, Default: [input.Member("value").Text() ?? ""], Hidden: true),
+        ];
+        return [.. inputs, .. dashboard.Member("templating", "list").Items().Select(source => VariableOf(source, skipped)).OfType<Variable>()];
+    }
+
+    private static Variable? VariableOf(JsonElement source, List<string> skipped)
+    {
+        (string? name, string? type) = (source.Member("name").Text(), source.Member("type").Text());
+        string query = source.Member("query").Text() ?? source.Member("query", "query").Text() ?? source.Member("definition").Text() ?? "";
+        if (type == "datasource")
+        {
+            return null; // there is only one
+        }
+
+        if (!DashboardRules.IsVariableName(name) || type is not ("query" or "custom" or "interval" or "constant" or "textbox"))
+        {
+            skipped.Add($"Variable \"{name}\" was skipped: its name or its type {type} is not supported.");
+            return null;
+        }
+
+        bool isMultiple = type is "query" or "custom" && (source.Member("multi").IsTrue() || source.Member("includeAll").IsTrue());
+        JsonElement current = source.Member("current", "value");
+        string[] selected = [.. current.Items().Append(current).Select(value => value.Text()).OfType<string>().Take(isMultiple ? int.MaxValue : 1)];
+        var variable = new Variable(
+            name,
+            Default: selected.Length == 0 || selected.Contains(AllValues) ? null : selected,
+            Multiple: isMultiple ? true : null,
+            All: isMultiple ? source.Member("allValue").Text() : null,
+            Hidden: type == "constant" || source.Member("hide").Number() == 2 ? true : null);
+        return type switch
+        {
+            "query" => OfQuery(variable, query, source.Member("regex").Text(), skipped),
+            "custom" => variable with { Values = ValuesOf(query) },
+            "interval" when source.Member("auto").IsTrue() => variable with
+            {
+                Values = ["$__rate_interval", .. ValuesOf(query)],
+                Default = selected is [['$', ..]] ? null : variable.Default,
+            },
+            "interval" => variable with { Values = ValuesOf(query) },
+            "constant" => variable with { Default = [query] },
+            _ => variable with { Default = variable.Default ?? [query] },
+        };
+    }
+
+    private static Variable OfQuery(Variable variable, string query, string? filter, List<string> skipped)
+    {
+        if (LabelValues().Match(query) is not { Success: true } call)
+        {
+            skipped.Add($"Variable \"{variable.Name}\" became a text field: only label_values is supported, not {query}.");
+            return variable with { All = variable.Multiple == true ? variable.All ?? ".*" : null, Hidden = null };
+        }
+
+        if (filter is not null)
+        {
+            skipped.Add($"Variable \"{variable.Name}\": skipped the regular expression {filter}.");
+        }
+
+        // The saved selection is dropped: it names the hosts of the dashboard's author.
+        string match = call.Groups["match"].Value.Trim();
+        return variable with { Label = call.Groups["label"].Value, Match = match.Length > 0 ? match : null, Default = null };
+    }
+
+    // Each item is a value, or "text : value".
+    private static string[] ValuesOf(string list) =>
+    [
+        .. UnescapedComma().Split(list).Select(item => item.Split(" : ")[^1].Replace("\\,", ",", StringComparison.Ordinal).Trim()).Where(item => item != ""),
+    ];
+
+    [GeneratedRegex(@"^\s*label_values\s*\((?:(?<match>.*),)?\s*(?<label>[\w.]+)\s*\)\s*$", RegexOptions.Singleline | RegexOptions.NonBacktracking)]
+    private static partial Regex LabelValues();
+
+    [GeneratedRegex(@"(?<!\\),")]
+    private static partial Regex UnescapedComma();
+}

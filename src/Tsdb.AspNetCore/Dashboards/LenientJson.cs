@@ -1,0 +1,31 @@
+using System.Globalization;
+using System.Text.Json;
+
+namespace Tsdb.AspNetCore.Dashboards;
+
+/// <summary>Reads JSON whose members are missing or change their type between Grafana's versions. Anything unexpected reads as absent.</summary>
+internal static class LenientJson
+{
+    public static JsonElement Member(this JsonElement value, params ReadOnlySpan<string> path)
+    {
+        foreach (string name in path)
+        {
+            value = value.ValueKind == JsonValueKind.Object && value.TryGetProperty(name, out JsonElement member) ? member : default;
+        }
+
+        return value;
+    }
+
+    public static JsonElement[] Items(this JsonElement value) => value.ValueKind == JsonValueKind.Array ? [.. value.EnumerateArray()] : [];
+
+    /// <summary>Returns a string unless it is blank.</summary>
+    public static string? Text(this JsonElement value) =>
+        value.ValueKind == JsonValueKind.String && value.GetString() is var text && !string.IsNullOrWhiteSpace(text) ? text : null;
+
+    /// <summary>Returns a finite number, which may be written as a string.</summary>
+    public static double? Number(this JsonElement value) =>
+        double.TryParse(value.ValueKind == JsonValueKind.Number ? value.GetRawText() : value.Text(), CultureInfo.InvariantCulture, out double number)
+        && double.IsFinite(number) ? number : null;
+
+    public static bool IsTrue(this JsonElement value) => value.ValueKind == JsonValueKind.True;
+}

@@ -1,0 +1,98 @@
+import { useState } from "preact/hooks";
+import type { Variable } from "../../api/dashboards";
+import { loadOptions, maxOptions, type Scope } from "../../dashboards/loading";
+import { allValues, selectionOf } from "../../dashboards/variables";
+import { toggled } from "../../state/preferences";
+import { navigate, view } from "../../state/url";
+import { formatCount } from "../../text/numbers";
+import { matchesSearch } from "../../text/strings";
+import { Button } from "../../widgets/Button";
+import { Search } from "../../widgets/Form";
+import { useRequest } from "../../widgets/hooks";
+import { Icon } from "../../widgets/Icon";
+import { Menu } from "../../widgets/Menu";
+import { ErrorNotice } from "../../widgets/Notice";
+
+interface Props {
+  variable: Variable;
+  scope: Scope;
+}
+
+/** Also resets the variables whose options depend on this one, because their selection may no longer exist. */
+function select(variables: Variable[], { name }: Variable, values: string[]) {
+  const reset = new Set([name]);
+  for (const other of variables) if (other.match?.match(/(?<=\$\{?|\[\[)\w+/g)?.some((used) => reset.has(used))) reset.add(other.name);
+  const kept = view.value.variables.filter(([other]) => !reset.has(other));
+  navigate({ variables: [...kept, ...values.map((value): [string, string] => [name, value])] });
+}
+
+export function VariableBar({ variables, scope }: { variables: Variable[]; scope: Scope }) {
+  const shown = variables.filter((variable) => !variable.hidden);
+  const control = (variable: Variable) => {
+    const binding = scope.bindings.get(variable.name);
+    const onSelect = (values: string[]) => select(variables, variable, values);
+    if (!variable.label && !variable.values)
+      return (
+        <label key={variable.name} class="row muted">
+          {variable.name}
+          <input
+            type="text"
+            defaultValue={binding?.values.join("|")}
+            key={binding?.values.join()}
+            onChange={(event) => onSelect([event.currentTarget.value])}
+          />
+        </label>
+      );
+    const label = (
+      <>
+        <span class="muted">{variable.name}</span>
+        <bdi>{binding?.pattern ? "All" : binding?.values.join(", ") || "None"}</bdi>
+        <Icon name="down" />
+      </>
+    );
+    return (
+      <Menu key={variable.name} class="variable" label={label}>
+        {() => <Options variable={variable} scope={scope} onSelect={onSelect} />}
+      </Menu>
+    );
+  };
+  return shown.length ? <div class="row wrapping">{shown.map(control)}</div> : null;
+}
+
+function Options({ variable, scope, onSelect }: Props & { onSelect: (values: string[]) => void }) {
+  const { data, error } = useRequest((signal) => loadOptions(variable, scope.bindings, scope, signal), []);
+  const [search, setSearch] = useState("");
+  const selection = selectionOf(variable, view.value.variables);
+  const chosen = selection.filter((value) => value !== allValues);
+  const options = [...new Set([...(data?.options ?? []), ...chosen])].filter((option) => matchesSearch(option, search));
+  const toggle = (option: string) => onSelect(chosen.length === 1 && chosen[0] === option ? [allValues] : toggled(chosen, option));
+  return (
+    <div class="options">
+      <Search label={`Search ${variable.name}`} value={search} onInput={setSearch} />
+      <ErrorNotice error={error} />
+      {variable.multiple && (
+        <Button class="item" aria-pressed={!chosen.length} onClick={() => onSelect([allValues])}>
+          All
+        </Button>
+      )}
+      {options.map((option) =>
+        variable.multiple ? (
+          <label key={option} class="row">
+            <input type="checkbox" checked={chosen.includes(option)} onChange={() => toggle(option)} />
+            <bdi>{option}</bdi>
+          </label>
+        ) : (
+          <Button key={option} class="item" aria-pressed={scope.bindings.get(variable.name)?.values[0] === option} onClick={() => onSelect([option])}>
+            <bdi>{option}</bdi>
+          </Button>
+        ),
+      )}
+      {data?.isTruncated && search && !options.includes(search) && (
+        <Button class="item" onClick={() => onSelect([search])}>
+          Use “{search}”
+        </Button>
+      )}
+      {data?.isTruncated && <p class="muted">These are the first {formatCount(maxOptions)} values. Type another in full to use it.</p>}
+    </div>
+  );
+}

@@ -1,0 +1,91 @@
+import { useState } from "preact/hooks";
+import type { Dashboard, Variable } from "../../../api/dashboards";
+import { formatDuration, parseDuration } from "../../../text/duration";
+import { Button } from "../../../widgets/Button";
+import { Dialog } from "../../../widgets/Dialog";
+import { Form } from "../../../widgets/Form";
+import { Checkbox, TextInput } from "./inputs";
+
+const listOf = (text: string | undefined) => text?.split(",").map((item) => item.trim());
+
+function normalized(text: string | undefined, label: string): string | undefined {
+  const duration = text ? parseDuration(text) : undefined;
+  if (text && !duration) throw new Error(`${label} must be a duration, such as 30s or 1h.`);
+  return duration ? formatDuration(duration) : undefined;
+}
+
+export function SettingsDialog({ dashboard, onApply, onClose }: { dashboard: Dashboard; onApply: (changed: Dashboard) => void; onClose: () => void }) {
+  const [settings, setSettings] = useState(dashboard);
+
+  // The inputs keep their own text, so they are recreated when the positions shift.
+  const [removals, setRemovals] = useState(0);
+  const set = (changes: Partial<Dashboard>) => setSettings((before) => ({ ...before, ...changes }));
+  const { variables = [] } = settings;
+  const apply = () => {
+    if (new Set(variables.map(({ name }) => name)).size < variables.length) throw new Error("Each variable needs a name of its own.");
+    onApply({
+      ...settings,
+      range: normalized(settings.range, "The time range"),
+      refresh: normalized(settings.refresh, "The refresh interval"),
+      variables: variables.map((variable) => ({
+        ...variable,
+        ...(variable.label ? { values: undefined } : { match: undefined }),
+        default: variable.default?.slice(0, variable.multiple ? undefined : 1),
+      })),
+    });
+    onClose();
+  };
+  const remove = (index: number) => {
+    set({ variables: variables.toSpliced(index, 1) });
+    setRemovals(removals + 1);
+  };
+  return (
+    <Dialog title="Dashboard settings" onClose={onClose}>
+      <Form action="Apply" onSubmit={apply}>
+        <div class="fields">
+          <TextInput label="Title" required value={settings.title} onChange={(title = "") => set({ title })} />
+          <TextInput label="Default time range" placeholder="1h" value={settings.range} onChange={(range) => set({ range })} />
+          <TextInput label="Default refresh interval" placeholder="off" value={settings.refresh} onChange={(refresh) => set({ refresh })} />
+        </div>
+        <TextInput label="Description" value={settings.description} onChange={(description) => set({ description })} />
+        <h3>Variables</h3>
+        <p class="muted">
+          Queries, titles and legends use a variable as $name. It offers the values of a label, or fixed values; with neither it is free text.
+        </p>
+        {variables.map((variable, index) => (
+          <VariableFields
+            key={`${removals}.${index}`}
+            variable={variable}
+            set={(changes) => set({ variables: variables.with(index, { ...variable, ...changes }) })}
+            onRemove={() => remove(index)}
+          />
+        ))}
+        <div>
+          <Button class="quiet" icon="plus" onClick={() => set({ variables: [...variables, { name: "" }] })}>
+            Add variable
+          </Button>
+        </div>
+      </Form>
+    </Dialog>
+  );
+}
+
+const VariableFields = ({ variable, set, onRemove }: { variable: Variable; set: (changes: Partial<Variable>) => void; onRemove: () => void }) => (
+  <div class="fields card padded">
+    <TextInput label="Name" required pattern="(?!__)[A-Za-z_]\w*" value={variable.name} onChange={(name = "") => set({ name })} />
+    <TextInput label="Label" value={variable.label} onChange={(label) => set({ label })} />
+    {variable.label ? (
+      <TextInput key="match" label="Of the series" placeholder="all" value={variable.match} onChange={(match) => set({ match })} />
+    ) : (
+      <TextInput key="values" label="Fixed values" placeholder="a, b" value={variable.values?.join(", ")} onChange={(text) => set({ values: listOf(text) })} />
+    )}
+    <TextInput label="Default" value={variable.default?.join(", ")} onChange={(text) => set({ default: listOf(text) })} />
+    <div class="row">
+      <Checkbox label="Multiple" value={variable.multiple} onChange={(multiple) => set({ multiple })} />
+      <Checkbox label="Hidden" value={variable.hidden} onChange={(hidden) => set({ hidden })} />
+    </div>
+    <Button class="quiet" icon="close" onClick={onRemove}>
+      Remove variable
+    </Button>
+  </div>
+);

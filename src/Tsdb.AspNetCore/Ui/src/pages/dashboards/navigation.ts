@@ -1,0 +1,19 @@
+import type { Dashboard } from "../../api/dashboards";
+import { access } from "../../api/status";
+import type { View } from "../../state/view";
+import { hour, parseDuration } from "../../text/duration";
+
+export const canEdit = () => access.value?.allow.includes("write") === true;
+
+export const listView: Partial<View> = { page: "dashboards", tab: "", match: "", variables: [], live: undefined };
+
+/** The view of a dashboard with its default time range and refresh interval. */
+export const viewOf = (id: string, { range = "", refresh = "" }: Pick<Dashboard, "range" | "refresh">): Partial<View> => ({
+  ...listView,
+  tab: id,
+  queries: [""],
+  range: parseDuration(range) ?? hour,
+  end: undefined,
+  step: undefined,
+  live: parseDuration(refresh),
+});

@@ -1,0 +1,71 @@
+import type { ComponentChildren } from "preact";
+import { useMemo } from "preact/hooks";
+import type { Panel } from "../../../api/dashboards";
+import { columns, widthOf } from "../../../dashboards/layout";
+import { loadPanel, requestOf, type Scope } from "../../../dashboards/loading";
+import { interpolateQuery, interpolateText } from "../../../dashboards/variables";
+import { stepFor } from "../../../series/grid";
+import { maxLines } from "../../../series/lines";
+import { isWide } from "../../../state/preferences";
+import { navigate } from "../../../state/url";
+import { maxQueries, newQueryView } from "../../../state/view";
+import { Button } from "../../../widgets/Button";
+import { useRequest } from "../../../widgets/hooks";
+import { Menu } from "../../../widgets/Menu";
+import { HeatmapPanel } from "./HeatmapPanel";
+import { StatPanel } from "./StatPanel";
+import { TablePanel } from "./TablePanel";
+import { TimeSeriesPanel } from "./TimeSeriesPanel";
+
+const bodies = { timeseries: TimeSeriesPanel, stat: StatPanel, table: TablePanel, heatmap: HeatmapPanel, section: () => null };
+
+/** Each panel refreshes by itself, one interval after its last response, so a slow one neither delays the others nor piles up requests. */
+export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope; tools?: ComponentChildren }) {
+  const { bindings, live, round } = scope;
+  const step = stepFor(scope.range, isWide.value ? (innerWidth * widthOf(panel)) / columns - 100 : innerWidth - 100);
+  const request = useMemo(() => requestOf(panel, scope, step), [panel, scope, step]);
+  const { data, error } = useRequest((signal) => loadPanel(request, signal), [JSON.stringify(request), live, round], { every: live });
+  const Body = bodies[panel.type];
+  const hasSeries = data?.responses.some((response) => response.series.length);
+  const body = useMemo(() => data && hasSeries && <Body panel={panel} bindings={bindings} data={data} />, [panel, bindings, data]);
+
+  const title = interpolateText(panel.title, bindings);
+  const warnings = new Set(data?.responses.flatMap((response) => response.warnings));
+  const count = data?.responses.reduce((sum, { series, isTruncated }) => sum + series.length + Number(isTruncated), 0) ?? 0;
+  if (count > maxLines) warnings.add(`Only ${maxLines} series are shown. Aggregate the query, or narrow it.`);
+  const explore = () => {
+    const queries = (panel.queries ?? []).slice(0, maxQueries).map(({ query }) => interpolateQuery(query, bindings));
+    navigate({ ...newQueryView, queries, display: request.step ? "chart" : "table", stack: Boolean(panel.stack), log: Boolean(panel.log) });
+  };
+  return (
+    <div class="card panel" aria-busy={!data && !error}>
+      <div class="row tight panel-head">
+        {title ? (
+          <h3 title={title}>
+            <bdi>{title}</bdi>
+          </h3>
+        ) : null}
+        {panel.description && <Note icon="info" title={`About ${title}`} texts={[interpolateText(panel.description, bindings)]} />}
+        {warnings.size > 0 && <Note icon="warning" title={`Warnings of ${title}`} texts={[...warnings]} />}
+        <span class="grow" />
+        {tools ?? <Button class="quiet explore" icon="open" title={`Open ${title} on the query page`} onClick={explore} />}
+      </div>
+      <div class="panel-body">
+        {error ? (
+          // biome-ignore lint/a11y/noNoninteractiveTabindex: a long message scrolls
+          <p class="panel-message failed" tabIndex={0}>
+            <bdi>Error: {error.message}</bdi>
+          </p>
+        ) : (
+          body || (data && <p class="panel-message muted">No data</p>)
+        )}
+      </div>
+    </div>
+  );
+}
+
+const Note = ({ icon, title, texts }: { icon: "info" | "warning"; title: string; texts: string[] }) => (
+  <Menu class={`quiet ${icon}-note`} icon={icon} title={title}>
+    {() => texts.map((text) => <p key={text}>{text}</p>)}
+  </Menu>
+);

@@ -1,0 +1,72 @@
+import { useState } from "preact/hooks";
+import type { Panel } from "../../../api/dashboards";
+import { heightOf, keyOf, moved, visiblePanels, widthOf, withNewKey } from "../../../dashboards/layout";
+import type { Scope } from "../../../dashboards/loading";
+import { interpolateText } from "../../../dashboards/variables";
+import { toggled } from "../../../state/preferences";
+import { Button } from "../../../widgets/Button";
+import { MoveHandle, ResizeHandle } from "../editing/handles";
+import { PanelDialog } from "../editing/PanelDialog";
+import { PanelMenu } from "../editing/PanelMenu";
+import { PanelCard } from "./PanelCard";
+
+interface Props {
+  panels: Panel[];
+  scope: Scope;
+  /** Defined while the dashboard is being edited. */
+  onChange?: (panels: Panel[]) => void;
+}
+
+export function PanelGrid({ panels, scope, onChange }: Props) {
+  const [switched, setSwitched] = useState<unknown[]>([]);
+  const [edited, setEdited] = useState<number>();
+  const isCollapsed = (section: Panel) => Boolean(section.collapsed) !== switched.includes(keyOf(section));
+
+  const cell = (panel: Panel) => {
+    const index = panels.indexOf(panel);
+    const name = panel.title || "untitled panel";
+    const move = (to: number) => to >= 0 && to < panels.length && onChange?.(moved(panels, index, to));
+    const tools = onChange && (
+      <>
+        <MoveHandle name={name} index={index} onMove={move} />
+        <PanelMenu
+          name={name}
+          onEdit={() => setEdited(index)}
+          onMove={(by) => move(index + by)}
+          onDuplicate={() => onChange(panels.toSpliced(index + 1, 0, withNewKey(panel)))}
+          onRemove={() => onChange(panels.toSpliced(index, 1))}
+        />
+      </>
+    );
+    if (panel.type === "section")
+      return (
+        <div key={keyOf(panel)} class="cell section row tight" data-index={index}>
+          <h3 class="grow">
+            <Button
+              class="quiet"
+              icon={isCollapsed(panel) ? "right" : "down"}
+              aria-expanded={!isCollapsed(panel)}
+              onClick={() => setSwitched(toggled(switched, keyOf(panel)))}
+            >
+              <bdi>{interpolateText(panel.title, scope.bindings) || "Section"}</bdi>
+            </Button>
+          </h3>
+          {tools}
+        </div>
+      );
+    return (
+      <div key={keyOf(panel)} class={`cell ${panel.type}-cell`} data-index={index} style={{ "--width": widthOf(panel), "--height": heightOf(panel) }}>
+        <PanelCard panel={panel} scope={scope} tools={tools} />
+        {onChange && <ResizeHandle name={name} panel={panel} onResize={(size) => onChange(panels.with(index, { ...panel, ...size }))} />}
+      </div>
+    );
+  };
+  return (
+    <>
+      <div class="panels">{visiblePanels(panels, isCollapsed).map(cell)}</div>
+      {onChange && edited !== undefined && (
+        <PanelDialog panel={panels[edited]} scope={scope} onApply={(panel) => onChange(panels.with(edited, panel))} onClose={() => setEdited(undefined)} />
+      )}
+    </>
+  );
+}

@@ -1,0 +1,6 @@
+/** Makes the browser download a file. */
+export function saveFile(name: string, content: Blob) {
+  const href = URL.createObjectURL(content);
+  Object.assign(document.createElement("a"), { href, download: name }).click();
+  URL.revokeObjectURL(href);
+}

@@ -1,0 +1,110 @@
+using System.Text.Json.Nodes;
+using Tsdb.AspNetCore.Dashboards;
+
+namespace Tsdb.Server.Tests.Dashboards;
+
+/// <summary>JSON is written with single quotes here.</summary>
+public sealed class DashboardDocumentTests
+{
+    private const string Own = "{'formatVersion': 1, 'title': 'a', ";
+
+    [TestCase("", "line 1, column 1: ")]
+    [TestCase("[]", "This is not a dashboard")]
+    [TestCase("{'title': 'a', 'panels': []}", "This is not a dashboard")]
+    [TestCase("{'spec': {'elements': {}}}", "Grafana's V2 model")]
+    [TestCase("{'formatVersion': 2}", "reads only 1")]
+    [TestCase("{'formatVersion': 1, 'title': ' ', 'panels': []}", "title must have 1 to 200")]
+    [TestCase("{'schemaVersion': 1, 'title': '\\ud800'}", "not valid Unicode")]
+    [TestCase(Own + "\n'panels': [{'type': 'stat', 'witdh': 1}]}", "line 2, column 37 (panels[0].witdh): ")]
+    [TestCase(Own + "'panels': null}", "(panels): ")]
+    [TestCase(Own + "'panels': [null]}", "panels[0] must not be null")]
+    [TestCase(Own + "'panels': [{'type': 'pie'}]}", "panels[0].type must be one of timeseries")]
+    [TestCase(Own + "'panels': [{'type': 'stat'}]}", "panels[0].queries must have a query")]
+    [TestCase(Own + "'panels': [{'type': 'stat', 'width': 25}]}", "panels[0].width must be 1 to 24")]
+    [TestCase(Own + "'panels': [], 'range': 'soon'}", "range must be a duration")]
+    [TestCase(Own + "'panels': [], 'variables': [{'name': 'a'}, {'name': 'a'}]}", "variables[1].name is used by another")]
+    public void Parse_Invalid_NamesThePosition(string json, string message) =>
+        Assert.That(() => Parse(json), Throws.TypeOf<DashboardException>().With.Message.Contain(message).And.Message.Not.Contain("Tsdb."));
+
+    [Test]
+    public void Parse_GrafanaApiResponse_ConvertsPanelsInReadingOrderAndListsTheRest() => Check(
+        """
+        {'meta': {}, 'dashboard': {'schemaVersion': 39, 'title': 'Shop', 'refresh': '1m', 'time': {'from': 'now-6h', 'to': 'now'},
+          'annotations': {'list': [{'builtIn': 1}, {'name': 'Deploys'}]},
+          'templating': {'list': [
+            {'name': 'ds', 'type': 'datasource'}, {'name': 'f', 'type': 'adhoc'},
+            {'name': 'job', 'type': 'query', 'query': {'query': 'label_values(up{a=`1,2`}, job)'}, 'multi': true, 'current': {'value': ['theirs']}},
+            {'name': 'top', 'type': 'query', 'query': 'query_result(up)', 'current': {'value': 'x'}},
+            {'name': 'q', 'type': 'custom', 'query': 'median : 0.5, 0.9', 'current': {'value': '0.9'}}]},
+          'panels': [
+            {'type': 'row', 'title': 'More', 'collapsed': true, 'gridPos': {'y': 8}, 'panels': [
+              {'type': 'heatmap', 'title': 'H', 'options': {'yAxis': {'unit': 's'}}, 'targets': [{'expr': 'h'}]},
+              {'type': 'table', 'title': 'T', 'transformations': [{}], 'repeat': 'job', 'targets': [{'expr': 't'}]},
+              {'type': 'timeseries', 'title': 'Logs', 'datasource': {'type': 'loki'}, 'targets': [{'expr': 'l'}]}, {'type': 'text', 'title': 'Notes'}]},
+            {'type': 'gauge', 'title': 'G', 'gridPos': {'x': 18, 'y': 0, 'w': 6, 'h': 8}, 'options': {'reduceOptions': {'calcs': ['max']}},
+             'fieldConfig': {'defaults': {'unit': 'celsius'}}, 'targets': [{'expr': 'g', 'legendFormat': '__auto'}]},
+            {'type': 'timeseries', 'title': 'S', 'gridPos': {'x': 0, 'y': 0, 'w': 18, 'h': 8},
+             'fieldConfig': {'defaults': {'unit': 'percentunit', 'min': 0, 'custom': {'stacking': {'mode': 'normal'}}}},
+             'targets': [{'expr': 's', 'legendFormat': '{{a}}'}, {'expr': 'x', 'refId': 'B', 'hide': true}]}]}}
+        """,
+        """
+        {'formatVersion': 1, 'title': 'Shop', 'range': '6h', 'refresh': '1m',
+         'variables': [
+           {'name': 'job', 'label': 'job', 'match': 'up{a=`1,2`}', 'multiple': true}, {'name': 'top', 'default': ['x']},
+           {'name': 'q', 'values': ['0.5', '0.9'], 'default': ['0.9']}],
+         'panels': [
+           {'type': 'timeseries', 'title': 'S', 'width': 18, 'height': 8, 'unit': 'ratio', 'stack': true, 'min': 0,
+            'queries': [{'query': 's', 'legend': '{{a}}'}]},
+           {'type': 'stat', 'title': 'G', 'width': 6, 'height': 8, 'unit': 'number', 'reduce': 'max', 'queries': [{'query': 'g'}]},
+           {'type': 'section', 'title': 'More', 'collapsed': true},
+           {'type': 'heatmap', 'title': 'H', 'width': 12, 'height': 8, 'unit': 'seconds', 'queries': [{'query': 'h'}]},
+           {'type': 'table', 'title': 'T', 'width': 12, 'height': 8, 'queries': [{'query': 't'}]}]}
+        """,
+        "Variable 'f' was skipped: its name or its type adhoc is not supported.",
+        "Variable 'top' became a text field: only label_values is supported, not query_result(up).",
+        "Panel 'S': skipped query B, which is hidden.",
+        "Panel 'G': the gauge is shown as a stat; the unit celsius is shown as a plain number.",
+        "Panel 'T': skipped transformations; it is shown once, not for each $job.",
+        "Panel 'Logs' was skipped: it has no PromQL query.",
+        "Panel 'Notes' was skipped: the type text is not supported.",
+        "Annotation 'Deploys' was skipped.");
+
+    [Test]
+    public void Parse_OldGrafanaExportWithInputs_ConvertsRowsGraphsAndSinglestats() => Check(
+        """
+        {'__inputs': [{'name': 'DS_P', 'type': 'datasource', 'pluginId': 'prometheus'}, {'name': 'DS_L', 'type': 'datasource', 'pluginId': 'loki'},
+                      {'name': 'VAR_PORT', 'type': 'constant', 'value': '9100'}],
+         'title': 'Old', 'refresh': false, 'time': {'from': 'now/d', 'to': 'now'},
+         'templating': {'list': [
+           {'name': 'port', 'type': 'constant', 'query': '${VAR_PORT}'},
+           {'name': 'i', 'type': 'interval', 'auto': true, 'query': '1m,5m', 'current': {'value': '$__auto_interval'}}]},
+         'rows': [{'title': 'Row', 'showTitle': true, 'height': '150px', 'panels': [
+           {'type': 'graph', 'title': 'G', 'span': 9, 'datasource': '${DS_P}', 'stack': true, 'targets': [{'expr': 'g'}],
+            'yaxes': [{'format': 'bps', 'min': '0', 'max': null, 'logBase': 1}, {'format': 'short'}]},
+           {'type': 'singlestat', 'title': 'S', 'span': 3, 'format': 'ms', 'valueName': 'avg', 'thresholds': '1,2', 'targets': [{'expr': 's'}]},
+           {'type': 'graph', 'title': 'L', 'datasource': '${DS_L}', 'targets': [{'expr': 'l'}]}]}]}
+        """,
+        """
+        {'formatVersion': 1, 'title': 'Old',
+         'variables': [
+           {'name': 'VAR_PORT', 'default': ['9100'], 'hidden': true}, {'name': 'port', 'default': ['${VAR_PORT}'], 'hidden': true},
+           {'name': 'i', 'values': ['$__rate_interval', '1m', '5m']}],
+         'panels': [
+           {'type': 'section', 'title': 'Row'},
+           {'type': 'timeseries', 'title': 'G', 'width': 18, 'height': 4, 'unit': 'bits-per-second', 'stack': true, 'min': 0, 'queries': [{'query': 'g'}]},
+           {'type': 'stat', 'title': 'S', 'width': 6, 'height': 4, 'unit': 'milliseconds', 'reduce': 'mean', 'queries': [{'query': 's'}]}]}
+        """,
+        "The time range from now/d was replaced by the last 1h.",
+        "Panel 'S': skipped thresholds.",
+        "Panel 'L' was skipped: it has no PromQL query.");
+
+    private static DashboardDocument Parse(string json) => DashboardDocument.Parse(System.Text.Encoding.UTF8.GetBytes(json.Replace('\'', '"')));
+
+    private static void Check(string grafana, string expected, params string[] skipped)
+    {
+        DashboardDocument converted = Parse(grafana);
+        Assert.That(JsonNode.DeepEquals(JsonNode.Parse(converted.ToJson()), JsonNode.Parse(expected.Replace('\'', '"'))), Is.True, converted.ToJson());
+        Assert.That(converted.Skipped.Select(text => text.Replace('"', '\'')), Is.EqualTo(skipped));
+        Assert.That(Parse(expected).ToJson(), Is.EqualTo(converted.ToJson()), "an export can be imported");
+    }
+}
