@@ -69,7 +69,8 @@ else
 fi
 
 wait "$restore" || status=1
-run dotnet build TsdbServer.sln --configuration Release --no-restore
+# The compiler allocates heavily, and its default background collector competes with the build for CPUs.
+run env DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 dotnet build TsdbServer.sln --configuration Release --no-restore
 finish_background
 
 # Tests one project and prints its output without interleaving. With a filter, runs the matching tests with SIMD disabled.
