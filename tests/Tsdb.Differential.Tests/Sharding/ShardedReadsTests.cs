@@ -92,7 +92,7 @@ public sealed partial class ShardedReadsTests
     public async Task Query_BeyondTimeout_TimesOut()
     {
         (HttpStatusCode status, string text) = await PostAsync(
-            _servers.Cluster, $"/api/v1/query?query=sum(quantile_over_time(0.5, many_total[5m:3ms]))&time={ShardedData.Seconds + 200}&timeout=100ms");
+            _servers.Cluster, $"/api/v1/query?query=sum(quantile_over_time(0.5, many_total[5m:10ms]))&time={ShardedData.Seconds + 200}&timeout=100ms");
 
         Assert.That(status, Is.EqualTo(HttpStatusCode.ServiceUnavailable), text);
         Assert.That(text, Does.Contain("\"errorType\":\"timeout\""));

@@ -1,6 +1,5 @@
 using Tsdb.Model.Errors;
 using Tsdb.Model.Objects;
-using Tsdb.Model.Time;
 using Tsdb.Storage.Tiering;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Samples;
