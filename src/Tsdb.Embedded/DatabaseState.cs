@@ -16,6 +16,9 @@ internal sealed class DatabaseState(TimeSeriesDatabaseOptions options) : IAsyncD
     private OpenDatabase? _open; // set once by StartAsync, cleared by DisposeAsync, both under _transition
     private volatile bool _isDisposed;
 
+    /// <summary>The current time of writes and queries that specify none.</summary>
+    public WriteClock Clock { get; } = new(options.TimeProvider);
+
     /// <summary>True between opening and disposing.</summary>
     public bool IsOpen => _open is not null;
 

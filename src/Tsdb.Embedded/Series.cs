@@ -11,4 +11,8 @@ public sealed record Series(LabelSet Labels, IReadOnlyList<Sample> Samples)
 {
     /// <summary>The native histograms in the requested range, in ascending time order; usually empty. Owned by the caller.</summary>
     public IReadOnlyList<HistogramSample> Histograms { get; init; } = [];
+
+    /// <summary>Formats the labels and the first samples.</summary>
+    public override string ToString() =>
+        $"{Labels} {ResultText.List(Samples)}{(Histograms.Count > 0 ? $"{(Samples.Count > 0 ? " and " : "")}{Histograms.Count} histograms" : "")}";
 }

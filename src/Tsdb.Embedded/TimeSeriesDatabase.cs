@@ -29,7 +29,7 @@ namespace Tsdb.Embedded;
 /// Databases in one process share no state. Only one database can have a data directory open at a time. An acknowledged write is visible to the next query, and
 /// an awaited write acknowledged under <see cref="Durability.Always"/> survives power loss.
 /// </remarks>
-public sealed class TimeSeriesDatabase : IAsyncDisposable
+public sealed class TimeSeriesDatabase : ITsdb
 {
     /// <summary>The name of the database's meter and activity source; the storage engine's own meter is "Tsdb.Storage".</summary>
     public const string TelemetryName = "Tsdb";
@@ -38,9 +38,7 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     private readonly DatabaseState _state;
     private readonly OpenDatabase? _tenant; // null unless this is a tenant-scoped handle
 
-    /// <summary>
-    /// Creates a database without opening it, for hosts that serve queries while <see cref="StartAsync"/> is running. Otherwise use <see cref="OpenAsync"/>.
-    /// </summary>
+    /// <summary>Creates an unopened database, for hosts that query during <see cref="StartAsync"/>. Otherwise use <see cref="OpenAsync"/>.</summary>
     /// <param name="options">The settings, including the data directory.</param>
     public TimeSeriesDatabase(TimeSeriesDatabaseOptions options)
     {
@@ -99,9 +97,7 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// <summary>Opens a data directory, creating it if necessary, and replays its WAL.</summary>
     /// <param name="dataDirectory">The data directory.</param>
     /// <param name="options">The settings, or null for the defaults. <paramref name="dataDirectory"/> overrides their data directory.</param>
-    /// <param name="cancellationToken">
-    /// Cancels opening. No samples are lost; completed recovery steps, such as truncating a torn WAL tail, remain in effect.
-    /// </param>
+    /// <param name="cancellationToken">Cancels opening. No samples are lost; completed recovery steps, such as truncating a torn WAL, remain.</param>
     /// <exception cref="ArgumentException">A setting is invalid; the message names it.</exception>
     /// <exception cref="DataFolderException">Another process has the directory open, or its format version is newer.</exception>
     /// <exception cref="CorruptionException">The data directory is corrupt.</exception>
@@ -122,10 +118,7 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// <inheritdoc cref="StorageEngine.DeleteTenantAsync"/>
     public Task DeleteTenantAsync(TenantId tenant, CancellationToken cancellationToken = default) => Root.Storage.DeleteTenantAsync(tenant, cancellationToken);
 
-    /// <summary>
-    /// Writes one sample; it is visible on return, and handed to the operating system within the sync interval. Call <see cref="SyncAsync"/> to make it
-    /// durable.
-    /// </summary>
+    /// <summary>Writes a sample: visible on return, passed to the OS within the sync interval, and durable after <see cref="SyncAsync"/>.</summary>
     /// <param name="labels">The series.</param>
     /// <param name="timestampNs">Nanoseconds since the Unix epoch, from <see cref="Timestamps.EarliestNs"/> to <see cref="Timestamps.LatestNs"/>.</param>
     /// <param name="value">Any double; stored bit for bit.</param>
@@ -142,16 +135,19 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// <exception cref="OverflowException">The time does not fit in 64-bit nanoseconds.</exception>
     public void Write(LabelSet labels, DateTimeOffset timestamp, double value) => Write(labels, Timestamps.FromDateTimeOffset(timestamp), value);
 
-    /// <summary>Writes one native histogram, with the same guarantees as <see cref="Write(LabelSet, long, double)"/>.</summary>
+    /// <inheritdoc/>
+    public void Write(string metric, double value, params ReadOnlySpan<(string Name, string Value)> labels) =>
+        Write(ApiArguments.Series(metric, labels), _state.Clock.NextNs(), value);
+
+    /// <inheritdoc/>
+    public void Write(string metric, DateTimeOffset timestamp, double value, params ReadOnlySpan<(string Name, string Value)> labels) =>
+        Write(ApiArguments.Series(metric, labels), timestamp, value);
+
+    /// <summary>Writes one native histogram, with the same guarantees and exceptions as <see cref="Write(LabelSet, long, double)"/>.</summary>
     /// <param name="labels">The series. It may also contain floats; at equal timestamps the histogram takes precedence.</param>
     /// <param name="timestampNs">Nanoseconds since the Unix epoch, from <see cref="Timestamps.EarliestNs"/> to <see cref="Timestamps.LatestNs"/>.</param>
     /// <param name="histogram">The histogram, kept bit for bit.</param>
-    /// <exception cref="LimitExceededException">The series exceeds a label limit, or the sample is older than the retention period.</exception>
-    /// <exception cref="ArgumentException">
-    /// The series has no labels, the histogram's spans overlap or do not match its bucket counts, its schema or bounds are invalid, or the timestamp is outside
-    /// the queryable range.
-    /// </exception>
-    /// <exception cref="UnavailableException">The database cannot currently accept writes.</exception>
+    /// <exception cref="ArgumentException">The histogram's spans overlap or do not match its bucket counts, or its schema or bounds are invalid.</exception>
     public void Write(LabelSet labels, long timestampNs, NativeHistogram histogram)
     {
         ArgumentNullException.ThrowIfNull(labels);
@@ -164,13 +160,8 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     public void Write(LabelSet labels, DateTimeOffset timestamp, NativeHistogram histogram) =>
         Write(labels, Timestamps.FromDateTimeOffset(timestamp), histogram);
 
-    /// <summary>
-    /// Writes a batch; it is visible on return, and handed to the operating system within the sync interval. Call <see cref="SyncAsync"/> to make it
-    /// durable.
-    /// </summary>
-    /// <exception cref="LimitExceededException">
-    /// A series exceeds a label limit, or a sample is older than the retention period; nothing was written.
-    /// </exception>
+    /// <summary>Writes a batch, with the same guarantees as <see cref="Write(LabelSet, long, double)"/>.</summary>
+    /// <exception cref="LimitExceededException">A series exceeds a label limit, or a sample is older than the retention; nothing was written.</exception>
     /// <exception cref="ArgumentException">A series has no labels, or a timestamp is outside the queryable range; nothing was written.</exception>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public void Write(SampleBatch batch)
@@ -179,15 +170,10 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
         Open.Samples.Write(batch);
     }
 
-    /// <summary>Writes a batch and waits for the requested durability.</summary>
+    /// <summary>Writes a batch and waits for the requested durability. Throws the same exceptions as <see cref="Write(SampleBatch)"/>.</summary>
     /// <param name="batch">The samples. The batch is not modified; clear it before reuse.</param>
     /// <param name="durability">The durability to wait for; null for the configured default.</param>
     /// <param name="cancellationToken">Cancels the wait; appended samples are kept.</param>
-    /// <exception cref="LimitExceededException">
-    /// A series exceeds a label limit, or a sample is older than the retention period; nothing was written.
-    /// </exception>
-    /// <exception cref="ArgumentException">A series has no labels, or a timestamp is outside the queryable range; nothing was written.</exception>
-    /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public ValueTask WriteAsync(SampleBatch batch, Durability? durability = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(batch);
@@ -240,9 +226,7 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// <param name="request">Version and durability.</param>
     /// <param name="cancellationToken">Cancels the wait; appended samples are kept.</param>
     /// <returns>A report of the written and rejected series.</returns>
-    /// <exception cref="MalformedMessageException">
-    /// The message is invalid for that protocol version. Nothing was written unless the exception states otherwise.
-    /// </exception>
+    /// <exception cref="MalformedMessageException">It is invalid for that version. Nothing was written unless the exception states otherwise.</exception>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public ValueTask<RemoteWriteReport> WriteRemoteWriteAsync(
         ReadOnlyMemory<byte> message, RemoteWriteRequest request, CancellationToken cancellationToken = default) =>
@@ -284,6 +268,10 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     public Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken = default) =>
         Open.Data.DeleteAsync(selectors, range, cancellationToken);
 
+    /// <inheritdoc/>
+    public Task DeleteAsync(string selector, DateTimeOffset? start = null, DateTimeOffset? end = null, CancellationToken cancellationToken = default) =>
+        CommonApi.DeleteAsync(this, selector, start, end, cancellationToken);
+
     /// <summary>Immediately reclaims the disk space of deleted samples in blocks.</summary>
     /// <exception cref="UnavailableException">A block could not be written; no data is lost, and it will be retried.</exception>
     public Task ReclaimAsync(CancellationToken cancellationToken = default) => Root.Storage.ReclaimAsync(cancellationToken);
@@ -303,9 +291,7 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     public Task<string> SnapshotAsync(bool withMemory = true, CancellationToken cancellationToken = default) =>
         Root.Storage.SnapshotAsync(withMemory, cancellationToken);
 
-    /// <summary>
-    /// Computes cardinality statistics of the in-memory series on the calling thread. Takes time linear in the number of distinct label values.
-    /// </summary>
+    /// <summary>Computes cardinality statistics of the in-memory series on this thread, in time linear in the number of distinct label values.</summary>
     /// <param name="limit">The maximum number of entries per list; at least 1.</param>
     /// <param name="cancellationToken">Cancels the computation.</param>
     public SeriesCardinality ReadCardinality(int limit, CancellationToken cancellationToken = default) =>
@@ -331,11 +317,7 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// <param name="parameters">Lookback and limits of this query; null for the options' values.</param>
     /// <param name="cancellationToken">Cancels the evaluation.</param>
     public Task<QueryResult> QueryRangeAsync(
-        string query,
-        DateTimeOffset start,
-        DateTimeOffset end,
-        TimeSpan step,
-        QueryParameters? parameters = null,
+        string query, DateTimeOffset start, DateTimeOffset end, TimeSpan step, QueryParameters? parameters = null,
         CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(step, TimeSpan.FromMilliseconds(1));
@@ -352,11 +334,7 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
 
     /// <summary>Like <see cref="QueryRangeAsync"/>, on this thread.</summary>
     public QueryResult QueryRange(
-        string query,
-        DateTimeOffset start,
-        DateTimeOffset end,
-        TimeSpan step,
-        QueryParameters? parameters = null,
+        string query, DateTimeOffset start, DateTimeOffset end, TimeSpan step, QueryParameters? parameters = null,
         CancellationToken cancellationToken = default) =>
         _state.Evaluate(_tenant, "query_range", query, queries => queries.Range(query, start, end, step, ScopeToTenant(parameters), cancellationToken));
 
@@ -373,16 +351,33 @@ public sealed class TimeSeriesDatabase : IAsyncDisposable
     /// <param name="start">The start time, inclusive.</param>
     /// <param name="end">The end time, inclusive.</param>
     /// <param name="cancellationToken">Cancels reading.</param>
-    /// <returns>
-    /// The series with samples in the range, in no particular order, and warnings about corrupt data. Finish or dispose the enumeration to release its
-    /// resources.
-    /// </returns>
+    /// <returns>The series with samples in the range, unordered, and warnings about corrupt data. Finish or dispose the enumeration.</returns>
     public SelectedSeries SelectAsync(
         IReadOnlyList<LabelMatcher> matchers, DateTimeOffset start, DateTimeOffset end, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(matchers);
         return new SelectedSeries(Open.Reader, new SeriesSelection(matchers, TimeRange.Between(start, end)), cancellationToken);
     }
+
+    /// <inheritdoc/>
+    public Task<TsdbStringCollection> LabelNamesAsync(string? selector = null, CancellationToken cancellationToken = default) =>
+        CommonApi.ListAsync(SeriesSource, name: null, selector, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<TsdbStringCollection> LabelValuesAsync(string name, string? selector = null, CancellationToken cancellationToken = default) =>
+        CommonApi.ListAsync(SeriesSource, ApiArguments.LabelName(name), selector, cancellationToken);
+
+    Task<TsdbResult> ITsdb.QueryAsync(string query, CancellationToken stop) => CommonApi.CopyAsync(QueryAsync(query, _state.Clock.Now, null, stop));
+
+    Task<TsdbResult> ITsdb.QueryAsync(string query, DateTimeOffset at, CancellationToken stop) => CommonApi.CopyAsync(QueryAsync(query, at, null, stop));
+
+    Task<TsdbResult> ITsdb.QueryRangeAsync(string query, DateTimeOffset start, DateTimeOffset end, TimeSpan step, CancellationToken stop) =>
+        CommonApi.CopyAsync(QueryRangeAsync(query, start, end, step, null, stop));
+
+    IAsyncEnumerable<TsdbResult> ITsdb.WatchAsync(string query, TimeSpan step, CancellationToken stop) => CommonApi.WatchAsync(this, query, step, stop);
+
+    Task<TsdbTableResult> ITsdb.QueryInfluxQLAsync(string query, IReadOnlyDictionary<string, object>? parameters, string? database, CancellationToken stop) =>
+        CommonApi.QueryInfluxQLAsync(this, query, parameters, database, stop);
 
     /// <summary>Closes the database: syncs the WAL, or cancels opening, and releases the data directory. Idempotent.</summary>
     public ValueTask DisposeAsync() => _tenant is null ? _state.DisposeAsync() : ValueTask.CompletedTask;

@@ -26,8 +26,7 @@ public static class WatchExtensions
     {
         ArgumentNullException.ThrowIfNull(database);
         ArgumentNullException.ThrowIfNull(query);
-        ArgumentOutOfRangeException.ThrowIfLessThan(step, TimeSpan.FromMilliseconds(1));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(step, TimeSpan.FromDays(1));
+        ApiArguments.CheckWatchStep(step);
         return StepsAsync(time ?? TimeProvider.System, cancellationToken);
 
         async IAsyncEnumerable<QueryResult> StepsAsync(TimeProvider clock, [EnumeratorCancellation] CancellationToken stop)

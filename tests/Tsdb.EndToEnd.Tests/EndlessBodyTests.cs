@@ -36,7 +36,7 @@ public sealed class EndlessBodyTests
         using TcpClient sender = await ConnectAsync();
         NetworkStream stream = sender.GetStream();
         string head = Head.Replace("/write", path, StringComparison.Ordinal);
-        await stream.WriteAsync(Encoding.ASCII.GetBytes($"{head}{Chunk("silent value=1 1000000000\nsilent val")}"));
+        await stream.WriteAsync(System.Text.Encoding.ASCII.GetBytes($"{head}{Chunk("silent value=1 1000000000\nsilent val")}"));
         Assert.That(await _server.WriteAsync("meanwhile value=1 1000000000"), Is.EqualTo(204));
 
         string response = await ReadToEndAsync(stream);
@@ -53,9 +53,9 @@ public sealed class EndlessBodyTests
         long before = _server.PeakMemoryBytes;
         using TcpClient sender = await ConnectAsync();
         NetworkStream stream = sender.GetStream();
-        await stream.WriteAsync(Encoding.ASCII.GetBytes(Head));
+        await stream.WriteAsync(System.Text.Encoding.ASCII.GetBytes(Head));
         Task<string> response = ReadToEndAsync(stream);
-        byte[] chunk = Encoding.ASCII.GetBytes(Chunk(string.Concat(Enumerable.Repeat(text, 10_000))));
+        byte[] chunk = System.Text.Encoding.ASCII.GetBytes(Chunk(string.Concat(Enumerable.Repeat(text, 10_000))));
         try
         {
             while (!response.IsCompleted)
@@ -83,7 +83,7 @@ public sealed class EndlessBodyTests
         {
             for (int read; (read = await stream.ReadAsync(buffer)) > 0;)
             {
-                response.Append(Encoding.ASCII.GetString(buffer, 0, read));
+                response.Append(System.Text.Encoding.ASCII.GetString(buffer, 0, read));
             }
         }
         catch (IOException)

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Http.Headers;
-using System.Text;
 using System.Text.RegularExpressions;
 using Tsdb.Ingest.Otlp;
 using Tsdb.Testing.Processes;
@@ -68,7 +67,7 @@ internal static class OtlpClient
             {{{{time}}},"count":"3","scale":0,"sum":6.0,"positive":{"offset":0,"bucketCounts":["1","2"]},{{{exemplars}}}}]}}
             """,
         ];
-        return OtlpJson.ToProtobuf(Encoding.UTF8.GetBytes(
+        return OtlpJson.ToProtobuf(System.Text.Encoding.UTF8.GetBytes(
             $$$"""
             {"resourceMetrics":[{"resource":{"attributes":[{"key":"service.name","value":{"stringValue":"{{{program}}}"}}]},
             "scopeMetrics":[{"metrics":[{{{string.Join(',', metrics)}}}]}]}]}

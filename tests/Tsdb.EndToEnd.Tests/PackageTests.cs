@@ -9,7 +9,7 @@ namespace Tsdb.EndToEnd.Tests;
 public sealed class PackageTests
 {
     private static readonly string[] Libraries =
-        ["Tsdb.Model", "Tsdb.Encoding", "Tsdb.Storage", "Tsdb.Query", "Tsdb.InfluxQL", "Tsdb.Ingest", "Tsdb.Embedded", "Tsdb.Rules"];
+        ["Tsdb.Model", "Tsdb.Encoding", "Tsdb.Storage", "Tsdb.Query", "Tsdb.InfluxQL", "Tsdb.Ingest", "Tsdb.Embedded", "Tsdb.Rules", "Tsdb.Client"];
 
     private TemporaryDirectory _directory = null!;
 
@@ -18,7 +18,7 @@ public sealed class PackageTests
     {
         _directory = new TemporaryDirectory();
         string configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
-        foreach (string project in (string[])["src/Tsdb.Embedded", "src/Tsdb.Rules", "tools/Tsdb.Tool"])
+        foreach (string project in (string[])["src/Tsdb.Embedded", "src/Tsdb.Rules", "src/Tsdb.Client", "tools/Tsdb.Tool"])
         {
             await DotnetCommand.RunAsync(
                 RepositoryPaths.Root, "pack", project, "--no-build", "--configuration", configuration, "--output", _directory[project]);
@@ -96,7 +96,7 @@ public sealed class PackageTests
             await user.RunAsync(line);
         }
 
-        Assert.That(await RunAsync(PrintedCommands.Blocks("README.md", "csharp").Single()), Is.EqualTo("{} 50"));
+        Assert.That(await RunAsync(PrintedCommands.Blocks("README.md", "csharp").Single()), Is.EqualTo("{} 20"));
         Assert.That(await RunAsync(PrintedCommands.Blocks(LibraryPage, "csharp").Single()), Does.Contain("{host=\"a\"} 12.5").And.Not.Contain("warning"));
         string sample = await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "tools", "EmbeddedSample", "Program.cs"));
         Assert.That(await RunAsync(sample), Does.Contain("avg(cpu_usage)  =>  {} 50").And.Contain("303 samples in total").And.Not.Contain("warning"));

@@ -16,7 +16,7 @@ public sealed class DirectoryLayeringTests
         [
             "Collections", "Hashing", "Errors", "Text", "Time",
             "Samples", "Placement", "Files", "Objects", "Metadata", "Labels", "Histograms", "Rollups", "Matching/Expressions",
-            "Matching", "Exemplars", "Schema", "Reading", "Writing",
+            "Matching", "Exemplars", "Schema", "Reading", "Writing", "Api",
         ],
         ["Tsdb.Encoding"] =
         [
@@ -50,6 +50,7 @@ public sealed class DirectoryLayeringTests
             "Results", "Statements", TypeUse.Root,
         ],
         ["Tsdb.Embedded"] = [TypeUse.Root, "DependencyInjection"],
+        ["Tsdb.Client"] = ["Configuration", "Errors", "Transport", "Reading", "Writing", TypeUse.Root, "DependencyInjection"],
         ["Tsdb.Rules"] = ["Yaml", "Templates", "Alerts", "Files", "Evaluation", "Scheduling", TypeUse.Root, "DependencyInjection"],
         ["Tsdb.Monitoring"] =
             ["Sources", "Relabeling", "Http", "Discovery/Kubernetes", "Discovery", "Notifying", "RemoteWrite", "Configuration", "Scraping"],

@@ -12,6 +12,7 @@ public sealed class ProjectReferenceTests
         ["Tsdb.Storage"] = ["Tsdb.Encoding", "Tsdb.Model"],
         ["Tsdb.ObjectStorage"] = ["Tsdb.Model"],
         ["Tsdb.Query"] = ["Tsdb.Model"],
+        ["Tsdb.Client"] = ["Tsdb.Model"],
         ["Tsdb.Ingest"] = ["Tsdb.Model"],
         ["Tsdb.InfluxQL"] = ["Tsdb.Query"],
         ["Tsdb.Embedded"] = ["Tsdb.Storage", "Tsdb.Query", "Tsdb.InfluxQL", "Tsdb.Ingest", "Tsdb.Model"],

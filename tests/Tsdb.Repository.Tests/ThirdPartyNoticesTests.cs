@@ -7,9 +7,10 @@ public sealed class ThirdPartyNoticesTests
 {
     private const string NoticesPath = "tools/packaging/THIRD-PARTY-NOTICES.txt";
 
-    // The server and the tool reference every library.
-    private static readonly string[] Programs = ["src/Tsdb.Server", "tools/Tsdb.Tool"];
-    private static readonly string[] BuildTools = ["Microsoft.CodeAnalysis.BannedApiAnalyzers", "vite"];
+    // The server and the tool reference every other library.
+    private static readonly string[] Programs = ["src/Tsdb.Server", "tools/Tsdb.Tool", "src/Tsdb.Client"];
+    private static readonly string[] BuildTools =
+        ["Microsoft.CodeAnalysis.BannedApiAnalyzers", "Microsoft.CodeAnalysis.PublicApiAnalyzers", "Microsoft.NET.ILLink.Tasks", "vite"];
 
     private static string[] Notices => File.ReadAllLines(Path.Combine(Repository.Root, NoticesPath));
 

@@ -13,7 +13,7 @@ public static class TimeSeriesDatabaseServiceCollectionExtensions
 {
     /// <summary>
     /// Adds a <see cref="TimeSeriesDatabase"/> that the host opens before it starts its other services and closes after it stopped them, with a health
-    /// check "tsdb". Logging and clock come from the container unless <paramref name="configure"/> sets them.
+    /// check "tsdb". Logging and clock come from the container unless <paramref name="configure"/> sets them. It is also the <see cref="Tsdb.ITsdb"/>.
     /// </summary>
     /// <param name="services">The container's services.</param>
     /// <param name="configure">Sets the options.</param>
@@ -23,6 +23,7 @@ public static class TimeSeriesDatabaseServiceCollectionExtensions
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(configure);
         services.TryAddSingleton(provider => new TimeSeriesDatabase(Options(provider, configure)));
+        services.AddSingleton<Tsdb.ITsdb>(provider => provider.GetRequiredService<TimeSeriesDatabase>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, DatabaseLifetime>());
         services.AddHealthChecks().AddCheck<DatabaseHealthCheck>("tsdb");
         return services;

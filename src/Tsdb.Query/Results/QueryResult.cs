@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Tsdb.Model.Labels;
 using Tsdb.Query.Evaluation;
 using Tsdb.Query.Evaluation.Memory;
 
@@ -82,6 +83,20 @@ public sealed class QueryResult : IDisposable
 
     /// <summary>The plan, if requested.</summary>
     public PlanNode? Plan { get; internal init; }
+
+    /// <summary>Copies the result to the type that <see cref="ITsdb"/> returns, which stays valid after this one is disposed.</summary>
+    public TsdbResult Copy() =>
+        new(Kind == QueryResultKind.Scalar ? [new TsdbSeries(LabelSet.Empty, [new(StepTime(0), Scalar)])] : [.. Series.Select(series => series.Copy())])
+        {
+            Text = Kind == QueryResultKind.String ? Text : null,
+            Warnings = Warnings,
+            Infos = Infos,
+        };
+
+    /// <inheritdoc cref="TsdbResult.ToString"/>
+    public override string ToString() => Kind is QueryResultKind.Scalar or QueryResultKind.String
+        ? Copy().ToString()
+        : ResultText.Lines(Series, "(no series)", Warnings);
 
     /// <inheritdoc/>
     public void Dispose()

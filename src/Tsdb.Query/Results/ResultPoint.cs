@@ -20,4 +20,20 @@ public readonly record struct ResultPoint(int Step, long TimestampNs, double Val
 
     /// <summary>The histogram in its internal form.</summary>
     internal Histogram? Calculated { get; init; }
+
+    /// <inheritdoc cref="TsdbPoint.ToString"/>
+    public override string ToString() => Copy().ToString();
+
+    internal TsdbPoint Copy()
+    {
+        if (Calculated is not { } histogram)
+        {
+            return new TsdbPoint(Timestamp, Value);
+        }
+
+        var spans = new List<BucketSpan>();
+        BucketSpan.List(histogram, spans);
+        TsdbBucket[] buckets = [.. spans.Select(span => new TsdbBucket(span.Lower, span.Upper, span.Count, span.IncludesLower, span.IncludesUpper))];
+        return new TsdbPoint(Timestamp, Value, new TsdbHistogram(histogram.Count, histogram.Sum, buckets));
+    }
 }

@@ -71,6 +71,20 @@ public sealed class ResultSeries : IEnumerable<ResultPoint>
     /// <inheritdoc/>
     IEnumerator IEnumerable.GetEnumerator() => ((IEnumerable<ResultPoint>)this).GetEnumerator();
 
+    /// <summary>Formats the labels and, until the result is disposed, the first points.</summary>
+    public override string ToString() => _owner is { IsDisposed: true } ? $"{Labels} (disposed)" : Copy().ToString();
+
+    internal TsdbSeries Copy()
+    {
+        var points = new List<TsdbPoint>(PointCount);
+        foreach (ResultPoint point in this)
+        {
+            points.Add(point.Copy());
+        }
+
+        return new TsdbSeries(Labels, points);
+    }
+
     /// <summary>Enumerates the points of a series.</summary>
     public struct PointEnumerator
     {

@@ -4,6 +4,7 @@ using System.Net.Http.Headers;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using InfluxDB.Client;
+using Tsdb.Client;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 
@@ -126,6 +127,22 @@ public sealed class CredentialTests
         await client.GetWriteApiAsync().WriteRecordAsync("by_package value=1", bucket: "till", org: "any");
 
         Assert.That(await CountAsync("by_package"), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task TsdbClient_TokenAndTenant_SelectTheData()
+    {
+        string endpoint = $"Endpoint={_server.Client.BaseAddress}";
+        await using var agent = new TsdbClient($"{endpoint};Token={_secret}");
+        agent.Write("client_sold", 3);
+        await agent.SyncAsync();
+
+        await using TsdbClient shop = new($"{endpoint};Token={_adminToken};Tenant=shop"), other = new($"{endpoint};Token={_adminToken}");
+        await using var nobody = new TsdbClient(endpoint);
+        Assert.That((await shop.QueryAsync("client_sold")).Series.Single().Value, Is.EqualTo(3));
+        Assert.That((await other.QueryAsync("client_sold")).Series, Is.Empty);
+        Assert.That((int)(await Api.ClientTests.CatchAsync<TsdbRequestException>(nobody.QueryAsync("1"))).StatusCode, Is.EqualTo(401));
+        Assert.That((int)(await Api.ClientTests.CatchAsync<TsdbRequestException>(agent.DeleteAsync("client_sold"))).StatusCode, Is.EqualTo(403));
     }
 
     [TestCase("/write?db=telegraf", "Basic")]

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Tsdb.EndToEnd.Tests.Memory;
 
 /// <summary>A field of a protobuf message, stored as a tree so that the enclosing lengths stay valid when a nested field is mutated.</summary>
@@ -14,7 +12,7 @@ internal sealed record ProtoField(int Number, int WireType, byte[] Value, ProtoF
 
     public static ProtoField Message(int number, params ProtoField[] fields) => new(number, 2, [], fields);
 
-    public static ProtoField Text(int number, string text) => new(number, 2, Encoding.UTF8.GetBytes(text), []);
+    public static ProtoField Text(int number, string text) => new(number, 2, System.Text.Encoding.UTF8.GetBytes(text), []);
 
     public static ProtoField Varint(int number, ulong value) => new(number, 0, VarintOf(value), []);
 

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Tsdb.EndToEnd.Tests.Memory;
 
 /// <summary>Format-independent mutations of a request body.</summary>
@@ -19,7 +17,7 @@ internal static class TextMutation
     {
         int start = random.Next(body.Length + 1);
         int end = Math.Min(body.Length, start + 1 + random.Next(random.Next(2) == 0 ? 4 : 120));
-        byte[] token = Encoding.UTF8.GetBytes(Tokens[random.Next(Tokens.Length)]);
+        byte[] token = System.Text.Encoding.UTF8.GetBytes(Tokens[random.Next(Tokens.Length)]);
         return random.Next(8) switch
         {
             0 => [.. body[..start], .. Repeat(body[start..end], bytes), .. body[end..]],

@@ -1,4 +1,3 @@
-using System.Text;
 using static Tsdb.EndToEnd.Tests.Memory.ProtoField;
 
 namespace Tsdb.EndToEnd.Tests.Memory;
@@ -49,7 +48,7 @@ internal sealed record ValidRequest(string Path, string ContentType, string Sour
         new("/api/v3/write_lp?db=a&accept_partial=false", Plain, "cpu,host=a,zone=b user=1.5,count=2i,note=\"x\",up=true 1700000000000000000\n"),
     ];
 
-    public byte[] Body => Fields.Length > 0 ? Encode(Fields) : Encoding.UTF8.GetBytes(Source);
+    public byte[] Body => Fields.Length > 0 ? Encode(Fields) : System.Text.Encoding.UTF8.GetBytes(Source);
 
     private static ProtoField Label(int number, string name, string value) => Message(number, Text(1, name), Text(2, value));
 

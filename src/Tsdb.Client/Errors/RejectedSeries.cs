@@ -1,0 +1,6 @@
+namespace Tsdb.Client;
+
+/// <summary>A series of which the server rejected some or all samples.</summary>
+/// <param name="Series">The series in PromQL syntax.</param>
+/// <param name="Reason">The server's reason.</param>
+public sealed record RejectedSeries(string Series, string Reason);

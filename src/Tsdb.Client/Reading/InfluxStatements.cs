@@ -1,0 +1,57 @@
+using System.Globalization;
+using System.Net;
+using System.Text.Json;
+using Tsdb.Client.Transport;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Schema;
+using Map = System.Collections.Generic.Dictionary<string, object?>;
+
+namespace Tsdb.Client.Reading;
+
+/// <summary>The request and response of <c>/query</c>. The response is MessagePack, because in JSON the float 2 looks like an integer.</summary>
+internal static class InfluxStatements
+{
+    public static ApiRequest Request(string query, Dictionary<string, FieldValue>? values, string? database)
+    {
+        string? json = values is null ? null : $"{{{string.Join(',', values.Select(value => $"{Quoted(value.Key)}:{Json(value.Value)}"))}}}";
+        var request = ApiRequest.Post("query", ("q", query), ("db", database ?? SchemaNames.DefaultDatabase), ("epoch", "ns"), ("params", json));
+        return request with { Accept = "application/x-msgpack" };
+    }
+
+    /// <summary>Reads a response body, and puts the client's own warnings first.</summary>
+    /// <exception cref="TsdbRequestException">A statement failed.</exception>
+    public static TsdbTableResult Result(byte[] body, IReadOnlyList<string> warnings)
+    {
+        Map[] statements = [.. Items<Map>(MessagePack.Decode(body) as Map ?? throw new FormatException("Expected a MessagePack map."), "results")];
+        return statements.FirstOrDefault(statement => statement.ContainsKey("error")) is { } failed
+            ? throw new TsdbRequestException($"{failed["error"]}", HttpStatusCode.OK)
+            : new TsdbTableResult(
+                [.. statements.SelectMany((statement, index) => Items<Map>(statement, "series").Select(series => Table(index, series)))],
+                [.. warnings, .. statements.SelectMany(statement => Items<Map>(statement, "messages")).Select(message => $"{message["text"]}")]);
+    }
+
+    private static TsdbTable Table(int statement, Map series)
+    {
+        string[] columns = [.. Items<string>(series, "columns")];
+        return new TsdbTable
+        {
+            Statement = statement,
+            Name = $"{series.GetValueOrDefault("name")}",
+            Tags = LabelSet.Of([.. (series.GetValueOrDefault("tags") as Map ?? []).Select(tag => (tag.Key, $"{tag.Value}"))]),
+            Columns = columns,
+            Rows = [.. Items<object?[]>(series, "values").Select(row => row.Select((cell, column) => TsdbTable.CellOf(cell, columns, column)).ToArray())],
+        };
+    }
+
+    private static IEnumerable<T> Items<T>(Map parent, string name) => (parent.GetValueOrDefault(name) as object?[] ?? []).Cast<T>();
+
+    // With an exponent, a whole float stays a float.
+    private static string Json(FieldValue value) => value.Type switch
+    {
+        FieldType.Text => Quoted(value.AsString()),
+        FieldType.Float64 => value.AsDouble().ToString("E16", CultureInfo.InvariantCulture),
+        _ => value.ToString(),
+    };
+
+    private static string Quoted(string text) => $"\"{JsonEncodedText.Encode(text)}\"";
+}

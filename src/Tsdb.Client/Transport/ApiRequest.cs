@@ -1,0 +1,54 @@
+using System.Net.Http.Headers;
+using System.Text;
+
+namespace Tsdb.Client.Transport;
+
+/// <summary>A request that can be sent repeatedly, to any endpoint.</summary>
+/// <param name="Path">The path and query, without a leading slash.</param>
+internal sealed record ApiRequest(string Path)
+{
+    /// <summary>The body of a POST request.</summary>
+    public ReadOnlyMemory<byte> Body { get; init; }
+
+    /// <summary>The media type of the body; null for a GET request.</summary>
+    public string? ContentType { get; init; }
+
+    public string? Accept { get; init; }
+
+    public bool IsGzip { get; init; }
+
+    public bool IsWrite { get; init; }
+
+    /// <summary>Creates a GET request. Parameters whose value is null are omitted.</summary>
+    public static ApiRequest Get(string path, params (string Name, string? Value)[] parameters) => new($"{path}?{Encode(parameters)}");
+
+    /// <summary>Creates a POST request with a form. Parameters whose value is null are omitted.</summary>
+    public static ApiRequest Post(string path, params (string Name, string? Value)[] parameters) =>
+        new(path) { Body = Encoding.ASCII.GetBytes(Encode(parameters)), ContentType = "application/x-www-form-urlencoded" };
+
+    public HttpRequestMessage ToMessage(Uri endpoint)
+    {
+        var message = new HttpRequestMessage(ContentType is null ? HttpMethod.Get : HttpMethod.Post, new Uri(endpoint, Path));
+        if (Accept is not null)
+        {
+            message.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue(Accept));
+        }
+
+        if (ContentType is not null)
+        {
+            message.Content = new ReadOnlyMemoryContent(Body) { Headers = { ContentType = new MediaTypeHeaderValue(ContentType) } };
+            if (IsGzip)
+            {
+                message.Content.Headers.ContentEncoding.Add("gzip");
+            }
+        }
+
+        return message;
+    }
+
+    private static string Encode((string Name, string? Value)[] parameters) => string.Join(
+        '&',
+        from parameter in parameters
+        where parameter.Value is not null
+        select $"{Uri.EscapeDataString(parameter.Name)}={Uri.EscapeDataString(parameter.Value!)}");
+}

@@ -1,0 +1,267 @@
+using System.Globalization;
+using System.Net;
+using System.Runtime.CompilerServices;
+using System.Text;
+using Microsoft.Extensions.Logging;
+using Tsdb.Client.Errors;
+using Tsdb.Client.Reading;
+using Tsdb.Client.Transport;
+using Tsdb.Client.Writing;
+using Tsdb.Model.Errors;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
+
+namespace Tsdb.Client;
+
+/// <summary>A client of a server or cluster. Thread-safe: create one, share it, and dispose it to send the last writes.</summary>
+/// <remarks>
+/// Writes are buffered, sent in batches and retried until they are acknowledged. While the buffer is full, <c>Write</c> waits for space, and throws
+/// <see cref="UnavailableException"/> once the server has stalled for <see cref="TsdbClientOptions.StallTimeout"/>. Other calls throw
+/// <see cref="TsdbRequestException"/> if the server rejects them, and <see cref="UnavailableException"/> if no node responds. The server evaluates queries
+/// in whole milliseconds: their times are rounded up, and their steps down.
+/// </remarks>
+public sealed class TsdbClient : ITsdb, IDisposable
+{
+    private readonly TsdbClientOptions _options;
+    private readonly ILogger _logger;
+    private readonly WriteClock _clock;
+    private readonly Connection _connection;
+    private readonly SampleBuffer _buffer;
+    private readonly CancellationTokenSource _stop = new();
+    private readonly Task _sending; // started by the constructor, awaited by CloseAsync
+    private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private bool _isClosing;
+
+    /// <summary>Creates a client of one server, with the default settings. It connects at the first request.</summary>
+    public TsdbClient(Uri endpoint)
+        : this(new TsdbClientOptions { Endpoints = [endpoint] })
+    {
+    }
+
+    /// <summary>Creates a client from a URL, or from <c>Endpoint=URL[,URL];Token=...;Tenant=...</c>.</summary>
+    public TsdbClient(string connectionString)
+        : this(TsdbClientOptions.Parse(connectionString))
+    {
+    }
+
+    /// <summary>Creates a client with the given settings.</summary>
+    /// <exception cref="ArgumentException">A setting is invalid; the message names it.</exception>
+    public TsdbClient(TsdbClientOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        _options = options.Validated();
+        _logger = _options.LoggerFactory.CreateLogger<TsdbClient>();
+        _clock = new WriteClock(_options.TimeProvider);
+        _connection = new Connection(_options, _logger);
+        _buffer = new SampleBuffer(_options, _connection);
+
+        // Otherwise all batches would belong to the trace of the request that happened to create the client.
+        using (ExecutionContext.SuppressFlow())
+        {
+            _sending = Task.Run(() => new BatchSender(_options, _buffer, _connection, _logger).RunAsync(_stop.Token));
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Write(string metric, double value, params ReadOnlySpan<(string Name, string Value)> labels) =>
+        _buffer.Add(metric, labels, _clock.NextNs(), value);
+
+    /// <inheritdoc/>
+    public void Write(string metric, DateTimeOffset timestamp, double value, params ReadOnlySpan<(string Name, string Value)> labels) =>
+        _buffer.Add(metric, labels, Timestamps.FromDateTimeOffset(timestamp), value);
+
+    /// <inheritdoc/>
+    public void Write(LabelSet labels, DateTimeOffset timestamp, double value)
+    {
+        ArgumentNullException.ThrowIfNull(labels);
+        _buffer.Add(labels, Timestamps.FromDateTimeOffset(timestamp), value);
+    }
+
+    /// <summary>Flushes the buffer, and completes when the server has acknowledged every earlier write.</summary>
+    /// <exception cref="PartialWriteException">The server rejected samples since the last call, of any thread.</exception>
+    /// <exception cref="UnavailableException">
+    /// A batch has been unacknowledged for <see cref="TsdbClientOptions.SyncTimeout"/>. The samples stay buffered and are retried.
+    /// </exception>
+    public async ValueTask SyncAsync(CancellationToken cancellationToken = default)
+    {
+        ObjectDisposedException.ThrowIf(_isClosing, this);
+        if (await DrainAsync(reports: true, cancellationToken).ConfigureAwait(false) is { } rejected)
+        {
+            throw rejected;
+        }
+    }
+
+    /// <inheritdoc/>
+    public Task<TsdbResult> QueryAsync(string query, CancellationToken cancellationToken = default) => QueryAsync(query, _clock.Now, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<TsdbResult> QueryAsync(string query, DateTimeOffset at, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        return EvaluateAsync(ApiRequest.Post("api/v1/query", ("query", query), ("time", RoundedUp(at))), cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public Task<TsdbResult> QueryRangeAsync(
+        string query, DateTimeOffset start, DateTimeOffset end, TimeSpan step, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        ArgumentOutOfRangeException.ThrowIfLessThan(step, TimeSpan.FromMilliseconds(1));
+        ApiArguments.CheckRange(start, end);
+        var request = ApiRequest.Post("api/v1/query_range", ("query", query), ("start", RoundedUp(start)), ("end", RoundedUp(end)), ("step", Duration(step)));
+        return EvaluateAsync(request, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    /// <remarks>The step is at least the server's <c>Stream:MinStep</c>. After the first result, the enumeration outlasts any outage.</remarks>
+    public IAsyncEnumerable<TsdbResult> WatchAsync(string query, TimeSpan step, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        ApiArguments.CheckWatchStep(step);
+        return StepsAsync(cancellationToken);
+
+        async IAsyncEnumerable<TsdbResult> StepsAsync([EnumeratorCancellation] CancellationToken stop)
+        {
+            // The server starts with its most recent step, which may be a whole step old: it only provides the position.
+            var poller = new LivePoller(_connection, query, Duration(step));
+            await poller.PollAsync(stop).ConfigureAwait(false);
+            yield return await QueryAsync(query, stop).ConfigureAwait(false);
+            while (true)
+            {
+                List<TsdbResult> results = [];
+                try
+                {
+                    results = await poller.PollAsync(stop).ConfigureAwait(false);
+                }
+                catch (UnavailableException)
+                {
+                    await Task.Delay(_options.StallTimeout / 2, _options.TimeProvider, stop).ConfigureAwait(false);
+                }
+
+                foreach (TsdbResult result in results)
+                {
+                    yield return result;
+                }
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public Task<TsdbTableResult> QueryInfluxQLAsync(
+        string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        Dictionary<string, FieldValue>? values = ApiArguments.Values(parameters);
+        return ReadAsync(
+            InfluxStatements.Request(query, values, database),
+            (response, warnings) => response.Read(body => InfluxStatements.Result(body, warnings)),
+            cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public Task<TsdbStringCollection> LabelNamesAsync(string? selector = null, CancellationToken cancellationToken = default) =>
+        ListAsync(ApiRequest.Post("api/v1/labels", ("match[]", selector)), cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<TsdbStringCollection> LabelValuesAsync(string name, string? selector = null, CancellationToken cancellationToken = default) =>
+        ListAsync(ApiRequest.Get($"api/v1/label/{PathSegment(ApiArguments.LabelName(name))}/values", ("match[]", selector)), cancellationToken);
+
+    /// <inheritdoc/>
+    /// <remarks>The range includes the whole milliseconds of its start and end. The token needs the permission <c>admin</c>.</remarks>
+    public async Task DeleteAsync(string selector, DateTimeOffset? start = null, DateTimeOffset? end = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(selector);
+        ApiArguments.CheckRange(start, end);
+        ObjectDisposedException.ThrowIf(_isClosing, this);
+        await DrainAsync(reports: false, cancellationToken).ConfigureAwait(false); // a buffered sample would survive the deletion
+        var request = ApiRequest.Post(
+            "api/v1/admin/tsdb/delete_series",
+            ("match[]", selector), ("start", Seconds(start?.ToUnixTimeMilliseconds())), ("end", Seconds(end?.ToUnixTimeMilliseconds())));
+        ApiResponse response = await _connection.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        if (response.Status != HttpStatusCode.NoContent)
+        {
+            throw response.ToError();
+        }
+    }
+
+    /// <summary>Sends the buffered samples and closes the client. Only the first call throws.</summary>
+    /// <exception cref="PartialWriteException">The server rejected samples since the last <see cref="SyncAsync"/>.</exception>
+    /// <exception cref="UnavailableException">Samples are lost: a batch has been unacknowledged for <see cref="TsdbClientOptions.SyncTimeout"/>.</exception>
+    public ValueTask DisposeAsync() => new(CloseAsync(CancellationToken.None));
+
+    /// <summary>Like <see cref="DisposeAsync"/>, but blocks the calling thread.</summary>
+    public void Dispose() => CloseAsync(CancellationToken.None).GetAwaiter().GetResult();
+
+    /// <summary>Like <see cref="DisposeAsync"/>. The token ends the wait for the server. Every loss that it throws has been logged.</summary>
+    internal async Task CloseAsync(CancellationToken cancellationToken)
+    {
+        if (Interlocked.Exchange(ref _isClosing, true))
+        {
+            await _closed.Task.ConfigureAwait(false);
+            return;
+        }
+
+        _buffer.Close();
+        Task<PartialWriteException?> draining = DrainAsync(reports: true, cancellationToken);
+        await ((Task)draining).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        string? backlog = _buffer.DescribeBacklog();
+        PartialWriteException? rejected = draining.IsCompletedSuccessfully ? await draining.ConfigureAwait(false) : _buffer.TakeUnreported();
+        _buffer.Dispose();
+        _connection.Dispose();
+        _stop.Dispose();
+        _closed.SetResult();
+        if (backlog is not null)
+        {
+            string message = $"The client was disposed while {backlog}.";
+            _logger.Lost(message);
+            throw new UnavailableException(message, TimeSpan.Zero, rejected);
+        }
+
+        if (rejected is not null)
+        {
+            throw rejected;
+        }
+    }
+
+    // A sample is visible at its own time only if that is not rounded down.
+    private static string? RoundedUp(DateTimeOffset time) =>
+        Seconds(time.ToUnixTimeMilliseconds() + (time.UtcTicks % TimeSpan.TicksPerMillisecond > 0 ? 1 : 0));
+
+    private static string? Seconds(long? milliseconds) => (milliseconds / 1000m)?.ToString(CultureInfo.InvariantCulture);
+
+    private static string Duration(TimeSpan step) => string.Create(CultureInfo.InvariantCulture, $"{step.Ticks / TimeSpan.TicksPerMillisecond}ms");
+
+    // Prometheus' "values" escaping: unlike percent-encoding, it survives the normalization of slashes and dots.
+    private static string PathSegment(string name) => $"U__{string.Concat(name.EnumerateRunes().Select(Escaped))}";
+
+    private static string Escaped(Rune rune) => rune.IsAscii && Rune.IsLetterOrDigit(rune) ? $"{rune}" : rune.Value == '_' ? "__" : $"_{rune.Value:x}_";
+
+    private Task<PartialWriteException?> DrainAsync(bool reports, CancellationToken cancellationToken) => _buffer.DrainAsync(
+        _options.SyncTimeout, minWait: _options.StallTimeout < _options.SyncTimeout ? _options.StallTimeout : _options.SyncTimeout, reports, cancellationToken);
+
+    private Task<TsdbResult> EvaluateAsync(ApiRequest request, CancellationToken cancellationToken) =>
+        ReadAsync(request, (response, warnings) => response.ReadJson(root => PromJson.Result(root, warnings)), cancellationToken);
+
+    private Task<TsdbStringCollection> ListAsync(ApiRequest request, CancellationToken cancellationToken) =>
+        ReadAsync(request, (response, warnings) => response.ReadJson(root => PromJson.List(root, warnings)), cancellationToken);
+
+    // Earlier writes go first, but a server that cannot accept writes may still serve reads.
+    private async Task<T> ReadAsync<T>(ApiRequest request, Func<ApiResponse, string[], T> read, CancellationToken cancellationToken)
+    {
+        ObjectDisposedException.ThrowIf(_isClosing, this);
+        string[] warnings = [];
+        try
+        {
+            await _buffer.DrainAsync(_options.StallTimeout, minWait: TimeSpan.Zero, reports: false, cancellationToken).ConfigureAwait(false);
+        }
+        catch (UnavailableException stalled)
+        {
+            warnings = [$"The result may lack earlier writes of this client: {stalled.Message}"];
+        }
+
+        return read(await _connection.SendAsync(request, cancellationToken).ConfigureAwait(false), warnings);
+    }
+}

@@ -1,0 +1,50 @@
+using System.Globalization;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Schema;
+
+namespace Tsdb;
+
+/// <summary>Validates the arguments of <see cref="ITsdb"/>, so that all implementations accept the same.</summary>
+internal static class ApiArguments
+{
+    public static LabelSet Series(string metric, ReadOnlySpan<(string Name, string Value)> labels)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(metric);
+        return LabelSet.OfMetric(metric, labels);
+    }
+
+    public static string LabelName(string name)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        return name;
+    }
+
+    public static void CheckRange(DateTimeOffset? start, DateTimeOffset? end)
+    {
+        if (end < start)
+        {
+            throw new ArgumentException("The end must not be before the start.", nameof(end));
+        }
+    }
+
+    public static void CheckWatchStep(TimeSpan step)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(step, TimeSpan.FromMilliseconds(1));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(step, TimeSpan.FromDays(1));
+    }
+
+    public static Dictionary<string, FieldValue>? Values(IReadOnlyDictionary<string, object>? parameters) => parameters?.ToDictionary(
+        parameter => parameter.Key,
+        parameter => parameter.Value switch
+        {
+            string text => FieldValue.From(text),
+            bool flag => FieldValue.From(flag),
+            DateTimeOffset time => FieldValue.From(ResultText.Time(time)),
+            ulong number and > long.MaxValue => FieldValue.From(number),
+            sbyte or byte or short or ushort or int or uint or long or ulong => FieldValue.From(Convert.ToInt64(parameter.Value, CultureInfo.InvariantCulture)),
+            float or double or decimal when Convert.ToDouble(parameter.Value, CultureInfo.InvariantCulture) is var number && double.IsFinite(number) =>
+                FieldValue.From(number),
+            _ => throw new ArgumentException(
+                $"The parameter \"{parameter.Key}\" must be a string, a finite number, a Boolean or a DateTimeOffset.", nameof(parameters)),
+        });
+}

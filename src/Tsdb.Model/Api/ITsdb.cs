@@ -1,0 +1,64 @@
+using Tsdb.Model.Errors;
+using Tsdb.Model.Labels;
+
+namespace Tsdb;
+
+/// <summary>A time series database, in this process (<c>TimeSeriesDatabase</c>) or on a server (<c>TsdbClient</c>). Thread-safe.</summary>
+/// <remarks>
+/// A query sees the earlier writes of the same instance. An invalid argument throws <see cref="ArgumentException"/>; an invalid query, a rejected write or an
+/// unavailable database throws a <see cref="TsdbException"/>. A selector is written as in PromQL: <c>temperature{room="kitchen"}</c>.
+/// </remarks>
+public interface ITsdb : IAsyncDisposable
+{
+    /// <summary>Writes a sample at the current time. It is durable after <see cref="SyncAsync"/>.</summary>
+    /// <param name="metric">The metric name.</param>
+    /// <param name="value">Any double; stored bit for bit.</param>
+    /// <param name="labels">The other labels, in any order. A label with an empty value is omitted.</param>
+    /// <exception cref="TsdbException">The sample was not accepted. A client reports the rejections of its server in <see cref="SyncAsync"/>.</exception>
+    void Write(string metric, double value, params ReadOnlySpan<(string Name, string Value)> labels);
+
+    /// <summary>Writes a sample at the given time, replacing one that the series has at that time; see the first overload.</summary>
+    /// <exception cref="OverflowException">The time does not fit in 64-bit nanoseconds.</exception>
+    void Write(string metric, DateTimeOffset timestamp, double value, params ReadOnlySpan<(string Name, string Value)> labels);
+
+    /// <summary>Writes a sample of a series whose labels, including the metric name, are already built; see the other overloads.</summary>
+    void Write(LabelSet labels, DateTimeOffset timestamp, double value);
+
+    /// <summary>Completes when every earlier write is durable.</summary>
+    /// <exception cref="TsdbException">A write was rejected, or cannot be stored now.</exception>
+    ValueTask SyncAsync(CancellationToken cancellationToken = default);
+
+    /// <summary>Evaluates PromQL at the current time. A range selector, such as <c>temperature[1h]</c>, returns raw samples.</summary>
+    Task<TsdbResult> QueryAsync(string query, CancellationToken cancellationToken = default);
+
+    /// <summary>Evaluates PromQL at the given time. A sample written at that time is visible.</summary>
+    Task<TsdbResult> QueryAsync(string query, DateTimeOffset at, CancellationToken cancellationToken = default);
+
+    /// <summary>Evaluates PromQL at each step, of at least 1 ms, from <paramref name="start"/> to <paramref name="end"/> inclusive.</summary>
+    Task<TsdbResult> QueryRangeAsync(string query, DateTimeOffset start, DateTimeOffset end, TimeSpan step, CancellationToken cancellationToken = default);
+
+    /// <summary>Evaluates PromQL now, and again at each step, of at most 1 day, for as long as it is enumerated. A slow consumer may miss steps.</summary>
+    IAsyncEnumerable<TsdbResult> WatchAsync(string query, TimeSpan step, CancellationToken cancellationToken = default);
+
+    /// <summary>Executes InfluxQL statements in order. They may also change and delete data.</summary>
+    /// <param name="query">One or more statements, separated by semicolons.</param>
+    /// <param name="parameters">The values of placeholders such as <c>$room</c>: strings, finite numbers, Booleans or <see cref="DateTimeOffset"/>s.</param>
+    /// <param name="database">The database of the statements that name none; null for <c>tsdb</c>, which holds what <c>Write</c> writes.</param>
+    /// <param name="cancellationToken">Cancels the statements.</param>
+    /// <exception cref="TsdbException">A statement failed. Those before it have been executed.</exception>
+    Task<TsdbTableResult> QueryInfluxQLAsync(
+        string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null, CancellationToken cancellationToken = default);
+
+    /// <summary>Lists the label names of the series that match a selector, or of all series, in order.</summary>
+    Task<TsdbStringCollection> LabelNamesAsync(string? selector = null, CancellationToken cancellationToken = default);
+
+    /// <summary>Lists the values of a label in the series that match a selector, or in all series, in order. <c>__name__</c> lists the metrics.</summary>
+    Task<TsdbStringCollection> LabelValuesAsync(string name, string? selector = null, CancellationToken cancellationToken = default);
+
+    /// <summary>Durably deletes the samples of the series that match a selector. Later writes are unaffected.</summary>
+    /// <param name="selector">The selector.</param>
+    /// <param name="start">The inclusive start; null for none.</param>
+    /// <param name="end">The inclusive end; null for none.</param>
+    /// <param name="cancellationToken">Cancels the call. A server may have deleted the samples already.</param>
+    Task DeleteAsync(string selector, DateTimeOffset? start = null, DateTimeOffset? end = null, CancellationToken cancellationToken = default);
+}

@@ -1,0 +1,179 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Tsdb.Client;
+using Tsdb.Model.Errors;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.EndToEnd.Tests.Clients.Api;
+
+/// <summary>Tests what only the client has: buffering, retries, failover and configuration.</summary>
+public sealed class ClientTests
+{
+    private static readonly DateTimeOffset Time = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(200);
+
+    private static Uri Server => new(SharedServer.Address);
+
+    private static Uri Nobody => new($"http://127.0.0.1:{PeerProcess.FreePort()}");
+
+    [Test]
+    public async Task Sync_RejectedSeries_ThrowsOnceAndKeepsTheOthers()
+    {
+        await using var client = new TsdbClient(Server);
+        client.Write("client_partial", Time, 1);
+        client.Write("client_partial", Time, 1, (new string('n', 100_000), "1"));
+        client.Write("client_partial", Time.AddSeconds(1), 1, (new string('n', 100_000), "1"));
+        Assert.That((await client.QueryAsync("count(client_partial)", Time)).Series.Single().Value, Is.EqualTo(1));
+
+        PartialWriteException error = await CatchAsync<PartialWriteException>(client.SyncAsync().AsTask());
+        Assert.That(error.RejectedSamples, Is.EqualTo(2));
+        Assert.That(error.Errors.Single().Series, Does.StartWith("client_partial{nnn"));
+        Assert.That(error.Errors.Single().Reason, Does.Contain("label name"));
+        await client.SyncAsync();
+    }
+
+    [Test]
+    public async Task Dispose_WrongPath_ReportsTheWholeBatch()
+    {
+        var client = new TsdbClient($"{Server}elsewhere");
+        client.Write("client_lost", 1);
+        PartialWriteException error = await CatchAsync<PartialWriteException>(client.DisposeAsync().AsTask());
+        Assert.That((error.RejectedSamples, ((TsdbRequestException)error.InnerException!).StatusCode), Is.EqualTo((1L, HttpStatusCode.NotFound)));
+        Assert.That(() => client.Write("client_lost", 1), Throws.InstanceOf<ObjectDisposedException>());
+        await client.DisposeAsync();
+    }
+
+    [Test]
+    public async Task Calls_NoServer_FailWithTheReasonAndCountTheLoss()
+    {
+        var client = new TsdbClient(
+            new TsdbClientOptions { Endpoints = [Nobody], MaxBufferedSamples = 2, StallTimeout = Short, RetryTimeout = Short, SyncTimeout = Short });
+        client.Write("client_full", 1);
+        client.Write("client_full", 2);
+        Assert.That(() => client.Write("client_full", 3), Throws.InstanceOf<UnavailableException>().With.Message.Contains("MaxBufferedSamples"));
+        Assert.That((await CatchAsync<UnavailableException>(client.QueryAsync("1"))).Message, Does.Contain("127.0.0.1"));
+        Assert.That((await CatchAsync<UnavailableException>(client.SyncAsync().AsTask())).Message, Does.Contain("stay buffered"));
+        Assert.That((await CatchAsync<UnavailableException>(client.DisposeAsync().AsTask())).Message, Does.Contain("2 samples are unacknowledged"));
+    }
+
+    [TestCase(true)]
+    [TestCase(false)]
+    public async Task Write_ThreadsOutrunASmallBuffer_WaitAndLoseNothing(bool compress)
+    {
+        string metric = $"client_threads_{compress}";
+        await using var client = new TsdbClient(new TsdbClientOptions
+        {
+            Endpoints = [Server], MaxBufferedSamples = 500, MaxBatchBytes = 8 << 10, CompressWrites = compress, StallTimeout = Eventually.MaxWait,
+        });
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => Task.Factory.StartNew(
+            () => Array.ForEach([.. Enumerable.Range(0, 1000)], i => client.Write(metric, i, ("n", $"{i % 7}"))), TaskCreationOptions.LongRunning)));
+        Assert.That((await client.QueryAsync($"sum(count_over_time({metric}[1h]))")).Series.Single().Value, Is.EqualTo(4000));
+    }
+
+    [Test]
+    public async Task Write_AcknowledgementsAreLost_IsStoredOnceAndQueriesWarn()
+    {
+        using var handler = new LosingHandler();
+        await using var client = new TsdbClient(new TsdbClientOptions { Endpoints = [Server], Handler = handler, StallTimeout = TimeSpan.FromSeconds(2) });
+        client.Write("client_retried", 1);
+        Assert.That((await client.QueryAsync("1")).Warnings.Single(), Does.Contain("may lack earlier writes"));
+        await Eventually.HoldsAsync(() => Task.FromResult(handler.Lost >= 2), Eventually.MaxWait, () => "The write was not retried.");
+        handler.IsHealed = true;
+        await client.SyncAsync();
+        Assert.That((await client.QueryAsync("count_over_time(client_retried[1h])")).Series.Single().Value, Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Query_FirstNodesRefuseAndHang_FailsOver()
+    {
+        using var hanging = new TcpListener(IPAddress.Loopback, 0); // the kernel accepts connections, as for a frozen process
+        hanging.Start();
+        await using var client = new TsdbClient(
+            new TsdbClientOptions { Endpoints = [Nobody, new($"http://{hanging.LocalEndpoint}"), Server], StallTimeout = TimeSpan.FromSeconds(1) });
+        Assert.That((await client.QueryAsync("7").WaitAsync(TimeSpan.FromMinutes(1))).Series.Single().Value, Is.EqualTo(7));
+    }
+
+    [Test]
+    public async Task Write_KnownSeries_AllocatesNothing()
+    {
+        await using var client = new TsdbClient(new TsdbClientOptions { Endpoints = [Server], FlushInterval = TimeSpan.FromHours(1) });
+        string[] rooms = ["a", "b", "c"];
+        WriteAll();
+        await client.SyncAsync();
+        Assert.That(WriteAll(), Is.LessThan(1000), "bytes for 1,000 samples");
+
+        long WriteAll()
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            for (int i = 0; i < 1000; i++)
+            {
+                client.Write("client_allocation", i, ("room", rooms[i * i % 7 % 3]), ("floor", "1"));
+            }
+
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+    }
+
+    [Test]
+    public async Task Host_Stops_SendsTheLastSamplesOfEachClient()
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration["ConnectionStrings:metrics"] = SharedServer.Address;
+        builder.AddTsdbClient("metrics", options => options.FlushInterval = TimeSpan.FromHours(1));
+        builder.Services.AddTsdbClient(Server, options => options.FlushInterval = TimeSpan.FromHours(1));
+        using (IHost host = builder.Build())
+        {
+            await host.StartAsync();
+            host.Services.GetRequiredKeyedService<ITsdb>("metrics").Write("client_hosted", Time, 1, ("by", "name"));
+            host.Services.GetRequiredService<TsdbClient>().Write("client_hosted", Time, 2, ("by", "url"));
+            await host.StopAsync();
+        }
+
+        Assert.That(await SharedServer.Server.QueryNumberAsync("sum(client_hosted)", Time.ToUnixTimeSeconds()), Is.EqualTo(3));
+    }
+
+    [Test]
+    public void Parse_AllKeys_AreRead()
+    {
+        var options = TsdbClientOptions.Parse("endpoint=http://a:1, https://b/tsdb; Token=x=y;Tenant=shop;");
+        Assert.That(options.Endpoints.Select(url => $"{url}"), Is.EqualTo(["http://a:1/", "https://b/tsdb"]));
+        Assert.That((options.Token, options.Tenant), Is.EqualTo(("x=y", "shop")));
+    }
+
+    [TestCase("Endpoint=http://a;Tokn=secret", "unknown key \"tokn\"")]
+    [TestCase("Token=secret", "no endpoint")]
+    [TestCase("localhost:9201", "must be a URL")]
+    [TestCase("Endpoint=localhost:9201", "http or https")]
+    [TestCase("http://user:secret@a", "without credentials")]
+    public void Create_InvalidConnectionString_ExplainsWithoutTheSecret(string text, string reason) =>
+        Assert.That(() => new TsdbClient(text), Throws.ArgumentException.With.Message.Contains(reason).And.Message.Not.Contains("secret"));
+
+    internal static async Task<T> CatchAsync<T>(Task call)
+        where T : Exception
+    {
+        await call.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Assert.That(call.Exception?.InnerException, Is.InstanceOf<T>());
+        return (T)call.Exception!.InnerException!;
+    }
+
+    /// <summary>Delivers writes to the server, but replaces their responses with a proxy's error.</summary>
+    private sealed class LosingHandler() : DelegatingHandler(new SocketsHttpHandler())
+    {
+        public int Lost { get; private set; }
+
+        public bool IsHealed { get; set; }
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            HttpResponseMessage response = await base.SendAsync(request, cancellationToken);
+            if (response.StatusCode == HttpStatusCode.NoContent && !IsHealed)
+            {
+                (response.StatusCode, Lost) = (HttpStatusCode.BadGateway, Lost + 1);
+            }
+
+            return response;
+        }
+    }
+}
