@@ -27,6 +27,8 @@ public static class TsdbMetricsServiceCollectionExtensions
             throw new InvalidOperationException("AddTsdbMetrics needs a database: call AddTimeSeriesDatabase first.");
         }
 
+        // Without a zero at the start of each counter, rates would miss the requests before the first export.
+        services.Configure<TimeSeriesDatabaseOptions>(database => database.Otlp = database.Otlp with { KeepStartTimes = true });
         services.AddOptions<TsdbMetricsOptions>()
             .Configure(options => configure?.Invoke(options))
             .Validate(

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 using Tsdb.Embedded;
 using Tsdb.Embedded.DependencyInjection;
 
@@ -36,6 +37,13 @@ public static class TimeSeriesDatabaseServiceCollectionExtensions
             TimeProvider = provider.GetService<TimeProvider>() ?? TimeProvider.System,
             LoggerFactory = provider.GetRequiredService<ILoggerFactory>(),
         };
+
+        // The defaults of other registrations, which the application may override.
+        foreach (IConfigureOptions<TimeSeriesDatabaseOptions> defaults in provider.GetServices<IConfigureOptions<TimeSeriesDatabaseOptions>>())
+        {
+            defaults.Configure(options);
+        }
+
         configure(options);
         return options;
     }

@@ -16,6 +16,25 @@ public sealed class BuiltInDashboardTests
     public void All_AreValidAndLoseNothing() => Assert.That(BuiltInDashboard.All.SelectMany(builtIn => builtIn.Document.Skipped), Is.Empty);
 
     [Test]
+    public async Task RequestRateAndLatency_OfOnlyOneRequestAtTheStart_AreShown()
+    {
+        await using TestApplication app = await TestApplication.StartAsync(
+            builder => builder.Services.AddTsdbMetrics(options => options.Interval = TimeSpan.FromMilliseconds(500)),
+            host =>
+            {
+                host.MapGet("/once", () => "");
+                host.MapTsdb("/tsdb");
+            });
+        await app.SendAsync("GET /once");
+
+        foreach (Panel panel in BuiltInDashboard.All[0].Document.Dashboard.Panels.Where(panel => panel.Title is "Request rate" or "Latency"))
+        {
+            string request = RequestOf($"({panel.Queries![0].Query}) > 0".Replace("job=~\"$job\"", "http_route=\"/once\""));
+            await Eventually.HoldsAsync(async () => (await app.SendAsync(request)).Contains("\"metric\""), TimeSpan.FromSeconds(30), () => panel.Title);
+        }
+    }
+
+    [Test]
     public async Task EveryQuery_OverTheMetricsOfAnApplication_ReturnsSeries([Values] bool isNative)
     {
         await using TestApplication app = await TestApplication.StartAsync(
@@ -39,7 +58,7 @@ public sealed class BuiltInDashboardTests
                where builtIn.Id is "built-in:aspnetcore" or "built-in:dotnet"
                from panel in builtIn.Document.Dashboard.Panels
                from entry in panel.Queries ?? []
-               select entry.Query.Replace("$job", ".*").Replace("$instance", ".*").Replace("$__rate_interval", "1m").Replace("$__range", "15m"),
+               select entry.Query,
         ];
         Assert.That(pending, Has.Count.GreaterThan(25));
 
@@ -48,9 +67,7 @@ public sealed class BuiltInDashboardTests
             async () =>
             {
                 await app.SendAsync("GET /failing");
-                while (pending.Count > 0
-                    && (last = await app.SendAsync($"GET /tsdb/api/v1/query?query={Uri.EscapeDataString(pending[0])}")).Contains("\"metric\"")
-                    && !last.Contains("NaN"))
+                while (pending.Count > 0 && (last = await app.SendAsync(RequestOf(pending[0]))).Contains("\"metric\"") && !last.Contains("NaN"))
                 {
                     pending.RemoveAt(0);
                 }
@@ -61,4 +78,7 @@ public sealed class BuiltInDashboardTests
             () => $"{pending[0]}: {last}");
         Assert.That(await app.SendAsync("GET /tsdb/api/v1/dashboards/built-in:aspnetcore"), Does.StartWith("200 "));
     }
+
+    private static string RequestOf(string query) => "GET /tsdb/api/v1/query?query="
+        + Uri.EscapeDataString(query.Replace("$job", ".*").Replace("$instance", ".*").Replace("$__rate_interval", "1m").Replace("$__range", "15m"));
 }

@@ -37,6 +37,16 @@ public sealed class SchemaCatalogTests
     }
 
     [Test]
+    public void Codec_Dashboard_IsAsDocumented()
+    {
+        byte[] example = FormatDocument.Bytes("hex dashboard edit");
+        SchemaEdit[] edits = [new(TenantId.Default, new SchemaChange("", new DashboardEntry("a", "{}")))];
+
+        Assert.That(SchemaCodec.Encode(edits, int.MaxValue).Single(), Is.EqualTo(example));
+        Assert.That(SchemaCodec.Decode(example), Is.EqualTo(edits));
+    }
+
+    [Test]
     public void Decode_DamagedPayload_NeverThrows()
     {
         byte[] payload = SchemaCodec.Encode(Example, int.MaxValue).Single();

@@ -145,7 +145,7 @@ internal sealed class DashboardEndpoints(IDatabaseHost host, DashboardStore stor
 
     private async Task DeleteAsync(HttpContext context)
     {
-        string version = VersionOf(context) ?? throw RequestException.InvalidParameter(Version, "is required: it is in the response that returns the dashboard");
+        string version = VersionOf(context) ?? throw RequestException.InvalidParameter(Version, "is required: GET returns it with the dashboard");
         await store.DeleteAsync(CatalogOf(context), IdOf(context), version, context.RequestAborted);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }

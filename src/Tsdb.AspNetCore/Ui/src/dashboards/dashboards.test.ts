@@ -20,6 +20,7 @@ test.each([
   ['up{h=~"$host"}', 'up{h=~"(a\\\\.b|c)"}'],
   [`up{h !~ "${braced("host:pipe")}:9100"}`, 'up{h !~ "(a.b|c):9100"}'],
   ['up{h="[[odd]]"}', `up{h="x\\"}'\\\\$&"}`],
+  ["x # it's $window\n{h='$odd'}", `x # it's 5m\n{h='x\\"}\\'\\\\$&'}`],
   ["up{h='$odd'}", `up{h='x\\"}\\'\\\\$&'}`],
   ['rate(io{d=~"$disks",e=~"$every"}[$window]) != 0', 'rate(io{d=~"sd[a-z]",e=~".+"}[5m]) != 0'],
   ['label_replace(x[$__range], "a", "$1", "$hostname")', 'label_replace(x[$__range], "a", "$1", "$hostname")'],

@@ -3,7 +3,7 @@ import { type Labels, labelTitle, nameLabel, splitLabels } from "../promql/label
 import type { Line } from "../series/lines";
 import { type Bindings, interpolateText } from "./variables";
 
-const fillTemplate = (template: string, labels: Labels) => template.replace(/\{\{\s*([^{}]*?)\s*\}\}/g, (_, name) => labels.get(name) ?? "");
+const fillTemplate = (template: string, labels: Labels) => template.replace(/\{\{([^{}]*)\}\}/g, (_, name) => labels.get(name.trim()) ?? "");
 
 /** Names each line by the legend template of its query, or else by the labels that distinguish it, its metric, or its query. */
 export function namesOf(lines: Line[], { queries = [], title }: Panel, bindings: Bindings): string[] {

@@ -15,7 +15,7 @@ export interface Binding {
 export type Bindings = ReadonlyMap<string, Binding>;
 
 const reference = /\$(\w+)|\$\{(\w+)(?::(\w+))?\}|\[\[(\w+)(?::\w+)?\]\]/g;
-const strings = /([=!]~\s*)?("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`)|[^"'`=!]+/g;
+const strings = /([=!]~\s*)?("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`)|#.*|[^"'`=!#]+/g;
 
 const escapeRegex = (text: string) => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 

@@ -1,8 +1,37 @@
-import { view } from "../../state/url";
-import { DashboardList } from "./DashboardList";
-import { DashboardPage } from "./DashboardPage";
+import { useLayoutEffect, useState } from "preact/hooks";
+import { readDashboard, type SavedDashboard } from "../../api/dashboards";
+import { withKeys } from "../../dashboards/layout";
+import { replaceView, view } from "../../state/url";
+import { Link } from "../../widgets/Button";
+import { ErrorNotice } from "../../widgets/Notice";
+import { listView, viewOf } from "./navigation";
 
-export function DashboardsPage() {
-  const id = view.value.tab;
-  return id ? <DashboardPage key={id} id={id} /> : <DashboardList />;
+export const DashboardsPage = () => <Loader key={view.value.tab} id={view.value.tab} />;
+
+/** Requests the page's code and the dashboard concurrently, and before the first paint, because every panel waits for both. */
+function Loader({ id }: { id: string }) {
+  const [views, setViews] = useState<typeof import("./views")>();
+  const [saved, setSaved] = useState<SavedDashboard>();
+  const [error, setError] = useState<Error>();
+  useLayoutEffect(() => {
+    const request = new AbortController();
+    const hasRange = new URLSearchParams(location.search).has("range");
+    const show = (loaded: SavedDashboard) => {
+      const { range, live } = viewOf(id, loaded.dashboard);
+      if (!hasRange) replaceView({ range, live: view.peek().live ?? live });
+      setSaved({ ...loaded, dashboard: withKeys(loaded.dashboard) });
+    };
+    if (id) readDashboard(id, request.signal).then(show, setError);
+    import("./views").then(setViews, setError);
+    return () => request.abort();
+  }, []);
+  if (error)
+    return (
+      <>
+        <ErrorNotice error={error} />
+        {id && <Link to={listView}>All dashboards</Link>}
+      </>
+    );
+  if (!views) return null;
+  return id ? saved && <views.DashboardView saved={saved} onSaved={setSaved} /> : <views.DashboardList />;
 }

@@ -24,7 +24,10 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
   const { bindings, live, round } = scope;
   const step = stepFor(scope.range, isWide.value ? (innerWidth * widthOf(panel)) / columns - 100 : innerWidth - 100);
   const request = useMemo(() => requestOf(panel, scope, step), [panel, scope, step]);
-  const { data, error } = useRequest((signal) => loadPanel(request, signal), [JSON.stringify(request), live, round], { every: live });
+  const { data: last, error } = useRequest((signal) => loadPanel(request, signal), [JSON.stringify(request), live, round], { every: live });
+
+  // After a change of the panel's type, the values of one instant cannot be graphed while the range loads.
+  const data = request.step && last?.grid.start === last?.grid.end ? undefined : last;
   const Body = bodies[panel.type];
   const hasSeries = data?.responses.some((response) => response.series.length);
   const body = useMemo(() => data && hasSeries && <Body panel={panel} bindings={bindings} data={data} />, [panel, bindings, data]);

@@ -1,7 +1,6 @@
-import { useEffect, useLayoutEffect, useState } from "preact/hooks";
-import { type Dashboard, readDashboard, type SavedDashboard } from "../../api/dashboards";
-import { withKeys } from "../../dashboards/layout";
-import { replaceView, view } from "../../state/url";
+import { useEffect, useState } from "preact/hooks";
+import type { Dashboard, SavedDashboard } from "../../api/dashboards";
+import { view } from "../../state/url";
 import { Button, Link } from "../../widgets/Button";
 import { ErrorNotice } from "../../widgets/Notice";
 import { LiveMenu, TimeControls } from "../query/controls/TimeControls";
@@ -9,37 +8,12 @@ import { Actions } from "./Actions";
 import { EditBar } from "./editing/EditBar";
 import { Skipped } from "./editing/ImportDialog";
 import { useDraft } from "./editing/useDraft";
-import { canEdit, listView, viewOf } from "./navigation";
+import { canEdit, listView } from "./navigation";
 import { PanelGrid } from "./panels/PanelGrid";
 import { useScope } from "./useScope";
 import { VariableBar } from "./VariableBar";
 
-export function DashboardPage({ id }: { id: string }) {
-  const [saved, setSaved] = useState<SavedDashboard>();
-  const [error, setError] = useState<Error>();
-
-  // Every panel waits for this request, so it is sent before the first paint.
-  useLayoutEffect(() => {
-    const request = new AbortController();
-    const hasRange = new URLSearchParams(location.search).has("range");
-    const show = (loaded: SavedDashboard) => {
-      const { range, live } = viewOf(id, loaded.dashboard);
-      if (!hasRange) replaceView({ range, live: view.peek().live ?? live });
-      setSaved({ ...loaded, dashboard: withKeys(loaded.dashboard) });
-    };
-    readDashboard(id, request.signal).then(show, setError);
-    return () => request.abort();
-  }, []);
-  if (saved) return <LoadedDashboard saved={saved} onSaved={setSaved} />;
-  return error ? (
-    <>
-      <ErrorNotice error={error} />
-      <Link to={listView}>All dashboards</Link>
-    </>
-  ) : null;
-}
-
-function LoadedDashboard({ saved, onSaved }: { saved: SavedDashboard; onSaved: (saved: SavedDashboard) => void }) {
+export function DashboardView({ saved, onSaved }: { saved: SavedDashboard; onSaved: (saved: SavedDashboard) => void }) {
   const [draft, setDraft] = useDraft(saved);
   const [round, setRound] = useState(0);
   const dashboard = draft?.dashboard ?? saved.dashboard;

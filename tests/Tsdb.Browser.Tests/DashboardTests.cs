@@ -1,0 +1,146 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+
+namespace Tsdb.Browser.Tests;
+
+public sealed class DashboardTests : WebPageTest
+{
+    private const string Hostile = "<img src=x onerror=alert(1)><script>alert(2)</script>";
+
+    private ILocator Titles => Page.Locator(".panels .panel h3");
+
+    private ILocator Legends => Page.Locator(".panels .panel-legend button");
+
+    [Test]
+    public async Task Dashboard_AddedFromQueryPage_IsEditedSavedExportedAndDeleted()
+    {
+        await OpenAsync(CpuQuery);
+        await Button("Add to dashboard").ClickAsync();
+        await Field("Panel title").FillAsync("CPU");
+        await Field("Dashboard title").FillAsync("Journey");
+        await Button("Add panel").ClickAsync();
+        await Expect(Legends).ToHaveCountAsync(16);
+
+        await Button("Edit").ClickAsync();
+        await Button("Settings").ClickAsync();
+        await Button("Add variable").ClickAsync();
+        await Field("Name").FillAsync("mode");
+        await Field("Label").FillAsync("mode");
+        await Button("Apply").ClickAsync();
+        await Button("Add panel").ClickAsync();
+        await Field("Title").FillAsync("In $mode");
+        await Field("Type").SelectOptionAsync("stat");
+        await WriteAsync("count(node_cpu_seconds_total{mode=\"$mode\"}) * 1024");
+        await Field("Unit").SelectOptionAsync("bytes");
+        await Expect(Dialog.Locator(".stats")).ToHaveTextAsync("2 KiB");
+        await CheckAppearanceAsync("dashboard-panel-dialog");
+        await Button("Apply").ClickAsync();
+
+        await Button("Move In $mode").DragToAsync(Page.Locator(".cell").First);
+        await Expect(Titles).ToHaveTextAsync(["In idle", "CPU"]);
+        await Button("Resize In $mode").PressAsync("ArrowLeft");
+        await CheckAppearanceAsync("dashboard-editing");
+        await Button("Save").ClickAsync();
+        await Expect(Button("Edit")).ToBeVisibleAsync();
+        await Page.Locator("button.variable").ClickAsync();
+        await Button("user").ClickAsync();
+        await Page.ReloadAsync();
+        await Expect(Titles).ToHaveTextAsync(["In user", "CPU"]);
+
+        await DragAsync(1 / 3f, 2 / 3f);
+        await Expect(Page).ToHaveURLAsync(new Regex("range=10m.*var-mode=user"));
+        await Button("Dashboard actions").ClickAsync();
+        IDownload export = await Page.RunAndWaitForDownloadAsync(() => Button("Export JSON").ClickAsync());
+        Assert.That(await File.ReadAllTextAsync(await export.PathAsync()), Does.Contain("\"width\": 11"));
+
+        await Button("Edit").ClickAsync();
+        await Button("Actions for CPU").ClickAsync();
+        await Button("Remove").ClickAsync();
+        await PutAsync("journey", new { formatVersion = 1, title = "By another user", panels = Array.Empty<object>() });
+        ExpectConsoleErrors("409");
+        await Button("Save").ClickAsync();
+        await Expect(Notice).ToContainTextAsync("was changed after you loaded it");
+        await Button("Discard").ClickAsync();
+
+        await Page.ReloadAsync();
+        await Button("Dashboard actions").ClickAsync();
+        await Button("Delete").ClickAsync();
+        await Button("Delete dashboard").ClickAsync();
+        await Expect(Link("Node exporter")).ToBeVisibleAsync();
+        await Expect(Link("By another user")).ToHaveCountAsync(0);
+        await Expect(Link("ASP.NET Core")).ToHaveCountAsync(0);
+        await CheckAppearanceAsync("dashboard-list");
+    }
+
+    [Test]
+    public async Task Import_OfEachPanelTypeWithHtml_StaysTextAndIsAccessibleInEachLayout()
+    {
+        const string buckets = "sum by (le) (rate(prometheus_http_request_duration_seconds_bucket[$__rate_interval]))";
+        const string cpu = $"label_replace(sum by (mode) (rate(node_cpu_seconds_total[$__rate_interval])), 'html', '$v', '', '')";
+        string grafana = JsonSerializer.Serialize(new
+        {
+            schemaVersion = 39,
+            title = Hostile,
+            description = Hostile,
+            templating = new { list = new[] { new { name = "v", type = "custom", query = Hostile } } },
+            panels = ((string[])["row", "timeseries", "stat", "table", "heatmap", Hostile]).Select(type => new
+            {
+                type,
+                title = Hostile,
+                description = Hostile,
+                targets = new[] { new { expr = type == "heatmap" ? buckets : cpu, legendFormat = "{{html}} <b>{{mode}}</b>" } },
+            }),
+        });
+        await OpenAsync("?page=dashboards");
+        await Button("Import").ClickAsync();
+        await Field("Or paste its JSON").FillAsync(grafana);
+        await Button("Import dashboard").ClickAsync();
+        await Expect(Dialog.Locator("li")).ToHaveTextAsync($"Panel \"{Hostile}\" was skipped: the type {Hostile} is not supported.");
+        await Expect(Page.Locator("main :is(img, script, b)")).ToHaveCountAsync(0);
+        await Dialog.GetByRole(AriaRole.Link).ClickAsync();
+        await TimeRange.FillAsync("2026-11-24 10:30 to 10:50");
+        await TimeRange.PressAsync("Enter");
+
+        await Expect(Legends.First).ToHaveTextAsync($"{Hostile} <b>idle</b>");
+        await Expect(Page.Locator(".stats bdi").First).ToHaveTextAsync($"{Hostile} <b>idle</b>");
+        await Expect(Rows.First).ToContainTextAsync(Hostile);
+        await Expect(Plot).ToHaveCountAsync(2);
+        await Plot.First.HoverAsync();
+        await Expect(Tooltip).ToContainTextAsync(Hostile);
+        await Expect(Page.Locator(".cursor")).ToHaveCountAsync(2);
+        await Expect(Page.Locator("main :is(img, script, b)")).ToHaveCountAsync(0);
+        await CheckAppearanceAsync("light-dashboard");
+        await Button("Dark theme").ClickAsync();
+        await CheckAppearanceAsync("dark-dashboard");
+        await OpenAsync(Page.Url, Phone);
+        await Expect(Plot).ToHaveCountAsync(2);
+        await CheckAppearanceAsync("phone-dashboard");
+    }
+
+    [Test]
+    public async Task Refresh_WithOneSamplePerMinute_ShowsRatesAndNewSamples()
+    {
+        long now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+        await SampleServer.WriteAsync($"orders_total value=0 {now - 125}000000000\norders_total value=120 {now - 65}000000000");
+        object[] panels = [new { type = "stat", title = "Orders", queries = new[] { new { query = "irate(orders_total[$__rate_interval])" } } }];
+        await PutAsync("live", new { formatVersion = 1, title = "Live", range = "15m", refresh = "1s", panels });
+
+        await OpenAsync("?page=dashboards&tab=live");
+
+        await Expect(Page.Locator(".stats")).ToHaveTextAsync("2/s");
+        await Expect(Page).ToHaveURLAsync(new Regex("range=15m&live=1s"));
+        await SampleServer.WriteAsync($"orders_total value=420 {now - 5}000000000");
+        await Expect(Page.Locator(".stats")).ToHaveTextAsync("5/s");
+        await ClosePageAsync();
+        (await SampleServer.Process.Client.PostAsync("/api/v1/admin/tsdb/delete_series?match[]=orders_total", null)).EnsureSuccessStatusCode();
+    }
+
+    /// <summary>Creates a dashboard, or replaces its present version.</summary>
+    private static async Task PutAsync(string id, object dashboard)
+    {
+        HttpClient client = SampleServer.Process.Client;
+        using HttpResponseMessage present = await client.GetAsync($"/api/v1/dashboards/{id}");
+        string version = Regex.Match(await present.Content.ReadAsStringAsync(), "\"version\":\"(\\w+)").Groups[1].Value;
+        (await client.PutAsync($"/api/v1/dashboards/{id}?version={version}", new StringContent(JsonSerializer.Serialize(dashboard)))).EnsureSuccessStatusCode();
+    }
+}
