@@ -59,7 +59,9 @@ function MetricDetails({ name }: { name: string }) {
       </strong>
       {metadata && (
         <p class="muted">
-          {metadata.type} · <bdi>{metadata.help}</bdi>
+          {metadata.type}
+          {metadata.help && " · "}
+          <bdi>{metadata.help}</bdi>
         </p>
       )}
       <Link to={{ page: "cardinality", match: metricText(name) }}>Explore labels</Link>
