@@ -9,6 +9,9 @@ namespace Tsdb.AspNetCore.Application;
 /// <summary>Authorization in an application, which decides who may call. The <see cref="TsdbEndpointOptions"/> of a route decide what. Immutable.</summary>
 internal sealed class ApplicationAccess(IHostEnvironment environment) : IAccessPolicy
 {
+    /// <summary>Returns the options of the <c>MapTsdb</c> call that a request's route belongs to.</summary>
+    public static TsdbEndpointOptions OptionsOf(HttpContext context) => context.GetEndpoint()!.Metadata.GetRequiredMetadata<TsdbEndpointOptions>();
+
     /// <summary>Rejects a request that may not use its route. The application's authorization must have run already.</summary>
     /// <exception cref="RequestException">The request is rejected.</exception>
     public void Check(HttpContext context)
@@ -21,10 +24,8 @@ internal sealed class ApplicationAccess(IHostEnvironment environment) : IAccessP
         }
 
         var policy = RoutePolicy.Of(context);
-        AccessRights rights = RightsOf(context);
-        if (!rights.HasFlag(policy.Permission) && (rights & policy.OtherPermissions) == 0)
+        if (FindMissingOption(policy, OptionsOf(context)) is { } option)
         {
-            string option = policy.Permission == AccessRights.Write ? nameof(TsdbEndpointOptions.AllowWrites) : nameof(TsdbEndpointOptions.AllowAdmin);
             throw new RequestException(StatusCodes.Status403Forbidden, $"This route is disabled: set {option} in the options of MapTsdb.");
         }
 
@@ -37,7 +38,7 @@ internal sealed class ApplicationAccess(IHostEnvironment environment) : IAccessP
     }
 
     /// <inheritdoc/>
-    public AccessRights RightsOf(HttpContext context) => context.GetEndpoint()!.Metadata.GetRequiredMetadata<TsdbEndpointOptions>().Rights;
+    public AccessRights RightsOf(HttpContext context) => OptionsOf(context).Rights;
 
     /// <inheritdoc/>
     public bool CanReadServerStatus(HttpContext context) => true;
@@ -50,6 +51,12 @@ internal sealed class ApplicationAccess(IHostEnvironment environment) : IAccessP
 
     /// <inheritdoc/>
     public string? NameCaller(HttpContext context) => context.User.Identity is { IsAuthenticated: true } user ? $"User {user.Name}" : null;
+
+    private static string? FindMissingOption(RoutePolicy policy, TsdbEndpointOptions options) =>
+        options.Rights.HasFlag(policy.Permission) ? null
+        : ReferenceEquals(policy, RoutePolicy.TenantDashboards) ? (options.AllowDashboardChanges ? null : nameof(options.AllowDashboardChanges))
+        : policy.Permission == AccessRights.Write ? nameof(options.AllowWrites)
+        : nameof(options.AllowAdmin);
 
     // A fallback policy is no decision about these routes: it usually admits every customer who has signed in.
     private static bool HasAuthorization(EndpointMetadataCollection metadata) =>

@@ -1,5 +1,4 @@
 using Tsdb.AspNetCore.Access;
-using Tsdb.AspNetCore.Access.Guarding;
 using Tsdb.AspNetCore.Endpoints;
 using Tsdb.AspNetCore.Endpoints.Status;
 using Tsdb.AspNetCore.Errors;
@@ -9,7 +8,7 @@ using Tsdb.AspNetCore.Tenants;
 namespace Tsdb.AspNetCore.Application;
 
 /// <summary>An application's form of <c>/api/v1/status/access</c>, and the response to the server's other routes.</summary>
-internal sealed class ApplicationStatusEndpoints(IAccessPolicy access) : IEndpoint
+internal sealed class ApplicationStatusEndpoints : IEndpoint
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
@@ -23,10 +22,11 @@ internal sealed class ApplicationStatusEndpoints(IAccessPolicy access) : IEndpoi
     private static Task Reject(HttpContext context) => ErrorForm.Prometheus.WriteAsync(
         context, new Failure(StatusCodes.Status404NotFound, "not_found", $"An application does not serve GET {context.Request.Path}."));
 
-    private Task DescribeAsync(HttpContext context)
+    private static Task DescribeAsync(HttpContext context)
     {
         string tenant = context.Tenant().Name;
-        string rights = AccessRightsText.Of(access.RightsOf(context));
+        TsdbEndpointOptions options = ApplicationAccess.OptionsOf(context);
+        string rights = AccessRightsText.Of(options.Rights) + (options.AllowDashboardChanges ? ",dashboards" : "");
         var status = new AccessStatus(
             context.User.Identity?.Name, rights, tenant, [tenant], WholeServer: false, SignedIn: false, CanSignIn: false, AcceptsTokens: false);
         return Envelope.WriteAsync(context, status, DatabaseStatusJson.Default.Access);

@@ -7,6 +7,9 @@ namespace Tsdb.AspNetCore;
 /// <summary>What the routes of one <c>MapTsdb</c> call allow in addition to reading. They allow it to every caller that passes their authorization.</summary>
 public sealed class TsdbEndpointOptions
 {
+    /// <summary>Whether dashboards may be saved, imported and deleted. Default false.</summary>
+    public bool AllowDashboardChanges { get; set; }
+
     /// <summary>Whether to accept samples (line protocol, remote write, OTLP and imports) and changes of dashboards. Default false.</summary>
     public bool AllowWrites { get; set; }
 

@@ -35,7 +35,7 @@ public sealed class MapTsdbTests
             {
                 app.Use(Impersonate).UsePathBase("/shop").UseResponseCompression().UseRouting().UseAuthorization();
                 app.MapTsdb("/tsdb");
-                app.MapTsdb("/open").AllowAnonymous();
+                app.MapTsdb("/open", options => options.AllowDashboardChanges = true).AllowAnonymous();
                 app.MapGroup("/ops").RequireAuthorization("ops").MapTsdb("/tsdb", options => options.AllowWrites = options.AllowAdmin = true);
                 app.MapFallback(() => "the application's page");
             });
@@ -93,6 +93,8 @@ public sealed class MapTsdbTests
     }
 
     [TestCase("POST /tsdb/write", "a b=1", "AllowWrites")]
+    [TestCase("POST /open/write", "a b=1", "AllowWrites")]
+    [TestCase("POST /tsdb/api/v1/dashboards", "{}", "AllowDashboardChanges")]
     [TestCase("POST /tsdb/v1/metrics", "", "AllowWrites")]
     [TestCase("POST /tsdb/api/v1/admin/tsdb/delete_series", "match[]=room_temperature", "AllowAdmin")]
     [TestCase("POST /tsdb/query", "db=home&q=DROP MEASUREMENT room", "admin permission")]
@@ -110,6 +112,13 @@ public sealed class MapTsdbTests
         Assert.That(await _app.SendAsync("GET /tsdb/api/v1/query?query=old_level"), Does.Contain("old_level"));
         Assert.That(await _app.SendAsync(Delete, null, Operator, "Host: shop.example", "Origin: https://shop.example"), Is.EqualTo("204 "));
         Assert.That(await _app.SendAsync("GET /tsdb/api/v1/query?query=old_level"), Does.Not.Contain("old_level"));
+    }
+
+    [Test]
+    public async Task Dashboard_SavedWithOptIn_IsServedUnderEveryPath()
+    {
+        Assert.That(await _app.SendAsync("PUT /open/api/v1/dashboards/sales", """{"formatVersion":1,"title":"Sales","panels":[]}"""), Does.StartWith("200"));
+        Assert.That(await _app.SendAsync("GET /tsdb/api/v1/dashboards/sales"), Does.StartWith("200").And.Contain("Sales"));
     }
 
     [Test]

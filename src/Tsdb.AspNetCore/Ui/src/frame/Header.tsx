@@ -2,9 +2,10 @@ import { access, signOut } from "../api/status";
 import { signInRequest, token } from "../api/token";
 import icon from "../icon.svg";
 import { metricsAreOpen } from "../pages/query/controls/MetricList";
+import { isApplication } from "../state/host";
 import { fitsFullHeader, isDark, isWide, switchTheme } from "../state/preferences";
 import { navigate, replaceView, view } from "../state/url";
-import { newQueryView, pages } from "../state/view";
+import { newQueryView, offeredPages } from "../state/view";
 import { zoneName } from "../text/time";
 import { Button, Link } from "../widgets/Button";
 import { Menu } from "../widgets/Menu";
@@ -14,7 +15,7 @@ export function Header({ onShowShortcuts }: { onShowShortcuts: () => void }) {
   const { page, utc, end = Date.now() } = view.value;
   const links = (
     <nav class="tabs" aria-label="Pages">
-      {pages.map((to) => (
+      {offeredPages.map((to) => (
         <Link key={to} to={{ page: to, tab: "", match: "" }} isCurrent={to === page}>
           {routes[to].title}
         </Link>
@@ -38,9 +39,11 @@ export function Header({ onShowShortcuts }: { onShowShortcuts: () => void }) {
       {fitsFullHeader.value && (
         <>
           <Identity />
-          <a class="plain" href="docs">
-            API
-          </a>
+          {!isApplication && (
+            <a class="plain" href="docs">
+              API
+            </a>
+          )}
         </>
       )}
       <Button class="quiet" icon="swap" title={utc ? "Show local time" : "Show UTC"} onClick={() => replaceView({ utc: !utc })}>
@@ -59,7 +62,7 @@ export function Header({ onShowShortcuts }: { onShowShortcuts: () => void }) {
                   Metrics
                 </Button>
               )}
-              <a href="docs">API</a>
+              {!isApplication && <a href="docs">API</a>}
               <Identity />
             </>
           )}

@@ -1,7 +1,10 @@
 import { formatDuration, hour, parseDuration } from "../text/duration";
 import { isoTime, type Period, parseTime } from "../text/time";
+import { isApplication } from "./host";
 
 export const pages = ["query", "dashboards", "alerts", "rules", "targets", "cardinality", "activity", "connect", "server"] as const;
+const applicationPages: readonly string[] = ["query", "dashboards", "cardinality", "activity"];
+export const offeredPages = pages.filter((page) => !isApplication || applicationPages.includes(page));
 export const displays = ["chart", "table", "explain"] as const;
 export const maxQueries = 10;
 
@@ -35,7 +38,7 @@ export function parseView(search: string): View {
   const parameters = new URLSearchParams(search);
   const text = (name: string) => parameters.get(name) ?? "";
   return {
-    page: pages.find((page) => page === currentPage(text("page"), text("tab"))) ?? "query",
+    page: offeredPages.find((page) => page === currentPage(text("page"), text("tab"))) ?? "query",
     display: displays.find((display) => display === text("view")) ?? "chart",
     queries: parameters.has("query")
       ? parameters

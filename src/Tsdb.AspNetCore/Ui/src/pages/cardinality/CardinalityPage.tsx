@@ -1,6 +1,7 @@
 import { cardinality, type NamedCount } from "../../api/status";
 import { matcherText, nameLabel } from "../../promql/labels";
 import { metricText } from "../../promql/selectors";
+import { isApplication } from "../../state/host";
 import { view } from "../../state/url";
 import { formatBytes, formatCount } from "../../text/numbers";
 import { Link } from "../../widgets/Button";
@@ -30,7 +31,7 @@ function Overview() {
         <h2>No head series</h2>
         <p class="muted">This page shows the cardinality of recently written series.</p>
         <Link to={{ match: withLabel(nameLabel) }}>Show older series</Link>
-        <Link to={{ page: "connect" }}>Connect a client</Link>
+        {!isApplication && <Link to={{ page: "connect" }}>Connect a client</Link>}
       </div>
     );
   }

@@ -3,7 +3,7 @@ import { access } from "../../api/status";
 import type { View } from "../../state/view";
 import { hour, parseDuration } from "../../text/duration";
 
-export const canEdit = () => access.value?.allow.includes("write") === true;
+export const canEdit = () => /write|dashboards/.test(access.value?.allow ?? "");
 
 export const listView: Partial<View> = { page: "dashboards", tab: "", match: "", variables: [], live: undefined };
 

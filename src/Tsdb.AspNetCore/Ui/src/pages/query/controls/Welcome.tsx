@@ -2,6 +2,7 @@ import { useRef } from "preact/hooks";
 import { metricNames } from "../../../api/catalog";
 import { ApiError } from "../../../api/client";
 import { metricText } from "../../../promql/selectors";
+import { isApplication } from "../../../state/host";
 import { second } from "../../../text/duration";
 import { Link } from "../../../widgets/Button";
 import { Snippet } from "../../../widgets/Card";
@@ -17,7 +18,7 @@ export function Welcome() {
   const wasEmpty = useRef(false);
   const poll = async (signal: AbortSignal) => {
     const names = await metricNames("", 1000, signal);
-    if (wasEmpty.current && names.length && !drafts.value.some(Boolean)) await openMetric(metricText(names[0]));
+    if (!isApplication && wasEmpty.current && names.length && !drafts.value.some(Boolean)) await openMetric(metricText(names[0]));
     wasEmpty.current = !names.length;
     return names;
   };
@@ -29,8 +30,19 @@ export function Welcome() {
       </Notice>
     );
   if (error) return <ErrorNotice error={error} />;
-  return <div class="card welcome">{names && <div class="stack">{names.length ? <Examples names={names} /> : <FirstSample />}</div>}</div>;
+  const Empty = isApplication ? FirstExport : FirstSample;
+  return <div class="card welcome">{names && <div class="stack">{names.length ? <Examples names={names} /> : <Empty />}</div>}</div>;
 }
+
+const FirstExport = () => (
+  <>
+    <h2>No data yet</h2>
+    <p class="row muted">
+      <span class="indicator" />
+      Waiting for the application to store its first metrics
+    </p>
+  </>
+);
 
 const FirstSample = () => (
   <>

@@ -1,0 +1,56 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.Browser.Tests;
+
+/// <summary>The web UI as an application serves it, with <c>MapTsdb</c>.</summary>
+public sealed class ApplicationTests : WebPageTest
+{
+    [Test]
+    public async Task Application_WithItsOwnMetrics_HasWorkingPagesAndDashboards()
+    {
+        using var directory = new TemporaryDirectory();
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
+        builder.Services.AddRouting()
+            .AddTimeSeriesDatabase(options => options.DataDirectory = directory.Path)
+            .AddTsdbMetrics(options => options.Interval = TimeSpan.FromSeconds(1));
+        await using WebApplication app = builder.Build();
+        app.MapGet("/orders", () => "none");
+        app.MapTsdb("/tsdb", options => options.AllowDashboardChanges = true);
+        await app.StartAsync();
+        using var client = new HttpClient { BaseAddress = new Uri(app.Urls.Single()) };
+        await Eventually.HoldsAsync(HasRateAsync, Eventually.MaxWait, () => "The application has no request rate.");
+
+        await OpenAsync($"{client.BaseAddress}tsdb?page=server&range=5m");
+        await Expect(Page.Locator("header nav a")).ToHaveTextAsync(["Query", "Dashboards", "Cardinality", "Activity"]);
+        await Expect(Link("API")).ToHaveCountAsync(0);
+        await Link("Activity").ClickAsync();
+        await Link("Cardinality").ClickAsync();
+        await ExpectTextAsync("http_server_request_duration_seconds_bucket");
+        await Link("Dashboards").ClickAsync();
+        await Page.Locator("main a", new() { HasText = "ASP.NET Core" }).ClickAsync();
+        await Expect(Page.Locator("main td", new() { HasText = "/orders" })).ToBeVisibleAsync();
+        await Expect(Plot.First).ToBeVisibleAsync();
+        await CheckAppearanceAsync("application-dashboard");
+
+        await NavigateAsync("?query=dotnet_assembly_count&range=5m");
+        await Button("Add to dashboard").ClickAsync();
+        await Field("Panel title").FillAsync("Assemblies");
+        await Field("Dashboard title").FillAsync("Saved");
+        await Button("Add panel").ClickAsync();
+        await Expect(Button("Edit")).ToBeVisibleAsync();
+        Assert.That(await client.GetStringAsync("/tsdb/api/v1/dashboards/saved"), Does.Contain("dotnet_assembly_count"));
+        await ClosePageAsync();
+        await app.StopAsync();
+
+        async Task<bool> HasRateAsync()
+        {
+            await client.GetStringAsync("/orders");
+            return (await client.GetStringAsync("/tsdb/api/v1/query?query=rate(http_server_request_duration_seconds_count[1m])>0")).Contains("/orders");
+        }
+    }
+}
