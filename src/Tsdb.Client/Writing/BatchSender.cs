@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Compression;
 using System.Net;
 using System.Text.Json;
@@ -14,7 +15,7 @@ internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer
     private static readonly TimeSpan MinRetryDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(1);
 
-    private readonly ImportBatch _batch = new(options.MaxBatchBytes);
+    private readonly ArrayBufferWriter<byte> _body = new();
     private readonly bool _compresses = options.CompressWrites ?? !options.Endpoints.All(endpoint => endpoint.IsLoopback);
 
     /// <summary>Runs until it is canceled.</summary>
@@ -22,19 +23,19 @@ internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer
     {
         while (true)
         {
-            await buffer.TakeAsync(_batch, stop).ConfigureAwait(false);
+            ImportBatch batch = await buffer.TakeAsync(stop).ConfigureAwait(false);
             PartialWriteException? rejected;
             try
             {
-                ApiResponse response = await SendAsync(stop).ConfigureAwait(false);
-                rejected = response.Status == HttpStatusCode.NoContent ? null : RejectionOf(response);
+                ApiResponse response = await SendAsync(batch, stop).ConfigureAwait(false);
+                rejected = response.Status == HttpStatusCode.NoContent ? null : RejectionOf(batch, response);
             }
             catch (Exception error) when (!stop.IsCancellationRequested)
             {
-                rejected = new PartialWriteException(_batch.Count, [], error); // such as an exception of the caller's handler
+                rejected = new PartialWriteException(batch.Count, [], error); // such as an exception of the caller's handler
             }
 
-            buffer.Complete(_batch.Count, rejected);
+            buffer.Complete(batch, rejected);
             if (rejected is not null)
             {
                 logger.Lost(rejected.Message);
@@ -53,11 +54,30 @@ internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer
         return compressed.GetBuffer().AsMemory(0, (int)compressed.Length);
     }
 
-    private async Task<ApiResponse> SendAsync(CancellationToken stop)
+    private static PartialWriteException RejectionOf(ImportBatch batch, ApiResponse response)
     {
+        if (response.FindObject() is not { } root || !root.TryGetProperty("written", out JsonElement written)
+            || !root.TryGetProperty("errors", out JsonElement errors))
+        {
+            return new PartialWriteException(batch.Count, [], response.ToError());
+        }
+
+        // A series that a shard group rejected has no line number, and may be counted as written.
+        RejectedSeries[] series =
+        [
+            .. errors.EnumerateArray().Select(error => new RejectedSeries(
+                batch.SeriesOf(error.GetProperty("line").GetInt64())?.Labels.ToString() ?? $"{error.GetProperty("text")}", $"{error.GetProperty("reason")}")),
+        ];
+        return new PartialWriteException(Math.Max(batch.Count - written.GetInt64(), series.Length), series, response.ToError());
+    }
+
+    private async Task<ApiResponse> SendAsync(ImportBatch batch, CancellationToken stop)
+    {
+        _body.ResetWrittenCount();
+        batch.Encode(_body);
         var request = new ApiRequest("api/v1/import?precision=ns")
         {
-            Body = _compresses ? Compress(_batch.Encode()) : _batch.Encode(),
+            Body = _compresses ? Compress(_body.WrittenMemory) : _body.WrittenMemory,
             ContentType = "application/stream+json",
             IsGzip = _compresses,
             IsWrite = true,
@@ -74,22 +94,5 @@ internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer
                 await Task.Delay(delay, options.TimeProvider, stop).ConfigureAwait(false);
             }
         }
-    }
-
-    private PartialWriteException RejectionOf(ApiResponse response)
-    {
-        if (response.FindObject() is not { } root || !root.TryGetProperty("written", out JsonElement written)
-            || !root.TryGetProperty("errors", out JsonElement errors))
-        {
-            return new PartialWriteException(_batch.Count, [], response.ToError());
-        }
-
-        // A series that a shard group rejected has no line number, and may be counted as written.
-        RejectedSeries[] series =
-        [
-            .. errors.EnumerateArray().Select(error => new RejectedSeries(
-                _batch.SeriesOf(error.GetProperty("line").GetInt64())?.Labels.ToString() ?? $"{error.GetProperty("text")}", $"{error.GetProperty("reason")}")),
-        ];
-        return new PartialWriteException(Math.Max(_batch.Count - written.GetInt64(), series.Length), series, response.ToError());
     }
 }

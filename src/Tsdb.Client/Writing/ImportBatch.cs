@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Text;
 using System.Runtime.InteropServices;
 
@@ -13,7 +14,6 @@ internal sealed class ImportBatch(int maxBytes)
 
     private readonly List<Entry> _entries = [];
     private readonly List<Line> _lines = [];
-    private byte[] _body = [];
     private int _bytes; // an upper bound of the encoded size
 
     public int Count => _entries.Count;
@@ -33,9 +33,8 @@ internal sealed class ImportBatch(int maxBytes)
     }
 
     /// <summary>Adds a sample; returns false if the batch is full.</summary>
-    public bool TryAdd(in BufferedSample sample)
+    public bool TryAdd(EncodedSeries series, long timestampNs, double value)
     {
-        EncodedSeries series = sample.Series;
         bool hasLine = series.Line < _lines.Count && _lines[series.Line].Series == series;
         int bytes = MaxSampleBytes + (hasLine ? 0 : series.Prefix.Length + Middle.Length + Suffix.Length);
         if (_bytes + bytes > maxBytes && Count > 0)
@@ -55,20 +54,16 @@ internal sealed class ImportBatch(int maxBytes)
             _lines.Add(new Line(series, First: Count, Last: Count));
         }
 
-        _entries.Add(new Entry(sample.TimestampNs, sample.Value, None));
+        _entries.Add(new Entry(timestampNs, value, None));
         _bytes += bytes;
         return true;
     }
 
-    /// <summary>Returns the body, which is valid until the next call. Timestamps are in nanoseconds.</summary>
-    public ReadOnlyMemory<byte> Encode()
+    /// <summary>Appends the body. Timestamps are in nanoseconds.</summary>
+    public void Encode(IBufferWriter<byte> output)
     {
-        if (_body.Length < _bytes)
-        {
-            _body = GC.AllocateUninitializedArray<byte>(Math.Max(_bytes, Math.Min(2 * _bytes, maxBytes)));
-        }
-
-        Span<byte> rest = _body;
+        Span<byte> rest = output.GetSpan(_bytes);
+        int capacity = rest.Length;
         ReadOnlySpan<Entry> entries = CollectionsMarshal.AsSpan(_entries);
         foreach (Line line in _lines)
         {
@@ -88,7 +83,7 @@ internal sealed class ImportBatch(int maxBytes)
             Append(ref rest, Suffix);
         }
 
-        return _body.AsMemory(0, _body.Length - rest.Length);
+        output.Advance(capacity - rest.Length);
     }
 
     private static void Append(ref Span<byte> rest, ReadOnlySpan<byte> text)

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Numerics;
 using System.Text;
 
 namespace Tsdb.Client.Writing;
@@ -9,35 +10,47 @@ internal static class NumberText
     /// <summary>The maximum length of a value.</summary>
     public const int MaxBytes = 24;
 
-    private const int Decimals = 6;
-    private const long Scale = 1_000_000;
-    private const double MaxScaled = 1e15; // below 2^53, so scaled values are exact
+    private const int ShortDecimals = 6;
+    private const double ShortScale = 1e6;
+    private const int LongDigits = 18;
+    private const double MaxExact = 1e15; // below 2^53
+    private const double TwoTo64 = 18446744073709551616.0;
+
+    private static readonly ulong[] PowersOfTen = [.. Enumerable.Range(0, LongDigits + 1).Select(exponent => (ulong)BigInteger.Pow(10, exponent))];
 
     /// <summary>Writes a value and returns its length.</summary>
+    /// <remarks>The search for the shortest digits would be half the cost of a write, so common magnitudes avoid it.</remarks>
     public static int Format(double value, Span<byte> text)
     {
-        // Integers and short decimals skip the search for the shortest digits. A division rounds correctly, as parsing the digits does.
+        // A division rounds correctly, as parsing the digits does.
         double magnitude = Math.Abs(value);
-        double scaled = Math.Round(magnitude * Scale);
-        bool isInteger = magnitude < MaxScaled && Math.Floor(magnitude) == magnitude;
-        if (!isInteger && !(scaled < MaxScaled && scaled / Scale == magnitude))
+        double scaled = Math.Round(magnitude * ShortScale);
+        bool isShort = scaled < MaxExact && scaled / ShortScale == magnitude;
+        if (!isShort && magnitude is not (>= 0.1 and < MaxExact))
         {
             return FormatGeneral(value, text);
         }
 
+        long whole = (long)magnitude;
         text[0] = (byte)'-';
         int length = double.IsNegative(value) ? 1 : 0;
-        Utf8Formatter.TryFormat(isInteger ? (long)magnitude : (long)scaled / Scale, text[length..], out int digits);
+        Utf8Formatter.TryFormat(whole, text[length..], out int digits);
         length += digits;
-        if (isInteger)
+        if (whole == magnitude)
         {
             return length;
         }
 
+        // From 0.1 on, a fraction is an exact multiple of 2^-64. Truncating to 18 digits errs by less than 10^-17, and half a ulp is at least 2^-54.
+        int decimals = isShort ? ShortDecimals : LongDigits - (whole == 0 ? 0 : digits);
+        ulong fraction = isShort
+            ? (ulong)((long)scaled - (whole * (long)ShortScale))
+            : Math.BigMul((ulong)((magnitude - whole) * TwoTo64), PowersOfTen[decimals], out _);
+
         // The leading 1 keeps the zeros of the fraction, and becomes the point.
-        Utf8Formatter.TryFormat(Scale + ((long)scaled % Scale), text[length..], out _);
+        Utf8Formatter.TryFormat(PowersOfTen[decimals] + fraction, text[length..], out _);
         text[length] = (byte)'.';
-        length += 1 + Decimals;
+        length += 1 + decimals;
         while (text[length - 1] == '0')
         {
             length--;

@@ -9,14 +9,14 @@ namespace Tsdb.Client.Writing;
 /// <param name="connection">Explains why samples are not acknowledged.</param>
 internal sealed class SampleBuffer(TsdbClientOptions options, Connection connection) : IDisposable
 {
-    private const int SamplesPerBatch = 20_000; // about what 1 MiB holds
-
     private readonly object _gate = new(); // guards all fields; a monitor, because writers wait on it for space
     private readonly SemaphoreSlim _due = new(0, 1);
-    private readonly int _threshold = Math.Clamp(options.MaxBufferedSamples / 2, 1, SamplesPerBatch);
+    private readonly int _maxBatchSamples = Math.Max(options.MaxBufferedSamples / 2, 1); // so that writers can continue while one is sent
     private readonly SeriesCache _series = new();
-    private readonly Queue<BufferedSample> _queue = [];
+    private readonly Queue<ImportBatch> _full = [];
+    private readonly Stack<ImportBatch> _spare = [];
     private readonly List<Waiter> _waiters = [];
+    private ImportBatch _open = new(options.MaxBatchBytes);
     private long _written; // all counts are since the start
     private long _completed; // acknowledged or rejected
     private long _requested; // to be sent without waiting for a full batch
@@ -31,7 +31,7 @@ internal sealed class SampleBuffer(TsdbClientOptions options, Connection connect
         lock (_gate)
         {
             WaitForSpace();
-            Enqueue(new BufferedSample(_series.Get(metric, labels), timestampNs, value));
+            Append(_series.Get(metric, labels), timestampNs, value);
         }
     }
 
@@ -40,7 +40,7 @@ internal sealed class SampleBuffer(TsdbClientOptions options, Connection connect
         lock (_gate)
         {
             WaitForSpace();
-            Enqueue(new BufferedSample(_series.Get(labels), timestampNs, value));
+            Append(_series.Get(labels), timestampNs, value);
         }
     }
 
@@ -99,28 +99,30 @@ internal sealed class SampleBuffer(TsdbClientOptions options, Connection connect
         }
     }
 
-    /// <summary>Waits until samples are due, and moves them to the batch. The sender then calls <see cref="Complete"/>.</summary>
-    public async Task TakeAsync(ImportBatch batch, CancellationToken cancellationToken)
+    /// <summary>Waits until a batch is due. The sender passes it to <see cref="Complete"/> before it takes the next.</summary>
+    public async Task<ImportBatch> TakeAsync(CancellationToken cancellationToken)
     {
-        while (!TryTake(batch))
+        ImportBatch? batch;
+        for (bool hasExpired = false; (batch = TryTake(hasExpired)) is null;)
         {
             using var interval = new CancellationTokenSource(options.FlushInterval, options.TimeProvider);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(interval.Token, cancellationToken);
             await _due.WaitAsync(either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
-            lock (_gate)
-            {
-                _requested = _written;
-            }
+            hasExpired = interval.IsCancellationRequested;
         }
+
+        return batch;
     }
 
     /// <summary>Records the outcome of the batch in flight.</summary>
-    public void Complete(int count, PartialWriteException? rejected)
+    public void Complete(ImportBatch batch, PartialWriteException? rejected)
     {
         lock (_gate)
         {
-            (_completed, _sendingSince) = (_completed + count, null);
+            (_completed, _sendingSince) = (_completed + batch.Count, null);
+            batch.Clear();
+            _spare.Push(batch);
             _unreported = _waiters.Exists(waiter => waiter.Reports) ? _unreported : PartialWriteException.Combine(_unreported, rejected);
             foreach (Waiter waiter in _waiters)
             {
@@ -167,28 +169,22 @@ internal sealed class SampleBuffer(TsdbClientOptions options, Connection connect
         {
             var left = TimeSpan.FromTicks(Math.Max((timeout - Stalled).Ticks, minWait.Ticks));
             return left > TimeSpan.Zero || waiter.Done.Task.IsCompleted
-                ? left
+                ? TimeSpan.FromTicks(Math.Max(left.Ticks, 0))
                 : throw new UnavailableException($"{DescribeBacklog()}. They stay buffered and are retried.", options.StallTimeout);
         }
     }
 
-    private bool TryTake(ImportBatch batch)
+    private ImportBatch? TryTake(bool hasExpired)
     {
         lock (_gate)
         {
-            if (_completed >= _requested && _queue.Count < _threshold)
+            if (_full.Count == 0 && _open.Count > 0 && (hasExpired || _completed < _requested))
             {
-                return false;
+                CloseBatch();
             }
 
-            batch.Clear();
-            while (_queue.TryPeek(out BufferedSample sample) && batch.TryAdd(sample))
-            {
-                _queue.Dequeue();
-            }
-
-            _sendingSince = options.TimeProvider.GetTimestamp();
-            return true;
+            _sendingSince = _full.TryDequeue(out ImportBatch? batch) ? options.TimeProvider.GetTimestamp() : null;
+            return batch;
         }
     }
 
@@ -206,14 +202,28 @@ internal sealed class SampleBuffer(TsdbClientOptions options, Connection connect
         ObjectDisposedException.ThrowIf(_isClosed, typeof(ITsdb));
     }
 
-    private void Enqueue(in BufferedSample sample)
+    private void Append(EncodedSeries series, long timestampNs, double value)
     {
-        _queue.Enqueue(sample);
-        _written++;
-        if (_queue.Count == _threshold)
+        bool isAdded = _open.TryAdd(series, timestampNs, value);
+        if (!isAdded || _open.Count == _maxBatchSamples)
         {
+            CloseBatch();
             Wake();
         }
+
+        if (isAdded)
+        {
+            _written++;
+            return;
+        }
+
+        Append(series, timestampNs, value); // an empty batch accepts any sample
+    }
+
+    private void CloseBatch()
+    {
+        _full.Enqueue(_open);
+        _open = _spare.TryPop(out ImportBatch? spare) ? spare : new ImportBatch(options.MaxBatchBytes);
     }
 
     private void Wake()

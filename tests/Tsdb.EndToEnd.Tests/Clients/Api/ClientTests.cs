@@ -65,7 +65,11 @@ public sealed class ClientTests
         string metric = $"client_threads_{compress}";
         await using var client = new TsdbClient(new TsdbClientOptions
         {
-            Endpoints = [Server], MaxBufferedSamples = 500, MaxBatchBytes = 8 << 10, CompressWrites = compress, StallTimeout = Eventually.MaxWait,
+            Endpoints = [Server],
+            MaxBufferedSamples = 500,
+            MaxBatchBytes = 8 << 10,
+            CompressWrites = compress,
+            StallTimeout = Eventually.MaxWait,
         });
         await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => Task.Factory.StartNew(
             () => Array.ForEach([.. Enumerable.Range(0, 1000)], i => client.Write(metric, i, ("n", $"{i % 7}"))), TaskCreationOptions.LongRunning)));
@@ -96,12 +100,27 @@ public sealed class ClientTests
     }
 
     [Test]
+    public async Task Write_NoSync_IsSentAfterTheFlushInterval()
+    {
+        await using var client = new TsdbClient(new TsdbClientOptions { Endpoints = [Server], FlushInterval = Short });
+        client.Write("client_timed", Time, 5);
+        await Eventually.HoldsAsync(
+            async () => await SharedServer.Server.QueryNumberAsync("client_timed", Time.ToUnixTimeSeconds()) == 5,
+            Eventually.MaxWait,
+            () => "Nothing arrived.");
+    }
+
+    [Test]
     public async Task Write_KnownSeries_AllocatesNothing()
     {
         await using var client = new TsdbClient(new TsdbClientOptions { Endpoints = [Server], FlushInterval = TimeSpan.FromHours(1) });
         string[] rooms = ["a", "b", "c"];
-        WriteAll();
-        await client.SyncAsync();
+        for (int batch = 0; batch < 2; batch++) // two batches take turns
+        {
+            WriteAll();
+            await client.SyncAsync();
+        }
+
         Assert.That(WriteAll(), Is.LessThan(1000), "bytes for 1,000 samples");
 
         long WriteAll()

@@ -66,6 +66,9 @@ public sealed class ContractTests(string implementation)
             0, -0.0, 1e15, -1e15, 999_999_999.999999, 1e-6, -1e-7, 0.1 + 0.2, double.MaxValue, double.MinValue, -double.Epsilon, -2.2250738585072014E-308,
             double.NaN, double.PositiveInfinity, double.NegativeInfinity,
             .. Enumerable.Range(0, 2000).Select(i => Math.Round((random.NextDouble() - 0.5) * Math.Pow(10, i % 17), i % 9)),
+            .. Enumerable.Range(0, 2000).Select(i => (random.NextDouble() - 0.5) * Math.Pow(10, i % 17)),
+            .. Enumerable.Range(-4, 58).Select(i => Math.Pow(2, i)).Concat(Enumerable.Range(-2, 19).Select(i => Math.Pow(10, i)))
+                .SelectMany(edge => (double[])[Math.BitDecrement(edge), edge, Math.BitIncrement(edge)]),
             .. Enumerable.Range(0, 1000).Select(_ => BitConverter.Int64BitsToDouble(random.NextInt64())).Where(double.IsFinite),
         ];
         for (int i = 0; i < values.Length; i++)
@@ -73,7 +76,7 @@ public sealed class ContractTests(string implementation)
             Db.Write("api_doubles", Time.AddSeconds(i), values[i]);
         }
 
-        TsdbSeries series = (await Db.QueryAsync("api_doubles[2h]", Time.AddHours(1))).Series.Single();
+        TsdbSeries series = (await Db.QueryAsync("api_doubles[3h]", Time.AddHours(2))).Series.Single();
         Assert.That(series.Points.Select(point => $"{point.Value:R}").SequenceEqual(values.Select(value => $"{value:R}")), Is.True);
     }
 
