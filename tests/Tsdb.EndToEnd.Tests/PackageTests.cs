@@ -1,15 +1,19 @@
 using System.Diagnostics;
 using System.IO.Compression;
+using System.Text.Json;
 using System.Xml.Linq;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Packs the library and the CLI with one command each, and uses the packages from outside the repository.</summary>
+/// <summary>Packs the libraries and the CLI, and uses the packages from outside the repository.</summary>
 public sealed class PackageTests
 {
+    // No other library depends on these.
+    private static readonly string[] TopLibraries = ["Tsdb.AspNetCore", "Tsdb.Aspire.Hosting", "Tsdb.Client", "Tsdb.Rules"];
+
     private static readonly string[] Libraries =
-        ["Tsdb.Model", "Tsdb.Encoding", "Tsdb.Storage", "Tsdb.Query", "Tsdb.InfluxQL", "Tsdb.Ingest", "Tsdb.Embedded", "Tsdb.Rules", "Tsdb.Client"];
+        ["Tsdb.Model", "Tsdb.Encoding", "Tsdb.Storage", "Tsdb.Query", "Tsdb.InfluxQL", "Tsdb.Ingest", "Tsdb.Embedded", .. TopLibraries];
 
     private TemporaryDirectory _directory = null!;
 
@@ -18,11 +22,17 @@ public sealed class PackageTests
     {
         _directory = new TemporaryDirectory();
         string configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
-        foreach (string project in (string[])["src/Tsdb.Embedded", "src/Tsdb.Rules", "src/Tsdb.Client", "tools/Tsdb.Tool"])
-        {
-            await DotnetCommand.RunAsync(
-                RepositoryPaths.Root, "pack", project, "--no-build", "--configuration", configuration, "--output", _directory[project]);
-        }
+        await PackAsync("src/Tsdb.Embedded", _directory["src/Tsdb.Embedded"]);
+        await PackAsync("tools/Tsdb.Tool", _directory["tools/Tsdb.Tool"]);
+
+        // A solution filter packs these with one command, and without packing their dependencies again.
+        IEnumerable<string> projects = TopLibraries.Select(library => $"src/{library}/{library}.csproj");
+        var filter = new { solution = new { path = Path.Combine(RepositoryPaths.Root, "TsdbServer.sln"), projects } };
+        await File.WriteAllTextAsync(_directory["top.slnf"], JsonSerializer.Serialize(filter));
+        await PackAsync(_directory["top.slnf"], _directory["top"]);
+
+        Task PackAsync(string project, string output) =>
+            DotnetCommand.RunAsync(RepositoryPaths.Root, "pack", project, "--no-build", "--configuration", configuration, "--output", output);
     }
 
     [OneTimeTearDown]
@@ -31,6 +41,18 @@ public sealed class PackageTests
     [Test]
     public void Pack_All_ProducesExpectedPackages() => Assert.That(
         Packages("*.nupkg").Select(path => Path.GetFileName(path).Split(".0.")[0]), Is.EquivalentTo([.. Libraries, "Tsdb.Tool"]));
+
+    [Test]
+    public void BuildScript_PacksEveryLibrary()
+    {
+        IEnumerable<string> packable = Directory.GetDirectories(Path.Combine(RepositoryPaths.Root, "src"))
+            .Where(project => File.Exists(Path.Combine(project, "README.md")))
+            .Select(project => Path.GetFileName(project));
+        Assert.That(packable, Is.EquivalentTo(Libraries));
+        Assert.That(
+            File.ReadAllText(Path.Combine(RepositoryPaths.Root, "tools", "packaging", "build.sh")),
+            Does.Contain($"for library in {string.Join(' ', TopLibraries.Select(library => library["Tsdb.".Length..]))};"));
+    }
 
     [TestCaseSource(nameof(Libraries))]
     public void Pack_Library_HasReadmeDocumentationAndSymbols(string library)
@@ -43,7 +65,7 @@ public sealed class PackageTests
     }
 
     [TestCase("Tsdb.Embedded")]
-    [TestCase("Tsdb.Rules")]
+    [TestCaseSource(nameof(TopLibraries))]
     [TestCase("Tsdb.Tool")]
     public void Pack_Package_HasDescriptionLicenseAndReadme(string name)
     {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds all release artifacts: NuGet packages of the library and the tool, an archive per platform, Debian packages and a container build context.
+# Builds all release artifacts: NuGet packages of the libraries and the tool, an archive per platform, Debian packages and a container build context.
 set -euo pipefail
 umask 022
 here=$(cd "$(dirname "$0")" && pwd)
@@ -89,7 +89,9 @@ container() {
 
 if [ -z "$programs" ]; then
     step "NuGet packages"
-    dotnet pack "$root/src/Tsdb.Embedded" -c Release -o "$output" -v quiet
+    for library in AspNetCore Aspire.Hosting Client Rules; do # each also packs the libraries that it references
+        dotnet pack "$root/src/Tsdb.$library" -c Release -o "$output" -v quiet -p:WebPage=required
+    done
     dotnet pack "$root/tools/Tsdb.Tool" -c Release -o "$output" -v quiet
 fi
 
