@@ -6,6 +6,7 @@ using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Tsdb.Client;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 
@@ -97,10 +98,10 @@ public sealed partial class AspireTests
             .Replace("{token.value}", token, StringComparison.Ordinal));
         Assert.That(variables["ConnectionStrings__metrics"], Is.EqualTo($"Endpoint={address}{(hasToken ? $";Token={token}" : "")}"));
 
-        using var client = new HttpClient { BaseAddress = new Uri(address) };
-        using HttpResponseMessage anonymous = await client.GetAsync("/api/v1/labels");
+        using var stranger = new HttpClient();
+        using HttpResponseMessage anonymous = await stranger.GetAsync($"{address}/api/v1/labels");
         Assert.That(anonymous.StatusCode, Is.EqualTo(hasToken ? HttpStatusCode.Unauthorized : HttpStatusCode.OK));
-        client.DefaultRequestHeaders.Authorization = hasToken ? new("Bearer", token) : null;
+        using var client = new TsdbClient(variables["ConnectionStrings__metrics"]);
         await RunShopAsync(variables, client);
     }
 
@@ -163,7 +164,7 @@ public sealed partial class AspireTests
     }
 
     // A listener stands in for the Aspire dashboard, which must still get the logs and traces.
-    private static async Task RunShopAsync(Dictionary<string, string> variables, HttpClient server)
+    private static async Task RunShopAsync(Dictionary<string, string> variables, TsdbClient server)
     {
         (string dashboardAddress, string shopAddress) = ($"http://127.0.0.1:{PeerProcess.FreePort()}/", $"http://127.0.0.1:{PeerProcess.FreePort()}/");
         using var dashboard = new HttpListener { Prefixes = { dashboardAddress } };
@@ -203,9 +204,8 @@ public sealed partial class AspireTests
             }
 
             Assert.That(paths, Is.EquivalentTo(new[] { "/v1/logs", "/v1/traces" }));
-            const string Query = "/api/v1/query?query=http_server_request_duration_seconds_count";
             await Eventually.HoldsAsync(
-                async () => (await server.GetStringAsync(Query)).Contains("\"job\":\"shop\"", StringComparison.Ordinal),
+                async () => (await server.LabelValuesAsync("job", "http_server_request_duration_seconds_count")).Contains("shop"),
                 Eventually.MaxWait,
                 () => "The metrics did not arrive.");
         }
