@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry.Metrics;
-using Tsdb.AspNetCore;
 using Tsdb.AspNetCore.Dashboards;
 using Tsdb.Server.Tests.Application;
 using Tsdb.Testing.Processes;
