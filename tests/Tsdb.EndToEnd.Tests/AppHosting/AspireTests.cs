@@ -133,14 +133,15 @@ public sealed partial class AspireTests
         return context.EnvironmentVariables.Where(pair => pair.Key.StartsWith(Metrics, StringComparison.Ordinal)).ToDictionary();
     }
 
-    // The image's environment and the resource's arguments. Only the volume and the ports are mapped, as a container engine would.
+    // The image's environment and the resource's arguments. The volume is mapped, and the ports are bound to loopback, as Aspire does.
     private static ServerProcess StartAsContainer(JsonNode container, string volume, int port)
     {
         Assert.That(container["env"], Is.Null);
         IEnumerable<string> variables = ImageVariable().Matches(Containerfile).Select(match => match.Value
             .Replace($"={container["volumes"]![0]!["target"]}", $"={volume}", StringComparison.Ordinal)
             .Replace($":{container["bindings"]!["http"]!["targetPort"]}", $":{port}", StringComparison.Ordinal)
-            .Replace("0.0.0.0:4317", $"0.0.0.0:{PeerProcess.FreePortPair()}", StringComparison.Ordinal));
+            .Replace(":4317", $":{PeerProcess.FreePortPair()}", StringComparison.Ordinal)
+            .Replace("0.0.0.0", "127.0.0.1", StringComparison.Ordinal));
         return ServerProcess.LaunchUnder(["env", .. variables], container["args"]!.AsArray().Select(argument => (string)argument!));
     }
 

@@ -51,7 +51,8 @@ public sealed class S3ProtocolTests
     [TestCase(2, 3, "020304")]
     [TestCase(6, 100, "0607")]
     [TestCase(8, 1, "")]
-    public async Task Open_Range_EndsWithTheObject(int offset, int length, string expected) => Assert.That(await ReadAsync(offset, length), Is.EqualTo(expected));
+    public async Task Open_Range_EndsWithTheObject(int offset, int length, string expected) =>
+        Assert.That(await ReadAsync(offset, length), Is.EqualTo(expected));
 
     [Test]
     public async Task Open_RangeIgnored_Fails()
