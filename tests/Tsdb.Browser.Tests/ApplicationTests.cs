@@ -34,7 +34,7 @@ public sealed class ApplicationTests : WebPageTest
         await Link("Dashboards").ClickAsync();
         await Page.Locator("main a", new() { HasText = "ASP.NET Core" }).ClickAsync();
         await Expect(Page.Locator("main td", new() { HasText = "/orders" })).ToBeVisibleAsync();
-        await Expect(Plot.First).ToBeVisibleAsync();
+        await Expect(Page.Locator(".panel:has(:text-is('Request rate'), :text-is('Latency')) .plot")).ToHaveCountAsync(2);
         await CheckAppearanceAsync("application-dashboard");
 
         await NavigateAsync("?query=dotnet_assembly_count&range=5m");
