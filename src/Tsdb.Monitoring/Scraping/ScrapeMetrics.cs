@@ -1,14 +1,19 @@
 using System.Diagnostics.Metrics;
+using Tsdb.Ingest;
+using Tsdb.Ingest.Writing;
+using Tsdb.Model.Writing;
 
 namespace Tsdb.Monitoring.Scraping;
 
-/// <summary>The counters of scraping, under the names of Prometheus. Safe for concurrent use.</summary>
+/// <summary>The counters of scraping, under the names of Prometheus, and its share of the ingestion metrics. Safe for concurrent use.</summary>
 internal sealed class ScrapeMetrics
 {
     private readonly Dictionary<string, Counter<long>> _limits;
+    private readonly IngestMetrics _ingest;
 
     public ScrapeMetrics(Meter meter)
     {
+        _ingest = new IngestMetrics(meter);
         _limits = new()
         {
             ["body_size_limit"] = Create("scrapes_exceeded_body_size_limit", "Scrapes that exceeded the body size limit."),
@@ -42,4 +47,16 @@ internal sealed class ScrapeMetrics
     public Counter<long> InvalidTargets { get; }
 
     public void Count(ScrapeException failure) => _limits.GetValueOrDefault(failure.Limit ?? "")?.Add(1);
+
+    /// <summary>Counts the content of a batch, before appending it empties it.</summary>
+    public void CountWritten(WriteBatch batch)
+    {
+        int floats = 0;
+        foreach (ShardColumns shard in batch.Shards)
+        {
+            floats += shard.Count;
+        }
+
+        _ingest.Record("scrape", new IngestTally { SamplesWritten = floats, HistogramsWritten = batch.Count - floats });
+    }
 }

@@ -134,6 +134,7 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
             result = result with { Duration = context.Time.GetElapsedTime(started), IsUp = failure is null, Error = failure?.Message ?? warning };
             _series.AddMarkers(timestampNs, batch);
             string? rejection = AddReport(job, target, result, samples, failure?.Limit == "body_size_limit" ? -1 : body.Length, appender, batch);
+            context.Metrics.CountWritten(batch);
             appender.Append(batch);
             bool hasMetadata = failure is null && metadata.Commit(database.Metadata);
             _series.AddExemplars(samples, database);

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Time.Testing;
 using Tsdb.Monitoring.Configuration;
 using Tsdb.Monitoring.Scraping;
@@ -57,6 +58,27 @@ public sealed class ScrapeManagerTests : IAsyncDisposable
             Eventually.MaxWait,
             () => "The series of the removed target have not ended.");
         Assert.That(_server.Requests, Has.Count.EqualTo(2));
+    }
+
+    [Test]
+    public async Task Scrape_Stored_CountsAsWrittenSamples()
+    {
+        long written = 0;
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter == _bench.Services.Meter && instrument.Name == "ingest_samples_written")
+            {
+                listener.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<long>((_, count, _, _) => Interlocked.Add(ref written, count));
+        listener.Start();
+
+        _manager.Apply([Job()]);
+        await ScrapeAsync();
+
+        Assert.That(written, Is.EqualTo(2 + ReportSeries.BasicCount));
     }
 
     [Test]
