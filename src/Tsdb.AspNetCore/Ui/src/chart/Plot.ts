@@ -10,7 +10,7 @@ import { paintLine, paintLines } from "./paintLine";
 import { Surface } from "./Surface";
 import type { Scene, Trace } from "./scene";
 import { timeLabels } from "./timeAxis";
-import type { Tick } from "./valueAxis";
+import { type Tick, ticksThatFit } from "./valueAxis";
 
 export interface PlotState {
   scene: Scene;
@@ -27,6 +27,8 @@ export interface Box {
 }
 
 const font = "12px system-ui, sans-serif";
+const paddingTop = 12;
+const timeAxisHeight = 40;
 const axisWidth = (ticks: Tick[]) => 20 + 7 * Math.max(3, ...ticks.map((tick) => tick.text.length));
 const color = (variable: string) => () => getComputedStyle(document.documentElement).getPropertyValue(variable);
 
@@ -84,11 +86,12 @@ export class Plot {
     const axis = { font, stroke: color("--muted"), grid: { stroke: color("--grid"), width: 1 }, ticks: { show: false }, gap: 8 };
     const hasLongLabels = () => this.state.interval.end - this.state.interval.start < 20 * second;
     const ticks = () => this.state.scene.axis.ticks;
+    const shownTicks = (plot: uPlot) => ticksThatFit(ticks(), plot.height - paddingTop - timeAxisHeight);
     const rightAxesWidth = () => this.state.scene.rightAxes.reduce((sum, { ticks }) => sum + axisWidth(ticks), 0);
     return {
       ms: 1,
       tzDate: (time) => (this.state.utc ? uPlot.tzDate(new Date(time), "Etc/UTC") : new Date(time)),
-      padding: [12, () => Math.max(hasLongLabels() ? 44 : 28, rightAxesWidth()), 0, 0],
+      padding: [paddingTop, () => Math.max(hasLongLabels() ? 44 : 28, rightAxesWidth()), 0, 0],
       cursor: { show: false },
       legend: { show: false },
       scales: { y: { range: [0, 1] } },
@@ -96,7 +99,7 @@ export class Plot {
       axes: [
         {
           ...axis,
-          size: 40,
+          size: timeAxisHeight,
           lineGap: 1.3,
           space: () => (hasLongLabels() ? 100 : 72),
           values: (_plot, times, _axis, _space, distance) => timeLabels(times, distance, this.state.utc),
@@ -104,8 +107,8 @@ export class Plot {
         {
           ...axis,
           size: () => axisWidth(ticks()),
-          splits: () => ticks().map((tick) => tick.height),
-          values: () => ticks().map((tick) => tick.text),
+          splits: (plot) => shownTicks(plot).map((tick) => tick.height),
+          values: (plot) => shownTicks(plot).map((tick) => tick.text),
         },
       ],
       hooks: { draw: [() => this.paint()] },
@@ -129,7 +132,7 @@ export class Plot {
     Object.assign(context, { font: font.replace("12", String(12 * ratio)), textAlign: "left", textBaseline: "middle", fillStyle: surface.color("--muted") });
     let x = width;
     for (const { ticks } of this.state.scene.rightAxes) {
-      for (const tick of ticks) {
+      for (const tick of ticksThatFit(ticks, height / ratio)) {
         const y = Math.round((1 - tick.height) * height);
         context.fillRect(Math.round(x), y, 4 * ratio, ratio);
         context.fillText(tick.text, x + 8 * ratio, y);

@@ -4,7 +4,7 @@ import { plain, type Unit } from "../text/numbers";
 import { describe, readingsAt } from "./cursor";
 import { lineScene, type StyledLine, withExemplars } from "./scene";
 import { timeLabels } from "./timeAxis";
-import { heightOf, type ValueAxis, valueAxis } from "./valueAxis";
+import { heightOf, ticksThatFit, type ValueAxis, valueAxis } from "./valueAxis";
 
 const automatic = { zero: false, log: false, min: NaN, max: NaN };
 const texts = (axis: ValueAxis) => axis.ticks.map((tick) => tick.text);
@@ -22,6 +22,12 @@ test.each([false, true])("any value range gets distinct ticks and fits the axis 
 
 test("ticks are round numbers in the display unit", () =>
   expect(texts(valueAxis(3e6, 3.5e6, { of: "bytes" }, { ...automatic, zero: true })).join()).toBe("0,1 MiB,2 MiB,3 MiB,4 MiB"));
+
+test("a low plot omits the ticks whose labels would overlap", () => {
+  const { ticks } = valueAxis(0, 100, plain, automatic);
+  expect(ticksThatFit(ticks, 200)).toEqual(ticks);
+  expect(ticksThatFit(ticks, 45).map((tick) => tick.text)).toEqual(["0", "40", "80"]);
+});
 
 test("explicit min and max are not rounded", () => expect(valueAxis(0, 100, plain, { ...automatic, min: 3, max: 7.5 })).toMatchObject({ low: 3, high: 7.5 }));
 

@@ -22,6 +22,7 @@ export interface AxisOptions {
 }
 
 const intervals = 6;
+const labelPixels = 14;
 const largest = Number.MAX_VALUE / 8; // headroom for rounding outward and subtracting
 
 /** Returns NaN for a value that cannot be plotted: a missing one, or a non-positive one on a logarithmic axis. */
@@ -54,6 +55,16 @@ export function valueAxis(minValue: number, maxValue: number, unit: Unit, { zero
     .map((value) => ({ height: heightOf(axis, value), text: log ? formatValue(value, unit, 3) : formatValue(value, unit, 15, multiple) }))
     .filter(({ height }) => height > -1e-3 && height < 1.001);
   return axis;
+}
+
+/** Omits the ticks whose label would overlap the previous one on a plot of this height in CSS pixels. */
+export function ticksThatFit(ticks: Tick[], pixels: number): Tick[] {
+  let previous = -Infinity;
+  return ticks.filter(({ height }) => {
+    const fits = Math.abs(height * pixels - previous) >= labelPixels;
+    if (fits) previous = height * pixels;
+    return fits;
+  });
 }
 
 function roundStep(minStep: number): number {
