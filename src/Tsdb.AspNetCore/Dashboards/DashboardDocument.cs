@@ -26,10 +26,16 @@ internal sealed partial record DashboardDocument(Dashboard Dashboard, IReadOnlyL
     /// <summary>Reads the result of <see cref="ToJson"/>.</summary>
     public static DashboardDocument OfStored(string json) => new(JsonSerializer.Deserialize(json, Format.Dashboard)!, []);
 
-    /// <summary>Reads UTF-8, with or without a byte order mark.</summary>
+    /// <summary>Reads UTF-8, or UTF-16 with a byte order mark, which is what Windows PowerShell redirects to a file.</summary>
     /// <exception cref="DashboardException">It is not a valid dashboard.</exception>
-    public static DashboardDocument Parse(ReadOnlyMemory<byte> utf8)
+    public static DashboardDocument Parse(ReadOnlyMemory<byte> bytes)
     {
+        ReadOnlyMemory<byte> utf8 = bytes.Span switch
+        {
+            [0xFF, 0xFE, ..] => Text.GetBytes(System.Text.Encoding.Unicode.GetString(bytes.Span)),
+            [0xFE, 0xFF, ..] => Text.GetBytes(System.Text.Encoding.BigEndianUnicode.GetString(bytes.Span)),
+            _ => bytes,
+        };
         utf8 = utf8.Span.StartsWith(Text.Preamble) ? utf8[Text.Preamble.Length..] : utf8;
         try
         {

@@ -148,6 +148,7 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
             .. UnsupportedLists.Where(list => source.Member(list.Path).Items().Length > 0).Select(list => list.Name),
             .. HasVisibleThresholds(source) ? ["thresholds"] : Array.Empty<string>(),
             .. (source.Member("timeFrom").Text() ?? source.Member("timeShift").Text()) is null ? Array.Empty<string>() : ["its own time range"],
+            .. source.Member("targets").Items().Append(source).Any(HasMinInterval) ? ["the minimum interval"] : Array.Empty<string>(),
         ];
         if (ignored.Length > 0)
         {
@@ -159,6 +160,9 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
             notes.Add($"it is shown once, not for each ${variable}");
         }
     }
+
+    // It widens $__interval and $__rate_interval, so a query such as increase(x[$__interval]) has other values without it.
+    private static bool HasMinInterval(JsonElement owner) => owner.Member("interval").Text() is not null;
 
     // Grafana gives every panel thresholds, but a graph draws them only on request.
     private static bool HasVisibleThresholds(JsonElement source)

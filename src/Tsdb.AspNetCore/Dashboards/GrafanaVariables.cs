@@ -70,7 +70,7 @@ internal static partial class GrafanaVariables
             return variable with { All = variable.Multiple == true ? variable.All ?? ".*" : null, Hidden = null };
         }
 
-        if (filter is not null)
+        if (filter?.Trim('/') is not (null or ".*" or "(.*)"))
         {
             skipped.Add($"Variable \"{variable.Name}\": skipped the regular expression {filter}.");
         }

@@ -98,6 +98,28 @@ public sealed class DashboardDocumentTests
         "Panel 'S': skipped thresholds.",
         "Panel 'L' was skipped: it has no PromQL query.");
 
+    [TestCase("'interval': '1d', 'targets': [{'expr': 'a'}]", "Panel \"P\": skipped the minimum interval.")]
+    [TestCase("'targets': [{'expr': 'a', 'interval': '1d'}]", "Panel \"P\": skipped the minimum interval.")]
+    [TestCase("'interval': null, 'targets': [{'expr': 'a', 'interval': ''}]", null)]
+    public void Parse_GrafanaMinInterval_IsListed(string members, string? skipped) => Assert.That(
+        Parse("{'schemaVersion': 39, 'panels': [{'type': 'graph', 'title': 'P', " + members + "}]}").Skipped.SingleOrDefault(), Is.EqualTo(skipped));
+
+    [TestCase("(.*)", 0)]
+    [TestCase("/.*/", 0)]
+    [TestCase("/(.*):9100/", 1)]
+    public void Parse_GrafanaVariableFilter_IsListedIfItHasAnEffect(string filter, int count) => Assert.That(
+        Parse("{'schemaVersion': 39, 'templating': {'list': [{'name': 'a', 'type': 'query', 'query': 'label_values(a)', 'regex': '" + filter + "'}]}}").Skipped,
+        Has.Count.EqualTo(count));
+
+    [TestCase("utf-8")]
+    [TestCase("utf-16")]
+    [TestCase("utf-16BE")]
+    public void Parse_ByteOrderMark_SelectsTheEncoding(string name)
+    {
+        byte[] bytes = System.Text.Encoding.GetEncoding(name).GetBytes("\uFEFF{\"formatVersion\": 1,\r\n\"title\": \"温度\", \"panels\": []}");
+        Assert.That(DashboardDocument.Parse(bytes).Dashboard.Title, Is.EqualTo("温度"));
+    }
+
     private static DashboardDocument Parse(string json) => DashboardDocument.Parse(System.Text.Encoding.UTF8.GetBytes(json.Replace('\'', '"')));
 
     private static void Check(string grafana, string expected, params string[] skipped)
