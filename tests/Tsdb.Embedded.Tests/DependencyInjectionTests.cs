@@ -36,6 +36,18 @@ public sealed class DependencyInjectionTests
     }
 
     [Test]
+    public async Task AddTimeSeriesDatabase_CalledAgain_ConfiguresTheSameDatabase()
+    {
+        HostApplicationBuilder builder = Builder();
+        builder.Services.AddTimeSeriesDatabase(options => options.DataDirectory += "2");
+        using IHost host = builder.Build();
+        await host.StartAsync();
+        Assert.That((await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Status, Is.EqualTo(HealthStatus.Healthy));
+        await host.StopAsync();
+        Assert.That((Directory.Exists(_directory["data"]), Directory.Exists(_directory["data2"])), Is.EqualTo((false, true)));
+    }
+
+    [Test]
     public async Task HealthCheck_OpenOrClosed_ReportsStatus()
     {
         using IHost host = Builder().Build();

@@ -16,6 +16,7 @@ public static class TimeSeriesDatabaseServiceCollectionExtensions
     /// Adds a <see cref="TimeSeriesDatabase"/> that the host opens before it starts its other services and closes after it stopped them, with a health
     /// check "tsdb". Logging and clock come from the container unless <paramref name="configure"/> sets them. It is also the <see cref="Tsdb.ITsdb"/>.
     /// </summary>
+    /// <remarks>Further calls configure the same database, in order.</remarks>
     /// <param name="services">The container's services.</param>
     /// <param name="configure">Sets the options.</param>
     /// <returns>The same service collection, for chaining.</returns>
@@ -23,14 +24,19 @@ public static class TimeSeriesDatabaseServiceCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(configure);
-        services.TryAddSingleton(provider => new TimeSeriesDatabase(Options(provider, configure)));
+        services.PostConfigure(configure);
+        services.TryAddSingleton(provider => new TimeSeriesDatabase(CreateOptions(provider)));
         services.AddSingleton<Tsdb.ITsdb>(provider => provider.GetRequiredService<TimeSeriesDatabase>());
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, DatabaseLifetime>());
-        services.AddHealthChecks().AddCheck<DatabaseHealthCheck>("tsdb");
+        if (!services.Any(service => service.ImplementationType == typeof(DatabaseLifetime)))
+        {
+            services.AddSingleton<IHostedService, DatabaseLifetime>();
+            services.AddHealthChecks().AddCheck<DatabaseHealthCheck>("tsdb");
+        }
+
         return services;
     }
 
-    private static TimeSeriesDatabaseOptions Options(IServiceProvider provider, Action<TimeSeriesDatabaseOptions> configure)
+    private static TimeSeriesDatabaseOptions CreateOptions(IServiceProvider provider)
     {
         var options = new TimeSeriesDatabaseOptions
         {
@@ -44,7 +50,11 @@ public static class TimeSeriesDatabaseServiceCollectionExtensions
             defaults.Configure(options);
         }
 
-        configure(options);
+        foreach (IPostConfigureOptions<TimeSeriesDatabaseOptions> settings in provider.GetServices<IPostConfigureOptions<TimeSeriesDatabaseOptions>>())
+        {
+            settings.PostConfigure(Options.Options.DefaultName, options);
+        }
+
         return options;
     }
 }
