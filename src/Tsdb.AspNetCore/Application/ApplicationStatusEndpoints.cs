@@ -15,12 +15,17 @@ internal sealed class ApplicationStatusEndpoints : IEndpoint
     {
         routes.MapGet("/api/v1/status/access", DescribeAsync).WithMetadata(RoutePolicy.AnyReader, ErrorForm.Prometheus);
 
-        // Grafana probes for routes such as /api/v1/rules. The fallback page of a single-page application would respond with 200 and HTML.
-        routes.MapGet("/api/v1/{**route}", Reject).WithMetadata(RoutePolicy.AnyReader, ErrorForm.Prometheus);
+        // The application's fallback page would respond with 200: Grafana, which probes for routes such as /api/v1/rules, would get HTML, and a writer
+        // would take it for an acknowledgment.
+        foreach (string pattern in (string[])["/api/v1/{**route}", "/metrics/job/{**group}", "/metrics/job@base64/{**group}"])
+        {
+            routes.MapMethods(pattern, [HttpMethods.Get, HttpMethods.Post, HttpMethods.Put, HttpMethods.Delete], Reject)
+                .WithMetadata(RoutePolicy.AnyReader, ErrorForm.Prometheus);
+        }
     }
 
     private static Task Reject(HttpContext context) => ErrorForm.Prometheus.WriteAsync(
-        context, new Failure(StatusCodes.Status404NotFound, "not_found", $"An application does not serve GET {context.Request.Path}."));
+        context, new Failure(StatusCodes.Status404NotFound, "not_found", $"An application does not serve {context.Request.Method} {context.Request.Path}."));
 
     private static Task DescribeAsync(HttpContext context)
     {

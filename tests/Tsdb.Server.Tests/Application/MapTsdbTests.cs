@@ -68,6 +68,9 @@ public sealed class MapTsdbTests
     [TestCase("GET /shop/tsdb", "302 /shop/tsdb/")]
     [TestCase("GET /shop/tsdb/graph?g0.expr=up", "302 /shop/tsdb/?query=up")]
     [TestCase("GET /tsdb/api/v1/rules", "404 {")]
+    [TestCase("POST /tsdb/api/v1/push", "404 {")]
+    [TestCase("PUT /tsdb/metrics/job/backup", "404 {")]
+    [TestCase("POST /tsdb/metrics/job@base64/YQ/host/a", "404 {")]
     [TestCase("GET /tsdb/api/v1/query?query=(", "400 {\"status\":\"error\"")]
     [TestCase("GET /orders", "200 the application's page")]
     public async Task Request_OtherPaths_AreRedirectedOrRejected(string request, string expected) =>
