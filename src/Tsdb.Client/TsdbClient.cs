@@ -123,10 +123,12 @@ public sealed class TsdbClient : ITsdb, IDisposable
 
         async IAsyncEnumerable<TsdbResult> StepsAsync([EnumeratorCancellation] CancellationToken stop)
         {
-            // The server starts with its most recent step, which may be a whole step old: it only provides the position.
+            // The server starts with its most recent step, which may be a whole step old: it only provides the position. The first result's time
+            // is taken beforehand, so that it precedes the later steps however long the poll takes.
+            DateTimeOffset start = _clock.Now;
             var poller = new LivePoller(_connection, query, Duration(step));
             await poller.PollAsync(stop).ConfigureAwait(false);
-            yield return await QueryAsync(query, stop).ConfigureAwait(false);
+            yield return await QueryAsync(query, start, stop).ConfigureAwait(false);
             while (true)
             {
                 List<TsdbResult> results = [];

@@ -7,10 +7,11 @@ namespace Tsdb.Client;
 public sealed class PartialWriteException : TsdbException
 {
     private const int MaxErrors = 100;
+    private const int MaxSeriesLength = 200; // in the message, where a series that exceeds a label limit would bury the reason
 
     internal PartialWriteException(long rejectedSamples, IEnumerable<RejectedSeries> errors, Exception cause)
-        : base($"The server rejected {rejectedSamples} samples: {(errors.FirstOrDefault() is { } first ? $"{first.Series}: {first.Reason}" : cause.Message)}",
-            cause) => (RejectedSamples, Errors) = (rejectedSamples, [.. errors.Take(MaxErrors)]);
+        : base($"The server rejected {rejectedSamples} samples: {(errors.FirstOrDefault() is { } first ? Describe(first) : cause.Message)}", cause) =>
+        (RejectedSamples, Errors) = (rejectedSamples, [.. errors.Take(MaxErrors)]);
 
     /// <summary>The number of rejected samples. A series that a shard group rejects may count as only one.</summary>
     public long RejectedSamples { get; }
@@ -21,4 +22,7 @@ public sealed class PartialWriteException : TsdbException
     internal static PartialWriteException? Combine(PartialWriteException? earlier, PartialWriteException? later) => earlier is null || later is null
         ? earlier ?? later
         : new(earlier.RejectedSamples + later.RejectedSamples, earlier.Errors.Concat(later.Errors), earlier.InnerException!);
+
+    private static string Describe(RejectedSeries error) =>
+        error.Series.Length > MaxSeriesLength ? $"{error.Series[..MaxSeriesLength]}...: {error.Reason}" : $"{error.Series}: {error.Reason}";
 }

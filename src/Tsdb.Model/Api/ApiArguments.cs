@@ -10,6 +10,15 @@ internal static class ApiArguments
     public static LabelSet Series(string metric, ReadOnlySpan<(string Name, string Value)> labels)
     {
         ArgumentException.ThrowIfNullOrEmpty(metric);
+        foreach ((string? name, string? value) in labels)
+        {
+            if (name is null || value is null)
+            {
+                throw new ArgumentNullException(
+                    nameof(labels), name is null ? "A label name is null." : $"The value of label \"{name}\" is null. An empty string omits the label.");
+            }
+        }
+
         return LabelSet.OfMetric(metric, labels);
     }
 

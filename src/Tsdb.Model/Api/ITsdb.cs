@@ -56,7 +56,7 @@ public interface ITsdb : IAsyncDisposable
     Task<TsdbStringCollection> LabelValuesAsync(string name, string? selector = null, CancellationToken cancellationToken = default);
 
     /// <summary>Durably deletes the samples of the series that match a selector. Later writes are unaffected.</summary>
-    /// <param name="selector">The selector.</param>
+    /// <param name="selector">The selector. Unlike in a query, it may match every series, as <c>{room=~".*"}</c> does.</param>
     /// <param name="start">The inclusive start; null for none.</param>
     /// <param name="end">The inclusive end; null for none.</param>
     /// <param name="cancellationToken">Cancels the call. A server may have deleted the samples already.</param>

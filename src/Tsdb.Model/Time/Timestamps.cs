@@ -60,7 +60,10 @@ public static class Timestamps
 
     /// <summary>Nanoseconds since the Unix epoch of <paramref name="time"/>.</summary>
     /// <exception cref="OverflowException">The time is outside 1677-09-21 to 2262-04-11, the range of a signed 64-bit count.</exception>
-    public static long FromDateTimeOffset(DateTimeOffset time) => checked((time.UtcTicks - DateTime.UnixEpoch.Ticks) * 100);
+    public static long FromDateTimeOffset(DateTimeOffset time) =>
+        time.UtcTicks - DateTime.UnixEpoch.Ticks is >= long.MinValue / 100 and <= long.MaxValue / 100 and var ticks
+            ? ticks * 100
+            : throw new OverflowException($"The time {time:O} is outside the range of timestamps, 1677-09-21 to 2262-04-11.");
 
     /// <summary>Converts <paramref name="timestampNs"/> to a <see cref="DateTimeOffset"/>, truncated to its 100 ns resolution.</summary>
     public static DateTimeOffset ToDateTimeOffset(long timestampNs) =>

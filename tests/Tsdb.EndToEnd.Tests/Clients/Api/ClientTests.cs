@@ -31,6 +31,7 @@ public sealed class ClientTests
         Assert.That(error.RejectedSamples, Is.EqualTo(2));
         Assert.That(error.Errors.Single().Series, Does.StartWith("client_partial{nnn"));
         Assert.That(error.Errors.Single().Reason, Does.Contain("label name"));
+        Assert.That(error.Message, Does.Contain("label name").And.Length.LessThan(1000));
         await client.SyncAsync();
     }
 
@@ -97,6 +98,15 @@ public sealed class ClientTests
         await using var client = new TsdbClient(
             new TsdbClientOptions { Endpoints = [Nobody, new($"http://{hanging.LocalEndpoint}"), Server], StallTimeout = TimeSpan.FromSeconds(1) });
         Assert.That((await client.QueryAsync("7").WaitAsync(TimeSpan.FromMinutes(1))).Series.Single().Value, Is.EqualTo(7));
+    }
+
+    [Test]
+    public async Task Watch_ResponsesSlowerThanTheStep_AreInTimeOrder()
+    {
+        using var handler = new SlowHandler();
+        await using var client = new TsdbClient(new TsdbClientOptions { Endpoints = [Server], Handler = handler });
+        List<TsdbResult> results = await client.WatchAsync("time() + 0", TimeSpan.FromMilliseconds(100)).Take(3).ToListAsync();
+        Assert.That(results.Select(result => result.Series.Single().Value), Is.Ordered);
     }
 
     [Test]
@@ -175,6 +185,16 @@ public sealed class ClientTests
         await call.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Assert.That(call.Exception?.InnerException, Is.InstanceOf<T>());
         return (T)call.Exception!.InnerException!;
+    }
+
+    private sealed class SlowHandler() : DelegatingHandler(new SocketsHttpHandler())
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            HttpResponseMessage response = await base.SendAsync(request, cancellationToken);
+            await Task.Delay(Short, cancellationToken);
+            return response;
+        }
     }
 
     /// <summary>Delivers writes to the server, but replaces their responses with a proxy's error.</summary>

@@ -202,6 +202,8 @@ public sealed class ContractTests(string implementation)
     {
         Assert.That(() => Db.Write("", 1), Throws.ArgumentException);
         Assert.That(() => Db.Write("api_bad", 1, ("a", "1"), ("a", "2")), Throws.ArgumentException.With.Message.Contains("Duplicate"));
+        Assert.That(() => Db.Write("api_bad", 1, ("room", null!)), Throws.ArgumentNullException.With.Message.Contains("\"room\""));
+        Assert.That(() => Db.Write("api_bad", DateTimeOffset.MinValue, 1), Throws.InstanceOf<OverflowException>().With.Message.Contains("0001-01-01"));
         await Assert.ThatAsync(() => Db.QueryRangeAsync("1", Time, Time.AddDays(-1), TimeSpan.FromHours(1)), Throws.ArgumentException);
         await Assert.ThatAsync(() => Db.QueryInfluxQLAsync("", new Dictionary<string, object> { ["x"] = Guid.Empty }), Throws.ArgumentException);
         await FailsAsync(() => Db.QueryAsync("sum("), "1:5: parse error");
