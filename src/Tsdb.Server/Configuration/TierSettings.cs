@@ -51,6 +51,9 @@ internal static class TierSettings
     /// <exception cref="SettingException">The tier is in the data directory.</exception>
     public static TierOptions? Read(SettingReader reader)
     {
+        // Validated even without a URL: a cluster that has committed an invalid value would not start once it has one.
+        (TimeSpan? after, TimeSpan grace, long cacheBytes) = (reader.Get(After), reader.Get(Grace), reader.Get(CacheBytes));
+        (string? endpoint, string? region) = (reader.Get(Endpoint), reader.Get(Region));
         if (reader.Get(Url) is not { } url)
         {
             return null;
@@ -63,11 +66,11 @@ internal static class TierSettings
             throw new SettingException($"{Url.Key} ({Url.Option}) is {url}, which is in the data directory. Choose a location on another disk.");
         }
 
-        return new TierOptions(new TierAddress(url, reader.Get(Endpoint), reader.Get(Region)), Open)
+        return new TierOptions(new TierAddress(url, endpoint, region), Open)
         {
-            After = reader.Get(After),
-            Grace = reader.Get(Grace),
-            CacheBytes = reader.Get(CacheBytes),
+            After = after,
+            Grace = grace,
+            CacheBytes = cacheBytes,
             HasRoomFor = bytes => HasRoom(directory, bytes),
             Owner = $"{Environment.MachineName}:{directory}",
         };

@@ -50,6 +50,8 @@ public sealed class SettingTests
     [TestCase("Storage:MemtableBytes", "9999999999999999999TiB")]
     [TestCase("Storage:MemtableBytes", "-1")]
     [TestCase("Storage:RetentionBytes", "100KiB")]
+    [TestCase("Storage:TierAfter", "5m")]
+    [TestCase("Storage:TierGrace", "1s")]
     [TestCase("Query:MaxSamples", "0")]
     [TestCase("Query:MaxSamples", "many")]
     [TestCase("Query:Timeout", "5x")]
