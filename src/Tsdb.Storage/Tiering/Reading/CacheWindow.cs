@@ -9,6 +9,7 @@ namespace Tsdb.Storage.Tiering.Reading;
 /// <param name="block">The block.</param>
 internal sealed class CacheWindow(ExtentFetcher fetcher, BlockMeta block) : IDisposable
 {
+    private const int MinBytes = 1 << 10;
     private const int MaxBytes = 16 << 10;
 
     private byte[]? _bytes;
@@ -20,10 +21,17 @@ internal sealed class CacheWindow(ExtentFetcher fetcher, BlockMeta block) : IDis
     {
         if (offsetBytes < _startBytes || offsetBytes + into.Length > _endBytes)
         {
+            // The window doubles with each read, so that a query for one series copies little more than that series.
+            int capacityBytes = Math.Clamp(2 * Math.Max(into.Length, _bytes?.Length ?? 0), MinBytes, MaxBytes);
+            if (_bytes is null || _bytes.Length < capacityBytes)
+            {
+                Dispose();
+                _bytes = ArrayPool<byte>.Shared.Rent(capacityBytes);
+            }
+
             // The next extent may not be cached.
             long extentEndBytes = ((offsetBytes / TierStore.ExtentBytes) + 1) * TierStore.ExtentBytes;
-            int lengthBytes = (int)Math.Min(MaxBytes, Math.Min(extentEndBytes, block.Chunks.LengthBytes) - offsetBytes);
-            _bytes ??= ArrayPool<byte>.Shared.Rent(MaxBytes);
+            int lengthBytes = (int)Math.Min(capacityBytes, Math.Min(extentEndBytes, block.Chunks.LengthBytes) - offsetBytes);
             bool isFilled = into.Length <= lengthBytes && fetcher.TryReadCached(block.Tier!.Id, offsetBytes, _bytes.AsSpan(0, lengthBytes));
             (_startBytes, _endBytes) = (offsetBytes, offsetBytes + (isFilled ? lengthBytes : 0));
             if (!isFilled)
