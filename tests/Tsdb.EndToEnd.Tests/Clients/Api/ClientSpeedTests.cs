@@ -11,7 +11,8 @@ public sealed class ClientSpeedTests
 {
     private const int Samples = 1_000_000;
     private const int InfluxBatch = 5000; // the size that InfluxDB recommends
-    private const int Rounds = 3;
+    private const int WarmUpRounds = 4; // until then, the JIT compiler uses more CPU time than the clients
+    private const int Rounds = 5;
 
     private static readonly DateTime Start = new(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc);
     private static readonly string[] Hosts = [.. Enumerable.Range(0, 1000).Select(i => $"host-{i}")];
@@ -28,7 +29,7 @@ public sealed class ClientSpeedTests
         using var influx = new InfluxDBClient(SharedServer.Address, "any token");
         WriteApiAsync api = influx.GetWriteApiAsync();
         List<double> ours = [], points = [], records = [];
-        for (int round = 0; round <= Rounds; round++)
+        for (int round = 0; round < WarmUpRounds + Rounds; round++)
         {
             ours.Add(await MeasureAsync(client, $"speed_client_{round}", async metric =>
             {
@@ -53,7 +54,7 @@ public sealed class ClientSpeedTests
             $"({Median(ours) / Median(points):F1} times), {Median(records):N0} with hand-formatted lines ({Median(ours) / Median(records):F1} times).");
         Assert.That(Median(ours) / Math.Max(Median(points), Median(records)), Is.GreaterThanOrEqualTo(3));
 
-        static double Median(List<double> rates) => rates.Skip(1).Order().ElementAt(Rounds / 2); // the first round warms up
+        static double Median(List<double> rates) => rates.Skip(WarmUpRounds).Order().ElementAt(Rounds / 2);
     }
 
     private static DateTime TimeOf(int sample) => Start.AddSeconds(sample / Hosts.Length);
