@@ -6,7 +6,8 @@ ask_queries() {
     local line
     while IFS= read -r line; do
         record "$1_${line%%=*}_ms" "${line#*=}"
-    done < <(loadgen ask --queries "$here/$scenario.txt" --to "$url" --end "$data_end" --rounds "$rounds" --answers "$out/answers/$scenario/$server-$1")
+    done < <(loadgen ask --queries "$here/$scenario.txt" --to "$url" --end "$data_end" --rounds "$rounds" --warm-up-seconds "$warm_up_seconds" \
+        --answers "$out/answers/$scenario/$server-$1")
 }
 
 # Counts each server's results that equal Prometheus' or InfluxDB's (TsdbServer's if neither ran), and saves the differences to a file.

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using System.Globalization;
 using Tsdb.LoadGenerator.Querying;
 
@@ -15,24 +16,27 @@ internal static class AskVerb
         var to = new Option<string>("--to") { Description = "Server URL (HTTP only)", Required = true };
         var end = new Option<long>("--end") { Description = "The end of the data, Unix seconds", Required = true };
         var rounds = new Option<int>("--rounds") { Description = "Runs per query", DefaultValueFactory = _ => 11 };
+        var warmUp = new Option<int>("--warm-up-seconds") { Description = "How long each query is repeated before it is measured" };
         var answers = new Option<string>("--answers") { Description = "Output directory for the responses", Required = true };
-        var command = new Command("ask", "Run queries and print the median latency of each.") { queries, to, end, rounds, answers };
+        var command = new Command("ask", "Run queries and print the median latency of each.") { queries, to, end, rounds, warmUp, answers };
         command.SetAction(parsed =>
         {
             IReadOnlyList<QueryCase> cases = QueryCase.ReadFile(parsed.GetValue(queries)!);
             string directory = parsed.GetValue(answers)!;
             Directory.CreateDirectory(directory);
             using var client = new QueryClient(new Uri(parsed.GetValue(to)!));
-            double[] medians = [.. cases.Select(query => Median(client, query, parsed.GetValue(end), Math.Max(1, parsed.GetValue(rounds)), directory))];
+            (int count, TimeSpan warmUpTime) = (Math.Max(1, parsed.GetValue(rounds)), TimeSpan.FromSeconds(parsed.GetValue(warmUp)));
+            double[] medians = [.. cases.Select(query => Median(client, query, parsed.GetValue(end), count, warmUpTime, directory))];
             Line($"geometric_mean={Math.Exp(medians.Average(Math.Log)):F3}");
         });
         return command;
     }
 
-    private static double Median(QueryClient client, QueryCase query, long endSeconds, int rounds, string directory)
+    private static double Median(QueryClient client, QueryCase query, long endSeconds, int rounds, TimeSpan warmUp, string directory)
     {
         string request = query.PathAndQuery(endSeconds);
-        for (int i = 0; i < WarmUpRounds; i++)
+        long started = Stopwatch.GetTimestamp();
+        for (int i = 0; i < WarmUpRounds || Stopwatch.GetElapsedTime(started) < warmUp; i++)
         {
             client.Get(request);
         }
