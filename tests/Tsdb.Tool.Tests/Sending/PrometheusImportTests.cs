@@ -51,6 +51,18 @@ public sealed class PrometheusImportTests
             string.Create(CultureInfo.InvariantCulture, $"--web.listen-address=127.0.0.1:{port}"),
             "--storage.tsdb.min-block-duration=30m", "--storage.tsdb.max-block-duration=30m",
             "--enable-feature=native-histograms", "--web.enable-remote-write-receiver", "--web.enable-admin-api");
+        try
+        {
+            return await FillAsync(prometheus, directory);
+        }
+        catch (HttpRequestException error)
+        {
+            throw new InvalidOperationException($"Prometheus did not respond: {prometheus.Output}", error);
+        }
+    }
+
+    private static async Task<List<string>> FillAsync(PeerProcess prometheus, TemporaryDirectory directory)
+    {
         await PrometheusHistory.SendAsync(prometheus.Client);
         await Eventually.HoldsAsync(
             () => Task.FromResult(Directory.GetFiles(directory["prometheus"], "index", SearchOption.AllDirectories).Length > 2),
