@@ -138,10 +138,10 @@ public sealed class CredentialTests
         await agent.SyncAsync();
 
         await using TsdbClient shop = new($"{endpoint};Token={_adminToken};Tenant=shop"), other = new($"{endpoint};Token={_adminToken}");
-        await using var nobody = new TsdbClient(endpoint);
+        await using var tokenless = new TsdbClient(endpoint);
         Assert.That((await shop.QueryAsync("client_sold")).Series.Single().Value, Is.EqualTo(3));
         Assert.That((await other.QueryAsync("client_sold")).Series, Is.Empty);
-        Assert.That((int)(await Api.ClientTests.CatchAsync<TsdbRequestException>(nobody.QueryAsync("1"))).StatusCode, Is.EqualTo(401));
+        Assert.That((int)(await Api.ClientTests.CatchAsync<TsdbRequestException>(tokenless.QueryAsync("1"))).StatusCode, Is.EqualTo(401));
         Assert.That((int)(await Api.ClientTests.CatchAsync<TsdbRequestException>(agent.DeleteAsync("client_sold"))).StatusCode, Is.EqualTo(403));
     }
 

@@ -16,7 +16,7 @@ public sealed class ClientTests
 
     private static Uri Server => new(SharedServer.Address);
 
-    private static Uri Nobody => new($"http://127.0.0.1:{PeerProcess.FreePort()}");
+    private static Uri Closed => new($"http://127.0.0.1:{PeerProcess.FreePort()}");
 
     [Test]
     public async Task Sync_RejectedSeries_ThrowsOnceAndKeepsTheOthers()
@@ -50,7 +50,7 @@ public sealed class ClientTests
     public async Task Calls_NoServer_FailWithTheReasonAndCountTheLoss()
     {
         var client = new TsdbClient(
-            new TsdbClientOptions { Endpoints = [Nobody], MaxBufferedSamples = 2, StallTimeout = Short, RetryTimeout = Short, SyncTimeout = Short });
+            new TsdbClientOptions { Endpoints = [Closed], MaxBufferedSamples = 2, StallTimeout = Short, RetryTimeout = Short, SyncTimeout = Short });
         client.Write("client_full", 1);
         client.Write("client_full", 2);
         Assert.That(() => client.Write("client_full", 3), Throws.InstanceOf<UnavailableException>().With.Message.Contains("MaxBufferedSamples"));
@@ -96,7 +96,7 @@ public sealed class ClientTests
         using var hanging = new TcpListener(IPAddress.Loopback, 0); // the kernel accepts connections, as for a frozen process
         hanging.Start();
         await using var client = new TsdbClient(
-            new TsdbClientOptions { Endpoints = [Nobody, new($"http://{hanging.LocalEndpoint}"), Server], StallTimeout = TimeSpan.FromSeconds(1) });
+            new TsdbClientOptions { Endpoints = [Closed, new($"http://{hanging.LocalEndpoint}"), Server], StallTimeout = TimeSpan.FromSeconds(1) });
         Assert.That((await client.QueryAsync("7").WaitAsync(TimeSpan.FromMinutes(1))).Series.Single().Value, Is.EqualTo(7));
     }
 
