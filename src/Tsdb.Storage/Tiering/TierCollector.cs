@@ -80,7 +80,7 @@ internal sealed class TierCollector(StorageTier tier, TierHolder holder)
         {
             if (found != own && found.Content.Node is { } node && tier.Options.Role?.IsRemoved(node) == true)
             {
-                await _store.DeleteAsync(ObjectNames.HolderOf(found.Id), cancellationToken).ConfigureAwait(false);
+                await HolderRevision.DeleteAsync(_store, found.Revisions, cancellationToken).ConfigureAwait(false);
             }
             else
             {

@@ -132,7 +132,11 @@ internal sealed class TierHolder : IDisposable
             return state;
         }
 
-        HolderFile? stored = state.Holder is { } known ? await TryReadAsync(known, cancellationToken).ConfigureAwait(false) : null;
+        HolderRevision[] revisions = state.Holder is { } known
+            ? [.. (await HolderRevision.ListAsync(_tier.Store, cancellationToken).ConfigureAwait(false))[known]]
+            : [];
+        HolderRevision? last = revisions.LastOrDefault();
+        HolderFile? stored = last is null ? null : await TryReadAsync(last.Name, cancellationToken).ConfigureAwait(false);
         if (stored is null && referenced.Length > 0)
         {
             await RequireAnyAsync(referenced, cancellationToken).ConfigureAwait(false);
@@ -152,15 +156,18 @@ internal sealed class TierHolder : IDisposable
 
         // The write may succeed unnoticed, so either content must be recognized afterwards.
         IEnumerable<BlockId> writers = state.Writers.Where(writer => writer != _writer).TakeLast(MaxWriters).Append(stored?.Writer ?? _writer).Append(_writer);
+        state = state with { Revision = Math.Max(state.Revision, last?.Number ?? 0) + 1 };
         Save(state = state with { Address = _tier.Options.Address, Holder = id, Writers = isClone ? [_writer] : [.. writers.Distinct()], Published = 0 });
-        await _tier.Store.WriteAsync(ObjectNames.HolderOf(id), holder.Encode(), cancellationToken).ConfigureAwait(false);
+        await _tier.Store.WriteAsync(ObjectNames.HolderOf(id, state.Revision), holder.Encode(), cancellationToken).ConfigureAwait(false);
+
+        // The last revision stays, because a concurrent listing could miss both it and the new one.
+        await HolderRevision.DeleteAsync(_tier.Store, isClone ? [] : revisions.SkipLast(1), cancellationToken).ConfigureAwait(false);
         return state with { Writers = [_writer], Published = hash };
     }
 
-    // A corrupt holder would stop every collector, so it is overwritten.
-    private async Task<HolderFile?> TryReadAsync(BlockId holder, CancellationToken cancellationToken)
+    // A corrupt holder would stop every collector, so it is replaced.
+    private async Task<HolderFile?> TryReadAsync(string name, CancellationToken cancellationToken)
     {
-        string name = ObjectNames.HolderOf(holder);
         try
         {
             return await _tier.Store.TryReadAsync(name, cancellationToken).ConfigureAwait(false) is { } bytes ? HolderFile.Decode(bytes, name) : null;

@@ -27,6 +27,7 @@ public sealed class TierFormatTests
             new TierFile(new TierAddress("s3://metrics/prod", Region: "eu-central-1"))
             {
                 Holder = Id('5'),
+                Revision = 7,
                 Writers = [Id('3')],
                 Published = Digest,
                 CollectedMs = 1_800_000_000_000,

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Globalization;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
@@ -95,7 +97,8 @@ public sealed class TierSharingTests
         Assert.That(store.Blocks, Has.Length.EqualTo(1));
 
         string own = $"holders/{node.Tiering.Holder.State.Holder}";
-        string holder = store.Names.Single(name => name.StartsWith("holders/", StringComparison.Ordinal) && name != own);
+        string holder = store.Names.Where(name => name.StartsWith("holders/", StringComparison.Ordinal) && !name.StartsWith(own, StringComparison.Ordinal))
+            .MaxBy(name => int.Parse(name.Split('.')[1], CultureInfo.InvariantCulture))!;
         store[holder][20] ^= 1;
         Assert.That(node.PassGraceAsync, Throws.TypeOf<UnavailableException>().With.Message.Contains(holder));
         Assert.That(store.Names, Has.None.StartsWith("trash/"));
@@ -103,7 +106,59 @@ public sealed class TierSharingTests
         store[holder][20] ^= 1;
         role.Removed = "b";
         await node.PassGraceAsync();
-        Assert.That(store.Names, Has.Length.EqualTo(1));
+        Assert.That(store.Names, Has.Length.EqualTo(2).And.All.StartsWith(own));
+    }
+
+    [Test]
+    public async Task Collect_StoreCompletesEarlierWritesOfAHolderLate_KeepsItsBlocks()
+    {
+        var store = new MemoryObjectStore();
+        await using TieredEngine collector = await StartAsync(store, new Role("a"));
+        var writes = new ConcurrentStack<(string Name, byte[] Bytes)>();
+        await using (TieredEngine stopped = await StartAsync(store, new Role("b") { IsPrimary = true }))
+        {
+            store.BeforeResponse = request =>
+            {
+                if (request.StartsWith("PUT holders/", StringComparison.Ordinal))
+                {
+                    writes.Push((request[4..], store[request[4..]]));
+                }
+            };
+            await stopped.SyncAsync();
+            await stopped.WriteAllKindsAsync([0], Days(0, 8));
+            await stopped.SyncAsync();
+        }
+
+        foreach ((string name, byte[] bytes) in writes.ToArray())
+        {
+            store[name] = bytes; // the oldest comes last
+        }
+
+        await collector.PassGraceAsync();
+
+        Assert.That(store.Blocks, Has.Length.EqualTo(1));
+    }
+
+    [Test]
+    public async Task ReadAll_HolderIsRewrittenAfterTheListing_ReturnsItsNewRevision()
+    {
+        var store = new MemoryObjectStore();
+        await using TieredEngine node = await new TieredEngine(store).StartAsync();
+        await node.WriteAllKindsAsync([0], Days(0, 8));
+        await node.SyncAsync();
+        store.BeforeRequest = async (request, stop) =>
+        {
+            if (request.StartsWith("GET holders/", StringComparison.Ordinal))
+            {
+                store.BeforeRequest = null;
+                await node.Tiering.Holder.RenewAsync(stop);
+                await node.Tiering.Holder.RenewAsync(stop);
+            }
+        };
+
+        IReadOnlyList<StoredHolder> holders = await StoredHolder.ReadAllAsync(node.Tiering.Tier.Store, CancellationToken.None);
+
+        Assert.That((holders.Single().Revisions[^1].Number, holders[0].Content.Blocks.Count), Is.EqualTo((node.Tiering.Holder.State.Revision, 1)));
     }
 
     [Test]

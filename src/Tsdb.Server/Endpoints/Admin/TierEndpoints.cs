@@ -78,14 +78,15 @@ internal sealed class TierEndpoints(DatabaseHost host, TimeProvider time) : IEnd
         string? name = (await RequestParameters.ReadAsync(context)).Find(HolderName);
         TierWorker tiering = Tiering;
         TierStore store = tiering.Tier.Store;
-        if (!BlockId.TryParse(name, out BlockId id) || await store.TryReadAsync(ObjectNames.HolderOf(id), context.RequestAborted) is null)
+        HolderRevision[] revisions = BlockId.TryParse(name, out BlockId id) ? [.. (await HolderRevision.ListAsync(store, context.RequestAborted))[id]] : [];
+        if (revisions is [])
         {
             throw new RequestException(StatusCodes.Status404NotFound, $"The storage tier has no holder \"{name}\". tsdb tier status lists them.");
         }
 
         await (id == tiering.Holder.State.Holder
             ? throw new RequestException(StatusCodes.Status409Conflict, $"{id} is the holder of this server, which needs its blocks.")
-            : store.DeleteAsync(ObjectNames.HolderOf(id), context.RequestAborted));
+            : HolderRevision.DeleteAsync(store, revisions, context.RequestAborted));
     }
 }
 

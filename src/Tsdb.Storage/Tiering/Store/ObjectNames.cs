@@ -9,7 +9,7 @@ internal static partial class ObjectNames
     /// <summary>Has a directory for each uploaded block.</summary>
     public const string Blocks = "blocks";
 
-    /// <summary>Has an object for each data directory, which lists the blocks that it needs.</summary>
+    /// <summary>Has the revisions of each data directory's holder, which lists the blocks that it needs.</summary>
     public const string Holders = "holders";
 
     /// <summary>Has an empty object for each block that no holder listed.</summary>
@@ -22,7 +22,7 @@ internal static partial class ObjectNames
 
     public static string FileOf(BlockId block, string name) => $"{DirectoryOf(block)}/{name}";
 
-    public static string HolderOf(BlockId holder) => $"{Holders}/{holder}";
+    public static string HolderOf(BlockId holder, long revision) => revision == 0 ? $"{Holders}/{holder}" : $"{Holders}/{holder}.{revision}";
 
     public static string MarkOf(BlockId block) => $"{Trash}/{block}";
 

@@ -16,6 +16,9 @@ internal sealed record TierFile(TierAddress Address)
     /// <summary>The name of this directory's holder; null until one is written, and in a snapshot.</summary>
     public BlockId? Holder { get; init; }
 
+    /// <summary>The number of the last revision of the holder whose write was begun.</summary>
+    public long Revision { get; init; }
+
     /// <summary>The runs of this directory that may have written the holder last. If another has, this directory is a clone.</summary>
     public IReadOnlyList<BlockId> Writers { get; init; } = [];
 
@@ -42,6 +45,7 @@ internal sealed record TierFile(TierAddress Address)
         return new TierFile(new TierAddress(TextOf("url")!, TextOf("endpoint"), TextOf("region")))
         {
             Holder = TextOf("holder") is { } holder ? BlockId.Parse(holder) : null,
+            Revision = root.TryGetProperty("revision"u8, out JsonElement revision) ? revision.GetInt64() : 0,
             Writers = [.. root.GetProperty("writers"u8).EnumerateArray().Select(writer => BlockId.Parse(writer.GetString()))],
             Published = TierMembers.ReadHash(root.GetProperty("published"u8)),
             CollectedMs = root.GetProperty("collectedMs"u8).GetInt64(),
@@ -72,6 +76,7 @@ internal sealed record TierFile(TierAddress Address)
         json.WriteString("endpoint"u8, Address.Endpoint);
         json.WriteString("region"u8, Address.Region);
         json.WriteString("holder"u8, Holder?.ToString());
+        json.WriteNumber("revision"u8, Revision);
         json.WriteStartArray("writers"u8);
         foreach (BlockId writer in Writers)
         {

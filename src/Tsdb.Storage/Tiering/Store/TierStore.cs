@@ -144,7 +144,6 @@ internal sealed class TierStore(IObjectStore objects, TimeProvider time, TierMet
         return true;
     }
 
-    // The request is never abandoned: a write that completes later could replace a newer object.
     private async Task<T> RequestAsync<T>(string operation, Func<CancellationToken, Task<T>> request, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
