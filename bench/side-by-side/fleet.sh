@@ -151,17 +151,19 @@ measure_live_fleet() {
     record peak_rss_mib "$(peak_rss_mib)"
 }
 
-# The uncached pass comes first, so that the first cached evaluation does not also pay for cold code and files.
+# The first evaluation reads the data for the first time. The uncached pass repeats it with decoded chunks in the cache.
 measure_refresh() {
-    local options=("$here/refresh.txt" --end "$data_end" --advance-seconds "$refresh_step")
+    local options=("$here/refresh.txt" --end "$data_end" --advance-seconds "$refresh_step") times=$out/dashboards/refresh-$server
     send_scrapes first && send_scrapes later || return
     "${server}_settle"
     count_missing_scrapes scrapes_uncounted
     sleep "$settle_seconds" # VictoriaMetrics resets its result cache for a few seconds after it receives old samples
-    measure_dashboard uncached "${options[@]}" --no-cache && measure_dashboard cached "${options[@]}" || return
-    record refresh_percent_of_first \
-        "$(awk -F= '{ v[$1] = $2 } END { print 100 * v["week"] / v["week_first"] }' "$out/dashboards/refresh-$server-cached-$run.txt")"
+    measure_dashboard cached "${options[@]}" && measure_dashboard uncached "${options[@]}" --no-cache || return
+    record refresh_percent_of_first "$(calculate "100 * $(figure_in "$times-cached-$run.txt" week) / $(figure_in "$times-cached-$run.txt" week_first)")"
+    record refresh_percent_of_uncached "$(calculate "100 * $(figure_in "$times-cached-$run.txt" week) / $(figure_in "$times-uncached-$run.txt" week)")"
 }
+
+figure_in() { sed -n "s/^$2=//p" "$1"; }
 
 measure_fleet() {
     local query_limits=() vm_settings=() # the servers' defaults

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.IO.Hashing;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
@@ -18,17 +17,36 @@ internal sealed class JsonGzip
     private const int MaxFramingBytes = 256; // headers, trailer, and the slack of 8-byte stores
     private const int Stride = 32; // bytes searched or compared at a time
 
-    private readonly Crc32 _checksum = new();
-    private uint _length; // wraps around, as the format specifies
+    private (uint Crc, uint Length) _trailer;
     private bool _isStarted;
     private (ulong Bits, int Count) _pending; // less than a byte
 
     private static ReadOnlySpan<byte> Header => [0x1F, 0x8B, 8, 0, 0, 0, 0, 0, 4, 0xFF];
 
-    /// <summary>Compresses the next part of the response, and returns the number of bytes written.</summary>
-    public int Write(ReadOnlySpan<byte> text, bool isLast, IBufferWriter<byte> output)
+    /// <summary>Compresses a text for later responses.</summary>
+    public static GzipFragment CompressFragment(ReadOnlySpan<byte> text)
     {
-        Span<byte> bytes = output.GetSpan((int)((long)text.Length * DeflateCode.MaxLiteralBits / 8) + MaxFramingBytes);
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(MaxBytesOf(text));
+        BitWriter writer = Compress(text, new BitWriter { Bytes = buffer });
+        var fragment = new GzipFragment(buffer[..(writer.Length + 1 + sizeof(ulong))], (8 * writer.Length) + writer.Count, TextChecksum.Of(text));
+        ArrayPool<byte>.Shared.Return(buffer);
+        return fragment;
+    }
+
+    /// <summary>Compresses the next part of the response, and returns the number of bytes written.</summary>
+    /// <param name="text">The text.</param>
+    /// <param name="inserted">Fragments in order, each with the offset in the text at which it is inserted.</param>
+    /// <param name="isLast">True if this part ends the response.</param>
+    /// <param name="output">The destination.</param>
+    public int Write(ReadOnlySpan<byte> text, ReadOnlySpan<(int Offset, GzipFragment Fragment)> inserted, bool isLast, IBufferWriter<byte> output)
+    {
+        int maxBytes = MaxBytesOf(text);
+        foreach ((_, GzipFragment fragment) in inserted)
+        {
+            maxBytes += fragment.Bits.Length;
+        }
+
+        Span<byte> bytes = output.GetSpan(maxBytes);
         var writer = new BitWriter { Bytes = bytes, Bits = _pending.Bits, Count = _pending.Count };
         if (!_isStarted)
         {
@@ -38,20 +56,52 @@ internal sealed class JsonGzip
             writer.WriteAll(DeflateCode.BlockHeader);
         }
 
-        writer = Compress(text, writer);
-        _checksum.Append(text);
-        _length += (uint)text.Length;
+        int written = 0;
+        foreach ((int offset, GzipFragment fragment) in inserted)
+        {
+            writer = Copy(fragment, Append(text[written..offset], writer));
+            (_trailer, written) = (fragment.Checksum.After(_trailer), offset);
+        }
+
+        writer = Append(text[written..], writer);
         if (isLast)
         {
             writer.WriteAll(DeflateCode.End);
             writer.Length += writer.Count > 0 ? 1 : 0;
-            BinaryPrimitives.WriteUInt64LittleEndian(bytes[writer.Length..], ((ulong)_length << 32) | _checksum.GetCurrentHashAsUInt32());
+            BinaryPrimitives.WriteUInt64LittleEndian(bytes[writer.Length..], ((ulong)_trailer.Length << 32) | _trailer.Crc);
             writer.Length += sizeof(ulong);
         }
 
         _pending = (writer.Bits, writer.Count);
         output.Advance(writer.Length);
         return writer.Length;
+    }
+
+    private static int MaxBytesOf(ReadOnlySpan<byte> text) => (int)((long)text.Length * DeflateCode.MaxLiteralBits / 8) + MaxFramingBytes;
+
+    private BitWriter Append(ReadOnlySpan<byte> text, BitWriter writer)
+    {
+        if (text.IsEmpty)
+        {
+            return writer;
+        }
+
+        _trailer = TextChecksum.Of(text).After(_trailer);
+        return Compress(text, writer);
+    }
+
+    private static BitWriter Copy(GzipFragment fragment, BitWriter start)
+    {
+        BitWriter writer = start;
+        for (int copied = 0; copied < fragment.BitCount; copied += BitWriter.MaxAddedBits)
+        {
+            int count = Math.Min(BitWriter.MaxAddedBits, fragment.BitCount - copied);
+            writer.Bits |= (BinaryPrimitives.ReadUInt64LittleEndian(fragment.Bits.AsSpan(copied >> 3)) & ((1UL << count) - 1)) << writer.Count;
+            writer.Count += count;
+            writer.Store();
+        }
+
+        return writer;
     }
 
     // The writer is copied, so that it stays in registers.
@@ -107,9 +157,11 @@ internal sealed class JsonGzip
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector256<byte> Load(ReadOnlySpan<byte> text, int at) => Vector256.Create(text.Slice(at, Stride));
 
-    // Writes entries of DeflateCode, least significant bit first. At most 56 bits may be added between stores.
+    // Writes entries of DeflateCode, least significant bit first.
     private ref struct BitWriter
     {
+        public const int MaxAddedBits = 56; // between stores
+
         public Span<byte> Bytes;
         public int Length;
         public ulong Bits;

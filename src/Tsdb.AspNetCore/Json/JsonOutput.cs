@@ -39,6 +39,9 @@ internal sealed class JsonOutput : JsonText
 
     public HttpContext Context => _response.HttpContext;
 
+    /// <inheritdoc cref="ResponseBuffer.TakesFragments"/>
+    public bool TakesFragments => _text.TakesFragments;
+
     /// <summary>Responds with a record, without the Prometheus envelope. By default a newline follows it, as in InfluxDB.</summary>
     public static Task RespondAsync<T>(HttpContext context, T body, JsonTypeInfo<T> type, bool newline = true, CancellationToken? stop = null)
     {
@@ -56,6 +59,14 @@ internal sealed class JsonOutput : JsonText
         using var writer = new Utf8JsonWriter(_text, WriterOptions);
         JsonSerializer.Serialize(writer, value, type);
         _sinceFlush += (int)writer.BytesCommitted;
+    }
+
+    /// <inheritdoc cref="ResponseBuffer.Append"/>
+    public void Append(GzipFragment fragment)
+    {
+        Commit();
+        _text.Append(fragment);
+        _sinceFlush += fragment.Bits.Length;
     }
 
     /// <inheritdoc/>

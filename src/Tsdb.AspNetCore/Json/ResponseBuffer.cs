@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using System.Runtime.InteropServices;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 
@@ -18,11 +19,18 @@ internal sealed class ResponseBuffer(HttpResponse response, bool suitsJsonGzip) 
     private const int MaxBytes = 1 << 20; // beyond it, copying would cost more than a clear error is worth
 
     private readonly PipeWriter _pipe = response.BodyWriter;
+    private readonly List<(int Offset, GzipFragment Fragment)> _fragments = []; // each belongs at an offset of the held bytes
     private PooledBytes? _held = new(InitialBytes);
     private JsonGzip? _gzip;
 
     /// <summary>The number of bytes written to the pipe.</summary>
     public long DrainedBytes { get; private set; }
+
+    /// <summary>True if the response is compressed with <see cref="JsonGzip"/> unless it is small.</summary>
+    public bool TakesFragments => suitsJsonGzip && CompressionPolicy.ChoosesGzip(response.HttpContext.Request);
+
+    /// <summary>Appends compressed text. Requires <see cref="TakesFragments"/>.</summary>
+    public void Append(GzipFragment fragment) => _fragments.Add((_held!.Length, fragment));
 
     /// <inheritdoc/>
     public void Advance(int count)
@@ -56,7 +64,7 @@ internal sealed class ResponseBuffer(HttpResponse response, bool suitsJsonGzip) 
             return;
         }
 
-        if (_gzip is null && suitsJsonGzip && held.Length >= CompressionPolicy.MinBytes && CompressionPolicy.ChoosesGzip(response.HttpContext.Request))
+        if (_gzip is null && (held.Length >= CompressionPolicy.MinBytes || _fragments.Count > 0) && TakesFragments)
         {
             _gzip = new JsonGzip();
             response.Headers.ContentEncoding = "gzip"; // the middleware then passes the bytes through
@@ -70,7 +78,8 @@ internal sealed class ResponseBuffer(HttpResponse response, bool suitsJsonGzip) 
         }
         else
         {
-            DrainedBytes += _gzip.Write(held.Memory.Span, isLast, _pipe);
+            DrainedBytes += _gzip.Write(held.Memory.Span, CollectionsMarshal.AsSpan(_fragments), isLast, _pipe);
+            _fragments.Clear();
         }
 
         held.SetLength(0);

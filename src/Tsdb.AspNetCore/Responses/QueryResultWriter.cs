@@ -12,7 +12,8 @@ internal static class QueryResultWriter
     /// <param name="result">The result. Disposed before the end of the response is sent, so its resources are free when the client has the response.</param>
     /// <param name="includeStats">Whether to include query statistics.</param>
     /// <param name="query">The query. It may be canceled during writing, and its threads share the work.</param>
-    public static async Task WriteAsync(HttpContext context, QueryResult result, bool includeStats, RunningQuery query)
+    /// <param name="fragments">Parts of earlier responses to range queries; null to use none.</param>
+    public static async Task WriteAsync(HttpContext context, QueryResult result, bool includeStats, RunningQuery query, FragmentCache? fragments = null)
     {
         JsonOutput output = Envelope.Begin(context);
         output.Raw("{\"resultType\":"u8);
@@ -35,7 +36,9 @@ internal static class QueryResultWriter
                 break;
             default:
                 output.Raw("\"matrix\",\"result\":"u8);
-                await WriteSeriesAsync(output, result, isVector: false, query);
+                await (fragments is not null && FragmentWriter.Suits(result, fragments) && output.TakesFragments
+                    ? WriteFragmentsAsync(output, result, fragments, query)
+                    : WriteSeriesAsync(output, result, isVector: false, query));
                 break;
         }
 
@@ -65,6 +68,20 @@ internal static class QueryResultWriter
             using var times = new StepTimes(result);
             var series = new SeriesWriter(result, times, isVector);
             await SharedWriting.WriteAsync(series, result.Series.Count, result.Series[0].PointCount, output, query);
+        }
+
+        output.Raw("]"u8);
+    }
+
+    private static async Task WriteFragmentsAsync(JsonOutput output, QueryResult result, FragmentCache fragments, RunningQuery query)
+    {
+        using var times = new StepTimes(result);
+        var series = new FragmentWriter(result, times, fragments, query.Description.Tenant?.Id ?? default);
+        output.Raw("["u8);
+        for (int i = 0; i < result.Series.Count; i++)
+        {
+            series.Write(output, i);
+            await output.FlushIfLargeAsync(query.Stop);
         }
 
         output.Raw("]"u8);

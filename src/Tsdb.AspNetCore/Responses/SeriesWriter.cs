@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.AspNetCore.Json;
 using Tsdb.Query.Results;
 
@@ -11,7 +12,25 @@ namespace Tsdb.AspNetCore.Responses;
 /// <param name="isVector">True to write a single <c>value</c> per series.</param>
 internal sealed class SeriesWriter(QueryResult result, StepTimes times, bool isVector)
 {
-    private const int MaxPointBytes = StepTimes.PrefixBytes + PrometheusNumber.MaxLength + 2;
+    /// <summary>The space that writing a point needs.</summary>
+    public const int MaxPointBytes = StepTimes.PrefixBytes + PrometheusNumber.MaxLength + 2;
+
+    /// <summary>Writes the start of a series, up to its points.</summary>
+    public static void WriteLabels(JsonText output, ResultSeries series, int index)
+    {
+        output.Raw(index == 0 ? "{\"metric\":"u8 : ",{\"metric\":"u8);
+        LabelsWriter.Write(output, series.Labels.Canonical);
+    }
+
+    /// <summary>Writes what follows the prefix of a point, and returns its length.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static int WriteValue(double value, Span<byte> text)
+    {
+        PrometheusNumber.TryFormat(value, text, out int digits);
+        text[digits] = (byte)'"';
+        text[digits + 1] = (byte)']';
+        return digits + 2;
+    }
 
     /// <summary>Writes a range of series.</summary>
     /// <param name="output">The destination.</param>
@@ -22,8 +41,7 @@ internal sealed class SeriesWriter(QueryResult result, StepTimes times, bool isV
         for (int i = first; i < end; i++)
         {
             ResultSeries series = result.Series[i];
-            output.Raw(i == 0 ? "{\"metric\":"u8 : ",{\"metric\":"u8);
-            LabelsWriter.Write(output, series.Labels.Canonical);
+            WriteLabels(output, series, i);
             if (series.Histograms is not null)
             {
                 WriteMixed(output, series);
@@ -73,11 +91,7 @@ internal sealed class SeriesWriter(QueryResult result, StepTimes times, bool isV
                 isFirst = false;
             }
 
-            PrometheusNumber.TryFormat(point.Value, text[length..], out int digits);
-            length += digits;
-            text[length] = (byte)'"';
-            text[length + 1] = (byte)']';
-            used += length + 2;
+            used += length + WriteValue(point.Value, text[length..]);
         }
 
         output.Advance(used);

@@ -12,7 +12,7 @@ namespace Tsdb.AspNetCore.Responses;
 /// </summary>
 internal sealed class StepTimes : IDisposable
 {
-    /// <summary>The number of bytes that <see cref="WritePrefix"/> overwrites; the prefix itself is shorter.</summary>
+    /// <summary>The number of bytes that writing a prefix overwrites; the prefix itself is shorter.</summary>
     public const int PrefixBytes = 32;
 
     private const int LengthOffset = PrefixBytes - 1; // ",[", the longest timestamp, and ",\"" take 28
@@ -31,14 +31,14 @@ internal sealed class StepTimes : IDisposable
 
     /// <summary>Writes the prefix of a point. Bytes after it may be overwritten.</summary>
     /// <returns>The length of the prefix.</returns>
-    public int WritePrefix(in ResultPoint point, Span<byte> destination)
-    {
-        if (point.Step < 0)
-        {
-            return Format(Timestamps.ToMilliseconds(point.TimestampNs), destination); // raw samples are not aligned to steps
-        }
+    public int WritePrefix(in ResultPoint point, Span<byte> destination) => point.Step < 0
+        ? Format(Timestamps.ToMilliseconds(point.TimestampNs), destination) // raw samples are not aligned to steps
+        : WritePrefix(point.Step, destination);
 
-        ReadOnlySpan<byte> prefix = _prefixes.AsSpan(point.Step * PrefixBytes, PrefixBytes);
+    /// <summary>Like the other overload, for the point of a step.</summary>
+    public int WritePrefix(int step, Span<byte> destination)
+    {
+        ReadOnlySpan<byte> prefix = _prefixes.AsSpan(step * PrefixBytes, PrefixBytes);
         Vector256.Create(prefix).CopyTo(destination);
         return prefix[LengthOffset];
     }

@@ -23,7 +23,8 @@ namespace Tsdb.Query.Caching;
 internal sealed class CachedRun(ResultCache cache, ISourceChanges changes, QueryContext query, Func<QueryBudget> newBudget, int limit, TimeProvider time)
 {
     private const int MinSamplesRead = 2_000; // fewer are evaluated as fast as a cached result is spliced
-    private const int RenewalShare = 32; // an entry is copied again once it lacks this fraction of the steps, not at each refresh
+    private const int MinEvaluatedSteps = 2; // of a refresh: the new step, and the one that it overlaps
+    private const int RenewalShare = 32; // an entry is copied again at the latest when it lacks this fraction of the steps
     private const int MaxAttempts = 2;
 
     private readonly CacheKey _key = CacheKey.Of(query);
@@ -148,9 +149,13 @@ internal sealed class CachedRun(ResultCache cache, ISourceChanges changes, Query
         splicer.Add(cached.Series, (int)(cached.IndexOf(_grid) + first), first, end - first);
         splicer.Add(SeriesOf(tail), from: 0, end, _grid.Count - end);
         QueryResult result = new QueryRun(query, recorder: null, limit, time).Result(QueryResultKind.Matrix, splicer.Join(), splicer.Columns);
-        if (_grid.Count - (end - first) > 2 + (_grid.Count / RenewalShare))
+        query.Statistics.HasCachedSteps = true;
+
+        // The old entry stays, with its old mark, until evaluating the steps that it lacks costs about as much as a copy.
+        int lacking = _grid.Count - (end - first) - MinEvaluatedSteps;
+        if (lacking > _grid.Count / RenewalShare || (lacking > 0 && query.Statistics.SamplesRead > (long)_grid.Count * result.Series.Count))
         {
-            _ = TryStore(result, cached.Reach); // otherwise the old entry stays, with its old mark
+            _ = TryStore(result, cached.Reach);
         }
 
         return result;

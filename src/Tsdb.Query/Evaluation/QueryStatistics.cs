@@ -24,6 +24,9 @@ public sealed class QueryStatistics
     /// <summary>True if <c>topk</c> or <c>bottomk</c> chose among equal values, which it does by the order of the series.</summary>
     internal bool HasBrokenTies { get; set; }
 
+    /// <summary>True if some steps were taken from the result cache.</summary>
+    internal bool HasCachedSteps { get; set; }
+
     /// <summary>Adds the read counts of another instance and resets them there.</summary>
     internal void MoveFrom(QueryStatistics other)
     {

@@ -1,5 +1,7 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.IO.Compression;
+using System.IO.Hashing;
 using Tsdb.AspNetCore.Json;
 
 namespace Tsdb.Server.Tests.Json;
@@ -12,6 +14,31 @@ public sealed class JsonGzipTests
         var random = new Random(seed);
         byte[][] texts = [.. Enumerable.Range(0, 1 + (parts % 3)).Select(_ => TextOf(random, random.Next(1 << random.Next(19))))];
         return Decompress(Compress(texts)).AsSpan().SequenceEqual([.. texts.SelectMany(text => text)]);
+    }
+
+    [FsCheck.NUnit.Property(MaxTest = 200)]
+    public bool Write_FragmentsAtAnyOffsets_RoundTrip(int seed)
+    {
+        var random = new Random(seed);
+        (List<byte> text, List<byte> expected, List<(int, GzipFragment)> inserted) = ([], [], []);
+        for (int count = random.Next(20); count > 0; count--)
+        {
+            byte[] next = TextOf(random, random.Next(1 << random.Next(14)));
+            expected.AddRange(next);
+            if (random.Next(2) == 0)
+            {
+                text.AddRange(next);
+            }
+            else
+            {
+                inserted.Add((text.Count, JsonGzip.CompressFragment(next)));
+            }
+        }
+
+        var output = new ArrayBufferWriter<byte>();
+        new JsonGzip().Write([.. text], [.. inserted], isLast: true, output);
+        return Decompress(output.WrittenSpan.ToArray()).SequenceEqual(expected)
+            && BinaryPrimitives.ReadUInt64LittleEndian(output.WrittenSpan[^8..]) == (((ulong)expected.Count << 32) | Crc32.HashToUInt32([.. expected]));
     }
 
     [Test]
@@ -55,7 +82,7 @@ public sealed class JsonGzipTests
         for (int i = 0; i < texts.Length; i++)
         {
             var output = new ArrayBufferWriter<byte>();
-            gzip.Write(texts[i], isLast: i == texts.Length - 1, output);
+            gzip.Write(texts[i], inserted: [], isLast: i == texts.Length - 1, output);
             all.AddRange(output.WrittenSpan);
         }
 

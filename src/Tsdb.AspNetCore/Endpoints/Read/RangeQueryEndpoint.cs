@@ -16,6 +16,8 @@ namespace Tsdb.AspNetCore.Endpoints.Read;
 /// <summary><c>/api/v1/query_range</c>: a PromQL expression at each step of a time range.</summary>
 internal sealed class RangeQueryEndpoint(IDatabaseHost host, QueryGate gate, EndpointOptions options) : IEndpoint
 {
+    private readonly FragmentCache _fragments = new(options.Query.CacheBytes);
+
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/query_range", ReadMethods.GetAndPost, HandleAsync)
@@ -55,7 +57,7 @@ internal sealed class RangeQueryEndpoint(IDatabaseHost host, QueryGate gate, End
                 {
                     using (result)
                     {
-                        await QueryResultWriter.WriteAsync(context, result, QueryRequest.WantsStatistics(parameters), running);
+                        await QueryResultWriter.WriteAsync(context, result, QueryRequest.WantsStatistics(parameters), running, _fragments);
                     }
                 },
                 queryParameters.Timeout,
