@@ -12,7 +12,7 @@ internal sealed class AvgAccumulator : MergeableAccumulator
     private readonly QueryBudget _budget;
 
     public AvgAccumulator(ColumnPool pool, QueryBudget budget, int steps)
-        : base(pool, steps)
+        : base(pool, steps, stateLength: RunningMean.StateLength)
     {
         _budget = budget;
         budget.Take(0, (long)steps * MeanBytes);
@@ -52,8 +52,8 @@ internal sealed class AvgAccumulator : MergeableAccumulator
     }
 
     /// <inheritdoc/>
-    protected override void WriteStep(int step, BinaryWriter writer) => _means[step].WriteState(writer);
+    protected override void WriteStep(int step, Span<double> state) => _means[step].WriteState(state);
 
     /// <inheritdoc/>
-    protected override void MergeStep(int step, BinaryReader reader) => _means[step].MergeState(reader);
+    protected override void MergeStep(int step, ReadOnlySpan<double> state) => _means[step].MergeState(state);
 }

@@ -9,7 +9,7 @@ internal sealed class CountAccumulator : MergeableAccumulator
     private readonly bool _isGroup;
 
     public CountAccumulator(ColumnPool pool, int steps, bool isGroup)
-        : base(pool, steps)
+        : base(pool, steps, stateLength: 1)
     {
         _isGroup = isGroup;
         Column.Values.Clear();
@@ -43,8 +43,8 @@ internal sealed class CountAccumulator : MergeableAccumulator
     }
 
     /// <inheritdoc/>
-    protected override void WriteStep(int step, BinaryWriter writer) => writer.Write(Column.Values[step]);
+    protected override void WriteStep(int step, Span<double> state) => state[0] = Column.Values[step];
 
     /// <inheritdoc/>
-    protected override void MergeStep(int step, BinaryReader reader) => Column.Values[step] += reader.ReadDouble();
+    protected override void MergeStep(int step, ReadOnlySpan<double> state) => Column.Values[step] += state[0];
 }

@@ -9,7 +9,7 @@ internal sealed class ExtremeAccumulator : MergeableAccumulator
     private readonly bool _isMax;
 
     public ExtremeAccumulator(ColumnPool pool, int steps, bool isMax)
-        : base(pool, steps) => _isMax = isMax;
+        : base(pool, steps, stateLength: 1) => _isMax = isMax;
 
     /// <inheritdoc/>
     public override void Add(SeriesColumn series)
@@ -44,12 +44,12 @@ internal sealed class ExtremeAccumulator : MergeableAccumulator
     public override void Finish(SeriesColumn result) => result.CopyFrom(Column);
 
     /// <inheritdoc/>
-    protected override void WriteStep(int step, BinaryWriter writer) => writer.Write(Column.Values[step]);
+    protected override void WriteStep(int step, Span<double> state) => state[0] = Column.Values[step];
 
     /// <inheritdoc/>
-    protected override void MergeStep(int step, BinaryReader reader)
+    protected override void MergeStep(int step, ReadOnlySpan<double> state)
     {
-        double value = reader.ReadDouble();
+        double value = state[0];
         if (!Column.Presence[step] || IsBetter(value, Column.Values[step]))
         {
             Column.Values[step] = value;

@@ -11,7 +11,7 @@ internal sealed class SumAccumulator : MergeableAccumulator
     private readonly SeriesColumn _compensation;
 
     public SumAccumulator(ColumnPool pool, int steps)
-        : base(pool, steps)
+        : base(pool, steps, stateLength: 2)
     {
         _compensation = pool.Rent(steps);
         _compensation.Values.Clear();
@@ -73,17 +73,13 @@ internal sealed class SumAccumulator : MergeableAccumulator
     }
 
     /// <inheritdoc/>
-    protected override void WriteStep(int step, BinaryWriter writer)
-    {
-        writer.Write(Column.Values[step]);
-        writer.Write(_compensation.Values[step]);
-    }
+    protected override void WriteStep(int step, Span<double> state) => (state[0], state[1]) = (Column.Values[step], _compensation.Values[step]);
 
     /// <inheritdoc/>
-    protected override void MergeStep(int step, BinaryReader reader)
+    protected override void MergeStep(int step, ReadOnlySpan<double> state)
     {
         var sum = new CompensatedSum { Sum = Column.Values[step], Compensation = _compensation.Values[step] };
-        sum.Add(new CompensatedSum { Sum = reader.ReadDouble(), Compensation = reader.ReadDouble() });
+        sum.Add(new CompensatedSum { Sum = state[0], Compensation = state[1] });
         (Column.Values[step], _compensation.Values[step]) = (sum.Sum, sum.Compensation);
     }
 

@@ -10,7 +10,7 @@ internal sealed class VarianceAccumulator : MergeableAccumulator
     private readonly SeriesColumn _squares; // sums of squared distances from the mean, which the base column holds
 
     public VarianceAccumulator(ColumnPool pool, int steps, bool isDeviation)
-        : base(pool, steps)
+        : base(pool, steps, stateLength: 3)
     {
         _isDeviation = isDeviation;
         _counts = pool.Rent(steps);
@@ -60,18 +60,14 @@ internal sealed class VarianceAccumulator : MergeableAccumulator
     }
 
     /// <inheritdoc/>
-    protected override void WriteStep(int step, BinaryWriter writer)
-    {
-        writer.Write(_counts.Values[step]);
-        writer.Write(Column.Values[step]);
-        writer.Write(_squares.Values[step]);
-    }
+    protected override void WriteStep(int step, Span<double> state) =>
+        (state[0], state[1], state[2]) = (_counts.Values[step], Column.Values[step], _squares.Values[step]);
 
     /// <inheritdoc/>
     /// <remarks>The pairwise update of Chan, Golub and LeVeque (1979).</remarks>
-    protected override void MergeStep(int step, BinaryReader reader)
+    protected override void MergeStep(int step, ReadOnlySpan<double> state)
     {
-        (double count, double mean, double squares) = (reader.ReadDouble(), reader.ReadDouble(), reader.ReadDouble());
+        (double count, double mean, double squares) = (state[0], state[1], state[2]);
         double own = _counts.Values[step];
         double delta = mean - Column.Values[step];
         double share = count / (own + count);

@@ -3,6 +3,9 @@ namespace Tsdb.Query.Numerics;
 /// <summary>A mean computed as a compensated sum divided by the count. Switches to an incremental mean if the sum would overflow.</summary>
 internal struct RunningMean
 {
+    /// <summary>The numbers that <see cref="WriteState"/> writes.</summary>
+    public const int StateLength = 4;
+
     private CompensatedSum _sum; // once _isIncremental: the mean itself
     private double _count;
     private bool _isIncremental;
@@ -42,22 +45,17 @@ internal struct RunningMean
     public readonly double Mean => _isIncremental ? _sum.Sum + _sum.Compensation : (_sum.Sum / _count) + (_sum.Compensation / _count);
 
     /// <summary>Writes the state of a mean of at least one number.</summary>
-    public readonly void WriteState(BinaryWriter writer)
-    {
-        writer.Write(_sum.Sum);
-        writer.Write(_sum.Compensation);
-        writer.Write(_count);
-        writer.Write(_isIncremental);
-    }
+    public readonly void WriteState(Span<double> state) =>
+        (state[0], state[1], state[2], state[3]) = (_sum.Sum, _sum.Compensation, _count, _isIncremental ? 1 : 0);
 
     /// <summary>Adds the numbers of another mean.</summary>
-    public void MergeState(BinaryReader reader)
+    public void MergeState(ReadOnlySpan<double> state)
     {
         var other = new RunningMean
         {
-            _sum = new CompensatedSum { Sum = reader.ReadDouble(), Compensation = reader.ReadDouble() },
-            _count = reader.ReadDouble(),
-            _isIncremental = reader.ReadBoolean(),
+            _sum = new CompensatedSum { Sum = state[0], Compensation = state[1] },
+            _count = state[2],
+            _isIncremental = state[3] != 0,
         };
         double count = _count + other._count;
         CompensatedSum sum = _sum;
