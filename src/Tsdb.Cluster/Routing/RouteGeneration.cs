@@ -1,26 +1,34 @@
 using System.Buffers;
+using Tsdb.Encoding.Bits;
 using Tsdb.Model.Collections;
+using Tsdb.Model.Labels;
 using Tsdb.Storage.Head.Series;
 
 namespace Tsdb.Cluster.Routing;
 
 /// <summary>The labels and routes of consecutively numbered series, as compact as in the head, but without posting lists.</summary>
-/// <remarks>One thread at a time may add; all other members are safe for concurrent use.</remarks>
+/// <remarks>
+/// A node routes more series than it stores, so labels are kept in two parts: the first label, which is usually the metric name, and the rest, which the
+/// fields of one line share. One thread at a time may add; all other members are safe for concurrent use.
+/// </remarks>
 internal sealed class RouteGeneration
 {
     private readonly uint _first;
-    private readonly SeriesLabels _labels;
+    private readonly SeriesLabels _firsts; // by the number of the label's pair
+    private readonly SeriesLabels _rests;
     private readonly LabelSetEncoder _encoder;
     private readonly HashIndex _index = new();
     private readonly PagedArray<ulong> _routes = new();
+    private readonly PagedArray<(uint First, uint Others)> _labels = new();
     private uint _count;
+    private uint _restCount;
 
     /// <summary>Creates an empty generation.</summary>
     /// <param name="first">The number of its first series. Numbers wrap around.</param>
     public RouteGeneration(uint first)
     {
         (var symbols, var pairs) = (new SeriesSymbols(), new LabelPairTable());
-        (_first, _labels, _encoder) = (first, new SeriesLabels(symbols, pairs), new LabelSetEncoder(symbols, pairs));
+        (_first, _firsts, _rests, _encoder) = (first, new(symbols, pairs), new(symbols, pairs), new(symbols, pairs));
     }
 
     public uint Count => Volatile.Read(ref _count);
@@ -42,7 +50,9 @@ internal sealed class RouteGeneration
         HashIndex.Candidates candidates = _index.Find(hash);
         while (candidates.TryNext(out uint index))
         {
-            if (_labels.Matches(index, labels))
+            ReadOnlySpan<byte> rest = labels;
+            CanonicalLabels.TakeFirst(ref rest);
+            if (_firsts.Matches(_labels[index].First, labels[..^rest.Length]) && _rests.Matches(_labels[index].Others, rest))
             {
                 series = unchecked(_first + index);
                 return true;
@@ -53,18 +63,40 @@ internal sealed class RouteGeneration
         return false;
     }
 
-    /// <summary>Adds a series that <see cref="TryFind"/> did not find, and returns its number.</summary>
+    /// <summary>Adds a series with at least one label that <see cref="TryFind"/> did not find, and returns its number.</summary>
     public uint Add(ReadOnlySpan<byte> labels, uint hash, Route route)
     {
         uint index = _count;
-        _labels.Add(index, _encoder.Encode(labels));
+        _labels.Add(index) = Store(_encoder.Encode(labels));
         _routes.Add(index) = route.Bits;
         Volatile.Write(ref _count, index + 1);
         _index.Add(hash, index);
         return unchecked(_first + index);
     }
 
-    public void CopyLabels(uint series, IBufferWriter<byte> labels) => _labels.Copy(IndexOf(series), labels);
+    public void CopyLabels(uint series, IBufferWriter<byte> labels)
+    {
+        (uint first, uint rest) = _labels[IndexOf(series)];
+        _firsts.Copy(first, labels);
+        _rests.Copy(rest, labels);
+    }
+
+    private (uint First, uint Others) Store(ReadOnlySpan<byte> pairs)
+    {
+        int length = 0;
+        Varint.TryReadUInt32(pairs, ref length, out uint first);
+        if (!_firsts.Contains(first))
+        {
+            _firsts.Add(first, pairs[..length]);
+        }
+
+        if (_restCount == 0 || !_rests.PairsOf(_restCount - 1).SequenceEqual(pairs[length..]))
+        {
+            _rests.Add(_restCount++, pairs[length..]);
+        }
+
+        return (first, _restCount - 1);
+    }
 
     private uint IndexOf(uint series) => unchecked(series - _first);
 }
