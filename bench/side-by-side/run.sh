@@ -14,7 +14,7 @@ runs=3 fetch=0 port=9460 out=$work/results
 lines=10000 connections=4 hosts=1000 points=1080 seconds=20 settle_seconds=10
 series_hosts=100000 remote_points=120 otlp_points=360 json_points=50000 churn_hosts=10000 churn_turns=50 churn_points=5 churn_seconds=7 rounds=11 long_days=30 long_rounds=3
 fleet_hosts=200 fleet_scrapes=120 large_hosts=2000 large_scrapes=12 pod_scrapes=20 refresh_hosts=10 refresh_days=7 groups=4 shard_points=5000
-scrape_targets=200 watch_seconds=60 rule_count=1000 warm_up_seconds=0
+node_connections=16 scrape_targets=200 watch_seconds=60 rule_count=1000 warm_up_seconds=0
 
 usage() {
     cat <<TEXT
@@ -22,7 +22,8 @@ run.sh [--scenario A,B] [--servers ours,vm,prometheus,influxdb] [--runs N] [--ou
        [--hosts N] [--points N] [--lines N] [--connections N] [--seconds N] [--settle-seconds N] [--series-hosts N] [--remote-points N] [--otlp-points N]
        [--json-points N] [--churn-hosts N] [--churn-turns N] [--churn-points N] [--churn-seconds N] [--rounds N] [--warm-up-seconds N]
        [--long-days N] [--long-rounds N] [--fleet-hosts N] [--fleet-scrapes N] [--large-hosts N] [--large-scrapes N] [--pod-scrapes N]
-       [--refresh-hosts N] [--refresh-days N] [--groups N] [--shard-points N] [--scrape-targets N] [--watch-seconds N] [--rule-count N]
+       [--refresh-hosts N] [--refresh-days N] [--groups N] [--shard-points N] [--node-connections N]
+       [--scrape-targets N] [--watch-seconds N] [--rule-count N]
 Scenarios: $scenarios
 TEXT
 }
@@ -33,7 +34,7 @@ while (($#)); do
         --servers) servers=${2//,/ }; shift ;;
         --fetch) fetch=1 ;;
         --runs | --out | --port | --hosts | --points | --lines | --connections | --seconds | --settle-seconds | --series-hosts | --remote-points | --otlp-points | --json-points | --churn-hosts | --churn-turns | --churn-points | --churn-seconds | --rounds | --long-days | --long-rounds | \
-            --fleet-hosts | --fleet-scrapes | --large-hosts | --large-scrapes | --pod-scrapes | --refresh-hosts | --refresh-days | --groups | --shard-points | \
+            --fleet-hosts | --fleet-scrapes | --large-hosts | --large-scrapes | --pod-scrapes | --refresh-hosts | --refresh-days | --groups | --shard-points | --node-connections | \
             --scrape-targets | --watch-seconds | --rule-count | --warm-up-seconds)
             name=${1#--}
             printf -v "${name//-/_}" %s "$2"

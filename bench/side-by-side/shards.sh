@@ -77,8 +77,8 @@ measure_aggregation() {
 # Remote write has small requests, and senders use many connections. Line protocol has large ones.
 send_load() {
     if [[ $scenario == shards-fleet ]]; then
-        send_spread /api/v1/write "$work/data/fleet.first" --connections $((16 * groups)) "${remote_write_headers[@]}"
-        send_spread /api/v1/write "$work/data/fleet.later" --connections $((16 * groups)) "${remote_write_headers[@]}"
+        send_spread /api/v1/write "$work/data/fleet.first" --connections $((node_connections * groups)) "${remote_write_headers[@]}"
+        send_spread /api/v1/write "$work/data/fleet.later" --connections $((node_connections * groups)) "${remote_write_headers[@]}"
     else
         send_spread "/write?precision=ns" "$body_file" --connections "$groups"
     fi
@@ -88,6 +88,9 @@ send_load() {
 # Deletes everything and sends it again. Each node has then compiled its hot code, which otherwise costs it as much as it costs the single server.
 measure_warm_load() {
     local cpu
+    if [[ $scenario == shards ]]; then # its few large requests leave the code that runs once per request cold
+        send_spread "/write?precision=ns" "$(scenario=small && make_data line-protocol && echo "$body_file")" --connections "$groups" --seconds 10
+    fi
     curl -sf -X POST "$(node_url 0)/api/v1/admin/tsdb/delete_series" --data-urlencode 'match[]={__name__=~".+"}' || log "$scenario $server run $run: no deletion"
     each_node ours_block_bytes >/dev/null
     each_node settle_cpu >/dev/null
