@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Placement;
@@ -17,9 +18,10 @@ internal sealed class SampleEncoder
     private readonly PackedLabels _series = new();
     private int _count;
     private int _histogramBytes;
+    private bool _isLarge;
 
     /// <summary>True if the message must be taken before more is added.</summary>
-    public bool IsFull => _count >= WalFormat.MaxSamplesPerRecord || _series.SizeBytes + _histogramBytes >= MaxBytes;
+    public bool IsFull => _count >= WalFormat.MaxSamplesPerRecord || _isLarge;
 
     public bool IsEmpty => _count == 0;
 
@@ -27,9 +29,11 @@ internal sealed class SampleEncoder
     public SeriesHandle AddSeries(ReadOnlySpan<byte> labels)
     {
         _series.Add(labels);
+        CheckSize();
         return new SeriesHandle(0, new SeriesRef((uint)_series.Count - 1));
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Add(SeriesHandle series, long timestampNs, double value)
     {
         RunOf(series).Add(series.Series, timestampNs, value);
@@ -41,6 +45,7 @@ internal sealed class SampleEncoder
         RunOf(series).WithOpaque().Add(series.Series, timestampNs, encoded);
         _count++;
         _histogramBytes += encoded.Length;
+        CheckSize();
     }
 
     /// <summary>Returns the message, and starts the next. Samples of the receiver's slots come before those with labels.</summary>
@@ -67,7 +72,7 @@ internal sealed class SampleEncoder
             run.Clear();
         }
 
-        (_count, _histogramBytes) = (0, 0);
+        (_count, _histogramBytes, _isLarge) = (0, 0, false);
         return message;
     }
 
@@ -79,6 +84,9 @@ internal sealed class SampleEncoder
         return encoded;
     }
 
+    private void CheckSize() => _isLarge = _series.SizeBytes + _histogramBytes >= MaxBytes;
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ShardColumns RunOf(SeriesHandle series)
     {
         while (_runs.Count <= series.Shard)

@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Writing;
 using Tsdb.Storage;
@@ -6,52 +8,75 @@ using Tsdb.Storage;
 namespace Tsdb.Cluster.Routing;
 
 /// <summary>The samples of a request that have been appended but not sent. Not thread-safe, but any number of threads may read it.</summary>
+/// <remarks>Floats are kept in buckets of consecutive virtual shards. Groups own runs of shards, so each reads little more than its own samples.</remarks>
 internal sealed class PendingWrite : RoutedWrite
 {
+    /// <summary>The number of buckets. Each has the shards of one word of a <see cref="ShardSet"/>.</summary>
+    public const int BucketCount = VirtualShard.Count / ShardsPerBucket;
+
+    private const int ShardsPerBucket = 64;
+    private const int MinBucketLength = 256;
+
     private readonly List<RouteGeneration> _generations = []; // keeps the labels readable
     private readonly List<(uint Series, Route Route, long TimestampNs, byte[] Encoded)> _histograms = [];
     private readonly List<(uint Series, Route Route, byte[] Operation)> _operations = [];
-    private readonly byte[] _shards = new byte[ShardSet.BitmapBytes];
-    private RoutedSample[] _floats = [];
-    private int _floatCount;
+    private readonly ulong[] _shards = new ulong[BucketCount];
+    private readonly Bucket[] _floats = new Bucket[BucketCount];
 
     /// <summary>The approximate size of what is pending.</summary>
     public long SizeBytes { get; private set; }
 
     /// <summary>The virtual shards of what is pending.</summary>
-    public ShardSet Shards => ShardSet.FromBitmap(_shards);
+    public ShardSet Shards => ShardSet.FromBitmap(MemoryMarshal.AsBytes(_shards.AsSpan()));
 
     /// <summary>The tenants that have appended.</summary>
     public HashSet<TenantStore> Tenants { get; } = [];
 
-    public ReadOnlySpan<RoutedSample> Floats => _floats.AsSpan(0, _floatCount);
+    /// <summary>True if no owner has reported a slot for some series.</summary>
+    public bool HasNewSeries { get; private set; }
 
     public IReadOnlyList<(uint Series, Route Route, long TimestampNs, byte[] Encoded)> Histograms => _histograms;
 
     public IReadOnlyList<(uint Series, Route Route, byte[] Operation)> Operations => _operations;
 
+    public ReadOnlySpan<RoutedSample> FloatsIn(int bucket) => _floats[bucket].Samples.AsSpan(0, _floats[bucket].Count);
+
     /// <summary>Copies samples whose slots are series of a table.</summary>
     /// <exception cref="Model.Errors.UnavailableException">A series was resolved too long ago.</exception>
     public void Add(ShardColumns samples, RouteTable table)
     {
-        Span<RoutedSample> added = Reserve(samples.Count);
         ReadOnlySpan<uint> series = samples.Series;
         ReadOnlySpan<long> timestampsNs = samples.TimestampsNs;
         ReadOnlySpan<double> values = samples.Values;
         RouteGeneration? generation = null;
-        for (int i = 0; i < added.Length; i++)
+        for (int i = 0; i < series.Length; i++)
         {
-            added[i] = new RoutedSample(RouteOf(series[i], table, ref generation), timestampsNs[i], values[i], series[i]);
+            Route route = RouteOf(series[i], table, ref generation);
+            _floats[route.Shard.Value / ShardsPerBucket].Extend(1)[0] = new RoutedSample(route, timestampsNs[i], values[i], series[i]);
         }
 
-        _floatCount += added.Length;
-        SizeBytes += added.Length * RoutedSample.SizeBytes;
+        SizeBytes += series.Length * RoutedSample.SizeBytes;
         for (int i = 0; samples.Histograms is { } histograms && i < histograms.Count; i++)
         {
             uint slot = histograms.Series[i];
             _histograms.Add((slot, RouteOf(slot, table, ref generation), histograms.TimestampsNs[i], histograms.EncodedAt(i).ToArray()));
             SizeBytes += RoutedSample.SizeBytes + histograms.EncodedAt(i).Length;
         }
+    }
+
+    /// <summary>Copies the samples of a write that has no operations.</summary>
+    public void AddSamples(PendingWrite other)
+    {
+        for (int bucket = 0; bucket < BucketCount; bucket++)
+        {
+            other.FloatsIn(bucket).CopyTo(_floats[bucket].Extend(other._floats[bucket].Count));
+            _shards[bucket] |= other._shards[bucket];
+        }
+
+        _histograms.AddRange(other._histograms);
+        other._generations.ForEach(Keep);
+        Tenants.UnionWith(other.Tenants);
+        (SizeBytes, HasNewSeries) = (SizeBytes + other.SizeBytes, HasNewSeries || other.HasNewSeries);
     }
 
     /// <summary>Adds a deferred operation.</summary>
@@ -82,8 +107,12 @@ internal sealed class PendingWrite : RoutedWrite
     /// <summary>Drops what is pending, and keeps what the owners have reported.</summary>
     public void Clear()
     {
-        ArrayPool<RoutedSample>.Shared.Return(_floats);
-        (_floats, _floatCount, SizeBytes) = ([], 0, 0);
+        foreach (ref Bucket bucket in _floats.AsSpan())
+        {
+            bucket.Clear();
+        }
+
+        (SizeBytes, HasNewSeries) = (0, false);
         _histograms.Clear();
         _operations.Clear();
         _generations.Clear();
@@ -102,32 +131,61 @@ internal sealed class PendingWrite : RoutedWrite
         return _generations[index];
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private Route RouteOf(uint series, RouteTable table, ref RouteGeneration? generation)
     {
         if (generation is null || !generation.Contains(series))
         {
-            generation = table.GenerationOf(series);
-            if (!_generations.Contains(generation))
-            {
-                _generations.Add(generation);
-            }
+            Keep(generation = table.GenerationOf(series));
         }
 
         Route route = generation[series];
-        _shards[route.Shard.Value / 8] |= (byte)(1 << (route.Shard.Value % 8));
+        _shards[route.Shard.Value / ShardsPerBucket] |= 1UL << route.Shard.Value;
+        HasNewSeries |= route.Owner == 0;
         return route;
     }
 
-    private Span<RoutedSample> Reserve(int count)
+    private void Keep(RouteGeneration generation)
     {
-        if (_floats.Length - _floatCount < count)
+        if (!_generations.Contains(generation))
         {
-            RoutedSample[] larger = ArrayPool<RoutedSample>.Shared.Rent(_floatCount + count);
-            Floats.CopyTo(larger);
-            ArrayPool<RoutedSample>.Shared.Return(_floats);
-            _floats = larger;
+            _generations.Add(generation);
+        }
+    }
+
+    private struct Bucket
+    {
+        public RoutedSample[]? Samples; // pooled
+        public int Count;
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public Span<RoutedSample> Extend(int count)
+        {
+            if (Samples is null || Samples.Length - Count < count)
+            {
+                Grow(Count + count);
+            }
+
+            Count += count;
+            return Samples.AsSpan(Count - count, count);
         }
 
-        return _floats.AsSpan(_floatCount, count);
+        public void Clear()
+        {
+            if (Samples is not null)
+            {
+                ArrayPool<RoutedSample>.Shared.Return(Samples);
+            }
+
+            this = default;
+        }
+
+        private void Grow(int length)
+        {
+            var larger = new Bucket { Samples = ArrayPool<RoutedSample>.Shared.Rent(Math.Max(MinBucketLength, 2 * length)), Count = Count };
+            Samples.AsSpan(0, Count).CopyTo(larger.Samples);
+            Clear();
+            this = larger;
+        }
     }
 }

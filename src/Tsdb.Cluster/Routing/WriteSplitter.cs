@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Google.Protobuf;
 using Tsdb.Cluster.Groups;
@@ -30,9 +31,12 @@ internal sealed class WriteSplitter
             yield return (message, []);
         }
 
-        for (int next = 0; (next = AddFloats(pending, next, shards, owner)) < pending.Floats.Length || _encoder.IsFull;)
+        for (int bucket = 0; bucket < PendingWrite.BucketCount; bucket++)
         {
-            yield return Take(owner);
+            for (int next = 0; shards.Words[bucket] != 0 && !TryAddFloats(pending, bucket, ref next, shards.Words[bucket], owner);)
+            {
+                yield return Take(owner);
+            }
         }
 
         foreach ((uint series, Route route, long timestampNs, byte[] encoded) in pending.Histograms.Where(sample => shards.Contains(sample.Route.Shard)))
@@ -50,19 +54,25 @@ internal sealed class WriteSplitter
         }
     }
 
-    // Returns the index of the first sample that is left for the next message.
-    private int AddFloats(PendingWrite pending, int next, ShardSet shards, KnownOwner? owner)
+    // Returns false if the message is full; next is then the first sample that is left for the next message.
+    private bool TryAddFloats(PendingWrite pending, int bucket, ref int next, ulong shards, KnownOwner? owner)
     {
-        for (ReadOnlySpan<RoutedSample> samples = pending.Floats; next < samples.Length && !_encoder.IsFull; next++)
+        ReadOnlySpan<RoutedSample> samples = pending.FloatsIn(bucket);
+        for (int i = next; i < samples.Length; i++)
         {
-            ref readonly RoutedSample sample = ref samples[next];
-            if (shards.Contains(sample.Route.Shard))
+            ref readonly RoutedSample sample = ref samples[i];
+            if (((shards >> sample.Route.Shard.Value) & 1) != 0)
             {
                 _encoder.Add(HandleOf(pending, sample.Series, sample.Route, owner), sample.TimestampNs, sample.Value);
+                if (_encoder.IsFull)
+                {
+                    next = i + 1;
+                    return false;
+                }
             }
         }
 
-        return next;
+        return true;
     }
 
     private (ShardWrite Message, uint[] Labeled) Take(KnownOwner? owner)
@@ -73,13 +83,14 @@ internal sealed class WriteSplitter
     }
 
     // Once a series has its labels in a message it keeps using them, since those samples are applied last.
-    private SeriesHandle HandleOf(PendingWrite pending, uint series, Route route, KnownOwner? owner)
-    {
-        if (route.Owner == owner?.Tag && (_labeled.Count == 0 || !_labeled.ContainsKey(series)))
-        {
-            return new SeriesHandle((ushort)(1 + SeriesPlacement.ShardOf(route.Shard, owner.Writers)), new SeriesRef(route.Slot));
-        }
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private SeriesHandle HandleOf(PendingWrite pending, uint series, Route route, KnownOwner? owner) =>
+        route.Owner == owner?.Tag && (_labeled.Count == 0 || !_labeled.ContainsKey(series))
+            ? new SeriesHandle((ushort)(1 + SeriesPlacement.ShardOf(route.Shard, owner.Writers)), new SeriesRef(route.Slot))
+            : LabeledHandleOf(pending, series);
 
+    private SeriesHandle LabeledHandleOf(PendingWrite pending, uint series)
+    {
         ref SeriesHandle handle = ref CollectionsMarshal.GetValueRefOrAddDefault(_labeled, series, out bool exists);
         return exists ? handle : handle = _encoder.AddSeries(pending.LabelsOf(series, _scratch));
     }

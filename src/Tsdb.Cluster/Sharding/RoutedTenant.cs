@@ -33,11 +33,11 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
 
     private readonly RoutedSchema _schema = new(tenant, parts.CatalogClient, parts.CatalogCache, parts.Latest);
 
-    public IAppender Appender { get; } = new RoutedAppender(tenant, tenant.Labels, parts.Table, parts.Writer);
+    public IAppender Appender { get; } = new RoutedAppender(tenant, tenant.Labels, parts.Table, parts.Merger);
 
     public ISeriesSource Series { get; } = new ClusterSeriesSource(parts.Reader, allowsPartial, tenant.Id);
 
-    public IAppender TypedAppender { get; } = new RoutedAppender(tenant, tenant.TypedLabels, parts.Table, parts.Writer);
+    public IAppender TypedAppender { get; } = new RoutedAppender(tenant, tenant.TypedLabels, parts.Table, parts.Merger);
 
     public ISeriesSource TypedSeries { get; } = new ClusterSeriesSource(parts.Reader, allowsPartial, tenant.Id) { IsTyped = true };
 
@@ -112,5 +112,8 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
     /// <summary>The components that all tenants share.</summary>
     internal sealed record Shared(
         LatestMap Latest, RouteTable Table, ShardWriter Writer, SideWriter Side, ShardReader Reader, ExemplarStore LocalExemplars, CatalogClient CatalogClient,
-        CatalogCache CatalogCache);
+        CatalogCache CatalogCache)
+    {
+        public required RequestMerger Merger { get; init; }
+    }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Numerics;
+using System.Runtime.InteropServices;
 
 namespace Tsdb.Model.Placement;
 
@@ -14,7 +15,10 @@ public sealed class ShardSet : IEquatable<ShardSet>
     private ShardSet(byte[] bitmap)
     {
         _bitmap = bitmap;
-        Count = bitmap.Sum(bits => BitOperations.PopCount(bits));
+        foreach (ulong word in Words)
+        {
+            Count += BitOperations.PopCount(word);
+        }
     }
 
     /// <summary>Every virtual shard.</summary>
@@ -25,6 +29,9 @@ public sealed class ShardSet : IEquatable<ShardSet>
 
     /// <summary>The storage and wire format: shard <c>n</c> is bit <c>n % 8</c> of byte <c>n / 8</c>, least significant bit first.</summary>
     public ReadOnlySpan<byte> Bitmap => _bitmap;
+
+    /// <summary>The bitmap in words of 64 shards.</summary>
+    internal ReadOnlySpan<ulong> Words => MemoryMarshal.Cast<byte, ulong>(Bitmap);
 
     /// <summary>No virtual shard.</summary>
     internal static ShardSet Empty { get; } = new(new byte[BitmapBytes]);
@@ -62,7 +69,7 @@ public sealed class ShardSet : IEquatable<ShardSet>
     public bool Overlaps(ShardSet other)
     {
         ArgumentNullException.ThrowIfNull(other);
-        return _bitmap.Zip(other._bitmap).Any(pair => (pair.First & pair.Second) != 0);
+        return Intersect(other).Count > 0;
     }
 
     /// <inheritdoc/>
@@ -125,12 +132,13 @@ public sealed class ShardSet : IEquatable<ShardSet>
 
     internal ShardSet Except(ShardSet other) => Combine(other, static (left, right) => left & ~right);
 
-    private ShardSet Combine(ShardSet other, Func<byte, byte, int> combine)
+    private ShardSet Combine(ShardSet other, Func<ulong, ulong, ulong> combine)
     {
         byte[] bitmap = new byte[BitmapBytes];
-        for (int i = 0; i < bitmap.Length; i++)
+        Span<ulong> words = MemoryMarshal.Cast<byte, ulong>(bitmap.AsSpan());
+        for (int i = 0; i < words.Length; i++)
         {
-            bitmap[i] = (byte)combine(_bitmap[i], other._bitmap[i]);
+            words[i] = combine(Words[i], other.Words[i]);
         }
 
         return new ShardSet(bitmap);
