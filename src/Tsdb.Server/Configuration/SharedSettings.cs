@@ -35,8 +35,7 @@ internal static class SharedSettings
     public static ServerOptions Adopt(ServerOptions own, IEnumerable<(string Key, IReadOnlyList<string> Values)> committed)
     {
         // A node with tiered blocks cannot start without a tier, and a cluster that is down cannot be given one.
-        var shared = SettingLayer.OfCluster(committed.Where(
-            entry => All.Any(setting => setting.Key == entry.Key) && !(entry.Key == TierSettings.Url.Key && entry.Values is [TierSettings.None])));
+        var shared = SettingLayer.OfCluster(committed.Where(entry => All.Any(setting => setting.Key == entry.Key) && !MeansNoTier(entry)));
         var adopted = ServerOptions.Read([.. own.Layers, shared]);
         return own with
         {
@@ -46,6 +45,10 @@ internal static class SharedSettings
             InEffect = adopted.InEffect,
         };
     }
+
+    /// <summary>Returns true for the setting that a cluster has no storage tier.</summary>
+    public static bool MeansNoTier((string Key, IReadOnlyList<string> Values) entry) =>
+        entry.Key == TierSettings.Url.Key && entry.Values is [TierSettings.None];
 
     /// <summary>Returns each locally configured setting that differs from the cluster's, with its local and effective values.</summary>
     public static IEnumerable<(Setting Setting, string Local, string Effective)> FindDifferences(ServerOptions own, ServerOptions adopted) =>

@@ -92,6 +92,8 @@ public sealed class TierTests
         Assert.That(ratio, Is.InRange(1, 1.05));
         Assert.That(await CountAsync("direction=\"upload\"", bytes => bytes > 1e6), Is.EqualTo(1), await cluster.Servers[1].SendAsync("GET /metrics"));
         await CheckAsync(0, "after adoption");
+        (int status, string text) = await cluster.Servers[2].TrySendAsync("POST /api/v1/admin/cluster/set?setting=tier-url%3Dnone");
+        Assert.That((status, text.Contains("2 blocks in the storage tier", StringComparison.Ordinal)), Is.EqualTo((400, true)), text);
 
         await History.ChangeAsync(cluster.Servers[2], round: 1);
         await cluster.KillAsync(primary);
@@ -122,8 +124,8 @@ public sealed class TierTests
         async Task RequireTieredAsync(int number)
         {
             ServerProcess server = cluster.Servers[number];
-            string status = await server.SendAsync("GET /api/v1/status/tier") + await server.SendAsync("GET /api/v1/status/storage");
-            Assert.That(await server.TierAsync("tieredBlocks"), Is.EqualTo(2), () => $"Server {number}: {status}\n{cluster.Describe()}");
+            string tier = await server.SendAsync("GET /api/v1/status/tier") + await server.SendAsync("GET /api/v1/status/storage");
+            Assert.That(await server.TierAsync("tieredBlocks"), Is.EqualTo(2), () => $"Server {number}: {tier}\n{cluster.Describe()}");
         }
 
         async Task MoveAsync(string shards)

@@ -9,11 +9,12 @@ using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Membership;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
+using Tsdb.Server.Hosting;
 
 namespace Tsdb.Server.Endpoints.Admin;
 
 /// <summary><c>POST /api/v1/admin/cluster/…</c>: changes the members, the primary and the settings of a cluster.</summary>
-internal sealed class ClusterEndpoints(IClusterHost cluster) : IEndpoint
+internal sealed class ClusterEndpoints(IClusterHost cluster, DatabaseHost host) : IEndpoint
 {
     private const string AcceptLoss = "accept_loss";
 
@@ -108,7 +109,10 @@ internal sealed class ClusterEndpoints(IClusterHost cluster) : IEndpoint
                    select (setting.Key, (IReadOnlyList<string>)[.. setting]),
             ];
             SharedSettings.Adopt(cluster.Options, changed); // validates the values
-            return changed;
+            return changed.Any(SharedSettings.MeansNoTier) && host.IsReady && host.Database.Storage.Tiering?.ReadStatus().TieredBlocks is > 0 and int blocks
+                ? throw new SettingException(
+                    $"This node has {blocks} blocks in the storage tier. Set tier-after=forever, restart the nodes, and wait until none has a tiered block.")
+                : changed;
         }
         catch (SettingException error)
         {
