@@ -49,6 +49,7 @@ internal sealed class MoveSource(GroupContext context) : IDisposable
             }
             catch (WalGoneException gone)
             {
+                await storage.FlushAsync(stop).ConfigureAwait(false); // so that the next attempt does not read a corrupt record again
                 throw new PlacementException($"The source cannot send its WAL: {gone.Message}.");
             }
         },

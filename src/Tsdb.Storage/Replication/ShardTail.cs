@@ -121,11 +121,10 @@ internal sealed class ShardTail : IDisposable
 
         if (!_hasStarted)
         {
-            // Any remaining segment may define series that later records use. The start's own may be gone if the start is its end.
+            // Earlier segments may define series that later records use. Those that are only retained for other readers are skipped: they may be corrupt.
             long oldest = WalSegmentName.List(_files, _directory).DefaultIfEmpty(_from.Segment).Min();
-            bool isAtEnd = oldest == _from.Segment + 1 && _readers.Durable.Segment >= oldest
-                && _from.OffsetBytes > 0 && EndOf(_from.Segment) == _from.OffsetBytes;
-            _position = new WalPosition(isAtEnd ? oldest : Math.Min(oldest, _from.Segment), 0);
+            long unflushed = Math.Max(oldest, _readers.FirstUnflushed);
+            _position = new WalPosition(CanStartAt(unflushed) ? unflushed : CanStartAt(oldest) ? oldest : _from.Segment, 0);
             _hasStarted = true;
         }
 
@@ -134,6 +133,10 @@ internal sealed class ShardTail : IDisposable
         _hold.Segment = Math.Max(_hold.Segment, _position.Segment);
         return true;
     }
+
+    // The segment of the start position is not needed if that position is its end.
+    private bool CanStartAt(long segment) => segment <= _from.Segment
+        || (segment == _from.Segment + 1 && _readers.Durable.Segment >= segment && _from.OffsetBytes > 0 && EndOf(_from.Segment) == _from.OffsetBytes);
 
     private void GoTo(long segment)
     {

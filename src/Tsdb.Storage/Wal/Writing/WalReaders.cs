@@ -25,6 +25,13 @@ internal sealed class WalReaders(WalPosition durable)
         }
     }
 
+    /// <summary>The first segment that has not been released. No record from there on refers to a SERIES record before it.</summary>
+    public long FirstUnflushed
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>The last write before the oldest held segment; 0 if unknown, null if there are no holds.</summary>
     public SequenceNumber? LastBeforeHolds
     {

@@ -46,7 +46,7 @@ internal sealed class WalWriter : IAsyncDisposable
     /// <summary>Why the WAL accepts no writes now, a full disk included; null if it does.</summary>
     public WalOutage? Outage => _queue.Outage;
 
-    /// <summary>Opens the WAL after replay. The first record starts a new segment and generation.</summary>
+    /// <summary>Opens the WAL after replay. The first record starts a new segment, but may use series that the replayed segments define.</summary>
     /// <param name="files">The file system.</param>
     /// <param name="directory">The shard's WAL directory; created if missing.</param>
     /// <param name="shard">The shard's index.</param>
@@ -152,7 +152,11 @@ internal sealed class WalWriter : IAsyncDisposable
     public long StartSegment() => _queue.StartSegment();
 
     /// <summary>Releases the flushed segments before <paramref name="firstSegmentKept"/>. They are deleted or recycled asynchronously.</summary>
-    public void Release(long firstSegmentKept) => _queue.Release(firstSegmentKept);
+    public void Release(long firstSegmentKept)
+    {
+        Readers.FirstUnflushed = Math.Max(Readers.FirstUnflushed, firstSegmentKept);
+        _queue.Release(firstSegmentKept);
+    }
 
     /// <summary>Releases preallocated space and spare files. Completes when done, or when the WAL is not writable. Later appends preallocate again.</summary>
     public Task TrimAsync(CancellationToken cancellationToken) => _queue.TrimAsync(firstSegmentOpen: 0).WaitAsync(cancellationToken);
