@@ -35,7 +35,8 @@ internal sealed record Failure(int Status, string ErrorType, string Message, Tim
     /// <param name="clientLeft">True if the client disconnected, which takes precedence over the exception.</param>
     public static Failure Of(Exception error, bool clientLeft) => error switch
     {
-        _ when clientLeft => new(StatusCodes.Status499ClientClosedRequest, "canceled", "The client disconnected before the response was ready."),
+        _ when clientLeft || error is ConnectionResetException => // a read can fail before the request is marked as aborted
+            new(StatusCodes.Status499ClientClosedRequest, "canceled", "The client disconnected before the response was ready."),
         RequestException request => new(request.Status, "bad_data", Translated(request.Message), request.RetryAfter),
         MalformedMessageException => new(StatusCodes.Status400BadRequest, "bad_data", error.Message),
         RequestTooLargeException => new(StatusCodes.Status413PayloadTooLarge, "bad_data", error.Message),
