@@ -147,6 +147,11 @@ internal sealed class TierHolder : IDisposable
             blocks.TryAdd(block, null);
         }
 
+        if (state.Holder is { } own && state.Revision > (last?.Number ?? 0))
+        {
+            await _tier.Store.DeleteAsync(ObjectNames.HolderOf(own, state.Revision) + ObjectNames.Interrupted, cancellationToken).ConfigureAwait(false);
+        }
+
         bool isClone = stored is not null && !state.Writers.Contains(stored.Writer);
         BlockId id = isClone ? _blocks.NewId() : state.Holder ?? _blocks.NewId();
         if (isClone)

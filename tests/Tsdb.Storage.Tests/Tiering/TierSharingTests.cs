@@ -140,6 +140,30 @@ public sealed class TierSharingTests
     }
 
     [Test]
+    public async Task Renew_LastWriteWasInterrupted_DeletesWhatItLeft()
+    {
+        var store = new MemoryObjectStore();
+        await using TieredEngine node = await new TieredEngine(store).StartAsync();
+        await node.SyncAsync();
+        store.BeforeRequest = (request, stop) =>
+        {
+            bool isWrite = request.StartsWith("PUT ", StringComparison.Ordinal);
+            if (isWrite)
+            {
+                store[$"{request[4..]}.tmp"] = [];
+            }
+
+            return isWrite ? MemoryObjectStore.Refuse(request, stop) : Task.CompletedTask;
+        };
+        await Assert.ThatAsync(node.SyncAsync, Throws.TypeOf<UnavailableException>());
+        store.BeforeRequest = null;
+
+        await node.SyncAsync();
+
+        Assert.That(store.Names, Has.Length.EqualTo(2).And.None.EndsWith(".tmp"));
+    }
+
+    [Test]
     public async Task ReadAll_HolderIsRewrittenAfterTheListing_ReturnsItsNewRevision()
     {
         var store = new MemoryObjectStore();

@@ -15,6 +15,9 @@ internal static partial class ObjectNames
     /// <summary>Has an empty object for each block that no holder listed.</summary>
     public const string Trash = "trash";
 
+    /// <summary>Ends the name of what an interrupted write leaves in a directory.</summary>
+    public const string Interrupted = ".tmp";
+
     /// <summary>The size of each part of a data file but the last.</summary>
     public const int PartBytes = 16 << 20;
 
