@@ -19,14 +19,14 @@ internal sealed class ReplicaSendPosition(RemoteWriteContext context, SendProgre
     public async Task AdvanceAsync(CancellationToken cancellationToken)
     {
         long nowNs = context.NowNs;
-        WalPosition[] ends = context.Storage.Log.Ends;
-        if (nowNs - _newest?.TimeNs < IntervalNs || ends.SequenceEqual(_ends))
+        if (nowNs - _newest?.TimeNs < IntervalNs || context.Storage.Log.Ends.SequenceEqual(_ends))
         {
             return;
         }
 
-        _ends = ends;
-        _newest = new SendPosition(await context.Storage.Log.CutAsync(cancellationToken).ConfigureAwait(false), nowNs, context.OwnedShards(), nowNs);
+        // A write that this cut includes must not count as a later one, which would move the position past it.
+        _ends = await context.Storage.Log.CutAsync(cancellationToken).ConfigureAwait(false);
+        _newest = new SendPosition(_ends, nowNs, context.OwnedShards(), nowNs);
         _pending.Enqueue(_newest);
         while (_pending.Peek().TimeNs <= nowNs - SendPosition.OverlapNs)
         {
