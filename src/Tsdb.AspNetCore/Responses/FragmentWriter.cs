@@ -46,7 +46,11 @@ internal sealed class FragmentWriter(QueryResult result, StepTimes times, Fragme
         for (int first = aligned; first + StepsPerRun <= column.Steps; first = step)
         {
             WritePoints(output, column, step, first);
-            output.Append(FragmentOf(column, first));
+            if (PresenceOf(column, first) is not 0 and uint presence)
+            {
+                output.Append(FragmentOf(column, first, presence));
+            }
+
             step = first + StepsPerRun;
         }
 
@@ -54,10 +58,14 @@ internal sealed class FragmentWriter(QueryResult result, StepTimes times, Fragme
         output.Raw("]}"u8);
     }
 
-    private GzipFragment FragmentOf(KeptColumn column, int first)
+    private static uint PresenceOf(KeptColumn column, int first)
     {
         ReadOnlySpan<ulong> words = column.Presence.Words;
-        uint presence = (uint)(new UInt128(words[(first + StepsPerRun - 1) >> 6], words[first >> 6]) >> (first & 63));
+        return (uint)(new UInt128(words[(first + StepsPerRun - 1) >> 6], words[first >> 6]) >> (first & 63));
+    }
+
+    private GzipFragment FragmentOf(KeptColumn column, int first, uint presence)
+    {
         UInt128 values = XxHash128.HashToUInt128(MemoryMarshal.AsBytes(column.Values.Slice(first, StepsPerRun)), HashSeed);
         var key = new FragmentCache.Key(tenant, result.StepTimeMs(first), _stepMs, presence, values);
         if (cache.Find(key) is { } known)

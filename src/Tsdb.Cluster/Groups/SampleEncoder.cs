@@ -18,7 +18,7 @@ internal sealed class SampleEncoder
     private readonly PackedLabels _series = new();
     private int _count;
     private int _histogramBytes;
-    private bool _isLarge;
+    private bool _isLarge; // stored, because IsFull is read for each sample
 
     /// <summary>True if the message must be taken before more is added.</summary>
     public bool IsFull => _count >= WalFormat.MaxSamplesPerRecord || _isLarge;

@@ -1,5 +1,4 @@
 using Tsdb.Model.Time;
-using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Monitoring.RemoteWrite;
 
@@ -13,20 +12,19 @@ internal sealed class ReplicaSendPosition(RemoteWriteContext context, SendProgre
 
     private readonly Queue<SendPosition> _pending = [];
     private SendPosition? _newest;
-    private WalPosition[] _ends = [];
 
     /// <summary>Call periodically.</summary>
     public async Task AdvanceAsync(CancellationToken cancellationToken)
     {
         long nowNs = context.NowNs;
-        if (nowNs - _newest?.TimeNs < IntervalNs || context.Storage.Log.Ends.SequenceEqual(_ends))
+
+        // The ends are compared with the last cut, so that a write that it includes does not count as a later one and move the position past it.
+        if (nowNs - _newest?.TimeNs < IntervalNs || context.Storage.Log.Ends.SequenceEqual(_newest?.Wal ?? []))
         {
             return;
         }
 
-        // A write that this cut includes must not count as a later one, which would move the position past it.
-        _ends = await context.Storage.Log.CutAsync(cancellationToken).ConfigureAwait(false);
-        _newest = new SendPosition(_ends, nowNs, context.OwnedShards(), nowNs);
+        _newest = new SendPosition(await context.Storage.Log.CutAsync(cancellationToken).ConfigureAwait(false), nowNs, context.OwnedShards(), nowNs);
         _pending.Enqueue(_newest);
         while (_pending.Peek().TimeNs <= nowNs - SendPosition.OverlapNs)
         {
