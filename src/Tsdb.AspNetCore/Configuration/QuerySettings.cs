@@ -39,7 +39,8 @@ internal static class QuerySettings
     };
 
     public static Setting<long> CacheBytes { get; } = SettingTypes.Size(
-        "Query:CacheBytes", 64L << 20, 0, 1L << 40, "Maximum memory of cached range query results. Their gzip form may take as much again. 0 disables the cache.");
+        "Query:CacheBytes", 64L << 20, 0, 1L << 40,
+        "Maximum memory of cached range query results. Their gzip form may take as much again. 0 disables the cache.");
 
     public static Setting<TimeSpan> SlowLogThreshold { get; } = SettingTypes.Duration(
         "Query:SlowLogThreshold", TimeSpan.FromSeconds(5), TimeSpan.FromMilliseconds(1), TimeSpan.FromDays(365),
