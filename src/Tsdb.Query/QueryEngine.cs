@@ -213,10 +213,9 @@ public sealed class QueryEngine
         };
     }
 
-    private CachedRun? CachedRunOf(QueryContext context, QueryParameters parameters) =>
-        _cache is not null && !parameters.BypassCache && context.QueryGrid is { Count: > 2, Start.FractionNs: 0, Step.FractionNs: 0 }
-        && _source.Changes is { } changes
-            ? new CachedRun(_cache, changes, context, () => NewBudget(parameters, context.CancellationToken), parameters.Limit, _timeProvider)
+    private QueryCaching? CachingOf(Expression expression, QueryParameters parameters, CancellationToken stop) =>
+        _cache is not null && !parameters.BypassCache && _source.Changes is { } changes
+            ? new QueryCaching(_cache, changes, expression, () => NewBudget(parameters, stop), _timeProvider)
             : null;
 
     private QueryResult Run(
@@ -255,8 +254,8 @@ public sealed class QueryEngine
         QueryResult? result = null;
         try
         {
-            result = recorder is null && CachedRunOf(context, parameters) is { } cached
-                ? cached.Execute(expression)
+            result = recorder is null && CachingOf(expression, parameters, context.CancellationToken) is { } caching
+                ? caching.Execute(context, parameters.Limit)
                 : new QueryRun(context, recorder, parameters.Limit, _timeProvider).Execute(expression);
             context.ReportProgress();
             return result;

@@ -1,6 +1,7 @@
 using System.Numerics;
 using Tsdb.Model.Placement;
 using Tsdb.Query.Evaluation;
+using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Caching;
 
@@ -13,6 +14,12 @@ namespace Tsdb.Query.Caching;
 /// <param name="SizeClass">The logarithm of the step count, so that a short and a long view of one query do not replace each other.</param>
 internal readonly record struct CacheKey(TenantId Tenant, string Text, long StepMs, long PhaseMs, long LookbackMs, int SizeClass)
 {
+    /// <summary>The position of the subquery's expression in the text; null for the whole query.</summary>
+    public TextSpan? Subquery { get; private init; }
+
+    /// <summary>The key of a subquery. It has no size class, so that a refresh finds the steps of the query's first evaluation.</summary>
+    public static CacheKey Of(QueryContext subquery, TextSpan position) => Of(subquery) with { SizeClass = 0, Subquery = position };
+
     /// <summary>The key of a range query whose steps are whole milliseconds.</summary>
     public static CacheKey Of(QueryContext query)
     {

@@ -3,7 +3,6 @@ using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Query.Errors;
 using Tsdb.Query.Evaluation;
-using Tsdb.Query.Evaluation.Memory;
 using Tsdb.Query.Planning;
 using Tsdb.Query.Results;
 using Tsdb.Query.Syntax.Tree;
@@ -14,44 +13,43 @@ namespace Tsdb.Query.Caching;
 /// One range query that takes its longest valid run of steps from the cache and evaluates the steps before and after it. Whenever that might differ from
 /// evaluating all steps, it evaluates all steps. See docs/decisions/0057-result-cache.md.
 /// </summary>
-/// <param name="cache">The results of earlier queries over the same source.</param>
-/// <param name="changes">The changes of the source.</param>
-/// <param name="query">The query; its steps are whole milliseconds.</param>
-/// <param name="newBudget">Opens a budget with the query's limits, for the evaluation of some steps.</param>
+/// <param name="caching">The cache and the source's changes.</param>
+/// <param name="query">The query or subquery; its steps are whole milliseconds.</param>
+/// <param name="key">Its key.</param>
 /// <param name="limit">The maximum number of series to return; 0 for no limit.</param>
-/// <param name="time">The clock of the statistics.</param>
-internal sealed class CachedRun(ResultCache cache, ISourceChanges changes, QueryContext query, Func<QueryBudget> newBudget, int limit, TimeProvider time)
+internal sealed class CachedRun(QueryCaching caching, QueryContext query, CacheKey key, int limit)
 {
     private const int MinSamplesRead = 2_000; // fewer are evaluated as fast as a cached result is spliced
     private const int MinEvaluatedSteps = 2; // of a refresh: the new step, and the one that it overlaps
     private const int RenewalShare = 32; // an entry is copied again at the latest when it lacks this fraction of the steps
     private const int MaxAttempts = 2;
 
-    private readonly CacheKey _key = CacheKey.Of(query);
+    private readonly ResultCache _cache = caching.Cache;
+    private readonly ISourceChanges _changes = caching.Changes;
     private readonly StepGrid _grid = query.QueryGrid;
-    private readonly long _mark = changes.Mark(); // before anything is read
+    private readonly long _mark = caching.Changes.Mark(); // before anything is read
 
     /// <summary>Returns the result of the query.</summary>
     public QueryResult Execute(Expression expression)
     {
-        CachedResult? cached = cache.Find(_key);
+        CachedResult? cached = _cache.Find(key);
         if (cached is not null && TryReuse(cached, expression) is { } spliced)
         {
-            cache.Count(isHit: true);
+            Count(isHit: true);
             return spliced;
         }
 
-        QueryResult result = new QueryRun(query, recorder: null, limit, time).Execute(expression);
+        QueryResult result = caching.Evaluate(query, expression, limit);
         bool isLarge = query.Statistics.SamplesRead >= MinSamplesRead;
         if (isLarge)
         {
-            cache.Count(isHit: false);
+            Count(isHit: false);
         }
 
         bool isStored = isLarge && IsRepeatable && StepReach.Of(expression, query) is { } reach && TryStore(result, reach);
         if (!isStored && cached is not null)
         {
-            cache.Remove(_key);
+            _cache.Remove(key);
         }
 
         return result;
@@ -59,6 +57,15 @@ internal sealed class CachedRun(ResultCache cache, ISourceChanges changes, Query
 
     // Notes report missing or substituted samples, and ties are broken by the order of series. Both depend on the whole range.
     private bool IsRepeatable => !query.Statistics.HasBrokenTies && query.Notes.Warnings.Count + query.Notes.Infos.Count == 0;
+
+    // The statistics count queries.
+    private void Count(bool isHit)
+    {
+        if (key.Subquery is null)
+        {
+            _cache.Count(isHit);
+        }
+    }
 
     private QueryResult? TryReuse(CachedResult cached, Expression expression)
     {
@@ -74,13 +81,13 @@ internal sealed class CachedRun(ResultCache cache, ISourceChanges changes, Query
 
     private QueryResult? ReuseValidSteps(CachedResult cached, Expression expression)
     {
-        int expired = cached.StepsThatRead(new TimeRange(long.MinValue, changes.RetentionHorizonNs(query.Tenant)), _grid).End;
+        int expired = cached.StepsThatRead(new TimeRange(long.MinValue, _changes.RetentionHorizonNs(query.Tenant)), _grid).End;
         if (expired > 0 && query.Source.Rollups is not null)
         {
             return null; // rollups that replace expired samples are chosen for the whole range
         }
 
-        (int First, int End) valid = cached.ValidSteps(_grid, expired, changes.Since(cached.Mark));
+        (int First, int End) valid = cached.ValidSteps(_grid, expired, _changes.Since(cached.Mark));
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
             // Evaluation overlaps the valid run by a step, so that it also reads the samples between two windows. Annotations must be raised again.
@@ -100,7 +107,7 @@ internal sealed class CachedRun(ResultCache cache, ISourceChanges changes, Query
             }
 
             // The evaluated steps may reflect a concurrent change. The cached ones must not be older than that.
-            valid = cached.ValidSteps(_grid, expired, changes.Since(cached.Mark));
+            valid = cached.ValidSteps(_grid, expired, _changes.Since(cached.Mark));
             if (valid.First <= first && end <= valid.End)
             {
                 query.Annotations.MoveFrom(ofTail.IsEmpty ? ofHead : ofTail);
@@ -128,18 +135,7 @@ internal sealed class CachedRun(ResultCache cache, ISourceChanges changes, Query
         }
 
         var grid = new StepGrid(_grid.Time(first), _grid.Step, end - first);
-        QueryBudget budget = newBudget();
-        QueryContext part = query with { QueryGrid = grid, QueryEnd = grid.End, Budget = budget, Columns = new ColumnPool(budget), Annotations = annotations };
-        try
-        {
-            return new QueryRun(part, recorder: null, limit: 0, time).Execute(expression);
-        }
-        catch
-        {
-            part.Columns.Clear();
-            budget.Dispose();
-            throw;
-        }
+        return caching.OnSteps(query with { Annotations = annotations }, grid, part => caching.Evaluate(part, expression, limit: 0));
     }
 
     private QueryResult Splice(CachedResult cached, int first, int end, QueryResult? head, QueryResult? tail)
@@ -148,12 +144,12 @@ internal sealed class CachedRun(ResultCache cache, ISourceChanges changes, Query
         splicer.Add(SeriesOf(head), from: 0, to: 0, first);
         splicer.Add(cached.Series, (int)(cached.IndexOf(_grid) + first), first, end - first);
         splicer.Add(SeriesOf(tail), from: 0, end, _grid.Count - end);
-        QueryResult result = new QueryRun(query, recorder: null, limit, time).Result(QueryResultKind.Matrix, splicer.Join(), splicer.Columns);
+        QueryResult result = new QueryRun(query, recorder: null, limit, caching.Time).Result(QueryResultKind.Matrix, splicer.Join(), splicer.Columns);
         query.Statistics.HasCachedSteps = true;
 
         // The old entry stays, with its old mark, until evaluating the steps that it lacks costs about as much as a copy.
         int lacking = _grid.Count - (end - first) - MinEvaluatedSteps;
-        if (lacking > _grid.Count / RenewalShare || (lacking > 0 && query.Statistics.SamplesRead > (long)_grid.Count * result.Series.Count))
+        if (lacking > _grid.Count / RenewalShare || query.Statistics.SamplesRead > (long)_grid.Count * result.Series.Count)
         {
             _ = TryStore(result, cached.Reach);
         }
@@ -166,12 +162,12 @@ internal sealed class CachedRun(ResultCache cache, ISourceChanges changes, Query
     private bool TryStore(QueryResult result, StepReach reach)
     {
         long sizeBytes = CachedResult.BytesOf(result, query.QueryText);
-        if (result.IsTruncated || sizeBytes > cache.MaxEntryBytes || !CachedResult.IsInRange(_grid, reach))
+        if (result.IsTruncated || sizeBytes > _cache.MaxEntryBytes || !CachedResult.IsInRange(_grid, reach))
         {
             return false;
         }
 
-        cache.Set(_key, new CachedResult(result, _grid, reach, _mark), sizeBytes);
+        _cache.Set(key, new CachedResult(result, _grid, reach, _mark), sizeBytes);
         return true;
     }
 }

@@ -15,7 +15,7 @@ internal readonly record struct StepReach(long BeforeMs, long AfterMs)
     public static StepReach? Of(Expression expression, QueryContext query)
     {
         bool readsHistograms = query.Statistics.HasReadHistograms;
-        if (TreeWalk.SelfAndDescendants(expression).Any(node => DependsOnOtherSteps(node) || (readsHistograms && UsesResetHints(node)))
+        if (TreeWalk.SelfAndDescendants(expression).Any(node => DependsOnQuery(node, allowsStep: true) || (readsHistograms && UsesResetHints(node)))
             || (readsHistograms && expression is VectorSelector))
         {
             return null;
@@ -30,6 +30,10 @@ internal readonly record struct StepReach(long BeforeMs, long AfterMs)
             return null; // an invalid duration inside a subquery that had no steps, and so was not planned
         }
     }
+
+    /// <summary>Returns true if the value of an expression at a time is the same in every query, whatever its range and step.</summary>
+    public static bool IsIndependentOfQuery(Expression expression) =>
+        !TreeWalk.SelfAndDescendants(expression).Any(static node => DependsOnQuery(node, allowsStep: false));
 
     private static StepReach? Of(Expression expression, DurationEvaluator durations, long lookbackMs)
     {
@@ -53,17 +57,19 @@ internal readonly record struct StepReach(long BeforeMs, long AfterMs)
         return inner is { } all ? new StepReach(all.BeforeMs + rangeMs + offsetMs, all.AfterMs - offsetMs) : null;
     }
 
-    private static bool DependsOnOtherSteps(Expression node) => node switch
+    private static bool DependsOnQuery(Expression node, bool allowsStep) => node switch
     {
-        VectorSelector selector => selector.At is not null || UsesQueryRange(selector.Offset),
-        MatrixSelector matrix => UsesQueryRange(matrix.Range),
-        Subquery subquery => subquery.At is not null || UsesQueryRange(subquery.Range) || UsesQueryRange(subquery.Step) || UsesQueryRange(subquery.Offset),
+        VectorSelector selector => selector.At is not null || UsesQuery(selector.Offset, allowsStep),
+        MatrixSelector matrix => UsesQuery(matrix.Range, allowsStep),
+        Subquery subquery => subquery.At is not null
+            || UsesQuery(subquery.Range, allowsStep) || UsesQuery(subquery.Step, allowsStep) || UsesQuery(subquery.Offset, allowsStep),
 
         // The order of series, and the info series that are selected, depend on the whole range.
         Aggregate aggregate => aggregate.Operator == AggregateOperator.LimitK,
         Call call => FunctionTable.Of(call).Name switch
         {
             "start" or "end" or "range" or "info" => true,
+            "step" => !allowsStep,
 
             // These warn of an invalid quantile at any step if there are samples at any other.
             "quantile_over_time" or "histogram_quantile" or "histogram_quantiles" =>
@@ -73,14 +79,14 @@ internal readonly record struct StepReach(long BeforeMs, long AfterMs)
         _ => false,
     };
 
-    private static bool UsesQueryRange(Duration? duration) => duration switch
+    private static bool UsesQuery(Duration? duration, bool allowsStep) => duration switch
     {
         null or DurationLiteral => false,
-        DurationQueryValue value => !value.IsStep,
-        DurationNegation negation => UsesQueryRange(negation.Operand),
-        DurationParen paren => UsesQueryRange(paren.Inner),
-        DurationChoice choice => UsesQueryRange(choice.Left) || UsesQueryRange(choice.Right),
-        DurationBinary binary => UsesQueryRange(binary.Left) || UsesQueryRange(binary.Right),
+        DurationQueryValue value => !(value.IsStep && allowsStep),
+        DurationNegation negation => UsesQuery(negation.Operand, allowsStep),
+        DurationParen paren => UsesQuery(paren.Inner, allowsStep),
+        DurationChoice choice => UsesQuery(choice.Left, allowsStep) || UsesQuery(choice.Right, allowsStep),
+        DurationBinary binary => UsesQuery(binary.Left, allowsStep) || UsesQuery(binary.Right, allowsStep),
         _ => true,
     };
 

@@ -40,6 +40,9 @@ internal sealed class QueryPlanner : IPlanner
     /// <summary>Records the plan; null unless the query is explained.</summary>
     public PlanRecorder? Recorder { get; }
 
+    /// <summary>The cache of subqueries; null to evaluate all their steps.</summary>
+    public ISubqueryCache? Subqueries { get; init; }
+
     /// <inheritdoc/>
     public VectorOperator Vector(Expression expression, StepGrid grid)
     {
@@ -159,7 +162,7 @@ internal sealed class QueryPlanner : IPlanner
     };
 
     private QueryPlanner With(bool detectsResets) =>
-        Context.DetectsResets == detectsResets ? this : new QueryPlanner(Context with { DetectsResets = detectsResets }, Recorder);
+        Context.DetectsResets == detectsResets ? this : new QueryPlanner(Context with { DetectsResets = detectsResets }, Recorder) { Subqueries = Subqueries };
 
     private static ScalarOperator Negate(ScalarOperator operand, bool negate) => (operand, negate) switch
     {

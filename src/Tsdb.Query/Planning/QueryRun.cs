@@ -24,13 +24,14 @@ internal sealed class QueryRun
     /// <param name="recorder">Records the plan; null unless the query is explained.</param>
     /// <param name="limit">The maximum number of series to return; 0 for no limit.</param>
     /// <param name="time">The clock of the statistics.</param>
-    public QueryRun(QueryContext context, PlanRecorder? recorder, int limit, TimeProvider time)
+    /// <param name="subqueries">The cache of subqueries; null to evaluate all their steps.</param>
+    public QueryRun(QueryContext context, PlanRecorder? recorder, int limit, TimeProvider time, ISubqueryCache? subqueries = null)
     {
         _time = time;
         _start = time.GetTimestamp();
         _context = context;
         _recorder = recorder;
-        _planner = new QueryPlanner(context, recorder);
+        _planner = new QueryPlanner(context, recorder) { Subqueries = subqueries };
         _limit = limit;
     }
 

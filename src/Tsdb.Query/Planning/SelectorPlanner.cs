@@ -109,7 +109,7 @@ internal sealed class SelectorPlanner
     private VectorOperator InnerOf(Subquery subquery, StepGrid grid) =>
         grid.Count == 0 ? new EmptyOperator(_context, grid)
         : ExpressionKinds.Of(subquery.Inner) == ValueKind.Scalar ? new VectorOfScalarOperator(_context, _planner.Scalar(subquery.Inner, grid))
-        : _planner.Vector(subquery.Inner, grid);
+        : _planner.Subqueries?.Plan(_context, subquery.Inner, grid) ?? _planner.Vector(subquery.Inner, grid);
 
     private WindowGrid Windows(StepGrid grid, AtModifier? at, Duration? offset, long lengthMs)
     {

@@ -28,9 +28,12 @@ public sealed class ResultCacheHistoryTests
         ("g - g @ start()", 0), ("g - g @ end()", 0), ("g * range()", 0), ("count_over_time(g[range() / 100])", 0), ("limit_ratio(0.5, g)", 0),
         ("h", 0), ("histogram_count(sum(h))", Rounding), ("rate(h[20m])", 0), ("histogram_quantile(0.9, sum(rate(h[20m])))", Rounding),
         ("avg by (zone) (rate(c_total[1h]))", Rounding), ("stddev_over_time(g[4h])", Rounding), ("predict_linear(c_total[2h], 600)", Rounding),
+        ("max_over_time(max by (zone) (rate(g[16m]))[1d:10m])", 0), ("count_over_time((max(g) / on () min(c_total offset 1h) > 1)[30h:9m] offset 1h)", 0),
+        ("min_over_time(max(max_over_time(sum by (zone) (g)[6h:10m]))[1d:20m])", 0), ("max_over_time(sum(g * step())[1d:10m])", 0),
+        ("topk(1, max_over_time(count by (host) (g)[1d:10m]))", 0), ("histogram_count(last_over_time(sum(rate(h[20m]))[1d:10m]))", Rounding),
     ];
 
-    private static IEnumerable<int> Seeds => Enumerable.Range(0, TestSize.Of(quick: 5, full: 200));
+    private static IEnumerable<int> Seeds => Enumerable.Range(0, TestSize.Of(quick: 6, full: 200));
 
     [TestCaseSource(nameof(Seeds))]
     public async Task Range_AnyChanges_EqualsUncachedResult(int seed)

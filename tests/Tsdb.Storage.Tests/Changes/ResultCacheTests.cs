@@ -46,6 +46,48 @@ public sealed class ResultCacheTests
         Assert.That((queries.Engine.CacheStatistics.Hits, queries.Engine.CacheStatistics.Misses), Is.EqualTo((100L, 1L)));
     }
 
+    [TestCase("max_over_time(sum(m)[2h:10s])")]
+    [TestCase("avg_over_time((sum(rate(m[1m])) / count(m))[2h:10s] offset 1m)")] // with an annotation
+    public async Task Instant_SubqueryOfAggregates_EvaluatesOnlyNewSteps(string query)
+    {
+        var queries = new CachedQueries(_harness.Engine);
+        long first = Evaluate(shift: 0, QueryParameters.Default).SamplesRead;
+        for (int shift = 1; shift <= 30; shift++)
+        {
+            await _harness.WriteAsync([.. SamplesAt(Steps + shift)]);
+            (string text, long samplesRead) = Evaluate(shift, QueryParameters.Default);
+            Assert.That(samplesRead, Is.LessThan(first / 10));
+            Assert.That(text, Is.EqualTo(Evaluate(shift, new QueryParameters { BypassCache = true }).Text));
+        }
+
+        string before = Evaluate(shift: 30, QueryParameters.Default).Text;
+        await _harness.WriteAsync((Series[0], 700 * StepNs, 1e6));
+        Assert.That(
+            Evaluate(shift: 30, QueryParameters.Default).Text,
+            Is.Not.EqualTo(before).And.EqualTo(Evaluate(shift: 30, new QueryParameters { BypassCache = true }).Text));
+
+        (string Text, long SamplesRead) Evaluate(int shift, QueryParameters parameters)
+        {
+            using QueryResult result = queries.Engine.Instant(query, StepsOf(shift).EndMs, parameters);
+            return (string.Join('\n', [$"{result.Series.Single().Single().Value:R}", .. result.Infos]), result.Statistics.SamplesRead);
+        }
+    }
+
+    [TestCase("max_over_time(m[2h:10s])")] // not aggregated
+    [TestCase("max_over_time((sum(m) + on () group_right m)[2h:10s])")]
+    [TestCase("max_over_time(sum(m @ end())[2h:10s])")]
+    [TestCase("max_over_time(sum(m + step())[2h:10s])")]
+    [TestCase("max_over_time(sum(max_over_time(m[step() + 1m]))[2h:10s])")]
+    [TestCase("topk(1, max_over_time(count by (host) (m)[2h:10s]))")]
+    public void Instant_OtherSubqueries_AreNotCached(string query)
+    {
+        var queries = new CachedQueries(_harness.Engine);
+        using QueryResult result = queries.Engine.Instant(query, Steps * StepMs);
+
+        Assert.That(result.Series, Is.Not.Empty);
+        Assert.That(queries.Engine.CacheStatistics.HeldBytes, Is.Zero);
+    }
+
     [TestCase("m @ 5000 + m")]
     [TestCase("m - end()")]
     [TestCase("sum_over_time(m[range()])")]

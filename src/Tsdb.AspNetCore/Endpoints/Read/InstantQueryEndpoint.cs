@@ -29,12 +29,17 @@ internal sealed class InstantQueryEndpoint(IDatabaseHost host, QueryGate gate, T
             DocumentedParameters.Limit,
             DocumentedParameters.Lookback,
             DocumentedParameters.Partial,
+            new("nocache", "1 or true evaluates every step of a subquery, without the result cache. So do stats and Cache-Control: no-store or no-cache."),
             new("stats", "Any non-empty value includes query statistics in the response."));
 
     private async Task HandleAsync(HttpContext context)
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
-        QueryParameters queryParameters = QueryRequest.Parameters(parameters) with { AllowsPartial = host.AllowsPartial(context) };
+        QueryParameters queryParameters = QueryRequest.Parameters(parameters) with
+        {
+            BypassCache = QueryRequest.BypassesCache(parameters, context.Request),
+            AllowsPartial = host.AllowsPartial(context),
+        };
         long timestampMs = parameters.Time("time", time.GetUtcNow().ToUnixTimeMilliseconds());
         string query = parameters.Find("query") ?? "";
         TimeSeriesDatabase database = host.ReadableFor(context);
