@@ -5,6 +5,7 @@ using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 using System.Runtime.Intrinsics.X86;
 using Tsdb.Encoding.Decimals;
+using Tsdb.Model.Collections;
 using Tsdb.Model.Reading;
 
 namespace Tsdb.Encoding.Columns;
@@ -77,6 +78,9 @@ public sealed class PackedValues
             Divide(values, _divisor);
         }
     }
+
+    /// <summary>Prefetches the last values into the CPU cache.</summary>
+    internal void PrefetchEnd() => CpuCache.Prefetch(in MemoryMarshal.GetArrayDataReference(_packed), _packed.Length - CpuCache.LineBytes);
 
     private static PackedValues? TryPack(ReadOnlySpan<double> values, Span<long> integers)
     {

@@ -31,9 +31,6 @@ internal sealed class LabelProjection
     /// <summary>A projection that drops the listed labels and nothing else.</summary>
     public static LabelProjection Without(IEnumerable<string> names) => new(false, names);
 
-    /// <summary>True if the result is always empty.</summary>
-    public bool KeepsNothing => _keepsListed && _names.Length == 0;
-
     /// <summary>The sorted names of the kept labels, which must not be modified; null if the projection drops the listed labels.</summary>
     public byte[][]? KeptNames => _keepsListed ? _names : null;
 

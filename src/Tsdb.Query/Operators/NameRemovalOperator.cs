@@ -10,6 +10,7 @@ internal sealed class NameRemovalOperator : VectorOperator
     private readonly VectorOperator _input;
     private readonly LabelBuffer _labels = new();
     private readonly LabelPresence? _seen; // detects duplicate series
+    private bool _isNameIgnored; // by the consumer, except in the annotations of histograms
 
     /// <summary>Creates the operator over an input it owns.</summary>
     /// <param name="context">The query.</param>
@@ -34,6 +35,7 @@ internal sealed class NameRemovalOperator : VectorOperator
         if (_seen is null)
         {
             _input.NarrowLabels(wanted);
+            _isNameIgnored = wanted.KeptNames is { } names && !Array.Exists(names, static name => MetricName.IsRemoved(name));
         }
     }
 
@@ -45,7 +47,7 @@ internal sealed class NameRemovalOperator : VectorOperator
             return false;
         }
 
-        if (series.DropsName)
+        if (series.DropsName && !(_isNameIgnored && series.Column.Histograms is null))
         {
             if (Context.RejectsTypeLabels && MetricName.HasTypeOrUnit(series.Labels.Span))
             {
@@ -54,10 +56,10 @@ internal sealed class NameRemovalOperator : VectorOperator
 
             MetricName.Remove(series.Labels.Span, _labels);
             series.Labels.Set(_labels.Span);
-            series.DropsName = false;
             _seen?.AddOnce(series);
         }
 
+        series.DropsName = false;
         return true;
     }
 

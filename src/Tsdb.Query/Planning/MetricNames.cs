@@ -1,8 +1,10 @@
 using Tsdb.Model.Labels;
+using Tsdb.Model.Matching;
 using Tsdb.Query.Aggregations;
 using Tsdb.Query.Analysis;
 using Tsdb.Query.Functions;
 using Tsdb.Query.Syntax.Tree;
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO also has a MatchType
 
 namespace Tsdb.Query.Planning;
 
@@ -12,7 +14,7 @@ internal static class MetricNames
     /// <summary>True if it is guaranteed that no two series of an expression differ only in metric name.</summary>
     public static bool AreNotNeeded(Expression expression) => expression switch
     {
-        VectorSelector selector => selector.Matchers.Any(static matcher => matcher is { Name: LabelNames.MetricName, Type: Model.Matching.MatchType.Equal }),
+        VectorSelector selector => selector.Matchers.Any(SelectsOneName),
         MatrixSelector matrix => AreNotNeeded(matrix.Selector),
         Subquery subquery => AreNotNeeded(subquery.Inner),
         Paren paren => AreNotNeeded(paren.Inner),
@@ -22,6 +24,9 @@ internal static class MetricNames
         Call call => FunctionTable.Of(call).MetricName != MetricNameUse.Changed && call.Arguments.All(IsNotVectorOrAreNotNeeded),
         _ => false,
     };
+
+    private static bool SelectsOneName(LabelMatcher matcher) =>
+        matcher is { Name: LabelNames.MetricName } and ({ Type: MatchType.Equal } or { Type: MatchType.Matches, Pattern.Values.Count: 1 });
 
     private static bool AreNotNeeded(Aggregate aggregate) => AggregationTable.Of(aggregate.Operator).Yield switch
     {

@@ -77,21 +77,36 @@ internal static class PartRun
         }
         else
         {
-            if (request.KeptLabels is { } kept)
-            {
-                plan.NarrowLabels(new LabelProjection(kept, keepsListed: true));
-            }
-
-            while (plan.MoveNext(series))
-            {
-                context.Budget.ThrowIfStopped();
-                if (!series.Column.Presence.IsEmpty)
-                {
-                    result.AddRow().WriteSeries(series);
-                }
-            }
+            WriteSeries(context, plan, request.KeptLabels is { } kept ? new LabelProjection(kept, keepsListed: true) : null, series, result);
         }
 
         series.Return(context.Columns);
+    }
+
+    private static void WriteSeries(QueryContext context, VectorOperator plan, LabelProjection? wanted, EvaluatedSeries series, PartResult result)
+    {
+        if (wanted is not null)
+        {
+            plan.NarrowLabels(wanted);
+        }
+
+        var labels = new LabelBuffer();
+        while (plan.MoveNext(series))
+        {
+            context.Budget.ThrowIfStopped();
+            if (series.Column.Presence.IsEmpty)
+            {
+                continue;
+            }
+
+            // The plan may have kept other labels. The annotations of histograms need the metric name.
+            if (wanted is not null && series.Column.Histograms is null)
+            {
+                wanted.Project(series.Labels.Span, labels);
+                series.Labels.Set(labels.Span);
+            }
+
+            result.AddRow().WriteSeries(series);
+        }
     }
 }

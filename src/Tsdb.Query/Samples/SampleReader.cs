@@ -29,22 +29,22 @@ internal sealed class SampleReader : IDisposable
     /// <summary>The labels that consumers need; null for all.</summary>
     public LabelProjection? Projection { get; set; }
 
-    /// <summary>Replaces <paramref name="destination"/> with the current series' projected labels.</summary>
+    /// <summary>Replaces <paramref name="destination"/> with the current series' labels, or at least those of the projection.</summary>
     /// <param name="destination">Receives the labels.</param>
     /// <param name="copiesAll">True to copy all labels, because histogram annotations include the metric name.</param>
     public void CopyLabels(LabelBuffer destination, bool copiesAll = false)
     {
-        if (Projection is null || copiesAll)
+        if (copiesAll || Projection?.KeptNames is not { } names)
         {
             destination.Set(_cursor!.Labels);
         }
-        else if (Projection.KeepsNothing)
+        else if (names.Length == 0)
         {
             destination.Clear(); // avoids the source's lazy label lookup
         }
         else
         {
-            Projection.Project(Projection.KeptNames is { } names ? _cursor!.LabelsWith(names) : _cursor!.Labels, destination);
+            destination.Set(_cursor!.LabelsWith(names));
         }
     }
 

@@ -23,6 +23,12 @@ internal interface ILabelIndex
     /// <summary>Appends the canonical labels of a series.</summary>
     void CopyLabels(uint series, System.Buffers.IBufferWriter<byte> canonicalLabels);
 
-    /// <summary>Like the other overload, but may omit labels with other names; see <see cref="Model.Reading.ISeriesCursor.LabelsWith"/>.</summary>
-    void CopyLabels(uint series, byte[][] names, System.Buffers.IBufferWriter<byte> canonicalLabels) => CopyLabels(series, canonicalLabels);
+    /// <summary>
+    /// Returns a function like <see cref="CopyLabels"/> for the series that exist now, which may omit labels with other names; see
+    /// <see cref="Model.Reading.ISeriesCursor.LabelsWith"/>.
+    /// </summary>
+    LabelCopier CopierOf(byte[][] names) => CopyLabels;
 }
+
+/// <summary>Appends canonical labels of a series.</summary>
+internal delegate void LabelCopier(uint series, System.Buffers.IBufferWriter<byte> canonicalLabels);

@@ -5,6 +5,7 @@ using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Columns;
 using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Chunks.Reading;
+using Tsdb.Storage.Postings;
 using Tsdb.Storage.Tiering.Reading;
 
 namespace Tsdb.Storage.Selecting;
@@ -34,7 +35,9 @@ internal sealed class SeriesCursor : ISeriesCursor
     private readonly List<ChunkSlice> _opaqueChunks = [];
     private readonly ArrayBufferWriter<byte> _labels = new(512);
     private ReadAhead? _readAhead; // shared with the forks
+    private (byte[][] Names, int Source, LabelCopier Copy) _copier; // for the most recently requested names
     private int _position = -1;
+    private int _prefetchedEnd; // the first position whose series has not been prefetched
     private bool _hasLabels;
     private bool _hasOpaque; // collected for the current series
     private bool _isDisposed;
@@ -128,7 +131,12 @@ internal sealed class SeriesCursor : ISeriesCursor
         {
             SeriesPart head = _series[_series.Heads[_position]];
             _labels.ResetWrittenCount();
-            _snapshot.IndexOf(head.Source).CopyLabels(head.Series, names, _labels);
+            if (_copier.Names != names || _copier.Source != head.Source)
+            {
+                _copier = (names, head.Source, _snapshot.IndexOf(head.Source).CopierOf(names));
+            }
+
+            _copier.Copy(head.Series, _labels);
         }
 
         return _labels.WrittenSpan;
@@ -152,6 +160,11 @@ internal sealed class SeriesCursor : ISeriesCursor
         _position++;
         _hasLabels = false;
         _hasOpaque = false;
+        if (_position >= _prefetchedEnd)
+        {
+            _prefetchedEnd = _position + SeriesPrefetch.Run(_snapshot, _series, _position, toDecode: _latest is null);
+        }
+
         CollectChunks(RangeOf(_position, SampleKind.Float));
         if (_latest is null)
         {
@@ -186,6 +199,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan((uint)position, (uint)_series.Heads.Length, nameof(position));
         _position = position - 1;
+        _prefetchedEnd = 0;
     }
 
     /// <inheritdoc/>

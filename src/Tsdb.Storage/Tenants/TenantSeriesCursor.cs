@@ -6,9 +6,12 @@ namespace Tsdb.Storage.Tenants;
 
 /// <summary>Iterates over stored series, converting their labels back to the tenant's form.</summary>
 /// <param name="stored">The underlying cursor; ownership is transferred.</param>
-internal sealed class TenantSeriesCursor(ISeriesCursor stored) : ISeriesCursor
+/// <param name="space">The namespace of its series; not the default one.</param>
+internal sealed class TenantSeriesCursor(ISeriesCursor stored, SeriesNamespace space) : ISeriesCursor
 {
     private readonly ArrayBufferWriter<byte> _labels = new(512);
+    private byte[][]? _names; // the most recently requested
+    private byte[][] _storedNames = [];
 
     /// <inheritdoc/>
     public int CountEstimate => stored.CountEstimate;
@@ -26,10 +29,22 @@ internal sealed class TenantSeriesCursor(ISeriesCursor stored) : ISeriesCursor
     public bool MayHaveHistograms => stored.MayHaveHistograms;
 
     /// <inheritdoc/>
+    public ReadOnlySpan<byte> LabelsWith(byte[][] names)
+    {
+        if (names != _names)
+        {
+            _names = names;
+            _storedNames = [SeriesNamespace.MarkerUtf8.ToArray(), .. names.Select(byte[] (name) => [.. space.Prefix, .. name])];
+        }
+
+        return SeriesNamespace.AsWritten(stored.LabelsWith(_storedNames), _labels);
+    }
+
+    /// <inheritdoc/>
     public bool MoveNext() => stored.MoveNext();
 
     /// <inheritdoc/>
-    public ISeriesCursor? Fork() => stored.Fork() is { } fork ? new TenantSeriesCursor(fork) : null;
+    public ISeriesCursor? Fork() => stored.Fork() is { } fork ? new TenantSeriesCursor(fork, space) : null;
 
     /// <inheritdoc/>
     public void Seek(int position) => stored.Seek(position);

@@ -22,7 +22,7 @@ internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention r
     {
         SeriesNamespace labels = LabelsOf(selection);
         ISeriesCursor cursor = stored.Select(Stored(selection, labels), cancellationToken);
-        return labels.IsDefault ? cursor : new TenantSeriesCursor(cursor);
+        return labels.IsDefault ? cursor : new TenantSeriesCursor(cursor, labels);
     }
 
     /// <inheritdoc/>

@@ -17,7 +17,6 @@ internal sealed class RangeFunctionOperator : VectorOperator
     private readonly CounterNames? _counterNames;
     private readonly HistogramRangeFunction _ofHistograms;
     private readonly RangeSeries _range;
-    private LabelProjection? _wanted; // null for all labels
 
     /// <summary>Creates the operator; it owns its input and its arguments.</summary>
     public RangeFunctionOperator(
@@ -36,11 +35,7 @@ internal sealed class RangeFunctionOperator : VectorOperator
     }
 
     /// <inheritdoc/>
-    public override void NarrowLabels(LabelProjection wanted)
-    {
-        _wanted = wanted;
-        _input.NarrowLabels(_counterNames is null ? wanted : wanted.WithMetricName());
-    }
+    public override void NarrowLabels(LabelProjection wanted) => _input.NarrowLabels(_counterNames is null ? wanted : wanted.WithMetricName());
 
     /// <inheritdoc/>
     public override bool MoveNext(EvaluatedSeries series)
@@ -50,15 +45,7 @@ internal sealed class RangeFunctionOperator : VectorOperator
             return false;
         }
 
-        if (_wanted is null)
-        {
-            series.Labels.Set(_range.Labels.Span);
-        }
-        else
-        {
-            _wanted.Project(_range.Labels.Span, series.Labels);
-        }
-
+        series.Labels.Set(_range.Labels.Span);
         series.DropsName = _range.DropsName || !_keepsName;
         series.Column.Clear();
         var arguments = new ScalarArguments

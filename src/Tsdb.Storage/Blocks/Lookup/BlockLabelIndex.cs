@@ -49,7 +49,7 @@ internal sealed class BlockLabelIndex : ILabelIndex
     /// <inheritdoc/>
     public void CopyLabels(uint series, IBufferWriter<byte> canonicalLabels) => CopyLabels(series, null, canonicalLabels);
 
-    /// <inheritdoc/>
+    /// <summary>Appends the labels of a series that have the given names, which must be sorted; all if null.</summary>
     public void CopyLabels(uint series, byte[][]? names, IBufferWriter<byte> canonicalLabels)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(series, (uint)_rows.Count);

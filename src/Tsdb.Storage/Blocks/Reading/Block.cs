@@ -277,11 +277,11 @@ internal sealed class Block : ILabelIndex
     }
 
     /// <inheritdoc/>
-    public void CopyLabels(uint series, byte[][] names, IBufferWriter<byte> canonicalLabels)
+    public LabelCopier CopierOf(byte[][] names) => (series, canonicalLabels) =>
     {
         _labels.CopyLabels(series, names, canonicalLabels);
         ConfirmIndex();
-    }
+    };
 
     /// <summary>Adds the series of a virtual shard.</summary>
     public void CopyVirtualShard(VirtualShard shard, PostingBuffer postings)

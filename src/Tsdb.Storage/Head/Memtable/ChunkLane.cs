@@ -35,6 +35,12 @@ internal sealed unsafe class ChunkLane
     public static bool IsNewest(SeriesHot* hot, long timestampNs) =>
         hot->Published == 0 || timestampNs > hot->Encoder.LastTimestampNs;
 
+    /// <summary>Returns true if a sample is the newest of the hot line's series, and is still visible. Writer only.</summary>
+    public static bool IsLastOf(SeriesHot* hot, long timestampNs, double value) =>
+        timestampNs == hot->Encoder.LastTimestampNs
+        && !hot->IsNewestReplaced
+        && BitConverter.DoubleToInt64Bits(value) == BitConverter.DoubleToInt64Bits(hot->Encoder.LastValue);
+
     /// <summary>Returns the hot line of a series, creating it if needed. Writer only.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public SeriesHot* GetOrAdd(uint slot) => _slots.GetOrAdd(slot, ref _cursor);

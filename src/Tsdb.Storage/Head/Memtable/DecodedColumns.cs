@@ -46,6 +46,27 @@ internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes,
         }
     }
 
+    /// <summary>Prefetches what <see cref="Collect(uint, TimeRange, long, List{ChunkSlice})"/> reads of a few series.</summary>
+    public void Prefetch(ReadOnlySpan<uint> slots)
+    {
+        Span<uint> encoded = stackalloc uint[slots.Length];
+        int count = 0;
+        foreach (uint slot in slots)
+        {
+            if (_series.TryGetValue(slot, out DecodedSeries? series))
+            {
+                LaneWrites.Prefetch(lanes, slot);
+                series.Prefetch();
+            }
+            else
+            {
+                encoded[count++] = slot;
+            }
+        }
+
+        memtable.PrefetchChunks(encoded[..count]);
+    }
+
     private void Collect(DecodedSeries? series, uint slot, TimeRange range, long rank, List<ChunkSlice> into)
     {
         int first = into.Count;
@@ -118,10 +139,15 @@ internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes,
         return false;
     }
 
-    // Returns null if caching is not worthwhile yet, or a late write interfered.
+    // Returns null if caching is not worthwhile yet, or a write interfered.
     private DecodedSeries? TryCache(uint slot, DecodedSeries? before, long samplesDecoded)
     {
         LaneWrites writes = LaneWrites.Of(lanes, slot);
+        if (!writes.AreLinked(lanes, slot))
+        {
+            return null;
+        }
+
         var chunks = new List<ChunkSlice>();
         Collect(before, slot, TimeRange.All, 0, chunks);
         chunks.RemoveAll(static chunk => chunk is { Codec: ChunkCodec.Raw, Sealed: null });

@@ -1,5 +1,7 @@
+using System.Runtime.InteropServices;
 using Tsdb.Encoding;
 using Tsdb.Encoding.Columns;
+using Tsdb.Model.Collections;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Columns;
@@ -36,13 +38,20 @@ internal sealed class DecodedSeries(long[] timestampsNs, TimestampColumn column,
     /// <summary>Adds the samples of a range, as slices that are copied rather than decoded.</summary>
     public void Collect(TimeRange range, long rank, List<ChunkSlice> into)
     {
-        int from = ChunkLayer.LowerBound(timestampsNs, range.MinTimeNs);
-        int end = range.MaxTimeNs >= column.MaxTimeNs ? timestampsNs.Length : ChunkLayer.LowerBound(timestampsNs, range.MaxTimeNs + 1);
+        int from = CountBefore(range.MinTimeNs);
+        int end = range.MaxTimeNs >= column.MaxTimeNs ? timestampsNs.Length : CountBefore(range.MaxTimeNs + 1);
         for (int count; from < end; from += count)
         {
             count = Math.Min(end - from, MaxSliceSamples);
             into.Add(SliceOf(from, count, rank));
         }
+    }
+
+    /// <summary>Prefetches the newest samples, which a refresh reads.</summary>
+    public void Prefetch()
+    {
+        CpuCache.Prefetch(in MemoryMarshal.GetArrayDataReference(timestampsNs), (column.Count * sizeof(long)) - CpuCache.LineBytes);
+        values.PrefetchEnd();
     }
 
     /// <summary>Restricts a chunk that has grown or started since the snapshot to its newer samples.</summary>
@@ -60,6 +69,22 @@ internal sealed class DecodedSeries(long[] timestampsNs, TimestampColumn column,
     {
         values.CopyTo(chunk.TimestampColumn + from, into[from..to]);
         return true;
+    }
+
+    // Scrapes are evenly spaced, so interpolation nearly always finds the place in one cache line.
+    private int CountBefore(long boundNs)
+    {
+        if (boundNs <= column.MinTimeNs || boundNs > column.MaxTimeNs)
+        {
+            return boundNs <= column.MinTimeNs ? 0 : timestampsNs.Length;
+        }
+
+        double share = (ulong)(boundNs - column.MinTimeNs) / (double)(ulong)(column.MaxTimeNs - column.MinTimeNs);
+        int guess = (int)(share * (timestampsNs.Length - 1));
+        (int low, int high) = (Math.Max(guess - 1, 0), Math.Min(guess + 2, timestampsNs.Length - 1));
+        return timestampsNs[low] < boundNs && boundNs <= timestampsNs[high]
+            ? low + ChunkLayer.LowerBound(timestampsNs.AsSpan(low..high), boundNs)
+            : ChunkLayer.LowerBound(timestampsNs, boundNs);
     }
 
     // A slice's TimestampColumn is its start index.

@@ -250,6 +250,9 @@ internal sealed unsafe class ShardMemtable
         }
     }
 
+    /// <summary>Like <see cref="PrefetchChunks"/>, for <see cref="CollectColumns"/>.</summary>
+    public void PrefetchColumns(ReadOnlySpan<uint> slots) => _decoded.Prefetch(slots);
+
     /// <summary>Like <see cref="CollectChunks"/>, for readers that decode the samples: frequently read series come from the decoded cache.</summary>
     public void CollectColumns(uint slot, TimeRange range, long rank, List<ChunkSlice> into) => _decoded.Collect(slot, range, rank, into);
 
@@ -332,7 +335,7 @@ internal sealed unsafe class ShardMemtable
             SeriesHot* late = lane is null ? null : lane.Find(slot);
             if (late is null || ChunkLane.IsNewest(late, timestampNs))
             {
-                if (IsLastOf(hot, timestampNs, value))
+                if (ChunkLane.IsLastOf(hot, timestampNs, value))
                 {
                     return AppendStatus.Duplicate;
                 }
@@ -354,7 +357,7 @@ internal sealed unsafe class ShardMemtable
     {
         if (timestampNs == hot->Encoder.LastTimestampNs && !hot->IsNewestReplaced)
         {
-            if (IsLastOf(hot, timestampNs, value))
+            if (ChunkLane.IsLastOf(hot, timestampNs, value))
             {
                 return AppendStatus.Duplicate;
             }
@@ -384,11 +387,6 @@ internal sealed unsafe class ShardMemtable
         Volatile.Write(ref _lanes[index], lane);
         return lane;
     }
-
-    private static bool IsLastOf(SeriesHot* hot, long timestampNs, double value) =>
-        timestampNs == hot->Encoder.LastTimestampNs
-        && !hot->IsNewestReplaced
-        && BitConverter.DoubleToInt64Bits(value) == BitConverter.DoubleToInt64Bits(hot->Encoder.LastValue);
 
     private void Widen(long timestampNs)
     {

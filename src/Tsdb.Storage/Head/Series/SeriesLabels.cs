@@ -70,19 +70,19 @@ internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
         canonicalLabels.Advance(written);
     }
 
-    /// <summary>Writes only the labels with the given names, which must be sorted.</summary>
+    /// <summary>Writes only the labels with the given names: symbols, in the order of their texts.</summary>
     /// <exception cref="ArgumentException">There is no such series.</exception>
-    public void Copy(uint series, ReadOnlySpan<byte[]> names, IBufferWriter<byte> canonicalLabels)
+    public void Copy(uint series, ReadOnlySpan<uint> names, IBufferWriter<byte> canonicalLabels)
     {
         ReadOnlySpan<byte> set = PairsOf(series);
         for (int position = 0; position < set.Length && !names.IsEmpty;)
         {
             ref readonly LabelPairTable.Pair pair = ref NextPair(set, ref position);
-            ReadOnlySpan<byte> name = symbols[pair.Name];
             for (int i = 0; i < names.Length; i++)
             {
-                if (name.SequenceEqual(names[i]))
+                if (pair.Name == names[i])
                 {
+                    ReadOnlySpan<byte> name = symbols[pair.Name];
                     ReadOnlySpan<byte> value = symbols[pair.Value];
                     Span<byte> free = canonicalLabels.GetSpan(name.Length + value.Length + 2);
                     WriteText(name, free);
@@ -101,16 +101,7 @@ internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
     /// <exception cref="ArgumentException">There is no such series.</exception>
     public void Prefetch(ReadOnlySpan<uint> series)
     {
-        foreach (uint slot in series)
-        {
-            _addresses.Prefetch(slot);
-        }
-
-        foreach (uint slot in series)
-        {
-            _sets.Prefetch(ExistingAddressOf(slot));
-        }
-
+        PrefetchPairs(series);
         Span<uint> numbers = stackalloc uint[MaxPairsPrefetched];
         int count = 0;
         foreach (uint slot in series)
@@ -130,6 +121,21 @@ internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
         }
 
         symbols.Prefetch(numbers);
+    }
+
+    /// <summary>Prefetches only the result of <see cref="PairsOf"/>. That suffices for the series of a selector, which share most of their pairs.</summary>
+    /// <exception cref="ArgumentException">There is no such series.</exception>
+    public void PrefetchPairs(ReadOnlySpan<uint> series)
+    {
+        foreach (uint slot in series)
+        {
+            _addresses.Prefetch(slot);
+        }
+
+        foreach (uint slot in series)
+        {
+            _sets.Prefetch(ExistingAddressOf(slot));
+        }
     }
 
     /// <summary>The pairs of a series in the order of its canonical labels, as varints; valid for as long as the table.</summary>

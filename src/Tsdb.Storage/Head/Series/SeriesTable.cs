@@ -242,8 +242,14 @@ internal sealed class SeriesTable : ILabelIndex
     public void CopyLabels(uint series, IBufferWriter<byte> canonicalLabels) => _labels.Copy(series, canonicalLabels);
 
     /// <inheritdoc/>
-    /// <exception cref="ArgumentException">There is no such series.</exception>
-    public void CopyLabels(uint series, byte[][] names, IBufferWriter<byte> canonicalLabels) => _labels.Copy(series, names, canonicalLabels);
+    public LabelCopier CopierOf(byte[][] names)
+    {
+        uint[] symbols = Array.ConvertAll(names, name => _symbols.TryFind(name, out uint symbol) ? symbol : IPairReader.None);
+        return (series, canonicalLabels) => _labels.Copy(series, symbols, canonicalLabels);
+    }
+
+    /// <inheritdoc cref="SeriesLabels.PrefetchPairs"/>
+    public void PrefetchPairs(ReadOnlySpan<uint> series) => _labels.PrefetchPairs(series);
 
     /// <summary>Prepares to copy the labels of some series: see <see cref="SeriesLabels.Prefetch"/>.</summary>
     public void PrefetchLabels(ReadOnlySpan<uint> series) => _labels.Prefetch(series);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Chunks.Reading;
@@ -81,6 +82,7 @@ public sealed class DecodedColumnsTests
         const int count = 200_000;
         var memtable = new ShardMemtable();
         memtable.Append(0, 0, 0);
+        Assert.That(memtable.TryAcquire(), Is.True); // for the reader: without a reference, the writer reuses the memory that it reads
         Task reader = Task.Run(() =>
         {
             for (int seen = 0; seen < count;)
@@ -89,6 +91,8 @@ public sealed class DecodedColumnsTests
                 bool isWhole = samples.Count >= seen && samples[^1].TimestampNs == samples.Count - 1;
                 seen = isWhole ? samples.Count : throw new AssertionException("a sample is missing");
             }
+
+            memtable.Release();
         });
         for (int i = 1; i < count; i++)
         {
@@ -98,6 +102,32 @@ public sealed class DecodedColumnsTests
         Assert.That(reader.Wait(Eventually.MaxWait), Is.True);
         memtable.Release();
     }
+
+    [Test]
+    public unsafe void Collect_WriterPausedBeforeLinkingAChunk_ShowsItsSampleAfterwards()
+    {
+        var memtable = new ShardMemtable();
+        for (int i = 1; i <= ChunkAppender.MaxSamples + 1; i++)
+        {
+            memtable.Append(0, i, i);
+        }
+
+        SkipList list = InOrderLaneOf(memtable).List;
+        uint closed = list.First(0), open = list.After(closed);
+        ChunkNode.SetNext(list.At(closed), 0, 0);
+        for (int read = 0; read < ReadsUntilKept; read++)
+        {
+            Assert.That(ReadColumns(memtable, 0, TimeRange.All), Has.Count.EqualTo(ChunkAppender.MaxSamples));
+        }
+
+        ChunkNode.SetNext(list.At(closed), 0, open);
+
+        Assert.That(ReadColumns(memtable, 0, TimeRange.All), Has.Count.EqualTo(ChunkAppender.MaxSamples + 1));
+        memtable.Release();
+    }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_inOrder")]
+    private static extern ref ChunkLane InOrderLaneOf(ShardMemtable memtable);
 
     private static List<ChunkSlice> Collect(ShardMemtable memtable, uint slot)
     {
