@@ -84,7 +84,9 @@ internal sealed class KeyTable : ICacheGeneration
             return false;
         }
 
-        KeyDigest expected = MemoryMarshal.Read<KeyDigest>(KeyAt(next, out payload));
+        ReadOnlySpan<byte> digest = KeyAt(next, out payload);
+        CpuCache.Prefetch(in digest[0], PrefetchBytes); // as in TryMatchWhole
+        KeyDigest expected = MemoryMarshal.Read<KeyDigest>(digest);
         keyLength = expected.KeyLength;
         if (keyLength >= text.Length || text[keyLength] != stop || KeyDigest.Of(text[..keyLength], scope) != expected)
         {

@@ -155,7 +155,7 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
             long position = batch.Shards[i].LogPosition;
             if (position > 0)
             {
-                waits.Add(shards[i].WaitAsync(position, durability, cancellationToken).AsTask());
+                waits.Add(shards[i].WaitAsync(position, durability, CancellationToken.None).AsTask());
             }
         }
 
@@ -164,7 +164,7 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
             return ValueTask.CompletedTask;
         }
 
-        Task done = WriteTraces.OfWal(Task.WhenAll(waits), durability);
+        Task done = WriteTraces.OfWal(WaitAllAsync(waits).WaitAsync(cancellationToken), durability);
         return new ValueTask(Replicas is { } replicas ? WaitAsync(done, replicas, cancellationToken) : done);
     }
 
@@ -188,6 +188,17 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
     public void EndWrite() => Interlocked.Decrement(ref _writesInFlight);
 
     private int ShardOf(ReadOnlySpan<byte> canonicalLabels) => SeriesPlacement.ShardOf(SeriesPlacement.VirtualShardOf(canonicalLabels), shards.Length);
+
+    // Each wait that completes while it has a continuation wakes a thread. The one that started last usually ends last, so it is awaited first.
+    private static async Task WaitAllAsync(List<Task> waits)
+    {
+        for (int i = waits.Count - 1; i >= 0; i--)
+        {
+            await waits[i].ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await Task.WhenAll(waits).ConfigureAwait(false);
+    }
 
     private static async Task WaitAsync(Task written, IWriteQuorum replicas, CancellationToken cancellationToken)
     {
