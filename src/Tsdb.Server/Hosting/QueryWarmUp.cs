@@ -24,13 +24,13 @@ internal sealed class QueryWarmUp : IAsyncDisposable
     private const long EndMs = 1_000_000_000;
     private const int Series = 48;
     private const int Samples = 250; // more than a chunk holds
-    private const int Hosts = 1000; // one series each
-    private const int SamplesOfHost = 50;
     private const int FewSteps = 20;
     private const int DashboardSteps = 180;
     private const int ManySteps = 900; // enough for parallel evaluation and serialization
+    private const string Refreshed = "max_over_time(sum by (job) (m)[5m:1m])"; // takes its steps and those of its subquery from the result cache
 
     private readonly CancellationTokenSource _stopping = new(); // needs no disposal: it has no timer or wait handle
+    private readonly FragmentCache _fragments = new(maxBytes: 1 << 20);
     private readonly QueryOptions _options;
     private readonly IFileSystem _files;
     private readonly TimeProvider _time;
@@ -71,7 +71,7 @@ internal sealed class QueryWarmUp : IAsyncDisposable
         await WhenDone.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private static async Task RunQueryAsync(
+    private async Task RunQueryAsync(
         QueryGate gate, string query, long startMs, long stepMs, Func<QueryParameters, RunningQuery, QueryResult> evaluate, CancellationToken stop)
     {
         var context = new DefaultHttpContext();
@@ -87,7 +87,7 @@ internal sealed class QueryWarmUp : IAsyncDisposable
             {
                 using (result)
                 {
-                    await QueryResultWriter.WriteAsync(context, result, QueryRequest.WantsStatistics(parameters), running);
+                    await QueryResultWriter.WriteAsync(context, result, QueryRequest.WantsStatistics(parameters), running, _fragments);
                 }
             },
             wanted.Timeout,
@@ -98,7 +98,6 @@ internal sealed class QueryWarmUp : IAsyncDisposable
     {
         // One sample in 10 arrives late, to exercise the merge on read.
         int[] order = [.. Enumerable.Range(0, Samples).OrderBy(sample => sample % 10 == 5)];
-        int[] orderOfHost = Array.FindAll(order, sample => sample < SamplesOfHost);
         var series = new StandaloneSeries();
         for (int i = 0; i < Series; i++)
         {
@@ -108,15 +107,6 @@ internal sealed class QueryWarmUp : IAsyncDisposable
                 // Integers and fractions, counters and gauges: each has its own code path.
                 int value = i % 3 == 0 ? sample : sample * 7 % 100;
                 series.Add(labels, Timestamps.FromMilliseconds(EndMs - ((Samples - sample) * 5_000L)), i % 8 < 6 ? value : value + 0.25);
-            }
-        }
-
-        for (int i = 0; i < Hosts; i++)
-        {
-            LabelSet labels = LabelSet.OfMetric("hosts", ("pod", $"{i}"));
-            foreach (int sample in orderOfHost)
-            {
-                series.Add(labels, Timestamps.FromMilliseconds(EndMs - ((SamplesOfHost - sample) * 5_000L)), (i + sample) % 100);
             }
         }
 
@@ -132,12 +122,11 @@ internal sealed class QueryWarmUp : IAsyncDisposable
         var recorder = new QueryRecorder(_options, metrics, log, NullLogger<QueryRecorder>.Instance);
         using var gate = new QueryGate(_options, active, recorder, _time, new ThreadClock());
         using StandaloneSeries series = CreateSeries();
-        var engine = new QueryEngine(series, _options.ToEngineOptions(memory), _time);
+        var engine = new QueryEngine(new UnchangingSource(series), _options.ToEngineOptions(memory), _time);
         await RangeAsync(gate, engine, "m", ManySteps);
         await RangeAsync(gate, engine, "sum by (job) (rate(m[1m]))", ManySteps);
-
-        // Per-series code is recompiled after several hundred calls. Trigger that here, not in the first large query. This also fills the column buffer pool.
-        await RangeAsync(gate, engine, "max by (pod) (max_over_time(hosts[1m])) > 90", DashboardSteps);
+        await RangeAsync(gate, engine, Refreshed, DashboardSteps, stepsBack: 1);
+        await RangeAsync(gate, engine, Refreshed, DashboardSteps);
         foreach (string query in Queries)
         {
             await RangeAsync(gate, engine, query, FewSteps);
@@ -145,10 +134,10 @@ internal sealed class QueryWarmUp : IAsyncDisposable
         }
     }
 
-    private Task RangeAsync(QueryGate gate, QueryEngine engine, string query, int steps)
+    private Task RangeAsync(QueryGate gate, QueryEngine engine, string query, int steps, int stepsBack = 0)
     {
-        long stepMs = Samples * 5_000L / steps, startMs = EndMs - ((steps - 1) * stepMs);
+        long stepMs = Samples * 5_000L / steps, endMs = EndMs - (stepsBack * stepMs), startMs = endMs - ((steps - 1) * stepMs);
         return RunQueryAsync(
-            gate, query, startMs, stepMs, (parameters, running) => engine.Range(query, startMs, EndMs, stepMs, parameters, running.Stop), _stopping.Token);
+            gate, query, startMs, stepMs, (parameters, running) => engine.Range(query, startMs, endMs, stepMs, parameters, running.Stop), _stopping.Token);
     }
 }

@@ -25,7 +25,6 @@ public sealed partial class ServerProcess : IAsyncDisposable
 
         // An unpublished server is not ReadyToRun, so the runtime's default tiering halves the CPU time of its startup.
         start.Environment.TryAdd("DOTNET_TC_QuickJit", "1");
-        start.Environment.TryAdd("DOTNET_TC_CallCountingDelayMs", "0x64");
         if (environment?.ProgramDirectory is null && Environment.GetEnvironmentVariable("TSDB_SERVER_DIR") is not { Length: > 0 })
         {
             start.Environment.TryAdd("TSDB__Query__WarmUp", "false"); // the warm-up compiles the whole query engine, and a test needs little of it
