@@ -43,6 +43,25 @@ public sealed class TenantTests
     public async Task CloseAsync() => await _db.DisposeAsync();
 
     [Test]
+    public async Task Query_AggregationByLabels_GroupsTheTenantsOwnSeries([Values] bool isCompacted)
+    {
+        foreach (TenantId tenant in new[] { TenantId.Default, First, Second })
+        {
+            for (int i = 0; i < 4; i++)
+            {
+                _db.ForTenant(tenant).Write(LabelSet.OfMetric("m", ("host", $"{i}"), ("zone", $"{i % 2}")), Now, tenant == Second ? i : 100);
+            }
+        }
+
+        await (isCompacted ? _db.CompactAsync() : Task.CompletedTask);
+        using QueryResult result = _db.ForTenant(Second).Query("sum by (__name__, zone, absent) (m)", Now.ToUnixTimeMilliseconds());
+
+        Assert.That(
+            result.Series.Select(series => (series.Labels, series.Single().Value)),
+            Is.EquivalentTo(new[] { (LabelSet.OfMetric("m", ("zone", "0")), 2.0), (LabelSet.OfMetric("m", ("zone", "1")), 4.0) }));
+    }
+
+    [Test]
     public async Task RandomOperations_EachTenantMatchesDedicatedDatabase([Range(1, 4)] int seed)
     {
         var random = new Random(seed);
