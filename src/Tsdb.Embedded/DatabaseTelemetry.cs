@@ -29,7 +29,7 @@ internal sealed class DatabaseTelemetry : IDisposable
     {
         Meter.CreateObservableCounter("query_cache_hits", () => queries.CacheStatistics.Hits, description: "Range queries that reused cached steps.");
         Meter.CreateObservableCounter("query_cache_misses", () => queries.CacheStatistics.Misses, description: "Large range queries evaluated in full.");
-        Meter.CreateObservableGauge("query_cache", () => queries.CacheStatistics.HeldBytes, "By", "Memory held by cached results of range queries.");
+        Meter.CreateObservableGauge("query_cache", () => queries.CacheStatistics.HeldBytes, "By", "Memory held by cached results of queries and subqueries.");
     }
 
     /// <summary>Evaluates a query, recording its duration and a trace span.</summary>
