@@ -35,7 +35,7 @@ public sealed record QueryParameters
     /// </summary>
     public Action<CancellationToken>? GiveWay { get; init; }
 
-    /// <summary>True to evaluate every step of a range query, without reading or filling the result cache.</summary>
+    /// <summary>True to evaluate every step of a range query or subquery, without reading or filling the result cache.</summary>
     public bool BypassCache { get; init; }
 
     /// <summary>Whether the result includes the plan, and whether the query is executed.</summary>

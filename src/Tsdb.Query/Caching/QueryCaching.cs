@@ -1,3 +1,4 @@
+using Tsdb.Model.Errors;
 using Tsdb.Model.Reading;
 using Tsdb.Query.Analysis;
 using Tsdb.Query.Evaluation;
@@ -50,7 +51,7 @@ internal sealed record QueryCaching(ResultCache Cache, ISourceChanges Changes, E
     /// <remarks>Only aggregated series are cached. Others are streamed, because all of them together may not fit in memory.</remarks>
     public VectorOperator? Plan(QueryContext context, Expression inner, StepGrid grid) =>
         IsCacheable(grid) && IsAggregated(inner) && StepReach.IsIndependentOfQuery(inner) && !TreeWalk.SelfAndDescendants(Query).Any(UsesSeriesOrder)
-            ? new ResultOperator(context, grid, () => ExecuteSubquery(context, inner, grid))
+            ? new ResultOperator(context, grid, () => TryExecuteSubquery(context, inner, grid), () => new QueryPlanner(context, null).Vector(inner, grid))
             : null;
 
     private static bool IsCacheable(StepGrid grid) => grid is { Count: > 2, Start.FractionNs: 0, Step.FractionNs: 0 };
@@ -63,12 +64,19 @@ internal sealed record QueryCaching(ResultCache Cache, ISourceChanges Changes, E
         node is Aggregate { Operator: AggregateOperator.TopK or AggregateOperator.BottomK or AggregateOperator.LimitK }
         || (node is Call call && FunctionTable.Of(call).Name.StartsWith("sort", StringComparison.Ordinal));
 
-    private QueryResult ExecuteSubquery(QueryContext outer, Expression inner, StepGrid grid)
+    private QueryResult? TryExecuteSubquery(QueryContext outer, Expression inner, StepGrid grid)
     {
         QueryContext own = outer with { Statistics = new QueryStatistics(), Annotations = new AnnotationCollector() };
-        QueryResult result = OnSteps(own, grid, part => new CachedRun(this, part, CacheKey.Of(part, inner.Span), limit: 0).Execute(inner));
-        outer.Statistics.MoveFrom(own.Statistics);
-        outer.Annotations.MoveFrom(own.Annotations);
-        return result;
+        try
+        {
+            QueryResult result = OnSteps(own, grid, part => new CachedRun(this, part, CacheKey.Of(part, inner.Span), limit: 0).Execute(inner));
+            outer.Statistics.MoveFrom(own.Statistics);
+            outer.Annotations.MoveFrom(own.Annotations);
+            return result;
+        }
+        catch (LimitExceededException)
+        {
+            return null; // a whole result may exceed limits that streaming does not
+        }
     }
 }

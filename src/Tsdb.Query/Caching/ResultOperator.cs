@@ -7,16 +7,24 @@ namespace Tsdb.Query.Caching;
 /// <summary>Yields the series of a range query's result.</summary>
 /// <param name="context">The query.</param>
 /// <param name="grid">The steps of the result.</param>
-/// <param name="evaluate">Returns the result, which the operator then owns. Called for the first series.</param>
-internal sealed class ResultOperator(QueryContext context, StepGrid grid, Func<QueryResult> evaluate) : VectorOperator(context, grid)
+/// <param name="evaluate">Returns the result, which the operator then owns, or null if it is not available. Called for the first series.</param>
+/// <param name="stream">Plans an operator with the same series, which is used without a result.</param>
+internal sealed class ResultOperator(QueryContext context, StepGrid grid, Func<QueryResult?> evaluate, Func<VectorOperator> stream)
+    : VectorOperator(context, grid)
 {
     private QueryResult? _result;
+    private VectorOperator? _streamed;
     private int _next;
 
     /// <inheritdoc/>
     public override bool MoveNext(EvaluatedSeries series)
     {
-        _result ??= evaluate();
+        _result ??= _streamed is null ? evaluate() : null;
+        if (_result is null)
+        {
+            return (_streamed ??= stream()).MoveNext(series);
+        }
+
         if (_next == _result.Series.Count)
         {
             return false;
@@ -30,5 +38,9 @@ internal sealed class ResultOperator(QueryContext context, StepGrid grid, Func<Q
     }
 
     /// <inheritdoc/>
-    public override void Dispose() => _result?.Dispose();
+    public override void Dispose()
+    {
+        _result?.Dispose();
+        _streamed?.Dispose();
+    }
 }

@@ -73,6 +73,37 @@ public sealed class ResultCacheTests
         }
     }
 
+    [Test]
+    public void Instant_SubqueryNearTheSampleLimit_SucceedsWheneverItDoesUncached()
+    {
+        var outcomes = new HashSet<bool>();
+        for (long maxSamples = 500; maxSamples < 200_000; maxSamples += maxSamples / 4)
+        {
+            var queries = new CachedQueries(_harness.Engine, maxSamples: maxSamples);
+            string? uncached = Evaluate(queries, new QueryParameters { BypassCache = true });
+            outcomes.Add(uncached is null);
+            if (uncached is not null)
+            {
+                Assert.That(Evaluate(queries, QueryParameters.Default), Is.EqualTo(uncached), $"at a limit of {maxSamples}");
+            }
+        }
+
+        Assert.That(outcomes, Has.Count.EqualTo(2), "the limits include the query's need");
+
+        static string? Evaluate(CachedQueries queries, QueryParameters parameters)
+        {
+            try
+            {
+                using QueryResult result = queries.Engine.Instant("max(max_over_time(sum by (host) (m)[2h:10s]))", Steps * StepMs, parameters);
+                return $"{result.Series.Single().Single().Value:R}";
+            }
+            catch (LimitExceededException)
+            {
+                return null;
+            }
+        }
+    }
+
     [TestCase("max_over_time(m[2h:10s])")] // not aggregated
     [TestCase("max_over_time((sum(m) + on () group_right m)[2h:10s])")]
     [TestCase("max_over_time(sum(m @ end())[2h:10s])")]
