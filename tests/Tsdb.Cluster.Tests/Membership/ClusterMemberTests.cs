@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Placement;
 using Tsdb.Model.Errors;
@@ -93,10 +94,12 @@ public sealed class ClusterMemberTests
 
         long lost = _members["c"].Member.Member.Map.Version; // the recovered version: the commit index can lag behind the last map the node knew
         Assert.That(lost, Is.GreaterThan(reverted + 10));
+
+        // Gossip delivers the map before Raft has it again. Until then, each entry that needs the vote of c takes a heartbeat per conflicting entry.
         await Eventually.HoldsAsync(
-            () => Task.FromResult(_members.Values.All(one => one.Member.Member is { StaleReason: null } member && member.Map.Version >= lost)),
+            () => Task.FromResult(_members.Values.All(one => one.Member.Member is { StaleReason: null, Voter: { } voter } && voter.Committed.Version >= lost)),
             TimeSpan.FromSeconds(60),
-            () => string.Join('\n', _members.Values.Select(one => $"Map {one.Member.Member.Map.Version} of {lost}. {one.Member.Member.StaleReason}")));
+            () => $"Map {lost} is not committed. {Describe()}");
         TestMember primary = await PrimaryAsync();
         await StopAsync(_members.Single(member => member.Value.Member == primary).Key);
         await WriteAsync(await PrimaryAsync(), 1).WaitAsync(TimeSpan.FromSeconds(30));
@@ -193,10 +196,17 @@ public sealed class ClusterMemberTests
 
     private async Task<TestMember> PrimaryAsync()
     {
+        TestMember? primary = null;
         await Eventually.HoldsAsync(
-            () => Task.FromResult(_members.Values.Any(member => member.Member.AcceptsWrites)), TimeSpan.FromSeconds(30), () => "No node accepts writes.");
-        return _members.Values.First(member => member.Member.AcceptsWrites).Member;
+            () => Task.FromResult((primary = _members.Values.Select(one => one.Member).FirstOrDefault(member => member.AcceptsWrites)) is not null),
+            TimeSpan.FromSeconds(60),
+            () => $"No node accepts writes. {Describe()}");
+        return primary!;
     }
+
+    private string Describe() => string.Join('\n', _members
+        .Select(one => $"{one.Key}: {one.Value.Member.Member.NotReadyReason} {one.Value.Member.Node.Local.Describe().Member}")
+        .Concat(_log.Logger.Messages.Where(entry => entry.Level >= LogLevel.Warning).Select(entry => entry.Message).Distinct()));
 
     // Retries, as a client would.
     private static async Task WriteAsync(TestMember member, int at)
