@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace Tsdb.Encoding.Bits;
 
@@ -39,6 +40,7 @@ public static class Varint
     public static int WriteZigZag(Span<byte> destination, long value) => Write(destination, ZigZag.Encode(value));
 
     /// <summary>Reads the integer at <paramref name="position"/> and advances the position. Returns false if it is truncated or exceeds 64 bits.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool TryRead(ReadOnlySpan<byte> source, ref int position, out ulong value)
     {
         int next = position;
@@ -49,7 +51,8 @@ public static class Varint
             return true;
         }
 
-        return TryReadLong(source, ref position, out value);
+        (value, position) = ReadLong(source, next);
+        return position != next;
     }
 
     /// <summary>Reads a signed integer written by <see cref="WriteZigZag"/>; as <see cref="TryRead"/> otherwise.</summary>
@@ -93,9 +96,10 @@ public static class Varint
         return false;
     }
 
-    private static bool TryReadLong(ReadOnlySpan<byte> source, ref int position, out ulong value)
+    // Returns 0 and the same position on failure. Results are returned by value, so that the caller's variables can stay in registers.
+    private static (ulong Value, int End) ReadLong(ReadOnlySpan<byte> source, int position)
     {
-        value = 0;
+        ulong value = 0;
         int next = position;
         for (int shift = 0; shift < 64 && (uint)next < (uint)source.Length; shift += 7)
         {
@@ -108,12 +112,10 @@ public static class Varint
             value |= (ulong)(b & 0x7F) << shift;
             if (b < More)
             {
-                position = next;
-                return true;
+                return (value, next);
             }
         }
 
-        value = 0;
-        return false;
+        return (0, position);
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Encoding;
 using Tsdb.Storage.Blocks.Format;
 
@@ -17,6 +18,7 @@ internal ref struct ChunkEntryReader
     private long _offsetBytes;
 
     /// <summary>The cursor must be at the row's first frame offset.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ChunkEntryReader(TimestampColumns columns, SectionCursor cursor, int ordinal, int count)
     {
         _columns = columns;
@@ -31,6 +33,7 @@ internal ref struct ChunkEntryReader
     /// <summary>Reads the next entry; false when there are no more.</summary>
     /// <param name="entry">The entry.</param>
     /// <param name="withStatistics">False to skip the statistics, which dominate decoding time.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryRead(out ChunkEntry entry, bool withStatistics = true)
     {
         if (_left == 0)
@@ -61,7 +64,9 @@ internal ref struct ChunkEntryReader
         };
         if (hasStatistics && !withStatistics && _left > 1)
         {
-            ChunkStatisticsCodec.Skip(ref _cursor);
+            SectionCursor rest = _cursor; // a reference to the field would keep the whole reader out of registers
+            ChunkStatisticsCodec.Skip(ref rest);
+            _cursor = rest;
         }
 
         _column = (int)column;

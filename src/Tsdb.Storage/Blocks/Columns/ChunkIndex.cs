@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Writing.Columns;
 
@@ -36,13 +37,19 @@ internal sealed class ChunkIndex
     public int ChunkCount { get; }
 
     /// <summary>Returns a reader over the chunks of a row, which must be less than <see cref="RowCount"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ChunkEntryReader EntriesOf(int row)
     {
-        int checkpointOffset = CheckpointsOffset + (row / _checkpointInterval * CheckpointBytes);
+        (int position, int ordinal, int count) = Find(row);
+        return new ChunkEntryReader(_columns, new SectionCursor(_section, position), ordinal, count);
+    }
+
+    private (int Position, int Ordinal, int Count) Find(int row)
+    {
+        (int checkpoint, int skipped) = Math.DivRem(row, _checkpointInterval);
+        int checkpointOffset = CheckpointsOffset + (checkpoint * CheckpointBytes);
         SectionCursor cursor = _section.CursorAt(_section.UInt32At(checkpointOffset));
         long ordinal = _section.UInt32At(checkpointOffset + sizeof(uint));
-        int skipped = row % _checkpointInterval;
-        cursor.ReadBytes(SkipShortRows(_section.Bytes[cursor.Position..], ref skipped, ref ordinal));
         for (; skipped > 0; skipped--)
         {
             int lengthBytes = cursor.ReadCount(cursor.Remaining);
@@ -54,26 +61,6 @@ internal sealed class ChunkIndex
         cursor.ReadCount(cursor.Remaining);
         int count = cursor.ReadCount(cursor.Remaining);
         cursor.Require(ordinal + count <= ChunkCount, "a series has more chunks than the block");
-        return new ChunkEntryReader(_columns, cursor, (int)ordinal, count);
-    }
-
-    // Fast path: skips rows whose length and chunk count take 1 byte each, and returns the bytes skipped. The cursor handles the rest.
-    private static int SkipShortRows(ReadOnlySpan<byte> rows, ref int skipped, ref long ordinal)
-    {
-        int position = 0, chunks = 0, left = skipped;
-        for (; left > 0 && position + 1 < rows.Length; left--)
-        {
-            (int lengthBytes, int count) = (rows[position], rows[position + 1]);
-            if (lengthBytes >= 0x80 || count >= lengthBytes)
-            {
-                break;
-            }
-
-            chunks += count;
-            position += 1 + lengthBytes;
-        }
-
-        (skipped, ordinal) = (left, ordinal + chunks);
-        return position;
+        return (cursor.Position, (int)ordinal, count);
     }
 }

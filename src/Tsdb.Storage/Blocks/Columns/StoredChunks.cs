@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Encoding;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
@@ -60,6 +61,7 @@ internal sealed unsafe class StoredChunks
     }
 
     /// <summary>Returns the index entries of a series' chunks, in time order.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ChunkEntryReader EntriesOf(uint row)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(row, (uint)_index.RowCount);
@@ -162,6 +164,7 @@ internal sealed unsafe class StoredChunks
         return entry.IsSealed ? _sealed?.Check(entry.ColumnNumber) : null;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Add(in ChunkEntry entry, long rank, List<ChunkSlice> into, MissingChunks? missing)
     {
         byte* frame = File.PointerTo(entry.OffsetBytes, entry.FrameBytes);
@@ -174,7 +177,7 @@ internal sealed unsafe class StoredChunks
         into.Add(entry.ToSlice(frame, LostPageStamp.Of(lostPages), rank, _sealed));
     }
 
-    private bool TryCheck(in ChunkEntry entry, long lostPages, long rank, MissingChunks? missing)
+    private bool TryCheck(ChunkEntry entry, long lostPages, long rank, MissingChunks? missing)
     {
         if (Check(entry) is not { } corruption)
         {

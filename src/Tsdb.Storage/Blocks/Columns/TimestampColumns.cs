@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Writing.Columns;
 
@@ -28,6 +29,7 @@ internal sealed class TimestampColumns
     public int Count { get; }
 
     /// <summary>Returns a column by its 0-based index.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public TimestampColumn At(int column)
     {
         int offset = OffsetOf(column);

@@ -1,12 +1,13 @@
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Tsdb.Model.Errors;
 
 namespace Tsdb.Storage.Blocks.Format;
 
 /// <summary>The payload of a section of a mapped file. Reads are bounds-checked; invalid data is reported as corruption.</summary>
 /// <remarks>Borrowed from the mapping. Safe for concurrent use.</remarks>
-internal readonly unsafe struct Section
+internal sealed unsafe class Section
 {
     private readonly byte* _data;
     private readonly int _lengthBytes;
@@ -29,22 +30,20 @@ internal readonly unsafe struct Section
     public int LengthBytes => _lengthBytes;
 
     /// <summary>The 4 bytes at an offset.</summary>
-    public uint UInt32At(int offset) =>
-        (uint)offset <= (uint)(_lengthBytes - sizeof(uint)) && _lengthBytes >= sizeof(uint)
-            ? BinaryPrimitives.ReadUInt32LittleEndian(new ReadOnlySpan<byte>(_data + offset, sizeof(uint)))
-            : throw Corruption(offset, "a field extends past the end of the section");
+    public uint UInt32At(int offset) => BinaryPrimitives.ReadUInt32LittleEndian(FieldAt(offset, sizeof(uint)));
 
     /// <summary>The 8 bytes at an offset.</summary>
-    public ulong UInt64At(int offset) => UInt32At(offset) | ((ulong)UInt32At(offset + sizeof(uint)) << 32);
+    public ulong UInt64At(int offset) => BinaryPrimitives.ReadUInt64LittleEndian(FieldAt(offset, sizeof(ulong)));
 
     /// <summary>Returns a cursor at an offset within the section.</summary>
-    public SectionCursor CursorAt(uint offset) =>
-        offset < (uint)_lengthBytes ? new SectionCursor(this, (int)offset) : throw Corruption(0, $"offset {offset} is past the end of the section");
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public SectionCursor CursorAt(uint offset) => offset < (uint)_lengthBytes ? new SectionCursor(this, (int)offset) : throw PastTheEnd(offset);
 
     /// <summary>Creates the exception for corruption at an offset of the payload.</summary>
     public CorruptionException Corruption(int offset, string detail) => new(_path, _offsetBytes + offset, detail);
 
     /// <summary>Throws a corruption error if a format invariant does not hold.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Require([DoesNotReturnIf(false)] bool condition, int offset, string detail)
     {
         if (!condition)
@@ -52,4 +51,11 @@ internal readonly unsafe struct Section
             throw Corruption(offset, detail);
         }
     }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private ReadOnlySpan<byte> FieldAt(int offset, int lengthBytes) => (long)(uint)offset + lengthBytes <= _lengthBytes
+        ? new ReadOnlySpan<byte>(_data + offset, lengthBytes)
+        : throw Corruption(offset, "a field extends past the end of the section");
+
+    private CorruptionException PastTheEnd(uint offset) => Corruption(0, $"offset {offset} is past the end of the section");
 }

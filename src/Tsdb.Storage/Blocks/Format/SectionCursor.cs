@@ -1,13 +1,16 @@
 using System.Buffers.Binary;
-using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Tsdb.Encoding.Bits;
+using Tsdb.Model.Errors;
 
 namespace Tsdb.Storage.Blocks.Format;
 
 /// <summary>Reads a section's payload sequentially. Reading past the end is reported as corruption.</summary>
+/// <remarks>Reads are inlined, and their slow paths are static, so that the JIT can keep a local cursor in registers.</remarks>
 internal ref struct SectionCursor
 {
+    private const string EndsWithinField = "the section ends within a field";
+
     private readonly Section _section;
     private readonly ReadOnlySpan<byte> _bytes;
     private int _position;
@@ -26,19 +29,17 @@ internal ref struct SectionCursor
     public readonly int Remaining => _bytes.Length - _position;
 
     /// <summary>Reads a byte.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public byte ReadByte() => ReadBytes(1)[0];
 
     /// <summary>Reads an IEEE-754 double, bit for bit.</summary>
     public double ReadDouble() => BinaryPrimitives.ReadDoubleLittleEndian(ReadBytes(sizeof(double)));
 
     /// <summary>Reads bytes.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ReadOnlySpan<byte> ReadBytes(int count)
     {
-        if ((uint)count > (uint)Remaining)
-        {
-            ThrowEnd();
-        }
-
+        Require((uint)count <= (uint)Remaining, EndsWithinField);
         ReadOnlySpan<byte> read = _bytes.Slice(_position, count);
         _position += count;
         return read;
@@ -46,9 +47,11 @@ internal ref struct SectionCursor
 
     /// <summary>Reads a varint.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public ulong ReadVarint() => TryReadOneByte(out int value) ? (ulong)value : ReadLongVarint();
+    public ulong ReadVarint() =>
+        Varint.TryRead(_bytes, ref _position, out ulong value) ? value : throw _section.Corruption(_position, "a varint is truncated or too long");
 
     /// <summary>Reads a zig-zag varint.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public long ReadZigZag() => ZigZag.Decode(ReadVarint());
 
     /// <summary>Reads a varint from 0 to <paramref name="max"/>, a bound that the caller derives from the section.</summary>
@@ -56,16 +59,12 @@ internal ref struct SectionCursor
     public int ReadCount(int max)
     {
         int start = _position;
-        if (TryReadOneByte(out int value) && value <= max)
-        {
-            return value;
-        }
-
-        _position = start;
-        return ReadLongCount(max);
+        ulong value = ReadVarint();
+        return max >= 0 && value <= (ulong)max ? (int)value : throw AboveMaximum(_section, start, max);
     }
 
     /// <summary>Throws a corruption error if a format invariant does not hold.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public readonly void Require(bool condition, string detail) => _section.Require(condition, _position, detail);
 
     public void SkipVarints(int count)
@@ -77,36 +76,9 @@ internal ref struct SectionCursor
         }
 
         _position = position;
-        if (count > 0)
-        {
-            ThrowEnd();
-        }
+        Require(count <= 0, EndsWithinField);
     }
 
-    // Most integers of a section take one byte; reading these is inlined into the loops over them.
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private bool TryReadOneByte(out int value)
-    {
-        int position = _position;
-        if ((uint)position < (uint)_bytes.Length && _bytes[position] < 0x80)
-        {
-            value = _bytes[position];
-            _position = position + 1;
-            return true;
-        }
-
-        value = 0;
-        return false;
-    }
-
-    private ulong ReadLongVarint() =>
-        Varint.TryRead(_bytes, ref _position, out ulong value) ? value : throw _section.Corruption(_position, "a varint is truncated or too long");
-
-    private int ReadLongCount(int max) =>
-        Varint.TryReadCount(_bytes, ref _position, max, out int value)
-            ? value
-            : throw _section.Corruption(_position, $"a count or length exceeds the maximum of {max}");
-
-    [DoesNotReturn]
-    private readonly void ThrowEnd() => throw _section.Corruption(_position, "the section ends within a field");
+    private static CorruptionException AboveMaximum(Section section, int position, int max) =>
+        section.Corruption(position, $"a count or length exceeds the maximum of {max}");
 }

@@ -80,9 +80,10 @@ internal static class PostingList
     }
 
     // Decodes at least one gap. Stops when the rows are full, the list ends, or several zero gaps in a row suggest a run.
-    private static int ReadGaps(ref SectionCursor cursor, ref PostingWalk walk, int rowCount, uint from, Span<uint> rows)
+    private static int ReadGaps(ref SectionCursor gaps, ref PostingWalk walk, int rowCount, uint from, Span<uint> rows)
     {
         const int ZerosBeforeRun = 4;
+        SectionCursor cursor = gaps; // a local stays in registers
         (uint next, int left) = (walk.Next, walk.Left);
         int count = 0;
         for (int zeros = 0; left > 0 && count < rows.Length && zeros < ZerosBeforeRun; left--)
@@ -95,6 +96,7 @@ internal static class PostingList
             next = row + 1;
         }
 
+        gaps = cursor;
         walk.Cost += walk.Left - left;
         (walk.Next, walk.Left) = (next, left);
         return count;

@@ -264,7 +264,13 @@ internal sealed class ChunkLayer : IDisposable
     /// <summary>Returns the number of ascending timestamps that are less than a bound.</summary>
     public static int LowerBound(ReadOnlySpan<long> timestampsNs, long boundNs)
     {
-        int index = timestampsNs.BinarySearch(boundNs);
-        return index < 0 ? ~index : index;
+        // Branchless: each host is scraped at other times, so the comparisons are unpredictable.
+        int low = 0;
+        for (int length = timestampsNs.Length; length > 0; length >>= 1)
+        {
+            low += (length - (length >> 1)) & -(timestampsNs[low + (length >> 1)] < boundNs ? 1 : 0);
+        }
+
+        return low;
     }
 }
