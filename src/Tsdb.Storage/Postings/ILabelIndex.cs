@@ -23,12 +23,7 @@ internal interface ILabelIndex
     /// <summary>Appends the canonical labels of a series.</summary>
     void CopyLabels(uint series, System.Buffers.IBufferWriter<byte> canonicalLabels);
 
-    /// <summary>
-    /// Returns a function like <see cref="CopyLabels"/> for the series that exist now, which may omit labels with other names; see
-    /// <see cref="Model.Reading.ISeriesCursor.LabelsWith"/>.
-    /// </summary>
-    LabelCopier CopierOf(byte[][] names) => CopyLabels;
+    /// <summary>Opens a reader of the labels of the series that exist now.</summary>
+    /// <param name="names">The wanted labels, as in <see cref="Model.Reading.ISeriesCursor.LabelsWith"/>; null for all.</param>
+    LabelReader ReadLabels(byte[][]? names) => new CopyingLabelReader(this);
 }
-
-/// <summary>Appends canonical labels of a series.</summary>
-internal delegate void LabelCopier(uint series, System.Buffers.IBufferWriter<byte> canonicalLabels);

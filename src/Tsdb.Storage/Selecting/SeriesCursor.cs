@@ -1,11 +1,9 @@
-using System.Buffers;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Columns;
 using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Chunks.Reading;
-using Tsdb.Storage.Postings;
 using Tsdb.Storage.Tiering.Reading;
 
 namespace Tsdb.Storage.Selecting;
@@ -33,12 +31,11 @@ internal sealed class SeriesCursor : ISeriesCursor
     private readonly MergedOpaqueReader _opaque = new();
     private readonly List<ChunkSlice> _chunks = [];
     private readonly List<ChunkSlice> _opaqueChunks = [];
-    private readonly ArrayBufferWriter<byte> _labels = new(512);
     private ReadAhead? _readAhead; // shared with the forks
-    private (byte[][] Names, int Source, LabelCopier Copy) _copier; // for the most recently requested names
+    private CursorLabels _allLabels;
+    private CursorLabels _someLabels;
     private int _position = -1;
     private int _prefetchedEnd; // the first position whose series has not been prefetched
-    private bool _hasLabels;
     private bool _hasOpaque; // collected for the current series
     private bool _isDisposed;
 
@@ -111,15 +108,7 @@ internal sealed class SeriesCursor : ISeriesCursor
         get
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
-            if (!_hasLabels)
-            {
-                SeriesPart head = _series[_series.Heads[_position]];
-                _labels.ResetWrittenCount();
-                _snapshot.IndexOf(head.Source).CopyLabels(head.Series, _labels);
-                _hasLabels = true;
-            }
-
-            return _labels.WrittenSpan;
+            return _allLabels.Read(_snapshot, _series[_series.Heads[_position]], names: null);
         }
     }
 
@@ -127,19 +116,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     public ReadOnlySpan<byte> LabelsWith(byte[][] names)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
-        if (!_hasLabels)
-        {
-            SeriesPart head = _series[_series.Heads[_position]];
-            _labels.ResetWrittenCount();
-            if (_copier.Names != names || _copier.Source != head.Source)
-            {
-                _copier = (names, head.Source, _snapshot.IndexOf(head.Source).CopierOf(names));
-            }
-
-            _copier.Copy(head.Series, _labels);
-        }
-
-        return _labels.WrittenSpan;
+        return _someLabels.Read(_snapshot, _series[_series.Heads[_position]], names);
     }
 
     /// <inheritdoc/>
@@ -154,11 +131,11 @@ internal sealed class SeriesCursor : ISeriesCursor
 
         if (_position + 1 >= _series.Heads.Length)
         {
+            CloseLabels(); // the next selector of the query can then borrow the same row reader
             return false;
         }
 
         _position++;
-        _hasLabels = false;
         _hasOpaque = false;
         if (_position >= _prefetchedEnd)
         {
@@ -211,6 +188,7 @@ internal sealed class SeriesCursor : ISeriesCursor
         }
 
         _isDisposed = true;
+        CloseLabels();
         if (_snapshot.TryDispose())
         {
             _readAhead?.Abandon();
@@ -224,6 +202,12 @@ internal sealed class SeriesCursor : ISeriesCursor
         _memory?.Give(_series.HeldBytes);
     }
 
+    private void CloseLabels()
+    {
+        _allLabels.Close();
+        _someLabels.Close();
+    }
+
     // The join has checked memtables and blocks. They come first, so a series whose first part is in a rollup block has only rollups.
     private bool MoveToNextWithData()
     {
@@ -231,7 +215,6 @@ internal sealed class SeriesCursor : ISeriesCursor
         {
             _cancellationToken.ThrowIfCancellationRequested();
             _position++;
-            _hasLabels = false;
             if (_series[_series.Heads[_position]].Source < _snapshot.FirstRollup)
             {
                 return true;

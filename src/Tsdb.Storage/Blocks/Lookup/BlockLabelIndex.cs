@@ -47,14 +47,14 @@ internal sealed class BlockLabelIndex : ILabelIndex
     public IPairReader ReadPairs() => new BlockPairReader(this, _file, _labels, _symbols, _rows);
 
     /// <inheritdoc/>
-    public void CopyLabels(uint series, IBufferWriter<byte> canonicalLabels) => CopyLabels(series, null, canonicalLabels);
+    public LabelReader ReadLabels(byte[][]? names) => new BlockLabelReader(this, _file, names);
 
-    /// <summary>Appends the labels of a series that have the given names, which must be sorted; all if null.</summary>
-    public void CopyLabels(uint series, byte[][]? names, IBufferWriter<byte> canonicalLabels)
+    /// <inheritdoc/>
+    public void CopyLabels(uint series, IBufferWriter<byte> canonicalLabels)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(series, (uint)_rows.Count);
         SeriesRowReader reader = TakeReader();
-        canonicalLabels.Write(names is null ? reader.Read((int)series) : reader.Read((int)series, names));
+        canonicalLabels.Write(reader.Read((int)series));
         ReturnReader(reader); // skipped on corruption: the reader's state is then invalid
     }
 

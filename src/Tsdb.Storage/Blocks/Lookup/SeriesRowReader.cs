@@ -1,5 +1,6 @@
-using Tsdb.Model.Labels;
+using System.Runtime.CompilerServices;
 using Tsdb.Storage.Blocks.Format;
+using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Blocks.Lookup;
 
@@ -11,11 +12,9 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
 {
     private readonly SymbolReader _values = new(symbols);
     private readonly PairTextCache _texts = new();
+    private readonly IncrementalLabels _labels = new();
     private uint[] _pairs = new uint[16];
-    private int[] _textEnds = new int[16];
-    private byte[] _text = new byte[256];
     private int _pairCount;
-    private int _textCount; // leading labels whose text is in _text
     private int _position; // the offset of the next row
     private int _row = -1;
     private byte[][]? _names; // the most recently requested names
@@ -24,13 +23,16 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
     /// <summary>The canonical labels of a row below the count, valid until the next call.</summary>
     public ReadOnlySpan<byte> Read(int row)
     {
-        MoveTo(row);
-        for (; _textCount < _pairCount; _textCount++)
+        _labels.Begin();
+        foreach (uint pair in ReadPairs(row))
         {
-            _textEnds[_textCount] = WriteText(_pairs[_textCount], _textCount == 0 ? 0 : _textEnds[_textCount - 1]);
+            if (!_labels.TryKeep(pair))
+            {
+                AddText(pair);
+            }
         }
 
-        return _text.AsSpan(0, _pairCount == 0 ? 0 : _textEnds[_pairCount - 1]);
+        return _labels.Text;
     }
 
     /// <summary>Returns only the labels with the given names, which must be sorted.</summary>
@@ -41,10 +43,9 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
             (_names, _pairsOfNames) = (names, PairsOf(names));
         }
 
-        MoveTo(row);
-        _textCount = 0;
-        ReadOnlySpan<uint> pairs = _pairs.AsSpan(0, _pairCount);
-        int length = 0, next = 0;
+        ReadOnlySpan<uint> pairs = ReadPairs(row);
+        _labels.Begin();
+        int next = 0;
         foreach ((uint first, uint end) in _pairsOfNames)
         {
             while (next < pairs.Length && pairs[next] < first)
@@ -52,13 +53,13 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
                 next++;
             }
 
-            if (next < pairs.Length && pairs[next] < end)
+            if (next < pairs.Length && pairs[next] < end && !_labels.TryKeep(pairs[next]))
             {
-                length = WriteText(pairs[next], length);
+                AddText(pairs[next]);
             }
         }
 
-        return _text.AsSpan(0, length);
+        return _labels.Text;
     }
 
     /// <summary>The ascending pairs of a row below the count, valid until the next call.</summary>
@@ -79,14 +80,13 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
         }
 
         int checkpoint = row / rows.CheckpointInterval;
-        bool canResume = _row >= 0 && _row < row && _row / rows.CheckpointInterval == checkpoint;
+        bool canResume = _row < row && _row >= checkpoint * rows.CheckpointInterval;
         SectionCursor cursor = canResume ? rows.CursorAt(_position) : rows.CursorAtCheckpoint(checkpoint);
         int next = canResume ? _row + 1 : checkpoint * rows.CheckpointInterval;
         _row = -1; // invalid until fully read, in case corruption interrupts the read
         if (!canResume)
         {
             _pairCount = 0;
-            _textCount = 0;
         }
 
         for (; next <= row; next++)
@@ -98,6 +98,7 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
         _position = cursor.Position;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void ReadRow(ref SectionCursor cursor)
     {
         int shared = cursor.ReadCount(_pairCount);
@@ -105,7 +106,6 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
         if (count > _pairs.Length)
         {
             Array.Resize(ref _pairs, Math.Max(count, _pairs.Length * 2));
-            Array.Resize(ref _textEnds, _pairs.Length);
         }
 
         Span<uint> pairs = _pairs.AsSpan(0, count);
@@ -120,38 +120,17 @@ internal sealed class SeriesRowReader(SeriesRows rows, LabelsSection labels, Sym
         }
 
         _pairCount = count;
-        _textCount = Math.Min(_textCount, shared);
     }
 
-    // Returns the end offset of the text.
-    private int WriteText(uint pair, int start)
+    private void AddText(uint pair)
     {
-        ReadOnlySpan<byte> known = _texts.Find(pair);
-        if (!known.IsEmpty)
+        if (_texts.Find(pair) is { IsEmpty: false } known)
         {
-            known.CopyTo(Reserve(start, known.Length));
-            return start + known.Length;
+            _labels.Add(pair, known);
         }
-
-        ReadOnlySpan<byte> name = labels.NameAt(labels.NameOf(pair));
-        ReadOnlySpan<byte> value = _values.Read(labels.ValueSymbolOf(pair));
-        Span<byte> text = Reserve(start, name.Length + value.Length + 2);
-        name.CopyTo(text);
-        text[name.Length] = CanonicalLabels.Terminator;
-        value.CopyTo(text[(name.Length + 1)..]);
-        text[^1] = CanonicalLabels.Terminator;
-        _texts.Add(pair, text);
-        return start + text.Length;
-    }
-
-    private Span<byte> Reserve(int start, int length)
-    {
-        int end = start + length;
-        if (end > _text.Length)
+        else
         {
-            Array.Resize(ref _text, Math.Max(end, _text.Length * 2));
+            _texts.Add(pair, _labels.Add(pair, labels.NameAt(labels.NameOf(pair)), _values.Read(labels.ValueSymbolOf(pair))));
         }
-
-        return _text.AsSpan(start, length);
     }
 }

@@ -277,11 +277,7 @@ internal sealed class Block : ILabelIndex
     }
 
     /// <inheritdoc/>
-    public LabelCopier CopierOf(byte[][] names) => (series, canonicalLabels) =>
-    {
-        _labels.CopyLabels(series, names, canonicalLabels);
-        ConfirmIndex();
-    };
+    public LabelReader ReadLabels(byte[][]? names) => _labels.ReadLabels(names);
 
     /// <summary>Adds the series of a virtual shard.</summary>
     public void CopyVirtualShard(VirtualShard shard, PostingBuffer postings)

@@ -70,31 +70,6 @@ internal sealed class SeriesLabels(SeriesSymbols symbols, LabelPairTable pairs)
         canonicalLabels.Advance(written);
     }
 
-    /// <summary>Writes only the labels with the given names: symbols, in the order of their texts.</summary>
-    /// <exception cref="ArgumentException">There is no such series.</exception>
-    public void Copy(uint series, ReadOnlySpan<uint> names, IBufferWriter<byte> canonicalLabels)
-    {
-        ReadOnlySpan<byte> set = PairsOf(series);
-        for (int position = 0; position < set.Length && !names.IsEmpty;)
-        {
-            ref readonly LabelPairTable.Pair pair = ref NextPair(set, ref position);
-            for (int i = 0; i < names.Length; i++)
-            {
-                if (pair.Name == names[i])
-                {
-                    ReadOnlySpan<byte> name = symbols[pair.Name];
-                    ReadOnlySpan<byte> value = symbols[pair.Value];
-                    Span<byte> free = canonicalLabels.GetSpan(name.Length + value.Length + 2);
-                    WriteText(name, free);
-                    WriteText(value, free[(name.Length + 1)..]);
-                    canonicalLabels.Advance(name.Length + value.Length + 2);
-                    names = names[(i + 1)..];
-                    break;
-                }
-            }
-        }
-    }
-
     /// <summary>
     /// Prefetches the labels of the given series. Each level of indirection is prefetched for all series before the next, so that the cache misses overlap.
     /// </summary>

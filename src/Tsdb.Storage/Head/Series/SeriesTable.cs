@@ -242,11 +242,8 @@ internal sealed class SeriesTable : ILabelIndex
     public void CopyLabels(uint series, IBufferWriter<byte> canonicalLabels) => _labels.Copy(series, canonicalLabels);
 
     /// <inheritdoc/>
-    public LabelCopier CopierOf(byte[][] names)
-    {
-        uint[] symbols = Array.ConvertAll(names, name => _symbols.TryFind(name, out uint symbol) ? symbol : IPairReader.None);
-        return (series, canonicalLabels) => _labels.Copy(series, symbols, canonicalLabels);
-    }
+    public LabelReader ReadLabels(byte[][]? names) => new HeadLabelReader(
+        _labels, _pairs, _symbols, names is null ? null : Array.ConvertAll(names, name => _symbols.TryFind(name, out uint symbol) ? symbol : IPairReader.None));
 
     /// <inheritdoc cref="SeriesLabels.PrefetchPairs"/>
     public void PrefetchPairs(ReadOnlySpan<uint> series) => _labels.PrefetchPairs(series);
