@@ -77,6 +77,8 @@ internal sealed class GroupingOperator : VectorOperator, IMergeableAggregate
     public int Accumulate(EvaluatedSeries scratch)
     {
         _checkParameter?.Invoke();
+        var previous = new LabelBuffer();
+        Group? group = null;
         while (_input.MoveNext(scratch))
         {
             if (scratch.Column.Presence.IsEmpty)
@@ -84,8 +86,14 @@ internal sealed class GroupingOperator : VectorOperator, IMergeableAggregate
                 continue;
             }
 
-            _grouping.Project(scratch.Labels.Span, _key);
-            Group group = GroupOf(_key.Span);
+            // The input has usually omitted the other labels, and the series of a group are often adjacent.
+            if (group is null || !scratch.Labels.Span.SequenceEqual(previous.Span))
+            {
+                previous.Set(scratch.Labels.Span);
+                _grouping.Project(previous.Span, _key);
+                group = GroupOf(_key.Span);
+            }
+
             group.DropsName |= scratch.DropsName;
             if (scratch.Column.Histograms is not null && Histograms != HistogramUse.Counted)
             {

@@ -53,6 +53,6 @@ internal sealed class ColumnPool
         }
     }
 
-    // A rented array has at least 4 elements plus a header; the column is a separate object.
-    private static long BytesOf(int steps) => 64 + (Math.Max(4L, SeriesColumn.LengthFor(steps)) * sizeof(double));
+    // Includes the headers of the column and its array.
+    private static long BytesOf(int steps) => 64 + ((long)SeriesColumn.LengthFor(steps) * sizeof(double));
 }

@@ -44,7 +44,8 @@ internal sealed class BatchExchange : IThreadPoolWorkItem, IDisposable
         _seriesCount = seriesCount;
         _batchSize = batchSize;
         _batchCount = (seriesCount + batchSize - 1) / batchSize;
-        _ring = new PieceRing<SeriesBatch>([.. Enumerable.Range(0, RingPerThread * pipelines.Count).Select(_ => new SeriesBatch(budget, steps))], _batchCount);
+        SeriesBatch[] batches = [.. Enumerable.Range(0, RingPerThread * pipelines.Count).Select(_ => new SeriesBatch(budget, steps, batchSize))];
+        _ring = new PieceRing<SeriesBatch>(batches, _batchCount);
     }
 
     /// <summary>Returns the next evaluated batch, or null at the end, and recycles the previous one. Query thread only.</summary>

@@ -9,9 +9,10 @@ namespace Tsdb.Query.Parallel;
 /// <summary>Evaluates the series of one selection on several threads, when there are enough of them, and yields them in the order of the selection.</summary>
 internal sealed class ParallelOperator : VectorOperator
 {
-    private const int MaxSeriesPerBatch = 64;
+    private const int MaxSeriesPerBatch = 256;
+    private const int MinBatches = 8; // so that a helper that starts late still finds work
     private const long TypicalSampleIntervalNs = 15_000_000_000;
-    private const int PointsToFindSeries = 256; // fixed cost of locating a series' labels and chunks
+    private const int PointsToFindSeries = 1600; // fixed cost of a series, mostly cache misses on its labels and chunks
     private const int PointsPerHistogram = 16; // relative CPU and memory cost of a histogram
 
     private readonly SeriesSelection _selection;
@@ -90,8 +91,9 @@ internal sealed class ParallelOperator : VectorOperator
         double points = Grid.Count + samplesPerSeries;
         points *= points * count * PointsPerHistogram >= minPoints && StartsWithHistograms(cursor) ? PointsPerHistogram : 1;
         int pointsPerSeries = (int)Math.Min(pointsPerBatch, points);
-        int batchSize = Math.Clamp(pointsPerBatch / pointsPerSeries, 1, MaxSeriesPerBatch);
-        int threads = (long)count * (pointsPerSeries + PointsToFindSeries) < minPoints ? 1 : Math.Min(Context.Parallelism, count / batchSize);
+        int batchSize = Math.Clamp(Math.Min(pointsPerBatch / pointsPerSeries, count / MinBatches), 1, MaxSeriesPerBatch);
+        long helpers = (long)count * (pointsPerSeries + PointsToFindSeries) / Math.Max(1, minPoints);
+        int threads = (int)Math.Min(1 + helpers, Math.Min(Context.Parallelism, count / batchSize));
         if (threads < 2 || !TryShare(cursor, threads, out List<SeriesPipeline>? pipelines))
         {
             var windowed = new WindowedCursor(cursor);

@@ -1,27 +1,27 @@
 using System.Runtime.ExceptionServices;
 using Tsdb.Query.Evaluation;
 using Tsdb.Query.Evaluation.Memory;
+using Tsdb.Query.Histograms;
 using Tsdb.Query.Results;
 
 namespace Tsdb.Query.Parallel;
 
 /// <summary>Carries evaluated series from a worker to the query thread. Reused; owned by one thread at a time.</summary>
-internal sealed class SeriesBatch
+/// <remarks>Labels and columns are packed, so that few cache lines move between the cores.</remarks>
+/// <param name="budget">Is charged for the columns.</param>
+/// <param name="steps">The steps of each series.</param>
+/// <param name="capacity">The maximum number of series.</param>
+internal sealed class SeriesBatch(QueryBudget budget, int steps, int capacity)
 {
-    private readonly List<EvaluatedSeries> _series = []; // those beyond _count are spare
-    private readonly QueryBudget _budget;
-    private readonly ColumnPool _pool;
-    private readonly int _steps;
-    private long _histogramBytes; // counted against the budget
-    private int _next;
+    private const int BytesPerSeries = 256; // its entry and typical labels
 
-    /// <summary>Creates an empty batch whose columns are charged to the budget.</summary>
-    public SeriesBatch(QueryBudget budget, int steps)
-    {
-        _budget = budget;
-        _pool = new ColumnPool(budget);
-        _steps = steps;
-    }
+    private readonly int _columnLength = SeriesColumn.LengthFor(steps);
+    private readonly LabelBuffer _labels = new(initialBytes: 0);
+    private (int LabelsEnd, bool DropsName, Histogram?[]? Histograms)[] _series = []; // allocated for the first series, as is _columns
+    private double[] _columns = [];
+    private long _histogramBytes; // counted against the budget
+    private int _count;
+    private int _next;
 
     /// <summary>The current batch index; -1 before first use.</summary>
     public int Index { get; private set; } = -1;
@@ -29,14 +29,14 @@ internal sealed class SeriesBatch
     /// <summary>True when it is evaluated. Guarded by the exchange.</summary>
     public bool IsReady { get; set; }
 
-    public int Count { get; private set; }
-
     /// <summary>The exception that ended evaluation, or null.</summary>
     public ExceptionDispatchInfo? Failure { get; set; }
 
     public QueryStatistics Statistics { get; } = new();
 
     public AnnotationCollector Annotations { get; } = new();
+
+    private long HeldBytes => capacity * (BytesPerSeries + ((long)_columnLength * sizeof(double)));
 
     /// <summary>Reassigns this instance to a new, unevaluated batch.</summary>
     public void Assign(int index)
@@ -48,61 +48,71 @@ internal sealed class SeriesBatch
     /// <summary>Empties the batch.</summary>
     public void Clear()
     {
-        Count = 0;
+        _labels.Clear();
+        _series.AsSpan(0, _count).Clear();
+        _count = 0;
         _next = 0;
         Failure = null;
         ReleaseHistograms();
     }
 
-    /// <summary>A series for the evaluation to fill; <see cref="Keep"/> makes it part of the batch.</summary>
-    public EvaluatedSeries Spare()
+    /// <summary>Copies a series into the batch.</summary>
+    public void Add(EvaluatedSeries series)
     {
-        if (Count == _series.Count)
+        if (_series.Length == 0)
         {
-            _series.Add(EvaluatedSeries.Rent(_pool, _steps));
+            budget.Take((long)capacity * steps, HeldBytes);
+            (_series, _columns) = (new (int, bool, Histogram?[]?)[capacity], LargeArrays.Rent<double>(capacity * _columnLength));
         }
 
-        return _series[Count];
-    }
-
-    /// <summary>Makes the spare series part of the batch.</summary>
-    public void Keep()
-    {
-        if (_series[Count].Column.HistogramBytes is > 0 and var bytes)
+        if (series.Column.Histograms is { } histograms)
         {
-            _budget.Take(0, bytes);
+            long bytes = series.Column.HistogramBytes;
+            budget.Take(0, bytes);
             _histogramBytes += bytes;
+            _series[_count].Histograms = histograms;
         }
 
-        Count++;
+        _labels.Append(series.Labels.Span);
+        series.Column.Memory.AsSpan(0, _columnLength).CopyTo(ColumnAt(_count));
+        (_series[_count].LabelsEnd, _series[_count].DropsName) = (_labels.Span.Length, series.DropsName);
+        _count++;
     }
 
     /// <summary>Copies out the next series; false when there are no more.</summary>
     public bool TryTake(EvaluatedSeries series)
     {
-        if (_next == Count)
+        if (_next == _count)
         {
             return false;
         }
 
-        series.CopyFrom(_series[_next++]);
+        (int labelsEnd, series.DropsName, series.Column.Histograms) = _series[_next];
+        series.Labels.Set(_labels.Span[(_next == 0 ? 0 : _series[_next - 1].LabelsEnd)..labelsEnd]);
+        ColumnAt(_next++).CopyTo(series.Column.Memory);
         return true;
     }
 
-    /// <summary>Returns the columns to the pool.</summary>
+    /// <summary>Releases the memory.</summary>
     public void Return()
     {
-        _series.ForEach(series => series.Return(_pool));
-        _series.Clear();
-        _pool.Clear();
+        if (_series.Length > 0)
+        {
+            budget.Give((long)capacity * steps, HeldBytes);
+            LargeArrays.Return(_columns);
+            (_series, _columns) = ([], []);
+        }
+
         ReleaseHistograms();
     }
+
+    private Span<double> ColumnAt(int index) => _columns.AsSpan(index * _columnLength, _columnLength);
 
     private void ReleaseHistograms()
     {
         if (_histogramBytes > 0)
         {
-            _budget.Give(0, _histogramBytes);
+            budget.Give(0, _histogramBytes);
             _histogramBytes = 0;
         }
     }

@@ -12,6 +12,7 @@ internal sealed class SeriesPipeline : IDisposable
     private readonly QueryContext _context;
     private readonly WindowedCursor _cursor;
     private readonly VectorOperator _operators;
+    private EvaluatedSeries? _series; // rented by the first batch
 
     /// <summary>Builds the operators.</summary>
     /// <param name="context">The query's context; a copy is made of it.</param>
@@ -47,11 +48,12 @@ internal sealed class SeriesPipeline : IDisposable
         _cursor.SetWindow(first, count);
         try
         {
-            while (_operators.MoveNext(batch.Spare()))
+            _series ??= EvaluatedSeries.Rent(_context.Columns, _operators.Grid.Count);
+            while (_operators.MoveNext(_series))
             {
-                if (!batch.Spare().Column.Presence.IsEmpty)
+                if (!_series.Column.Presence.IsEmpty)
                 {
-                    batch.Keep();
+                    batch.Add(_series);
                 }
             }
         }
@@ -72,6 +74,7 @@ internal sealed class SeriesPipeline : IDisposable
     {
         _operators.Dispose();
         _cursor.Dispose();
+        _series?.Return(_context.Columns);
         _context.Columns.Clear();
     }
 }

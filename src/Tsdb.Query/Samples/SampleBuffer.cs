@@ -58,7 +58,11 @@ internal sealed class SampleBuffer : IDisposable
         int columns = 0;
         while (reader.MoveNext())
         {
-            _context.Budget.ThrowIfStopped();
+            if (columns > 0)
+            {
+                _context.Budget.ThrowIfStopped(); // the caller checks before each series
+            }
+
             ref readonly ColumnRun run = ref reader.Current;
             if (run.Kind != SampleKind.Float)
             {

@@ -17,6 +17,7 @@ internal sealed class InstantSelectorOperator : VectorOperator
     private readonly HistogramBuffer _histograms;
     private readonly WindowBounds _bounds;
     private readonly SelectorYield _yield;
+    private readonly bool _isSingleValue;
     private readonly long _boundsBytes;
 
     /// <summary>Creates a selector.</summary>
@@ -34,6 +35,7 @@ internal sealed class InstantSelectorOperator : VectorOperator
         context.Budget.Take(0, _boundsBytes);
         _bounds = new WindowBounds(context.Budget, windows);
         _yield = yield;
+        _isSingleValue = windows.Count == 1 && yield == SelectorYield.Values;
     }
 
     /// <summary>The selection that a selector reads; the arguments are those of the constructor.</summary>
@@ -57,8 +59,13 @@ internal sealed class InstantSelectorOperator : VectorOperator
 
         _reader.CopyLabels(series.Labels, copiesAll: _histograms.Count > 0);
         series.DropsName = _yield != SelectorYield.Values;
-        _bounds.Update(_samples);
         series.Column.Histograms = null;
+        if (_isSingleValue && _histograms.Count == 0 && TryPickLast(series.Column))
+        {
+            return true;
+        }
+
+        _bounds.Update(_samples);
         PickLatest(series.Column);
         if (_histograms.Count > 0)
         {
@@ -75,6 +82,14 @@ internal sealed class InstantSelectorOperator : VectorOperator
         _samples.Dispose();
         _histograms.Dispose();
         Context.Budget.Give(0, _boundsBytes);
+    }
+
+    // A single step needs no window bounds.
+    private bool TryPickLast(SeriesColumn column)
+    {
+        (long timestampNs, double value) = (_samples.TimestampsNs[^1], _samples.Values[^1]);
+        column.Set(0, value);
+        return timestampNs > _bounds.StartsNs[0] && timestampNs <= _bounds.EndsNs[0] && !StalenessMarker.Is(value);
     }
 
     // The first loop only copies: steps without a sample get an arbitrary value, and staleness markers are handled afterward.

@@ -10,10 +10,13 @@ namespace Tsdb.Query.Evaluation.Memory;
 internal sealed class FreeArrays<T>
     where T : unmanaged
 {
+    /// <summary>The minimum length of a pooled array. Allocating a shorter one is faster than taking the lock.</summary>
+    public const int MinLength = 1 << SmallestClass;
+
     /// <summary>The maximum length of a pooled array.</summary>
     public const int MaxLength = 1 << LargestClass;
 
-    private const int SmallestClass = 2; // 4 items: a column of one step
+    private const int SmallestClass = 4;
     private const int LargestClass = 19;
     private const long MaxBytes = 16L << 20; // total size of free arrays
 
@@ -83,7 +86,7 @@ internal sealed class FreeArrays<T>
         }
     }
 
-    private static int IndexOf(int length) => BitOperations.Log2((uint)Math.Max(length, 1 << SmallestClass) - 1) + 1 - SmallestClass;
+    private static int IndexOf(int length) => BitOperations.Log2((uint)Math.Max(length, MinLength) - 1) + 1 - SmallestClass;
 
     private static unsafe long BytesOf(int index) => (long)sizeof(T) << (index + SmallestClass);
 }
