@@ -1,3 +1,4 @@
+using System.Buffers;
 using Snappier;
 using Tsdb.Ingest.Protobuf;
 
@@ -39,19 +40,37 @@ public static class SnappyBlock
     /// <exception cref="MalformedMessageException">The block is corrupt.</exception>
     public static void Decode(ReadOnlySpan<byte> block, Span<byte> destination)
     {
+        byte[] decoded = new byte[destination.Length];
+        DecodeInto(block.ToArray(), decoded);
+        decoded.CopyTo(destination);
+    }
+
+    /// <summary>Like <see cref="Decode"/>, without an intermediate buffer.</summary>
+    internal static void DecodeInto(ReadOnlyMemory<byte> block, Memory<byte> destination)
+    {
+        // Snappier does not read beyond a declared length of 0, whose varint ends with the first zero byte.
+        if (ReadDecodedLength(block.Span) != destination.Length || (destination.IsEmpty && block.Span.IndexOf((byte)0) != block.Length - 1))
+        {
+            throw new MalformedMessageException($"The Snappy block is corrupt: it does not decode to {destination.Length} bytes.");
+        }
+
         try
         {
-            int length = Snappy.Decompress(block, destination);
-            if (length == destination.Length)
-            {
-                return;
-            }
+            Snappy.Decompress(new ReadOnlySequence<byte>(block), new ExactWriter(destination));
         }
         catch (Exception error) when (error is InvalidDataException or ArgumentException)
         {
             throw new MalformedMessageException($"The Snappy block is corrupt: {error.Message}");
         }
+    }
 
-        throw new MalformedMessageException("The Snappy block is corrupt: it decodes to fewer bytes than it declares.");
+    // Snappier requests the declared length once, and accepts any block that fits the buffer. A longer buffer would hide excess data.
+    private sealed class ExactWriter(Memory<byte> destination) : IBufferWriter<byte>
+    {
+        public void Advance(int count) => destination = destination[count..];
+
+        public Memory<byte> GetMemory(int sizeHint = 0) => destination;
+
+        public Span<byte> GetSpan(int sizeHint = 0) => destination.Span;
     }
 }

@@ -28,6 +28,14 @@ public sealed class SnappyBlockTests
     public void ReadDecodedLength_InvalidBlock_Throws(byte[] block, string reason) =>
         Assert.That(() => SnappyBlock.ReadDecodedLength(block), Throws.TypeOf<MalformedMessageException>().With.Message.Contains(reason));
 
+    [TestCase(new byte[] { 3, 3 << 2, 1, 2, 3, 4 }, TestName = "a literal beyond the declared length")]
+    [TestCase(new byte[] { 3, 2 << 2, 1, 2, 3, 0, 4 }, TestName = "a further literal")]
+    [TestCase(new byte[] { 3, 2 << 2, 1, 2, 3, 1, 1 }, TestName = "a further copy")]
+    [TestCase(new byte[] { 0, 0, 1 }, TestName = "a literal in an empty block")]
+    [TestCase(new byte[] { 3, 1 << 2, 1, 2 }, TestName = "too few bytes")]
+    public void Decode_OtherLengthThanDeclared_Throws(byte[] block) =>
+        Assert.That(() => SnappyBlock.Decode(block, new byte[block[0]]), Throws.TypeOf<MalformedMessageException>());
+
     [Test]
     public void Decode_EveryTruncationAndFlippedBit_IsDecodedOrRejected()
     {

@@ -37,7 +37,7 @@ internal sealed class MessageDecoder : IDisposable
         RequestBody.Admit(context, maxBodyBytes, limitBytes, limit);
         using PooledBytes body = await PooledBytes.ReadAsync(context, context.Request.BodyReader, maxBodyBytes)
             ?? throw new RequestTooLargeException(limitBytes, limit.Key);
-        return encoding == "zstd" ? DecodeZstd(body.Memory.Span, Rent) : DecodeSnappy(body.Memory.Span, Rent);
+        return encoding == "zstd" ? DecodeZstd(body.Memory.Span, Rent) : DecodeSnappy(body.Memory, Rent);
 
         PooledBytes Rent(long length) =>
             length <= limitBytes ? new PooledBytes((int)length, RequestMemory.Of(context)) : throw new RequestTooLargeException(limitBytes, limit.Key);
@@ -52,13 +52,14 @@ internal sealed class MessageDecoder : IDisposable
         }
     }
 
-    private static PooledBytes DecodeSnappy(ReadOnlySpan<byte> block, Func<long, PooledBytes> rent)
+    private static PooledBytes DecodeSnappy(ReadOnlyMemory<byte> block, Func<long, PooledBytes> rent)
     {
-        long length = SnappyBlock.ReadDecodedLength(block);
+        long length = SnappyBlock.ReadDecodedLength(block.Span);
         PooledBytes message = rent(length);
         try
         {
-            SnappyBlock.Decode(block, message.SetLength((int)length));
+            SnappyBlock.DecodeInto(block, message.GetMemory((int)length)[..(int)length]);
+            message.Advance((int)length);
             return message;
         }
         catch
