@@ -107,7 +107,7 @@ public sealed record StorageOptions
     public bool AllowUnlockedFolder { get; init; }
 
     /// <summary>
-    /// Whether to force a garbage collection after many series are flushed or evicted, to release their memory immediately. It pauses all threads for a time
+    /// Whether to force a garbage collection after many series are created, flushed or evicted, to release memory immediately. It pauses all threads for a time
     /// proportional to the heap size, so use it only in a dedicated process. Default false.
     /// </summary>
     public bool CollectGarbage { get; init; }

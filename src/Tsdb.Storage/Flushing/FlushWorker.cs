@@ -46,6 +46,7 @@ internal sealed class FlushWorker : IAsyncDisposable
     private Task _loop = Task.CompletedTask;
     private volatile bool _isFailing; // in the last round
     private int _seriesSinceCollection; // series flushed or evicted since the last forced collection
+    private long _seriesAtCollection; // series in memory at that collection, or at startup
 
     /// <summary>Creates a worker that is not running yet.</summary>
     /// <param name="shards">The shards to flush.</param>
@@ -69,6 +70,7 @@ internal sealed class FlushWorker : IAsyncDisposable
         ILogger log)
     {
         _shards = shards;
+        _seriesAtCollection = SeriesCount;
         _signal = signal;
         _rounds = new FlushRounds(() => signal.Release());
         _flusher = flusher;
@@ -86,6 +88,8 @@ internal sealed class FlushWorker : IAsyncDisposable
 
     /// <summary>True if the last round of flushes failed.</summary>
     public bool IsFailing => _isFailing;
+
+    private long SeriesCount => _shards.Sum(shard => (long)shard.Series.Count);
 
     /// <summary>Starts the loop.</summary>
     public void Start() => _loop = Task.Run(RunAsync);
@@ -261,9 +265,12 @@ internal sealed class FlushWorker : IAsyncDisposable
     // full memtables.
     private void CollectGarbage()
     {
-        if (_collectsGarbage && _seriesSinceCollection >= MinSeriesToCollect && !Array.Exists(_shards, shard => shard.HasPendingEviction))
+        // Growing hash tables leave garbage too. Requiring twice the series bounds the number of these collections.
+        long series = SeriesCount;
+        bool isDue = _seriesSinceCollection >= MinSeriesToCollect || series >= (2 * _seriesAtCollection) + MinSeriesToCollect;
+        if (_collectsGarbage && isDue && !Array.Exists(_shards, shard => shard.HasPendingEviction))
         {
-            _seriesSinceCollection = 0;
+            (_seriesSinceCollection, _seriesAtCollection) = (0, series);
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
             NativeHeap.Trim();
         }
