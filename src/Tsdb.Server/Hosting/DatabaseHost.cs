@@ -138,7 +138,7 @@ internal sealed partial class DatabaseHost(
             var database = new TimeSeriesDatabase(DatabaseOptions());
             _opening = database;
             await database.StartAsync(_stopping.Token);
-            await AwaitWarmUpAsync();
+            await AwaitWarmUpAsync(warmUp.WhenDone); // otherwise the first query would wait for the remaining JIT compilation
             activeQueries.OpenJournal(options.DataDirectory);
             tenants.Open(database);
             cluster.Start(database);
@@ -148,6 +148,7 @@ internal sealed partial class DatabaseHost(
             long series = database.Statistics.HeadSeries;
             LogOpened(logger, directory, seconds, series);
             _opened.SetResult();
+            await AwaitWarmUpAsync(warmUp.OptimizeAsync(_stopping.Token));
         }
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
         {
@@ -166,12 +167,11 @@ internal sealed partial class DatabaseHost(
         }
     }
 
-    // Otherwise the first query would wait for the remaining JIT compilation.
-    private async Task AwaitWarmUpAsync()
+    private async Task AwaitWarmUpAsync(Task queries)
     {
         try
         {
-            await warmUp.WhenDone.WaitAsync(_stopping.Token);
+            await queries.WaitAsync(_stopping.Token);
         }
         catch (Exception error) when (!_stopping.IsCancellationRequested)
         {

@@ -28,6 +28,13 @@ internal sealed class QueryWarmUp : IAsyncDisposable
     private const int DashboardSteps = 180;
     private const int ManySteps = 900; // enough for parallel evaluation and serialization
     private const string Refreshed = "max_over_time(sum by (job) (m)[5m:1m])"; // takes its steps and those of its subquery from the result cache
+    private const int Repetitions = 4; // a method is optimized after 2 calls, and the first repetitions may not be counted
+
+    private static readonly TimeSpan TieringDelay = TimeSpan.FromMilliseconds(250); // the runtime counts calls only after 100 to 200 ms without new code
+
+    // Nearly every query needs the code of these.
+    private static readonly string[] CommonQueries =
+        ["100 * sum by (job) (rate(m{job=\"a\", le!=\"1\", pod=~\"1.*\"}[1m]))", "m{job=\"a\", pod=\"6\"} / m{job=\"a\", pod=\"6\"} > 0"];
 
     private readonly CancellationTokenSource _stopping = new(); // needs no disposal: it has no timer or wait handle
     private readonly FragmentCache _fragments = new(maxBytes: 1 << 20);
@@ -44,7 +51,7 @@ internal sealed class QueryWarmUp : IAsyncDisposable
         _options = options with { LogFile = "", SlowLogThreshold = TimeSpan.MaxValue };
         _files = files;
         _time = time;
-        WhenDone = options.WarmUp ? Task.Run(RunAsync) : Task.CompletedTask;
+        WhenDone = options.WarmUp ? Task.Run(() => RunAsync(RunAllAsync)) : Task.CompletedTask;
     }
 
     /// <summary>Typical dashboard queries, covering the common functions, aggregations, operators and matchers.</summary>
@@ -63,6 +70,17 @@ internal sealed class QueryWarmUp : IAsyncDisposable
 
     /// <summary>Completes when all queries have run; fails if one failed.</summary>
     public Task WhenDone { get; }
+
+    /// <summary>Repeats the most common queries, so that the runtime replaces their precompiled code by optimized code. Call once the server is ready.</summary>
+    /// <param name="cancellationToken">Cancels the waits.</param>
+    public Task OptimizeAsync(CancellationToken cancellationToken) => !_options.WarmUp ? Task.CompletedTask : RunAsync(async (gate, engine) =>
+    {
+        for (int repetition = 0; repetition < Repetitions; repetition++)
+        {
+            await Task.Delay(TieringDelay, _time, cancellationToken);
+            await RunCommonAsync(gate, engine);
+        }
+    });
 
     /// <summary>Cancels the warm-up.</summary>
     public async ValueTask DisposeAsync()
@@ -113,7 +131,7 @@ internal sealed class QueryWarmUp : IAsyncDisposable
         return series;
     }
 
-    private async Task RunAsync()
+    private async Task RunAsync(Func<QueryGate, QueryEngine, Task> run)
     {
         var memory = new QueryMemory(_options.MaxTotalBytes);
         using var metrics = new QueryMetrics(memory, "WarmUp"); // a meter that is not exported
@@ -122,17 +140,33 @@ internal sealed class QueryWarmUp : IAsyncDisposable
         var recorder = new QueryRecorder(_options, metrics, log, NullLogger<QueryRecorder>.Instance);
         using var gate = new QueryGate(_options, active, recorder, _time, new ThreadClock());
         using StandaloneSeries series = CreateSeries();
-        var engine = new QueryEngine(new UnchangingSource(series), _options.ToEngineOptions(memory), _time);
+        await run(gate, new QueryEngine(new UnchangingSource(series), _options.ToEngineOptions(memory), _time));
+    }
+
+    private async Task RunAllAsync(QueryGate gate, QueryEngine engine)
+    {
         await RangeAsync(gate, engine, "m", ManySteps);
         await RangeAsync(gate, engine, "sum by (job) (rate(m[1m]))", ManySteps);
-        await RangeAsync(gate, engine, Refreshed, DashboardSteps, stepsBack: 1);
-        await RangeAsync(gate, engine, Refreshed, DashboardSteps);
+        await RunCommonAsync(gate, engine);
         foreach (string query in Queries)
         {
             await RangeAsync(gate, engine, query, FewSteps);
-            await RunQueryAsync(gate, query, EndMs, 0, (parameters, running) => engine.Instant(query, EndMs, parameters, running.Stop), _stopping.Token);
+            await InstantAsync(gate, engine, query);
         }
     }
+
+    private async Task RunCommonAsync(QueryGate gate, QueryEngine engine)
+    {
+        foreach (string query in CommonQueries.Append(Refreshed))
+        {
+            await RangeAsync(gate, engine, query, DashboardSteps, stepsBack: 1);
+            await RangeAsync(gate, engine, query, DashboardSteps);
+            await InstantAsync(gate, engine, query);
+        }
+    }
+
+    private Task InstantAsync(QueryGate gate, QueryEngine engine, string query) =>
+        RunQueryAsync(gate, query, EndMs, 0, (parameters, running) => engine.Instant(query, EndMs, parameters, running.Stop), _stopping.Token);
 
     private Task RangeAsync(QueryGate gate, QueryEngine engine, string query, int steps, int stepsBack = 0)
     {

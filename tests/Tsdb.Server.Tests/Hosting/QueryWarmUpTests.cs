@@ -15,6 +15,7 @@ public sealed class QueryWarmUpTests
         await using var warmUp = new QueryWarmUp(options, files, TimeProvider.System);
 
         await warmUp.WhenDone;
+        await warmUp.OptimizeAsync(CancellationToken.None);
 
         Assert.That(files.List("/logs"), Is.Empty);
     }
