@@ -12,7 +12,8 @@ namespace Tsdb.Query.Parallel;
 /// </remarks>
 internal sealed class BatchExchange : IThreadPoolWorkItem, IDisposable
 {
-    private const int RingPerThread = 4;
+    /// <summary>The number of batches that are buffered for each thread.</summary>
+    public const int RingPerThread = 4;
 
     private readonly object _gate = new(); // guards the fields below; pulsed when a batch is ready or a worker exits
     private readonly Stack<SeriesPipeline> _idle = new();

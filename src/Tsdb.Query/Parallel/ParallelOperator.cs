@@ -94,6 +94,11 @@ internal sealed class ParallelOperator : VectorOperator
         int batchSize = Math.Clamp(Math.Min(pointsPerBatch / pointsPerSeries, count / MinBatches), 1, MaxSeriesPerBatch);
         long helpers = (long)count * (pointsPerSeries + PointsToFindSeries) / Math.Max(1, minPoints);
         int threads = (int)Math.Min(1 + helpers, Math.Min(Context.Parallelism, count / batchSize));
+        while (threads > 1 && !CanBuffer((long)threads * BatchExchange.RingPerThread * batchSize))
+        {
+            threads--;
+        }
+
         if (threads < 2 || !TryShare(cursor, threads, out List<SeriesPipeline>? pipelines))
         {
             var windowed = new WindowedCursor(cursor);
@@ -104,6 +109,8 @@ internal sealed class ParallelOperator : VectorOperator
 
         _exchange = new BatchExchange(pipelines, Context.ScheduleWorker, Context.Budget, Grid.Count, count, batchSize);
     }
+
+    private bool CanBuffer(long seriesCount) => Context.Budget.CanSpare(seriesCount * Grid.Count, SeriesBatch.BytesOf(seriesCount, Grid.Count));
 
     // Checks only the first series, because a selection rarely mixes floats and histograms.
     private static bool StartsWithHistograms(ISeriesCursor cursor)

@@ -36,7 +36,10 @@ internal sealed class SeriesBatch(QueryBudget budget, int steps, int capacity)
 
     public AnnotationCollector Annotations { get; } = new();
 
-    private long HeldBytes => capacity * (BytesPerSeries + ((long)_columnLength * sizeof(double)));
+    private long HeldBytes => BytesOf(capacity, steps);
+
+    /// <summary>The memory that a number of series take in batches.</summary>
+    public static long BytesOf(long seriesCount, int steps) => seriesCount * (BytesPerSeries + ((long)SeriesColumn.LengthFor(steps) * sizeof(double)));
 
     /// <summary>Reassigns this instance to a new, unevaluated batch.</summary>
     public void Assign(int index)

@@ -67,11 +67,24 @@ public sealed class ParallelOperatorTests
     [Test]
     public void Range_ConsumerThatStopsEarly_LeavesNothingOpen()
     {
-        var few = new QueryEngineOptions { Parallelism = 3, MaxSamplesPerQuery = 4_000, Thresholds = new ParallelThresholds(0, 100) };
+        var few = new QueryEngineOptions { Parallelism = 3, MaxSamplesPerQuery = 8_000, Thresholds = new ParallelThresholds(0, 100) };
         Assert.That(
             () => new QueryEngine(_source, few, TimeProvider.System).Range("cpu", 0, 400_000, 10_000),
             Throws.TypeOf<Model.Errors.LimitExceededException>());
         Assert.That(_source.OpenCursors, Is.Zero);
+    }
+
+    [Test]
+    public void Range_LimitsThatOneThreadJustMeets_SucceedsWithManyThreads([Values] bool limitsBytes)
+    {
+        using QueryResult one = Engine(1).Range("sum(cpu)", 0, 400_000, 10_000);
+        QueryEngineOptions options = limitsBytes
+            ? new() { Parallelism = 4, MaxBytesPerQuery = one.Statistics.PeakBytes }
+            : new() { Parallelism = 4, MaxSamplesPerQuery = one.Statistics.PeakSamples };
+
+        using QueryResult many = new QueryEngine(_source, options, TimeProvider.System).Range("sum(cpu)", 0, 400_000, 10_000);
+
+        Assert.That(Lines(many), Is.EqualTo(Lines(one)));
     }
 
     [TestCase(1_700_000_000_000)]

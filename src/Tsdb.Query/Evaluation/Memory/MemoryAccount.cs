@@ -30,6 +30,9 @@ public sealed class MemoryAccount : IMemoryAccount, IDisposable
     /// <summary>The peak number of bytes held.</summary>
     public long PeakBytes { get; private set; }
 
+    /// <summary>The most bytes that this reader could hold if it were alone.</summary>
+    internal long MaxBytes => Math.Min(_maxBytes, _memory.MaxBytes);
+
     /// <inheritdoc/>
     public void Take(long bytes)
     {

@@ -40,6 +40,9 @@ internal sealed class QueryBudget : IMemoryAccount, IDisposable
 
     public long PeakSamples { get; private set; }
 
+    /// <summary>Returns true if a charge is at most 1/16 of what the limits leave, as required of optional buffers.</summary>
+    public bool CanSpare(long samples, long bytes) => samples <= (_maxSamples - HeldSamples) / 16 && bytes <= (_memory.MaxBytes - HeldBytes) / 16;
+
     /// <summary>Charges memory before it is allocated.</summary>
     /// <exception cref="LimitExceededException">The per-query limit would be exceeded.</exception>
     /// <exception cref="UnavailableException">The limit shared by all queries would be exceeded.</exception>
