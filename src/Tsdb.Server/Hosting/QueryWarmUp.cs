@@ -71,16 +71,11 @@ internal sealed class QueryWarmUp : IAsyncDisposable
     /// <summary>Completes when all queries have run; fails if one failed.</summary>
     public Task WhenDone { get; }
 
-    /// <summary>Repeats the most common queries, so that the runtime replaces their precompiled code by optimized code. Call once the server is ready.</summary>
+    /// <summary>Repeats the most common queries, so that the runtime optimizes their precompiled code. Call once the server is ready.</summary>
     /// <param name="cancellationToken">Cancels the waits.</param>
-    public Task OptimizeAsync(CancellationToken cancellationToken) => !_options.WarmUp ? Task.CompletedTask : RunAsync(async (gate, engine) =>
-    {
-        for (int repetition = 0; repetition < Repetitions; repetition++)
-        {
-            await Task.Delay(TieringDelay, _time, cancellationToken);
-            await RunCommonAsync(gate, engine);
-        }
-    });
+    public Task OptimizeAsync(CancellationToken cancellationToken) => _options.WarmUp && WhenDone.IsCompletedSuccessfully
+        ? RunAsync((gate, engine) => RepeatCommonAsync(gate, engine, cancellationToken))
+        : Task.CompletedTask;
 
     /// <summary>Cancels the warm-up.</summary>
     public async ValueTask DisposeAsync()
@@ -152,6 +147,15 @@ internal sealed class QueryWarmUp : IAsyncDisposable
         {
             await RangeAsync(gate, engine, query, FewSteps);
             await InstantAsync(gate, engine, query);
+        }
+    }
+
+    private async Task RepeatCommonAsync(QueryGate gate, QueryEngine engine, CancellationToken cancellationToken)
+    {
+        for (int repetition = 0; repetition < Repetitions; repetition++)
+        {
+            await Task.Delay(TieringDelay, _time, cancellationToken);
+            await RunCommonAsync(gate, engine);
         }
     }
 
