@@ -6,9 +6,9 @@ namespace Tsdb.Query.Tests.Evaluation.Memory;
 /// <summary>Arrays are rented exclusively, reused, and released when idle. Each test has its own pool, of an element type that no query uses.</summary>
 public sealed class FreeArraysTests
 {
-    [TestCase(1, 4)]
-    [TestCase(4, 4)]
-    [TestCase(5, 8)]
+    [TestCase(1, 16)]
+    [TestCase(16, 16)]
+    [TestCase(17, 32)]
     [TestCase(181, 256)]
     [TestCase(FreeArrays<short>.MaxLength, FreeArrays<short>.MaxLength)]
     public void Take_AnyLength_IsTheNextPowerOfTwo(int length, int expected) =>
