@@ -41,7 +41,7 @@ public sealed class PrometheusImportTests
         });
     }
 
-    private static async Task<List<string>> FillAsync(string path, TemporaryDirectory directory)
+    private static async Task<List<string>> FillAsync(string path, TemporaryDirectory directory, int retries = 2)
     {
         await File.WriteAllTextAsync(directory["prometheus.yml"], "storage:\n  tsdb:\n    out_of_order_time_window: 24h\n");
         int port = PeerProcess.FreePort();
@@ -54,6 +54,13 @@ public sealed class PrometheusImportTests
         try
         {
             return await FillAsync(prometheus, directory);
+        }
+        catch (Exception error) when (error is HttpRequestException or TimeoutException && retries > 0
+            && prometheus.Output.Contains("panic: expected newly cut file", StringComparison.Ordinal))
+        {
+            // Prometheus 3.5 occasionally crashes when it compacts out-of-order samples after truncating its head.
+            Directory.Delete(directory["prometheus"], recursive: true);
+            return await FillAsync(path, directory, retries - 1);
         }
         catch (HttpRequestException error)
         {
