@@ -199,7 +199,7 @@ public sealed class ClusterMemberTests
         TestMember? primary = null;
         await Eventually.HoldsAsync(
             () => Task.FromResult((primary = _members.Values.Select(one => one.Member).FirstOrDefault(member => member.AcceptsWrites)) is not null),
-            TimeSpan.FromSeconds(60),
+            TimeSpan.FromSeconds(30),
             () => $"No node accepts writes. {Describe()}");
         return primary!;
     }
