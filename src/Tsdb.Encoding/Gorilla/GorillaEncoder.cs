@@ -109,9 +109,55 @@ public static class GorillaEncoder
     /// <param name="words">The chunk's memory, the same words as at its start; those already full are not touched.</param>
     /// <param name="timestampNs">Any timestamp after the last.</param>
     /// <param name="value">Any double.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static GorillaStatus TryAppend(ref GorillaState state, Span<ulong> words, long timestampNs, double value)
     {
         Debug.Assert(timestampNs > state.LastTimestampNs, "Timestamps of a chunk strictly increase.");
+        return TryAppendRegular(ref state, words, timestampNs, value) ? GorillaStatus.Appended : TryAppendAny(ref state, words, timestampNs, value);
+    }
+
+    // Fast path for a sample that keeps the interval and the window, and whose code fits the current word. It uses a mask for whether the value changed,
+    // because a branch on that is unpredictable.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static bool TryAppendRegular(ref GorillaState state, Span<ulong> words, long timestampNs, double value)
+    {
+        const int PrefixBits = 3;
+        const long Prefix = 0b010L << (64 - PrefixBits);
+
+        long timestamp = unchecked(state.Timestamp + state.Delta);
+        if (unchecked(timestamp * GorillaUnits.NsPer(state.TimeUnit)) != timestampNs)
+        {
+            return false;
+        }
+
+        ulong xor = BitConverter.DoubleToUInt64Bits(value) ^ state.ValueBits;
+        int changed = (BitOperations.TrailingZeroCount(xor) >> 6) - 1; // all ones, or 0
+        int spareLeading = LeadingOf(xor) - state.WindowLeading;
+        int spareTrailing = BitOperations.TrailingZeroCount(xor) - (64 - state.WindowLeading - state.WindowLength);
+        if (((spareLeading | spareTrailing | (WindowHeaderBits - spareLeading - spareTrailing)) & changed) < 0)
+        {
+            return false;
+        }
+
+        int position = state.BitCount;
+        int end = position + 2 + ((1 + state.WindowLength) & changed);
+        if (end >> 6 != position >> 6 || (uint)(position >> 6) >= (uint)words.Length)
+        {
+            return false;
+        }
+
+        ulong pending = state.Pending | (((ulong)(Prefix & changed) | (xor << state.WindowLeading >> PrefixBits)) >> (position & 63));
+        state.Pending = pending;
+        state.Timestamp = timestamp;
+        state.ValueBits ^= xor;
+        state.BitCount = end;
+        Store(words, position >> 6, pending);
+        return true;
+    }
+
+    /// <summary>The general path of <see cref="TryAppend"/>.</summary>
+    internal static GorillaStatus TryAppendAny(ref GorillaState state, Span<ulong> words, long timestampNs, double value)
+    {
         if (!GorillaUnits.TryConvert(state.TimeUnit, timestampNs, out long timestamp))
         {
             return GorillaStatus.UnitTooCoarse;
@@ -185,7 +231,7 @@ public static class GorillaEncoder
             return new ValueCode(0, 1, 0, 0, windowLeading, windowLength);
         }
 
-        int leading = Math.Min(BitOperations.LeadingZeroCount(xor), MaxLeading);
+        int leading = LeadingOf(xor);
         int trailing = BitOperations.TrailingZeroCount(xor);
         int length = 64 - leading - trailing;
         int windowTrailing = 64 - windowLeading - windowLength;
@@ -199,6 +245,10 @@ public static class GorillaEncoder
         ulong control = (0b11ul << WindowHeaderBits) | ((ulong)leading << 6) | ((ulong)length & 63);
         return new ValueCode(control, 2 + WindowHeaderBits, xor >> trailing, length, leading, length);
     }
+
+    /// <summary>Returns the number of leading zeros, at most <see cref="MaxLeading"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static int LeadingOf(ulong xor) => BitOperations.LeadingZeroCount(xor | (1ul << (63 - MaxLeading)));
 
     /// <summary>Writes the low <paramref name="length"/> bits of <paramref name="bits"/> (0 to 64, the others 0) after those pending.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -30,6 +30,31 @@ public sealed class GorillaEncoderTests
         Assert.That(chunk.Payload, Is.EqualTo(before));
     }
 
+    [Test]
+    public void TryAppend_MostlyRegularSamples_WritesTheSameAsTheGeneralPath([Values] TimeUnit unit)
+    {
+        Random random = new(11);
+        for (int chunk = 0; chunk < 500; chunk++)
+        {
+            ulong[] words = new ulong[random.Next(2, 40)], expectedWords = new ulong[words.Length];
+            GorillaState state = default, expected = default;
+            long timestampNs = 0, bits = 0;
+            int width = random.Next(1, 63), shift = random.Next(65 - width);
+            GorillaEncoder.Start(ref state, words, unit, 0, 0);
+            GorillaEncoder.Start(ref expected, expectedWords, unit, 0, 0);
+            for (GorillaStatus status = GorillaStatus.Appended; status == GorillaStatus.Appended;)
+            {
+                timestampNs += (random.Next(20) == 0 ? 11 : 10) * Timestamps.NsPerSecond;
+                bits ^= random.Next(3) == 0 ? 0 : random.NextInt64(1L << width) >> random.Next(width) << shift;
+                status = GorillaEncoder.TryAppend(ref state, words, timestampNs, BitConverter.Int64BitsToDouble(bits));
+                Assert.That(status, Is.EqualTo(GorillaEncoder.TryAppendAny(ref expected, expectedWords, timestampNs, BitConverter.Int64BitsToDouble(bits))));
+            }
+
+            Assert.That(words, Is.EqualTo(expectedWords));
+            Assert.That(state, Is.EqualTo(expected));
+        }
+    }
+
     [TestCase(2, 1)]
     [TestCase(3, 1)]
     [TestCase(64, 31)]
