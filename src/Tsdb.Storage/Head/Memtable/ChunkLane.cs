@@ -60,9 +60,18 @@ internal sealed unsafe class ChunkLane
 
         for (int i = 0; i < slots.Length; i++)
         {
-            if (hot[i]->Published != 0)
+            PrefetchEnd(hot[i]);
+        }
+    }
+
+    /// <summary>Like <see cref="Fetch"/>, but only for the series that this lane has.</summary>
+    public void PrefetchEnds(ReadOnlySpan<uint> slots)
+    {
+        foreach (uint slot in slots)
+        {
+            if (Find(slot) is var hot && hot is not null)
             {
-                CpuCache.Prefetch(_arena.At(hot[i]->Piece) + new PublishedCount(hot[i]->Published).LengthBytes);
+                PrefetchEnd(hot);
             }
         }
     }
@@ -173,6 +182,15 @@ internal sealed unsafe class ChunkLane
         else
         {
             _chunks.Append(hot, slot, timestampNs, value);
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void PrefetchEnd(SeriesHot* hot)
+    {
+        if (hot->Published != 0)
+        {
+            CpuCache.Prefetch(_arena.At(hot->Piece) + new PublishedCount(hot->Published).LengthBytes);
         }
     }
 

@@ -31,6 +31,7 @@ internal sealed unsafe class SlotPages<T>(NativeArena arena)
     }
 
     /// <summary>Returns the item of a slot; null if its page is not allocated.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public T* Find(uint slot)
     {
         nint[] pages = Volatile.Read(ref _pages);

@@ -71,16 +71,13 @@ internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onEvicted
     private int WriteUnmarked(TenantId tenant, SequenceNumber sequence, SeriesTable series, ReadOnlySpan<uint> slots)
     {
         int written = 0;
-        for (int i = 0; i < slots.Length; i++)
+        for (int i = marks.CountLogged(slots); i < slots.Length; i += marks.CountLogged(slots[i..]))
         {
-            uint slot = slots[i];
-            if ((i == 0 || slot != slots[i - 1]) && marks.TryMark(slot)) // imports send the samples of a series consecutively
-            {
-                Add(slot, series);
-                _named.Add(slot);
-                written++;
-                FlushFull(tenant, sequence);
-            }
+            marks.TryMark(slots[i]);
+            Add(slots[i], series);
+            _named.Add(slots[i]);
+            written++;
+            FlushFull(tenant, sequence);
         }
 
         Flush(tenant, sequence);

@@ -39,6 +39,23 @@ internal sealed class SlotMarks
         return true;
     }
 
+    /// <summary>Returns the number of slots at the start of a span that are logged in this generation.</summary>
+    public int CountLogged(ReadOnlySpan<uint> slots)
+    {
+        uint logged = (Generation * 2) + 1;
+        uint[]?[] pages = _pages;
+        for (int i = 0; i < slots.Length; i++)
+        {
+            uint page = slots[i] >> PageBits;
+            if (page >= (uint)pages.Length || pages[page] is not { } marks || marks[slots[i] & (PageSlots - 1)] != logged)
+            {
+                return i;
+            }
+        }
+
+        return slots.Length;
+    }
+
     /// <summary>Marks a slot as used.</summary>
     public void Touch(uint slot)
     {

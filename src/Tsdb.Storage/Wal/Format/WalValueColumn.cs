@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Encoding.Bits;
 
 namespace Tsdb.Storage.Wal.Format;
@@ -22,19 +23,21 @@ internal static class WalValueColumn
     private const byte BytePlanes = 255;
     private const int MaxExponent = 6;
     private const long MaxMantissa = 1L << 53; // beyond it, adjacent integers map to the same double
+    private const double IntegerBias = 3L << 51; // adding it puts an integer of up to 51 bits in the low bits, faster than a saturating cast
 
     private static readonly double[] PowersOfTen = [1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6];
 
     /// <summary>Writes the column and returns its length.</summary>
     public static int Write(ReadOnlySpan<double> values, Span<byte> destination)
     {
-        if (AreIntegers(values))
+        int length = WriteIntegers(values, destination);
+        if (length > 0)
         {
-            return WriteIntegers(values, destination);
+            return length;
         }
 
         int exponent = CommonExponent(values);
-        int length = exponent < 0 ? 0 : WriteDecimals(values, exponent, destination);
+        length = exponent < 0 ? 0 : WriteDecimals(values, exponent, destination);
         return length > 0 ? length : WriteBytePlanes(values, destination);
     }
 
@@ -55,28 +58,20 @@ internal static class WalValueColumn
         };
     }
 
-    // The common case, and half as costly without the division that fractions need.
-    private static bool AreIntegers(ReadOnlySpan<double> values)
-    {
-        foreach (double value in values)
-        {
-            long mantissa = (long)value;
-            if (BitConverter.DoubleToInt64Bits(mantissa) != BitConverter.DoubleToInt64Bits(value) || mantissa is < -MaxMantissa or > MaxMantissa)
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
+    // The common case, and half as costly without the division that fractions need. Returns 0 unless all values are integers of up to 51 bits.
     private static int WriteIntegers(ReadOnlySpan<double> values, Span<byte> destination)
     {
         destination[0] = 0;
         int length = 1;
         foreach (double value in values)
         {
-            length = Write(destination, length, (long)value);
+            long mantissa = unchecked(BitConverter.DoubleToInt64Bits(value + IntegerBias) - BitConverter.DoubleToInt64Bits(IntegerBias));
+            if (BitConverter.DoubleToInt64Bits(mantissa) != BitConverter.DoubleToInt64Bits(value) || mantissa is < -MaxMantissa or > MaxMantissa)
+            {
+                return 0;
+            }
+
+            length = Write(destination, length, mantissa);
         }
 
         return length;
@@ -129,13 +124,17 @@ internal static class WalValueColumn
         return length;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int Write(Span<byte> destination, int length, long mantissa)
     {
         ulong folded = ZigZag.Encode(mantissa);
-        if (folded < 0x80)
+        if (folded < 1 << 14)
         {
-            destination[length] = (byte)folded;
-            return length + 1;
+            // A varint of 1 or 2 bytes, without a branch: percentages alternate between the two unpredictably.
+            ulong isLong = unchecked(0x7F - folded) >> 63;
+            destination[length] = (byte)(folded | (isLong << 7));
+            destination[length + 1] = (byte)(folded >> 7);
+            return length + 1 + (int)isLong;
         }
 
         return length + Varint.Write(destination[length..], folded);

@@ -1,3 +1,4 @@
+using Tsdb.Encoding.Bits;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Tests.Wal.Format;
@@ -37,6 +38,20 @@ internal sealed class WalPayloadTests
             (uint, long, double)[] alone = [(uint.MaxValue, long.MinValue, value)];
             (uint, long, double)[] mixed = [(0, long.MaxValue, 0.5), (uint.MaxValue, long.MinValue, value), (0, 0, 3), (1, 0, 4)];
             Assert.That((RoundTrips(alone), RoundTrips(mixed)), Is.EqualTo((true, true)), $"value {value:R}");
+        }
+    }
+
+    [Test]
+    public void Samples_IntegersAroundEachPowerOfTwo_RoundTripAsShortestVarints([Values(-1, 1)] int sign, [Values(-1, 0, 1)] int offset)
+    {
+        int otherBytes = Encode([(0, 0, 0), (1, 0, 0)]).Length - 1;
+        for (int bits = 0; bits <= 52; bits++)
+        {
+            long value = sign * ((1L << bits) + offset);
+            (uint, long, double)[] samples = [(0, 0, value), (1, 0, 0)];
+
+            Assert.That(RoundTrips(samples), Is.True, $"value {value}");
+            Assert.That(Encode(samples), Has.Length.EqualTo(otherBytes + Varint.LengthOf(ZigZag.Encode(value))), $"value {value}");
         }
     }
 
