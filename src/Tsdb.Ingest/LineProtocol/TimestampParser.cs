@@ -14,18 +14,7 @@ internal static class TimestampParser
         }
 
         int start = at;
-        ulong magnitude = 0;
-        while (text.Length - at >= 8 && IntegerText.TryParseEight(text[at..], out uint eight))
-        {
-            magnitude = unchecked((magnitude * 100_000_000) + eight);
-            at += 8;
-        }
-
-        while (at < text.Length && (uint)(text[at] - '0') <= 9)
-        {
-            magnitude = unchecked((magnitude * 10) + (uint)(text[at] - '0'));
-            at++;
-        }
+        ulong magnitude = IntegerText.TakeManyDigits(text, ref at, 0);
 
         // Up to 19 digits cannot wrap around 64 bits.
         LineFault fault = at - start is > 0 and <= 19 ? LineFault.None : IntegerText.Parse(text[start..at], out magnitude);

@@ -43,6 +43,13 @@ internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
             return true;
         }
 
+        if ((uint)(position + 1) < (uint)message.Length && message[position + 1] < 0x80) // covers the length of most nested messages
+        {
+            value = (message[position] & 0x7FUL) | ((ulong)message[position + 1] << 7);
+            Position = position + 2;
+            return true;
+        }
+
         (value, int length) = ReadLongVarint(message, position);
         Position = position + length;
         return length > 0;
@@ -133,11 +140,6 @@ internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
     {
         const int maxLength = 10;
         ReadOnlySpan<byte> rest = message[position..];
-        if (rest.Length > 1 && rest[1] < 0x80)
-        {
-            return ((rest[0] & 0x7FUL) | ((ulong)rest[1] << 7), 2); // covers the length of most nested messages
-        }
-
         int end = Math.Min(rest.Length, maxLength);
         ulong value = 0;
         for (int i = 0; i < end; i++)

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.IO.Hashing;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace Tsdb.Ingest.SeriesKeys;
@@ -20,6 +21,7 @@ internal readonly record struct KeyDigest(ulong Low, ulong High)
     public ReadOnlySpan<byte> Bytes => MemoryMarshal.AsBytes(new ReadOnlySpan<KeyDigest>(in this));
 
     /// <summary>Returns the digest of a key within a scope from <see cref="ScopeOf"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static KeyDigest Of(ReadOnlySpan<byte> key, UInt128 scope = default)
     {
         UInt128 hash = XxHash128.HashToUInt128(key, KeySeed) ^ scope;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Model.Exemplars;
 using Tsdb.Model.Histograms;
@@ -206,6 +207,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     }
 
     /// <summary>Checks that a timestamp is in range and within retention.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public SeriesFault CheckTime(long timestampMs)
     {
         if (timestampMs >= _oldestMs && timestampMs <= LatestMs)
@@ -243,6 +245,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     }
 
     /// <summary>Appends the batch if it has reached its size limit.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void AppendIfLarge()
     {
         if (Batch.Count >= limits.SamplesPerAppend || (_histogramCount > 0 && CountHistogramBytes() >= HistogramBytesPerAppend))

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Model.Placement;
 
 namespace Tsdb.Model.Writing;
@@ -33,6 +34,7 @@ public sealed class ShardColumns
     /// <summary>The WAL position at the end of the appended samples, or 0 if there are none. For engine use only.</summary>
     public long LogPosition { get; set; }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal void Add(SeriesRef series, long timestampNs, double value)
     {
         int at = Count;
