@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Buffers;
-using Snappier;
+using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Model.Files;
 using ZstdSharp;
 
@@ -115,19 +115,22 @@ internal sealed class PrometheusLogReader(IFileSystem files, DamageLog damages) 
         {
             if ((type & SnappyFlag) != 0)
             {
-                if (Snappy.GetUncompressedLength(record) > MaxRecordBytes)
+                long length = SnappyBlock.ReadDecodedLength(record);
+                if (length > MaxRecordBytes)
                 {
                     return $"a record decompresses to more than {MaxRecordBytes} bytes";
                 }
 
-                record = Snappy.DecompressToArray(record);
+                byte[] decoded = new byte[length];
+                SnappyBlock.DecodeInto(_record.WrittenMemory, decoded);
+                record = decoded;
             }
             else if ((type & ZstdFlag) != 0)
             {
                 record = _zstd.Unwrap(record, MaxRecordBytes);
             }
         }
-        catch (Exception fault) when (fault is InvalidDataException or ZstdException or ArgumentException)
+        catch (Exception fault) when (fault is MalformedMessageException or ZstdException or ArgumentException)
         {
             return "a record cannot be decompressed";
         }

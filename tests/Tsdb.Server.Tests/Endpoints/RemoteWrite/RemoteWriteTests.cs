@@ -127,6 +127,7 @@ public sealed class RemoteWriteTests
     }
 
     [TestCase("snappy", new byte[] { 5, 0 }, TestName = "corrupt Snappy block")]
+    [TestCase("snappy", new byte[] { 2, 3 << 2, 0x22, 0, 0x22, 0 }, TestName = "Snappy block with data after a valid message")]
     [TestCase("snappy", new byte[0], TestName = "no body")]
     [TestCase("zstd", new byte[] { 1, 2, 3, 4, 5 }, TestName = "invalid zstd")]
     [TestCase("snappy", new byte[] { 1, 0, 0x0A }, TestName = "corrupt protobuf")]
