@@ -48,7 +48,17 @@ internal sealed class QueryWarmUp : IAsyncDisposable
     /// <param name="time">The clock of the queries.</param>
     public QueryWarmUp(QueryOptions options, IFileSystem files, TimeProvider time)
     {
-        _options = options with { LogFile = "", SlowLogThreshold = TimeSpan.MaxValue };
+        // The configured limits are for clients' queries, and may be too low for these.
+        _options = options with
+        {
+            LogFile = "",
+            SlowLogThreshold = TimeSpan.MaxValue,
+            Timeout = TimeSpan.FromMinutes(1),
+            MaxSamples = int.MaxValue,
+            MaxBytes = int.MaxValue,
+            MaxTotalBytes = int.MaxValue,
+            MaxPointsPerSeries = ManySteps,
+        };
         _files = files;
         _time = time;
         WhenDone = options.WarmUp ? Task.Run(() => RunAsync(RunAllAsync)) : Task.CompletedTask;

@@ -21,6 +21,22 @@ public sealed class QueryWarmUpTests
     }
 
     [Test]
+    public async Task WhenDone_LowQueryLimits_Succeeds()
+    {
+        Tsdb.AspNetCore.Configuration.QueryOptions options = SettingTests.Read().Query with
+        {
+            Timeout = TimeSpan.FromMilliseconds(1),
+            MaxSamples = 10,
+            MaxBytes = 1024,
+            MaxTotalBytes = 1024,
+            MaxPointsPerSeries = 10,
+        };
+        await using var warmUp = new QueryWarmUp(options, new InMemoryFileSystem(), TimeProvider.System);
+
+        await Assert.ThatAsync(() => warmUp.WhenDone, Throws.Nothing);
+    }
+
+    [Test]
     public async Task Start_WarmUpQueries_AreNotCountedInMetrics()
     {
         await using RunningServer server = await RunningServer.StartAsync(("Query:WarmUp", "true"));
