@@ -20,6 +20,7 @@ internal sealed class SeriesBatch(QueryBudget budget, int steps, int capacity)
     private (int LabelsEnd, bool DropsName, Histogram?[]? Histograms)[] _series = []; // allocated for the first series, as is _columns
     private double[] _columns = [];
     private long _histogramBytes; // counted against the budget
+    private long _longLabelBytes; // likewise: the most by which labels have exceeded BytesPerSeries
     private int _count;
     private int _next;
 
@@ -36,7 +37,7 @@ internal sealed class SeriesBatch(QueryBudget budget, int steps, int capacity)
 
     public AnnotationCollector Annotations { get; } = new();
 
-    private long HeldBytes => BytesOf(capacity, steps);
+    private long HeldBytes => BytesOf(capacity, steps) + _longLabelBytes;
 
     /// <summary>The memory that a number of series take in batches.</summary>
     public static long BytesOf(long seriesCount, int steps) => seriesCount * (BytesPerSeries + ((long)SeriesColumn.LengthFor(steps) * sizeof(double)));
@@ -76,6 +77,13 @@ internal sealed class SeriesBatch(QueryBudget budget, int steps, int capacity)
             _series[_count].Histograms = histograms;
         }
 
+        long excess = _labels.Span.Length + series.Labels.Span.Length - ((long)capacity * BytesPerSeries) - _longLabelBytes;
+        if (excess > 0)
+        {
+            budget.Take(0, excess);
+            _longLabelBytes += excess;
+        }
+
         _labels.Append(series.Labels.Span);
         series.Column.Memory.AsSpan(0, _columnLength).CopyTo(ColumnAt(_count));
         (_series[_count].LabelsEnd, _series[_count].DropsName) = (_labels.Span.Length, series.DropsName);
@@ -103,7 +111,7 @@ internal sealed class SeriesBatch(QueryBudget budget, int steps, int capacity)
         {
             budget.Give((long)capacity * steps, HeldBytes);
             LargeArrays.Return(_columns);
-            (_series, _columns) = ([], []);
+            (_series, _columns, _longLabelBytes) = ([], [], 0);
         }
 
         ReleaseHistograms();

@@ -87,6 +87,22 @@ public sealed class ParallelOperatorTests
         Assert.That(Lines(many), Is.EqualTo(Lines(one)));
     }
 
+    [Test]
+    public void Instant_LongLabelsInBatches_CountAsQueryMemory()
+    {
+        const int LabelBytes = 10_000;
+        for (int i = 0; i < SeriesCount; i++)
+        {
+            _source.Add(LabelSet.OfMetric("long", ("path", $"{i}".PadRight(LabelBytes, 'x'))), stepMs: 10_000, [1]);
+            _source.Add(LabelSet.OfMetric("short", ("path", $"{i}")), stepMs: 10_000, [1]);
+        }
+
+        using QueryResult longLabels = Engine(2).Instant("sum without (path) (long)", 0);
+        using QueryResult shortLabels = Engine(2).Instant("sum without (path) (short)", 0);
+
+        Assert.That(longLabels.Statistics.PeakBytes, Is.GreaterThan(shortLabels.Statistics.PeakBytes + (2 * LabelBytes)));
+    }
+
     [TestCase(1_700_000_000_000)]
     [TestCase(1_700_000_000_001)]
     [TestCase(1_700_000_012_345)]
