@@ -60,18 +60,9 @@ internal sealed unsafe class ChunkLane
 
         for (int i = 0; i < slots.Length; i++)
         {
-            PrefetchEnd(hot[i]);
-        }
-    }
-
-    /// <summary>Like <see cref="Fetch"/>, but only for the series that this lane has.</summary>
-    public void PrefetchEnds(ReadOnlySpan<uint> slots)
-    {
-        foreach (uint slot in slots)
-        {
-            if (Find(slot) is var hot && hot is not null)
+            if (hot[i]->Published != 0)
             {
-                PrefetchEnd(hot);
+                CpuCache.Prefetch(_arena.At(hot[i]->Piece) + new PublishedCount(hot[i]->Published).LengthBytes);
             }
         }
     }
@@ -182,15 +173,6 @@ internal sealed unsafe class ChunkLane
         else
         {
             _chunks.Append(hot, slot, timestampNs, value);
-        }
-    }
-
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void PrefetchEnd(SeriesHot* hot)
-    {
-        if (hot->Published != 0)
-        {
-            CpuCache.Prefetch(_arena.At(hot->Piece) + new PublishedCount(hot->Published).LengthBytes);
         }
     }
 

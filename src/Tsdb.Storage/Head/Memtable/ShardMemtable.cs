@@ -113,11 +113,6 @@ internal sealed unsafe class ShardMemtable
         {
             ReadOnlySpan<uint> group = slots.Slice(start, Math.Min(GroupLength, slots.Length - start));
             _inOrder.Fetch(group, hot);
-            if (!ChunkLane.IsNewest(hot[0], timestampsNs[start]))
-            {
-                _lanes[1]?.PrefetchEnds(group); // whole requests are late
-            }
-
             for (int i = 0; i < group.Length; i++)
             {
                 long timestampNs = timestampsNs[start + i];
