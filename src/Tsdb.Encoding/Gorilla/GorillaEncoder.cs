@@ -122,7 +122,7 @@ public static class GorillaEncoder
     private static bool TryAppendRegular(ref GorillaState state, Span<ulong> words, long timestampNs, double value)
     {
         const int PrefixBits = 3;
-        const long Prefix = 0b010L << (64 - PrefixBits);
+        const long Prefix = 0b010L << (64 - PrefixBits); // 0: same interval, 10: same window; an unchanged value is just 00
 
         long timestamp = unchecked(state.Timestamp + state.Delta);
         if (unchecked(timestamp * GorillaUnits.NsPer(state.TimeUnit)) != timestampNs)
@@ -134,6 +134,8 @@ public static class GorillaEncoder
         int changed = (BitOperations.TrailingZeroCount(xor) >> 6) - 1; // all ones, or 0
         int spareLeading = LeadingOf(xor) - state.WindowLeading;
         int spareTrailing = BitOperations.TrailingZeroCount(xor) - (64 - state.WindowLeading - state.WindowLength);
+
+        // The rule of EncodeValue: the window must hold the bits, and waste no more than a new header costs.
         if (((spareLeading | spareTrailing | (WindowHeaderBits - spareLeading - spareTrailing)) & changed) < 0)
         {
             return false;
@@ -155,7 +157,7 @@ public static class GorillaEncoder
         return true;
     }
 
-    /// <summary>The general path of <see cref="TryAppend"/>.</summary>
+    /// <summary>Handles every sample. Internal so that tests can require the same bytes from the fast path.</summary>
     internal static GorillaStatus TryAppendAny(ref GorillaState state, Span<ulong> words, long timestampNs, double value)
     {
         if (!GorillaUnits.TryConvert(state.TimeUnit, timestampNs, out long timestamp))

@@ -73,7 +73,7 @@ internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onEvicted
         int written = 0;
         for (int i = marks.CountLogged(slots); i < slots.Length; i += marks.CountLogged(slots[i..]))
         {
-            marks.TryMark(slots[i]);
+            marks.TryMark(slots[i]); // always succeeds, so the next count passes this slot
             Add(slots[i], series);
             _named.Add(slots[i]);
             written++;
