@@ -27,6 +27,7 @@ using Tsdb.Storage.Snapshots;
 using Tsdb.Storage.Statistics;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Tenants;
+using Tsdb.Storage.Threads;
 using Tsdb.Storage.Tiering;
 using Tsdb.Storage.Tiering.Store;
 using Tsdb.Storage.Tombstones;
@@ -49,7 +50,11 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
     private readonly ChangeJournal _changes = new();
 
     /// <summary>Opens the directory and starts the engine.</summary>
-    public Task<StorageEngine> OpenAsync(CancellationToken cancellationToken) => Task.Run(() => Open(cancellationToken), cancellationToken);
+    public async Task<StorageEngine> OpenAsync(CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        return await DedicatedThread.RunAsync(() => Open(cancellationToken)).ConfigureAwait(false);
+    }
 
     private StorageEngine Open(CancellationToken cancellationToken)
     {

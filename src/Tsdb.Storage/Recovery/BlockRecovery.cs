@@ -1,4 +1,3 @@
-using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
@@ -24,16 +23,16 @@ internal static class BlockRecovery
         var excluded = new ExcludedBlock?[ids.Length];
         try
         {
-            Parallel.For(0, ids.Length, i => excluded[i] = TryOpen(blockFiles, ids[i], log, out opened[i]));
+            RecoveryWorkers.ForEach(ids.Length, i => excluded[i] = TryOpen(blockFiles, ids[i], log, out opened[i]), CancellationToken.None);
         }
-        catch (AggregateException failures)
+        catch
         {
             foreach (Block? block in opened)
             {
                 block?.Release();
             }
 
-            ExceptionDispatchInfo.Throw(failures.InnerExceptions[0]);
+            throw;
         }
 
         ExcludedBlock[] unreadable = [.. excluded.OfType<ExcludedBlock>()];

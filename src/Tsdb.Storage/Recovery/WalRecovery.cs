@@ -1,4 +1,3 @@
-using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Files;
 using Tsdb.Model.Samples;
@@ -88,7 +87,7 @@ internal sealed class WalRecovery(
         var results = new WalReplayResult[state.ShardCount];
         var written = new SequenceNumber[state.ShardCount]; // the last write in each checkpoint
         long sampleCount = 0;
-        ForEachShard(state.ShardCount, shard =>
+        RecoveryWorkers.ForEach(state.ShardCount, shard =>
         {
             (ShardReplayer replayer, long tailSegment) = checkpoints.Load(
                 directory.WalOf(shard),
@@ -113,19 +112,6 @@ internal sealed class WalRecovery(
 
     private WalExtent Measure(int shard, long tailSegment) =>
         WalExtent.Measure(_files, directory.WalOf(shard), FirstSegmentOf(shard), tailSegment);
-
-    // Rethrows the first error unwrapped, as a sequential replay would.
-    private static void ForEachShard(int count, Action<int> replay, CancellationToken cancellationToken)
-    {
-        try
-        {
-            Parallel.For(0, count, new ParallelOptions { CancellationToken = cancellationToken }, replay);
-        }
-        catch (AggregateException errors)
-        {
-            ExceptionDispatchInfo.Throw(errors.InnerExceptions[0]);
-        }
-    }
 
     private WalReplayResult ReplayLog(int shard, long firstSegment, ShardReplayer replayer, CancellationToken cancellationToken) => WalReplay.Run(
         _files,

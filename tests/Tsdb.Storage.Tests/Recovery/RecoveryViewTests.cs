@@ -60,6 +60,19 @@ public sealed class RecoveryViewTests
         Assert.That(() => CountSeries(view, 0, 1), Throws.InstanceOf<UnavailableException>());
     }
 
+    [Test]
+    public async Task OpenAsync_Recovery_StartsOutsideTheThreadPool()
+    {
+        InMemoryFileSystem files = await WithBlockAndLogAsync();
+        bool? isPooled = null;
+        files.BeforeCall = (_, _) => isPooled ??= Thread.CurrentThread.IsThreadPoolThread;
+
+        await using (await OpenAsync(files, new RecoveryView()))
+        {
+            Assert.That(isPooled, Is.False);
+        }
+    }
+
     // A block with a sample at 1, and a WAL with one at 1000.
     private static async Task<InMemoryFileSystem> WithBlockAndLogAsync(bool hasHistograms = false)
     {
