@@ -42,7 +42,7 @@ public sealed record StorageOptions
 
     /// <summary>
     /// The maximum uncompressed WAL bytes, over all shards, to replay after a crash. A shard checkpoints its memtable when it has written its share. 8 MiB to 8
-    /// GiB. Default: 128 MiB, or 128 bytes per series if that is more.
+    /// GiB. Default: 128 MiB, or 64 bytes per series if that is more.
     /// </summary>
     /// <remarks>May change between runs.</remarks>
     public long MaxReplayBytes
@@ -124,8 +124,8 @@ public sealed record StorageOptions
     /// <summary>The size limit of a memtable. Only the default grows with the series.</summary>
     internal SizeLimit MemtableLimit => _memtableBytes is { } bytes ? new SizeLimit(bytes) : Budget.MemtableLimit(ShardCount);
 
-    /// <summary>A shard's WAL bytes between checkpoints. Only the default grows with the series: a checkpoint then covers about 12 samples of each.</summary>
-    internal SizeLimit CheckpointInterval => new(MaxReplayBytes / ShardCount, BytesPerSeries: _maxReplayBytes is null ? 128 : 0);
+    /// <summary>A shard's WAL bytes between checkpoints. Only the default grows with the series: a checkpoint then covers about 6 samples of each.</summary>
+    internal SizeLimit CheckpointInterval => new(MaxReplayBytes / ShardCount, BytesPerSeries: _maxReplayBytes is null ? 64 : 0);
 
     /// <summary>The storage tier for old blocks; null for none.</summary>
     internal TierOptions? Tier { get; init; }

@@ -13,5 +13,5 @@ internal sealed record ShardServices(TimeProvider Time, Func<ShardMemtable> NewM
     /// The uncompressed WAL bytes after which a memtable is frozen regardless of its size, so that its WAL can be released. Many tiny writes grow the WAL much
     /// faster than the memtable.
     /// </summary>
-    public SizeLimit MaxGenerationBytes { get; } = new(4 * CheckpointBytes.MinBytes, 32 * CheckpointBytes.BytesPerSeries);
+    public SizeLimit MaxGenerationBytes { get; } = new(4 * CheckpointBytes.MinBytes, 64 * CheckpointBytes.BytesPerSeries);
 }

@@ -37,7 +37,7 @@ public sealed class MemtableBudgetTests
         StorageOptions configured = defaults with { MemtableBytes = 96L << 20, MaxReplayBytes = 128L << 20 };
 
         Assert.That((defaults.MemtableLimit.For(1000), defaults.CheckpointInterval.For(1000)), Is.EqualTo((96L << 20, 64L << 20)));
-        Assert.That((defaults.MemtableLimit.For(series), defaults.CheckpointInterval.For(series)), Is.EqualTo((512L << 20, 256L << 20)));
+        Assert.That((defaults.MemtableLimit.For(series), defaults.CheckpointInterval.For(series)), Is.EqualTo((512L << 20, 128L << 20)));
         Assert.That((configured.MemtableLimit.For(series), configured.CheckpointInterval.For(series)), Is.EqualTo((96L << 20, 64L << 20)));
     }
 
