@@ -131,7 +131,11 @@ public sealed class StandbyDivergenceTests : StandbyFixture
     [Test]
     public async Task Primary_Reverted_RecoversWritesAndDeletionsFromStandby()
     {
-        TestServer second = await StartCaughtUpAsync();
+        // The samples arrive through the WAL. After a full resync and no further write, the nodes may have no common position, and report a loss.
+        TestServer second = await StartSecondAsync();
+        await First.WriteAsync("cpu", 0, 10);
+        await second.WaitForSamplesAsync("cpu", 10);
+        await UntilAsync(() => second.Standby.StaleReason is null);
         await StopAsync(second);
         await RestartFirstAsync(() => TemporaryDirectory.Copy(Root["first"], Root["snapshot"]));
         second = await StartAsync("second", First.Address);
