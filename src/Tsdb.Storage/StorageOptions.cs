@@ -124,7 +124,7 @@ public sealed record StorageOptions
     /// <summary>The size limit of a memtable. Only the default grows with the series.</summary>
     internal SizeLimit MemtableLimit => _memtableBytes is { } bytes ? new SizeLimit(bytes) : Budget.MemtableLimit(ShardCount);
 
-    /// <summary>A shard's WAL bytes between checkpoints. Only the default grows with the series: a checkpoint then covers about 6 samples of each.</summary>
+    /// <summary>A shard's WAL bytes between checkpoints. Only the default grows with the series: a checkpoint then covers 6 or more samples of each.</summary>
     internal SizeLimit CheckpointInterval => new(MaxReplayBytes / ShardCount, BytesPerSeries: _maxReplayBytes is null ? 64 : 0);
 
     /// <summary>The storage tier for old blocks; null for none.</summary>

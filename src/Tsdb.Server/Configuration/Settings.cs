@@ -114,7 +114,7 @@ internal static class Settings
 
     public static Setting<long> StorageMaxReplayBytes { get; } = SettingTypes.Size(
         "Storage:MaxReplayBytes", StorageDefaults.MaxReplayBytes, 8L << 20, 8L << 30,
-        "Maximum WAL to replay after a crash, uncompressed. Determines how often checkpoints are written. The default grows to 64 bytes per series.");
+        "Maximum WAL to replay after a crash, uncompressed. Less means more checkpoints and flushes. The default grows to 64 bytes per series.");
 
     public static Setting<TimeSpan> StorageWalSyncInterval { get; } = SettingTypes.Duration(
         "Storage:WalSyncInterval", StorageDefaults.WalSyncInterval, TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(1),
