@@ -82,12 +82,17 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
             FindPlaceReply reply = await _primary.FindPlaceAsync(request, cancellationToken: cancellationToken).ConfigureAwait(false);
             if (reply.Had.Count > 0)
             {
-                return (term.Source, reply, age > 0 || WalMapping.IsBeyond(term.Theirs, Messages.ToPositions(reply.Had)));
+                return (term.Source, reply, age > 0 || IsAhead(term, Messages.ToPositions(reply.Had)));
             }
         }
 
         return null;
     }
+
+    // A former primary's WAL ends at the start of a segment once a flush has deleted the earlier ones, whose records the other node may lack.
+    private bool IsAhead(WalMapping term, WalPosition[] replicated) => WalMapping.FindLast(_role.Trail, term.Source) is { IsOwn: true }
+        ? !WalMapping.IsReached(term.Theirs, replicated)
+        : WalMapping.IsBeyond(term.Theirs, replicated);
 
     // Returns null if the tail is empty.
     private async Task<MergeReply?> MergeAsync(string source, CancellationToken cancellationToken)

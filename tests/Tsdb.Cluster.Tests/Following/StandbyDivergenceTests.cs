@@ -99,6 +99,34 @@ public sealed class StandbyDivergenceTests : StandbyFixture
     }
 
     [Test]
+    public async Task FormerPrimary_WholeTailWasFlushed_KeepsItsDataAndReportsIt()
+    {
+        TestServer second = await PromoteAfterAsync(() => First.WriteAsync("cpu", 10, 10));
+        await using (var unheld = await Embedded.TimeSeriesDatabase.OpenAsync(Root["first"]))
+        {
+            await unheld.CompactAsync(); // releases the WAL, as a flush does once the standby has been away for an hour
+        }
+
+        TestServer returned = await StartAsync("first", second.Address);
+        await UntilAsync(() => returned.Standby.StaleReason is null || returned.Standby.WhenRestartNeeded.IsCompleted);
+
+        Assert.That(Logged("cannot be merged, and are kept in cluster/former"), Has.Length.EqualTo(1));
+        returned = await ResyncAsync(returned, "first", second);
+        await returned.WaitForSamplesAsync("cpu", 10);
+        Assert.That(Root["first/cluster/former/MANIFEST"], Does.Exist);
+    }
+
+    [Test]
+    public async Task FormerPrimary_FlushedWithoutTail_NeedsNoResync()
+    {
+        TestServer second = await PromoteAfterAsync(async () => await First.Database.CompactAsync());
+
+        TestServer returned = await StartAsync("first", second.Address);
+
+        await AssertConvergedAsync(second, returned, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9);
+    }
+
+    [Test]
     public async Task FormerPrimary_DeletionJournalIsCorrupt_ReturnsNoSamples()
     {
         TestServer second = await PromoteAfterAsync(() => First.WriteAsync("cpu", 10, 10));
