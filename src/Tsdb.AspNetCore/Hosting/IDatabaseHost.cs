@@ -35,6 +35,9 @@ internal interface IDatabaseHost
     /// <exception cref="UnavailableException">The server is starting.</exception>
     TimeSeriesDatabase ReadableFor(HttpContext context);
 
+    /// <summary>Waits briefly if the database is still opening, before a readiness check.</summary>
+    Task WaitForOpeningAsync() => Task.CompletedTask;
+
     /// <summary>The readiness check: throws unless this node should receive requests.</summary>
     /// <exception cref="UnavailableException">The node is not ready; the message gives the reason.</exception>
     void ThrowIfNotReady();

@@ -29,6 +29,9 @@ internal sealed partial class DatabaseHost(
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
+    // A client that polls in a loop would take CPU time from the recovery it waits for. This is half the default timeout of a Kubernetes probe.
+    private static readonly TimeSpan ProbeWait = TimeSpan.FromMilliseconds(500);
+
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stopping = new(); // needs no disposal: it has no timer or wait handle
     private Task? _work; // set once, by the thread that starts the server
@@ -68,6 +71,9 @@ internal sealed partial class DatabaseHost(
     /// <summary>Returns a tenant's data in all shard groups.</summary>
     /// <param name="tenant">The tenant in the local engine.</param>
     public ITenantData DataOf(TenantStore tenant) => cluster.IsSharded ? cluster.Route(tenant, allowsPartial: false).Open.Data : tenant;
+
+    /// <inheritdoc/>
+    public async Task WaitForOpeningAsync() => await WhenReady.WaitAsync(ProbeWait).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <inheritdoc/>
     public void ThrowIfNotReady()

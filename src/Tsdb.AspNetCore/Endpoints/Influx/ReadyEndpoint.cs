@@ -19,12 +19,13 @@ internal sealed class ReadyEndpoint(IDatabaseHost host, TimeProvider time) : IEn
         .WithMetadata(RoutePolicy.Public, InfluxErrorForm.V2)
         .Documented("Influx", "Returns the readiness of the server", "InfluxDB's readiness document, with the uptime. Returns 503 whenever /-/ready does.");
 
-    private Task HandleAsync(HttpContext context)
+    private async Task HandleAsync(HttpContext context)
     {
+        await host.WaitForOpeningAsync();
         host.ThrowIfNotReady();
         TimeSpan up = time.GetUtcNow() - _start;
         var readiness = new Readiness("ready", new Rfc3339Time(_start, Decimals: 3), $"{(long)up.TotalHours}h{up.Minutes}m{up.Seconds}s");
-        return JsonOutput.RespondAsync(context, readiness, InfluxJson.Default.Readiness);
+        await JsonOutput.RespondAsync(context, readiness, InfluxJson.Default.Readiness);
     }
 }
 

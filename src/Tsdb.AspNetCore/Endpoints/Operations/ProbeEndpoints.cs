@@ -28,10 +28,11 @@ internal sealed class ProbeEndpoints(IDatabaseHost host) : IEndpoint
 
     private static Task Healthy(HttpContext context) => RespondAsync(context, "TsdbServer is healthy.\n");
 
-    private Task Ready(HttpContext context)
+    private async Task Ready(HttpContext context)
     {
+        await host.WaitForOpeningAsync();
         host.ThrowIfNotReady();
-        return RespondAsync(context, "TsdbServer is ready.\n");
+        await RespondAsync(context, "TsdbServer is ready.\n");
     }
 
     private static Task RespondAsync(HttpContext context, string text)

@@ -167,6 +167,18 @@ public sealed class OperationsTests
         }
     }
 
+    [TestCase("/-/ready")]
+    [TestCase("/ready")]
+    public async Task Ready_UnopenedDatabase_WaitsBeforeFailing(string path)
+    {
+        await using RunningServer server = await RunningServer.StartUnopenedAsync();
+        await server.GetAsync(path); // the first request is slow anyway
+        long started = TimeProvider.System.GetTimestamp();
+
+        Assert.That((await server.GetAsync(path)).Status, Is.EqualTo(503));
+        Assert.That(TimeProvider.System.GetElapsedTime(started), Is.GreaterThan(TimeSpan.FromMilliseconds(400)));
+    }
+
     private static void AssertUnavailable(Response response)
     {
         Assert.That(response.Status, Is.EqualTo(503));
