@@ -48,7 +48,7 @@ public static class TsdbBuilderExtensions
 
     /// <summary>Runs an image from a registry instead of the local one.</summary>
     /// <param name="builder">The server.</param>
-    /// <param name="image">The image, such as <c>registry.example.org/tsdb:0.3.0</c>.</param>
+    /// <param name="image">The image, such as <c>registry.example.org/tsdb:0.4.0</c>.</param>
     public static IResourceBuilder<TsdbResource> WithRegistryImage(this IResourceBuilder<TsdbResource> builder, string image) =>
         builder.WithImage(image).WithImagePullPolicy(ImagePullPolicy.Default);
 

@@ -4,6 +4,6 @@ kind: Kustomization
 namespace: tsdb # also in dnsConfig of kubernetes.yaml
 resources: [kubernetes.yaml]
 images:
-  - { name: tsdb, newName: registry.example.org/tsdb, newTag: 0.3.0 }
+  - { name: tsdb, newName: registry.example.org/tsdb, newTag: 0.4.0 }
 configMapGenerator:
   - { name: tsdb-start, files: [start.sh] }
