@@ -42,7 +42,7 @@ internal sealed record TierFile(TierAddress Address)
     public static TierFile Decode(ReadOnlySpan<byte> bytes, string path) => ChecksummedJson.Decode(bytes, path, root =>
     {
         RequireVersion(root, path);
-        return new TierFile(new TierAddress(TextOf("url")!, TextOf("endpoint"), TextOf("region")))
+        return new TierFile(TierAddress.Read(root))
         {
             Holder = TextOf("holder") is { } holder ? BlockId.Parse(holder) : null,
             Revision = root.TryGetProperty("revision"u8, out JsonElement revision) ? revision.GetInt64() : 0,
@@ -72,9 +72,7 @@ internal sealed record TierFile(TierAddress Address)
     public byte[] Encode() => ChecksummedJson.Encode(json =>
     {
         WriteVersion(json);
-        json.WriteString("url"u8, Address.Url);
-        json.WriteString("endpoint"u8, Address.Endpoint);
-        json.WriteString("region"u8, Address.Region);
+        Address.Write(json);
         json.WriteString("holder"u8, Holder?.ToString());
         json.WriteNumber("revision"u8, Revision);
         json.WriteStartArray("writers"u8);

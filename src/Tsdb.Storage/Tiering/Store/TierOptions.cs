@@ -34,9 +34,3 @@ internal sealed record TierOptions(TierAddress Address, Func<TierAddress, IObjec
     /// <summary>The node's role in its cluster; null for a single server.</summary>
     public ITierRole? Role { get; init; }
 }
-
-/// <summary>The location of a storage tier, without credentials.</summary>
-/// <param name="Url"><c>s3://bucket/prefix</c>, or a directory.</param>
-/// <param name="Endpoint">The URL of an S3-compatible service; null for the default.</param>
-/// <param name="Region">The bucket's region; null for the default.</param>
-internal sealed record TierAddress(string Url, string? Endpoint = null, string? Region = null);
