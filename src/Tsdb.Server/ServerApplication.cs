@@ -69,7 +69,6 @@ internal static class ServerApplication
     /// <exception cref="SettingException">A setting names a resource that cannot be used.</exception>
     public static async Task<int> RunAsync(ServerOptions options, SettingFile? configFile, Action<IServiceCollection>? adjust)
     {
-        InlineRequests.Enable();
         int? exitCode;
         do
         {
@@ -215,7 +214,6 @@ internal static class ServerApplication
         application.UseMiddleware<ErrorMiddleware>();
         application.UseAccess();
         application.UseMiddleware<CsrfMiddleware>();
-        application.Use(InlineRequests.DispatchAsync);
         if (application.Services.GetRequiredService<ServerOptions>().Cluster.Listen is not null)
         {
             application.UseMiddleware<ClusterMiddleware>();

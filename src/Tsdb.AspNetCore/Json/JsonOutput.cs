@@ -2,7 +2,6 @@ using System.IO.Pipelines;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Tsdb.AspNetCore.Transport;
 
 namespace Tsdb.AspNetCore.Json;
 
@@ -78,7 +77,7 @@ internal sealed class JsonOutput : JsonText
 
     /// <summary>Flushes once enough output has accumulated, waiting for a slow client.</summary>
     public ValueTask FlushIfLargeAsync(CancellationToken cancellationToken) =>
-        _sinceFlush + Uncommitted < FlushBytes ? ValueTask.CompletedTask : FlushAndContinueAsync(cancellationToken);
+        _sinceFlush + Uncommitted < FlushBytes ? ValueTask.CompletedTask : FlushAsync(isLast: false, cancellationToken);
 
     /// <summary>Sends the rest of the response. If nothing was flushed yet, it is sent in one piece with a Content-Length.</summary>
     public async ValueTask EndAsync(CancellationToken cancellationToken)
@@ -93,12 +92,6 @@ internal sealed class JsonOutput : JsonText
         }
 
         await FlushAsync(isLast: true, cancellationToken);
-    }
-
-    private async ValueTask FlushAndContinueAsync(CancellationToken cancellationToken)
-    {
-        await FlushAsync(isLast: false, cancellationToken);
-        await PoolThread.Entered; // there is more to write
     }
 
     private async ValueTask FlushAsync(bool isLast, CancellationToken cancellationToken)

@@ -130,7 +130,7 @@ internal sealed class QueryGate(
                 return value;
             }
 
-            // In a sharded cluster a query blocks for responses, which the socket threads must be free to receive.
+            // In a sharded cluster a query blocks for responses, and the inline time limit cannot interrupt that.
             if (isThrottled || cluster is { IsSharded: true } || !_quick.Contains(query.Description) || !TryInline<T>(query, Timed, out T? result))
             {
                 result = await _threads.RunAsync(() => active.RunJournaled(query, Timed), () =>

@@ -35,7 +35,7 @@ internal sealed class MoveSender(
     /// <summary>Sends the stored samples and the WAL, until the move is fenced and the destination has been sent every write that passed the gate.</summary>
     public async Task RunAsync(TransferRequest from, CancellationToken cancellationToken)
     {
-        await SendAsync(new TransferPart { Resume = from }).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await SendAsync(new TransferPart { Resume = from }).ConfigureAwait(false);
         from = await CopyAsync(from, cancellationToken).ConfigureAwait(false);
         await SendCatalogAsync().ConfigureAwait(false); // most of it, so that the fence stays short
         using WalFeed feed = storage.Log.Read(Messages.ToPositions(from.Places));
@@ -91,7 +91,7 @@ internal sealed class MoveSender(
                 await Task.Delay(wait > TimeSpan.Zero ? wait : TimeSpan.Zero, context.Time, cancellationToken)
                     .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
                 began = context.Time.GetTimestamp();
-                await SendAsync(part).ConfigureAwait(ConfigureAwaitOptions.ForceYielding); // the next read may block for a storage tier
+                await SendAsync(part).ConfigureAwait(false);
             }
 
             from = new TransferRequest { Move = from.Move, Log = from.Log, Places = { from.Places } };
@@ -100,7 +100,7 @@ internal sealed class MoveSender(
                 from.CopyFromNs = window.MaxTimeNs + 1;
             }
 
-            await SendAsync(new TransferPart { Resume = from }).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            await SendAsync(new TransferPart { Resume = from }).ConfigureAwait(false);
         }
 
         return from;

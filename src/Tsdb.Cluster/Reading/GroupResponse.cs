@@ -62,7 +62,7 @@ internal sealed class GroupResponse : IDisposable
         return _first.Failure;
     }
 
-    /// <summary>Blocks for the next part; null after the last. Must not be called on a socket thread.</summary>
+    /// <summary>Blocks for the next part; null after the last.</summary>
     /// <exception cref="TsdbException">The read failed after it had begun.</exception>
     public ShardReadPart? Next()
     {

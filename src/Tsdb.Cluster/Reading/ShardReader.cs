@@ -62,7 +62,7 @@ internal sealed class ShardReader(GroupContext context, GroupReader local) : IDi
         }
     }
 
-    /// <summary>Blocks until each group has begun to respond. Must not be called on a socket thread.</summary>
+    /// <summary>Blocks until each group has begun to respond.</summary>
     public List<GroupResponse> Open(ShardRead request, ShardSet shards, ReadingNotes? notes, bool allowsPartial, CancellationToken cancellationToken) =>
         OpenAsync(request, shards, notes, allowsPartial, cancellationToken).GetAwaiter().GetResult();
 

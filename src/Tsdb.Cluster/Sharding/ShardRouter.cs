@@ -94,7 +94,7 @@ internal sealed partial class ShardRouter : IAsyncDisposable
         Activate();
     }
 
-    /// <summary>Returns the handle that reads and writes a tenant's data in all groups. Its reads block, and must not run on a socket thread.</summary>
+    /// <summary>Returns the handle that reads and writes a tenant's data in all groups. Its reads block.</summary>
     /// <param name="tenant">The tenant in the local engine.</param>
     /// <param name="allowsPartial">True to omit an unavailable group with a warning, from reads that take warnings.</param>
     /// <exception cref="UnavailableException">This node cannot route.</exception>

@@ -111,13 +111,6 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
         {
             return failure;
         }
-        finally
-        {
-            if (!Thread.CurrentThread.IsThreadPoolThread)
-            {
-                await Task.Yield(); // the server's sockets complete on their event threads, which must not parse
-            }
-        }
     }
 
     private async Task<ScrapeResult> StoreAsync(

@@ -25,7 +25,6 @@ internal static class KestrelSetup
         builder.WebHost.UseSockets(sockets =>
         {
             sockets.IOQueueCount = Math.Min(Environment.ProcessorCount, 16);
-            sockets.UnsafePreferInlineScheduling = true; // requests run on the socket event thread: decision 0023
             sockets.WaitForDataBeforeAllocatingBuffer = true; // an idle connection holds no block
             sockets.MaxReadBufferSize = ReadAheadBytes;
         });

@@ -6,7 +6,6 @@ using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Tenants;
-using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.InfluxQL;
 using Tsdb.Model.Matching;
@@ -118,7 +117,6 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         var request = new InfluxQueryParameters { Memory = context.Tenant().QueryMemory, Progress = query.Progress };
         context.Response.ContentType = "text/plain; charset=utf-8";
         var output = new JsonOutput(context.Response);
-        await PoolThread.Entered;
         foreach (ReadOnlyMemory<byte> lines in host.For(context.Tenant()).Open.InfluxQL.ExportLines(parameters.Find("db"), range, request, stop))
         {
             output.Raw(lines.Span);
@@ -140,7 +138,6 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         var losses = new ExportLosses();
         if (writer is not JsonLineWriter { IsLossless: true })
         {
-            await PoolThread.Entered;
             long maxChecked = parameters.Flag(ExportLosses.CountAllName) ? long.MaxValue : ExportLosses.DefaultMaxChecked;
             losses.Count(SelectedSeries.Of(source, selections, stop), writer, maxChecked, stop);
         }

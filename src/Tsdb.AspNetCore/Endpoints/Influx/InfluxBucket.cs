@@ -19,7 +19,7 @@ internal readonly record struct InfluxBucket(string Database, string? Policy)
     /// <param name="cancellationToken">Cancels the wait for a sharded cluster's schema.</param>
     public static async ValueTask<InfluxBucket> ResolveAsync(string name, ITenantData data, bool areLabels, CancellationToken cancellationToken)
     {
-        await data.Schema.BeginWriteAsync(cancellationToken); // a socket thread must not block, so it reads the writers' copy
+        await data.Schema.BeginWriteAsync(cancellationToken); // the writers' copy can be read without blocking
         int slash = name.IndexOf('/', StringComparison.Ordinal);
         if (slash <= 0 || data.Databases.Contains(name))
         {

@@ -5,7 +5,6 @@ using Tsdb.AspNetCore.Endpoints.Influx.Encoders;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Tenants;
-using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.InfluxQL;
 using Tsdb.InfluxQL.Syntax.Tree;
@@ -18,15 +17,13 @@ internal sealed class InfluxQueryEndpoint(
     IDatabaseHost host, QueryGate gate, IClusterView cluster, StatementGuard guard, IAccessPolicy access, AuditLog audit, ActiveQueries active,
     TimeProvider time, IContinuousQueryRunner? continuousQueries = null) : IEndpoint
 {
-    private const int MaxInlineLength = 4096; // characters; longer queries take too long to parse on a socket thread
-
     private const string NoFlux = "Flux is not supported; use InfluxQL at /query, or PromQL at /api/v1/query.";
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapMethods("/query", ReadMethods.GetAndPost, HandleAsync)
-            .WithMetadata(RoutePolicy.TenantStatements, InfluxErrorForm.Query, InlineRequests.Allowed)
+            .WithMetadata(RoutePolicy.TenantStatements, InfluxErrorForm.Query)
             .Documented(
                 "Influx",
                 "Runs InfluxQL statements",
@@ -57,21 +54,8 @@ internal sealed class InfluxQueryEndpoint(
             throw new RequestException(StatusCodes.Status400BadRequest, "missing required parameter \"q\"");
         }
 
-        string? values = parameters.Find("params");
-        if (text.Length + (values?.Length ?? 0) > MaxInlineLength)
-        {
-            await PoolThread.Entered;
-        }
-
-        InfluxScript script = Parse(context, text, values);
+        InfluxScript script = Parse(context, text, parameters.Find("params"));
         AccessRights needed = guard.RightsFor(script);
-        if (needed == AccessRights.Read && script.ReadsSeries)
-        {
-            await AuthorizeAndRunAsync(context);
-            return;
-        }
-
-        await PoolThread.Entered;
         await (needed.HasFlag(AccessRights.Admin) ? audit.ServeAsync(context, AuthorizeAndRunAsync) : AuthorizeAndRunAsync(context));
 
         Task AuthorizeAndRunAsync(HttpContext _)

@@ -2,7 +2,6 @@ using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Endpoints.Documentation;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
-using Tsdb.AspNetCore.Transport;
 
 namespace Tsdb.AspNetCore.Endpoints.Operations;
 
@@ -15,10 +14,10 @@ internal sealed class ProbeEndpoints(IDatabaseHost host) : IEndpoint
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapMethods("/-/healthy", Methods, Healthy)
-            .WithMetadata(RoutePolicy.Public, ErrorForm.Plain, InlineRequests.Allowed)
+            .WithMetadata(RoutePolicy.Public, ErrorForm.Plain)
             .Documented("Operations", "Returns 200 while the process is running", "For liveness probes.");
         routes.MapMethods("/-/ready", Methods, Ready)
-            .WithMetadata(RoutePolicy.Public, ErrorForm.Plain, InlineRequests.Allowed)
+            .WithMetadata(RoutePolicy.Public, ErrorForm.Plain)
             .Documented(
                 "Operations",
                 "Returns 200 when the server is ready",

@@ -51,7 +51,7 @@ internal sealed class LabelLookup
     /// <exception cref="RequestException">A parameter is invalid.</exception>
     public static async ValueTask<LabelLookup> ReadAsync(HttpContext context) => new(context, await RequestParameters.ReadAsync(context));
 
-    /// <summary>Returns one selection per selector. Call during the evaluation, because parsing may take too long for a socket thread.</summary>
+    /// <summary>Returns one selection per selector. Call during the evaluation, so that the time of parsing is part of the query's.</summary>
     /// <exception cref="RequestException">A selector is invalid, or a required one is missing.</exception>
     public IReadOnlyList<SeriesSelection> Selections(RunningQuery running, bool requiresSelector)
     {

@@ -88,7 +88,6 @@ internal sealed class RemoteReadEndpoint(IDatabaseHost host, QueryGate gate, End
                 if (output.UnflushedBytes >= FlushBytes)
                 {
                     await output.FlushAsync(stop);
-                    await PoolThread.Entered; // there is more to write
                 }
             }
         }

@@ -19,7 +19,7 @@ internal sealed class SeriesEndpoint(IDatabaseHost host, QueryGate gate) : IEndp
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/series", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, InlineRequests.Allowed)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
         .Documented(
             "Series and labels",
             "Lists series",

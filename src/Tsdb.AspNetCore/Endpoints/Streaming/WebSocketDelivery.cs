@@ -62,7 +62,7 @@ internal sealed class WebSocketDelivery(HttpContext context) : Delivery(context)
         {
             do
             {
-                await Task.Yield(); // a client that keeps sending must not monopolize the socket thread
+                await Task.Yield(); // a client that keeps sending must not monopolize a pool thread
             }
             while ((await socket.ReceiveAsync(dropped, CancellationToken.None)).MessageType != WebSocketMessageType.Close);
         }

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Authentication;
-using Tsdb.AspNetCore.Transport;
 using Tsdb.Model.Errors;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Configuration;
@@ -64,7 +63,6 @@ internal sealed class BrowserSignIn(ServerOptions options, RegistryStore registr
     {
         if (registry.Current.SignInKey is null)
         {
-            await PoolThread.Entered; // the key is synced to disk
             string key = Convert.ToBase64String(RandomNumberGenerator.GetBytes(KeyBytes));
             await changes.ApplyAsync(current => current with { SignInKey = current.SignInKey ?? key }, context.RequestAborted);
         }

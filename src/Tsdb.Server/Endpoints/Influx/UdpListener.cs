@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
 using Tsdb.AspNetCore.Configuration;
-using Tsdb.AspNetCore.Transport;
 using Tsdb.Model.Time;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
@@ -65,7 +64,7 @@ internal sealed partial class UdpListener(
     /// <summary>Starts receiving, once the pipeline exists.</summary>
     public Task StartedAsync(CancellationToken cancellationToken)
     {
-        _work = Task.WhenAll(Enumerable.Range(0, Writers).Select(_ => WriteAsync()).Append(ReceiveAsync(_socket!)));
+        _work = Task.WhenAll(Enumerable.Range(0, Writers).Select(_ => WriteAsync()).Append(Task.Run(() => ReceiveAsync(_socket!), CancellationToken.None)));
         LogListening(logger, Address, udp.Database);
         return Task.CompletedTask;
     }
@@ -96,7 +95,6 @@ internal sealed partial class UdpListener(
         long receivedNs = 0;
         while (!_stopping.IsCancellationRequested)
         {
-            await PoolThread.Entered; // a burst must not occupy the socket event thread
             try
             {
                 SocketReceiveFromResult result = await socket.ReceiveFromAsync(buffer, udp.Listen, _stopping.Token);
