@@ -31,7 +31,8 @@ public sealed class DirectoryLayeringTests
             "Tiering/Reading",
             "Blocks/Writing", "Blocks/Rewriting", "Blocks/Repair", "Blocks", "Wal/Format", "Wal/Replay", "Wal/Writing", "Head/Series",
             "Head/Memtable", "Head/Shards", "Head/Checkpoints", "Masking", "Rollups", "Manifests", "Retention", "Selecting", "Deletion", "Flushing",
-            "Compaction", "Repair", "Snapshots", "Tiering", "Replication", "Recovery", "Statistics", "Tenants", TypeUse.Root,
+            "Compaction", "Repair", "StateFiles/Formats", "StateFiles",
+            "Snapshots", "Tiering", "Replication", "Recovery", "Statistics", "Tenants", TypeUse.Root,
         ],
         ["Tsdb.Query"] =
         [
@@ -66,7 +67,7 @@ public sealed class DirectoryLayeringTests
         ],
         ["Tsdb.Server"] =
         [
-            "Access", "Configuration", "Transport", "Access/Registering", "Tenants",
+            "Configuration", "Transport", "Access/Registering", "Tenants",
             "Clustering/Forwarding", "Clustering", "Hosting", "ContinuousQueries", "Push", "Ruler", "Monitoring", "Access/Guarding",
             "Endpoints/Documentation", "Endpoints/Otlp", "Endpoints/Influx", "Endpoints/Status", "Endpoints/Admin",
             "Endpoints/Operations", "Endpoints/Import", "Endpoints/Monitoring",

@@ -1,3 +1,5 @@
+using Tsdb.Storage.StateFiles.Formats;
+
 namespace Tsdb.AspNetCore.Access;
 
 /// <summary>Endpoint metadata that every route must declare: who may call it, whose data it concerns, and which node of a cluster serves it.</summary>

@@ -3,6 +3,7 @@ using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Access.Guarding;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.AspNetCore.Application;
 

@@ -4,6 +4,7 @@ using Tsdb.AspNetCore.Endpoints.Status;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Tenants;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.AspNetCore.Application;
 

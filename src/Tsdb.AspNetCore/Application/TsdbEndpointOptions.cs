@@ -1,4 +1,4 @@
-using Tsdb.AspNetCore.Access;
+using Tsdb.Storage.StateFiles.Formats;
 
 #pragma warning disable IDE0130 // the package's public types share one namespace
 namespace Tsdb.AspNetCore;

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Connections.Features;
 using Tsdb.AspNetCore.Access;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.AspNetCore.Errors;
 

@@ -3,6 +3,7 @@ using Tsdb.AspNetCore.Configuration;
 using Tsdb.Model.Files;
 using Tsdb.Model.Time;
 using Tsdb.Query;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.AspNetCore.Queries;
 

@@ -1,5 +1,6 @@
 using Tsdb.Model.Files;
 using Tsdb.Model.Time;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.AspNetCore.Queries;
 

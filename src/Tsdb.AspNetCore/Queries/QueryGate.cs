@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
@@ -7,6 +6,7 @@ using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Time;
 using Tsdb.Query.Errors;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.AspNetCore.Queries;
 

@@ -1,11 +1,11 @@
 using System.Runtime.CompilerServices;
-using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Query;
 using Tsdb.Storage;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Statistics;
 
 namespace Tsdb.AspNetCore.Tenants;

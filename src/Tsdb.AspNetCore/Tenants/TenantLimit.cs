@@ -1,7 +1,7 @@
 using System.Globalization;
-using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.AspNetCore.Tenants;
 

@@ -1,6 +1,6 @@
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
-using Tsdb.Storage.Snapshots;
+using Tsdb.Storage.StateFiles;
 
 namespace Tsdb.Cluster.Following;
 
@@ -12,22 +12,15 @@ namespace Tsdb.Cluster.Following;
 /// <param name="directory">The data directory, which must not be open.</param>
 internal sealed class SnapshotInstaller(IFileSystem files, DataDirectory directory)
 {
-    private const string ClusterName = "cluster";
     private const string Manifest = "MANIFEST";
 
-    // Node-local entries that no snapshot contains. Without its access tokens the server would restart with authentication disabled.
-    private readonly string[] _nodeLocalNames =
-        [ClusterName, DirectoryContent.TokensName, "USAGE", Path.GetFileName(directory.TierFile), Path.GetFileName(directory.TierCache)];
-
-    private readonly string _cluster = Path.Combine(directory.Path, ClusterName);
-
     /// <summary>The staging directory for the snapshot. Call <see cref="Install"/> once it is complete.</summary>
-    public string Incoming => Path.Combine(_cluster, "incoming");
+    public string Incoming => Path.Combine(directory.Cluster, "incoming");
 
     /// <summary>The previous data, kept until the next full resync. It is a valid data directory.</summary>
     public string Former => directory.Former;
 
-    private string Installing => Path.Combine(_cluster, "installing");
+    private string Installing => Path.Combine(directory.Cluster, "installing");
 
     public void Install()
     {
@@ -35,7 +28,7 @@ internal sealed class SnapshotInstaller(IFileSystem files, DataDirectory directo
         {
             MoveToFormer();
             files.Rename(Incoming, Installing);
-            files.SyncDirectory(_cluster);
+            files.SyncDirectory(directory.Cluster);
         }
 
         if (files.DirectoryExists(Installing))
@@ -51,9 +44,12 @@ internal sealed class SnapshotInstaller(IFileSystem files, DataDirectory directo
         }
     }
 
+    private bool IsNodeLocal(string name) =>
+        StateFileTable.Find(name)?.IsNodeLocal ?? (name == Path.GetFileName(directory.Cluster) || name == Path.GetFileName(directory.Snapshots));
+
     private void MoveToFormer()
     {
-        string[] names = [.. files.List(directory.Path).Where(name => !_nodeLocalNames.Contains(name) && name != Path.GetFileName(directory.LockFile))];
+        string[] names = [.. files.List(directory.Path).Where(name => !IsNodeLocal(name))];
         if (names.Contains(Manifest))
         {
             files.DeleteDirectory(Former); // left by the previous full resync

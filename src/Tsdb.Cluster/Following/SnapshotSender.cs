@@ -3,8 +3,7 @@ using Grpc.Core;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Embedded;
 using Tsdb.Model.Files;
-using Tsdb.Storage.Files;
-using Tsdb.Storage.Snapshots;
+using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
@@ -30,9 +29,7 @@ internal sealed class SnapshotSender(TimeSeriesDatabase database, IFileSystem fi
         (string snapshot, WalPosition[] ends) = await database.Storage.Log.SnapshotAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            // The replica keeps its own tokens until it adopts the cluster's, so that a resync never leaves it without authentication.
-            // It also keeps its own holder in the storage tier.
-            foreach (string path in List(snapshot, "").Except([DirectoryContent.TokensName, Path.GetFileName(new DataDirectory(snapshot).TierFile)]))
+            foreach (string path in List(snapshot, "").Where(IsSent))
             {
                 await SendAsync(snapshot, path, cancellationToken).ConfigureAwait(false);
             }
@@ -46,6 +43,9 @@ internal sealed class SnapshotSender(TimeSeriesDatabase database, IFileSystem fi
             files.DeleteDirectory(snapshot);
         }
     }
+
+    // Blocks and the WAL have no row. Check files stay behind, because a replica of an earlier release would not keep them current.
+    private static bool IsSent(string path) => StateFileTable.Find(path) is null or { IsCopied: true, IsNodeLocal: false };
 
     private async Task SendAsync(string snapshot, string path, CancellationToken cancellationToken)
     {

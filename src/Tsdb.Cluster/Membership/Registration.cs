@@ -6,10 +6,10 @@ using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Security;
-using Tsdb.Cluster.Sharding;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Databases;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Cluster.Membership;
 

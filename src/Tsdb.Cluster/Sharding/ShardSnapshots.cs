@@ -8,6 +8,7 @@ using Tsdb.Cluster.Transport;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Storage.Deletion;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Cluster.Sharding;
 

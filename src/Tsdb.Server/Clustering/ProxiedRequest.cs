@@ -5,6 +5,7 @@ using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Cluster.Forwarding;
 using Tsdb.Server.Clustering.Forwarding;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Clustering;
 

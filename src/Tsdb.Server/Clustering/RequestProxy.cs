@@ -6,6 +6,7 @@ using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Cluster.Sharding;
 using Tsdb.Model.Errors;
 using Tsdb.Server.Configuration;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Clustering;
 

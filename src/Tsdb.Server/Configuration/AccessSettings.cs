@@ -1,5 +1,5 @@
-using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Configuration;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Configuration;
 

@@ -1,7 +1,6 @@
-using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.Model.Errors;
-using Tsdb.Server.Access;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Configuration;
 

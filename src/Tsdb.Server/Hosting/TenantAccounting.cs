@@ -1,13 +1,12 @@
-using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
-using Tsdb.Server.Access;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Tenants;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Threads;
 
 namespace Tsdb.Server.Hosting;

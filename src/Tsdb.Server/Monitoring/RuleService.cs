@@ -11,6 +11,7 @@ using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Ruler;
 using Tsdb.Server.Tenants;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Threads;
 
 namespace Tsdb.Server.Monitoring;

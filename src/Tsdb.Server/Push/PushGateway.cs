@@ -1,4 +1,3 @@
-using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
@@ -12,6 +11,7 @@ using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Tenants;
 using Tsdb.Storage;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Threads;
 
 namespace Tsdb.Server.Push;

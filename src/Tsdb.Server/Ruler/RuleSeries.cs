@@ -7,6 +7,7 @@ using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage;
+using Tsdb.Storage.StateFiles.Formats;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Server.Ruler;

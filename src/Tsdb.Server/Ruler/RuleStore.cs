@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Tsdb.AspNetCore.Access;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Samples;
@@ -9,6 +8,7 @@ using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Tenants;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Threads;
 
 namespace Tsdb.Server.Ruler;

@@ -1,13 +1,12 @@
 using System.Collections.Immutable;
-using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Query;
-using Tsdb.Server.Access;
 using Tsdb.Server.Access.Registering;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Tenants;
 

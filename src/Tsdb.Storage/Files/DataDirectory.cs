@@ -6,6 +6,9 @@ namespace Tsdb.Storage.Files;
 /// <param name="Path">The data directory.</param>
 internal sealed record DataDirectory(string Path)
 {
+    /// <summary>The name under which each WAL directory has the check file of its last segment.</summary>
+    public const string WalEndName = "end";
+
     /// <summary>The file that a process locks while it has the directory open.</summary>
     public string LockFile => System.IO.Path.Combine(Path, "LOCK");
 
@@ -21,8 +24,11 @@ internal sealed record DataDirectory(string Path)
     /// <summary>The cache of tiered chunks, which is deleted at every start.</summary>
     public string TierCache => System.IO.Path.Combine(Path, "TIER_CACHE");
 
+    /// <summary>The directory of the files that make a server a cluster node.</summary>
+    public string Cluster => System.IO.Path.Combine(Path, "cluster");
+
     /// <summary>The data that a full resync has replaced, if it is kept. It is a data directory.</summary>
-    public string Former => System.IO.Path.Combine(Path, "cluster", "former");
+    public string Former => System.IO.Path.Combine(Cluster, "former");
 
     /// <summary>The directory of published blocks.</summary>
     public string Blocks => System.IO.Path.Combine(Path, "blocks");

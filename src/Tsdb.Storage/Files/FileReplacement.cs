@@ -9,14 +9,30 @@ internal static class FileReplacement
     public static void Replace(this IFileSystem files, string path, ReadOnlySpan<byte> content)
     {
         string unfinished = path + ".tmp";
-        files.DeleteFile(unfinished);
-        using (IWritableFile file = files.CreateFile(unfinished))
-        {
-            file.Write(0, content);
-            file.Sync();
-        }
-
+        files.WriteSynced(unfinished, content);
         files.Rename(unfinished, path);
         files.SyncDirectory(Path.GetDirectoryName(path)!);
+    }
+
+    /// <summary>Creates a file in place of any other, and fsyncs its content but not its name.</summary>
+    public static void WriteSynced(this IFileSystem files, string path, ReadOnlySpan<byte> content)
+    {
+        files.DeleteFile(path);
+        using IWritableFile file = files.CreateFile(path);
+        file.Write(0, content);
+        file.Sync();
+    }
+
+    /// <summary>Reads a file that another thread or process may replace or delete; null if it does not exist.</summary>
+    public static byte[]? TryReadWhole(this IFileSystem files, string path)
+    {
+        try
+        {
+            return files.FileExists(path) ? files.ReadWhole(path) : null;
+        }
+        catch (IOException gone) when (gone is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
     }
 }

@@ -15,6 +15,9 @@ namespace Tsdb.Storage.Files;
 /// <param name="fileLock">Its lock; ownership is transferred.</param>
 internal sealed class LockedDirectory(IFileSystem files, string directoryPath, IDisposable fileLock) : IFileSystem, IDisposable
 {
+    /// <summary>The underlying file system.</summary>
+    public IFileSystem Inner => files;
+
     /// <summary>True if the path no longer refers to the locked directory.</summary>
     public bool IsGone => fileLock is IFileLock { IsInPlace: false };
 

@@ -30,24 +30,23 @@ internal static class ChecksummedJson
     /// <param name="bytes">The whole file.</param>
     /// <param name="path">The file, for messages.</param>
     /// <param name="readMembers">Converts the object. Exceptions for missing or mistyped members are reported as corruption.</param>
+    /// <param name="predatesChecksum">Recognizes an object that an earlier release wrote without a checksum; null if there are none.</param>
     /// <exception cref="CorruptionException">The file is corrupt.</exception>
-    public static T Decode<T>(ReadOnlySpan<byte> bytes, string path, Func<JsonElement, T> readMembers)
+    public static T Decode<T>(ReadOnlySpan<byte> bytes, string path, Func<JsonElement, T> readMembers, Func<JsonElement, bool>? predatesChecksum = null)
     {
-        int membersLength = bytes.Length - Ending([]).Length;
-        if (membersLength < 0 || !Ending(bytes[..membersLength]).AsSpan().SequenceEqual(bytes[membersLength..]))
-        {
-            throw new CorruptionException(path, Math.Max(membersLength, 0), "the checksum does not match");
-        }
-
+        int membersLength = Math.Max(0, bytes.Length - Ending([]).Length);
+        bool matches = Ending(bytes[..membersLength]).AsSpan().SequenceEqual(bytes[membersLength..]);
         try
         {
-            using JsonDocument document = JsonDocument.Parse(bytes.ToArray());
-            return readMembers(document.RootElement);
+            using JsonDocument? document = matches || predatesChecksum is not null ? JsonDocument.Parse(bytes.ToArray()) : null;
+            return document is not null && (matches || predatesChecksum!(document.RootElement)) ? readMembers(document.RootElement) : throw Mismatch();
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)
         {
-            throw new CorruptionException(path, 0, $"the checksum matches but the JSON content is invalid ({error.Message})");
+            throw matches ? new CorruptionException(path, 0, $"the checksum matches but the JSON content is invalid ({error.Message})") : Mismatch();
         }
+
+        CorruptionException Mismatch() => new(path, membersLength, "the checksum does not match");
     }
 
     private static byte[] Ending(ReadOnlySpan<byte> members) =>

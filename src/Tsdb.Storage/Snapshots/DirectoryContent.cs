@@ -1,13 +1,9 @@
 using Tsdb.Model.Files;
 using Tsdb.Storage.Blocks.Format;
-using Tsdb.Storage.Databases;
-using Tsdb.Storage.Exemplars;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Head.Checkpoints;
 using Tsdb.Storage.Manifests;
-using Tsdb.Storage.Metadata;
-using Tsdb.Storage.Schema;
-using Tsdb.Storage.Tombstones;
+using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Snapshots;
@@ -15,28 +11,12 @@ namespace Tsdb.Storage.Snapshots;
 /// <summary>The single list of the files that snapshots and backups include. The lock, active queries, quarantine and snapshots are excluded.</summary>
 internal static class DirectoryContent
 {
-    /// <summary>The server's file of tenant names and limits.</summary>
-    public const string TenantsName = "TENANTS";
-
-    /// <summary>The server's copy of the groups of the ruler API.</summary>
-    public const string RulesName = "RULES";
-
-    /// <summary>The server's access token file. It is replaced atomically and may be missing.</summary>
-    public const string TokensName = "TOKENS";
-
-    /// <summary>In the snapshot of a sharded node: its shard group and the virtual shards that it owned.</summary>
-    public const string ShardsName = "SHARDS";
-
-    /// <summary>The record files next to the MANIFEST. They grow while the directory is open, and any may be missing.</summary>
-    public static IReadOnlyList<string> RecordFiles { get; } = [MetadataFile.Name, ExemplarFile.Name, TombstoneFile.Name, TombstoneFile.CopyName,
-        DatabaseFile.Name, DatabaseFile.UnlabeledName, SchemaFile.Name, TenantsName, RulesName];
-
     /// <summary>The immutable files of a block. Blocks from earlier versions have no parity file, and tiered ones no chunks.</summary>
     public static IReadOnlyList<string> BlockFiles { get; } = [BlockNames.Chunks, BlockNames.Index, BlockNames.Meta, BlockNames.Parity];
 
     /// <summary>
-    /// Lists the relative paths of all files of a directory that is not being modified: block files (which a corrupt block may lack), WAL files, record files,
-    /// tokens, and last the MANIFEST.
+    /// Lists the relative paths of all files of a directory that is not being modified: block files (which a corrupt block may lack), WAL files, state files,
+    /// and last the MANIFEST.
     /// </summary>
     public static IEnumerable<string> List(IFileSystem files, DataDirectory dataDirectory, ManifestState state)
     {
@@ -53,8 +33,7 @@ internal static class DirectoryContent
             from path in Segments(files, log, firstSegment, long.MaxValue).Select(number => WalSegmentName.PathOf(log, number))
                 .Concat(Checkpoints(files, log, firstSegment, long.MaxValue).Select(tail => CheckpointName.PathOf(log, tail)))
             select path;
-        IEnumerable<string> records =
-            RecordFiles.Concat([TokensName, ShardsName, ManifestFile.Name]).Select(name => Path.Combine(dataDirectory.Path, name)).Where(files.FileExists);
+        IEnumerable<string> records = StateFileTable.All.Where(file => file.IsCopied).Select(file => file.PathIn(dataDirectory.Path)).Where(files.FileExists);
         return blocks.Concat(logs).Concat(records).Select(path => Path.GetRelativePath(dataDirectory.Path, path));
     }
 

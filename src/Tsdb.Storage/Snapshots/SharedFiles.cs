@@ -1,6 +1,9 @@
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Records;
+using Tsdb.Storage.StateFiles;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Storage.Snapshots;
 
@@ -22,31 +25,36 @@ internal sealed class SharedFiles(IFileSystem files, CancellationToken cancellat
         }
     }
 
-    /// <summary>Copies the complete records of a file that may be growing. Does nothing if the file is missing.</summary>
-    /// <remarks>A corrupt file is copied in full, so that opening the copy reports the corruption.</remarks>
-    public void CopyRecords(string path, string newPath)
+    /// <summary>Copies the state files, except the MANIFEST, and gives the snapshot its inventory.</summary>
+    /// <remarks>Damage is copied too, and a missing file stays listed, so that the snapshot reports what its source would.</remarks>
+    public void CopyStateFiles(DataDirectory directory, DataDirectory snapshot)
     {
-        if (!files.FileExists(path))
+        Inventory? inventory = InventoryFiles.TryRead(files, directory.Path); // first: it lists only files that exist by now
+        foreach (StateFile file in StateFileTable.All.Where(file => file.IsCopied && !IsWrittenAnew(file.Name)))
         {
-            return;
+            if (file.Read(files, directory.Path) is ({ } bytes, var check))
+            {
+                files.WriteSynced(file.PathIn(snapshot.Path), file.IsLog ? WithoutTornEnd(bytes) : bytes);
+                if (check is not null)
+                {
+                    CheckFile.Write(files, file.PathIn(snapshot.Path), check.Value);
+                }
+            }
         }
 
-        byte[] bytes = files.ReadWhole(path);
-        int wholeLength = RecordFormat.ValidLength(bytes);
-        bool isCorrupt = RecordFormat.FindRecord(bytes, wholeLength + 1) is not null || bytes.AsSpan(wholeLength).Contains(DamagedFiles.Unreadable);
-        using IWritableFile copy = files.CreateFile(newPath);
-        copy.Write(0, bytes.AsSpan(0, isCorrupt ? bytes.Length : wholeLength));
-        copy.Sync();
+        if (inventory is not null)
+        {
+            InventoryFiles.Write(files, snapshot.Path, StateFileTable.ForCopy(inventory).Only(name => name != ShardsFile.Name).Encode());
+        }
     }
 
-    /// <summary>Copies the access tokens, if any, so that a server started on the snapshot requires them too.</summary>
-    public void CopyTokens(DataDirectory directory, DataDirectory snapshot)
+    private static bool IsWrittenAnew(string name) => name is ManifestFile.Name or ShardsFile.Name or InventoryFiles.Name or InventoryFiles.CopyName;
+
+    private static ReadOnlySpan<byte> WithoutTornEnd(byte[] log)
     {
-        string path = Path.Combine(directory.Path, DirectoryContent.TokensName);
-        if (files.FileExists(path))
-        {
-            Copy(path, Path.Combine(snapshot.Path, DirectoryContent.TokensName));
-        }
+        int wholeLength = RecordFormat.ValidLength(log);
+        bool isCorrupt = RecordFormat.FindRecord(log, wholeLength + 1) is not null || log.AsSpan(wholeLength).Contains(DamagedFiles.Unreadable);
+        return log.AsSpan(0, isCorrupt ? log.Length : wholeLength);
     }
 
     // Unreadable ranges become corrupt ranges in the copy, so that opening the snapshot reports them, as it would for a hard link.

@@ -77,7 +77,6 @@ internal sealed class SnapshotWriter(
         _files.CreateDirectory(snapshot.Blocks);
         _files.SyncDirectory(dataDirectory.Path);
         var shared = new SharedFiles(_files, cancellationToken);
-        shared.CopyTokens(dataDirectory, snapshot); // before the tenants, which the server saves first, so that no token refers to a tenant the snapshot lacks
         var blocks = new List<Block>();
         try
         {
@@ -146,11 +145,7 @@ internal sealed class SnapshotWriter(
             logs[shard] = new ShardEdit(shard, firstSegment, state.NextSlotOf(shard));
         }
 
-        foreach (string name in DirectoryContent.RecordFiles)
-        {
-            shared.CopyRecords(Path.Combine(dataDirectory.Path, name), Path.Combine(snapshot.Path, name));
-        }
-
+        shared.CopyStateFiles(dataDirectory, snapshot);
         return state.ToEdit() with { Shards = logs, LastSequence = sequence.Last };
     }
 

@@ -1,6 +1,6 @@
-using Tsdb.Cluster.Sharding;
 using Tsdb.Cluster.Tests.Placement;
 using Tsdb.Model.Errors;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.Cluster.Tests.Sharding;

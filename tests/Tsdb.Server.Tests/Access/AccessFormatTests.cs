@@ -1,6 +1,5 @@
-using Tsdb.AspNetCore.Access;
 using Tsdb.Model.Errors;
-using Tsdb.Server.Access;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Access;

@@ -1,5 +1,5 @@
 using System.Net;
-using Tsdb.Server.Access;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Access;

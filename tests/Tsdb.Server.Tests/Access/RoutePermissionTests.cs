@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using Tsdb.AspNetCore.Access;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Tests.Access;
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Time.Testing;
 using Tsdb.AspNetCore.Queries;
 using Tsdb.Model.Files;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Queries;

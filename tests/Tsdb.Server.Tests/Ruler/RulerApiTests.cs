@@ -1,12 +1,11 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
-using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Time;
 using Tsdb.Server.Hosting;
-using Tsdb.Server.Ruler;
 using Tsdb.Server.Tests.Tenants;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Ruler;

@@ -1,4 +1,4 @@
-using Tsdb.Server.Ruler;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Ruler;

@@ -1,9 +1,8 @@
-using Tsdb.AspNetCore.Access;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Objects;
-using Tsdb.Server.Access;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Tool.Backups;
 
 namespace Tsdb.Tool.Tests.Backups;

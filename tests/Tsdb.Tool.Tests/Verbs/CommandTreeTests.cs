@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Tool.Verbs;
 
 namespace Tsdb.Tool.Tests.Verbs;

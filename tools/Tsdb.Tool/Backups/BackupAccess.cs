@@ -1,6 +1,6 @@
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
-using Tsdb.Server.Access;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Tool.Backups;
 

@@ -4,7 +4,7 @@ using Tsdb.Model.Files;
 using Tsdb.Model.Objects;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Files;
-using Tsdb.Storage.Snapshots;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Tool.Backups;
 
@@ -125,7 +125,7 @@ internal sealed class BackupWriter(
             return same with { Path = name };
         }
 
-        if (path == DirectoryContent.TokensName)
+        if (path == TokenFile.Name)
         {
             return await WriteTokensAsync(cancellationToken);
         }
@@ -167,7 +167,7 @@ internal sealed class BackupWriter(
 
     private async Task<BackupFile> WriteTokensAsync(CancellationToken cancellationToken)
     {
-        byte[] content = BackupAccess.ReadTokenFile(files, Path.Combine(directory, DirectoryContent.TokensName), onCorrupt);
+        byte[] content = BackupAccess.ReadTokenFile(files, Path.Combine(directory, TokenFile.Name), onCorrupt);
         var parts = new List<string>();
         foreach (byte[] part in content.Chunk(BackupFile.PartBytes).DefaultIfEmpty([]))
         {
@@ -181,7 +181,7 @@ internal sealed class BackupWriter(
             stats.Add(part.Length, isTransferred: isNew);
         }
 
-        return new BackupFile(DirectoryContent.TokensName, new FileDigest(content.Length, MerkleTree.RootOf(MerkleTree.LeavesOf(content))), parts);
+        return new BackupFile(TokenFile.Name, new FileDigest(content.Length, MerkleTree.RootOf(MerkleTree.LeavesOf(content))), parts);
     }
 
     private async Task<int> SendAsync(string name, byte[] buffer, int length, CancellationToken cancellationToken)

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
-using Tsdb.Storage.Snapshots;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Tool.Backups;
 
@@ -32,9 +32,10 @@ internal sealed class ServerSnapshots(IFileSystem files, DataDirectory directory
         files.CreateFile(Path.Combine(snapshot.Path, MarkerName)).Dispose();
 
         // Servers up to release 0.2.0 omit the tokens from their snapshots.
-        if (!files.FileExists(Path.Combine(snapshot.Path, DirectoryContent.TokensName)))
+        if (!files.FileExists(Path.Combine(snapshot.Path, TokenFile.Name))
+                && files.TryReadWhole(Path.Combine(directory.Path, TokenFile.Name)) is { } tokens)
         {
-            new SharedFiles(files, cancellationToken).CopyTokens(directory, snapshot);
+            files.WriteSynced(Path.Combine(snapshot.Path, TokenFile.Name), tokens);
         }
 
         return (snapshot.Path, snapshotLock);

@@ -65,7 +65,7 @@ internal sealed class InspectionReport(IAnsiConsole console)
             return 0;
         }
 
-        _problems.ForEach(problem => WriteLine(problem, ErrorStyle));
+        _problems.Distinct().ToList().ForEach(problem => WriteLine(problem, ErrorStyle));
         return 1;
     }
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.Globalization;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Tool.Verbs;
 

@@ -4,6 +4,7 @@ using Tsdb.Model.Objects;
 using Tsdb.Model.Time;
 using Tsdb.ObjectStorage;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Tool.Backups;
 using Tsdb.Tool.Display;
 using Tsdb.Tool.Tiering;
@@ -52,10 +53,10 @@ internal static class RestoreVerb
 
             console.WriteLine(BackupAccess.DescribeRestored(PhysicalFileSystem.Instance, path));
             console.WriteLine("Server settings and cluster membership are not part of a backup.");
-            if (SnapshotShards.TryRead(PhysicalFileSystem.Instance, path) is { } owned)
+            if (ShardsFile.TryRead(PhysicalFileSystem.Instance, path) is { } owned)
             {
                 console.WriteLine(
-                    $"This is shard group {owned.Group}, with the virtual shards {ShardRanges.Shorten(owned.Ranges)}. Restore the other groups too. "
+                    $"This is shard group {owned.Group}, with the virtual shards {ShardRanges.Shorten(owned.Shards.ToString())}. Restore the other groups too. "
                     + "Start one with --cluster-init, and the others with --cluster-join and --cluster-group.");
             }
         });

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json;
-using Tsdb.Server.Access;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Tool.Verbs;
 

@@ -7,6 +7,7 @@ using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Blocks.Repair;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Manifests;
+using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.Tiering.Store;
 using Tsdb.Tool.Inspecting;
 using Tsdb.Tool.Tiering;
@@ -43,7 +44,13 @@ internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory dir
         VerifyBlocks(state, cancellationToken);
         VerifyTiered(cancellationToken);
         new WalVerifier(files, directory, report, stats).Verify(state, cancellationToken);
-        new RecordVerifier(files, directory, report, stats).Verify();
+        report.TryCheck(() => new StateFileVerifier(files, directory.Path) { OnRead = CountStateFile }.Verify().ForEach(report.AddCorruption));
+    }
+
+    private void CountStateFile(long lengthBytes)
+    {
+        stats.Read(lengthBytes);
+        stats.Finish(FileKind.Other);
     }
 
     // Verifies the initial blocks, then any that a server has added since.

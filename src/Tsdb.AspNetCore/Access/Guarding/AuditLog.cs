@@ -1,5 +1,6 @@
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.AspNetCore.Access.Guarding;
 

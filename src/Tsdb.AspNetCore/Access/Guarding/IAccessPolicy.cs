@@ -1,4 +1,5 @@
 using Tsdb.AspNetCore.Tenants;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.AspNetCore.Access.Guarding;
 

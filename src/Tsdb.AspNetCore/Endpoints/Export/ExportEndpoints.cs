@@ -11,6 +11,7 @@ using Tsdb.InfluxQL;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.AspNetCore.Endpoints.Export;
 

@@ -9,6 +9,7 @@ using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.InfluxQL;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.Query.Syntax;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx;
 

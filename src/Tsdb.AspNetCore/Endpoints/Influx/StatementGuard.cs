@@ -1,4 +1,3 @@
-using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Access.Guarding;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Tenants;
@@ -6,6 +5,7 @@ using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.InfluxQL;
 using Tsdb.InfluxQL.Syntax.Tree;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx;
 

@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Access.Guarding;
 

@@ -6,6 +6,7 @@ using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Access.Guarding;
 

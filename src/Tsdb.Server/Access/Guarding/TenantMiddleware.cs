@@ -3,6 +3,7 @@ using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Tenants;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Access.Guarding;
 

@@ -1,6 +1,7 @@
 using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Tenants;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Access.Guarding;
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Tsdb.AspNetCore.Access;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Access.Registering;
 

@@ -2,6 +2,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Server.Configuration;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Access.Registering;
 

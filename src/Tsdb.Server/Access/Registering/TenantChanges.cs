@@ -1,7 +1,7 @@
-using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Placement;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Access.Registering;
 

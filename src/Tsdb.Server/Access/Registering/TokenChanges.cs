@@ -1,5 +1,5 @@
-using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Access.Registering;
 

@@ -11,13 +11,13 @@ using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
-using Tsdb.Server.Access;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Push;
 using Tsdb.Server.Ruler;
 using Tsdb.Server.Tenants;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Statistics;
 
 namespace Tsdb.Server.Endpoints.Admin;

@@ -6,10 +6,10 @@ using Tsdb.AspNetCore.Endpoints.Documentation;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Transport.Requests;
-using Tsdb.Server.Access;
 using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Hosting;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Endpoints.Admin;
 

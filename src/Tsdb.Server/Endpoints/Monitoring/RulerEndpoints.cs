@@ -12,6 +12,7 @@ using Tsdb.Rules.Yaml;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Monitoring;
 using Tsdb.Server.Ruler;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Endpoints.Monitoring;
 

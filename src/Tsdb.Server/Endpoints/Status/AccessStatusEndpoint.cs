@@ -7,6 +7,7 @@ using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Tenants;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Endpoints.Status;
 

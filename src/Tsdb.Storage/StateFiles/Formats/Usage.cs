@@ -1,4 +1,4 @@
-namespace Tsdb.AspNetCore.Access;
+namespace Tsdb.Storage.StateFiles.Formats;
 
 /// <summary>A tenant's cumulative usage since its creation.</summary>
 /// <param name="Samples">Samples written, including duplicates.</param>

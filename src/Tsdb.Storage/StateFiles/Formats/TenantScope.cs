@@ -1,6 +1,6 @@
 using Tsdb.Model.Placement;
 
-namespace Tsdb.AspNetCore.Access;
+namespace Tsdb.Storage.StateFiles.Formats;
 
 /// <summary>The tenants that a caller may act for. Immutable.</summary>
 internal sealed class TenantScope

@@ -1,4 +1,4 @@
-namespace Tsdb.Server.Access;
+namespace Tsdb.Storage.StateFiles.Formats;
 
 /// <summary>How the server and <c>tsdb token create</c> exchange the secret that proves access to the data directory.</summary>
 internal static class BootstrapSecret

@@ -1,16 +1,14 @@
 using System.Text.Json;
 using Tsdb.Model.Errors;
-using Tsdb.Server.Access;
 using Tsdb.Storage.Records;
-using Tsdb.Storage.Snapshots;
 using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
-namespace Tsdb.Server.Ruler;
+namespace Tsdb.Storage.StateFiles.Formats;
 
 /// <summary>Encodes the RULES file: a header and one JSON record per group. Part of the file formats: docs/formats.md#rules.</summary>
 internal static class RulesFile
 {
-    public const string Name = DirectoryContent.RulesName;
+    public const string Name = "RULES";
 
     private const ulong Magic = 0x454C5552_42445354; // "TSDBRULE"
     private const uint Version = 1;
@@ -44,7 +42,13 @@ internal static class RulesFile
     }
 
     /// <exception cref="CorruptionException">The file is corrupt.</exception>
-    public static void Check(ReadOnlySpan<byte> bytes, string path) => RecordFormat.Check(bytes, Magic, Version, path);
+    public static void Check(ReadOnlySpan<byte> bytes, string path)
+    {
+        if (!Decode(bytes, path).IsIntact) // the file is replaced atomically, so it has no torn writes
+        {
+            throw new CorruptionException(path, 0, "the header or a record is invalid");
+        }
+    }
 
     private static void Write(Utf8JsonWriter json, StoredGroup group)
     {

@@ -1,15 +1,14 @@
 using System.Globalization;
 using System.Text.Json;
-using Tsdb.AspNetCore.Access;
 using Tsdb.Model.Errors;
 using Tsdb.Storage.Records;
 
-namespace Tsdb.Server.Access;
+namespace Tsdb.Storage.StateFiles.Formats;
 
 /// <summary>Encodes the TOKENS file. Part of the file formats: docs/formats.md#tokens.</summary>
 internal static class TokenFile
 {
-    public const string Name = "TOKENS";
+    public const string Name = InventoryFiles.TokensName;
 
     private const int PlainVersion = 1;
     private const int TenantsVersion = 2; // with tenants or the key

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Tsdb.Model.Placement;
 
-namespace Tsdb.AspNetCore.Access;
+namespace Tsdb.Storage.StateFiles.Formats;
 
 /// <summary>The configuration of a tenant. Immutable.</summary>
 /// <param name="Name">The tenant's name; <see cref="TenantScope.Any"/> for the entry with the default limits.</param>

@@ -3,9 +3,8 @@ using Tsdb.Model.Files;
 using Tsdb.Model.Placement;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Records;
-using Tsdb.Storage.Snapshots;
 
-namespace Tsdb.Cluster.Sharding;
+namespace Tsdb.Storage.StateFiles.Formats;
 
 /// <summary>The file SHARDS in the snapshot of a sharded node. A node that is restored from it claims these virtual shards.</summary>
 /// <remarks>Authoritative: docs/formats.md#shards.</remarks>
@@ -14,22 +13,25 @@ namespace Tsdb.Cluster.Sharding;
 /// <param name="LabelsDatabases">Whether the cluster adds the db label by default.</param>
 internal sealed record ShardsFile(string Group, ShardSet Shards, bool LabelsDatabases)
 {
+    public const string Name = "SHARDS";
+
     private const int Version = 1;
 
     /// <summary>Reads the file of a data directory; null if it has none.</summary>
     /// <exception cref="CorruptionException">The file is corrupt.</exception>
     /// <exception cref="DataFolderException">The file has a newer version.</exception>
-    public static ShardsFile? TryRead(IFileSystem files, string directory)
-    {
-        string path = PathIn(directory);
-        return !files.FileExists(path) ? null : ChecksummedJson.Decode(files.ReadWhole(path), path, root =>
-            root.GetProperty("version").GetInt32() is var version && version > Version
-                ? throw new DataFolderException(directory, $"{path} has unsupported version {version}: use the newer release that wrote it.")
-                : new ShardsFile(
-                    root.GetProperty("group").GetString()!,
-                    ShardSet.TryParse(root.GetProperty("shards").GetString()!) ?? ShardSet.Empty,
-                    root.GetProperty("labelsDatabases").GetBoolean()));
-    }
+    public static ShardsFile? TryRead(IFileSystem files, string directory) =>
+        files.FileExists(PathIn(directory)) ? Decode(files.ReadWhole(PathIn(directory)), PathIn(directory)) : null;
+
+    /// <summary>Decodes the file's bytes.</summary>
+    /// <inheritdoc cref="TryRead" path="/exception"/>
+    public static ShardsFile Decode(ReadOnlySpan<byte> bytes, string path) => ChecksummedJson.Decode(bytes, path, root =>
+        root.GetProperty("version").GetInt32() is var version && version > Version
+            ? throw new DataFolderException(path, $"{path} has unsupported version {version}: use the newer release that wrote it.")
+            : new ShardsFile(
+                root.GetProperty("group").GetString()!,
+                ShardSet.TryParse(root.GetProperty("shards").GetString()!) ?? ShardSet.Empty,
+                root.GetProperty("labelsDatabases").GetBoolean()));
 
     /// <summary>Deletes the file of a data directory, if it has one.</summary>
     public static void Delete(IFileSystem files, string directory)
@@ -49,5 +51,5 @@ internal sealed record ShardsFile(string Group, ShardSet Shards, bool LabelsData
         json.WriteBoolean("labelsDatabases", LabelsDatabases);
     }));
 
-    private static string PathIn(string directory) => Path.Combine(directory, DirectoryContent.ShardsName);
+    private static string PathIn(string directory) => Path.Combine(directory, Name);
 }

@@ -1,8 +1,9 @@
 using System.Buffers.Binary;
 using Tsdb.Encoding.Checksums;
+using Tsdb.Model.Errors;
 using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
-namespace Tsdb.AspNetCore.Queries;
+namespace Tsdb.Storage.StateFiles.Formats;
 
 /// <summary>Encodes the QUERIES file: a header, then one fixed-size slot per concurrent query. Part of the file formats.</summary>
 /// <remarks>
@@ -57,6 +58,23 @@ internal static class ActiveQueryFile
         BinaryPrimitives.WriteInt64LittleEndian(slot[8..], query.StartNs);
         BinaryPrimitives.WriteUInt32LittleEndian(slot, Crc32C.Compute(slot[4..length]));
         return length;
+    }
+
+    /// <exception cref="CorruptionException">The header or a slot is corrupt, or is being written.</exception>
+    public static void Check(ReadOnlySpan<byte> bytes, string path)
+    {
+        if (!IsHeader(bytes))
+        {
+            throw new CorruptionException(path, 0, "the active query file header is invalid");
+        }
+
+        for (int offset = HeaderBytes; offset < bytes.Length; offset += SlotBytes)
+        {
+            if (!IsIntact(bytes.Slice(offset, Math.Min(SlotBytes, bytes.Length - offset))))
+            {
+                throw new CorruptionException(path, offset, "the checksum of a query does not match; no data is affected");
+            }
+        }
     }
 
     /// <summary>Returns true if a slot is free or passes its checksum.</summary>

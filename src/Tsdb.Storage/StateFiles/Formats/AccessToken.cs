@@ -1,6 +1,4 @@
-using Tsdb.AspNetCore.Access;
-
-namespace Tsdb.Server.Access;
+namespace Tsdb.Storage.StateFiles.Formats;
 
 /// <summary>An access token. Only the hash of its secret is stored. Immutable.</summary>
 /// <param name="Name">The display name.</param>

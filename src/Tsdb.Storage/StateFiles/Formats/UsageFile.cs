@@ -1,8 +1,7 @@
 using System.Text.Json;
-using Tsdb.AspNetCore.Access;
 using Tsdb.Storage.Records;
 
-namespace Tsdb.Server.Access;
+namespace Tsdb.Storage.StateFiles.Formats;
 
 /// <summary>Encodes the USAGE file. Part of the file formats: docs/formats.md#usage.</summary>
 internal static class UsageFile

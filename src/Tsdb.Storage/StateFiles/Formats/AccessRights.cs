@@ -1,4 +1,4 @@
-namespace Tsdb.AspNetCore.Access;
+namespace Tsdb.Storage.StateFiles.Formats;
 
 /// <summary>The permissions of a caller.</summary>
 [Flags]

@@ -1,4 +1,4 @@
-namespace Tsdb.Server.Ruler;
+namespace Tsdb.Storage.StateFiles.Formats;
 
 /// <summary>A rule group of the ruler API.</summary>
 /// <param name="Tenant">The name of its tenant.</param>

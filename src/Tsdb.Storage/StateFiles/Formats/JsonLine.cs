@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Tsdb.Server.Access;
+namespace Tsdb.Storage.StateFiles.Formats;
 
 /// <summary>Serializes a token or tenant as one line of JSON, the form in which nodes exchange it.</summary>
 internal static class JsonLine

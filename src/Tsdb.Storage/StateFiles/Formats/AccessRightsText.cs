@@ -1,4 +1,4 @@
-namespace Tsdb.AspNetCore.Access;
+namespace Tsdb.Storage.StateFiles.Formats;
 
 /// <summary>Formats and parses permissions as text, such as <c>read,write</c>.</summary>
 internal static class AccessRightsText

@@ -1,16 +1,14 @@
 using System.Text.Json;
-using Tsdb.AspNetCore.Access;
 using Tsdb.Model.Errors;
 using Tsdb.Storage.Records;
-using Tsdb.Storage.Snapshots;
 using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
-namespace Tsdb.Server.Access;
+namespace Tsdb.Storage.StateFiles.Formats;
 
 /// <summary>Encodes the TENANTS file: a header and one record with a line per tenant. Part of the file formats: docs/formats.md#tenants.</summary>
 internal static class TenantFile
 {
-    public const string Name = DirectoryContent.TenantsName;
+    public const string Name = "TENANTS";
 
     private const ulong Magic = 0x544E4554_42445354; // "TSDBTENT"
     private const uint Version = 1;
@@ -27,8 +25,7 @@ internal static class TenantFile
     public static IReadOnlyList<TenantEntry> Decode(ReadOnlySpan<byte> bytes, string path) =>
         RecordFormat.HasHeader(bytes, Magic, Version, path) && RecordFormat.TryGetPayload(bytes, RecordFormat.HeaderBytes, out ReadOnlySpan<byte> lines)
             ? [.. Text.UTF8.GetString(lines).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(FromText)]
-            : throw new CorruptionException(
-                path, 0, "invalid header or checksum. Restore a backup, or delete the file and recreate the tenants by name; their data is kept");
+            : throw new CorruptionException(path, 0, "invalid header or checksum");
 
     /// <summary>Formats a tenant as one line of the file.</summary>
     public static string ToText(TenantEntry tenant) => JsonLine.Write(json =>

@@ -1,0 +1,32 @@
+using Tsdb.Encoding.Checksums;
+using Tsdb.Model.Errors;
+
+namespace Tsdb.Storage.Records;
+
+/// <summary>What a file is known to have held durably. It is stored in a <see cref="CheckFile"/>.</summary>
+/// <param name="Id">Identifies the content: a checksum, or the number of a WAL segment.</param>
+/// <param name="LengthBytes">The durable length.</param>
+internal readonly record struct FileCheck(long Id, long LengthBytes)
+{
+    /// <summary>The check of a file that is replaced as a whole.</summary>
+    public static FileCheck OfContent(ReadOnlySpan<byte> bytes) => new(Crc32C.Compute(bytes), bytes.Length);
+
+    /// <summary>The check of a record log, which the checksum of its first record identifies; 0 if it has none.</summary>
+    public static FileCheck OfLog(ReadOnlySpan<byte> bytes) => new(
+        RecordFormat.TryGetPayload(bytes, RecordFormat.HeaderBytes, out ReadOnlySpan<byte> first) ? Crc32C.Compute(first) : 0, RecordFormat.ValidLength(bytes));
+
+    /// <summary>Checks that a record log has all its durable records. Another first record means that an earlier release rewrote the log.</summary>
+    /// <exception cref="CorruptionException">Records are missing.</exception>
+    public void RequireInLog(ReadOnlySpan<byte> bytes, string path)
+    {
+        FileCheck found = OfLog(bytes);
+        if (found.LengthBytes < LengthBytes && (found.Id == Id || found.Id == 0))
+        {
+            throw Shortfall(path, found.LengthBytes);
+        }
+    }
+
+    /// <summary>Describes a log whose valid records end too early.</summary>
+    public CorruptionException Shortfall(string path, long endBytes) =>
+        new(path, endBytes, $"the file is truncated or its end is invalid: {LengthBytes} bytes were written");
+}

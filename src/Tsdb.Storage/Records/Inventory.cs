@@ -1,0 +1,73 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Tsdb.Model.Errors;
+
+namespace Tsdb.Storage.Records;
+
+/// <summary>The state files that a directory has, and those that it has lost (docs/formats.md#inventory). Immutable.</summary>
+/// <remarks>Names are relative to the directory, with forward slashes.</remarks>
+internal sealed record Inventory
+{
+    private const int Version = 1;
+
+    /// <summary>The files that must exist.</summary>
+    public ImmutableSortedSet<string> Files { get; init; } = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+
+    /// <summary>What was wrong with each file whose loss no operator has acknowledged.</summary>
+    public ImmutableSortedDictionary<string, string> Losses { get; init; } = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+
+    /// <summary>The WAL segments whose corruption is acknowledged. Replay finds it again until they are flushed.</summary>
+    public ImmutableArray<string> Acknowledged { get; init; } = [];
+
+    /// <exception cref="CorruptionException">The file is corrupt.</exception>
+    /// <exception cref="DataFolderException">It has a newer version.</exception>
+    public static Inventory Decode(ReadOnlySpan<byte> bytes, string path) => ChecksummedJson.Decode(bytes, path, root =>
+        root.GetProperty("version").GetInt32() is > Version and var version
+            ? throw new DataFolderException(path, $"{path} has format version {version}; this release reads up to version {Version}.")
+            : new Inventory
+            {
+                Files = ReadNames(root, "files").ToImmutableSortedSet(StringComparer.Ordinal),
+                Losses = root.GetProperty("losses").EnumerateObject()
+                    .ToImmutableSortedDictionary(loss => loss.Name, loss => loss.Value.GetString()!, StringComparer.Ordinal),
+                Acknowledged = [.. ReadNames(root, "acknowledged")],
+            });
+
+    /// <summary>Returns a copy that also lists these files.</summary>
+    public Inventory With(params IEnumerable<string> names) => this with { Files = Files.Union(names) };
+
+    /// <summary>Returns a copy that knows only of some files.</summary>
+    public Inventory Only(Func<string, bool> isKept) => new()
+    {
+        Files = Files.Intersect(Files.Where(isKept)),
+        Losses = Losses.RemoveRange(Losses.Keys.Where(name => !isKept(name))),
+        Acknowledged = [.. Acknowledged.Where(isKept)],
+    };
+
+    public byte[] Encode() => ChecksummedJson.Encode(json =>
+    {
+        json.WriteNumber("version", Version);
+        WriteNames(json, "files", Files);
+        json.WriteStartObject("losses");
+        foreach ((string name, string detail) in Losses)
+        {
+            json.WriteString(name, detail);
+        }
+
+        json.WriteEndObject();
+        WriteNames(json, "acknowledged", Acknowledged);
+    });
+
+    private static IEnumerable<string> ReadNames(JsonElement root, string member) =>
+        root.GetProperty(member).EnumerateArray().Select(name => name.GetString()!);
+
+    private static void WriteNames(Utf8JsonWriter json, string member, IEnumerable<string> names)
+    {
+        json.WriteStartArray(member);
+        foreach (string name in names)
+        {
+            json.WriteStringValue(name);
+        }
+
+        json.WriteEndArray();
+    }
+}

@@ -1,0 +1,174 @@
+using System.IO.Enumeration;
+using Tsdb.Model.Errors;
+using Tsdb.Storage.Databases;
+using Tsdb.Storage.Exemplars;
+using Tsdb.Storage.Manifests;
+using Tsdb.Storage.Metadata;
+using Tsdb.Storage.Records;
+using Tsdb.Storage.Schema;
+using Tsdb.Storage.StateFiles.Formats;
+using Tsdb.Storage.Tiering.Store;
+using Tsdb.Storage.Tombstones;
+
+namespace Tsdb.Storage.StateFiles;
+
+/// <summary>Every file of a data directory other than blocks and the WAL (docs/formats.md#state-files).</summary>
+/// <remarks>
+/// Startup, snapshots, backups, full resyncs, <c>tsdb verify</c> and <c>tsdb repair</c> all follow this table. A new file needs a row, and is written with
+/// <see cref="RecordLog"/> or <see cref="InventoryFiles.ReplaceListed"/>.
+/// </remarks>
+internal static class StateFileTable
+{
+    private const string ReplaceNode = "Replace this node, or restore the file";
+
+    /// <summary>Node-local, so that a full resync never leaves a replica without authentication.</summary>
+    public static StateFile Tokens { get; } = new(TokenFile.Name, LossPolicy.Refuse, (bytes, path) => TokenFile.Decode(bytes, path))
+    {
+        IsCopied = true,
+        IsNodeLocal = true,
+        ForBackup = (bytes, path) => TokenFile.Encode(TokenFile.Decode(bytes, path).Tokens, signInKey: null), // the key could forge sessions
+        Advice = "Access rights are unknown: restore the file from a backup, or run tsdb token reset",
+    };
+
+    public static StateFile Tenants { get; } = new(TenantFile.Name, LossPolicy.Refuse, (bytes, path) => TenantFile.Decode(bytes, path))
+    {
+        IsCopied = true,
+        Advice = "Restore the file from a backup, or let tsdb repair recreate the tenants without their limits; their data is kept",
+    };
+
+    public static StateFile Catalog { get; } = Log(SchemaFile.Name, LossPolicy.Report, CheckSchema) with
+    {
+        Empty = () => SchemaFile.Encode([]),
+        Advice = "Fields, retention policies, continuous queries and dashboards may be missing or outdated",
+    };
+
+    public static StateFile Startup { get; } =
+        new("cluster/startup.json", LossPolicy.Refuse, (bytes, path) => ClusterFormats.DecodeStartup(bytes, path, _ => true))
+        {
+            Advice = "Run tsdb repair, and start the server once with --cluster-listen and its other cluster flags",
+        };
+
+    public static StateFile Role { get; } = Node("role.json", (bytes, path) => ClusterFormats.DecodeRole(bytes, path, _ => true));
+
+    public static StateFile JoinTokens { get; } = new("cluster/tokens", LossPolicy.Ignore) { NeedsContentCheck = true };
+
+    /// <summary>The Raft directory as a whole. A library writes it, so it has a check file only after a clean shutdown.</summary>
+    public static StateFile Raft { get; } = Node("votes") with { NeedsContentCheck = true };
+
+    /// <summary><c>role.json</c> records it, and a node that has lost it runs a full resync.</summary>
+    public static StateFile DirectoryId { get; } = new("DIRECTORY_ID", LossPolicy.Ignore);
+
+    public static StateFile Left { get; } = new("cluster/left", LossPolicy.Ignore);
+
+    /// <summary>The rows, in the order in which files are copied.</summary>
+    public static IReadOnlyList<StateFile> All { get; } =
+    [
+        InventoryRow(InventoryFiles.Name) with { IsCopied = true },
+        InventoryRow(InventoryFiles.CopyName) with { IsCopied = true },
+        Tokens, // before the tenants, which the server saves first, so that no token in a copy refers to a tenant that it lacks
+        Tenants,
+        Catalog,
+        DatabasesRow(DatabaseFile.Name),
+        DatabasesRow(DatabaseFile.UnlabeledName),
+        Log(TombstoneFile.Name, LossPolicy.Rebuild, CheckTombstones),
+        Log(TombstoneFile.CopyName, LossPolicy.Rebuild, CheckTombstones),
+        Log(MetadataFile.Name, LossPolicy.Report, (bytes, path) => MetadataFile.Check(bytes, path)) with
+        {
+            Empty = () => MetadataFile.Encode([]),
+            Advice = "Metric metadata is missing until clients send it again",
+        },
+        Log(ExemplarFile.Name, LossPolicy.Report, (bytes, path) => ExemplarFile.Check(bytes, path)) with
+        {
+            Empty = () => ExemplarFile.Encode([]),
+            Advice = "Exemplars may be missing",
+        },
+        new(RulesFile.Name, LossPolicy.Report, (bytes, path) => RulesFile.Check(bytes, path))
+        {
+            IsCopied = true,
+            NeedsContentCheck = true,
+            Empty = () => RulesFile.Encode([]),
+            Advice = "Rule groups that have not changed within the retention period may be missing",
+        },
+        new(ShardsFile.Name, LossPolicy.Refuse, (bytes, path) => ShardsFile.Decode(bytes, path)) { IsCopied = true, Advice = "Restore the backup again" },
+        new(UsageFile.Name, LossPolicy.Report, (bytes, path) => UsageFile.Decode(bytes, path)) { IsNodeLocal = true, Advice = "Usage counts from 0 again" },
+        new("REMOTE_WRITE", LossPolicy.Report, CheckJson) { Advice = "Remote write skips the samples that it had not sent" },
+        new("TIER", LossPolicy.Report, (bytes, path) => TierFile.Decode(bytes, path))
+        {
+            IsNodeLocal = true,
+            Advice = "The directory takes a new holder in the storage tier, and the old one keeps its blocks",
+        },
+        Log(ManifestFile.Name, LossPolicy.Rebuild, (bytes, path) => ManifestFile.Decode(bytes, path, out _)), // last: it makes a copy a data directory
+
+        new(ActiveQueryFile.Name, LossPolicy.Ignore, (bytes, path) => ActiveQueryFile.Check(bytes, path)),
+        new("LOCK", LossPolicy.Ignore) { IsNodeLocal = true },
+        new("TIER_CACHE", LossPolicy.Ignore) { IsNodeLocal = true },
+        new(BootstrapSecret.FileName, LossPolicy.Ignore),
+        new("RESTORE", LossPolicy.Ignore),
+        new("CLOCK-*", LossPolicy.Ignore),
+        new("*.reserve", LossPolicy.Ignore),
+        new("*.tmp", LossPolicy.Ignore) { IsNodeLocal = true }, // the server may be writing one during a resync
+        new("*" + CheckFile.Extension, LossPolicy.Ignore),
+        DirectoryId,
+
+        InventoryRow(StateFile.ClusterPrefix + InventoryFiles.Name),
+        InventoryRow(StateFile.ClusterPrefix + InventoryFiles.CopyName),
+        Node("authority.pem") with { NeedsContentCheck = true },
+        Node("node.pem") with { NeedsContentCheck = true },
+        Node("member") with { NeedsContentCheck = true },
+        Role,
+        Startup,
+        JoinTokens,
+        Left,
+        new("cluster/deletions", LossPolicy.Ignore, (bytes, path) => ClusterFormats.UnwrapSha256(bytes, path)),
+        new("cluster/peers", LossPolicy.Ignore, CheckTrailingCrc),
+        new("cluster/recovery", LossPolicy.Ignore, CheckTrailingCrc),
+        new("cluster/lock", LossPolicy.Ignore),
+        Node("votes/MAP", CheckTrailingCrc),
+        Node("votes/address"),
+        Node("votes/voters"),
+        Node("votes/log/state"),
+        Node("votes/log/checkpoint"),
+        Node("votes/log/*"),
+        Raft,
+    ];
+
+    /// <summary>Returns the row of a path in a data directory; null if it has none.</summary>
+    public static StateFile? Find(string relativePath) =>
+        All.FirstOrDefault(file => FileSystemName.MatchesSimpleExpression(file.Name, relativePath.Replace('\\', '/'), ignoreCase: false));
+
+    /// <summary>Returns the part of an inventory that applies to a snapshot or backup. The names without a row are WAL segments.</summary>
+    public static Inventory ForCopy(Inventory inventory) => inventory.Only(name => Find(name)?.IsCopied ?? true);
+
+    private static StateFile Log(string name, LossPolicy onLoss, Action<byte[], string> check) => new(name, onLoss, check) { IsLog = true, IsCopied = true };
+
+    private static StateFile Node(string name, Action<byte[], string>? check = null) =>
+        new(StateFile.ClusterPrefix + name, LossPolicy.Refuse, check) { Advice = ReplaceNode };
+
+    private static StateFile DatabasesRow(string name) => Log(name, LossPolicy.Report, (bytes, path) => DatabaseFile.Check(bytes, path)) with
+    {
+        Empty = () => DatabaseFile.Encode([]),
+        Advice = "Databases may be unlisted until they are created or written to again",
+    };
+
+    private static StateFile InventoryRow(string name) => new(name, LossPolicy.Rebuild, (bytes, path) => Inventory.Decode(bytes, path))
+    {
+        IsNodeLocal = true,
+        ForBackup = (bytes, path) => ForCopy(Inventory.Decode(bytes, path)).Encode(),
+    };
+
+    private static void CheckJson(byte[] bytes, string path) => ChecksummedJson.Decode(bytes, path, _ => true);
+
+    private static void CheckTrailingCrc(byte[] bytes, string path) => ClusterFormats.UnwrapCrc(bytes, path);
+
+    private static void CheckSchema(byte[] bytes, string path) => ThrowIfAny(SchemaFile.FindCorruption(bytes, path));
+
+    private static void CheckTombstones(byte[] bytes, string path) => ThrowIfAny(TombstoneFile.Decode(bytes, path).Error);
+
+    private static void ThrowIfAny(CorruptionException? corruption)
+    {
+        if (corruption is not null)
+        {
+            throw corruption;
+        }
+    }
+}
