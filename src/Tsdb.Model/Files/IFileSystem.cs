@@ -43,6 +43,9 @@ public interface IFileSystem
     /// <summary>Returns a file's modification time; the minimum time if it is unknown.</summary>
     internal DateTimeOffset LastWriteTimeOf(string path) => DateTimeOffset.MinValue;
 
+    /// <summary>Returns a text that stays the same for a directory across restarts, and differs for a copy of it or a new directory at its path.</summary>
+    internal string FingerprintOf(string directory) => directory;
+
     /// <summary>Creates a hard link to a file.</summary>
     /// <returns>False, with no effect, if hard links between the two paths are not supported.</returns>
     /// <exception cref="FileNotFoundException">The file does not exist.</exception>

@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Tsdb.Storage.Files;
 
-/// <summary>Checks whether a path still refers to an open file. Safe for concurrent use.</summary>
+/// <summary>Checks whether a path still refers to an open file, and tells a directory from its copies. Safe for concurrent use.</summary>
 /// <remarks>
 /// Except on Windows, an open file or its directory can be deleted, moved, or hidden by a mount. Writes then keep succeeding, but the data is lost. Device and
 /// inode identify a file while it is open.
@@ -34,6 +34,36 @@ internal static unsafe partial class FileIdentity
             _isUnknown = true;
             return true;
         }
+    }
+
+    /// <summary>Returns a directory's real path, and its inode and creation time as far as the system has them.</summary>
+    /// <remarks>The path distinguishes clones of a file system, and the time a reused inode. Device numbers are omitted: they change between mounts.</remarks>
+    public static string FingerprintOf(string directory)
+    {
+        string path = ResolveLinks(new DirectoryInfo(directory));
+        if (!OperatingSystem.IsLinux())
+        {
+            // Copying tools of macOS preserve the creation time.
+            ulong inode = OperatingSystem.IsMacOS() && TryIdentify(path, out Identity identity) ? identity.Inode : 0;
+            return $"{path} {inode} {Directory.GetCreationTimeUtc(path).Ticks}";
+        }
+
+        try
+        {
+            LinuxStatus status = default;
+            bool isKnown = GetStatus(LinuxStatus.CurrentDirectory, path, 0, LinuxStatus.InodeWanted | LinuxStatus.BirthWanted, &status) == 0;
+            return isKnown ? $"{path} {status.Inode} {status.BirthSeconds} {status.BirthNanoseconds}" : path;
+        }
+        catch (Exception missing) when (missing is DllNotFoundException or EntryPointNotFoundException)
+        {
+            return path;
+        }
+    }
+
+    private static string ResolveLinks(DirectoryInfo directory)
+    {
+        var resolved = new DirectoryInfo(directory.Parent is { } parent ? Path.Combine(ResolveLinks(parent), directory.Name) : directory.FullName);
+        return resolved.LinkTarget is null ? resolved.FullName : ResolveLinks((DirectoryInfo)resolved.ResolveLinkTarget(returnFinalTarget: true)!);
     }
 
     private static bool TryIdentify(SafeFileHandle file, out Identity identity)
@@ -112,9 +142,16 @@ internal static unsafe partial class FileIdentity
         public const int CurrentDirectory = -100; // AT_FDCWD
         public const int EmptyPath = 0x1000; // AT_EMPTY_PATH: of the descriptor itself
         public const uint InodeWanted = 0x100; // STATX_INO
+        public const uint BirthWanted = 0x800; // STATX_BTIME
 
         [FieldOffset(32)]
         public ulong Inode;
+
+        [FieldOffset(80)]
+        public long BirthSeconds;
+
+        [FieldOffset(88)]
+        public uint BirthNanoseconds;
 
         [FieldOffset(136)]
         public uint DeviceMajor;

@@ -71,6 +71,9 @@ public sealed class PhysicalFileSystem : IFileSystem
     DateTimeOffset IFileSystem.LastWriteTimeOf(string path) => File.GetLastWriteTimeUtc(path);
 
     /// <inheritdoc/>
+    string IFileSystem.FingerprintOf(string directory) => FileIdentity.FingerprintOf(directory);
+
+    /// <inheritdoc/>
     public bool TryLink(string path, string newPath) => HardLink.TryCreate(path, newPath);
 
     /// <inheritdoc/>

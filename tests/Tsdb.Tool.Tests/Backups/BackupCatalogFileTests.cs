@@ -26,6 +26,17 @@ public sealed class BackupCatalogFileTests
         Assert.That(BackupCatalogFile.Encode(catalog), Is.EqualTo(Example));
     }
 
+    [Test]
+    public void Decode_DocumentedExampleWithSource_RoundTrips()
+    {
+        byte[] example = System.Text.Encoding.UTF8.GetBytes(FormatDocument.Fenced("```json backup with a source\n"));
+
+        BackupCatalog catalog = BackupCatalogFile.Decode(example, "example");
+
+        Assert.That((catalog.Origin!.Source, catalog.Origin.Quarantine.Single(), catalog.HasCorruption), Is.EqualTo(("7c1e90b2a4f3", "SCHEMA-1", true)));
+        Assert.That(BackupCatalogFile.Encode(catalog), Is.EqualTo(example));
+    }
+
     [TestCase("MANIFEST", "../../etc/passwd")]
     [TestCase("MANIFEST", "/etc/passwd")]
     [TestCase("MANIFEST", "a//b")]

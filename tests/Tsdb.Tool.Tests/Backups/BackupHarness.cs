@@ -23,6 +23,9 @@ internal sealed class BackupHarness
     /// <summary>The backup directory.</summary>
     public const string BackupPath = "/backups";
 
+    /// <summary>The source of all backups.</summary>
+    public const string Source = "test";
+
     private static readonly LabelSet Latency = LabelSet.OfMetric("latency");
     private int _runs;
 
@@ -76,15 +79,28 @@ internal sealed class BackupHarness
     public async Task<(BackupCatalog Catalog, TransferStats Tally)> BackUpAsync(IObjectStore store, IFileSystem? disk = null, int? keepCount = null)
     {
         var stats = new TransferStats();
-        IReadOnlyList<string> earlier = await BackupCatalog.ListAsync(store, CancellationToken.None);
-        string name = BackupCatalog.NewName(earlier, Clock, new Random(earlier.Count));
-        BackupCatalog catalog = await new BackupWriter(disk ?? Disk, DataPath, store, stats, Clock, Corruptions.Add).WriteAsync(name, CancellationToken.None);
+        IReadOnlyList<ListedBackup> earlier = await ListedBackup.ReadAllAsync(store, onCatalog: null, CancellationToken.None);
+        string[] names = [.. earlier.Select(backup => backup.Name)];
+        string name = BackupCatalog.NewName(names, Clock, new Random(earlier.Count));
+        var writer = new BackupWriter(disk ?? Disk, DataPath, store, stats, Clock, Corruptions.Add)
+        {
+            Previous = earlier.LastOrDefault(backup => backup.Error is null)?.Name,
+        };
+        BackupCatalog catalog = await WriteAsync(writer, name);
         if (keepCount is { } count)
         {
-            await new BackupPruner(store, Clock).PruneAsync(name, earlier, count, CancellationToken.None);
+            await new BackupPruner(store, Clock, _ => { }).PruneAsync(name, Source, earlier, count, writer.Parts, CancellationToken.None);
         }
 
         return (catalog, stats);
+    }
+
+    /// <summary>Uploads and commits a backup.</summary>
+    public static async Task<BackupCatalog> WriteAsync(BackupWriter writer, string name)
+    {
+        BackupCatalog catalog = await writer.UploadAsync(name, CancellationToken.None) with { Origin = new(Source, DataPath, DateTimeOffset.UnixEpoch, []) };
+        await writer.CommitAsync(catalog, CancellationToken.None);
+        return catalog;
     }
 
     public async Task<TransferStats> RestoreAsync(IObjectStore store, string directory, string? backup = null, IFileSystem? disk = null)

@@ -53,7 +53,7 @@ public sealed class BackupSourceTests
             Assert.That(source.DirectoryPath, Does.StartWith(_directory["data/snapshots/"]));
             var writer = new BackupWriter(
                 PhysicalFileSystem.Instance, source.DirectoryPath, backups, new TransferStats(), TimeProvider.System, corruption => throw corruption);
-            await writer.WriteAsync("first", CancellationToken.None);
+            await BackupHarness.WriteAsync(writer, "first");
         }
 
         Assert.That(Directory.GetDirectories(_directory["data/snapshots"]), Is.Empty);

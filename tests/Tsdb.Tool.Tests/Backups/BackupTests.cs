@@ -122,7 +122,6 @@ public sealed class BackupTests(bool isS3)
         Assert.That(async () => await _harness.ReadAsync("/restored"), Throws.TypeOf<DataFolderException>().With.Message.Contains("tsdb restore"));
 
         // The restore resumes once the corrupt part has been replaced.
-        await _store.DeleteAsync(part, CancellationToken.None);
         await _harness.BackUpAsync(_store);
         await _harness.RestoreAsync(_store, "/restored", catalog.Name);
         Assert.That(await _harness.ReadAsync("/restored"), Is.EqualTo(await _harness.ReadAsync()));
@@ -181,11 +180,12 @@ public sealed class BackupTests(bool isS3)
     [Test]
     public async Task Prune_ConcurrentBackup_KeepsIt()
     {
-        IReadOnlyList<string> earlier = await BackupCatalog.ListAsync(_store, CancellationToken.None);
+        IReadOnlyList<ListedBackup> earlier = await ListedBackup.ReadAllAsync(_store, onCatalog: null, CancellationToken.None);
         (BackupCatalog own, _) = await _harness.BackUpAsync(_store);
         (BackupCatalog others, _) = await _harness.BackUpAsync(_store);
 
-        await new BackupPruner(_store, _harness.Clock).PruneAsync(own.Name, earlier, keepCount: 1, CancellationToken.None);
+        await new BackupPruner(_store, _harness.Clock, _ => { })
+            .PruneAsync(own.Name, BackupHarness.Source, earlier, keepCount: 1, new StoredParts(_store), CancellationToken.None);
 
         Assert.That(await BackupCatalog.ListAsync(_store, CancellationToken.None), Is.EqualTo(new[] { own.Name, others.Name }));
     }
@@ -206,16 +206,64 @@ public sealed class BackupTests(bool isS3)
     }
 
     [Test]
-    public async Task BackUp_NewestCatalogCorrupt_ReportsItAndReusesParts()
+    public async Task BackUp_NewestCatalogCorrupt_ReusesParts()
     {
         (BackupCatalog first, _) = await _harness.BackUpAsync(_store);
         await _store.WriteAsync(BackupCatalog.PathOf(first.Name), "{}"u8.ToArray(), CancellationToken.None);
 
         (BackupCatalog second, TransferStats stats) = await _harness.BackUpAsync(_store);
 
-        Assert.That(_harness.Corruptions.Select(corruption => corruption.Path), Is.EqualTo(new[] { $"{_store.Address}/{BackupCatalog.PathOf(first.Name)}" }));
         Assert.That(stats.TransferredBytes, Is.Zero);
         await _harness.RestoreAsync(_store, "/restored", second.Name);
+    }
+
+    [Test]
+    public async Task BackUp_EveryStoredPartIsCorrupt_ReplacesThem([Values] bool isTruncated)
+    {
+        (BackupCatalog first, _) = await _harness.BackUpAsync(_store);
+        foreach (string part in first.Parts.Distinct().Select(BackupCatalog.PathOfPart))
+        {
+            using StoredBytes stored = await _store.ReadAsync(part, CancellationToken.None);
+            stored.Memory.Span[^1] ^= 1;
+            await _store.WriteAsync(part, isTruncated ? stored.Memory[..^1] : stored.Memory, CancellationToken.None);
+        }
+
+        await _harness.BackUpAsync(_store);
+
+        Assert.That(await VerifyAsync(), Is.Empty);
+    }
+
+    [Test]
+    public async Task Prune_NewerBackupIsNotIntact_DoesNotCountIt([Values] bool isPartMissing)
+    {
+        await _harness.BackUpAsync(_store);
+        (BackupCatalog intact, _) = await _harness.BackUpAsync(_store);
+        await _harness.RunAsync();
+        (BackupCatalog broken, _) = await _harness.BackUpAsync(_store);
+        await _harness.RunAsync();
+        string manifest = BackupCatalog.PathOfPart(broken.Parts.Last());
+        await (isPartMissing
+            ? _store.DeleteAsync(manifest, CancellationToken.None)
+            : _store.WriteAsync(manifest, new byte[broken.Files[^1].Digest.LengthBytes], CancellationToken.None));
+
+        (BackupCatalog last, _) = await _harness.BackUpAsync(_store, keepCount: 2);
+
+        Assert.That(await BackupCatalog.ListAsync(_store, CancellationToken.None), Is.EqualTo(new[] { intact.Name, broken.Name, last.Name }));
+    }
+
+    [Test]
+    public async Task Prune_UnreadableCatalog_KeepsItAndItsParts()
+    {
+        (BackupCatalog first, _) = await _harness.BackUpAsync(_store);
+        await _store.WriteAsync(BackupCatalog.PathOf(first.Name), "{}"u8.ToArray(), CancellationToken.None);
+        await _harness.RunAsync();
+        AdvanceDays(2);
+
+        await Assert.ThatAsync(() => _harness.BackUpAsync(_store, keepCount: 1), Throws.TypeOf<ObjectStoreException>().With.Message.Contains(first.Name));
+
+        Assert.That(await BackupCatalog.ListAsync(_store, CancellationToken.None), Does.Contain(first.Name));
+        Assert.That(await PartsAsync(), Is.SupersetOf(first.Parts.Distinct()));
+        Assert.That(await _store.ListAsync(BackupMarkers.Directory, CancellationToken.None), Is.Empty, "a marker would delay other backups");
     }
 
     [Test]

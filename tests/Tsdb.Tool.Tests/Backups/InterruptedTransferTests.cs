@@ -117,8 +117,8 @@ public sealed class InterruptedTransferTests
 
             return false;
         };
-        var writer = new BackupWriter(_harness.Disk, "/same", _store, new TransferStats(), _harness.Clock, corruption => throw corruption);
-        BackupCatalog again = await writer.WriteAsync("again", CancellationToken.None);
+        var writer = new BackupWriter(_harness.Disk, "/same", _store, new TransferStats(), _harness.Clock, error => throw error) { Previous = first.Name };
+        BackupCatalog again = await BackupHarness.WriteAsync(writer, "again");
 
         Assert.That(ranConcurrently);
         Assert.That(await BackupCatalog.ListAsync(_store, CancellationToken.None), Does.Contain("again").And.Not.Contain(first.Name));
@@ -177,10 +177,12 @@ public sealed class InterruptedTransferTests
         await _harness.RunAsync();
         (BackupCatalog first, _) = await _harness.BackUpAsync(_store);
         string part = $"db/{BackupCatalog.PathOfPart(first.Files[0].Parts[0])}";
-        _server.ShouldAbort = (method, key) =>
-            method == "GET" && key.StartsWith("db/backups/", StringComparison.Ordinal) && _server.Objects.TryRemove(part, out _);
+        var writer = new BackupWriter(_harness.Disk, BackupHarness.DataPath, _store, new TransferStats(), _harness.Clock, corruption => throw corruption);
+        BackupCatalog second = await writer.UploadAsync("second", CancellationToken.None);
+        _server.Objects.TryRemove(part, out _);
 
-        Assert.That(async () => await _harness.BackUpAsync(_store), Throws.TypeOf<ObjectStoreException>().With.Message.Contains("deleted during the backup"));
+        await Assert.ThatAsync(
+            () => writer.CommitAsync(second, CancellationToken.None), Throws.TypeOf<ObjectStoreException>().With.Message.Contains("deleted during the backup"));
 
         await _harness.BackUpAsync(_store);
         Assert.That(_server.Objects.Keys, Does.Contain(part));

@@ -87,7 +87,7 @@ public sealed class BadSectorTests
         try
         {
             var writer = new BackupWriter(PhysicalFileSystem.Instance, Data, store, new TransferStats(), TimeProvider.System, errors.Add);
-            BackupCatalog catalog = await writer.WriteAsync(BackupCatalog.NewName([], TimeProvider.System, new Random(1)), CancellationToken.None);
+            BackupCatalog catalog = await writer.UploadAsync(BackupCatalog.NewName([], TimeProvider.System, new Random(1)), CancellationToken.None);
             await new BackupRestorer(PhysicalFileSystem.Instance, restored, store, new TransferStats()).RestoreAsync(catalog, CancellationToken.None);
             bool isInBackup = catalog.Files.Any(file => file.Path == badFile);
             string warnings = string.Join(' ', errors.Select(corruption => corruption.Message));

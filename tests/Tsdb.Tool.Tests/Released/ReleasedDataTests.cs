@@ -48,6 +48,21 @@ public sealed class ReleasedDataTests(ReleasedData release)
     }
 
     [Test]
+    public async Task Keep_AfterUpgrade_LeavesReleasedBackupAndRestoresTheNewOne()
+    {
+        release.Unpack("backups", _directory["backups"]);
+        string old = Path.GetFileNameWithoutExtension(Directory.GetFiles(_directory["backups/backups"]).Single());
+        await (await TimeSeriesDatabase.OpenAsync(_directory["other"])).DisposeAsync();
+
+        Assert.That(await BackupVerb.Create().Parse([_directory["other"], _directory["backups"], "--keep", "1"]).InvokeAsync(), Is.Zero);
+
+        Assert.That(await RestoreVerb.Create().Parse([_directory["backups"], _directory["new"]]).InvokeAsync(), Is.Zero);
+        Assert.That(File.ReadAllBytes(_directory["new/MANIFEST"]), Is.EqualTo(File.ReadAllBytes(_directory["other/MANIFEST"])));
+        Assert.That(await RestoreVerb.Create().Parse([_directory["backups"], _directory["data"], "--backup", old]).InvokeAsync(), Is.Zero);
+        Assert.That(await DescribeAsync(), Is.EqualTo(release.Content));
+    }
+
+    [Test]
     public async Task Verify_ReleasedDirectory_FindsNoCorruption()
     {
         release.Unpack("folder", _directory["data"]);

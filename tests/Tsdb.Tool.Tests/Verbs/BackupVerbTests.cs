@@ -67,7 +67,8 @@ public sealed class BackupVerbTests
         var console = new TextConsole();
         using var store = new LockedDirectoryStore(Storage.Files.PhysicalFileSystem.Instance, _directory["backups"]);
         await BackupsVerb.ShowAsync(store, console.Console, CancellationToken.None);
-        Assert.That(console.Rows.Skip(1).Select(row => row.Split('|')[^1]), Is.EqualTo(new[] { "0.0", "0.0" }));
+        Assert.That(console.Rows.Skip(1).Select(row => row.Split('|')[^2]), Is.EqualTo(new[] { "0.0", "0.0" }));
+        Assert.That(console.Rows.Skip(1), Has.All.EndsWith(_database.DataPath));
     }
 
     [TestCase("s3:/x")]

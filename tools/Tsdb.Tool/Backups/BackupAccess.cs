@@ -4,29 +4,9 @@ using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Tool.Backups;
 
-/// <summary>Backs up access tokens and reports on restored ones.</summary>
+/// <summary>Reports on restored access tokens.</summary>
 internal static class BackupAccess
 {
-    /// <summary>
-    /// The content of the file TOKENS in a backup. It has the hashes of the tokens but not the sign-in key, with which anyone who can read the backup could
-    /// forge a session on the running server.
-    /// </summary>
-    /// <param name="files">The disk.</param>
-    /// <param name="path">The file in the data directory.</param>
-    /// <param name="corrupt">Notified if the file is corrupt. The result is then empty, so that a restored server does not start at all.</param>
-    public static byte[] ReadTokenFile(IFileSystem files, string path, Action<CorruptionException> corrupt)
-    {
-        try
-        {
-            return TokenFile.Encode(TokenFile.Decode(files.ReadWhole(path), path).Tokens, signInKey: null);
-        }
-        catch (CorruptionException corruption)
-        {
-            corrupt(corruption);
-            return [];
-        }
-    }
-
     /// <summary>Returns a message on whether a server on a restored directory requires the original's tokens.</summary>
     /// <exception cref="CorruptionException">The file TOKENS was corrupt when the backup was made.</exception>
     public static string DescribeRestored(IFileSystem files, string directory)
@@ -36,7 +16,7 @@ internal static class BackupAccess
         if (content is [])
         {
             throw new CorruptionException(
-                path, 0, "it was corrupt when the backup was created, so a server will not start. Replace it with a copy, or delete it and create new tokens");
+                path, 0, "it was corrupt when the backup was created, so a server will not start. Replace it with a copy, or run tsdb token reset");
         }
 
         int count = content is null ? 0 : TokenFile.Decode(content, path).Tokens.Count;

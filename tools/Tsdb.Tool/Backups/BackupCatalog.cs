@@ -17,6 +17,15 @@ internal sealed record BackupCatalog(string Name, IReadOnlyList<BackupFile> File
     private const string Extension = ".json";
     private const string TimeFormat = "yyyyMMdd'T'HHmmss.fff'Z'";
 
+    /// <summary>What was backed up; null up to release 0.3.0.</summary>
+    public BackupOrigin? Origin { get; init; }
+
+    /// <summary>True if the data directory was corrupt.</summary>
+    public bool HasCorruption { get; init; }
+
+    /// <summary>The parts of all files.</summary>
+    public IEnumerable<string> Parts => Files.SelectMany(file => file.Parts);
+
     /// <summary>Bytes of all files.</summary>
     public long LengthBytes => Files.Sum(file => file.Digest.LengthBytes);
 

@@ -16,6 +16,16 @@ internal static partial class BackupCatalogFile
     {
         json.WriteNumber("formatVersion"u8, Version);
         json.WriteString("name"u8, catalog.Name);
+        if (catalog.Origin is { } origin)
+        {
+            WriteOrigin(json, origin);
+        }
+
+        if (catalog.HasCorruption)
+        {
+            json.WriteBoolean("corrupt"u8, true);
+        }
+
         json.WriteStartArray("files"u8);
         foreach (BackupFile file in catalog.Files)
         {
@@ -35,8 +45,34 @@ internal static partial class BackupCatalogFile
         int version = root.GetProperty("formatVersion"u8).GetInt32();
         return version <= Version
             ? new BackupCatalog(Text(root, "name"), [.. root.GetProperty("files"u8).EnumerateArray().Select(ReadFile)])
+            {
+                Origin = root.TryGetProperty("source"u8, out JsonElement source) ? ReadOrigin(source) : null,
+                HasCorruption = root.TryGetProperty("corrupt"u8, out JsonElement corrupt) && corrupt.GetBoolean(),
+            }
             : throw new DataFolderException(path, $"{path} has backup format version {version}; this release supports up to version {Version}.");
     });
+
+    private static void WriteOrigin(Utf8JsonWriter json, BackupOrigin origin)
+    {
+        json.WriteStartObject("source"u8);
+        json.WriteString("name"u8, origin.Source);
+        json.WriteString("location"u8, origin.Location);
+        json.WriteString("asOf"u8, origin.AsOf.UtcDateTime);
+        json.WriteStartArray("quarantine"u8);
+        foreach (string entry in origin.Quarantine)
+        {
+            json.WriteStringValue(entry);
+        }
+
+        json.WriteEndArray();
+        json.WriteEndObject();
+    }
+
+    private static BackupOrigin ReadOrigin(JsonElement member) => new(
+        Text(member, "name"),
+        Text(member, "location"),
+        member.GetProperty("asOf"u8).GetDateTimeOffset(),
+        [.. member.GetProperty("quarantine"u8).EnumerateArray().Select(entry => entry.ToString())]);
 
     private static void WriteFile(Utf8JsonWriter json, BackupFile file)
     {

@@ -5,6 +5,7 @@ using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Snapshots;
+using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.Tiering.Store;
 using Tsdb.Tool.Tiering;
 
@@ -16,10 +17,11 @@ namespace Tsdb.Tool.Backups;
 internal sealed class BackupFiles(IFileSystem files, DataDirectory directory) : IDisposable
 {
     private readonly Dictionary<string, BlockMeta> _tiered = []; // by the relative path of the directory
+    private readonly Dictionary<string, byte[]> _rewritten = []; // state files that a backup stores in another form
     private StorageTier? _tier;
 
     /// <summary>Lists the relative paths.</summary>
-    /// <param name="onCorrupt">Called for each file that is missing.</param>
+    /// <param name="onCorrupt">Called for each file that is missing, and for each that is too corrupt to rewrite.</param>
     public string[] List(Action<CorruptionException> onCorrupt)
     {
         ManifestState state = Manifest.Read(files, directory.Path);
@@ -31,6 +33,8 @@ internal sealed class BackupFiles(IFileSystem files, DataDirectory directory) : 
                 _tier ??= DirectoryTier.TryOpen(files, directory) ?? throw DirectoryTier.Unknown(directory);
             }
         }
+
+        RewriteStateFiles(onCorrupt);
 
         // The parity of a tiered block does not cover its chunks.
         return [.. DirectoryContent.List(files, directory, state).Where(path => TieredOf(path) is (BlockNames.Chunks, not null)
@@ -62,15 +66,34 @@ internal sealed class BackupFiles(IFileSystem files, DataDirectory directory) : 
                     part.Memory.Span.CopyTo(into);
                 });
             case (BlockNames.Meta, { } meta):
-                byte[] local = BlockMetaFile.Encode(meta with { Tier = null });
-                return new SuppliedFile(path, local.Length, (offset, into) => local.AsSpan((int)offset, into.Length).CopyTo(into));
+                return Supply(path, BlockMetaFile.Encode(meta with { Tier = null }));
             default:
-                return files.OpenForReading(Path.Combine(directory.Path, path));
+                return _rewritten.TryGetValue(path, out byte[]? content) ? Supply(path, content) : files.OpenForReading(Path.Combine(directory.Path, path));
         }
     }
 
     /// <inheritdoc/>
     public void Dispose() => _tier?.Dispose();
+
+    private static SuppliedFile Supply(string path, byte[] content) =>
+        new(path, content.Length, (offset, into) => content.AsSpan((int)offset, into.Length).CopyTo(into));
+
+    private void RewriteStateFiles(Action<CorruptionException> onCorrupt)
+    {
+        foreach (StateFile file in StateFileTable.All.Where(file => file is { IsCopied: true, ForBackup: not null } && file.ExistsIn(files, directory.Path)))
+        {
+            string path = file.PathIn(directory.Path);
+            try
+            {
+                _rewritten[file.Name] = file.ForBackup!(files.ReadWhole(path), path);
+            }
+            catch (CorruptionException corruption)
+            {
+                onCorrupt(corruption);
+                _rewritten[file.Name] = []; // still corrupt after a restore, but without the secrets that the bytes may hold
+            }
+        }
+    }
 
     private (string Name, BlockMeta? Meta) TieredOf(string path) => (Path.GetFileName(path), _tiered.GetValueOrDefault(Path.GetDirectoryName(path)!));
 

@@ -1,10 +1,14 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
+using Tsdb.Model.Objects;
 using Tsdb.Storage;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Recovery;
+using Tsdb.Storage.StateFiles;
+using Tsdb.Tool.Inspecting;
+using Tsdb.Tool.Verifying;
 
 namespace Tsdb.Tool.Backups;
 
@@ -13,17 +17,22 @@ internal sealed class BackupSource : IDisposable
 {
     private readonly IFileSystem _files;
     private readonly IDisposable _lock;
-    private readonly bool _isTemporary;
 
-    private BackupSource(IFileSystem files, string directory, IDisposable directoryLock, bool isTemporary)
+    private BackupSource(IFileSystem files, string requested, string directory, IDisposable directoryLock)
     {
         _files = files;
         _lock = directoryLock;
-        _isTemporary = isTemporary;
+        RequestedPath = requested;
         DirectoryPath = directory;
     }
 
+    /// <summary>The directory that the user named.</summary>
+    public string RequestedPath { get; }
+
+    /// <summary>The directory to copy.</summary>
     public string DirectoryPath { get; }
+
+    private bool IsTemporary => DirectoryPath != RequestedPath;
 
     /// <summary>Locks a data directory or, if it is in use, requests a snapshot from its server.</summary>
     /// <param name="files">The disk.</param>
@@ -43,20 +52,45 @@ internal sealed class BackupSource : IDisposable
 
         if (DirectoryLock.TryAcquire(files, directory, allowsUnlocked, NullLogger.Instance) is { } ownLock)
         {
-            return new BackupSource(files, path, ownLock, isTemporary: false);
+            return new BackupSource(files, path, path, ownLock);
         }
 
         var snapshots = new ServerSnapshots(files, directory, server);
         snapshots.DeleteLeftovers();
         (string snapshot, IDisposable snapshotLock) = await snapshots.CreateAsync(cancellationToken);
-        return new BackupSource(files, snapshot, snapshotLock, isTemporary: true);
+        return new BackupSource(files, path, snapshot, snapshotLock);
+    }
+
+    /// <summary>Finds the corruption that <c>tsdb verify --tier</c> would find.</summary>
+    public void Verify(InspectionReport report, CancellationToken cancellationToken)
+    {
+        // The directory itself, since a snapshot omits some files and writes others from the server's memory.
+        var stats = new VerifyStats();
+        try
+        {
+            new DataDirectoryVerifier(_files, new DataDirectory(RequestedPath), report, stats, readsSamples: false) { ReadsTier = true }
+                .Verify(cancellationToken);
+        }
+        catch (ObjectStoreException failure)
+        {
+            // An outage of the tier must not prevent the backup of recent data: the previous backup may have all tiered blocks.
+            report.AddCorruption(RequestedPath, 0, $"its tiered blocks cannot be verified: {failure.Message}");
+        }
+
+        if (IsTemporary && report.IsIntact)
+        {
+            // Meanwhile the server may have replaced a corrupt file that the snapshot still has. Blocks are compared with their digests as they are copied.
+            var snapshot = new DataDirectory(DirectoryPath);
+            new WalVerifier(_files, snapshot, report, stats).Verify(Manifest.Read(_files, snapshot.Path), cancellationToken);
+            new StateFileVerifier(_files, snapshot.Path).Verify().ForEach(report.AddCorruption);
+        }
     }
 
     /// <summary>Releases the lock and deletes a temporary snapshot.</summary>
     public void Dispose()
     {
         _lock.Dispose();
-        if (_isTemporary)
+        if (IsTemporary)
         {
             _files.DeleteDirectory(DirectoryPath);
         }

@@ -6,7 +6,7 @@ namespace Tsdb.Tool.Backups;
 /// <summary>Reads and verifies every part that the backups in a store reference, without restoring. Used once, by one caller.</summary>
 /// <param name="store">The backup store.</param>
 /// <param name="stats">Receives progress.</param>
-/// <param name="onCorrupt">Called for each corrupt part, with the first backup that references it.</param>
+/// <param name="onCorrupt">Called for each corrupt backup, and for each corrupt part with the first backup that references it.</param>
 internal sealed class BackupVerifier(IObjectStore store, TransferStats stats, Action<string, Exception> onCorrupt)
 {
     private const int MaxConcurrentParts = 4;
@@ -18,17 +18,11 @@ internal sealed class BackupVerifier(IObjectStore store, TransferStats stats, Ac
     public async Task VerifyAsync(CancellationToken cancellationToken)
     {
         var referenced = new Dictionary<string, (string Backup, BackupFile File, int Part)>(StringComparer.Ordinal);
-        foreach (string backup in await BackupCatalog.ListAsync(store, cancellationToken))
+        foreach (ListedBackup backup in await ListedBackup.ReadAllAsync(store, AddParts, cancellationToken))
         {
-            foreach (BackupFile file in await TryReadCatalogAsync(backup, cancellationToken))
+            if (backup.Error is not null || backup.HasCorruption)
             {
-                for (int part = 0; part < file.Parts.Count; part++)
-                {
-                    if (referenced.TryAdd(file.Parts[part], (backup, file, part)))
-                    {
-                        stats.AddExpected(file.LengthOfPart(part));
-                    }
-                }
+                onCorrupt(backup.Name, backup.Error ?? new InvalidDataException("The data directory was corrupt when this backup was made."));
             }
         }
 
@@ -39,18 +33,19 @@ internal sealed class BackupVerifier(IObjectStore store, TransferStats stats, Ac
         }
 
         await window.CompleteAsync();
-    }
 
-    private async Task<IReadOnlyList<BackupFile>> TryReadCatalogAsync(string backup, CancellationToken cancellationToken)
-    {
-        try
+        void AddParts(string backup, BackupCatalog catalog)
         {
-            return (await BackupCatalog.ReadAsync(store, backup, cancellationToken)).Files;
-        }
-        catch (CorruptionException error)
-        {
-            onCorrupt(backup, error);
-            return [];
+            foreach (BackupFile file in catalog.Files)
+            {
+                for (int part = 0; part < file.Parts.Count; part++)
+                {
+                    if (referenced.TryAdd(file.Parts[part], (backup, file, part)))
+                    {
+                        stats.AddExpected(file.LengthOfPart(part));
+                    }
+                }
+            }
         }
     }
 

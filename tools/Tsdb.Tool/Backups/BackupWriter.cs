@@ -4,34 +4,43 @@ using Tsdb.Model.Files;
 using Tsdb.Model.Objects;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Files;
-using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Tool.Backups;
 
 /// <summary>Backs up a data directory that no other process has open. Used once, by one caller.</summary>
 /// <remarks>
-/// Parts already in the store are not uploaded again, even if they come from an interrupted backup. Files in the newest backup are not even read.
+/// A part that is already in the store, even from an interrupted backup, is read back, and uploaded again only if it is corrupt.
 /// </remarks>
 /// <param name="files">The disk; only read.</param>
 /// <param name="directory">The data directory.</param>
 /// <param name="store">The backup store.</param>
 /// <param name="stats">Receives progress.</param>
 /// <param name="time">Measures elapsed time only.</param>
-/// <param name="onCorrupt">Called for corrupt block files, which are backed up as they are, and for a corrupt catalog of the newest backup.</param>
+/// <param name="onCorrupt">Called for files that turn out to be corrupt, which are backed up as they are.</param>
 internal sealed class BackupWriter(
     IFileSystem files, string directory, IObjectStore store, TransferStats stats, TimeProvider time, Action<CorruptionException> onCorrupt)
 {
     private const int MaxConcurrentParts = 4;
 
     private readonly BackupMarkers _markers = new(store, time);
-    private readonly HashSet<string> _stored = new(StringComparer.Ordinal); // parts that are stored or in flight
-    private readonly Dictionary<FileDigest, BackupFile> _known = []; // files of the newest backup
+    private readonly HashSet<string> _stored = new(StringComparer.Ordinal); // the parts that the store had at the start
+    private readonly HashSet<string> _started = new(StringComparer.Ordinal); // parts that are or were in flight
+    private readonly Dictionary<FileDigest, BackupFile> _known = []; // files of the previous backup
 
-    /// <summary>Uploads the missing parts, then the catalog.</summary>
+    /// <summary>An earlier backup. Block files that it has intact are not copied from the data directory or the storage tier.</summary>
+    public string? Previous { private get; init; }
+
+    /// <summary>The store's parts, with what is known about their integrity.</summary>
+    public StoredParts Parts { get; } = new(store);
+
+    /// <summary>How many stored parts were corrupt or unreadable, and were uploaded again.</summary>
+    public int ReplacedCount { get; private set; }
+
+    /// <summary>Uploads the missing parts, and returns the catalog to commit.</summary>
     /// <param name="name">A unique name for the backup.</param>
     /// <param name="cancellationToken">Cancels the backup; the next one reuses the uploaded parts.</param>
     /// <exception cref="ObjectStoreException">The store cannot be read or written.</exception>
-    public async Task<BackupCatalog> WriteAsync(string name, CancellationToken cancellationToken)
+    public async Task<BackupCatalog> UploadAsync(string name, CancellationToken cancellationToken)
     {
         using var source = new BackupFiles(files, new DataDirectory(directory));
         string[] paths = source.List(onCorrupt);
@@ -40,7 +49,7 @@ internal sealed class BackupWriter(
         await LoadExistingAsync(cancellationToken);
         Dictionary<string, FileDigest> digests = ReadDigests(paths);
         var written = new List<BackupFile>();
-        await using (var window = new WorkWindow<int>(MaxConcurrentParts, sent => stats.Add(sent, isTransferred: true), cancellationToken))
+        await using (var window = new WorkWindow<bool>(MaxConcurrentParts, isReplaced => ReplacedCount += isReplaced ? 1 : 0, cancellationToken))
         {
             foreach (string path in paths)
             {
@@ -50,17 +59,22 @@ internal sealed class BackupWriter(
             await window.CompleteAsync();
         }
 
-        var catalog = new BackupCatalog(name, written);
+        return new BackupCatalog(name, written);
+    }
+
+    /// <summary>Writes the catalog, which completes the backup.</summary>
+    /// <exception cref="ObjectStoreException">The store cannot be written, or has lost parts.</exception>
+    public async Task CommitAsync(BackupCatalog catalog, CancellationToken cancellationToken)
+    {
         await CheckAsync(catalog, cancellationToken);
-        await store.WriteAsync(BackupCatalog.PathOf(name), BackupCatalogFile.Encode(catalog), cancellationToken);
+        await store.WriteAsync(BackupCatalog.PathOf(catalog.Name), BackupCatalogFile.Encode(catalog), cancellationToken);
         await _markers.EndBackupAsync(cancellationToken);
-        return catalog;
     }
 
     // Another program may have deleted old backups, and parts with them, while this one was written.
     private async Task CheckAsync(BackupCatalog catalog, CancellationToken cancellationToken)
     {
-        HashSet<string> missing = [.. catalog.Files.SelectMany(file => file.Parts)];
+        HashSet<string> missing = [.. catalog.Parts];
         missing.ExceptWith(await ListPartsAsync(cancellationToken));
         if (missing.Count > 0)
         {
@@ -75,17 +89,12 @@ internal sealed class BackupWriter(
     private async Task LoadExistingAsync(CancellationToken cancellationToken)
     {
         _stored.UnionWith(await ListPartsAsync(cancellationToken));
-        IReadOnlyList<string> backups = await BackupCatalog.ListAsync(store, cancellationToken);
         try
         {
-            foreach (BackupFile file in backups.Count > 0 ? (await BackupCatalog.ReadAsync(store, backups[^1], cancellationToken)).Files : [])
+            foreach (BackupFile file in Previous is not null ? (await BackupCatalog.ReadAsync(store, Previous, cancellationToken)).Files : [])
             {
                 _known[file.Digest] = file;
             }
-        }
-        catch (CorruptionException error)
-        {
-            onCorrupt(error); // without the catalog no file is known, so every file is read
         }
         catch (ObjectStoreException)
         {
@@ -116,18 +125,14 @@ internal sealed class BackupWriter(
     }
 
     private async Task<BackupFile> WriteFileAsync(
-        BackupFiles source, string path, FileDigest? expected, WorkWindow<int> window, CancellationToken cancellationToken)
+        BackupFiles source, string path, FileDigest? expected, WorkWindow<bool> window, CancellationToken cancellationToken)
     {
         string name = path.Replace(Path.DirectorySeparatorChar, '/');
-        if (expected is { } digest && _known.TryGetValue(digest, out BackupFile? same) && same.Parts.All(_stored.Contains))
+        await _markers.RenewBackupAsync(cancellationToken);
+        if (expected is { } digest && _known.TryGetValue(digest, out BackupFile? same) && await Parts.AreIntactAsync(same.Parts, cancellationToken))
         {
             stats.Add(digest.LengthBytes, isTransferred: false);
             return same with { Path = name };
-        }
-
-        if (path == TokenFile.Name)
-        {
-            return await WriteTokensAsync(cancellationToken);
         }
 
         using IReadableFile file = source.Open(path, cancellationToken);
@@ -145,9 +150,9 @@ internal sealed class BackupWriter(
             leaves.AddRange(partLeaves);
             string root = MerkleTree.RootOf(partLeaves);
             parts.Add(root);
-            if (_stored.Add(root))
+            if (_started.Add(root))
             {
-                await window.StartAsync(stop => SendAsync(BackupCatalog.PathOfPart(root), buffer, length, stop));
+                await window.StartAsync(stop => StoreAsync(root, buffer, length, stop));
             }
             else
             {
@@ -165,30 +170,19 @@ internal sealed class BackupWriter(
         return new BackupFile(name, found, parts);
     }
 
-    private async Task<BackupFile> WriteTokensAsync(CancellationToken cancellationToken)
+    // Returns true if a corrupt part was replaced.
+    private async Task<bool> StoreAsync(string part, byte[] buffer, int length, CancellationToken cancellationToken)
     {
-        byte[] content = BackupAccess.ReadTokenFile(files, Path.Combine(directory, TokenFile.Name), onCorrupt);
-        var parts = new List<string>();
-        foreach (byte[] part in content.Chunk(BackupFile.PartBytes).DefaultIfEmpty([]))
+        bool exists = _stored.Contains(part);
+        bool isReused = exists && await Parts.IsIntactAsync(part, cancellationToken);
+        if (!isReused)
         {
-            parts.Add(MerkleTree.RootOf(MerkleTree.LeavesOf(part)));
-            bool isNew = _stored.Add(parts[^1]);
-            if (isNew)
-            {
-                await store.WriteAsync(BackupCatalog.PathOfPart(parts[^1]), part, cancellationToken);
-            }
-
-            stats.Add(part.Length, isTransferred: isNew);
+            await Parts.WriteAsync(part, buffer.AsMemory(0, length), cancellationToken);
         }
 
-        return new BackupFile(TokenFile.Name, new FileDigest(content.Length, MerkleTree.RootOf(MerkleTree.LeavesOf(content))), parts);
-    }
-
-    private async Task<int> SendAsync(string name, byte[] buffer, int length, CancellationToken cancellationToken)
-    {
-        await store.WriteAsync(name, buffer.AsMemory(0, length), cancellationToken);
         ArrayPool<byte>.Shared.Return(buffer);
-        return length;
+        stats.Add(length, isTransferred: !isReused);
+        return exists && !isReused;
     }
 
     private static long LengthOf(BackupFiles source, string path)

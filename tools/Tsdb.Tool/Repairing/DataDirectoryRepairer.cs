@@ -222,6 +222,7 @@ internal sealed class DataDirectoryRepairer(
         string path = Path.Combine(directory.Blocks, corrupt.ToString());
         if (!_files.DirectoryExists(path))
         {
+            _files.CreateDirectory(Path.Combine(directory.Quarantine, corrupt.ToString())); // so that tsdb backup --keep spares the backups that have it
             return;
         }
 

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Spectre.Console;
 using Tsdb.Model.Objects;
 using Tsdb.ObjectStorage;
 using Tsdb.Storage.Files;
@@ -19,7 +18,7 @@ internal static class BackupVerb
         var directory = new Argument<string>("directory") { Description = "Data directory or snapshot to back up" };
         var to = new Argument<string>("to") { Description = $"Backup location: {StoreOptions.LocationFormats}" };
         Option<Uri?> server = ServerOption.Create("--server", "Server to request a snapshot from if the directory is in use", new Uri("http://127.0.0.1:9201"));
-        var keep = new Option<int?>("--keep") { Description = "Number of backups to keep; older ones are deleted [default: all]" };
+        var keep = new Option<int?>("--keep") { Description = "Number of intact backups of this source to keep; its older ones are deleted [default: all]" };
         keep.Validators.Add(result =>
         {
             if (result.Tokens.Count > 0 && int.TryParse(result.Tokens[0].Value, out int value) && value < 1)
@@ -27,12 +26,23 @@ internal static class BackupVerb
                 result.AddError("--keep must be at least 1.");
             }
         });
+        var sourceName = new Option<string?>("--source")
+        {
+            Description = "Source name; backups with the same name replace each other under --keep [default: unique to the directory]",
+        };
+        sourceName.Validators.Add(result =>
+        {
+            if (result.Tokens.Any(token => string.IsNullOrWhiteSpace(token.Value)))
+            {
+                result.AddError("--source must not be empty."); // an unset variable in a script would merge unrelated sources
+            }
+        });
         var command = new Command(
             "backup",
-            "Back up a data directory, including tenants and access tokens.\n"
+            "Verify and back up a data directory, including tenants and access tokens.\n"
             + "Backups are incremental. Run the command again to resume an interrupted one. Exits with 1 if corruption is found.")
         {
-            directory, to, server, keep,
+            directory, to, server, keep, sourceName,
         };
         var stores = new StoreOptions(command);
         Option<bool> unlocked = UnlockedDirectoryOption.AddTo(command);
@@ -42,32 +52,13 @@ internal static class BackupVerb
             using IObjectStore store = stores.Open(parsed, parsed.GetValue(to)!);
             using HttpClient client = ServerOption.Connect(parsed.GetValue(server)!, SnapshotTimeout);
             using BackupSource source = await BackupSource.OpenAsync(PhysicalFileSystem.Instance, path, client, parsed.GetValue(unlocked), cancellationToken);
-            return await RunAsync(source, store, parsed.GetValue(keep), cancellationToken);
+            var job = new BackupJob(PhysicalFileSystem.Instance, store, TimeProvider.System, LoadProgress.Console)
+            {
+                SourceName = parsed.GetValue(sourceName),
+                KeepCount = parsed.GetValue(keep),
+            };
+            return await job.RunAsync(source, Console.WriteLine, cancellationToken);
         });
         return command;
-    }
-
-    private static async Task<int> RunAsync(BackupSource source, IObjectStore store, int? keepCount, CancellationToken cancellationToken)
-    {
-        int errorCount = 0;
-        var stats = new TransferStats();
-        var writer = new BackupWriter(PhysicalFileSystem.Instance, source.DirectoryPath, store, stats, TimeProvider.System, corruption =>
-        {
-            errorCount++;
-            LoadProgress.Console.MarkupLineInterpolated($"[yellow]{corruption.Message}[/]");
-        });
-        IReadOnlyList<string> earlier = await BackupCatalog.ListAsync(store, cancellationToken);
-        string name = BackupCatalog.NewName(earlier, TimeProvider.System, Random.Shared);
-        await TransferProgress.RunAsync("Backing up", "sent", stats, () => writer.WriteAsync(name, cancellationToken));
-        Console.WriteLine(name);
-        if (keepCount is { } count)
-        {
-            int deleted = errorCount == 0 ? await new BackupPruner(store, TimeProvider.System).PruneAsync(name, earlier, count, cancellationToken) : 0;
-            LoadProgress.Console.WriteLine(errorCount == 0
-                ? $"{deleted} old backups deleted"
-                : "No old backups were deleted, because they may have an intact copy of the corrupt data. Run tsdb verify and tsdb repair.");
-        }
-
-        return errorCount == 0 ? 0 : 1;
     }
 }

@@ -19,20 +19,20 @@ internal static class RestoreVerb
         var from = new Argument<string>("from") { Description = $"Backup location: {StoreOptions.LocationFormats}" };
         var directory = new Argument<string>("directory") { Description = "New data directory; must be empty or not exist" };
         var backup = new Option<string?>("--backup") { Description = "Backup name, as shown by tsdb backups [default: newest]" };
+        var source = new Option<string?>("--source") { Description = "Source whose newest backup to restore; needed if there are several" };
         var tier = new Option<string?>("--tier") { Description = $"Storage tier for the blocks that are due: {StoreOptions.LocationFormats} [default: none]" };
         var after = new Option<string>("--tier-after") { Description = "Age from which blocks are due", DefaultValueFactory = _ => "30d" };
         Option<Uri?> endpoint = ServerOption.Create("--tier-endpoint", "S3 endpoint of the tier [default: --endpoint]");
         var region = new Option<string?>("--tier-region") { Description = "Bucket region of the tier [default: --region]" };
         var command = new Command("restore", "Restore data, tenants and access tokens from a backup.\nVerifies all data. Run the command again to resume.")
         {
-            from, directory, backup, tier, after, endpoint, region,
+            from, directory, backup, source, tier, after, endpoint, region,
         };
         var stores = new StoreOptions(command);
         command.SetAction(async (parsed, cancellationToken) =>
         {
             using IObjectStore store = stores.Open(parsed, parsed.GetValue(from)!);
-            string name = await BackupCatalog.FindAsync(store, parsed.GetValue(backup), cancellationToken);
-            BackupCatalog catalog = await BackupCatalog.ReadAsync(store, name, cancellationToken);
+            BackupCatalog catalog = await ChooseAsync(store, parsed.GetValue(backup), parsed.GetValue(source), cancellationToken);
             string path = LocalDirectory.Parse(parsed.GetValue(directory)!);
             var stats = new TransferStats();
             using RestoreTier? tiering = parsed.GetValue(tier) is not { } url ? null : new RestoreTier(
@@ -45,10 +45,22 @@ internal static class RestoreVerb
             var restorer = new BackupRestorer(PhysicalFileSystem.Instance, path, store, stats) { Tier = tiering };
             await TransferProgress.RunAsync("Restoring", "fetched", stats, () => restorer.RestoreAsync(catalog, cancellationToken));
             IAnsiConsole console = ResultConsole.Create();
-            console.WriteLine($"Restored backup {name} to {path}.");
+            console.WriteLine($"Restored backup {catalog.Name} to {path}.");
+            if (catalog.Origin is { } origin)
+            {
+                console.WriteLine($"Source: {origin.Source} ({origin.Location})");
+            }
+
             if (tiering is not null)
             {
                 console.WriteLine($"{tiering.Count} blocks are in the tier: start the server with --storage-tier-url {parsed.GetValue(tier)}.");
+            }
+
+            // The corrupt file may not be in the backup, or may have come intact from the backup before it.
+            if (catalog.HasCorruption && await VerifyVerb.RunAsync(path, readsSamples: false, console, cancellationToken) != 0)
+            {
+                console.WriteLine("The data directory was corrupt when this backup was made. Run tsdb repair, or restore an older backup with --backup.");
+                return 1;
             }
 
             console.WriteLine(BackupAccess.DescribeRestored(PhysicalFileSystem.Instance, path));
@@ -59,7 +71,18 @@ internal static class RestoreVerb
                     $"This is shard group {owned.Group}, with the virtual shards {ShardRanges.Shorten(owned.Shards.ToString())}. Restore the other groups too. "
                     + "Start one with --cluster-init, and the others with --cluster-join and --cluster-group.");
             }
+
+            return 0;
         });
         return command;
+    }
+
+    private static async Task<BackupCatalog> ChooseAsync(IObjectStore store, string? backup, string? source, CancellationToken cancellationToken)
+    {
+        string name = backup is null
+            ? await BackupChoice.NewestAsync(store, source, LoadProgress.Console.WriteLine, cancellationToken)
+            : await BackupCatalog.FindAsync(store, backup, cancellationToken);
+        BackupCatalog catalog = await BackupCatalog.ReadAsync(store, name, cancellationToken);
+        return source is null || catalog.Origin?.Source == source ? catalog : throw new ObjectStoreException($"Backup {name} is not of source {source}.");
     }
 }

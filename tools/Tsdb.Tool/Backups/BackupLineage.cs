@@ -1,0 +1,107 @@
+using System.IO.Hashing;
+using Tsdb.Model.Files;
+using Tsdb.Model.Objects;
+using Tsdb.Storage.Files;
+using Tsdb.Storage.Manifests;
+using Tsdb.Storage.Retention;
+
+namespace Tsdb.Tool.Backups;
+
+/// <summary>Decides whether the next backup of a data directory continues a source, and so may delete its backups, or starts a new one.</summary>
+/// <remarks>
+/// The evidence is a receipt: an empty file in the data directory whose name holds the directory's fingerprint, the source and its last backup
+/// (docs/formats.md#backup). A copy has another fingerprint, and a reverted disk has an outdated receipt. Rationale: docs/decisions/0036.
+/// </remarks>
+internal sealed class BackupLineage
+{
+    private const string ReceiptPrefix = "BACKED_UP-";
+    private const string MachineIdPath = "/etc/machine-id"; // unlike the host name, it is not new for each run of a container
+
+    private readonly IFileSystem _files;
+    private readonly DataDirectory _directory;
+    private readonly string _prefix;
+
+    private BackupLineage(IFileSystem files, string path, IReadOnlyList<ListedBackup> earlier, DateTimeOffset asOf)
+    {
+        (_files, _directory) = (files, new DataDirectory(path));
+
+        // Of blocks/, because the data directory itself is often a mount point, which survives the deletion of the data.
+        byte[] identity = System.Text.Encoding.UTF8.GetBytes(files.FingerprintOf(_directory.Blocks));
+        _prefix = $"{ReceiptPrefix}{XxHash3.HashToUInt64([.. identity, .. ReadMachineId()]):x16}-";
+        IReadOnlyList<string> quarantine = files.DirectoryExists(_directory.Quarantine) ? files.List(_directory.Quarantine) : [];
+        Origin = new BackupOrigin($"{Random.Shared.NextInt64(1L << 48):x12}", $"{Environment.MachineName}:{path}", asOf, quarantine);
+
+        // Each destination has a source of its own, and so a receipt.
+        (string? source, string? last) = Receipts()
+            .Where(receipt => earlier.Any(backup => backup.Name == receipt.Backup || backup.Origin?.Source == receipt.Source))
+            .OrderBy(receipt => receipt.Backup, StringComparer.Ordinal).LastOrDefault();
+        Previous = earlier.LastOrDefault(backup => source is not null && backup.Origin?.Source == source)?.Origin;
+        ListedBackup[] later = [.. earlier.Where(backup => string.CompareOrdinal(backup.Name, last) > 0)];
+        WhyNew = source is null ? "this directory has no earlier backup with a source here, or was copied, moved or restored since"
+            : later.Any(backup => backup.Origin?.Source == source) ? $"source {source} has a later backup, so this directory was reverted or cloned"
+            : later.Any(backup => backup.Error is ObjectStoreException) ? $"the catalog of a backup that may be of source {source} cannot be read"
+            : quarantine.Except(Previous?.Quarantine ?? []).Any() ? $"files were quarantined, whose data may now be only in the backups of source {source}"
+            : null;
+        Origin = WhyNew is null ? Origin with { Source = source! } : Origin;
+    }
+
+    /// <summary>The origin of the next backup.</summary>
+    public BackupOrigin Origin { get; }
+
+    /// <summary>Why it starts a new source; null if it continues one.</summary>
+    public string? WhyNew { get; }
+
+    private BackupOrigin? Previous { get; }
+
+    /// <summary>Finds the source of a data directory or a snapshot among the backups of a store.</summary>
+    public static BackupLineage Find(IFileSystem files, string path, IReadOnlyList<ListedBackup> earlier, DateTimeOffset now)
+    {
+        // A snapshot stands for its data directory, unless a server has opened it or a later state is already backed up.
+        path = Path.TrimEndingDirectorySeparator(path);
+        string? parent = Path.GetDirectoryName(path);
+        if (Path.GetDirectoryName(parent) is { } owner && new DataDirectory(owner).Snapshots == parent
+            && files.FileExists(Path.Combine(owner, ManifestFile.Name)) && ClockState.Find(files, path) is null)
+        {
+            var ofOwner = new BackupLineage(files, owner, earlier, files.LastWriteTimeOf(Path.Combine(path, ManifestFile.Name)));
+            if (ofOwner.Previous is null || ofOwner.Previous.AsOf <= ofOwner.Origin.AsOf)
+            {
+                return ofOwner;
+            }
+        }
+
+        return new BackupLineage(files, path, earlier, now);
+    }
+
+    /// <summary>Writes the receipt of a backup. It must precede the catalog, or a crash in between would look like a reverted disk.</summary>
+    /// <exception cref="IOException">The data directory is not writable.</exception>
+    public void Record(string backup)
+    {
+        _files.CreateFile(PathOf(backup)).Dispose();
+        _files.SyncDirectory(_directory.Path);
+        foreach ((_, string older) in Receipts().Where(receipt => receipt.Source == Origin.Source && string.CompareOrdinal(receipt.Backup, backup) < 0))
+        {
+            _files.DeleteFile(PathOf(older));
+        }
+    }
+
+    private string PathOf(string backup) => Path.Combine(_directory.Path, $"{_prefix}{Origin.Source}-{backup}");
+
+    private IEnumerable<(string Source, string Backup)> Receipts() =>
+        from name in _files.List(_directory.Path)
+        where name.StartsWith(_prefix, StringComparison.Ordinal)
+        let fields = name[_prefix.Length..].Split('-', 2)
+        where fields.Length == 2
+        select (fields[0], fields[1]);
+
+    private byte[] ReadMachineId()
+    {
+        try
+        {
+            return _files.ReadWhole(MachineIdPath);
+        }
+        catch (IOException)
+        {
+            return []; // only Linux has the file
+        }
+    }
+}

@@ -1,0 +1,8 @@
+namespace Tsdb.Tool.Backups;
+
+/// <summary>What a catalog records about the data directory that was backed up.</summary>
+/// <param name="Source">Names a sequence of backups in which each supersedes the earlier ones.</param>
+/// <param name="Location">The host and the path, for display only.</param>
+/// <param name="AsOf">When the data was in this state. For a snapshot, that is before the backup.</param>
+/// <param name="Quarantine">The entries of its quarantine directory.</param>
+internal sealed record BackupOrigin(string Source, string Location, DateTimeOffset AsOf, IReadOnlyList<string> Quarantine);
