@@ -92,7 +92,7 @@ public sealed class TimeSeriesDatabase : ITsdb
 
     internal OpenDatabase Open => _state.Open is var root && _tenant is null ? root : _tenant!; // throws once the database is closed
 
-    private OpenDatabase Root => _tenant is null ? Open : throw new InvalidOperationException("Not available on a tenant view: use the root database.");
+    internal OpenDatabase Root => _tenant is null ? Open : throw new InvalidOperationException("Not available on a tenant view: use the root database.");
 
     /// <summary>Opens a data directory, creating it if necessary, and replays its WAL.</summary>
     /// <param name="dataDirectory">The data directory.</param>

@@ -57,6 +57,7 @@ internal static class ServerApplication
     private static readonly Type[] Endpoints =
     [
         typeof(SettingsEndpoints), typeof(RuntimeInfoEndpoint), typeof(ClusterStatusEndpoint), typeof(ClusterEndpoints), typeof(ClusterVerifyEndpoint),
+        typeof(RetentionEndpoints),
         typeof(TokenEndpoints), typeof(PushEndpoints), typeof(TierEndpoints), typeof(TenantEndpoints), typeof(AccessStatusEndpoint), typeof(SignInEndpoints),
         typeof(ShardEndpoints), typeof(TargetEndpoints), typeof(AlertmanagersEndpoint), typeof(ReloadEndpoint), typeof(RuleEndpoints),
     ];

@@ -85,12 +85,15 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         DatabaseList databases = OpenDatabases(files, manifest);
         var deleted = new DeletedSamples(tombstones);
         var retention = new RetentionPolicy(options.Retention, options.RetentionRules, new RetentionClock(services.Time, files, directory.Path, _log));
-        var tenantRetention = new TenantRetention(retention.Clock, _changes);
-        var policies = new PolicyRetention(options.EnforceRetentionPolicies, retention.Clock, _changes, _log);
-        PublishedBlocks published = Own(OpenBlocks(files, manifest, new SampleMasks([deleted, tenantRetention, policies])));
+        var history = new RetentionHistory(files, directory.Path, new GracePeriods(options.RetentionGrace, options.Tier), retention.Clock, services.Time, _log);
+        var tenantRetention = new TenantRetention(history, _changes);
+        var policies = new PolicyRetention(options.EnforceRetentionPolicies, history, _changes, _log);
+        PublishedBlocks published = Own(
+            OpenBlocks(files, manifest, new SampleMasks([deleted, tenantRetention, policies]), new SampleMasks([deleted, history.WithRollups])));
         RequireTierFor(published.Samples);
         SnapshotNames.DeleteUnfinished(files, directory, _log);
         var masks = new SampleMasks([deleted, tenantRetention, policies, new RetentionOrigin(retention)]);
+        var removable = new SampleMasks([deleted, history]);
         var sequence = new SequenceCounter();
         sequence.Observe(manifest.State.LastSequence);
         sequence.Observe(tombstones.Last);
@@ -101,8 +104,10 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             .Max(meta => meta?.DeletionsThrough) ?? default);
         WalMetrics walMetrics = Own(new WalMetrics());
         MetadataStore metadata = Own(OpenMetadata(files));
-        SchemaStore schema = Own(new SchemaStore(files, directory, new FieldRegistrar(options.MaxFields, services.Time, _log), policies.Set, _log));
+        SchemaStore schema = Own(new SchemaStore(
+            files, directory, new FieldRegistrar(options.MaxFields, services.Time, _log), state => policies.Set(state, isLocal: true), _log));
         ExemplarStore exemplars = Own(OpenExemplars(files, retention));
+        exemplars.OldestRetainedNs = () => history.OldestKeptNs;
 
         using ITimer progressTimer = services.Time.CreateTimer(_ => LogProgress(started), null, ProgressInterval, ProgressInterval);
         var inBlocks = new SealedSeriesSource(published.Samples, masks, retention, published.Rollups, new WalHorizon(directory, files, manifest.State), view);
@@ -111,9 +116,13 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         (Shard[] shards, IReadOnlyList<WalReplayResult> replayed) =
             RecoverShards(published, tombstones, sequence, work, walMetrics, started, cancellationToken);
         retention.Clock.Initialize(NewestSampleNs(published.Samples, shards));
+        StartRetention(history, published, shards);
 
         var changes = new EngineChanges(_changes, retention, tenantRetention, policies, published.Rollups);
-        var series = new EngineSeriesSource(shards, published.Samples, masks, retention, published.Rollups) { Changes = changes };
+        var unlimited = new RetentionPolicy(null, [], retention.Clock);
+        var stored = new EngineSeriesSource(shards, published.Samples, new SampleMasks([deleted]), unlimited, published.Rollups);
+        var retained = new EngineSeriesSource(shards, published.Samples, removable, unlimited, published.Rollups);
+        var series = new EngineSeriesSource(shards, published.Samples, masks, retention, published.Rollups) { Changes = changes, Retained = retained };
         var deletedSeries = new DeletedSeries(shards, series, tombstones.All);
         var statistics = new StatisticsReader(shards, published, tombstones, deletedSeries, new BlockShares(published, masks, tombstones, services.Time));
         StorageMetrics metrics = Own(new StorageMetrics(statistics.Read, statistics.ReadCorruption));
@@ -134,16 +143,21 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         {
             Admission = admission,
         };
+        var grace = new RetentionGrace(
+            history, new GraceSurvey(history, published, deleted, stored), files,
+            () => shards.Select(shard => shard.WalOutage?.Cause).Append(flushing.Failure), services.Time, _log);
+        grace.Save();
+        metrics.ObserveRetentionGrace(() => grace.Last.Samples, () => grace.Last.Deadline);
         var compaction = new CompactionWorker(
-            published, shards, masks, deleted, tombstones, obsolete, retention, options.RetentionBytes, sequence, services.Time, metrics, _log);
+            published, shards, removable, deleted, tombstones, obsolete, retention, grace, options.RetentionBytes, sequence, services.Time, metrics, _log);
         var digester = new ContentDigester(
             series, published.Samples, shards, masks, retention, tenantRetention, policies, hasSizeLimit: options.RetentionBytes is not null);
-        var deleter = new SampleDeleter(shards, series, deletedSeries, tombstones, sequence, _changes);
+        var deleter = new SampleDeleter(shards, stored, deletedSeries, tombstones, sequence, _changes);
         var recovered = new RecoveredWal(replayed, rebuild?.Gone.Count ?? 0) { SchemaLoss = schema.Loss };
         TierHolder? holder = published.Files.Tier is null ? null : Own(new TierHolder(published.Files, directory, _log));
         TierWorker? tiering = holder is null ? null : new TierWorker(published, shards, compaction, deleted, holder, services.Time, _log)
         {
-            Transfer = new TierTransfer(published, shards, series, compaction, deleter, deleted, sequence, holder),
+            Transfer = new TierTransfer(published, shards, retained, compaction, deleter, deleted, sequence, holder),
         };
         return new StorageEngine(
             new StoredData(appender, series, metadata, exemplars, databases, schema, tenantRetention, policies),
@@ -154,7 +168,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             deleter,
             snapshots,
             new WalSource(files, directory, shards, tombstones, deleter, snapshots, exemplars) { Recovered = recovered },
-            new RepairTools(published, shards, masks, flushing, compaction, digester, tombstones),
+            new RepairTools(published, shards, removable, flushing, compaction, digester, tombstones),
             statistics,
             files,
             _opened);
@@ -180,7 +194,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         return databases;
     }
 
-    private PublishedBlocks OpenBlocks(IFileSystem files, ManifestKeeper manifest, SampleMasks rollupMasks)
+    private PublishedBlocks OpenBlocks(IFileSystem files, ManifestKeeper manifest, SampleMasks rollupMasks, SampleMasks removableRollups)
     {
         StorageTier? tier = options.Tier is { } settings ? Own(new StorageTier(settings, services.Files, directory, services.Time, _log)) : null;
         tier?.Cache.DeleteFile();
@@ -189,7 +203,20 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         BlockSet rollups = samples.Split(block => block.RollupNs > 0);
         samples.OnChanged = _changes.Record;
         rollups.OnChanged = _ => _changes.Record(TimeRange.All); // rollups also affect how the days around them are read
-        return new PublishedBlocks(blockFiles, manifest, samples, new RollupSet(options.RollupRules, rollups, rollupMasks));
+        var set = new RollupSet(options.RollupRules, rollups, rollupMasks) { Removable = removableRollups, OnHidden = () => _changes.Record(TimeRange.All) };
+        return new PublishedBlocks(blockFiles, manifest, samples, set);
+    }
+
+    private void StartRetention(RetentionHistory history, PublishedBlocks published, Shard[] shards)
+    {
+        history.Set(new SamplesScope(), new RetentionLimit(options.Retention, options.RetentionRules));
+        foreach (long resolutionNs in published.Rollups.Periods.Keys.Union(published.Rollups.Blocks.All.Select(block => block.Meta.RollupNs)))
+        {
+            history.Set(new RollupScope(resolutionNs), new RetentionLimit(published.Rollups.Periods.GetValueOrDefault(resolutionNs)));
+        }
+
+        history.Start(new ScopeData(published, shards).Exists);
+        published.Rollups.HideExpired(history.Clock);
     }
 
     private void RequireTierFor(BlockSet blocks)

@@ -38,7 +38,6 @@ public sealed class StorageEngine : IAsyncDisposable
     private readonly StatisticsReader _statistics;
     private readonly SampleDeleter _deleter;
     private readonly FlushWorker _flushing;
-    private readonly CompactionWorker _compaction;
     private readonly SnapshotWriter _snapshots;
     private readonly IReadOnlyList<IDisposable> _opened;
     private bool _disposed;
@@ -75,7 +74,7 @@ public sealed class StorageEngine : IAsyncDisposable
         Series = new TenantSeriesSource(stored.Series, stored.Retention);
         _shards = shards;
         _flushing = flushing;
-        _compaction = compaction;
+        Compaction = compaction;
         Tiering = tiering;
         _deleter = deleter;
         _snapshots = snapshots;
@@ -86,7 +85,7 @@ public sealed class StorageEngine : IAsyncDisposable
         _opened = opened;
         _default = Tenant(TenantId.Default);
         _flushing.Start();
-        _compaction.Start();
+        Compaction.Start();
         Tiering?.Start();
     }
 
@@ -138,6 +137,9 @@ public sealed class StorageEngine : IAsyncDisposable
 
     /// <summary>Finds corruption, and repairs it with data from a peer.</summary>
     internal RepairTools Repair { get; }
+
+    /// <summary>Compacts blocks and applies retention.</summary>
+    internal CompactionWorker Compaction { get; }
 
     /// <summary>The storage tier; null if there is none.</summary>
     internal TierWorker? Tiering { get; }
@@ -290,7 +292,7 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <summary>Rewrites existing samples for replicas that deleted them; see <see cref="SampleRewriter"/>.</summary>
     internal async Task<bool> TryRewriteAsync(IReadOnlyList<LabelMatcher> selector, TimeRange range, CancellationToken cancellationToken)
     {
-        var rewriter = new SampleRewriter(UnreplicatedAppender, Stored.Series, _deleter);
+        var rewriter = new SampleRewriter(UnreplicatedAppender, Stored.Series.Retained, _deleter);
         bool isComplete = await Task.Run(() => rewriter.TryRun(selector, range, cancellationToken), cancellationToken).ConfigureAwait(false);
         await SyncAsync(cancellationToken).ConfigureAwait(false);
         return isComplete;
@@ -303,11 +305,11 @@ public sealed class StorageEngine : IAsyncDisposable
     public Task ReclaimAsync(CancellationToken cancellationToken)
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
-        return _compaction.ReclaimAsync(includesTiered: true, cancellationToken);
+        return Compaction.ReclaimAsync(includesTiered: true, cancellationToken);
     }
 
     /// <summary>Like <see cref="ReclaimAsync"/>, but leaves the tiered blocks to the background compaction.</summary>
-    internal Task ReclaimLocalAsync(CancellationToken cancellationToken) => _compaction.ReclaimAsync(includesTiered: false, cancellationToken);
+    internal Task ReclaimLocalAsync(CancellationToken cancellationToken) => Compaction.ReclaimAsync(includesTiered: false, cancellationToken);
 
     /// <summary>
     /// Flushes the head and compacts blocks until there is nothing left to compact. On completion the flushed WAL is deleted and no WAL file has preallocated
@@ -318,7 +320,7 @@ public sealed class StorageEngine : IAsyncDisposable
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
         await FlushAndTrimWalAsync(cancellationToken).ConfigureAwait(false);
-        await _compaction.SettleAsync(cancellationToken).ConfigureAwait(false);
+        await Compaction.SettleAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -350,7 +352,7 @@ public sealed class StorageEngine : IAsyncDisposable
         try
         {
             await (Tiering?.DisposeAsync().AsTask() ?? Task.CompletedTask).ConfigureAwait(false);
-            await _compaction.DisposeAsync().ConfigureAwait(false);
+            await Compaction.DisposeAsync().ConfigureAwait(false);
             await _flushing.DrainAsync().ConfigureAwait(false);
             await _flushing.DisposeAsync().ConfigureAwait(false);
             await Task.WhenAll(_shards.Select(CloseAsync)).ConfigureAwait(false);

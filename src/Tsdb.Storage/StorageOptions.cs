@@ -59,8 +59,14 @@ public sealed record StorageOptions
     public bool LabelsDatabasesWhenNew { get; init; }
 
     /// <summary>How long samples are kept, by their timestamps. Null (the default) keeps them forever; otherwise 1 h to 200 years.</summary>
-    /// <remarks>May change between runs; shortening it deletes data.</remarks>
+    /// <remarks>May change between runs; shortening it deletes data after <see cref="RetentionGrace"/>.</remarks>
     public TimeSpan? Retention { get; init; }
+
+    /// <summary>
+    /// How long the data that a shortened retention newly expires is only hidden, so that restoring the setting restores it. 0 to 10 years. Default 24 h.
+    /// </summary>
+    /// <remarks>Covers rules, rollups, tenants and policies, but not the size limit. May change between runs, and applies to running periods.</remarks>
+    public TimeSpan RetentionGrace { get; init; } = TimeSpan.FromHours(24);
 
     /// <summary>Per-series overrides of <see cref="Retention"/>; the first matching rule applies. At most 100. Default none.</summary>
     /// <remarks>
@@ -70,7 +76,7 @@ public sealed record StorageOptions
     public IReadOnlyList<RetentionRule> RetentionRules { get; init; } = [];
 
     /// <summary>Whether the duration of an InfluxQL retention policy expires its samples and rollups. It never extends a retention. Default false.</summary>
-    /// <remarks>May change between runs; enabling it deletes data.</remarks>
+    /// <remarks>May change between runs; enabling it deletes data after <see cref="RetentionGrace"/>.</remarks>
     public bool EnforceRetentionPolicies { get; init; }
 
     /// <summary>
@@ -157,6 +163,7 @@ public sealed record StorageOptions
         Check(MaxExemplars is >= 0 and <= 10_000_000, nameof(MaxExemplars), MaxExemplars, "0 to 10,000,000");
         Check(MaxFields is >= 0 and <= 100_000_000, nameof(MaxFields), MaxFields, "0 to 100,000,000");
         CheckRetention(Retention);
+        Check(RetentionGrace >= TimeSpan.Zero && RetentionGrace <= TimeSpan.FromDays(3650), nameof(RetentionGrace), RetentionGrace, "0 to 10 years");
         Check(RollupRules.Count <= 20, nameof(RollupRules), RollupRules.Count, "at most 20 rules");
         foreach (RollupRule rule in RollupRules)
         {

@@ -16,6 +16,20 @@ public sealed class ChangeTests
         a_b_c,h=2 value=3 10
         """;
 
+    [Test]
+    public async Task Delete_WhileAShortenedPolicyHidesTheMeasurement_IsNotUndoneWithThePolicy()
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync(
+            "a v=1 10\nb v=2 10", options => options with { Storage = options.Storage with { EnforceRetentionPolicies = true } });
+
+        await test.RunAsync("ALTER RETENTION POLICY autogen ON d DURATION 1h; DELETE FROM /a/");
+        await test.Database.CompactAsync();
+        Assert.That(await test.RunAsync("SELECT v FROM a, b"), Is.Empty);
+
+        await test.RunAsync("ALTER RETENTION POLICY autogen ON d DURATION INF");
+        Assert.That(await test.RunAsync("SELECT v FROM a, b"), Is.EqualTo("b: 10 2"));
+    }
+
     [TestCase("DROP MEASUREMENT a", "a_b: 10 2i 1 two null | a_b_c: 10 null 2 null 3")]
     [TestCase("DROP MEASUREMENT a_b", "a: 10 1 9007199254740993i x 1 one null | a_b_c: 10 null null null 2 null 3")]
     [TestCase("DROP MEASUREMENT a_b_c; DROP FIELD c FROM a; DROP FIELD s FROM a_b", "a: 10 1 null x 1 one | a_b: 10 null 2i null 1 null")]

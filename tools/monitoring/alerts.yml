@@ -30,6 +30,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} found corruption in its WAL at startup. Check the disk; the server log has the location."
 
+      - alert: TsdbRetentionShortened
+        expr: storage_retention_grace_samples{job="tsdb"} > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} will delete what a shortened retention hides. tsdb retention status shows the deadline."
+
       - alert: TsdbRequestsFail
         expr: >-
           sum by (instance, http_route) (rate(http_server_request_duration_seconds_count{job="tsdb", http_response_status_code=~"5.."}[5m]))

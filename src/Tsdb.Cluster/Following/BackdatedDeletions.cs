@@ -111,7 +111,7 @@ internal sealed class BackdatedDeletions : IDisposable
     {
         var names = new HashSet<string>();
         var gaps = new HashSet<(LabelSet Series, TimeRange Range)>();
-        using ISeriesCursor cursor = _storage.Stored.Series.Select(window, cancellationToken);
+        using ISeriesCursor cursor = _storage.Stored.Series.Retained.Select(window, cancellationToken);
         while (gaps.Count <= MaxTombstones && cursor.MoveNext())
         {
             var series = LabelSet.FromCanonical(cursor.Labels);

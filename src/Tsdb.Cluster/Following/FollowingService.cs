@@ -71,7 +71,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         ReplicationSource source = RequirePrimary();
         StorageEngine storage = source.Database.Storage;
         var selection = new SeriesSelection(Messages.ToMatchers(request), Messages.ToRange(request)) { Shards = Messages.ToShards(request) };
-        foreach (SeriesPage page in SeriesPages.Read(storage.Stored.Series, selection, context.CancellationToken))
+        foreach (SeriesPage page in SeriesPages.Read(storage.Stored.Series.Retained, selection, context.CancellationToken))
         {
             await responseStream.WriteAsync(page, context.CancellationToken).ConfigureAwait(false);
         }
@@ -98,7 +98,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
             {
                 ReturnPart part = requestStream.Current;
                 StorageEngine storage = RequirePrimary().Database.Storage;
-                returned ??= new ReturnedSamples(storage.UnreplicatedAppender, storage.Stored.Series, () => DeletionsOf(storage), (int)part.Shards)
+                returned ??= new ReturnedSamples(storage.UnreplicatedAppender, storage.Stored.Series.Retained, () => DeletionsOf(storage), (int)part.Shards)
                 {
                     Shards = replica.ReturnableShards,
                 };

@@ -18,7 +18,7 @@ internal static class SideData
 
         foreach (Exemplar exemplar in exemplars)
         {
-            stored.Exemplars.Add(exemplar.Series.Span, exemplar.Labels.Span, exemplar.TimeNs, exemplar.Value);
+            stored.Exemplars.AddRetained(exemplar.Series.Span, exemplar.Labels.Span, exemplar.TimeNs, exemplar.Value);
         }
     }
 

@@ -57,7 +57,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
 
         Tombstone[] later = [];
         int deletionsSeen = 0;
-        var samples = new ReturnedSamples(storage.UnreplicatedAppender, storage.Stored.Series, () => later, (int)first.Shards);
+        var samples = new ReturnedSamples(storage.UnreplicatedAppender, storage.Stored.Series.Retained, () => later, (int)first.Shards);
         while (await parts.MoveNext(cancellationToken).ConfigureAwait(false))
         {
             await (parts.Current.Catalog is { } catalog ? Catalog.MergeAsync(storage.Stored, catalog) : Task.CompletedTask).ConfigureAwait(false);
@@ -130,7 +130,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
 
     private static bool HasSamples(StorageEngine storage, SeriesSelection selection, CancellationToken cancellationToken)
     {
-        using ISeriesCursor cursor = storage.Stored.Series.Select(selection, cancellationToken);
+        using ISeriesCursor cursor = storage.Stored.Series.Retained.Select(selection, cancellationToken);
         return cursor.MoveNext();
     }
 

@@ -103,7 +103,7 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
     private async Task RestoreAsync(SeriesSelection selection, CancellationToken cancellationToken)
     {
         long fetched = await FetchAsync(selection, cancellationToken).ConfigureAwait(false);
-        long surplus = SeriesPages.Count(storage.Stored.Series, selection, cancellationToken) - fetched;
+        long surplus = SeriesPages.Count(storage.Stored.Series.Retained, selection, cancellationToken) - fetched;
         if (surplus > 0)
         {
             roles.Change(role => role with { IsTruncating = true });

@@ -11,12 +11,13 @@ using Tsdb.Storage.Tiering;
 
 namespace Tsdb.Cluster.Moves;
 
-/// <summary>Copies the rollups and the references to tiered blocks of a move, before its samples and deletions. Safe for concurrent use.</summary>
+/// <summary>Copies the retention grace periods, rollups and references to tiered blocks of a move, before its samples and deletions. Thread-safe.</summary>
 /// <remarks>Blocks are not in the WAL, so each member of the destination fetches them from the source, and none may be missing.</remarks>
 /// <param name="context">This member.</param>
 internal sealed class BlockMover(GroupContext context)
 {
     private const string Tiered = "tiered";
+    private const string Retention = "retention";
 
     private static readonly TimeSpan FetchTimeout = TimeSpan.FromDays(7);
 
@@ -61,13 +62,20 @@ internal sealed class BlockMover(GroupContext context)
                 ShardMove move = Require(id);
                 Member source = context.Map.ViewOf(move.From).Primary!;
                 await context.PushMapAsync(source, context.Map.Version).ConfigureAwait(false);
-                using AsyncServerStreamingCall<ExtractPart> call = context.ClientOf(source).ExtractBlocks(new() { Move = id }, cancellationToken: stop);
+                var request = new BlocksRequest { Move = id, AcceptsRetention = true };
+                using AsyncServerStreamingCall<ExtractPart> call = context.ClientOf(source).ExtractBlocks(request, cancellationToken: stop);
                 try
                 {
                     var tiered = new List<byte[]>();
                     while (await call.ResponseStream.MoveNext(stop).ConfigureAwait(false))
                     {
                         hasAny = true;
+                        if (call.ResponseStream.Current is { Name: Retention, Content: var periods })
+                        {
+                            await Task.Run(() => storage.Compaction.Grace.History.Import(periods.Span), stop).ConfigureAwait(false);
+                            continue;
+                        }
+
                         if (call.ResponseStream.Current.Name == Tiered)
                         {
                             tiered.Add(call.ResponseStream.Current.Content.ToByteArray());
@@ -93,16 +101,23 @@ internal sealed class BlockMover(GroupContext context)
     }
 
     /// <summary>On the source's primary: sends the references, and the rollups within the rate limit.</summary>
-    public Task SendAsync(uint id, MoveSource source, Func<ExtractPart, Task> send, CancellationToken cancellationToken) => context.Storage.RunAsync(
+    public Task SendAsync(
+        BlocksRequest request, MoveSource source, Func<ExtractPart, Task> send, CancellationToken cancellationToken) => context.Storage.RunAsync(
         async (storage, stop) =>
         {
-            foreach (byte[] meta in storage.Tiering is null ? [] : source.ReferencesOf(id))
+            // A destination that had no data when the retention was shortened has no grace period, and would delete the hidden samples.
+            if (request.AcceptsRetention && storage.Compaction.Grace.History.Export() is { } periods)
+            {
+                await send(new ExtractPart { Name = Retention, Content = ByteString.CopyFrom(periods) }).ConfigureAwait(false);
+            }
+
+            foreach (byte[] meta in storage.Tiering is null ? [] : source.ReferencesOf(request.Move))
             {
                 context.CountSent("move", meta.Length);
                 await send(new ExtractPart { Name = Tiered, Content = ByteString.CopyFrom(meta) }).ConfigureAwait(false);
             }
 
-            await foreach (StagedBlock block in storage.Repair.Rollups.ExtractAsync(Require(id).Shards, stop).ConfigureAwait(false))
+            await foreach (StagedBlock block in storage.Repair.Rollups.ExtractAsync(Require(request.Move).Shards, stop).ConfigureAwait(false))
             {
                 foreach (BlockFilePart part in block.ReadParts())
                 {

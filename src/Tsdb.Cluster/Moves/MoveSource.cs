@@ -40,7 +40,7 @@ internal sealed class MoveSource(GroupContext context) : IDisposable
                     : throw new PlacementException("The primary of the source has started a new term.");
 
                 // A source that has restarted since the start copies all samples, including those that it has passed on.
-                ISeriesSource stored = StartOf(move.Id)?.References?.Rest ?? storage.Stored.Series;
+                ISeriesSource stored = StartOf(move.Id)?.References?.Rest ?? storage.Stored.Series.Retained;
                 await new MoveSender(context, storage, term, move, stored, send).RunAsync(from, ended.Token).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (!stop.IsCancellationRequested)

@@ -22,6 +22,7 @@ internal static class ReadMessages
         StepNs = selection.StepNs,
         LatestOnly = selection.LatestOnly,
         AsWritten = selection.AsWritten,
+        IncludesRetained = selection.IncludesRetained,
         LabelsOnly = selection.LabelsOnly,
         Limit = selection.Limit,
     };
@@ -32,6 +33,7 @@ internal static class ReadMessages
         StepNs = message.StepNs,
         LatestOnly = message.LatestOnly,
         AsWritten = message.AsWritten,
+        IncludesRetained = message.IncludesRetained,
         LabelsOnly = message.LabelsOnly,
         Limit = message.Limit,
     };

@@ -198,7 +198,7 @@ internal sealed partial class ShardRouter : IAsyncDisposable
         {
             try
             {
-                storage.Stored.Policies.Set((await _catalog.ExchangeAsync(new CatalogRequest(), stop).ConfigureAwait(false)).Schema);
+                storage.Stored.Policies.Set((await _catalog.ExchangeAsync(new CatalogRequest(), stop).ConfigureAwait(false)).Schema, isLocal: false);
             }
             catch (UnavailableException)
             {

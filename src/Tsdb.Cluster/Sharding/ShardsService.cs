@@ -40,7 +40,7 @@ internal sealed class ShardsService(
 
     /// <inheritdoc/>
     public override Task ExtractBlocks(BlocksRequest request, IServerStreamWriter<ExtractPart> responseStream, ServerCallContext context) =>
-        new BlockMover(member).SendAsync(request.Move, moves, part => responseStream.WriteAsync(part, context.CancellationToken), context.CancellationToken);
+        new BlockMover(member).SendAsync(request, moves, part => responseStream.WriteAsync(part, context.CancellationToken), context.CancellationToken);
 
     /// <inheritdoc/>
     public override async Task<BlocksReply> FetchBlocks(BlocksRequest request, ServerCallContext context)

@@ -17,6 +17,9 @@ internal sealed class SchemaReader(StatementContext context)
 {
     private static readonly LabelMatcher WithoutFieldLabel = new(MatchType.Equal, SchemaNames.FieldLabel, "");
 
+    /// <inheritdoc cref="SeriesSelection.IncludesRetained"/>
+    public bool IncludesRetained { private get; init; }
+
     private IInfluxStore Store => context.Store;
 
     /// <summary>Returns the database of a statement, or else that of the request.</summary>
@@ -116,7 +119,7 @@ internal sealed class SchemaReader(StatementContext context)
         return scope with { Schema = schema };
 
         IReadOnlyList<string> ValuesOf(ISeriesSource source, string label, params LabelMatcher[] matchers) =>
-            source.LabelValues(label, context.Selection([.. matchers, .. scope.Matchers()], TimeRange.All), context.Stop);
+            source.LabelValues(label, Selection([.. matchers, .. scope.Matchers()], TimeRange.All), context.Stop);
     }
 
     /// <summary>Omits the fields that only other policies have. The catalog does not distinguish policies.</summary>
@@ -143,8 +146,11 @@ internal sealed class SchemaReader(StatementContext context)
 
     private static FieldEntry Unowned(string measurement, string field) => new(measurement, field, [FieldType.Float64], OwnsMetricName: true);
 
+    private SeriesSelection Selection(LabelMatcher[] matchers, TimeRange range) =>
+        context.Selection(matchers, range) with { IncludesRetained = IncludesRetained };
+
     private IReadOnlyList<string> MetricNames(Scope scope, LabelMatcher[] matchers, TimeRange? range = null) =>
-        Store.Series.LabelValues(LabelNames.MetricName, context.Selection([.. matchers, .. scope.Matchers()], range ?? TimeRange.All), context.Stop);
+        Store.Series.LabelValues(LabelNames.MetricName, Selection([.. matchers, .. scope.Matchers()], range ?? TimeRange.All), context.Stop);
 
     private IEnumerable<LabelSet> LabelSets(ISeriesSource source, SeriesSelection selection)
     {
@@ -159,5 +165,5 @@ internal sealed class SchemaReader(StatementContext context)
     private IEnumerable<T> Collect<T>(
         Measurement measurement, LabelMatcher[] matchers, TimeRange range, Func<ISeriesSource, SeriesSelection, IEnumerable<T>> read) =>
         measurement.Selectors().SelectMany(
-            selector => read(selector.IsTyped ? Store.TypedSeries : Store.Series, context.Selection([.. selector.Matchers, .. matchers], range)));
+            selector => read(selector.IsTyped ? Store.TypedSeries : Store.Series, Selection([.. selector.Matchers, .. matchers], range)));
 }

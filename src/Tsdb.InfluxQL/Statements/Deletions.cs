@@ -17,7 +17,7 @@ internal sealed class Deletions(StatementContext context)
 {
     private static readonly LabelMatcher AnyMetric = new(MatchType.NotEqual, LabelNames.MetricName, "");
 
-    private readonly SchemaReader _schema = new(context);
+    private readonly SchemaReader _schema = new(context) { IncludesRetained = true };
 
     public void Delete(DeleteStatement statement)
     {

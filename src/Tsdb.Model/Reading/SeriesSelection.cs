@@ -74,4 +74,7 @@ public sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatcher
 
     /// <summary>True to select from the tenant's typed namespace. Set by the source of that namespace for the layers below it, and ignored elsewhere.</summary>
     internal bool IsTyped { get; init; }
+
+    /// <summary>True to also list the label values of series that a shortened retention hides during its grace period, so that a deletion finds them.</summary>
+    internal bool IncludesRetained { get; init; }
 }

@@ -106,6 +106,7 @@ internal sealed record ServerOptions : EndpointOptions
         WalSegmentBytes = reader.Get(Settings.StorageWalSegmentBytes),
         WalSyncInterval = reader.Get(Settings.StorageWalSyncInterval),
         Retention = reader.Get(Settings.StorageRetention),
+        RetentionGrace = reader.Get(Settings.StorageRetentionGrace),
         RetentionRules = [.. reader.GetAll(Settings.StorageRetentionRules).Select(rule => rule!)],
         RollupRules = [.. reader.GetAll(Settings.StorageRollupRules).Select(rule => rule!)],
         RetentionBytes = reader.Get(Settings.StorageRetentionBytes),

@@ -121,7 +121,12 @@ internal static class Settings
         "Time between WAL fsyncs with durability `interval`.");
 
     public static Setting<TimeSpan?> StorageRetention { get; } = SettingTypes.DurationOrForever(
-        "Storage:Retention", TimeSpan.FromHours(1), "How long samples are kept. Age is measured by sample timestamp. Shortening it deletes data.");
+        "Storage:Retention", TimeSpan.FromHours(1),
+        "How long samples are kept. Age is measured by sample timestamp. Shortening it deletes data after `Storage:RetentionGrace`.");
+
+    public static Setting<TimeSpan> StorageRetentionGrace { get; } = SettingTypes.Duration(
+        "Storage:RetentionGrace", StorageDefaults.RetentionGrace, TimeSpan.Zero, TimeSpan.FromDays(3650),
+        "How long the data that a shortened retention expires is only hidden, so that restoring the setting restores it.");
 
     public static Setting<Storage.RetentionRule?> StorageRetentionRules { get; } = new(
         "Storage:RetentionRules", "RULE", "a series selector and a retention, such as {env=\"dev\"} 7d, or none", "none",
@@ -178,7 +183,7 @@ internal static class Settings
         ("Queries", QuerySettings.All),
         ("InfluxQL", InfluxSettings.All),
         ("Storage", [
-            StorageRetention, StorageRetentionRules, StorageRollupRules, StorageRetentionBytes, StorageEnforceRetentionPolicies,
+            StorageRetention, StorageRetentionGrace, StorageRetentionRules, StorageRollupRules, StorageRetentionBytes, StorageEnforceRetentionPolicies,
             StorageShardCount, StorageMemtableBytes, StorageMemtableAge,
             StorageWalSegmentBytes, StorageMaxReplayBytes, StorageWalSyncInterval, StorageMaxExemplars, StorageAllowUnlockedFolder,
             MemorySettings.NewSeriesHeapLimit]),

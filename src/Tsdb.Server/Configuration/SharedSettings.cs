@@ -7,7 +7,7 @@ internal static class SharedSettings
 {
     public static IReadOnlyList<Setting> All { get; } =
     [
-        Settings.StorageRetention, Settings.StorageRetentionRules, Settings.StorageRollupRules, Settings.StorageRetentionBytes,
+        Settings.StorageRetention, Settings.StorageRetentionRules, Settings.StorageRollupRules, Settings.StorageRetentionBytes, Settings.StorageRetentionGrace,
         Settings.StorageEnforceRetentionPolicies, Settings.WriteMaxFields, TierSettings.Url, TierSettings.After, TierSettings.Grace,
         WriteSettings.AddDatabaseLabel, WriteSettings.MaxLineBytes, WriteSettings.MaxLabels, WriteSettings.MaxLabelNameBytes, WriteSettings.MaxLabelValueBytes,
         WriteSettings.MaxStringBytes, WriteSettings.StoreStrings,

@@ -19,13 +19,13 @@ namespace Tsdb.Storage.Compaction;
 /// <param name="shards">The shards, whose unflushed writes limit which blocks can be compacted.</param>
 /// <param name="masks">The samples that compaction drops.</param>
 /// <param name="hidden">Finds heavily masked blocks.</param>
-/// <param name="retention">The retention policy.</param>
+/// <param name="retention">Decides what has expired.</param>
 /// <param name="picker">Picks the compactions of local blocks.</param>
 /// <param name="tierWindows">What is due for the storage tier; null if there is none.</param>
 /// <param name="time">The clock.</param>
 /// <param name="log">Logs blocks that are excluded from compaction.</param>
 internal sealed class CompactionPlanner(
-    PublishedBlocks published, Shard[] shards, SampleMasks masks, HiddenBlocks hidden, RetentionPolicy retention, CompactionPicker picker,
+    PublishedBlocks published, Shard[] shards, SampleMasks masks, HiddenBlocks hidden, RetentionHistory retention, CompactionPicker picker,
     TierWindows? tierWindows, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan RetryTierAfter = TimeSpan.FromMinutes(1);
@@ -56,7 +56,7 @@ internal sealed class CompactionPlanner(
         TimeRange[] corrupt = [.. eligible.Where(IsUnreadable).Select(block => block.Meta.Range), .. published.Samples.Excluded.Select(block => block.Range)];
         long nowNs = Timestamps.FromDateTimeOffset(time.GetUtcNow());
         return _rollups.Next([.. eligible.Select(block => block.Meta)], corrupt, nowNs) is { } job
-            ? new PlannedCompaction(job, InputsOf(job, eligible), published.Rollups.Deletions, [], published.Rollups.Blocks)
+            ? new PlannedCompaction(job, InputsOf(job, eligible), published.Rollups.Removable, [], published.Rollups.Blocks)
             : null;
     }
 
@@ -95,7 +95,7 @@ internal sealed class CompactionPlanner(
 
         var job = new CompactionJob([block.Meta], [block.Meta.Range], Math.Max(1, block.Meta.Level));
         return block.Meta.RollupNs > 0
-            ? new PlannedCompaction(job, [block], published.Rollups.Deletions, [block], published.Rollups.Blocks)
+            ? new PlannedCompaction(job, [block], published.Rollups.Removable, [block], published.Rollups.Blocks)
             : new PlannedCompaction(job with { RolledUp = _rollups.RolledUpIn([block.Meta]) }, [block], masks, [block], published.Samples);
     }
 
@@ -130,7 +130,7 @@ internal sealed class CompactionPlanner(
     }
 
     private PlannedCompaction? NextToCompact(Picker pick) =>
-        Pick(pick, CompactionHorizon.Compactable(published.Samples, shards), published.Samples, retention.OldestKeptTimestampNs) is { } compaction
+        Pick(pick, CompactionHorizon.Compactable(published.Samples, shards), published.Samples, retention.OldestKeptNs) is { } compaction
             ? compaction with { Job = compaction.Job with { RolledUp = _rollups.RolledUpIn(compaction.Job.Inputs) }, Masks = masks }
             : null;
 
@@ -150,12 +150,14 @@ internal sealed class CompactionPlanner(
     private PlannedCompaction? Pick(Picker pick, IReadOnlyList<Block> blocks, BlockSet set, long keptFromNs)
     {
         _excluded.RemoveWhere(block => !published.Samples.All.Contains(block) && !published.Rollups.Blocks.All.Contains(block));
-        foreach (IReadOnlyList<Block> run in CompactableRuns.Of(blocks, IsCorrupt, set.Excluded))
+
+        // Rollups expire by whole blocks, so hidden ones would reappear in a block with later ones.
+        foreach (IReadOnlyList<Block> run in CompactableRuns.Of(blocks, block => IsCorrupt(block) || published.Rollups.IsHidden(block), set.Excluded))
         {
             if (pick([.. run.Select(block => block.Meta)], keptFromNs) is { } job)
             {
                 IReadOnlyList<Block> inputs = InputsOf(job, run);
-                return new PlannedCompaction(job, inputs, published.Rollups.Deletions, inputs, set);
+                return new PlannedCompaction(job, inputs, published.Rollups.Removable, inputs, set);
             }
         }
 

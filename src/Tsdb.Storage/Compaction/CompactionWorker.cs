@@ -50,6 +50,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
     /// <param name="tombstones">The tombstones, one of the sources of the masks.</param>
     /// <param name="obsolete">Drops tombstones that have been fully applied.</param>
     /// <param name="retention">The retention policy.</param>
+    /// <param name="grace">Decides when expired data is removed.</param>
     /// <param name="maxBytes">The maximum total size of all blocks; null for unlimited.</param>
     /// <param name="sequence">Used to detect ongoing writes.</param>
     /// <param name="time">The clock.</param>
@@ -63,6 +64,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
         TombstoneStore tombstones,
         ObsoleteTombstones obsolete,
         RetentionPolicy retention,
+        RetentionGrace grace,
         long? maxBytes,
         SequenceCounter sequence,
         TimeProvider time,
@@ -76,7 +78,8 @@ internal sealed class CompactionWorker : IAsyncDisposable
         _time = time;
         _metrics = metrics;
         _log = log;
-        _hidden = new HiddenBlocks(published, masks, deleted, tombstones, time);
+        Grace = grace;
+        _hidden = new HiddenBlocks(published, masks, deleted, tombstones, grace.History, time);
         var picker = new CompactionPicker(retention.Longest, maxBytes);
         if (published.Files.Tier is { } tier)
         {
@@ -84,14 +87,17 @@ internal sealed class CompactionWorker : IAsyncDisposable
             picker.IsLeftOut = TierWindows.Includes;
         }
 
-        _planner = new CompactionPlanner(published, shards, masks, _hidden, retention, picker, TierWindows, time, log);
-        _expiry = new BlockExpiry(published, retention, maxBytes, log);
+        _planner = new CompactionPlanner(published, shards, masks, _hidden, grace.History, picker, TierWindows, time, log);
+        _expiry = new BlockExpiry(published, grace.History, maxBytes, log);
         _throttle = new CompactionThrottle(sequence, time);
         _idleDecoders = new IdleDecoders(published.Samples, time);
     }
 
     /// <summary>What is due for the storage tier; null if there is none.</summary>
     public TierWindows? TierWindows { get; }
+
+    /// <summary>The grace periods of shortened retentions.</summary>
+    public RetentionGrace Grace { get; }
 
     /// <summary>Starts the loop.</summary>
     public void Start() => _loop = Task.Run(RunAsync);
@@ -115,6 +121,17 @@ internal sealed class CompactionWorker : IAsyncDisposable
             Func<PlannedCompaction?> next = WithDeletedByNow(includesTiered);
             Drop(stop);
             Reclaim(next, stop);
+        },
+        cancellationToken);
+
+    /// <summary>Ends the grace periods, and reclaims the disk space that the next background round would, unthrottled.</summary>
+    /// <exception cref="UnavailableException">A block could not be written or the engine is closing.</exception>
+    public Task EndGraceAsync(CancellationToken cancellationToken) => RunUnthrottledAsync(
+        stop =>
+        {
+            Grace.End();
+            Drop(stop);
+            Reclaim(_planner.NextToReclaim, stop);
         },
         cancellationToken);
 
@@ -191,6 +208,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
         await _loop.ConfigureAwait(false);
         await _exclusive.WaitAsync().ConfigureAwait(false); // waits for a manual compaction
         _pending?.Release();
+        Grace.Close();
         _exclusive.Dispose();
         _stop.Dispose();
     }
@@ -200,6 +218,11 @@ internal sealed class CompactionWorker : IAsyncDisposable
 
     private async Task RunRoundAsync()
     {
+        if (Grace.IsUnsurveyed)
+        {
+            await DedicatedThread.RunAsync(Grace.Read).ConfigureAwait(false); // warns right after startup, without delaying it
+        }
+
         await Task.Delay(Interval, _time, _stop.Token).ConfigureAwait(false);
         await _exclusive.WaitAsync(_stop.Token).ConfigureAwait(false);
         try
@@ -227,6 +250,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
     // Free disk space before using more: the disk may be full.
     private void Drop(CancellationToken cancellationToken)
     {
+        Grace.Review();
         _tombstones.Record(); // retries an earlier failed write
         CommitPending();
         CompactAll(_planner.NextToRollUp, cancellationToken); // before the samples expire
@@ -247,6 +271,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
             try
             {
                 Compact(compaction, cancellationToken);
+                Grace.Review(); // a backlog of compactions must not delay the warning
             }
             catch (CorruptionException corruption)
             {
@@ -317,6 +342,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
     private void ReportFailure(Exception failure)
     {
         _metrics.CompactionFailed();
+        Grace.EndIfDiskFull(failure);
         if (DirectoryMissingException.FindIn(failure) is { } gone)
         {
             StorageLog.DirectoryMissing(_log, gone.Message);

@@ -7,18 +7,21 @@ using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Deletion;
 using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Masking;
+using Tsdb.Storage.Retention;
 using Tsdb.Storage.Tombstones;
 
 namespace Tsdb.Storage.Compaction;
 
 /// <summary>Finds blocks with enough masked samples to be worth rewriting or deleting. Not thread-safe.</summary>
-/// <remarks>Scanning a block's rows is expensive, so results are cached until the next deletion or for 1 h, after which retention may mask more.</remarks>
+/// <remarks>Scanning a block's rows is expensive, so results are cached until the next deletion or change of retention, and for at most 1 h.</remarks>
 /// <param name="published">The blocks.</param>
 /// <param name="masks">The sample masks.</param>
 /// <param name="deleted">The subset of masked samples that was deleted.</param>
 /// <param name="tombstones">The tombstones, one of the sources of the masks.</param>
+/// <param name="retention">The other source.</param>
 /// <param name="time">The clock.</param>
-internal sealed class HiddenBlocks(PublishedBlocks published, SampleMasks masks, DeletedSamples deleted, TombstoneStore tombstones, TimeProvider time)
+internal sealed class HiddenBlocks(
+    PublishedBlocks published, SampleMasks masks, DeletedSamples deleted, TombstoneStore tombstones, RetentionHistory retention, TimeProvider time)
 {
     /// <summary>The masked fraction at which a block is rewritten. At most 3 samples are then rewritten for each one reclaimed.</summary>
     private const double WorthwhileShare = 0.25;
@@ -50,23 +53,26 @@ internal sealed class HiddenBlocks(PublishedBlocks published, SampleMasks masks,
 
     private Finding? Find(Block block)
     {
-        if ((block.Meta.RollupNs > 0 ? published.Rollups.Deletions : masks).Of(block) is not { } mask)
+        ExpiryHorizons horizons = retention.Of(block.Meta); // before the mask, so that a concurrent change invalidates the finding
+        if ((block.Meta.RollupNs > 0 ? published.Rollups.Removable : masks).Of(block) is not { } mask)
         {
             return null;
         }
 
-        if (!_found.TryGetValue(block, out Finding? known) || known.Deletions != tombstones.Last || time.GetElapsedTime(known.Since) > CacheDuration)
+        if (!_found.TryGetValue(block, out Finding? known) || known.Deletions != tombstones.Last || known.Horizons != horizons
+            || time.GetElapsedTime(known.Since) > CacheDuration)
         {
             // The rows of virtual shards that have moved stay in the tier anyway, for the shard group that has them now.
             long moved = block.IsTiered && deleted.In(block) is { Shards.IsEmpty: false } deletions ? Count(block, deletions.Shards) : 0;
-            known = new Finding(Count(block, mask), moved, tombstones.Last, time.GetTimestamp());
+            known = new Finding(Count(block, mask), moved, tombstones.Last, horizons, time.GetTimestamp());
             _found.AddOrUpdate(block, known);
         }
 
         return known;
     }
 
-    private static long Count(Block block, ISeriesMask mask)
+    /// <summary>Counts the masked samples of a block that the caller holds.</summary>
+    public static long Count(Block block, ISeriesMask mask)
     {
         long count = 0;
         for (uint row = 0; row < (uint)block.SeriesCount; row++)
@@ -105,5 +111,5 @@ internal sealed class HiddenBlocks(PublishedBlocks published, SampleMasks masks,
         return hidden.Overlaps(entry.Range) ? Math.Clamp((long)(entry.Column.Count * share), 1, Math.Max(1, entry.Column.Count - 1)) : 0;
     }
 
-    private sealed record Finding(long HiddenCount, long MovedCount, SequenceNumber Deletions, long Since);
+    private sealed record Finding(long HiddenCount, long MovedCount, SequenceNumber Deletions, ExpiryHorizons Horizons, long Since);
 }

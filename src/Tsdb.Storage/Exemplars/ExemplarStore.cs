@@ -30,6 +30,7 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
     {
         _maxCount = maxCount;
         _oldestKeptNs = oldestKeptNs;
+        OldestRetainedNs = oldestKeptNs;
         _table = new ExemplarTable(Math.Max(1, maxCount), MaxBytes);
         _changes = new UnsavedChanges<StoredExemplar>(_gate, Write, "exemplars");
         _file = new RecordLog(files, directory, ExemplarFile.Name, MinRewriteBytes);
@@ -49,6 +50,9 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
     /// <summary>The number of unreadable bytes in the file. The next write drops them.</summary>
     public long CorruptBytes { get; }
 
+    /// <summary>Returns the cutoff for removal, which is earlier than that for reads during the grace period of a shortened retention.</summary>
+    public Func<long> OldestRetainedNs { private get; set; }
+
     /// <summary>Opens the store. The caller must hold the data directory lock.</summary>
     /// <param name="files">The file system.</param>
     /// <param name="directory">The data directory.</param>
@@ -59,13 +63,16 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
         new(files, directory, maxCount, oldestKeptNs);
 
     /// <summary>Returns true if <see cref="Add"/> would keep an exemplar.</summary>
-    public bool Accepts(ReadOnlySpan<byte> labels, long timestampNs) =>
-        _maxCount > 0 && timestampNs >= _oldestKeptNs() && CharactersOf(labels) <= MaxLabelCharacters;
+    public bool Accepts(ReadOnlySpan<byte> labels, long timestampNs) => timestampNs >= _oldestKeptNs() && Fits(labels);
 
     /// <inheritdoc/>
-    public bool Add(ReadOnlySpan<byte> series, ReadOnlySpan<byte> labels, long timestampNs, double value)
+    public bool Add(ReadOnlySpan<byte> series, ReadOnlySpan<byte> labels, long timestampNs, double value) =>
+        timestampNs >= _oldestKeptNs() && AddRetained(series, labels, timestampNs, value);
+
+    /// <summary>Like <see cref="Add"/> for an exemplar from another node, which may be hidden.</summary>
+    public bool AddRetained(ReadOnlySpan<byte> series, ReadOnlySpan<byte> labels, long timestampNs, double value)
     {
-        if (!Accepts(labels, timestampNs))
+        if (!Fits(labels) || timestampNs < OldestRetainedNs())
         {
             return false;
         }
@@ -151,6 +158,8 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
         return count;
     }
 
+    private bool Fits(ReadOnlySpan<byte> labels) => _maxCount > 0 && CharactersOf(labels) <= MaxLabelCharacters;
+
     private void Write(IReadOnlyList<StoredExemplar> changed)
     {
         if (_hasDeleted || _file.NeedsRewrite || !_file.TryAppend(ExemplarFile.EncodeRecords(changed, _file.LengthBytes)))
@@ -162,7 +171,7 @@ internal sealed class ExemplarStore : IExemplarStore, IDisposable
 
     private StoredExemplar[] Snapshot()
     {
-        long oldestNs = _oldestKeptNs();
+        long oldestNs = OldestRetainedNs();
         lock (_gate)
         {
             return [.. _table.All.Where(exemplar => exemplar.TimestampNs >= oldestNs)];

@@ -44,7 +44,7 @@ internal sealed class FlushWorker : IAsyncDisposable
     private readonly FlushRounds _rounds;
     private readonly ITimer _timer;
     private Task _loop = Task.CompletedTask;
-    private volatile bool _isFailing; // in the last round
+    private volatile Exception? _failure; // in the last round
     private int _seriesSinceCollection; // series flushed or evicted since the last forced collection
     private long _seriesAtCollection; // series in memory at that collection, or at startup
 
@@ -87,7 +87,10 @@ internal sealed class FlushWorker : IAsyncDisposable
     public SeriesAdmission? Admission { get; init; }
 
     /// <summary>True if the last round of flushes failed.</summary>
-    public bool IsFailing => _isFailing;
+    public bool IsFailing => _failure is not null;
+
+    /// <summary>Why the last round of flushes failed; null if it succeeded.</summary>
+    public Exception? Failure => _failure;
 
     private long SeriesCount => _shards.Sum(shard => (long)shard.Series.Count);
 
@@ -123,7 +126,7 @@ internal sealed class FlushWorker : IAsyncDisposable
 
     /// <summary>Waits until no frozen memtable is left. If flushes fail, the failure is logged and the samples stay in the WAL.</summary>
     public Task DrainAsync() =>
-        _rounds.WaitUntilAsync(() => _isFailing || Array.TrueForAll(_shards, shard => shard.Memtables.Frozen.IsEmpty), CancellationToken.None);
+        _rounds.WaitUntilAsync(() => IsFailing || Array.TrueForAll(_shards, shard => shard.Memtables.Frozen.IsEmpty), CancellationToken.None);
 
     /// <summary>Stops the loop and waits for the flush in progress.</summary>
     public async ValueTask DisposeAsync()
@@ -147,7 +150,7 @@ internal sealed class FlushWorker : IAsyncDisposable
     private async Task RunRoundAsync()
     {
         Exception? failure = await TryFlushAsync().ConfigureAwait(false);
-        _isFailing = failure is not null;
+        _failure = failure;
         _rounds.Finish(failure);
         foreach (Shard shard in _shards.Where(shard => shard.IsCheckpointDue))
         {
@@ -255,7 +258,7 @@ internal sealed class FlushWorker : IAsyncDisposable
     private void CollectBeforeFlush()
     {
         int series = _shards.Where(shard => !shard.Memtables.Frozen.IsEmpty).Sum(shard => shard.Series.Count);
-        if (_collectsGarbage && !_isFailing && series >= MinSeriesToCollect)
+        if (_collectsGarbage && !IsFailing && series >= MinSeriesToCollect)
         {
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: true, compacting: false);
         }

@@ -10,7 +10,7 @@ using Tsdb.Storage.Threads;
 
 namespace Tsdb.Storage.Repair;
 
-/// <summary>Copies the visible samples of a slice into a temporary block, for a peer. Safe for concurrent use.</summary>
+/// <summary>Copies the retained samples of a slice into a temporary block, for a peer. Safe for concurrent use.</summary>
 /// <remarks>It does not wait for the compaction worker: two nodes that repair from each other would deadlock.</remarks>
 /// <param name="published">The blocks.</param>
 /// <param name="shards">The writers, whose memtables may hold part of a slice.</param>

@@ -96,7 +96,7 @@ internal sealed class RollupTransfer(PublishedBlocks published, CompactionWorker
             }
 
             var job = new CompactionJob([.. inputs.Select(input => input.Meta)], [slice.Range], inputs.Max(input => input.Meta.Level));
-            using var compactor = new BlockCompactor(job, inputs, published.Rollups.Deletions, deletionsThrough: default, staged.Files)
+            using var compactor = new BlockCompactor(job, inputs, published.Rollups.Removable, deletionsThrough: default, staged.Files)
             {
                 Shards = slice.Shards,
             };

@@ -9,10 +9,10 @@ namespace Tsdb.Storage.Retention;
 
 /// <summary>Deletes blocks according to retention. Used only by the thread that removes blocks.</summary>
 /// <param name="published">The blocks.</param>
-/// <param name="retention">The retention policy.</param>
+/// <param name="retention">Decides what has expired.</param>
 /// <param name="maxBytes">The maximum total size of all blocks; null for unlimited.</param>
 /// <param name="log">Logs the deletions.</param>
-internal sealed class BlockExpiry(PublishedBlocks published, RetentionPolicy retention, long? maxBytes, ILogger log)
+internal sealed class BlockExpiry(PublishedBlocks published, RetentionHistory retention, long? maxBytes, ILogger log)
 {
     private readonly BlockSet _samples = published.Samples;
     private readonly BlockSet _rollups = published.Rollups.Blocks;
@@ -23,9 +23,10 @@ internal sealed class BlockExpiry(PublishedBlocks published, RetentionPolicy ret
     {
         retention.Clock.Save();
         published.Files.Obsolete.Retry();
-        BlockMeta[] old = [
-            .. ExpiredBlocks.Of(MetasOf(_samples).Where(block => block.Tier is null || !keepsTiered), retention.OldestKeptTimestampNs),
-            .. published.Rollups.Expired(MetasOf(_rollups), retention.Clock),
+        published.Rollups.HideExpired(retention.Clock);
+        BlockMeta[] old =
+        [
+            .. MetasOf(_samples).Concat(MetasOf(_rollups)).Where(block => (block.Tier is null || !keepsTiered) && retention.Of(block).IsExpired(block)),
         ];
         if (old.Length > 0)
         {

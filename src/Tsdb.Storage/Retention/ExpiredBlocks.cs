@@ -2,13 +2,9 @@ using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Storage.Retention;
 
-/// <summary>Finds the blocks that retention deletes.</summary>
+/// <summary>Finds the blocks that a size limit deletes.</summary>
 internal static class ExpiredBlocks
 {
-    /// <summary>The blocks whose every sample is older than the oldest timestamp kept.</summary>
-    public static IReadOnlyList<BlockMeta> Of(IEnumerable<BlockMeta> blocks, long oldestKeptTimestampNs) =>
-        [.. blocks.Where(block => block.Range.MaxTimeNs < oldestKeptTimestampNs)];
-
     /// <summary>Returns the blocks to delete to meet a size limit, in order of their end time.</summary>
     /// <remarks>A block is never deleted before an overlapping block with older writes, because overwritten samples would reappear.</remarks>
     public static IReadOnlyList<BlockMeta> Beyond(long maxBytes, IEnumerable<BlockMeta> blocks)

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
@@ -10,29 +9,27 @@ using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Masking;
 using Tsdb.Storage.Schema;
 using Tsdb.Storage.Telemetry;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Retention;
 
 /// <summary>Expires samples and rollups by the durations of InfluxQL's retention policies, as rules that change at runtime. Safe for concurrent use.</summary>
 /// <remarks>A policy can only shorten the retention that the settings give its series.</remarks>
 /// <param name="isEnforced">False to only log that a duration has no effect.</param>
-/// <param name="clock">The retention clock.</param>
+/// <param name="history">Decides when the expired data is removed.</param>
 /// <param name="changes">Records each change of a duration.</param>
 /// <param name="log">The server log.</param>
-internal sealed class PolicyRetention(bool isEnforced, RetentionClock clock, ChangeJournal changes, ILogger log) : IMaskOrigin
+internal sealed class PolicyRetention(bool isEnforced, RetentionHistory history, ChangeJournal changes, ILogger log) : IMaskOrigin
 {
-    private const int RulesPerOrigin = 250; // a block's rows refer to their rules by one byte
-
     private readonly Lock _gate = new(); // guards changes
     private volatile HashSet<Limit> _limits = [];
     private volatile SampleMasks _masks = new([]);
+    private HashSet<Limit> _local = [];
     private bool _hasWarned;
 
     public bool IsEnforced => isEnforced;
 
-    /// <summary>Adopts the policies of a catalog.</summary>
-    public void Set(SchemaState state)
+    /// <summary>Adopts the policies of this engine's catalog, or of a sharded cluster's.</summary>
+    public void Set(SchemaState state, bool isLocal)
     {
         lock (_gate)
         {
@@ -51,12 +48,12 @@ internal sealed class PolicyRetention(bool isEnforced, RetentionClock clock, Cha
                 StorageLog.PolicyNotEnforced(log, ignored.Policy.Name, ignored.Database, reason);
             }
 
-            if (!_limits.SetEquals(finite.Where(Applies)))
+            // In a sharded cluster the local catalog may lack the policies, so its other changes must not lift them.
+            HashSet<Limit> limits = [.. finite.Where(Applies)];
+            if (!isLocal || !_local.SetEquals(limits))
             {
-                _limits = [.. finite.Where(Applies)];
-                _masks = new SampleMasks(
-                    [.. _limits.Select(RuleOf).Chunk(RulesPerOrigin).Select(rules => new RetentionOrigin(new RetentionPolicy(null, rules, clock)))]);
-                changes.Record(TimeRange.All);
+                _local = isLocal ? limits : _local;
+                Enforce(limits);
             }
         }
     }
@@ -80,22 +77,36 @@ internal sealed class PolicyRetention(bool isEnforced, RetentionClock clock, Cha
     /// <inheritdoc/>
     public ISeriesMask? MaskOf(SeriesTable series, TimeRange held) => _limits.Count == 0 ? null : _masks.Of(series, held);
 
-    private static RetentionRule RuleOf(Limit limit) => new(
-        [new(MatchType.Equal, SchemaNames.DatabaseLabel, limit.Database), new LabelMatcher(MatchType.Equal, SchemaNames.PolicyLabel, limit.Policy.Label)],
-        limit.Duration)
+    private void Enforce(HashSet<Limit> limits)
     {
-        Tenant = limit.Tenant,
-    };
+        if (_limits.SetEquals(limits))
+        {
+            return;
+        }
+
+        ILookup<PolicyScope, TimeSpan?> durations = limits.ToLookup(limit => limit.Scope, limit => (TimeSpan?)limit.Duration);
+        foreach (PolicyScope scope in _limits.Concat(limits).Select(limit => limit.Scope).Distinct())
+        {
+            history.Set(scope, new RetentionLimit(durations[scope].Max()));
+        }
+
+        _limits = limits;
+        RetentionPolicy[] policies = RetentionPolicy.Of(limits.Select(limit => (limit.Scope, limit.Duration)), history.Clock);
+        _masks = new SampleMasks([.. policies.Select(policy => new RetentionOrigin(policy))]);
+        changes.Record(TimeRange.All);
+    }
 
     // Without either label, the rule would also expire all that was written by other protocols.
     private bool Applies(string database, PolicyEntry policy) => isEnforced && (database.Length > 0 || !policy.IsBase);
 
     private bool Applies(Limit limit) => Applies(limit.Database, limit.Policy);
 
-    private long OldestKeptNs(PolicyEntry policy) => Timestamps.AddSaturating(Timestamps.FromDateTimeOffset(clock.GetUtcNow()), -policy.DurationNs);
+    private long OldestKeptNs(PolicyEntry policy) => Timestamps.AddSaturating(Timestamps.FromDateTimeOffset(history.Clock.GetUtcNow()), -policy.DurationNs);
 
     private sealed record Limit(TenantId Tenant, string Database, PolicyEntry Policy)
     {
+        public PolicyScope Scope => new(Tenant, Database, Policy.Label);
+
         public TimeSpan Duration => TimeSpan.FromTicks(Policy.DurationNs / TimeSpan.NanosecondsPerTick);
     }
 }

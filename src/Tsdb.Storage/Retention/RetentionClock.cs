@@ -17,14 +17,17 @@ namespace Tsdb.Storage.Retention;
 /// <param name="log">Logs a detected jump.</param>
 internal sealed class RetentionClock(TimeProvider clock, IFileSystem files, string directory, ILogger log) : TimeProvider
 {
-    private static readonly TimeSpan Margin = TimeSpan.FromDays(1);
+    /// <summary>A larger jump is ignored for this long.</summary>
+    public static readonly TimeSpan Margin = TimeSpan.FromDays(1);
+
     private static readonly TimeSpan MaxDowntime = TimeSpan.FromDays(30); // a longer gap since the stored jump counts as a new jump
     private static readonly TimeSpan SaveInterval = TimeSpan.FromHours(1);
 
     private readonly Lock _gate = new();
-    private DateTimeOffset _trusted = clock.GetUtcNow(); // guarded by _gate, as are the next three
+    private DateTimeOffset _trusted = clock.GetUtcNow(); // guarded by _gate, as are the next four
     private long _trustedAt = clock.GetTimestamp();
     private long? _aheadSince;
+    private long? _untrustedUntil; // when the last jump was accepted or undone
     private DateTimeOffset _latest;
     private ClockState? _state; // as stored; used at startup, then only by the thread that removes blocks
 
@@ -90,6 +93,7 @@ internal sealed class RetentionClock(TimeProvider clock, IFileSystem files, stri
                 }
             }
 
+            _untrustedUntil = _aheadSince is null ? _untrustedUntil : at;
             _aheadSince = null;
             _trusted = now;
             _trustedAt = at;
@@ -104,6 +108,16 @@ internal sealed class RetentionClock(TimeProvider clock, IFileSystem files, stri
         lock (_gate)
         {
             return _latest;
+        }
+    }
+
+    /// <summary>Returns true if a jump has been ignored at any time after a timestamp of the system clock.</summary>
+    public bool WasUntrustedSince(long timestamp)
+    {
+        _ = GetUtcNow();
+        lock (_gate)
+        {
+            return _aheadSince is not null || _untrustedUntil > timestamp;
         }
     }
 

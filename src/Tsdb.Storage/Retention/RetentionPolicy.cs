@@ -9,6 +9,8 @@ namespace Tsdb.Storage.Retention;
 /// <param name="time">The retention clock.</param>
 internal sealed class RetentionPolicy(TimeSpan? retention, IReadOnlyList<RetentionRule> rules, RetentionClock time)
 {
+    private const int MaxRules = 250; // a block's rows refer to their rules by one byte
+
     public RetentionClock Clock => time;
 
     /// <summary>Per-series overrides. The first matching rule applies.</summary>
@@ -21,7 +23,7 @@ internal sealed class RetentionPolicy(TimeSpan? retention, IReadOnlyList<Retenti
     public TimeSpan? Shortest => rules.Select(rule => rule.Retention).Append(retention).Min();
 
     /// <summary>
-    /// The oldest timestamp currently retained for any series. Older samples are rejected on write and omitted from reads, and their blocks are deleted.
+    /// The oldest timestamp currently retained for any series. Older samples are rejected on write and omitted from reads.
     /// </summary>
     public long OldestKeptTimestampNs => OldestKept(Longest);
 
@@ -30,6 +32,14 @@ internal sealed class RetentionPolicy(TimeSpan? retention, IReadOnlyList<Retenti
 
     /// <summary>The latest timestamp at which samples of any series may have expired.</summary>
     public long LatestExpiredNs => NeverExpires ? long.MinValue : OldestKeptByRule().Max() - 1;
+
+    /// <summary>Expresses the durations of InfluxQL's retention policies as rules.</summary>
+    public static RetentionPolicy[] Of(IEnumerable<(PolicyScope Scope, TimeSpan Duration)> policies, RetentionClock clock) =>
+    [
+        .. policies.Select(policy => new RetentionRule(policy.Scope.Matchers(), policy.Duration) { Tenant = policy.Scope.Tenant })
+            .Chunk(MaxRules)
+            .Select(chunk => new RetentionPolicy(null, chunk, clock)),
+    ];
 
     /// <summary>Returns the longest retention period; null means unlimited.</summary>
     public static TimeSpan? LongestOf(TimeSpan? retention, IReadOnlyList<RetentionRule> rules) =>
@@ -49,6 +59,10 @@ internal sealed class RetentionPolicy(TimeSpan? retention, IReadOnlyList<Retenti
 
         return rule;
     }
+
+    /// <summary>Returns the oldest retained timestamp of a series.</summary>
+    public long OldestKeptNsOf(ReadOnlySpan<byte> canonicalLabels) =>
+        OldestKept(RuleOf(canonicalLabels) is var rule && rule < Rules.Count ? Rules[rule].Retention : retention);
 
     /// <summary>Clamps a range to the longest retention period.</summary>
     public TimeRange Clamp(TimeRange range) => range with { MinTimeNs = Math.Max(range.MinTimeNs, OldestKeptTimestampNs) };

@@ -18,15 +18,26 @@ namespace Tsdb.Storage.Rollups;
 internal sealed class RollupSet(IReadOnlyList<RollupRule> rules, BlockSet blocks, SampleMasks deletions) : IDisposable
 {
     private readonly ConditionalWeakTable<Block, RollupWatermarks> _watermarks = [];
+    private long _hiddenAtNs;
 
     /// <summary>The rules.</summary>
-    public IReadOnlyList<RollupRule> Rules => rules;
+    public IReadOnlyList<RollupRule> Rules { get; } = rules;
 
     /// <summary>The blocks of rollups, of all resolutions.</summary>
     public BlockSet Blocks => blocks;
 
     /// <summary>Masks deleted samples and their rollups. Expired data is masked only by tenant retention limits.</summary>
-    public SampleMasks Deletions => deletions;
+    public SampleMasks Deletions { get; } = deletions;
+
+    /// <summary>The part of <see cref="Deletions"/> that no grace period keeps. Whatever writes rollups applies these masks.</summary>
+    public SampleMasks Removable { get; init; } = deletions;
+
+    /// <summary>The longest retention among the rules of each resolution; null for unlimited. A resolution without a rule is kept forever.</summary>
+    public IReadOnlyDictionary<long, TimeSpan?> Periods { get; } = rules.GroupBy(rule => rule.ResolutionNs, rule => rule.Retention)
+        .ToDictionary(periods => periods.Key, periods => periods.Contains(null) ? null : periods.Max());
+
+    /// <summary>Called when the hidden blocks have changed.</summary>
+    public Action? OnHidden { private get; init; }
 
     /// <summary>Returns a rule's watermark for a day: the last rolled-up write, or 0.</summary>
     /// <param name="rollups">The blocks of the rule's resolution, those with later writes last; held by the caller.</param>
@@ -68,7 +79,7 @@ internal sealed class RollupSet(IReadOnlyList<RollupRule> rules, BlockSet blocks
 
     /// <summary>Returns true if all rules of a resolution belong to other tenants.</summary>
     public bool BelongsToOtherTenants(long resolutionNs, TenantId tenant) =>
-        rules.Where(rule => rule.ResolutionNs == resolutionNs).ToArray() is { Length: > 0 } matching && matching.All(rule => (rule.Tenant ?? tenant) != tenant);
+        Rules.Where(rule => rule.ResolutionNs == resolutionNs).ToArray() is { Length: > 0 } matching && matching.All(rule => (rule.Tenant ?? tenant) != tenant);
 
     /// <summary>Returns true if a day is rolled up by any rule.</summary>
     public bool Has(IReadOnlyList<Block> rollups, long day)
@@ -84,12 +95,33 @@ internal sealed class RollupSet(IReadOnlyList<RollupRule> rules, BlockSet blocks
         return false;
     }
 
-    /// <summary>Returns the blocks that have expired under every rule of their resolution. Blocks whose resolution has no rule are kept forever.</summary>
-    public IReadOnlyList<BlockMeta> Expired(IEnumerable<BlockMeta> rollups, TimeProvider time)
+    /// <summary>Returns true if all rollups of a block are older than a period.</summary>
+    public static bool IsExpired(BlockMeta block, TimeSpan kept, long nowNs) => block.Range.MaxTimeNs + block.RollupNs < nowNs - (kept.Ticks * 100);
+
+    /// <summary>Returns true if a block had expired at the last <see cref="HideExpired"/>. It may remain stored for a grace period.</summary>
+    public bool IsHidden(Block block) =>
+        Periods.GetValueOrDefault(block.Meta.RollupNs) is { } kept && IsExpired(block.Meta, kept, Volatile.Read(ref _hiddenAtNs));
+
+    /// <summary>Hides the blocks that have expired from reads. Used at startup, then only by the thread that removes blocks.</summary>
+    public void HideExpired(TimeProvider clock)
     {
-        long nowNs = Timestamps.FromDateTimeOffset(time.GetUtcNow());
-        return [.. rollups.Where(block => rules.Where(rule => rule.ResolutionNs == block.RollupNs).ToArray() is { Length: > 0 } kept
-            && kept.All(rule => rule.Retention is { } span && block.Range.MaxTimeNs + block.RollupNs < nowNs - (span.Ticks * 100)))];
+        int hidden = blocks.All.Count(IsHidden);
+        Volatile.Write(ref _hiddenAtNs, Timestamps.FromDateTimeOffset(clock.GetUtcNow()));
+        if (blocks.All.Count(IsHidden) != hidden)
+        {
+            OnHidden?.Invoke();
+        }
+    }
+
+    /// <summary>Acquires the blocks of a range that are not hidden; the caller releases each.</summary>
+    public void HoldVisible(TimeRange range, List<Block> held)
+    {
+        blocks.Hold(range, held);
+        foreach (Block hidden in held.FindAll(IsHidden))
+        {
+            held.Remove(hidden);
+            hidden.Release();
+        }
     }
 
     /// <inheritdoc/>

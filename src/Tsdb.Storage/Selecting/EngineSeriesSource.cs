@@ -29,6 +29,9 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     /// <inheritdoc/>
     public ISourceChanges? Changes { get; init; }
 
+    /// <summary>The source that also has the samples in the grace period of a shortened retention. Whatever copies samples between nodes reads it.</summary>
+    public EngineSeriesSource Retained { get => field ?? this; init; }
+
     private IReadOnlyCollection<Block>? Omitted { get; init; }
 
     /// <summary>Returns a source that reads as if some blocks did not exist.</summary>
@@ -62,6 +65,11 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     /// <inheritdoc/>
     public IReadOnlyList<string> LabelValues(string labelName, SeriesSelection selection, CancellationToken cancellationToken)
     {
+        if (selection.IncludesRetained && Retained != this)
+        {
+            return Retained.LabelValues(labelName, selection, cancellationToken);
+        }
+
         byte[] name = Text.UTF8.GetBytes(labelName);
         var values = new Utf8StringSet(selection.Memory, selection.Limit);
         if (ListsRollups(selection))

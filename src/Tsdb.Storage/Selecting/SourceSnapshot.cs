@@ -113,7 +113,7 @@ internal sealed class SourceSnapshot : IDisposable
     /// <summary>Also acquires the rollup blocks of a range. Must be called before the snapshot is shared.</summary>
     public void TakeRollups(RollupSet rollups, TimeRange range)
     {
-        rollups.Blocks.Hold(range, _rollups);
+        rollups.HoldVisible(range, _rollups);
         _rollupIndexes = [.. _rollups.Select(block => new RollupIndex(block))];
         _rollupMasks = [.. _rollups.Select(rollups.Deletions.Of)];
     }

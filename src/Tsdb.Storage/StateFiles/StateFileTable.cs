@@ -5,6 +5,7 @@ using Tsdb.Storage.Exemplars;
 using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Metadata;
 using Tsdb.Storage.Records;
+using Tsdb.Storage.Retention;
 using Tsdb.Storage.Schema;
 using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Tiering.Store;
@@ -91,6 +92,10 @@ internal static class StateFileTable
         },
         new(ShardsFile.Name, LossPolicy.Refuse, (bytes, path) => ShardsFile.Decode(bytes, path)) { IsCopied = true, Advice = "Restore the backup again" },
         new(UsageFile.Name, LossPolicy.Report, (bytes, path) => UsageFile.Decode(bytes, path)) { IsNodeLocal = true, Advice = "Usage counts from 0 again" },
+        new(RetentionFile.Name, LossPolicy.Rebuild, (bytes, path) => RetentionFile.Decode(bytes, path))
+        {
+            Advice = "The next start keeps expired data for a new grace period",
+        },
         new("REMOTE_WRITE", LossPolicy.Report, CheckJson) { Advice = "Remote write skips the samples that it had not sent" },
         new("TIER", LossPolicy.Report, (bytes, path) => TierFile.Decode(bytes, path))
         {

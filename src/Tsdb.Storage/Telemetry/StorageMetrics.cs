@@ -62,6 +62,15 @@ internal sealed class StorageMetrics : IDisposable
     public void ObserveRejectedWrites(Func<long> count) =>
         _meter.CreateObservableCounter("storage_new_series_rejections", count, description: "Writes rejected for lack of memory for new series.");
 
+    /// <summary>Registers the gauges of the data that a shortened retention hides.</summary>
+    public void ObserveRetentionGrace(Func<long> samples, Func<DateTimeOffset?> deadline)
+    {
+        _meter.CreateObservableGauge("storage_retention_grace_samples", samples, description: "Samples that a shortened retention hides but has not deleted.");
+        _meter.CreateObservableGauge(
+            "storage_retention_grace_deadline_seconds", () => deadline()?.ToUnixTimeSeconds() ?? 0,
+            description: "Unix time from which the samples that a shortened retention hides are deleted; 0 if there are none.");
+    }
+
     public void Flushed(long samples, long writtenBytes, TimeSpan elapsed)
     {
         _flushes.Add(1);

@@ -55,7 +55,7 @@ internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention r
 
     private SeriesSelection Stored(SeriesSelection selection, SeriesNamespace labels)
     {
-        long oldestNs = retention.OldestKeptNs(labels.Tenant);
+        long oldestNs = selection.IncludesRetained ? long.MinValue : retention.OldestKeptNs(labels.Tenant);
         selection = selection with { Tenant = labels.Tenant, IsTyped = labels.IsTyped, Matchers = labels.Stored(selection.Matchers) };
 
         // Steps are relative to the start of the range, so the step hint is invalid once the start moves.

@@ -19,8 +19,15 @@ public sealed class RollupMoveTests
     [Test]
     public void Move_ThereAndBack_KeepsTheRollupsOfExpiredSamplesOnEveryMember()
     {
-        LabelMatcher all = new(MatchType.Equal, LabelNames.MetricName, "m");
-        var kept = new StorageOptions { RollupRules = [new RollupRule([all], TimeSpan.FromHours(1), Retention: null)] };
+        RollupRule all = new([new(MatchType.Equal, LabelNames.MetricName, "m")], TimeSpan.FromHours(1), Retention: null);
+        MoveAfterShortening(new StorageOptions { RollupRules = [all], RetentionGrace = TimeSpan.Zero }, restoresRetention: false);
+    }
+
+    [Test]
+    public void Move_DuringTheRetentionGracePeriod_KeepsTheHiddenSamplesOnEveryMember() => MoveAfterShortening(new StorageOptions(), restoresRetention: true);
+
+    private static void MoveAfterShortening(StorageOptions kept, bool restoresRetention)
+    {
         using var cluster = new SimulatedCluster(5, seed: 1, isSharded: true, kept);
         DateTimeOffset start = DateTimeOffset.Parse("2025-12-20T00:00:00Z", System.Globalization.CultureInfo.InvariantCulture);
         var samples = new SampleBatch();
@@ -36,6 +43,13 @@ public sealed class RollupMoveTests
         CompactAll();
 
         Move("0-511", "2");
+        if (restoresRetention)
+        {
+            CompactAll();
+            cluster.Storage = kept;
+            RestartAll();
+        }
+
         AssertTotal(SeriesCount * Hours);
 
         Route(database => database.DeleteAsync([[new LabelMatcher(MatchType.Matches, "i", "1.")]], TimeRange.All));

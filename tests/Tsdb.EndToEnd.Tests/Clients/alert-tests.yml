@@ -19,6 +19,10 @@ tests:
     promql_expr_test:
       - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbDamagedLog"}', value: 1 }] }
   - input_series:
+      - { series: 'storage_retention_grace_samples{job="tsdb"}', values: 12000x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbRetentionShortened"}', value: 1 }] }
+  - input_series:
       - { series: 'http_server_request_duration_seconds_count{job="tsdb", http_route="/write", http_response_status_code="503"}', values: 0+10x20 }
       - { series: 'http_server_request_duration_seconds_count{job="tsdb", http_route="/write", http_response_status_code="204"}', values: 0+90x20 }
     promql_expr_test:

@@ -77,6 +77,7 @@ public sealed class RoutePermissionTests
             POST /api/v1/admin/cluster/token admin
             POST /api/v1/admin/cluster/verify admin
             DELETE /api/v1/admin/queries admin
+            POST /api/v1/admin/retention/apply admin
             DELETE /api/v1/admin/tenants admin
             GET /api/v1/admin/tenants admin
             POST /api/v1/admin/tenants admin

@@ -227,7 +227,7 @@ public sealed class EngineCorruptionTests
     public async Task Expire_ExcludedBlock_IsDeletedLikeAnyOther()
     {
         BlockCorruptor.Flip(_files, Path.Combine(Folder, "index.dat"), 100);
-        var options = new StorageOptions { WalSegmentBytes = 1 << 20, Retention = TimeSpan.FromDays(1) };
+        var options = new StorageOptions { WalSegmentBytes = 1 << 20, Retention = TimeSpan.FromDays(1), RetentionGrace = TimeSpan.Zero };
         await using (EngineHarness harness = await EngineHarness.OpenAsync(_files, options: options))
         {
             await harness.Engine.CompactAsync(CancellationToken.None);

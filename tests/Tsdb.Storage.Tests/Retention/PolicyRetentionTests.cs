@@ -17,7 +17,7 @@ public sealed class PolicyRetentionTests
     private const long HourNs = 3600 * Timestamps.NsPerSecond;
 
     private static readonly (string, string)[][] Series = [[("db", "a")], [("db", "a"), ("__rp__", "short")], [("db", "b")], []];
-    private static readonly StorageOptions Enforcing = new() { EnforceRetentionPolicies = true };
+    private static readonly StorageOptions Enforcing = new() { EnforceRetentionPolicies = true, RetentionGrace = TimeSpan.Zero };
 
     private static FakeTimeProvider Clock => new(DateTimeOffset.UnixEpoch.AddHours(100));
 

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Time.Testing;
 using Tsdb.Model.Labels;
 using Tsdb.Storage.Tests.Engine;
 using Tsdb.Testing.Files;
@@ -128,13 +127,4 @@ public sealed class RetentionClockTests
     }
 
     private Task<EngineHarness> OpenAsync() => EngineHarness.OpenAsync(_files, options: _options, time: _time);
-
-    private sealed class JumpingClock() : FakeTimeProvider(DateTimeOffset.UnixEpoch.AddDays(100))
-    {
-        public TimeSpan Ahead { get; set; }
-
-        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + Ahead;
-
-        public override long GetTimestamp() => base.GetUtcNow().Ticks;
-    }
 }

@@ -118,6 +118,7 @@ public sealed class TypedSeriesTests
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddHours(100));
         var options = new StorageOptions
         {
+            RetentionGrace = TimeSpan.Zero,
             RetentionRules = [new RetentionRule([new LabelMatcher(MatchType.Equal, "host", "a")], TimeSpan.FromHours(10)) { Tenant = TenantId.Default }],
             RollupRules = [new RollupRule([new LabelMatcher(MatchType.Matches, "host", ".+")], TimeSpan.FromHours(1), Retention: null)],
         };

@@ -144,7 +144,8 @@ public sealed class TieringTests
         string snapshot = await node.Engine.SnapshotAsync(withMemory: false, CancellationToken.None);
 
         node.Options = new StorageOptions { Retention = TimeSpan.FromDays(84) };
-        await (await node.StartAsync()).PassGraceAsync();
+        await (await node.StartAsync()).Engine.Compaction.EndGraceAsync(CancellationToken.None);
+        await node.PassGraceAsync();
         Assert.That((node.Status.TieredBlocks, store.Blocks.Length), Is.EqualTo((1, 2)));
 
         node.Disk.DeleteDirectory(snapshot);

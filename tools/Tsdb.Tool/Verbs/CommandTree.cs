@@ -27,6 +27,7 @@ internal static class CommandTree
             BackupsVerb.Create(),
             RestoreVerb.Create(),
             ClusterVerb.Create(),
+            RetentionVerb.Create(),
             TierVerb.Create(),
             TokenVerb.Create(),
             TenantVerb.Create(),

@@ -14,6 +14,7 @@ namespace Tsdb.Server.Endpoints.Admin;
 [JsonSerializable(typeof(TokenInfo[]), TypeInfoPropertyName = "Tokens")]
 [JsonSerializable(typeof(NewToken))]
 [JsonSerializable(typeof(TenantInfo), TypeInfoPropertyName = "Tenant")]
+[JsonSerializable(typeof(RetentionStatusResponse), TypeInfoPropertyName = "RetentionStatus")]
 [JsonSerializable(typeof(TenantInfo[]), TypeInfoPropertyName = "Tenants")]
 [JsonSerializable(typeof(TenantLimits))]
 [JsonSerializable(typeof(TierStatusResponse), TypeInfoPropertyName = "TierStatus")]

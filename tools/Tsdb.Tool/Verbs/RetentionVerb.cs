@@ -1,0 +1,47 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.Json;
+
+namespace Tsdb.Tool.Verbs;
+
+/// <summary><c>tsdb retention</c>: shows and ends a server's grace period of a shortened retention.</summary>
+internal static class RetentionVerb
+{
+    private const string StatusPath = "api/v1/status/retention";
+
+    public static Command Create() => new("retention", "Show or delete what a shortened retention hides.") { Status(), Apply() };
+
+    private static Command Status()
+    {
+        Option<Uri?> server = ServerOption.CreateForAdmin();
+        var json = new Option<bool>("--json") { Description = "Print JSON instead of text" };
+        var command = new Command("status", "Show what can still be restored, and until when.") { json, server };
+        command.SetAction(async (parsed, cancellationToken) =>
+        {
+            JsonElement status = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, StatusPath, cancellationToken);
+            Console.WriteLine(parsed.GetValue(json) ? $"{status}" : Summarize(status));
+        });
+        return command;
+    }
+
+    private static Command Apply()
+    {
+        Option<Uri?> server = ServerOption.CreateForAdmin();
+        var command = new Command("apply", "End the grace period now.\nDeletes the hidden data on one node. This cannot be undone.") { server };
+        command.SetAction(async (parsed, cancellationToken) =>
+        {
+            JsonElement status = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, StatusPath, cancellationToken);
+            await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/retention/apply", Timeout.InfiniteTimeSpan, cancellationToken);
+            Console.WriteLine($"Ended the grace period of {AmountOf(status)}.");
+        });
+        return command;
+    }
+
+    private static string Summarize(JsonElement status) => status.GetProperty("deadline").GetString() is { } deadline
+        ? $"A shortened retention hides {AmountOf(status)}, which will be deleted from {deadline} on.\n"
+            + $"To keep them, restore {string.Join(", ", status.GetProperty("settings").EnumerateArray())}."
+        : "No data is in a grace period.";
+
+    private static string AmountOf(JsonElement status) => string.Create(
+        CultureInfo.InvariantCulture, $"about {status.GetProperty("samples").GetInt64():N0} samples ({status.GetProperty("bytes").GetInt64() / 1e6:N1} MB)");
+}
