@@ -33,7 +33,7 @@ public sealed class ClusterUpgradeTests
                 int primary = await cluster.FindPrimaryAsync();
                 int next = remaining.OrderBy(server => (server == primary) != primaryFirst).First();
                 remaining.Remove(next);
-                await UpgradeAsync(cluster, clients, next, isPrimary: next == primary);
+                await UpgradeAsync(cluster, clients, next);
                 TestContext.Out.WriteLine($"Upgraded server {next} while {primary} was the primary: writes paused {clients.LongestPause.TotalSeconds:0.0} s");
             }
 
@@ -57,7 +57,7 @@ public sealed class ClusterUpgradeTests
     }
 
     [Test]
-    public async Task SecondGroup_WithMemberOfRelease020_IsRefusedByName()
+    public async Task SecondGroup_WithMemberOfEarlierRelease_JoinsUnlessThatHasNoGroups()
     {
         string oldServer = OldServer;
         await using var cluster = new ClusterHarness();
@@ -65,28 +65,31 @@ public sealed class ClusterUpgradeTests
         cluster.ProgramDirectory = oldServer;
         await cluster.StartAsync(2);
         await cluster.WaitUntilInSyncAsync();
-        Assume.That((await cluster.StatusAsync(2)).TryGetProperty("group", out _), Is.False, "the earlier release has no shard groups");
-        string address = cluster.AddressOf(2);
         cluster.ProgramDirectory = null;
 
-        await Assert.ThatAsync(
-            () => cluster.StartAsync(3, "--cluster-group", "b"), Throws.InvalidOperationException.With.Message.Contains($"at {address} runs an older one"));
+        if ((await cluster.StatusAsync(2)).TryGetProperty("group", out _))
+        {
+            await cluster.StartAsync(3, "--cluster-group", "b");
+        }
+        else
+        {
+            string refusal = $"at {cluster.AddressOf(2)} runs an older one"; // release 0.2.0
+            await Assert.ThatAsync(() => cluster.StartAsync(3, "--cluster-group", "b"), Throws.InvalidOperationException.With.Message.Contains(refusal));
+            await cluster.StopAsync(2);
+            await cluster.StartAsync([2, 3]);
+        }
 
-        await cluster.StopAsync(2);
-        await cluster.StartAsync([2, 3]);
         Assert.That((await cluster.StatusAsync(3)).GetProperty("group").GetString(), Is.EqualTo("b"));
     }
 
-    // A node's errors are ignored from SIGTERM until it is ready again; a drained node must still forward writes. The manual removes an old primary from the
-    // load balancer before the drain, so its errors are ignored from the drain on.
-    private static async Task UpgradeAsync(ClusterHarness cluster, ClusterClients clients, int number, bool isPrimary)
+    // A node's errors are ignored from SIGTERM until it is ready again; a drained node must still forward writes.
+    private static async Task UpgradeAsync(ClusterHarness cluster, ClusterClients clients, int number)
     {
         await cluster.WaitUntilInSyncAsync();
         clients.BeginFault([]);
-        clients.MarkAffected(isPrimary ? [number] : []);
         await cluster.AdminAsync(number, "cluster/drain");
         await clients.WaitForWritesAsync();
-        clients.MarkAffected(isPrimary ? [] : [number]); // each call toggles
+        clients.MarkAffected([number]);
         await cluster.StopAsync(number);
         await cluster.StartAsync(number);
         await Eventually.HoldsAsync(() => cluster.IsReadyAsync(number), TimeSpan.FromMinutes(2), () => $"Server {number} is not ready.\n{cluster.Describe()}");

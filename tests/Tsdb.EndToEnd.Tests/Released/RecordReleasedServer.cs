@@ -24,6 +24,7 @@ public sealed partial class RecordReleasedServer
         "boss /api/v1/admin/tenants",
         "revoked /api/v1/labels",
         "shop /api/v1/admin/tokens",
+        "ruler /config/v1/rules",
         .. from writer in Writers
            from path in (string[])
            [
@@ -32,6 +33,9 @@ public sealed partial class RecordReleasedServer
                $"/api/v1/query_exemplars?query=latency_seconds&{Range}",
                "/api/v1/metadata",
                "/query?q=SHOW DATABASES",
+               $"/query?db={writer}_plant&q=SHOW FIELD KEYS; SHOW RETENTION POLICIES; SHOW CONTINUOUS QUERIES",
+               $"/query?db={writer}_plant&q=SELECT * FROM valve; SELECT * FROM century.valve",
+               "/api/v1/dashboards/pumps",
            ]
            select $"{writer} {path}",
     ];
@@ -48,7 +52,7 @@ public sealed partial class RecordReleasedServer
         await using (ServerProcess server = await release.StartAsync(directory["data"]))
         {
             foreach ((string name, string grant) in ((string, string)[])
-                [("boss", "read,write,admin"), ("shop", "read,write&tenant=shop"), ("revoked", "read")])
+                [("boss", "read,write,admin"), ("shop", "read,write,admin&tenant=shop"), ("ruler", "read,rules"), ("revoked", "read")])
             {
                 JsonNode? created = await SendAsync(server, tokens.GetValueOrDefault("boss"), $"POST /api/v1/admin/tokens?name={name}&allow={grant}");
                 tokens[name] = (string)created!["data"]!["secret"]!;
@@ -56,6 +60,7 @@ public sealed partial class RecordReleasedServer
 
             await SendAsync(server, tokens["boss"], "DELETE /api/v1/admin/tokens?name=revoked");
             await SendAsync(server, tokens["boss"], "PUT /api/v1/admin/tenants?name=shop&series=5000");
+            await DefineAsync(server, tokens);
             await WriteAsync(server, tokens, [0, 1, 2, 3]);
             await SendAsync(server, tokens["boss"], "POST /api/v1/admin/tsdb/compact");
             await server.TerminateAsync();
@@ -68,6 +73,7 @@ public sealed partial class RecordReleasedServer
             // The last samples are in the WAL only. Usage and exemplars are saved periodically, so wait for both before the kill.
             DateTime[] before = SaveTimes();
             await WriteAsync(server, tokens, [4]);
+            await SendAsync(server, tokens["shop"], $"POST /query?db=shop_plant&q=DELETE FROM valve WHERE time = {Start + 60}s");
             await Eventually.HoldsAsync(
                 () => Task.FromResult(SaveTimes().Zip(before).All(time => time.First > time.Second)), Eventually.MaxWait, () => server.Output);
             foreach (string read in Reads)
@@ -80,9 +86,30 @@ public sealed partial class RecordReleasedServer
         }
 
         release.Pack(directory["data"]);
+        if (role == "single")
+        {
+            string tool = Environment.GetEnvironmentVariable("TSDB_TOOL") ?? ReleasedServer.Tool;
+            await DotnetCommand.RunAsync(directory.Path, tool, "backup", "data", "backups");
+            (release with { Role = ReleasedServer.Backup }).Pack(directory["backups"]);
+        }
+
         await File.WriteAllTextAsync(release.RecordPath, JsonSerializer.Serialize(new { tokens, responses }) + "\n");
 
         DateTime[] SaveTimes() => [File.GetLastWriteTimeUtc(directory["data/USAGE"]), File.GetLastWriteTimeUtc(directory["data/EXEMPLARS"])];
+    }
+
+    private static async Task DefineAsync(ServerProcess server, Dictionary<string, string> tokens)
+    {
+        const string Rules = "{name: pumps, interval: 1h, rules: [{alert: Burst, expr: pump_pressure > 9, for: 5m}]}";
+        await SendAsync(server, tokens["ruler"], "POST /config/v1/rules/plant", new StringContent(Rules));
+        foreach (string writer in Writers)
+        {
+            string statements = $"CREATE DATABASE {writer}_plant; CREATE RETENTION POLICY century ON {writer}_plant DURATION 5200w REPLICATION 1; "
+                + $"CREATE CONTINUOUS QUERY hourly ON {writer}_plant BEGIN SELECT mean(turns) INTO century.hourly FROM valve GROUP BY time(1h) END";
+            await SendAsync(server, tokens[writer], $"POST /query?q={statements}");
+            string dashboard = $$"""{"formatVersion":1,"title":"Pumps","panels":[{"type":"stat","title":"{{writer}}","queries":[{"query":"pump_on"}]}]}""";
+            await SendAsync(server, tokens[writer], "POST /api/v1/dashboards", new StringContent(dashboard));
+        }
     }
 
     private static async Task WriteAsync(ServerProcess server, Dictionary<string, string> tokens, int[] minutes)
@@ -99,6 +126,8 @@ public sealed partial class RecordReleasedServer
             await SendAsync(server, tokens[writer], "POST /v1/metrics", new StringContent(metrics, new MediaTypeHeaderValue("application/json")));
             string line = $"pump,site=süd pressure={number}.{minute}1 {timeNs}";
             await SendAsync(server, tokens[writer], $"POST /write?db={writer}_plant&precision=ns", new StringContent(line));
+            string typed = $"valve,db=tag turns={minute}i,serial=900719925474099{minute + 3}i,mask={ulong.MaxValue}u,open=true,by=\"{writer}\" {timeNs}";
+            await SendAsync(server, tokens[writer], $"POST /write?db={writer}_plant&rp={(minute == 2 ? "century" : "")}", new StringContent(typed));
         }
     }
 
@@ -108,6 +137,7 @@ public sealed partial class RecordReleasedServer
         await Eventually.HoldsAsync(async () => (await server.Client.GetAsync("/-/ready")).IsSuccessStatusCode, Eventually.MaxWait, () => server.Output);
         (int status, JsonNode? body) = await ReleasedServer.SendAsync(server, token, request, content);
         Assert.That(status, Is.InRange(200, 204), $"{request}: {body}");
+        Assert.That($"{body}", Does.Not.Contain("\"error\""), request); // InfluxQL reports errors with status 200
         return body;
     }
 
@@ -120,7 +150,7 @@ public sealed partial class RecordReleasedServer
         _ => node?.DeepClone(),
     };
 
-    // These change with requests and restarts, or depend on the machine.
-    [GeneratedRegex(@"\.(lastUsed|usage\.(?!samples$).*|limits\.quer.*)$")]
+    // These change with requests and restarts, or depend on the machine. The first tenant has the rules, whose evaluations write samples.
+    [GeneratedRegex(@"\.(lastUsed|usage\.(?!samples$).*|limits\.quer.*)$|\[0\]\.usage$")]
     private static partial Regex VolatilePath();
 }

@@ -9,18 +9,26 @@ namespace Tsdb.EndToEnd.Tests.Released;
 
 /// <summary>The data directory of a released server after a kill, with a record of its access tokens and responses.</summary>
 /// <param name="Version">The release; the name of a directory next to this file.</param>
-/// <param name="Role"><c>single</c>, or <c>member</c> for the only member of a cluster.</param>
+/// <param name="Role"><c>single</c>, <c>member</c> for the only member of a cluster, or <see cref="Backup"/>.</param>
 public sealed record ReleasedServer(string Version, string Role)
 {
+    /// <summary>The role of a backup of the single server, recorded since 0.3.0.</summary>
+    internal const string Backup = "backup";
+
     /// <summary>The roles in which each release is recorded.</summary>
     public static IReadOnlyList<string> Roles { get; } = ["single", "member"];
 
     /// <summary>All recorded releases, in every role.</summary>
     public static IEnumerable<ReleasedServer> All =>
-        from path in Directory.GetDirectories(Source) from role in Roles select new ReleasedServer(Path.GetFileName(path), role);
+        from path in Directory.GetDirectories(Source)
+        from archive in Directory.GetFiles(path, "*.tar.gz")
+        select new ReleasedServer(Path.GetFileName(path), Path.GetFileName(archive).Split('.')[0]);
+
+    /// <summary>The command-line tool of this build.</summary>
+    internal static string Tool => RepositoryPaths.ProgramOf("tools/Tsdb.Tool", "tsdb.dll");
 
     /// <summary>The JSON file with <c>tokens</c> by name, and <c>responses</c> by <c>TOKEN-NAME PATH</c>.</summary>
-    internal string RecordPath => Path.Combine(Source, Version, $"{Role}.json");
+    internal string RecordPath => Path.Combine(Source, Version, Role == Backup ? "single.json" : $"{Role}.json");
 
     private static string Source => Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.EndToEnd.Tests", "Released");
 
@@ -33,13 +41,17 @@ public sealed record ReleasedServer(string Version, string Role)
         message.Headers.Authorization = token is null ? null : new AuthenticationHeaderValue("Bearer", token);
         using HttpResponseMessage response = await server.Client.SendAsync(message);
         string body = await response.Content.ReadAsStringAsync();
-        return ((int)response.StatusCode, body.Length == 0 ? null : JsonNode.Parse(body));
+        bool isJson = response.Content.Headers.ContentType?.MediaType == "application/json";
+        return ((int)response.StatusCode, body.Length == 0 ? null : isJson ? JsonNode.Parse(body) : JsonValue.Create(body));
     }
 
     /// <summary>Starts a server in this role.</summary>
     internal Task<ServerProcess> StartAsync(string dataDirectory) => ServerProcess.StartAsync(
         dataDirectory,
-        ["--storage-wal-segment-bytes", "1MiB", .. Role == "member" ? ["--cluster-init", "--cluster-listen", NewAddress()] : (string[])[]]);
+        [
+            "--storage-wal-segment-bytes", "1MiB", "--rules-api", "true",
+            .. Role == "member" ? ["--cluster-init", "--cluster-listen", NewAddress()] : (string[])[],
+        ]);
 
     /// <summary>Extracts the data directory.</summary>
     internal void Unpack(string dataDirectory)

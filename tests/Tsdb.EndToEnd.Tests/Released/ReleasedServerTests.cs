@@ -5,7 +5,8 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.EndToEnd.Tests.Released;
 
 /// <summary>
-/// A released server's data directory opens without loss: samples, histograms, exemplars, metadata, databases, tenants, usage, tokens and membership.
+/// A released server's data directory opens without loss: samples, histograms, exemplars, metadata, databases, tenants, usage, tokens and membership;
+/// since 0.3.0 also typed fields, deletions, retention policies, continuous queries, dashboards and rules.
 /// </summary>
 public sealed class ReleasedServerTests
 {
@@ -13,9 +14,19 @@ public sealed class ReleasedServerTests
     public async Task Start_ReleasedDataDirectory_ReturnsRecordedResponsesAndAcceptsWrites(ReleasedServer release)
     {
         using var directory = new TemporaryDirectory();
-        release.Unpack(directory["data"]);
-        await DotnetCommand.RunAsync(directory.Path, RepositoryPaths.ProgramOf("tools/Tsdb.Tool", "tsdb.dll"), "verify", "data");
+        bool isBackup = release.Role == ReleasedServer.Backup;
+        release.Unpack(directory[isBackup ? "backups" : "data"]);
         JsonNode record = JsonNode.Parse(await File.ReadAllTextAsync(release.RecordPath))!;
+        if (isBackup)
+        {
+            await DotnetCommand.RunAsync(directory.Path, ReleasedServer.Tool, "restore", "backups", "data");
+            foreach (JsonNode? tenant in record["responses"]!["boss /api/v1/admin/tenants"]!["body"]!["data"]!.AsArray())
+            {
+                tenant!.AsObject().Remove("usage"); // not part of a backup
+            }
+        }
+
+        await DotnetCommand.RunAsync(directory.Path, ReleasedServer.Tool, "verify", "data");
         await using ServerProcess server = await release.StartAsync(directory["data"]);
         await Eventually.HoldsAsync(async () => (await server.Client.GetAsync("/-/ready")).IsSuccessStatusCode, Eventually.MaxWait, () => server.Output);
 

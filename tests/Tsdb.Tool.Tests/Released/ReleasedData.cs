@@ -5,14 +5,17 @@ using System.Text;
 using Tsdb.Embedded;
 using Tsdb.Model.Metadata;
 using Tsdb.Model.Samples;
+using Tsdb.ObjectStorage;
 using Tsdb.Query.Results;
+using Tsdb.Storage.Files;
+using Tsdb.Storage.Tiering.Store;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.Tool.Tests.Released;
 
 /// <summary>
 /// The data written by a release, committed under <c>tests/Tsdb.Tool.Tests/Released/VERSION</c>: a data directory, a backup of it, and a listing of the
-/// content.
+/// content. Since 0.3.0, also the same content in a tiered directory, with its bucket and a backup.
 /// </summary>
 /// <param name="Version">The release.</param>
 public sealed record ReleasedData(string Version)
@@ -26,12 +29,15 @@ public sealed record ReleasedData(string Version)
     /// <summary>All releases with recorded data.</summary>
     public static IEnumerable<ReleasedData> All => Directory.GetDirectories(Source).Select(path => new ReleasedData(Path.GetFileName(path)));
 
+    /// <summary>The releases that have a storage tier.</summary>
+    public static IEnumerable<ReleasedData> Tiered => All.Where(release => File.Exists(Path.Combine(Source, release.Version, "tiered.tar.gz")));
+
     /// <summary>The content listing that <see cref="DescribeAsync"/> returned in that release.</summary>
     public string Content => File.ReadAllText(Path.Combine(Source, Version, "content.txt")).ReplaceLineEndings("\n");
 
     private static string Source => Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Tool.Tests", "Released");
 
-    /// <summary>Unpacks an archive, <c>folder</c> or <c>backups</c>.</summary>
+    /// <summary>Unpacks an archive, <c>folder</c>, <c>backups</c> or <c>tiered</c>.</summary>
     public void Unpack(string archive, string target)
     {
         Directory.CreateDirectory(target);
@@ -55,6 +61,20 @@ public sealed record ReleasedData(string Version)
             }
         }
     }
+
+    /// <summary>Opens <c>data</c> in a directory with the tier <c>bucket</c> next to it. By default, what it stores names no real machine.</summary>
+    public static Task<TimeSeriesDatabase> OpenTieredAsync(string directory, string? address = null) => TimeSeriesDatabase.OpenAsync(
+        Path.Combine(directory, "data"),
+        new TimeSeriesDatabaseOptions
+        {
+            Storage = ReleasedDataRecorder.Options with
+            {
+                Tier = new(new TierAddress(address ?? "/mnt/tier"), _ => new DirectoryStore(PhysicalFileSystem.Instance, Path.Combine(directory, "bucket")))
+                {
+                    Owner = "db1:/var/lib/tsdb",
+                },
+            },
+        });
 
     /// <summary>Saves the content listing of this release.</summary>
     public void SaveContent(string content) => File.WriteAllText(Path.Combine(Source, Version, "content.txt"), content);

@@ -25,6 +25,9 @@ public sealed class ReleasedDataRecorder
     private static readonly long StartNs = Timestamps.FromDateTimeOffset(Start);
     private static readonly RollupRule Hourly = new([new LabelMatcher(MatchType.Equal, "site", "north")], TimeSpan.FromHours(1), null);
 
+    /// <summary>The settings of the recorded directories.</summary>
+    public static StorageOptions Options => new() { ShardCount = 2, MemtableBytes = 1 << 20, WalSegmentBytes = 1 << 20, RollupRules = [Hourly] };
+
     [Test]
     public async Task RecordFolder()
     {
@@ -69,12 +72,27 @@ public sealed class ReleasedDataRecorder
         {
             release.SaveContent(await ReleasedData.DescribeAsync(database));
         }
+
+        await RecordTieredAsync(release, directory["tiered"], address: null);
+
+        // The tool needs the real address of the tier, which a backup does not contain.
+        await RecordTieredAsync(release, directory["source"], directory["source/bucket"]);
+        Assert.That(await BackupVerb.Create().Parse([directory["source/data"], directory["tiered/backups"]]).InvokeAsync(), Is.Zero);
+        release.Pack("tiered", directory["tiered"]);
     }
 
-    private static Task<TimeSeriesDatabase> OpenAsync(string path, int shards) => TimeSeriesDatabase.OpenAsync(path, new TimeSeriesDatabaseOptions
+    private static async Task RecordTieredAsync(ReleasedData release, string directory, string? address)
     {
-        Storage = new StorageOptions { ShardCount = shards, MemtableBytes = 1 << 20, WalSegmentBytes = 1 << 20, RollupRules = [Hourly] },
-    });
+        release.Unpack("folder", Path.Combine(directory, "data"));
+        await using TimeSeriesDatabase database = await ReleasedData.OpenTieredAsync(directory, address);
+        await database.CompactAsync();
+        await database.Storage.Tiering!.SyncAsync(CancellationToken.None);
+        Assert.That(Directory.GetFiles(directory, "chunks.0", SearchOption.AllDirectories), Is.Not.Empty);
+        Assert.That(await ReleasedData.DescribeAsync(database), Is.EqualTo(release.Content));
+    }
+
+    private static Task<TimeSeriesDatabase> OpenAsync(string path, int shards) =>
+        TimeSeriesDatabase.OpenAsync(path, new TimeSeriesDatabaseOptions { Storage = Options with { ShardCount = shards } });
 
     private static long Hours(int hours) => hours * 3_600_000_000_000;
 
