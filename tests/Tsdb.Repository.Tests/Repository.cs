@@ -16,24 +16,24 @@ internal static class Repository
     public static IEnumerable<string> ProjectFiles => FilesUnder("*.csproj");
 
     /// <summary>The files tracked by git, relative to the root; empty if git or the repository metadata is missing.</summary>
-    public static IReadOnlyList<string> TrackedFiles
+    public static IReadOnlyList<string> TrackedFiles => Git("ls-files");
+
+    /// <summary>Returns the lines that a git command prints; none if git or the repository metadata is missing.</summary>
+    public static string[] Git(params string[] arguments)
     {
-        get
+        try
         {
-            try
+            using Process git = Process.Start(new ProcessStartInfo("git", arguments)
             {
-                using Process git = Process.Start(new ProcessStartInfo("git", ["ls-files"])
-                {
-                    WorkingDirectory = Root,
-                    RedirectStandardOutput = true,
-                    RedirectStandardError = true,
-                })!;
-                return git.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
-            }
-            catch (Win32Exception)
-            {
-                return []; // no such command
-            }
+                WorkingDirectory = Root,
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            })!;
+            return git.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        }
+        catch (Win32Exception)
+        {
+            return []; // no such command
         }
     }
 

@@ -22,6 +22,23 @@ public sealed class MapSnapshotFileTests
     public void Read_NoFile_ReturnsNull() => Assert.That(new MapSnapshotFile("/voter", _files).Read(), Is.Null);
 
     [Test]
+    public void GoldenFile_IsReadAndWritten()
+    {
+        string tests = Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Cluster.Tests");
+        byte[] golden = File.ReadAllBytes(Path.Combine(tests, "Consensus", "map-1.bin"));
+        _files.WriteAllBytes("/voter/MAP", golden);
+        var file = new MapSnapshotFile("/voter", _files);
+
+        MapSnapshot read = file.Read()!;
+        _files.DeleteFile("/voter/MAP");
+        file.Write(read);
+
+        Assert.That((read.Index, read.Term), Is.EqualTo((7, 2)));
+        Assert.That(read.Map, Is.EqualTo(File.ReadAllBytes(Path.Combine(tests, "Placement", "shard-map-3.bin"))));
+        Assert.That(_files.ReadAllBytes("/voter/MAP"), Is.EqualTo(golden));
+    }
+
+    [Test]
     public void Read_AfterTwoWrites_ReturnsLatest()
     {
         var file = new MapSnapshotFile("/voter", _files);

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Tsdb.AspNetCore.Dashboards;
+using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Dashboards;
 
@@ -7,6 +8,15 @@ namespace Tsdb.Server.Tests.Dashboards;
 public sealed class DashboardDocumentTests
 {
     private const string Own = "{'formatVersion': 1, 'title': 'a', ";
+
+    [Test]
+    public void GoldenFile_IsReadAndWritten()
+    {
+        string golden = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Server.Tests", "Dashboards", "dashboard-1.json")).TrimEnd();
+
+        Assert.That(DashboardDocument.OfStored(golden).ToJson(), Is.EqualTo(golden));
+        Assert.That(Parse(golden).ToJson(), Is.EqualTo(golden));
+    }
 
     [TestCase("", "line 1, column 1: ")]
     [TestCase("[]", "This is not a dashboard")]
