@@ -97,6 +97,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var sequence = new SequenceCounter();
         sequence.Observe(manifest.State.LastSequence);
         sequence.Observe(tombstones.Last);
+        sequence.Observe(options.Tier is null ? default : TierRecovery.FirstSequenceAt(services.Time.GetUtcNow()));
 
         // A block may be the only record of a deletion's sequence number, and would ignore a new deletion that reused it.
         sequence.Observe(published.Sets
@@ -154,10 +155,11 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             series, published.Samples, shards, masks, retention, tenantRetention, policies, hasSizeLimit: options.RetentionBytes is not null);
         var deleter = new SampleDeleter(shards, stored, deletedSeries, tombstones, sequence, _changes);
         var recovered = new RecoveredWal(replayed, rebuild?.Gone.Count ?? 0) { SchemaLoss = schema.Loss };
-        TierHolder? holder = published.Files.Tier is null ? null : Own(new TierHolder(published.Files, directory, _log));
+        TierHolder? holder = published.Files.Tier is null ? null : Own(new TierHolder(published.Files, directory, manifest, services.Time, _log));
         TierWorker? tiering = holder is null ? null : new TierWorker(published, shards, compaction, deleted, holder, services.Time, _log)
         {
             Transfer = new TierTransfer(published, shards, retained, compaction, deleter, deleted, sequence, holder),
+            Recovery = new TierRecovery(published, flushing, compaction, deleter, deleted, retention, sequence, holder, _log),
         };
         return new StorageEngine(
             new StoredData(appender, series, metadata, exemplars, databases, schema, tenantRetention, policies),

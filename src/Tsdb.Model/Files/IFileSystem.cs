@@ -46,6 +46,9 @@ public interface IFileSystem
     /// <summary>Returns a text that stays the same for a directory across restarts, and differs for a copy of it or a new directory at its path.</summary>
     internal string FingerprintOf(string directory) => directory;
 
+    /// <summary>Returns a text that differs even for a clone of a directory's disk or machine, but also after a reboot; empty if it is unknown.</summary>
+    internal string MountOf(string directory) => "";
+
     /// <summary>Creates a hard link to a file.</summary>
     /// <returns>False, with no effect, if hard links between the two paths are not supported.</returns>
     /// <exception cref="FileNotFoundException">The file does not exist.</exception>

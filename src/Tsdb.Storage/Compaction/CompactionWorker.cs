@@ -298,7 +298,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
             Pause(cancellationToken);
         }
 
-        _pending = new PendingReplacement(compaction.Set, compaction.Removed, compactor.TakeOutputs());
+        _pending = new PendingReplacement(compaction.Set, compaction.Removed, compactor.TakeOutputs()) { ReleasesRemoved = true };
         (long readBytes, long writtenBytes, int outputs) = (compaction.Inputs.Sum(block => block.Meta.SizeBytes), _pending.SizeBytes, _pending.Added.Count);
         CommitPending();
         TimeSpan elapsed = _time.GetElapsedTime(started);
@@ -327,8 +327,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
     {
         if (_pending is { } pending)
         {
-            _published.Manifest.CommitReplacement(
-                [.. pending.Removed.Select(block => block.Meta.Id), .. pending.Excluded.Select(block => block.Id)], pending.Added);
+            _published.Manifest.CommitReplacement(pending.Change);
             _pending = null;
             pending.Set.Replace(pending.Removed, pending.Added);
             pending.Set.RemoveExcluded(pending.Excluded); // afterwards, so that a reader finds the replacement or gets a warning

@@ -1,5 +1,6 @@
 using Tsdb.Storage.Blocks;
 using Tsdb.Storage.Blocks.Reading;
+using Tsdb.Storage.Manifests;
 
 namespace Tsdb.Storage.Compaction;
 
@@ -12,6 +13,15 @@ internal sealed record PendingReplacement(BlockSet Set, IReadOnlyList<Block> Rem
 {
     /// <summary>Blocks that are excluded from reads and are removed as well.</summary>
     public IReadOnlyList<ExcludedBlock> Excluded { get; init; } = [];
+
+    /// <summary>True for a compaction, whose inputs may leave the storage tier. A repair or a recovery releases nothing.</summary>
+    public bool ReleasesRemoved { get; init; }
+
+    /// <summary>What to commit.</summary>
+    public BlockReplacement Change => new(
+        [.. Removed.Select(block => block.Meta.Id), .. Excluded.Select(block => block.Id)],
+        [.. Added.Select(block => block.Meta)],
+        ReleasesRemoved ? [.. Removed.Select(block => block.Meta)] : []);
 
     /// <summary>Bytes of the added blocks.</summary>
     public long SizeBytes => Added.Sum(block => block.Meta.SizeBytes);

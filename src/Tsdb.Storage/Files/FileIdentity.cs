@@ -60,6 +60,21 @@ internal static unsafe partial class FileIdentity
         }
     }
 
+    /// <summary>Returns a directory's device and the machine's boot id, which only Linux has.</summary>
+    public static string MountOf(string directory)
+    {
+        try
+        {
+            return OperatingSystem.IsLinux() && TryIdentify(directory, out Identity identity)
+                ? $"{identity.Device} {File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim()}"
+                : "";
+        }
+        catch (Exception unknown) when (unknown is IOException or UnauthorizedAccessException or DllNotFoundException or EntryPointNotFoundException)
+        {
+            return "";
+        }
+    }
+
     private static string ResolveLinks(DirectoryInfo directory)
     {
         var resolved = new DirectoryInfo(directory.Parent is { } parent ? Path.Combine(ResolveLinks(parent), directory.Name) : directory.FullName);

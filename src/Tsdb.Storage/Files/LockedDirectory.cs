@@ -75,6 +75,12 @@ internal sealed class LockedDirectory(IFileSystem files, string directoryPath, I
     public IReadableFile OpenForReading(string path) => files.OpenForReading(path);
 
     /// <inheritdoc/>
+    string IFileSystem.FingerprintOf(string directory) => files.FingerprintOf(directory);
+
+    /// <inheritdoc/>
+    string IFileSystem.MountOf(string directory) => files.MountOf(directory);
+
+    /// <inheritdoc/>
     public bool TryLink(string path, string newPath)
     {
         ThrowIfGone();

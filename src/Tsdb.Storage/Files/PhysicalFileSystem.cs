@@ -74,6 +74,9 @@ public sealed class PhysicalFileSystem : IFileSystem
     string IFileSystem.FingerprintOf(string directory) => FileIdentity.FingerprintOf(directory);
 
     /// <inheritdoc/>
+    string IFileSystem.MountOf(string directory) => FileIdentity.MountOf(directory);
+
+    /// <inheritdoc/>
     public bool TryLink(string path, string newPath) => HardLink.TryCreate(path, newPath);
 
     /// <inheritdoc/>

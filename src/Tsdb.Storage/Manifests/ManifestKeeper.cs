@@ -1,5 +1,4 @@
 using Tsdb.Model.Errors;
-using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Tombstones;
@@ -26,6 +25,9 @@ internal sealed class ManifestKeeper(Manifest manifest, TombstoneStore tombstone
         }
     }
 
+    /// <summary>Called before each <see cref="CommitReplacement"/>, while commits are blocked.</summary>
+    public Action<BlockReplacement>? OnReplacing { private get; set; }
+
     /// <summary>Commits a memtable's blocks and the first WAL segment that is still needed.</summary>
     public void CommitFlush(int shard, long firstSegmentKept, uint nextSlot, IReadOnlyCollection<Block> blocks) => Commit(new ManifestEdit
     {
@@ -35,11 +37,15 @@ internal sealed class ManifestKeeper(Manifest manifest, TombstoneStore tombstone
     });
 
     /// <summary>Atomically replaces blocks with others.</summary>
-    public void CommitReplacement(IReadOnlyList<BlockId> removed, IReadOnlyCollection<Block> added) => Commit(new ManifestEdit
+    public void CommitReplacement(BlockReplacement replacement)
     {
-        Removed = removed,
-        Added = [.. added.Select(block => block.Meta.Id)],
-    });
+        tombstones.Record();
+        lock (_gate)
+        {
+            OnReplacing?.Invoke(replacement);
+            manifest.Append(new ManifestEdit { Removed = replacement.Removed, Added = [.. replacement.Added.Select(block => block.Id)] });
+        }
+    }
 
     /// <summary>Records that the data directory has a kind of namespace, unless already recorded.</summary>
     /// <exception cref="UnavailableException">The disk write failed.</exception>

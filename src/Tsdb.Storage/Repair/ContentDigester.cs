@@ -93,7 +93,7 @@ internal sealed class ContentDigester(
     private bool TryAddStored(TimeRange window, ContentDigest digest)
     {
         using var sources = SourceSnapshot.Take(shards, blocks, masks, window);
-        if (sources.Blocks is not [{ Meta.Tier: { } tiered }] || !sources.IsWithin(shards.Length, retention.Clamp(window))
+        if (sources.Blocks is not [{ Meta.Tier: { Days.Count: > 0 } tiered }] || !sources.IsWithin(shards.Length, retention.Clamp(window))
             || Enumerable.Range(0, shards.Length).Any(shard => sources.MayHoldSamples(shard, window)))
         {
             return false;

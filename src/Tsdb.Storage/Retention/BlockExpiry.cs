@@ -56,7 +56,7 @@ internal sealed class BlockExpiry(PublishedBlocks published, RetentionHistory re
 
     private void Drop(IReadOnlyList<BlockMeta> expired)
     {
-        published.Manifest.Commit(new ManifestEdit { Removed = [.. expired.Select(block => block.Id)] });
+        published.Manifest.CommitReplacement(new BlockReplacement([.. expired.Select(block => block.Id)], [], Released: expired));
         foreach (BlockSet set in (BlockSet[])[_samples, _rollups])
         {
             set.Replace([.. set.All.Where(block => expired.Contains(block.Meta))], []);

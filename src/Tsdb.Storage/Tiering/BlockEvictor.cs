@@ -30,8 +30,8 @@ internal sealed class BlockEvictor(PublishedBlocks published, CompactionWorker c
         IEnumerable<BlockId> offered = holders.SelectMany(other => other.Content.Blocks).Where(offer => offer.Value == digest).Select(offer => offer.Key);
         foreach (BlockId id in offered.Distinct().Order())
         {
-            using IDisposable? claim = await holder.TryShareAsync([id], cancellationToken).ConfigureAwait(false);
-            if (claim is not null && await TryAdoptAsync(block, new TierLocation(id, days), cancellationToken).ConfigureAwait(false))
+            using IDisposable claim = await holder.ClaimAsync([id], cancellationToken).ConfigureAwait(false);
+            if (await TryAdoptAsync(block, new TierLocation(id, days), cancellationToken).ConfigureAwait(false))
             {
                 return true;
             }
@@ -49,7 +49,7 @@ internal sealed class BlockEvictor(PublishedBlocks published, CompactionWorker c
         index.Share(block);
         await ReplaceAsync(block, block.Meta.Successor(published.Files.NewId()) with { Tier = location }, index, "Uploaded", cancellationToken)
             .ConfigureAwait(false);
-        await holder.EndUploadAsync(cancellationToken).ConfigureAwait(false);
+        holder.EndUpload(isRedundant: false);
     }
 
     // The local block may be the last intact copy, so the shared one is verified first.

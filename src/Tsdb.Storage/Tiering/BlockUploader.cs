@@ -43,17 +43,20 @@ internal sealed class BlockUploader(BlockFiles files, TierHolder holder)
         StorageTier tier = files.Tier!;
         IReadOnlyList<DayHash> days = await DigestAsync(block, cancellationToken).ConfigureAwait(false);
         var location = new TierLocation(await holder.BeginUploadAsync(block.Meta.Id, cancellationToken).ConfigureAwait(false), days);
-
-        // A mark shows that the holder did not list the upload throughout, as after tsdb tier forget.
         BlockMeta meta = block.Meta with { Tier = location };
-        if (await tier.Files.TryUploadAsync(files.Files, files.PathOf(block.Meta.Id), meta, cancellationToken).ConfigureAwait(false)
-            && await tier.Store.TryReadAsync(ObjectNames.MarkOf(location.Id), cancellationToken).ConfigureAwait(false) is null)
+        BlockRepairer.EnsureParity(files.Files, files.PathOf(meta.Id), block.Meta);
+        if (await tier.Files.TryUploadAsync(files.Files, files.PathOf(block.Meta.Id), meta, cancellationToken).ConfigureAwait(false))
         {
-            return location;
+            // The upload ends early if the holder did not list it throughout, as after tsdb tier forget.
+            await holder.PublishAsync(cancellationToken).ConfigureAwait(false);
+            if (holder.State.Upload?.Id == location.Id)
+            {
+                return location;
+            }
         }
 
         _digests.Remove(block); // the local files may be what changed
-        await holder.EndUploadAsync(cancellationToken).ConfigureAwait(false);
+        holder.EndUpload(isRedundant: true);
         throw tier.Store.Unavailable($"The upload of block {block.Meta.Id} did not read back as it was written.");
     }
 }

@@ -10,51 +10,43 @@ namespace Tsdb.Storage.Tiering;
 /// <param name="directory">The data directory.</param>
 internal sealed class NeededBlocks(IFileSystem files, DataDirectory directory)
 {
-    private Dictionary<string, TierLocation> _known = []; // by directory, of the tiered blocks
+    private Dictionary<string, BlockMeta> _known = []; // by directory, of the tiered blocks
 
-    /// <summary>Returns the blocks, with the digests of those that the data directory itself has.</summary>
-    /// <param name="isComplete">False if the metadata of a block is corrupt, so that any block may be needed.</param>
-    public Dictionary<BlockId, UInt128?> Find(out bool isComplete)
+    /// <summary>Reads the block directories.</summary>
+    public FoundBlocks Find()
     {
-        var needed = new Dictionary<BlockId, UInt128?>();
-        var known = new Dictionary<string, TierLocation>();
-        isComplete = true;
+        var found = new FoundBlocks([], [], []);
+        var known = new Dictionary<string, BlockMeta>();
 
         // The snapshots come last, because a block stays in the data directory until a new snapshot has it.
         foreach (DataDirectory owner in Directories())
         {
-            foreach (string block in Names(owner.Blocks).Where(name => BlockId.TryParse(name, out _)).Select(name => Path.Combine(owner.Blocks, name)))
+            foreach (BlockId id in Names(owner.Blocks).Where(name => BlockId.TryParse(name, out _)).Select(BlockId.Parse))
             {
-                if (!_known.TryGetValue(block, out TierLocation? tiered) && !TryRead(block, out tiered))
+                string block = Path.Combine(owner.Blocks, id.ToString());
+                found.Directories.Add(id);
+                if ((_known.GetValueOrDefault(block) ?? TryRead(block)) is { Tier: { } tiered } meta)
                 {
-                    isComplete &= !files.DirectoryExists(block) || files.FileExists(Path.Combine(block, BlockNames.Chunks));
-                    continue;
-                }
-
-                if (tiered is not null)
-                {
-                    known[block] = tiered;
-                    needed.TryAdd(tiered.Id, owner == directory ? tiered.Digest : null);
+                    known[block] = meta;
+                    found.Referenced.Add(tiered.Id);
+                    found.Own.AddRange(owner == directory ? [meta] : []);
                 }
             }
         }
 
         _known = known;
-        return needed;
+        return found;
     }
 
-    private bool TryRead(string block, out TierLocation? tiered)
+    private BlockMeta? TryRead(string block)
     {
         try
         {
-            BlockMeta? meta = BlockMetaFile.TryRead(files, Path.Combine(block, BlockNames.Meta));
-            tiered = meta?.Tier;
-            return meta is not null;
+            return BlockMetaFile.TryRead(files, Path.Combine(block, BlockNames.Meta));
         }
         catch (IOException)
         {
-            tiered = null;
-            return false;
+            return null; // the holder remembers what the directory refers to
         }
     }
 
@@ -70,3 +62,9 @@ internal sealed class NeededBlocks(IFileSystem files, DataDirectory directory)
 
     private IReadOnlyList<string> Names(string path) => files.DirectoryExists(path) ? files.List(path) : [];
 }
+
+/// <summary>The block directories of a data directory and its snapshots.</summary>
+/// <param name="Own">The tiered blocks of the data directory itself.</param>
+/// <param name="Referenced">The ids in the tier that any of them has.</param>
+/// <param name="Directories">The local ids of all, including those whose metadata is unreadable.</param>
+internal sealed record FoundBlocks(List<BlockMeta> Own, HashSet<BlockId> Referenced, HashSet<BlockId> Directories);

@@ -7,4 +7,7 @@ namespace Tsdb.Storage.Tiering;
 /// <param name="PendingBlocks">The number of local blocks that are due.</param>
 /// <param name="CacheBytes">The size of the cache.</param>
 /// <param name="LastError">Why tiering or garbage collection fails; null if their last attempts succeeded.</param>
-internal sealed record TierStatus(long LocalBytes, long TieredBytes, int TieredBlocks, int PendingBlocks, long CacheBytes, string? LastError);
+/// <param name="ReleasedBlocks">The number of released blocks that wait for their deletion.</param>
+/// <param name="Findings">What the last collection found.</param>
+internal sealed record TierStatus(
+    long LocalBytes, long TieredBytes, int TieredBlocks, int PendingBlocks, long CacheBytes, string? LastError, int ReleasedBlocks, TierFindings Findings);

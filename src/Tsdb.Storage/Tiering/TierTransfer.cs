@@ -10,6 +10,7 @@ using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Selecting;
 using Tsdb.Storage.Threads;
+using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Storage.Tiering;
 
@@ -72,10 +73,16 @@ internal sealed class TierTransfer(
     public async Task AttachAsync(IEnumerable<byte[]> metas, ShardPurge since, CancellationToken cancellationToken)
     {
         BlockMeta[] blocks = [.. metas.Select(meta => BlockMetaFile.Decode(meta, "a block of the move's source"))];
-        using IDisposable claim = await holder.TryShareAsync([.. blocks.Select(block => block.Tier!.Id)], cancellationToken).ConfigureAwait(false)
-            ?? throw published.Files.Tier!.Store.Unavailable("The source of the move does not hold its blocks there.");
+        using IDisposable claim = await holder.ClaimAsync([.. blocks.Select(block => block.Tier!.Id)], cancellationToken).ConfigureAwait(false);
+        TierStore store = published.Files.Tier!.Store;
         foreach (BlockMeta block in blocks)
         {
+            string meta = ObjectNames.FileOf(block.Tier!.Id, BlockNames.Meta);
+            if (await store.TryReadAsync(meta, cancellationToken).ConfigureAwait(false) is null)
+            {
+                throw store.Unavailable($"It lacks {meta}, which the source of the move refers to.");
+            }
+
             using var index = new StagedIndex(published.Files);
             if (TwinOf(block) is { } twin && twin.TryAcquire())
             {

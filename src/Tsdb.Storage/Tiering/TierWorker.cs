@@ -8,7 +8,6 @@ using Tsdb.Storage.Compaction;
 using Tsdb.Storage.Deletion;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Manifests;
-using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Threads;
 using Tsdb.Storage.Tiering.Store;
 
@@ -33,10 +32,12 @@ internal sealed class TierWorker : IAsyncDisposable
     private readonly TierCollector _collector;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
-    private readonly Duty _tiering;
-    private readonly Duty _collecting;
+    private readonly TierDuty _tiering;
+    private readonly TierDuty _collecting;
     private readonly ConditionalWeakTable<Block, CorruptionException> _corrupt = [];
     private readonly CancellationTokenSource _stop = new(); // has no timer or wait handle, so needs no disposal
+    private volatile TierFindings _findings = new(0, []);
+    private BlockId? _surveyed; // the holder at the time of the findings
     private Task _loops = Task.CompletedTask;
 
     /// <summary>Creates a worker that is not running yet.</summary>
@@ -45,9 +46,9 @@ internal sealed class TierWorker : IAsyncDisposable
     {
         (_published, _shards, _windows, _deleted, _time, _log) = (published, shards, compaction.TierWindows!, deleted, time, log);
         (Tier, Holder) = (published.Files.Tier!, holder);
-        (_evictor, _collector) = (new BlockEvictor(published, compaction, holder, log), new TierCollector(Tier, holder));
-        (_tiering, _collecting) = (new Duty(log), new Duty(log));
-        Tier.Metrics.Observe(() => Tier.Cache.SizeBytes, () => CountPending());
+        (_evictor, _collector) = (new BlockEvictor(published, compaction, holder, log), new TierCollector(Tier, published.Samples, holder, time, log));
+        (_tiering, _collecting) = (new TierDuty(log), new TierDuty(log));
+        Tier.Metrics.Observe(() => Tier.Cache.SizeBytes, () => CountPending(), () => _findings.UnaccountedBlocks);
     }
 
     public StorageTier Tier { get; }
@@ -57,13 +58,15 @@ internal sealed class TierWorker : IAsyncDisposable
     /// <summary>Passes tiered blocks between shard groups.</summary>
     public required TierTransfer Transfer { get; init; }
 
+    public required TierRecovery Recovery { get; init; }
+
     /// <summary>Starts the loops.</summary>
     public void Start()
     {
         TimeSpan interval = TimeSpan.FromTicks(Math.Min(MaxInterval.Ticks, Tier.Options.Grace.Ticks / CollectionsPerGrace));
-        _loops = Task.WhenAll(RunAsync(_collecting, stop => KeepAsync(isRequested: false, stop)), RunAsync(_tiering, stop => TierAsync(false, stop)));
+        _loops = Task.WhenAll(RunAsync(_collecting, KeepAsync), RunAsync(_tiering, stop => TierAsync(false, stop)));
 
-        Task RunAsync(Duty duty, Func<CancellationToken, Task> work) => Task.Run(() => BackgroundLoop.RunAsync(
+        Task RunAsync(TierDuty duty, Func<CancellationToken, Task> work) => Task.Run(() => BackgroundLoop.RunAsync(
             async () =>
             {
                 await duty.RunAsync(work, _stop.Token).ConfigureAwait(false);
@@ -82,14 +85,28 @@ internal sealed class TierWorker : IAsyncDisposable
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
         try
         {
-            await _tiering.RunAsync(token => TierAsync(isRequested: true, token), stop.Token).ConfigureAwait(false);
-            await _collecting.RunAsync(token => KeepAsync(isRequested: true, token), stop.Token).ConfigureAwait(false);
+            // Uploads may fail because the bucket is full, which a collection remedies.
+            Task tiering = _tiering.RunAsync(token => TierAsync(isRequested: true, token), stop.Token);
+            await tiering.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(tiering, _collecting.RunAsync(CollectAsync, stop.Token)).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is IOException or CorruptionException or DataFolderException)
         {
             throw new UnavailableException(failure.Message, MaxInterval);
         }
     }
+
+    /// <inheritdoc cref="TierRecovery.RecoverAsync"/>
+    public async Task<RecoveryReport> RecoverAsync(RecoveryRequest request, CancellationToken cancellationToken)
+    {
+        RecoveryReport? report = null;
+        await RunCommandAsync(async stop => report = await Recovery.RecoverAsync(request, stop).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+        return report!;
+    }
+
+    /// <inheritdoc cref="HolderRemover.ForgetAsync"/>
+    public Task ForgetAsync(string name, bool isConfirmed, CancellationToken cancellationToken) =>
+        RunCommandAsync(stop => new HolderRemover(Tier, _published.Samples, Holder, _log).ForgetAsync(name, isConfirmed, stop), cancellationToken);
 
     /// <summary>Returns the current status. Makes no request.</summary>
     public TierStatus ReadStatus()
@@ -102,7 +119,9 @@ internal sealed class TierWorker : IAsyncDisposable
             tiered.Length,
             CountPending(),
             Tier.Cache.SizeBytes,
-            _tiering.Error ?? _collecting.Error);
+            _tiering.Error ?? _collecting.Error,
+            Holder.State.Released.Values.Count(release => release.Stage != ReleaseStage.HandedOver),
+            _findings);
     }
 
     /// <summary>Stops the loops, and fails the requests in flight.</summary>
@@ -119,22 +138,50 @@ internal sealed class TierWorker : IAsyncDisposable
 
     private int CountPending() => Units.Where(unit => unit.IsPending).SelectMany(unit => unit.Local).DistinctBy(block => block.Id).Count();
 
-    private async Task KeepAsync(bool isRequested, CancellationToken cancellationToken)
+    private async Task RunCommandAsync(Func<CancellationToken, Task> command, CancellationToken cancellationToken)
     {
-        DateTimeOffset now = _time.GetUtcNow();
-        TimeSpan since = now - DateTimeOffset.FromUnixTimeMilliseconds(Holder.State.CollectedMs);
-        if (!isRequested && since.Duration() < Tier.Options.Grace / CollectionsPerGrace && _collecting.Error is null)
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
+        await _collecting.RunAsync(
+            async token =>
+            {
+                await command(token).ConfigureAwait(false);
+                await SurveyAsync(() => TierInventory.TakeAsync(Tier.Store, Holder, token)).ConfigureAwait(false);
+            },
+            stop.Token).ConfigureAwait(false);
+    }
+
+    // A start makes no request unless the holder has to be written. The first write of a run may reveal a copy or a loss, which a collection reports.
+    private async Task KeepAsync(CancellationToken cancellationToken)
+    {
+        TierFile before = Holder.State;
+        TimeSpan since = _time.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(before.CollectedMs);
+        if (since.Duration() < Tier.Options.Grace / CollectionsPerGrace && _collecting.Error is null)
         {
             await Holder.PublishAsync(cancellationToken).ConfigureAwait(false);
-            return;
+            if (Holder.State.Revision == before.Revision || Holder.State.Holder == _surveyed)
+            {
+                return;
+            }
         }
 
-        if (await _collector.CollectAsync(cancellationToken).ConfigureAwait(false) is > 0 and int deleted)
-        {
-            TierLog.Collected(_log, deleted);
-        }
+        await CollectAsync(cancellationToken).ConfigureAwait(false);
+    }
 
-        await Holder.RecordCollectionAsync(now, cancellationToken).ConfigureAwait(false);
+    private async Task CollectAsync(CancellationToken cancellationToken)
+    {
+        long nowMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
+        await SurveyAsync(() => _collector.CollectAsync(cancellationToken)).ConfigureAwait(false);
+        Holder.Ledger.Update(state => state with { CollectedMs = nowMs });
+    }
+
+    private async Task SurveyAsync(Func<Task<TierInventory>> take)
+    {
+        Block[] tiered = [.. _published.Samples.All.Where(block => block.IsTiered)];
+        TierInventory inventory = await take().ConfigureAwait(false);
+        var findings = TierFindings.Of(inventory, tiered.Intersect(_published.Samples.All).Select(block => block.Meta), Holder.State.Former);
+        findings.LogChanges(_findings, _log);
+        (_findings, _surveyed) = (findings, inventory.Own.Id);
+        inventory.Own.ThrowIfRejected();
     }
 
     private async Task TierAsync(bool isRequested, CancellationToken cancellationToken)
@@ -146,7 +193,7 @@ internal sealed class TierWorker : IAsyncDisposable
             .OrderBy(block => (block.Meta.Id != interrupted, block.Meta.Range.MinTimeNs))];
         if (interrupted is not null && !ids.Contains(interrupted))
         {
-            await Holder.EndUploadAsync(cancellationToken).ConfigureAwait(false);
+            EndInterruptedUpload();
         }
 
         IReadOnlyList<StoredHolder>? holders = null;
@@ -172,6 +219,11 @@ internal sealed class TierWorker : IAsyncDisposable
 
         try
         {
+            if (Holder.State.Upload?.Block != block.Meta.Id)
+            {
+                EndInterruptedUpload();
+            }
+
             // Compaction removes deleted samples first.
             if (_deleted.MaskOf(block) is null && !await _evictor.TryAdoptAsync(block, holders, cancellationToken).ConfigureAwait(false)
                 && (Tier.Options.Role is not { IsPrimary: false } || !IsPatient(block)))
@@ -192,6 +244,10 @@ internal sealed class TierWorker : IAsyncDisposable
         }
     }
 
+    // If the local block has been lost or become corrupt, the upload may be its only copy.
+    private void EndInterruptedUpload() => Holder.EndUpload(isRedundant: Holder.State.Upload is { } upload && _published.Samples.All.Any(block =>
+        block.Meta.Tier?.Id != upload.Id && !block.Corruption.IsFound && (block.Meta.Id == upload.Block || block.Meta.Replaces.Contains(upload.Block))));
+
     // Replicas flush at different times, and would otherwise tier different parts of the window.
     private bool AwaitsFlush(Block block)
     {
@@ -201,45 +257,4 @@ internal sealed class TierWorker : IAsyncDisposable
 
     // The wait starts when the block was written or became due, whichever is later.
     private bool IsPatient(Block block) => _time.GetUtcNow() - block.Meta.Id.Created < Patience || !_windows.IsDue(block.Meta, since: Patience);
-
-    /// <summary>Runs one kind of work at a time, and remembers why it last failed.</summary>
-    private sealed class Duty(ILogger log) : IAsyncDisposable
-    {
-        private readonly SemaphoreSlim _turn = new(1, 1);
-        private volatile string? _error;
-
-        public string? Error => _error;
-
-        public async Task RunAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken)
-        {
-            await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
-            try
-            {
-                await work(cancellationToken).ConfigureAwait(false);
-                if (Interlocked.Exchange(ref _error, null) is not null)
-                {
-                    TierLog.Resumed(log);
-                }
-            }
-            catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
-            {
-                if (Interlocked.Exchange(ref _error, failure.Message) != failure.Message)
-                {
-                    TierLog.Delayed(log, failure.Message);
-                }
-
-                throw;
-            }
-            finally
-            {
-                _turn.Release();
-            }
-        }
-
-        public async ValueTask DisposeAsync()
-        {
-            await _turn.WaitAsync().ConfigureAwait(false); // waits for requested work
-            _turn.Dispose();
-        }
-    }
 }

@@ -84,6 +84,7 @@ public sealed class RoutePermissionTests
             PUT /api/v1/admin/tenants admin
             GET /api/v1/admin/tenants/defaults admin
             POST /api/v1/admin/tier/forget admin
+            POST /api/v1/admin/tier/recover admin
             POST /api/v1/admin/tier/sync admin
             DELETE /api/v1/admin/tokens admin
             GET /api/v1/admin/tokens admin

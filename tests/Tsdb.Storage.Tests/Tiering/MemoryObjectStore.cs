@@ -32,7 +32,7 @@ internal sealed class MemoryObjectStore : IObjectStore
 
     public long SizeBytes => _objects.Values.Sum(found => (long)found.Bytes.Length);
 
-    private DateTimeOffset Now => new(Interlocked.Read(ref _nowTicks), TimeSpan.Zero);
+    public DateTimeOffset Now => new(Interlocked.Read(ref _nowTicks), TimeSpan.Zero);
 
     public byte[] this[string name]
     {

@@ -52,7 +52,7 @@ public sealed class TierCrashTests
             Assert.That(recovered.ReadAll(), Is.EqualTo(written), call);
             await recovered.PassGraceAsync();
             Assert.That((recovered.Status.TieredBlocks, objects.Blocks.Length), Is.EqualTo((3, 3)), call);
-            Assert.That(objects.Names, Has.None.StartsWith("trash/"), call);
+            Assert.That((recovered.Status.ReleasedBlocks, recovered.Status.Findings.UnaccountedBlocks), Is.EqualTo((0, 0)), call);
             Assert.That((await recovered.StartAsync()).ReadAll(), Is.EqualTo(written), call);
         }
 
@@ -106,7 +106,8 @@ public sealed class TierCrashTests
             Assert.That(node.ReadAll(), Is.EqualTo(local.ReadAll()));
         }
 
-        await idle.PassGraceAsync();
+        await first.PassGraceAsync();
+        await second.PassGraceAsync();
         IReadOnlyList<StoredHolder> holders = await StoredHolder.ReadAllAsync(idle.Tiering.Tier.Store, CancellationToken.None);
         Assert.That(holders.Select(holder => holder.Content.Blocks.Count), Is.EquivalentTo(new[] { 2, 2, 0 }));
         Assert.That(store.Blocks, Is.EquivalentTo(holders.SelectMany(holder => holder.Content.Blocks.Keys).Select(id => $"{id}").Distinct()));

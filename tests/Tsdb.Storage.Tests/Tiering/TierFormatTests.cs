@@ -34,10 +34,30 @@ public sealed class TierFormatTests
                 Upload = (Id('6'), Id('4')),
             }.Encode(),
             bytes => TierFile.Decode(bytes, "TIER").Encode()),
+        (
+            "holder with releases",
+            (HolderFile.Decode(Example(" holder"), "holder") with
+            {
+                Grace = TierOptions.DefaultGrace,
+                Local = [HeldBlock.Of(BlockMetaFile.Decode(Example(" tiered"), "meta.json"), Id('2'))],
+                Released = new Dictionary<BlockId, bool> { [Id('2')] = true },
+            }).Encode(),
+            bytes => HolderFile.Decode(bytes, "holder").Encode()),
+        (
+            "TIER with releases",
+            (TierFile.Decode(Example(" TIER"), "TIER") with
+            {
+                Location = "first:/var/lib/tsdb /var/lib/tsdb 1234 1790000000 0",
+                Grace = TierOptions.DefaultGrace,
+                Mount = "2049 5a1f0c8e",
+                RenewedMs = 1_800_000_000_000,
+                Former = [Id('7')],
+            }).WithReleased([Id('2')], new BlockRelease { Successors = [Id('6')], Since = DateTimeOffset.FromUnixTimeSeconds(1_800_000_000) }).Encode(),
+            bytes => TierFile.Decode(bytes, "TIER").Encode()),
     ];
 
     [Test]
-    public void Example_IsWrittenAndRead_AndIsRejectedIfAltered([Range(0, 2)] int format)
+    public void Example_IsWrittenAndRead_AndIsRejectedIfAltered([Range(0, 4)] int format)
     {
         (string name, byte[] written, Func<byte[], byte[]> readAndWrite) = Formats[format];
         byte[] example = Example($" {name}");

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
@@ -83,30 +82,28 @@ public sealed class TierSharingTests
     }
 
     [Test]
-    public async Task Collect_HolderOfAStoppedNode_ProtectsItsBlocksUntilTheNodeIsRemoved()
+    public async Task Collect_NodeIsRemoved_DeletesWhatTheOthersReleasedAndKeepsWhatOnlyItHad()
     {
         var (store, role) = (new MemoryObjectStore(), new Role("a"));
         await using TieredEngine node = await StartAsync(store, role);
         await using (TieredEngine stopped = await StartAsync(store, new Role("b") { IsPrimary = true }))
         {
-            await stopped.WriteAllKindsAsync([0], Days(0, 8));
-            await stopped.SyncAsync();
+            await stopped.TierAsync(0, 1);
         }
 
+        string[] blocks = store.Blocks;
+        await node.TierAsync(0);
+        await node.DeleteAsync(0, TimeRange.All);
         await node.PassGraceAsync();
-        Assert.That(store.Blocks, Has.Length.EqualTo(1));
+        Assert.That(store.Blocks, Is.EqualTo(blocks));
 
-        string own = $"holders/{node.Tiering.Holder.State.Holder}";
-        string holder = store.Names.Where(name => name.StartsWith("holders/", StringComparison.Ordinal) && !name.StartsWith(own, StringComparison.Ordinal))
-            .MaxBy(name => int.Parse(name.Split('.')[1], CultureInfo.InvariantCulture))!;
-        store[holder][20] ^= 1;
-        Assert.That(node.PassGraceAsync, Throws.TypeOf<UnavailableException>().With.Message.Contains(holder));
-        Assert.That(store.Names, Has.None.StartsWith("trash/"));
-
-        store[holder][20] ^= 1;
         role.Removed = "b";
         await node.PassGraceAsync();
-        Assert.That(store.Names, Has.Length.EqualTo(2).And.All.StartsWith(own));
+
+        Assert.That(await StoredHolder.ReadAllAsync(node.Tiering.Tier.Store, CancellationToken.None), Has.Count.EqualTo(1));
+        Assert.That((store.Blocks.Length, node.Status.Findings.UnaccountedBlocks), Is.EqualTo((1, 1)));
+        await node.RecoverAsync("unaccounted");
+        Assert.That(node.Harness.ReadAll().Keys, Is.EqualTo(new[] { Cpu(1) }));
     }
 
     [Test]

@@ -21,7 +21,7 @@ internal sealed class TieredEngine(MemoryObjectStore? store) : IAsyncDisposable
 
     private static int _seeds; // the clocks are equal, so only the seed makes ids differ
 
-    public InMemoryFileSystem Disk { get; init; } = new();
+    public InMemoryFileSystem Disk { get; set; } = new();
 
     public FakeTimeProvider Time { get; } = new(DateTimeOffset.UnixEpoch.AddDays(100));
 
@@ -36,6 +36,8 @@ internal sealed class TieredEngine(MemoryObjectStore? store) : IAsyncDisposable
     public StorageEngine Engine => Harness.Engine;
 
     public TierWorker Tiering => Engine.Tiering!;
+
+    public string HolderId => $"{Tiering.Holder.State.Holder}";
 
     public TierStatus Status => Tiering.ReadStatus();
 
@@ -85,6 +87,18 @@ internal sealed class TieredEngine(MemoryObjectStore? store) : IAsyncDisposable
         await Engine.CompactAsync(CancellationToken.None);
         await (Engine.Tiering?.SyncAsync(CancellationToken.None) ?? Task.CompletedTask);
     }
+
+    /// <summary>Tiers a block for each number, with 100 samples of that host in that window.</summary>
+    public async Task TierAsync(params int[] windows)
+    {
+        foreach (int window in windows)
+        {
+            await WriteAsync([Cpu(window)], Days(window * 8, (window + 1) * 8), count: 100);
+            await SyncAsync();
+        }
+    }
+
+    public Task<RecoveryReport> RecoverAsync(params string[] holders) => Tiering.RecoverAsync(new RecoveryRequest(holders), CancellationToken.None);
 
     /// <summary>Collects garbage now, and again when more than the grace period has passed in the store.</summary>
     public async Task PassGraceAsync()

@@ -30,7 +30,7 @@ internal sealed class RestoreTier : IDisposable
     {
         (_files, _tier) = (files, DirectoryTier.Open(files, directory, address));
         _blocks = new BlockFiles(directory, files, TimeProvider.System, Random.Shared, NullLogger.Instance) { Tier = _tier };
-        _holder = new TierHolder(_blocks, directory, NullLogger.Instance);
+        _holder = new TierHolder(_blocks, directory, manifest: null, TimeProvider.System, NullLogger.Instance);
         _windows = new TierWindows(after, CompactionTiers.Longest, long.MaxValue, TimeProvider.System);
     }
 
@@ -75,6 +75,7 @@ internal sealed class RestoreTier : IDisposable
 
         _files.Replace(Path.Combine(_blocks.PathOf(meta.Id), BlockNames.Meta), BlockMetaFile.Encode(meta));
         Evict(meta);
+        await _holder.PublishAsync(cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -84,7 +85,6 @@ internal sealed class RestoreTier : IDisposable
         _tier.Dispose();
     }
 
-    // The holder lists the block as the current upload until it is written again, and then as a file of the directory.
     private void Evict(BlockMeta tiered)
     {
         _files.DeleteFile(Path.Combine(_blocks.PathOf(tiered.Id), BlockNames.Chunks));

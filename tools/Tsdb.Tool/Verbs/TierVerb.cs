@@ -11,7 +11,7 @@ internal static class TierVerb
 {
     private const string StatusPath = "api/v1/status/tier";
 
-    public static Command Create() => new("tier", "Inspect and manage the storage tier of a server.") { Status(), Sync(), Forget() };
+    public static Command Create() => new("tier", "Inspect and manage the storage tier of a server.") { Status(), Sync(), Recover(), Forget() };
 
     private static Command Status()
     {
@@ -34,6 +34,8 @@ internal static class TierVerb
             {
                 console.WriteLine(error);
             }
+
+            Print(status, "warnings", Console.Out);
         });
         return command;
     }
@@ -49,7 +51,50 @@ internal static class TierVerb
         command.SetAction(async (parsed, cancellationToken) =>
         {
             await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/tier/sync", Timeout.InfiniteTimeSpan, cancellationToken);
-            Console.WriteLine(Summarize(await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, StatusPath, cancellationToken)));
+            JsonElement status = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, StatusPath, cancellationToken);
+            Console.WriteLine(Summarize(status));
+            Print(status, "warnings", Console.Error);
+        });
+        return command;
+    }
+
+    private static Command Recover()
+    {
+        Option<Uri?> server = ServerOption.CreateForAdmin();
+        var holders = new Argument<string[]>("holders")
+        {
+            Description = "Holder ids, or \"unaccounted\" [default: the current and former holders of the server's data directory]",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
+        var released = new Option<bool>("--released") { Description = "Also adopt blocks that were replaced, expired or deleted, while they exist" };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Show what would be adopted" };
+        var command = new Command(
+            "recover", "Adopt the tiered blocks that a server lacks.\nFor a lost, reverted or restored data directory. Exits with 1 if a block fails.")
+        {
+            holders, released, dryRun, server,
+        };
+        command.SetAction(async (parsed, cancellationToken) =>
+        {
+            string path = $"api/v1/admin/tier/recover?released={FlagOf(parsed, released)}&dry_run={FlagOf(parsed, dryRun)}"
+                + string.Concat(parsed.GetValue(holders)!.Select(holder => $"&holder={Uri.EscapeDataString(holder)}"));
+            JsonElement report = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, Timeout.InfiniteTimeSpan, cancellationToken);
+            JsonElement[] blocks = [.. report.GetProperty("blocks").EnumerateArray()];
+            foreach (JsonElement block in blocks)
+            {
+                Console.WriteLine($"{block.GetProperty("id")}: {block.GetProperty("samples")} samples, {block.GetProperty("start")} to "
+                    + $"{block.GetProperty("end")}; has the deletions up to {block.GetProperty("written")}");
+            }
+
+            long samples = blocks.Sum(block => block.GetProperty("samples").GetInt64());
+            Console.WriteLine($"{(parsed.GetValue(dryRun) ? "Would adopt" : "Adopted")} {blocks.Length} blocks with {samples} samples.");
+            if (blocks.Length > 0)
+            {
+                Console.WriteLine("The tier does not know of later deletions of series, databases or tenants in these blocks: repeat them.");
+            }
+
+            Print(report, "notes", Console.Out);
+            Print(report, "errors", Console.Error);
+            return report.GetProperty("errors").GetArrayLength() > 0 ? 1 : 0;
         });
         return command;
     }
@@ -57,20 +102,32 @@ internal static class TierVerb
     private static Command Forget()
     {
         Option<Uri?> server = ServerOption.CreateForAdmin();
-        var holder = new Argument<string>("holder") { Description = "Holder id, as shown by tsdb tier status" };
+        var holder = new Argument<string>("holder") { Description = "Holder id, as shown by tsdb tier status, or \"unaccounted\"" };
+        var yes = new Option<bool>("--yes") { Description = "Release the blocks. Without it, they are only listed" };
         var command = new Command(
-            "forget", "Drop the references of a data directory that is gone.\nThe blocks that only it needs are deleted after the grace period.")
+            "forget",
+            "Drop the references of a data directory that is gone.\nThe blocks that only it has are deleted after the grace period. A live holder is refused.")
         {
-            holder,
-            server,
+            holder, yes, server,
         };
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            string path = $"api/v1/admin/tier/forget?holder={Uri.EscapeDataString(parsed.GetValue(holder)!)}";
-            await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
+            string path = $"api/v1/admin/tier/forget?holder={Uri.EscapeDataString(parsed.GetValue(holder)!)}&confirm={FlagOf(parsed, yes)}";
+            await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, Timeout.InfiniteTimeSpan, cancellationToken);
             Console.WriteLine($"Forgot the holder {parsed.GetValue(holder)}.");
         });
         return command;
+    }
+
+    private static string FlagOf(ParseResult parsed, Option<bool> option) => parsed.GetValue(option) ? "true" : "false";
+
+    // A server of release 0.3.0 has no such member in its status.
+    private static void Print(JsonElement response, string member, TextWriter output)
+    {
+        foreach (JsonElement line in response.TryGetProperty(member, out JsonElement lines) ? lines.EnumerateArray().ToArray() : [])
+        {
+            output.WriteLine(line.GetString());
+        }
     }
 
     private static string Summarize(JsonElement status)

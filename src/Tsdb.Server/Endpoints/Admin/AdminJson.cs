@@ -18,4 +18,5 @@ namespace Tsdb.Server.Endpoints.Admin;
 [JsonSerializable(typeof(TenantInfo[]), TypeInfoPropertyName = "Tenants")]
 [JsonSerializable(typeof(TenantLimits))]
 [JsonSerializable(typeof(TierStatusResponse), TypeInfoPropertyName = "TierStatus")]
+[JsonSerializable(typeof(TierRecoveryResponse), TypeInfoPropertyName = "TierRecovery")]
 internal sealed partial class AdminJson : JsonSerializerContext;

@@ -2,7 +2,7 @@ namespace Tsdb.Storage.Blocks.Format;
 
 /// <summary>Identifies the copy of a block in the storage tier.</summary>
 /// <param name="Id">Its directory under <c>blocks/</c> there. Every upload has its own, and replicas share it.</param>
-/// <param name="Days">The content digest of each day that has samples, ascending, without regard to masks.</param>
+/// <param name="Days">The content digest of each day that has samples, ascending, without regard to masks; empty in a recovered block.</param>
 internal sealed record TierLocation(BlockId Id, IReadOnlyList<DayHash> Days)
 {
     /// <summary>The digest of all samples. Blocks with equal digests have the same samples, however these are encoded.</summary>

@@ -15,27 +15,39 @@ internal static class TierMembers
             json.WriteString("filesId"u8, meta.FilesId.ToString());
         }
 
-        if (meta.Deletions.Count > 0)
-        {
-            // The format requires ascending sequence numbers.
-            Tombstone[] numbered = [.. meta.Deletions.Select((deletion, i) => deletion with { Sequence = new SequenceNumber((ulong)i + 1) })];
-            json.WriteBase64String("deletions"u8, TombstoneFile.Encode(numbered));
-            json.WriteNumber("foreignBytes"u8, meta.ForeignBytes);
-        }
-
+        WriteDeletions(json, meta.Deletions, meta.ForeignBytes);
         if (meta.Tier is { } tier)
         {
             WriteLocation(json, tier);
         }
     }
 
-    public static BlockMeta Read(JsonElement root, BlockMeta meta, string path) => meta with
+    public static BlockMeta Read(JsonElement root, BlockMeta meta, string path)
     {
-        FilesId = root.TryGetProperty("filesId"u8, out JsonElement id) ? BlockId.Parse(id.GetString()) : default,
-        Deletions = root.TryGetProperty("deletions"u8, out JsonElement deletions) ? TombstoneFile.Decode(deletions.GetBytesFromBase64(), path).Tombstones : [],
-        ForeignBytes = root.TryGetProperty("foreignBytes"u8, out JsonElement foreign) ? foreign.GetInt64() : 0,
-        Tier = root.TryGetProperty("tier"u8, out JsonElement tier) ? ReadLocation(tier) : null,
-    };
+        (IReadOnlyList<Tombstone> deletions, long foreignBytes) = ReadDeletions(root, path);
+        return meta with
+        {
+            FilesId = root.TryGetProperty("filesId"u8, out JsonElement id) ? BlockId.Parse(id.GetString()) : default,
+            Deletions = deletions,
+            ForeignBytes = foreignBytes,
+            Tier = root.TryGetProperty("tier"u8, out JsonElement tier) ? ReadLocation(tier) : null,
+        };
+    }
+
+    public static void WriteDeletions(Utf8JsonWriter json, IReadOnlyList<Tombstone> deletions, long foreignBytes)
+    {
+        if (deletions.Count > 0)
+        {
+            // The format requires ascending sequence numbers.
+            Tombstone[] numbered = [.. deletions.Select((deletion, i) => deletion with { Sequence = new SequenceNumber((ulong)i + 1) })];
+            json.WriteBase64String("deletions"u8, TombstoneFile.Encode(numbered));
+            json.WriteNumber("foreignBytes"u8, foreignBytes);
+        }
+    }
+
+    public static (IReadOnlyList<Tombstone> Deletions, long ForeignBytes) ReadDeletions(JsonElement root, string path) => (
+        root.TryGetProperty("deletions"u8, out JsonElement deletions) ? TombstoneFile.Decode(deletions.GetBytesFromBase64(), path).Tombstones : [],
+        root.TryGetProperty("foreignBytes"u8, out JsonElement foreign) ? foreign.GetInt64() : 0);
 
     /// <summary>Formats a digest as 32 hexadecimal digits.</summary>
     public static string Format(UInt128 hash) => hash.ToString("x32", CultureInfo.InvariantCulture);

@@ -43,6 +43,15 @@ internal static class BlockRepairer
         return true;
     }
 
+    /// <summary>Writes the parity of an intact block if the file is corrupt or absent, as in blocks of release 0.1.0.</summary>
+    public static void EnsureParity(IFileSystem files, string directory, BlockMeta meta)
+    {
+        if (!TryRewriteParity(files, directory, meta) && !files.FileExists(Path.Combine(directory, BlockNames.Parity)))
+        {
+            WriteParity(files, directory, meta);
+        }
+    }
+
     /// <summary>Like <see cref="WriteParity"/>, for a block that may have a parity file.</summary>
     public static void ReplaceParity(IFileSystem files, string directory, BlockMeta meta)
     {

@@ -12,9 +12,6 @@ internal static partial class ObjectNames
     /// <summary>Has the revisions of each data directory's holder, which lists the blocks that it needs.</summary>
     public const string Holders = "holders";
 
-    /// <summary>Has an empty object for each block that no holder listed.</summary>
-    public const string Trash = "trash";
-
     /// <summary>Ends the name of what an interrupted write leaves in a directory.</summary>
     public const string Interrupted = ".tmp";
 
@@ -27,7 +24,8 @@ internal static partial class ObjectNames
 
     public static string HolderOf(BlockId holder, long revision) => revision == 0 ? $"{Holders}/{holder}" : $"{Holders}/{holder}.{revision}";
 
-    public static string MarkOf(BlockId block) => $"{Trash}/{block}";
+    /// <summary>Returns the name of the mark that release 0.3.0 gives a block that no holder lists. It releases nothing.</summary>
+    public static string MarkOf(BlockId block) => $"trash/{block}";
 
     /// <summary>Returns true for a name that an upload creates in a block's directory, including that of an interrupted write.</summary>
     public static bool IsUploaded(string name) => UploadedName().IsMatch(name);

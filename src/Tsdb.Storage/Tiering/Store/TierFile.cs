@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
@@ -31,6 +32,28 @@ internal sealed record TierFile(TierAddress Address)
     /// <summary>The local block that is being uploaded, and its id in the tier.</summary>
     public (BlockId Block, BlockId Id)? Upload { get; init; }
 
+    /// <summary>The host, path and inode at which the holder was taken; null if release 0.3.0 did that. Elsewhere, the directory is a copy.</summary>
+    public string? Location { get; init; }
+
+    /// <summary>The grace period that was last in force.</summary>
+    public TimeSpan Grace { get; init; }
+
+    /// <summary>The <see cref="IFileSystem.MountOf"/> under which <see cref="Grace"/> was the setting.</summary>
+    public string? Mount { get; init; }
+
+    /// <summary>When the holder was last written, in Unix milliseconds.</summary>
+    public long RenewedMs { get; init; }
+
+    /// <summary>The holders that this directory has left, oldest first.</summary>
+    public IReadOnlyList<BlockId> Former { get; init; } = [];
+
+    /// <summary>The releases of blocks that are still in the tier.</summary>
+    public ImmutableSortedDictionary<BlockId, BlockRelease> Released { get; init; } = ImmutableSortedDictionary<BlockId, BlockRelease>.Empty;
+
+    /// <summary>Returns a copy in which more blocks are released.</summary>
+    public TierFile WithReleased(IEnumerable<BlockId> blocks, BlockRelease release) =>
+        this with { Released = blocks.Aggregate(Released, (all, block) => all.SetItem(block, release)) };
+
     /// <summary>Reads the file of a data directory; null if it has none.</summary>
     /// <exception cref="CorruptionException">It is corrupt.</exception>
     /// <exception cref="DataFolderException">It has a newer version.</exception>
@@ -42,14 +65,23 @@ internal sealed record TierFile(TierAddress Address)
     public static TierFile Decode(ReadOnlySpan<byte> bytes, string path) => ChecksummedJson.Decode(bytes, path, root =>
     {
         RequireVersion(root, path);
-        return new TierFile(TierAddress.Read(root))
+        var file = new TierFile(TierAddress.Read(root))
         {
             Holder = TextOf("holder") is { } holder ? BlockId.Parse(holder) : null,
             Revision = root.TryGetProperty("revision"u8, out JsonElement revision) ? revision.GetInt64() : 0,
-            Writers = [.. root.GetProperty("writers"u8).EnumerateArray().Select(writer => BlockId.Parse(writer.GetString()))],
+            Writers = ReadIds(root, "writers"),
             Published = TierMembers.ReadHash(root.GetProperty("published"u8)),
             CollectedMs = root.GetProperty("collectedMs"u8).GetInt64(),
             Upload = TextOf("uploadOf") is { } block ? (BlockId.Parse(block), BlockId.Parse(TextOf("uploadId"))) : null,
+        };
+        return !root.TryGetProperty("released"u8, out JsonElement released) ? file : file with
+        {
+            Location = TextOf("location"),
+            Grace = TimeSpan.FromMilliseconds(root.GetProperty("graceMs"u8).GetInt64()),
+            Mount = TextOf("mount"),
+            RenewedMs = root.GetProperty("renewedMs"u8).GetInt64(),
+            Former = ReadIds(root, "former"),
+            Released = released.EnumerateObject().ToImmutableSortedDictionary(block => BlockId.Parse(block.Name), block => BlockRelease.Read(block.Value)),
         };
 
         string? TextOf(string name) => root.GetProperty(name).GetString();
@@ -75,16 +107,40 @@ internal sealed record TierFile(TierAddress Address)
         Address.Write(json);
         json.WriteString("holder"u8, Holder?.ToString());
         json.WriteNumber("revision"u8, Revision);
-        json.WriteStartArray("writers"u8);
-        foreach (BlockId writer in Writers)
-        {
-            json.WriteStringValue(writer.ToString());
-        }
-
-        json.WriteEndArray();
+        WriteIds(json, "writers", Writers);
         json.WriteString("published"u8, TierMembers.Format(Published));
         json.WriteNumber("collectedMs"u8, CollectedMs);
         json.WriteString("uploadOf"u8, Upload?.Block.ToString());
         json.WriteString("uploadId"u8, Upload?.Id.ToString());
+        if (Location is null && Released.IsEmpty)
+        {
+            return;
+        }
+
+        json.WriteString("location"u8, Location);
+        json.WriteNumber("graceMs"u8, (long)Grace.TotalMilliseconds);
+        json.WriteString("mount"u8, Mount);
+        json.WriteNumber("renewedMs"u8, RenewedMs);
+        WriteIds(json, "former", Former);
+        json.WriteStartObject("released"u8);
+        foreach ((BlockId id, BlockRelease release) in Released)
+        {
+            release.Write(json, id.ToString());
+        }
+
+        json.WriteEndObject();
     });
+
+    public static BlockId[] ReadIds(JsonElement json, string name) => [.. json.GetProperty(name).EnumerateArray().Select(id => BlockId.Parse(id.GetString()))];
+
+    public static void WriteIds(Utf8JsonWriter json, string name, IEnumerable<BlockId> ids)
+    {
+        json.WriteStartArray(name);
+        foreach (BlockId id in ids)
+        {
+            json.WriteStringValue(id.ToString());
+        }
+
+        json.WriteEndArray();
+    }
 }

@@ -19,7 +19,7 @@ internal sealed record TierOptions(TierAddress Address, Func<TierAddress, IObjec
     /// <summary>A window is tiered once its end is this old; null for never.</summary>
     public TimeSpan? After { get; init; } = DefaultAfter;
 
-    /// <summary>How long a block that no holder lists stays in the store.</summary>
+    /// <summary>How long a released block stays in the store.</summary>
     public TimeSpan Grace { get; init; } = DefaultGrace;
 
     /// <summary>The size limit of the cache of tiered chunks.</summary>
@@ -28,7 +28,7 @@ internal sealed record TierOptions(TierAddress Address, Func<TierAddress, IObjec
     /// <summary>Returns true if the data directory's disk can spare some more bytes.</summary>
     public Func<long, bool> HasRoomFor { get; init; } = _ => true;
 
-    /// <summary>Tells operators whose holder this is, such as a host and a path.</summary>
+    /// <summary>The host and the path of the data directory. If they change, it takes a new holder.</summary>
     public string Owner { get; init; } = "";
 
     /// <summary>The node's role in its cluster; null for a single server.</summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Tsdb.Model.Objects;
 using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Storage.Tiering.Store;
@@ -21,4 +22,11 @@ internal readonly record struct TieredFile(BlockId Block, string Name, FileDiges
 
     /// <summary>Returns the name of a part's object.</summary>
     public string NameOf(int part) => ObjectNames.FileOf(Block, Path.ChangeExtension(Name, part.ToString(CultureInfo.InvariantCulture)));
+
+    /// <summary>Returns the name of a part that a listing of the block's directory lacks; null if it has all.</summary>
+    public string? FindMissingPart(IEnumerable<StoredObject> listed)
+    {
+        BlockId block = Block;
+        return Enumerable.Range(0, PartCount).Select(NameOf).Except(listed.Select(found => ObjectNames.FileOf(block, found.Name))).FirstOrDefault();
+    }
 }

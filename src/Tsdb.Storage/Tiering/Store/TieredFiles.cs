@@ -106,6 +106,8 @@ internal sealed class TieredFiles(TierStore store)
     public async Task<BlockMeta> ReadMetaAsync(BlockId block, CancellationToken cancellationToken)
     {
         string name = ObjectNames.FileOf(block, BlockNames.Meta);
-        return BlockMetaFile.Decode(await store.TryReadAsync(name, cancellationToken).ConfigureAwait(false), $"{store.Address}/{name}");
+        string path = $"{store.Address}/{name}";
+        return BlockMetaFile.Decode(
+            await store.TryReadAsync(name, cancellationToken).ConfigureAwait(false) ?? throw new CorruptionException(path, 0, "the object is missing"), path);
     }
 }

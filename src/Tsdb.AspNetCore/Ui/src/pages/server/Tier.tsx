@@ -9,6 +9,7 @@ export interface TierStatus {
   pendingBlocks: number;
   cacheBytes: number;
   lastError?: string;
+  warnings: string[];
 }
 
 export const Tier = ({ status }: { status: TierStatus }) => (
@@ -18,6 +19,11 @@ export const Tier = ({ status }: { status: TierStatus }) => (
         {status.lastError}
       </Notice>
     )}
+    {status.warnings.map((warning) => (
+      <Notice key={warning} kind="warning" title="The tier needs attention">
+        {warning}
+      </Notice>
+    ))}
     <div class="tiles">
       <Tile name="Tiered" value={formatBytes(status.tieredBytes)}>
         {pluralize(status.tieredBlocks, "block")}

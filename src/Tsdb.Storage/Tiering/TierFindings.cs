@@ -1,0 +1,57 @@
+using Microsoft.Extensions.Logging;
+using Tsdb.Storage.Blocks.Format;
+using Tsdb.Storage.Telemetry;
+
+namespace Tsdb.Storage.Tiering;
+
+/// <summary>Where a data directory and its storage tier disagree, as the last collection found. Immutable.</summary>
+/// <param name="UnaccountedBlocks">The number of <see cref="TierInventory.Unaccounted"/> blocks.</param>
+/// <param name="Warnings">Each finding with its remedy.</param>
+internal sealed record TierFindings(int UnaccountedBlocks, IReadOnlyList<string> Warnings)
+{
+    /// <summary>Compares the tier with a directory.</summary>
+    /// <param name="inventory">The tier.</param>
+    /// <param name="live">The tiered blocks that were live before it was listed, and still are.</param>
+    /// <param name="former">The holders that the directory has left.</param>
+    public static TierFindings Of(TierInventory inventory, IEnumerable<BlockMeta> live, IReadOnlyList<BlockId> former)
+    {
+        var warnings = new List<string>();
+        BlockId[] unaccounted = [.. inventory.Unaccounted.Order()];
+        if (unaccounted is [var first, ..])
+        {
+            warnings.Add($"{unaccounted.Length} blocks in the storage tier, such as {first}, belong to no data directory but were never released. "
+                + "They are kept: tsdb tier recover unaccounted adopts them, and tsdb tier forget unaccounted releases them.");
+        }
+
+        if (live.Select(inventory.FindMissingObject).OfType<string>().ToArray() is [var name, ..] missing)
+        {
+            warnings.Add($"{missing.Length} blocks of this server lack objects in the storage tier, such as {name}. Put them back, or run tsdb repair.");
+        }
+
+        HolderFile own = inventory.Own.Content;
+        foreach (StoredHolder other in inventory.Others)
+        {
+            if (other.Error is { } error)
+            {
+                warnings.Add($"No tiered block is deleted until the holder {other.Id} is rewritten by its server, or forgotten: {error.Message}");
+            }
+            else if (former.Contains(other.Id))
+            {
+                int lacking = other.Content.Blocks.Keys.Count(id => other.Content.Keeps(id) && !own.Blocks.ContainsKey(id) && !own.Released.ContainsKey(id));
+                warnings.Add($"The former holder {other} keeps its blocks in the storage tier; this server lacks {lacking} of them. "
+                    + $"If that data directory no longer exists, run tsdb tier recover, and then tsdb tier forget {other.Id}.");
+            }
+        }
+
+        return new TierFindings(unaccounted.Length, warnings);
+    }
+
+    /// <summary>Logs the warnings that an earlier result lacks.</summary>
+    public void LogChanges(TierFindings earlier, ILogger log)
+    {
+        foreach (string warning in Warnings.Except(earlier.Warnings))
+        {
+            TierLog.Found(log, warning);
+        }
+    }
+}
