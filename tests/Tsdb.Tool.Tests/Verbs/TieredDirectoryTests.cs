@@ -1,9 +1,12 @@
 using System.CommandLine;
 using Tsdb.Embedded;
+using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.ObjectStorage;
 using Tsdb.Storage;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Rollups;
+using Tsdb.Storage.Tiering;
 using Tsdb.Storage.Tiering.Store;
 using Tsdb.Testing.Files;
 using Tsdb.Tool.Tests.Inspecting;
@@ -76,6 +79,8 @@ public sealed class TieredDirectoryTests
 
     [TestCase("tier", "chunks.0")]
     [TestCase("tier", "index.0")]
+    [TestCase("tier", "meta.json")]
+    [TestCase("tier", "parity.dat")]
     [TestCase("data/blocks", "index.dat")]
     public async Task Repair_CorruptPage_RestoresIt(string directory, string file)
     {
@@ -101,6 +106,85 @@ public sealed class TieredDirectoryTests
         Assert.That(kept.Except(_written), Is.Empty);
     }
 
+    [TestCase("tier", "meta.json")]
+    [TestCase("tier", "parity.dat")]
+    [TestCase("tier", "index.0")]
+    [TestCase("data/blocks", "meta.json")]
+    [TestCase("data/blocks", "index.dat")]
+    [TestCase("data/blocks", "*")]
+    public async Task Repair_MissingFiles_RestoresThem(string directory, string files)
+    {
+        Array.ForEach(Find(directory, files), File.Delete);
+        Assert.That(await RunAsync(VerifyVerb.Create(), Data, "--tier"), Is.EqualTo(1));
+
+        Assert.That(await RunAsync(RepairVerb.Create(), Data), Is.Zero);
+
+        Assert.That(await RunAsync(VerifyVerb.Create(), Data, "--tier"), Is.Zero);
+        Assert.That(await ReadAsync("data", "tier"), Is.EqualTo(_written));
+    }
+
+    [Test]
+    public async Task Repair_BlocksAreLostAndTheHolderIsOfRelease030_RestoresThem()
+    {
+        foreach (string holder in Find("tier/holders", "*"))
+        {
+            await File.WriteAllBytesAsync(holder, (HolderFile.Decode(await File.ReadAllBytesAsync(holder), holder) with { Grace = null }).Encode());
+        }
+
+        Directory.Delete(_directory["data/blocks"], recursive: true);
+
+        Assert.That(await RunAsync(RepairVerb.Create(), Data), Is.Zero);
+        Assert.That(await ReadAsync("data", "tier"), Is.EqualTo(_written));
+    }
+
+    [Test]
+    public async Task Repair_ChunksHaveNotArrivedYet_GivesThemUpOnlyOnRequest([Values] bool discards)
+    {
+        string chunks = Find("tier", "chunks.0").Single();
+        File.Move(chunks, _directory["late"]);
+
+        await Assert.ThatAsync(() => RunAsync(RepairVerb.Create(), Data), Throws.TypeOf<DataFolderException>().With.Message.Contains("--discard-missing"));
+        Assert.That(discards ? await RunAsync(RepairVerb.Create(), Data, "--discard-missing") : 0, Is.Zero);
+        File.Move(_directory["late"], chunks);
+
+        await using TimeSeriesDatabase database = await OpenAsync("data", "tier");
+        Assert.That(await ReadAsync(database), discards ? Is.Empty : Has.Length.EqualTo(_written.Length));
+        await database.Storage.Tiering!.RecoverAsync(new RecoveryRequest(), CancellationToken.None);
+        Assert.That(await ReadAsync(database), Is.EqualTo(_written));
+    }
+
+    [Test]
+    public async Task Verify_HolderIsLost_ReportsItUntilTheServerRewritesIt([Values] bool isDeleted)
+    {
+        Array.ForEach(Find("tier/holders", "*"), isDeleted ? File.Delete : holder => SmallDatabase.Flip(holder, 30));
+        Assert.That(await RunAsync(VerifyVerb.Create(), Data, "--tier"), Is.EqualTo(1));
+
+        await using TimeSeriesDatabase database = await OpenAsync("data", "tier");
+        await database.Storage.Tiering!.SyncAsync(CancellationToken.None);
+
+        Assert.That(await RunAsync(VerifyVerb.Create(), Data, "--tier"), Is.Zero);
+    }
+
+    [Test]
+    public async Task Recover_DayWasRolledUpWithoutTheBlock_CountsAllSamples()
+    {
+        Directory.Delete(Data, recursive: true);
+        var hourly = new RollupRule([new(Model.Matching.MatchType.Equal, "__name__", "cpu")], TimeSpan.FromHours(1), Retention: null);
+        await using TimeSeriesDatabase database = await OpenAsync("data", "tier", hourly);
+        var day = DateTimeOffset.UnixEpoch.AddDays(SmallDatabase.StartNs / 86_400_000_000_000);
+        database.Write(LabelSet.OfMetric("cpu", ("host", "0")), SmallDatabase.StartNs + 1, 1);
+        database.Write("later", day.AddDays(20), 1);
+        await database.CompactAsync();
+
+        await database.Storage.Tiering!.RecoverAsync(new RecoveryRequest(), CancellationToken.None);
+
+        Assert.That(await CountAsync(), Is.EqualTo(_written.Length + 1));
+        await database.CompactAsync();
+        Assert.That(await CountAsync(), Is.EqualTo(_written.Length + 1));
+
+        async Task<double> CountAsync() => (await database.QueryAsync("scalar(sum(count_over_time(cpu[3d])))", day.AddDays(2))).Scalar;
+    }
+
     private static Task<int> RunAsync(Command verb, params string[] arguments) =>
         verb.Parse(arguments).InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false });
 
@@ -118,12 +202,13 @@ public sealed class TieredDirectoryTests
 
     private string[] Find(string directory, string pattern) => Directory.GetFiles(_directory[directory], pattern, SearchOption.AllDirectories);
 
-    private Task<TimeSeriesDatabase> OpenAsync(string directory, string? tier) => TimeSeriesDatabase.OpenAsync(
+    private Task<TimeSeriesDatabase> OpenAsync(string directory, string? tier, params RollupRule[] rollups) => TimeSeriesDatabase.OpenAsync(
         _directory[directory],
         new TimeSeriesDatabaseOptions
         {
             Storage = new StorageOptions
             {
+                RollupRules = rollups,
                 Tier = tier is null ? null : new(new TierAddress(_directory[tier]), address => new DirectoryStore(PhysicalFileSystem.Instance, address.Url)),
             },
         });

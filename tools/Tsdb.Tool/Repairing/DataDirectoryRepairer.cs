@@ -39,7 +39,12 @@ internal sealed class DataDirectoryRepairer(
     /// <summary>True to repair only the local files of tiered blocks.</summary>
     public bool SkipsTier { private get; init; }
 
-    private TieredBlockRepairer Tiered => new(tier is null ? throw DirectoryTier.Unknown(directory) : _blocks, report);
+    /// <summary>True to give up the samples of objects that the tier lacks.</summary>
+    public bool DiscardsMissing { private get; init; }
+
+    private BlockFiles Tiered => tier is null ? throw DirectoryTier.Unknown(directory) : _blocks;
+
+    private TieredFileRestorer Restorer => field ??= new TieredFileRestorer(Tiered, directory, report);
 
     /// <summary>Repairs all corrupt blocks.</summary>
     /// <returns>The number of repaired blocks.</returns>
@@ -66,17 +71,30 @@ internal sealed class DataDirectoryRepairer(
             repaired += TryRepair(id, manifest, cancellationToken) ? 1 : 0;
         }
 
-        foreach (BlockMeta block in manifest.State.Blocks.Select(_blocks.TryReadMeta).OfType<BlockMeta>().Where(block => block.Tier is not null && !SkipsTier))
+        return repaired + (SkipsTier ? 0 : RepairTier(manifest, cancellationToken));
+    }
+
+    // An object may be missing only for now, as while a bucket is copied.
+    private int RepairTier(Manifest manifest, CancellationToken cancellationToken)
+    {
+        (int repaired, int incomplete) = (0, 0);
+        foreach (BlockMeta block in manifest.State.Blocks.Select(_blocks.TryReadMeta).OfType<BlockMeta>().Where(block => block.Tier is not null))
         {
-            (bool isRepaired, bool isIntact) = Tiered.RepairAsync(block, cancellationToken).GetAwaiter().GetResult();
-            repaired += isRepaired ? 1 : 0;
-            if (!isIntact)
+            TieredBlockState state = new TieredBlockRepairer(Tiered, report).RepairAsync(block, cancellationToken).GetAwaiter().GetResult();
+            repaired += state == TieredBlockState.Intact ? 0 : 1;
+            if (state == TieredBlockState.Missing && !DiscardsMissing)
+            {
+                incomplete++;
+            }
+            else if (state is TieredBlockState.Missing or TieredBlockState.Corrupt)
             {
                 Salvage(_blocks.Open(block.Id), manifest, cancellationToken);
             }
         }
 
-        return repaired;
+        return incomplete == 0 ? repaired : throw new DataFolderException(
+            directory.Path,
+            $"{incomplete} blocks lack objects in the storage tier, and were left as they are. Put the objects back, or give them up with --discard-missing.");
     }
 
     private bool TryRepair(BlockId id, Manifest manifest, CancellationToken cancellationToken)
@@ -93,9 +111,9 @@ internal sealed class DataDirectoryRepairer(
             report($"The {BlockNames.Meta} of block {id} was corrupt and has been rebuilt from the block's index.");
         }
 
-        if (_blocks.TryReadMeta(id) is { Tier: not null } tiered && FindIntact(id) is null)
+        if ((tier is not null || _blocks.TryReadMeta(id)?.Tier is not null) && FindIntact(id) is null)
         {
-            isRepaired |= Tiered.TryRestoreIndexAsync(tiered, cancellationToken).GetAwaiter().GetResult();
+            isRepaired |= Restorer.TryRestoreAsync(id, manifest.State.Blocks, cancellationToken).GetAwaiter().GetResult();
         }
 
         var errors = new List<CorruptionException>();
@@ -107,7 +125,8 @@ internal sealed class DataDirectoryRepairer(
         catch (CorruptionException corruption)
         {
             string loss = new ExcludedBlock(id, _blocks.TryReadMeta(id), corruption).Loss;
-            report($"{corruption.Message}. The entire block is unreadable. Lost: {loss} is corrupt.");
+            report($"{corruption.Message}. The entire block is unreadable. Lost: {loss} is corrupt."
+                + (tier is null ? "" : " If the storage tier has these samples, tsdb tier recover adopts them once the server runs."));
             Replace(id, null, manifest);
             return true;
         }

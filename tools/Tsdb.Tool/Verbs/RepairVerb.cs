@@ -18,6 +18,7 @@ internal static class RepairVerb
     {
         var directory = new Argument<string>("directory") { Description = "Data directory; must not be in use by a server" };
         var skipTier = new Option<bool>("--skip-tier") { Description = "Do not download and verify the blocks in the storage tier" };
+        var discard = new Option<bool>("--discard-missing") { Description = "Give up the samples of objects that the storage tier lacks" };
         var command = new Command(
             "repair",
             "Repair corrupt blocks and rebuild a corrupt MANIFEST.\nCopies the intact chunks of corrupt blocks to new blocks and reports what is lost.\n"
@@ -25,12 +26,13 @@ internal static class RepairVerb
         {
             directory,
             skipTier,
+            discard,
         };
         Option<bool> unlocked = UnlockedDirectoryOption.AddTo(command);
         command.SetAction((parsed, cancellationToken) => Task.Run(
             () => Run(
                 parsed.GetValue(directory)!, PhysicalFileSystem.Instance, ResultConsole.Create(), parsed.GetValue(unlocked), parsed.GetValue(skipTier),
-                cancellationToken),
+                parsed.GetValue(discard), cancellationToken),
             cancellationToken));
         return command;
     }
@@ -41,14 +43,20 @@ internal static class RepairVerb
 
     /// <summary>Repairs a data directory on the given file system.</summary>
     public static void Run(string directory, IFileSystem disk, IAnsiConsole console, CancellationToken cancellationToken) =>
-        Run(directory, disk, console, allowsUnlocked: false, skipsTier: false, cancellationToken);
+        Run(directory, disk, console, allowsUnlocked: false, skipsTier: false, discardsMissing: false, cancellationToken);
 
-    private static void Run(string directory, IFileSystem disk, IAnsiConsole console, bool allowsUnlocked, bool skipsTier, CancellationToken cancellationToken)
+    private static void Run(
+        string directory, IFileSystem disk, IAnsiConsole console, bool allowsUnlocked, bool skipsTier, bool discardsMissing,
+        CancellationToken cancellationToken)
     {
         var services = new StorageServices(disk, TimeProvider.System, Random.Shared, NullLoggerFactory.Instance);
         var data = new DataDirectory(directory);
         using StorageTier? tier = DirectoryTier.TryOpen(disk, data);
-        int repaired = new DataDirectoryRepairer(data, services, console.WriteLine, allowsUnlocked, tier) { SkipsTier = skipsTier }.Repair(cancellationToken);
+        int repaired = new DataDirectoryRepairer(data, services, console.WriteLine, allowsUnlocked, tier)
+        {
+            SkipsTier = skipsTier,
+            DiscardsMissing = discardsMissing,
+        }.Repair(cancellationToken);
         console.WriteLine(repaired == 0
             ? "No corrupt blocks found."
             : $"Repaired {repaired} block(s). The server repairs the WAL, checkpoints and other files at its next startup and logs each repair.");

@@ -134,16 +134,18 @@ internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory dir
         }
 
         using StorageTier tier = DirectoryTier.TryOpen(files, directory) ?? throw DirectoryTier.Unknown(directory);
+        var verifier = new TierVerifier(tier);
         foreach (BlockMeta block in _tiered.OrderBy(block => block.Id))
         {
-            foreach (TieredFile file in (TieredFile[])[TieredFile.ChunksOf(block), TieredFile.IndexOf(block)])
-            {
-                if (!tier.Files.MatchesAsync(file, (_, part) => stats.Read(part.Length), cancellationToken).GetAwaiter().GetResult() && IsListed(block.Id))
-                {
-                    string path = $"{tier.Store.Address}/{ObjectNames.FileOf(file.Block, file.Name)}";
-                    report.AddCorruption(path, 0, $"a part is missing, or does not match the Merkle root of block {block.Id}");
-                }
-            }
+            List<CorruptionException> found = verifier.VerifyAsync(block, stats.Read, cancellationToken).GetAwaiter().GetResult();
+            Report(found.Count > 0 && IsListed(block.Id) ? found : []);
+        }
+
+        // A snapshot has no holder of its own.
+        if (TierFile.TryRead(files, directory)?.Holder is { } holder
+            && verifier.VerifyHolderAsync(holder, _tiered.Where(block => IsListed(block.Id)), cancellationToken).GetAwaiter().GetResult() is { } corruption)
+        {
+            report.AddCorruption(corruption);
         }
     }
 
