@@ -80,6 +80,7 @@ internal sealed class DirectoryStore(IFileSystem files, string rootPath) : IObje
         failure)
     {
         IsMissing = failure is FileNotFoundException or DirectoryNotFoundException,
+        IsRefused = failure is UnauthorizedAccessException || failure.InnerException is UnauthorizedAccessException,
     };
 
     private void CreateDurably(string directory)

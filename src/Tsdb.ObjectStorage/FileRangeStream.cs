@@ -24,12 +24,17 @@ internal sealed class FileRangeStream(IReadableFile file, long offsetBytes, int 
         set => throw new NotSupportedException();
     }
 
-    public override int Read(byte[] buffer, int offset, int count)
+    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
+
+    public override int Read(Span<byte> buffer)
     {
-        int read = file.Read(offsetBytes + _readBytes, buffer.AsSpan(offset, Math.Min(count, lengthBytes - _readBytes)));
+        int read = file.Read(offsetBytes + _readBytes, buffer[..Math.Min(buffer.Length, lengthBytes - _readBytes)]);
         _readBytes += read;
         return read;
     }
+
+    // Blocks the caller's thread, as the rest of the store does. The base class would block a pool thread.
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) => new(Read(buffer.Span));
 
     public override void Flush() => throw new NotSupportedException();
 

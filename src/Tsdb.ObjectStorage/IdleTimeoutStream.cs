@@ -1,12 +1,17 @@
 namespace Tsdb.ObjectStorage;
 
-/// <summary>A connection with an idle timeout in both directions. When it expires, the connection is closed and pending calls fail.</summary>
+/// <summary>An asynchronous connection with an idle timeout in both directions. When it expires, the connection is closed and pending calls fail.</summary>
 internal sealed class IdleTimeoutStream : Stream
 {
+    // Written bytes wait in the buffers of sockets and proxies, where their progress is invisible. Until the peer responds, they extend the timeout.
+    private const int BytesPerTimeout = 4 << 20;
+    private const int MaxBufferedBytes = 12 << 20;
+
     private readonly Stream _connection;
     private readonly TimeSpan _idleTimeout;
     private readonly Timer _timer;
     private volatile bool _timedOut;
+    private volatile int _unansweredBytes;
 
     /// <summary>Wraps a connection and starts the idle timer.</summary>
     /// <param name="connection">The connection, owned from now on.</param>
@@ -38,12 +43,17 @@ internal sealed class IdleTimeoutStream : Stream
     }
 
     /// <inheritdoc/>
-    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-        WatchAsync(() => _connection.ReadAsync(buffer, cancellationToken));
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) => WatchAsync(async () =>
+    {
+        int read = await _connection.ReadAsync(buffer, cancellationToken);
+        _unansweredBytes = 0;
+        return read;
+    });
 
     /// <inheritdoc/>
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) => await WatchAsync(async () =>
     {
+        _unansweredBytes = Math.Min(_unansweredBytes + buffer.Length, MaxBufferedBytes);
         await _connection.WriteAsync(buffer, cancellationToken);
         return buffer.Length;
     });
@@ -57,10 +67,10 @@ internal sealed class IdleTimeoutStream : Stream
         WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
     /// <inheritdoc/>
-    public override int Read(byte[] buffer, int offset, int count) => ReadAsync(buffer, offset, count, CancellationToken.None).GetAwaiter().GetResult();
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     /// <inheritdoc/>
-    public override void Write(byte[] buffer, int offset, int count) => WriteAsync(buffer, offset, count, CancellationToken.None).GetAwaiter().GetResult();
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     /// <inheritdoc/>
     public override void Flush() => _connection.Flush();
@@ -86,6 +96,8 @@ internal sealed class IdleTimeoutStream : Stream
         base.Dispose(disposing);
     }
 
+    private void RestartTimer() => _timer.Change(_idleTimeout * (1 + ((double)_unansweredBytes / BytesPerTimeout)), Timeout.InfiniteTimeSpan);
+
     private void Abort()
     {
         _timedOut = true;
@@ -96,9 +108,9 @@ internal sealed class IdleTimeoutStream : Stream
     {
         try
         {
-            _timer.Change(_idleTimeout, Timeout.InfiniteTimeSpan); // idle time between requests is allowed, so the timer restarts here
+            RestartTimer(); // idle time between requests is allowed, so the timer restarts here
             int transferred = await transfer();
-            _timer.Change(_idleTimeout, Timeout.InfiniteTimeSpan);
+            RestartTimer();
             return transferred;
         }
         catch (Exception closed) when (_timedOut && closed is IOException or ObjectDisposedException)

@@ -17,5 +17,5 @@ internal static class ObjectStores
                 $"Use a local directory or S3-compatible storage: s3://bucket/prefix, with {options.OptionPrefix}endpoint for providers other than AWS."));
 
     // A separate method, because JIT-compiling it loads the SDK.
-    private static S3Store OpenS3(S3Address address, S3Options options) => new(S3Client.Create(options), address) { Options = options };
+    private static S3Store OpenS3(S3Address address, S3Options options) => new(address, options);
 }

@@ -25,7 +25,8 @@ internal sealed class S3HttpClientFactory(TimeSpan idleTimeout, string? caBundle
             handler.SslOptions.CertificateChainPolicy = TrustOnly(caBundle);
         }
 
-        return new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan }; // a part may take long on a slow link, as long as it makes progress
+        // A part may take long on a slow link, as long as it makes progress.
+        return new HttpClient(new S3ResponseHandler(handler)) { Timeout = Timeout.InfiniteTimeSpan };
     }
 
     private static X509ChainPolicy TrustOnly(string path)

@@ -1,3 +1,5 @@
+using Tsdb.Model.Objects;
+
 namespace Tsdb.ObjectStorage;
 
 /// <summary>Settings that take precedence over the environment and the shared configuration files of AWS.</summary>
@@ -11,6 +13,9 @@ internal sealed record S3Options
 
     /// <summary>A profile of the shared configuration files; null for AWS_PROFILE or the default one.</summary>
     public string? Profile { get; init; }
+
+    /// <summary>Addressing, storage class and encryption.</summary>
+    public BucketOptions Bucket { get; init; }
 
     /// <summary>How long a connection may be idle during a request before the request is aborted and retried.</summary>
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromSeconds(30);

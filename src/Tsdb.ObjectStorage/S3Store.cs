@@ -1,11 +1,9 @@
 using System.Net;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
-using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
-using Amazon.SecurityToken;
 using Tsdb.Model.Objects;
 
 namespace Tsdb.ObjectStorage;
@@ -15,30 +13,42 @@ namespace Tsdb.ObjectStorage;
 /// Objects are at most 16 MiB, so each is one request whose signature covers its content hash, and the service rejects data altered in transit. The client
 /// retries network and service failures.
 /// </remarks>
-/// <param name="client">The client, owned from now on.</param>
-/// <param name="address">Bucket and prefix.</param>
-internal sealed class S3Store(IAmazonS3 client, S3Address address) : IObjectStore
+internal sealed class S3Store : IObjectStore
 {
     private const int ReadAttempts = 5;
 
-    /// <inheritdoc/>
-    public string Address => address.ToString();
+    private readonly S3Address _address;
+    private readonly S3Options _options;
+    private readonly S3Credentials _credentials;
+    private readonly AmazonS3Client _client;
 
-    /// <summary>Supplies the wording of remedies.</summary>
-    public S3Options Options { private get; init; } = new();
+    /// <summary>Opens a store. Makes no request.</summary>
+    /// <param name="address">Bucket and prefix.</param>
+    /// <param name="options">The settings.</param>
+    /// <param name="credentials">The credentials; null for the default chain.</param>
+    /// <exception cref="ObjectStoreException">The named profile does not exist.</exception>
+    public S3Store(S3Address address, S3Options options, AWSCredentials? credentials = null)
+    {
+        AmazonS3Config config = S3Configuration.Of(options);
+        (_address, _options, _credentials) = (address, options, new S3Credentials(config, credentials));
+        _client = new AmazonS3Client(_credentials, config);
+    }
+
+    /// <inheritdoc/>
+    public string Address => _address.ToString();
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<StoredObject>> ListAsync(string directory, CancellationToken cancellationToken)
     {
-        string prefix = $"{address.Prefix}{directory}/";
+        string prefix = $"{_address.Prefix}{directory}/";
         return await TryAsync(prefix, "listed", async () =>
         {
             var found = new List<StoredObject>();
-            var request = new ListObjectsV2Request { BucketName = address.Bucket, Prefix = prefix };
+            var request = new ListObjectsV2Request { BucketName = _address.Bucket, Prefix = prefix };
             ListObjectsV2Response response;
             do
             {
-                response = await client.ListObjectsV2Async(request, cancellationToken);
+                response = await _client.ListObjectsV2Async(request, cancellationToken);
                 found.AddRange((response.S3Objects ?? []).Select(item => new StoredObject(item.Key[prefix.Length..], item.LastModified ?? DateTime.MaxValue)));
                 request.ContinuationToken = response.NextContinuationToken;
             }
@@ -48,33 +58,44 @@ internal sealed class S3Store(IAmazonS3 client, S3Address address) : IObjectStor
             return response.IsTruncated == true
                 ? throw new IOException("the service truncated the listing without a continuation token")
                 : found.OrderBy(item => item.Name, StringComparer.Ordinal).ToArray();
-        });
+        }, cancellationToken);
     }
 
     /// <inheritdoc/>
     public async Task WriteAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
-        string key = address.Prefix + name;
+        string key = _address.Prefix + name;
         await TryAsync(key, "written", async () =>
         {
             using Stream content = StreamOf(bytes);
-            var request = new PutObjectRequest { BucketName = address.Bucket, Key = key, InputStream = content, UseChunkEncoding = false };
+            var request = new PutObjectRequest { BucketName = _address.Bucket, Key = key, InputStream = content, UseChunkEncoding = false };
+            if (_options.Bucket.StorageClass is { } storageClass && IsBulkData(name))
+            {
+                request.StorageClass = storageClass;
+            }
+
+            if (_options.Bucket.Sse is { } method)
+            {
+                request.ServerSideEncryptionMethod = method;
+                request.ServerSideEncryptionKeyManagementServiceKeyId = _options.Bucket.SseKmsKeyId;
+            }
+
 #pragma warning disable CA5351 // the protocol's integrity check, not a security measure: buckets with Object Lock reject uploads without it
             request.MD5Digest = Convert.ToBase64String(MD5.HashData(bytes.Span));
 #pragma warning restore CA5351
-            return await client.PutObjectAsync(request, cancellationToken);
-        });
+            return await _client.PutObjectAsync(request, cancellationToken);
+        }, cancellationToken);
     }
 
     /// <inheritdoc/>
     public async Task<StoredBytes> ReadAsync(string name, CancellationToken cancellationToken)
     {
-        string key = address.Prefix + name;
+        string key = _address.Prefix + name;
         return await TryAsync(key, "read", async () =>
         {
             for (int attempt = 1; ; attempt++)
             {
-                using GetObjectResponse response = await client.GetObjectAsync(address.Bucket, key, cancellationToken);
+                using GetObjectResponse response = await _client.GetObjectAsync(_address.Bucket, key, cancellationToken);
                 var bytes = new StoredBytes(checked((int)response.ContentLength));
                 try
                 {
@@ -86,20 +107,20 @@ internal sealed class S3Store(IAmazonS3 client, S3Address address) : IObjectStor
                     bytes.Dispose(); // the connection broke within the body; the client repeats only requests that fail before it
                 }
             }
-        });
+        }, cancellationToken);
     }
 
     /// <inheritdoc/>
     public async Task<Stream> OpenAsync(string name, int offsetBytes, int lengthBytes, CancellationToken cancellationToken)
     {
-        string key = address.Prefix + name;
-        var request = new GetObjectRequest { BucketName = address.Bucket, Key = key, ByteRange = new ByteRange(offsetBytes, offsetBytes + lengthBytes - 1L) };
+        string key = _address.Prefix + name;
+        var request = new GetObjectRequest { BucketName = _address.Bucket, Key = key, ByteRange = new ByteRange(offsetBytes, offsetBytes + lengthBytes - 1L) };
         return await TryAsync(key, "read", async () =>
         {
             try
             {
                 // HTTP lets a server or a proxy ignore the range, and send the whole object.
-                GetObjectResponse response = await client.GetObjectAsync(request, cancellationToken);
+                GetObjectResponse response = await _client.GetObjectAsync(request, cancellationToken);
                 if ((response.ContentRange ?? "bytes 0-").StartsWith($"bytes {offsetBytes}-", StringComparison.Ordinal))
                 {
                     return response.ResponseStream;
@@ -112,82 +133,55 @@ internal sealed class S3Store(IAmazonS3 client, S3Address address) : IObjectStor
             {
                 return Stream.Null;
             }
-        });
+        }, cancellationToken);
     }
 
     /// <inheritdoc/>
     public async Task DeleteAsync(string name, CancellationToken cancellationToken)
     {
-        string key = address.Prefix + name;
-        await TryAsync(key, "deleted", () => client.DeleteObjectAsync(address.Bucket, key, cancellationToken));
+        string key = _address.Prefix + name;
+        await TryAsync(key, "deleted", async () =>
+        {
+            try
+            {
+                return await _client.DeleteObjectAsync(_address.Bucket, key, cancellationToken);
+            }
+            catch (AmazonS3Exception missing) when (missing is { StatusCode: HttpStatusCode.NotFound, ErrorCode: not "NoSuchBucket" })
+            {
+                return null; // Google Cloud Storage reports a missing key, where S3 reports success
+            }
+        }, cancellationToken);
     }
 
     /// <inheritdoc/>
-    public void Dispose() => client.Dispose();
+    public void Dispose() => _client.Dispose();
 
     private static MemoryStream StreamOf(ReadOnlyMemory<byte> bytes) => MemoryMarshal.TryGetArray(bytes, out ArraySegment<byte> array)
         ? new MemoryStream(array.Array!, array.Offset, array.Count, writable: false)
         : new MemoryStream(bytes.ToArray(), writable: false);
 
-    private async Task<T> TryAsync<T>(string key, string operation, Func<Task<T>> action)
+    // Infrequent-access classes bill each read, and a minimum size and duration. Holders, markers and catalogs are small, and often read or replaced.
+    private static bool IsBulkData(string name) => name.Split('/') is ["parts", ..] or ["blocks", _, not "meta.json"];
+
+    private async Task<T> TryAsync<T>(string key, string operation, Func<Task<T>> action, CancellationToken cancellationToken)
     {
-        try
+        for (bool isFirst = true; ; isFirst = false)
         {
-            return await action();
-        }
-        catch (Exception failure) when (failure is AmazonClientException or AmazonServiceException or HttpRequestException or IOException
-            or InvalidOperationException or InvalidDataException or ProcessAWSCredentialException) // the last three: a profile that the SDK cannot use
-        {
-            Exception cause = CauseOf(failure);
-            if (cause is AmazonServiceException { ErrorCode: "RequestTimeTooSkewed" })
+            Task load = _credentials.LoadAsync();
+            try
             {
-                // The SDK compensates for a wrong clock, but keeps its offset once the clock is right again, so that every later request would fail.
-                AWSConfigs.ManualClockCorrection = TimeSpan.Zero;
+                await load.WaitAsync(cancellationToken);
+                return await action();
             }
-
-            throw new ObjectStoreException(
-                $"s3://{address.Bucket}/{key} could not be {operation}: {FirstSentenceOf(cause.Message)}. {HintFor(cause)}", failure)
+            catch (AmazonS3Exception rejected) when (isFirst && S3Failures.IsAboutSignature(rejected))
             {
-                IsMissing = cause is AmazonServiceException { ErrorCode: "NoSuchKey" },
-            };
-        }
-    }
-
-    // A wrapper around a timeout or an assume-role failure has a generic message; the inner exception has the cause.
-    private static Exception CauseOf(Exception failure)
-    {
-        for (Exception? cause = failure; cause is not null; cause = cause.InnerException)
-        {
-            if (cause is TimeoutException or AmazonSecurityTokenServiceException)
+                // The SDK takes its clock offset from each response, but does not retry once the offset is back to zero.
+                _credentials.Discard(load);
+            }
+            catch (Exception failure) when (S3Failures.IsExpected(failure))
             {
-                return cause;
+                throw S3Failures.Describe($"s3://{_address.Bucket}/{key} could not be {operation}", failure, _options);
             }
         }
-
-        return failure;
     }
-
-    // Later sentences may fill pages: the client lists every place where it looked for credentials.
-    private static string FirstSentenceOf(string message) => message.Split('\n')[0].Split(". ")[0].Trim().TrimEnd('.');
-
-    private string HintFor(Exception failure) => failure switch
-    {
-        AmazonSecurityTokenServiceException => "Check the role's ARN and trust policy, and the source credentials or web-identity token.",
-        InvalidOperationException or InvalidDataException or ProcessAWSCredentialException or FileNotFoundException =>
-            "Check the credentials of the profile or environment. For SSO or MFA, use a profile with "
-            + "credential_process = aws configure export-credentials --profile NAME.",
-        AmazonServiceException { ErrorCode: "NoSuchBucket" } => "Create the bucket, or correct its name.",
-        AmazonServiceException { ErrorCode: "NoSuchKey" } => "The object is missing.",
-        AmazonServiceException { ErrorCode: "InvalidObjectState" } => "The object is archived: restore it, and remove the bucket's lifecycle rule.",
-        AmazonServiceException { ErrorCode: "InvalidAccessKeyId" or "SignatureDoesNotMatch" or "ExpiredToken" or "InvalidToken" } =>
-            "Check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or the profile.",
-        AmazonServiceException { ErrorCode: "RequestTimeTooSkewed" } => "Correct the system clock.",
-        AmazonServiceException { ErrorCode: "PermanentRedirect" or "AuthorizationHeaderMalformed" or "IllegalLocationConstraintException" } =>
-            $"Specify the bucket's region with {Options.OptionPrefix}region.",
-        AmazonServiceException { StatusCode: HttpStatusCode.Forbidden } =>
-            "The credentials need s3:ListBucket on the bucket and s3:GetObject, s3:PutObject and s3:DeleteObject on its objects.",
-        AmazonServiceException { StatusCode: not 0 } => $"If the failure is temporary, {Options.RetryAdvice}.",
-        AmazonClientException { InnerException: null } => "Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or specify a profile.",
-        _ => $"Check the network and the {Options.OptionPrefix}endpoint address, then {Options.RetryAdvice}.",
-    };
 }

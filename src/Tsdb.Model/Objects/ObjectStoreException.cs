@@ -7,4 +7,7 @@ internal sealed class ObjectStoreException(string message, Exception? innerExcep
 {
     /// <summary>True if the store responded that the object does not exist.</summary>
     public bool IsMissing { get; init; }
+
+    /// <summary>True if the store responded that it denies access to this object, for example because it is archived. Others may be readable.</summary>
+    public bool IsRefused { get; init; }
 }

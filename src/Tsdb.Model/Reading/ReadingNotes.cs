@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Tsdb.Model.Reading;
 
 /// <summary>Collects a source's warnings and infos about the samples it returns, such as missing data. Safe for concurrent use.</summary>
@@ -13,6 +15,7 @@ public sealed class ReadingNotes
     private readonly Lock _gate = new();
     private List<string>? _warnings; // guarded by _gate and allocated lazily, as is _infos
     private List<string>? _infos;
+    private ImmutableHashSet<object> _unreadableBlocks = [];
 
     /// <summary>Reasons why the result is incomplete, such as missing samples.</summary>
     public IReadOnlyList<string> Warnings => Read(ref _warnings);
@@ -26,11 +29,17 @@ public sealed class ReadingNotes
     /// <summary>True once such samples have been omitted. The rest of the query then does not wait for the tier again.</summary>
     internal bool IsTierUnavailable { get; set; }
 
+    /// <summary>The ids of the blocks that were omitted although the tier is available. The rest of the query does not request them again.</summary>
+    internal ImmutableHashSet<object> UnreadableBlocks => _unreadableBlocks;
+
     /// <summary>Adds a warning that the result is incomplete.</summary>
     public void Warn(string text) => Add(ref _warnings, text);
 
     /// <summary>Adds an informational message.</summary>
     public void Inform(string text) => Add(ref _infos, text);
+
+    /// <summary>Adds to <see cref="UnreadableBlocks"/>.</summary>
+    internal void AddUnreadableBlock(object id) => ImmutableInterlocked.Update(ref _unreadableBlocks, blocks => blocks.Add(id));
 
     private string[] Read(ref List<string>? texts)
     {

@@ -12,6 +12,7 @@ internal static class TierSettings
     /// <summary>The value of a setting that is not set.</summary>
     public const string None = "none";
 
+    private const string OptionPrefix = "--storage-tier-";
     private const long MaxReservedBytes = 10L << 30;
 
     public static Setting<string?> Url { get; } = Optional(
@@ -36,6 +37,22 @@ internal static class TierSettings
         "Storage:TierRegion", "NAME", "a region such as eu-central-1", "Region of the bucket. Without it `AWS_REGION`, the profile or us-east-1 applies.",
         text => text.Length > 0 && !text.Any(char.IsWhiteSpace));
 
+    public static Setting<string?> Addressing { get; } = Optional(
+        "Storage:TierAddressing", "STYLE", BucketOptions.AddressingRange,
+        "Whether requests name the bucket in the path or in the host name. Without it, `path` applies if there is an endpoint.", BucketOptions.IsAddressing);
+
+    public static Setting<string?> StorageClass { get; } = Optional(
+        "Storage:TierStorageClass", "CLASS", BucketOptions.StorageClassRange,
+        "S3 storage class of newly uploaded blocks. Without it the bucket's default applies.", BucketOptions.IsStorageClass);
+
+    public static Setting<string?> Sse { get; } = Optional(
+        "Storage:TierSse", "METHOD", BucketOptions.SseRange,
+        "Server-side encryption of new objects. Without it the bucket's default applies.", BucketOptions.IsSse);
+
+    public static Setting<string?> SseKmsKeyId { get; } = Optional(
+        "Storage:TierSseKmsKeyId", "KEY", BucketOptions.KeyIdRange,
+        "KMS key for `Storage:TierSse`. Without it the provider's default key applies.", BucketOptions.IsName);
+
     public static Setting<long> CacheBytes { get; } = SettingTypes.Size(
         "Storage:TierCacheBytes", TierOptions.DefaultCacheBytes, 16L << 20, 1L << 40,
         "Disk cache for tiered samples. It is in the data directory, and takes 2 MiB of memory for each GiB in use.");
@@ -45,15 +62,16 @@ internal static class TierSettings
         "How long a block that is no longer needed stays in the tier.");
 
     /// <summary>All settings of the tier, in <c>--help</c> order.</summary>
-    public static IReadOnlyList<Setting> All { get; } = [Url, After, Endpoint, Region, CacheBytes, Grace];
+    public static IReadOnlyList<Setting> All { get; } = [Url, After, Endpoint, Region, Addressing, StorageClass, Sse, SseKmsKeyId, CacheBytes, Grace];
 
     /// <summary>Reads the settings; null without a URL.</summary>
-    /// <exception cref="SettingException">The tier is in the data directory.</exception>
+    /// <exception cref="SettingException">The tier is in the data directory, or the settings contradict each other.</exception>
     public static TierOptions? Read(SettingReader reader)
     {
         // Validated even without a URL: a cluster that has committed an invalid value would not start once it has one.
         (TimeSpan? after, TimeSpan grace, long cacheBytes) = (reader.Get(After), reader.Get(Grace), reader.Get(CacheBytes));
         (string? endpoint, string? region) = (reader.Get(Endpoint), reader.Get(Region));
+        var bucket = new BucketOptions(reader.Get(Addressing), reader.Get(StorageClass), reader.Get(Sse), reader.Get(SseKmsKeyId));
         if (reader.Get(Url) is not { } url)
         {
             return null;
@@ -66,7 +84,12 @@ internal static class TierSettings
             throw new SettingException($"{Url.Key} ({Url.Option}) is {url}, which is in the data directory. Choose a location on another disk.");
         }
 
-        return new TierOptions(new TierAddress(url, endpoint, region), Open)
+        if (bucket.FindError(OptionPrefix) is { } error)
+        {
+            throw new SettingException(error);
+        }
+
+        return new TierOptions(new TierAddress(url, endpoint, region, bucket), Open)
         {
             After = after,
             Grace = grace,
@@ -83,9 +106,10 @@ internal static class TierSettings
         {
             Endpoint = address.Endpoint is { } endpoint ? new Uri(endpoint) : null,
             Region = address.Region,
+            Bucket = address.Bucket,
             IdleTimeout = TimeSpan.FromSeconds(10),
             Retries = 2,
-            OptionPrefix = "--storage-tier-",
+            OptionPrefix = OptionPrefix,
             RetryAdvice = "try again",
         },
         PhysicalFileSystem.Instance);

@@ -58,6 +58,10 @@ public sealed partial class EverySettingTests
         ["Storage:TierUrl"] = "s3://bucket/tsdb",
         ["Storage:TierEndpoint"] = "http://store.example:8333",
         ["Storage:TierRegion"] = "eu-central-1",
+        ["Storage:TierAddressing"] = "virtual",
+        ["Storage:TierStorageClass"] = "STANDARD_IA",
+        ["Storage:TierSse"] = "AES256",
+        ["Storage:TierSseKmsKeyId"] = "alias/tsdb",
     };
 
     // These settings only relax the validation of another setting, so they do not appear in the options.
@@ -74,6 +78,10 @@ public sealed partial class EverySettingTests
         ["Storage:TierAfter"] = ["--storage-tier-url", "s3://bucket/tsdb"],
         ["Storage:TierEndpoint"] = ["--storage-tier-url", "s3://bucket/tsdb"],
         ["Storage:TierRegion"] = ["--storage-tier-url", "s3://bucket/tsdb"],
+        ["Storage:TierAddressing"] = ["--storage-tier-url", "s3://bucket/tsdb"],
+        ["Storage:TierStorageClass"] = ["--storage-tier-url", "s3://bucket/tsdb"],
+        ["Storage:TierSse"] = ["--storage-tier-url", "s3://bucket/tsdb"],
+        ["Storage:TierSseKmsKeyId"] = ["--storage-tier-url", "s3://bucket/tsdb", "--storage-tier-sse", "aws:kms"],
         ["Storage:TierCacheBytes"] = ["--storage-tier-url", "s3://bucket/tsdb"],
         ["Storage:TierGrace"] = ["--storage-tier-url", "s3://bucket/tsdb"],
         ["Cluster:Witness"] = ["--cluster-join", "first:9202"],

@@ -24,6 +24,9 @@ internal sealed class MemoryObjectStore : IObjectStore
     /// <summary>May alter the bytes of a range in transit.</summary>
     public Action<string, byte[]>? InTransit { get; set; }
 
+    /// <summary>Returns the stream that delivers a range.</summary>
+    public Func<byte[], Stream> BodyOf { get; set; } = range => new MemoryStream(range);
+
     /// <summary>The names of all objects, in order.</summary>
     public string[] Names => [.. _objects.Keys.Order(StringComparer.Ordinal)];
 
@@ -85,7 +88,7 @@ internal sealed class MemoryObjectStore : IObjectStore
         byte[] found = await ServeAsync($"GET {name}", () => Find(name), cancellationToken);
         byte[] range = found[Math.Min(offsetBytes, found.Length)..Math.Min(offsetBytes + lengthBytes, found.Length)];
         InTransit?.Invoke(name, range);
-        return new MemoryStream(range);
+        return BodyOf(range);
     }
 
     public Task DeleteAsync(string name, CancellationToken cancellationToken) =>

@@ -6,7 +6,7 @@ using System.Text;
 namespace Tsdb.Testing.S3;
 
 /// <summary>One raw HTTP/1.1 request and its response. Unlike a real server, it can drop the connection at any point.</summary>
-internal sealed class HttpExchange
+public sealed class HttpExchange
 {
     private readonly NetworkStream _stream;
 
@@ -21,7 +21,7 @@ internal sealed class HttpExchange
     /// <summary>The HTTP method, such as GET.</summary>
     public string Method { get; }
 
-    /// <summary>The path and query, not decoded.</summary>
+    /// <summary>The path and query, not decoded; also of a request to a proxy.</summary>
     public string Target { get; }
 
     /// <summary>The headers, with case-insensitive names.</summary>
@@ -29,6 +29,9 @@ internal sealed class HttpExchange
 
     /// <summary>The complete request body.</summary>
     public byte[] Body { get; private set; } = [];
+
+    /// <summary>How long the response's body follows its headers. If infinite, half of it is sent, and the connection stays open.</summary>
+    public TimeSpan BodyDelay { get; set; }
 
     /// <summary>Reads the next request; null when the client has closed the connection.</summary>
     public static async Task<HttpExchange?> ReadAsync(NetworkStream stream)
@@ -46,7 +49,7 @@ internal sealed class HttpExchange
         }
 
         string[] request = first.Split(' ');
-        var exchange = new HttpExchange(stream, request[0], request[1], headers);
+        var exchange = new HttpExchange(stream, request[0], request[1][0] == '/' ? request[1] : new Uri(request[1]).PathAndQuery, headers);
         if (headers.ContainsKey("Expect"))
         {
             await stream.WriteAsync("HTTP/1.1 100 Continue\r\n\r\n"u8.ToArray());
@@ -63,7 +66,9 @@ internal sealed class HttpExchange
         header = header is null ? "" : $"{header}\r\n";
         string length = status == HttpStatusCode.NoContent ? "" : $"Content-Length: {body.Length}\r\n";
         await _stream.WriteAsync(Encoding.ASCII.GetBytes($"HTTP/1.1 {(int)status} {status}\r\n{header}{length}\r\n"));
-        await _stream.WriteAsync(body.AsMemory(0, isAborted ? body.Length / 2 : body.Length));
+        bool stalls = BodyDelay == Timeout.InfiniteTimeSpan;
+        await Task.Delay(stalls || body.Length == 0 ? TimeSpan.Zero : BodyDelay);
+        await _stream.WriteAsync(body.AsMemory(0, isAborted || stalls ? body.Length / 2 : body.Length));
         if (isAborted)
         {
             Abort();

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Http.Headers;
-using System.Net.Sockets;
 using System.Security;
 using System.Security.Cryptography;
 using System.Text;
@@ -24,22 +23,17 @@ public sealed class S3Server : IDisposable
     /// <summary>The secret key of <see cref="AccessKey"/>.</summary>
     public const string SecretKey = "secret/of+tests";
 
-    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
-    private readonly ConcurrentDictionary<TcpClient, Task> _connections = new();
+    private const string ETag = "ETag: \"0123456789abcdef0123456789abcdef\""; // not the MD5, as for an encrypted object
+
+    private readonly RawHttpServer _server;
     private readonly ConcurrentDictionary<string, DateTimeOffset> _written = new(StringComparer.Ordinal);
     private readonly S3Signature _signature = new(AccessKey, SecretKey);
-    private readonly Task _loop; // started by the constructor, awaited by Dispose
 
     /// <summary>Starts the server on a free port.</summary>
-    public S3Server()
-    {
-        _listener.Start();
-        Address = new Uri($"http://127.0.0.1:{((IPEndPoint)_listener.LocalEndpoint).Port}/");
-        _loop = Task.Run(RunAsync);
-    }
+    public S3Server() => _server = new RawHttpServer(HandleAsync);
 
     /// <summary>The server's address.</summary>
-    public Uri Address { get; }
+    public Uri Address => _server.Address;
 
     /// <summary>The objects by key.</summary>
     public ConcurrentDictionary<string, byte[]> Objects { get; } = new(StringComparer.Ordinal);
@@ -70,6 +64,9 @@ public sealed class S3Server : IDisposable
     /// <summary>Given a request's method and key, returns true to respond with 503 SlowDown.</summary>
     public Func<string, string, bool> ShouldThrottle { get; set; } = (_, _) => false;
 
+    /// <summary>Sees each request first, and may delay the body of its response. Returns the error to respond with, or null.</summary>
+    public Func<HttpExchange, (HttpStatusCode Status, string Code)?> Intercept { get; set; } = _ => null;
+
     /// <summary>How far the clock that signatures are checked against is ahead of the system clock.</summary>
     public TimeSpan ClockOffset { get; set; }
 
@@ -79,53 +76,18 @@ public sealed class S3Server : IDisposable
     private DateTimeOffset SigningTime => TimeProvider.System.GetUtcNow() + ClockOffset;
 
     /// <inheritdoc/>
-    public void Dispose()
-    {
-        _listener.Stop();
-        _loop.Wait();
-        foreach (TcpClient connection in _connections.Keys)
-        {
-            connection.Close();
-        }
-
-        Task.WaitAll([.. _connections.Values]);
-    }
-
-    private async Task RunAsync()
-    {
-        try
-        {
-            while (true)
-            {
-                TcpClient connection = await _listener.AcceptTcpClientAsync();
-                connection.NoDelay = true; // a response is sent in two writes, and the second must not wait for an ACK
-                _connections[connection] = Task.Run(() => ServeAsync(connection));
-            }
-        }
-        catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
-        {
-            // The server is stopping.
-        }
-    }
-
-    private async Task ServeAsync(TcpClient connection)
-    {
-        try
-        {
-            while (await HttpExchange.ReadAsync(connection.GetStream()) is { } exchange)
-            {
-                await HandleAsync(exchange);
-            }
-        }
-        catch (Exception closed) when (closed is IOException or SocketException or ObjectDisposedException or InvalidOperationException)
-        {
-            // Either side has closed the connection.
-        }
-    }
+    public void Dispose() => _server.Dispose();
 
     private async Task HandleAsync(HttpExchange exchange)
     {
-        string[] path = exchange.Target.Split('?')[0].TrimStart('/').Split('/', 2);
+        if (Intercept(exchange) is var (status, code))
+        {
+            await RejectAsync(exchange, status, code);
+            return;
+        }
+
+        string hosted = exchange.Headers["Host"].StartsWith($"{Bucket}.", StringComparison.Ordinal) ? Bucket : "";
+        string[] path = (hosted + exchange.Target).Split('?')[0].TrimStart('/').Split('/', 2);
         string key = path.Length == 2 ? Uri.UnescapeDataString(path[1]) : "";
         bool isAborted = ShouldAbort(exchange.Method, key);
         if (ShouldHang(exchange.Method, key))
@@ -178,7 +140,7 @@ public sealed class S3Server : IDisposable
             case "PUT":
                 _written[key] = Now;
                 Objects[key] = exchange.Body;
-                await exchange.RespondAsync(HttpStatusCode.OK, []);
+                await exchange.RespondAsync(HttpStatusCode.OK, [], header: ETag);
                 break;
             case "DELETE":
                 Objects.TryRemove(key, out _);
@@ -190,7 +152,7 @@ public sealed class S3Server : IDisposable
             case "GET" when Objects.TryGetValue(key, out byte[]? bytes):
                 await (exchange.Headers.TryGetValue("Range", out string? range) && !IgnoresRanges
                     ? SendRangeAsync(exchange, bytes, RangeHeaderValue.Parse(range).Ranges.Single())
-                    : exchange.RespondAsync(HttpStatusCode.OK, bytes, isAborted));
+                    : exchange.RespondAsync(HttpStatusCode.OK, bytes, isAborted, ETag));
                 break;
             case "GET":
                 await RejectAsync(exchange, HttpStatusCode.NotFound, "NoSuchKey");

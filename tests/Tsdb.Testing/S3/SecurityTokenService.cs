@@ -12,7 +12,7 @@ public sealed class SecurityTokenService
     /// <summary>The role that can be assumed.</summary>
     public const string Role = "arn:aws:iam::123456789012:role/backup";
 
-    /// <summary>The web-identity token that is accepted.</summary>
+    /// <summary>The web-identity token that is accepted at first.</summary>
     public const string WebIdentityToken = "header.claims.signature";
 
     /// <summary>The access key that may assume the role. It has no access to the bucket.</summary>
@@ -26,6 +26,9 @@ public sealed class SecurityTokenService
     /// <summary>The actions that issued credentials.</summary>
     public ConcurrentQueue<string> Actions { get; } = new();
 
+    /// <summary>The web-identity token that is accepted now.</summary>
+    public string AcceptedToken { get; set; } = WebIdentityToken;
+
     /// <summary>Checks requests that are signed with the issued credentials.</summary>
     internal static S3Signature Signature { get; } = new(AccessKey, SecretKey);
 
@@ -36,7 +39,7 @@ public sealed class SecurityTokenService
         bool isAllowed = form["RoleArn"] == Role && action switch
         {
             "AssumeRole" => exchange.Headers.GetValueOrDefault("Authorization", "").Contains($"Credential={SourceAccessKey}/", StringComparison.Ordinal),
-            "AssumeRoleWithWebIdentity" => form["WebIdentityToken"] == WebIdentityToken,
+            "AssumeRoleWithWebIdentity" => form["WebIdentityToken"] == AcceptedToken,
             _ => false,
         };
         if (!isAllowed)

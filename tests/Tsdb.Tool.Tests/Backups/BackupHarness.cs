@@ -39,8 +39,7 @@ internal sealed class BackupHarness
         S3Server server, string directory = "db", string secretKey = S3Server.SecretKey, string bucket = S3Server.Bucket, S3Options? options = null)
     {
         var credentials = new BasicAWSCredentials(S3Server.AccessKey, secretKey);
-        return new S3Store(
-            S3Client.Create((options ?? new S3Options()) with { Endpoint = server.Address }, credentials), new S3Address(bucket, directory + "/"));
+        return new S3Store(new S3Address(bucket, directory + "/"), (options ?? new S3Options()) with { Endpoint = server.Address }, credentials);
     }
 
     /// <summary>Opens a store in the backup directory.</summary>

@@ -18,7 +18,13 @@ internal static class DirectoryTier
     /// <summary>Opens a tier for a directory. Makes no request.</summary>
     public static StorageTier Open(IFileSystem files, DataDirectory directory, TierAddress address)
     {
-        var s3 = new S3Options { Endpoint = address.Endpoint is { } endpoint ? new Uri(endpoint) : null, Region = address.Region, OptionPrefix = "--tier-" };
+        var s3 = new S3Options
+        {
+            Endpoint = address.Endpoint is { } endpoint ? new Uri(endpoint) : null,
+            Region = address.Region,
+            Bucket = address.Bucket,
+            OptionPrefix = "--tier-",
+        };
         var options = new TierOptions(address, _ => ObjectStores.Open(address.Url, s3, files)) { Owner = $"{Environment.MachineName}:{directory.Path}" };
         return new StorageTier(options, files, directory, TimeProvider.System, NullLogger.Instance);
     }

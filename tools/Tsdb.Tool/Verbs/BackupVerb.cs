@@ -44,7 +44,7 @@ internal static class BackupVerb
         {
             directory, to, server, keep, sourceName,
         };
-        var stores = new StoreOptions(command);
+        var stores = new StoreOptions(command, writes: true);
         Option<bool> unlocked = UnlockedDirectoryOption.AddTo(command);
         command.SetAction(async (parsed, cancellationToken) =>
         {

@@ -28,6 +28,7 @@ internal static class RestoreVerb
         {
             from, directory, backup, source, tier, after, endpoint, region,
         };
+        var tierBucket = new BucketFlags(command, "--tier-", writes: true);
         var stores = new StoreOptions(command);
         command.SetAction(async (parsed, cancellationToken) =>
         {
@@ -38,7 +39,7 @@ internal static class RestoreVerb
             using RestoreTier? tiering = parsed.GetValue(tier) is not { } url ? null : new RestoreTier(
                 PhysicalFileSystem.Instance,
                 new DataDirectory(path),
-                stores.TierAt(parsed, url, parsed.GetValue(endpoint), parsed.GetValue(region)),
+                stores.TierAt(parsed, url, parsed.GetValue(endpoint), parsed.GetValue(region), tierBucket.Read(parsed)),
                 PrometheusDuration.TryParse(parsed.GetValue(after), out TimeSpan age) && age >= TimeSpan.FromHours(1)
                     ? age
                     : throw new FormatException($"{after.Name} must be a duration of at least 1h, such as 30d."));

@@ -23,12 +23,15 @@ internal sealed class StoreOptions
         Description = "AWS profile in ~/.aws [default: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_PROFILE]",
     };
 
-    /// <summary>Adds the options to a verb.</summary>
-    public StoreOptions(Command command)
+    private readonly BucketFlags _bucket;
+
+    /// <summary>Adds the options to a verb; if it writes objects, also those for their storage class and encryption.</summary>
+    public StoreOptions(Command command, bool writes = false)
     {
         command.Options.Add(_endpoint);
         command.Options.Add(_region);
         command.Options.Add(_profile);
+        _bucket = new BucketFlags(command, "--", writes);
     }
 
     /// <summary>Opens the backup store at an address.</summary>
@@ -39,6 +42,7 @@ internal sealed class StoreOptions
             Endpoint = parsed.GetValue(_endpoint),
             Region = parsed.GetValue(_region),
             Profile = parsed.GetValue(_profile),
+            Bucket = _bucket.Read(parsed),
         };
 
         // The SDK builds its own STS client for role and web-identity credentials, and configures it from the environment alone.
@@ -48,10 +52,14 @@ internal sealed class StoreOptions
         return store is DirectoryStore ? new LockedDirectoryStore(PhysicalFileSystem.Instance, store.Address) : store;
     }
 
-    /// <summary>Returns the address of a storage tier, whose endpoint and region default to those of the backups.</summary>
-    public TierAddress TierAt(ParseResult parsed, string url, Uri? endpoint, string? region) => S3Address.TryParse(url) is null
+    /// <summary>Returns the address of a storage tier, whose endpoint and region default to those of the backups, as does its addressing.</summary>
+    public TierAddress TierAt(ParseResult parsed, string url, Uri? endpoint, string? region, BucketOptions bucket) => S3Address.TryParse(url) is null
         ? new TierAddress(LocalDirectory.Parse(url))
-        : new TierAddress(url, (endpoint ?? parsed.GetValue(_endpoint))?.AbsoluteUri, region ?? parsed.GetValue(_region));
+        : new TierAddress(
+            url,
+            (endpoint ?? parsed.GetValue(_endpoint))?.AbsoluteUri,
+            region ?? parsed.GetValue(_region),
+            bucket with { Addressing = bucket.Addressing ?? (endpoint is null ? _bucket.Read(parsed).Addressing : null) });
 
     private static void Export(string variable, string? value)
     {

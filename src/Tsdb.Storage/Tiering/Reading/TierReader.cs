@@ -165,7 +165,7 @@ internal sealed unsafe class TierReader(SeriesSelection selection, bool isLatest
 
     private Outcome Fetch(Block block, long offsetBytes, Span<byte> frame)
     {
-        if (selection.Notes is { IsTierUnavailable: true })
+        if (selection.Notes is { IsTierUnavailable: true } || selection.Notes?.UnreadableBlocks.Contains(block.Meta.Id) == true)
         {
             return Outcome.Omitted;
         }
@@ -177,7 +177,15 @@ internal sealed unsafe class TierReader(SeriesSelection selection, bool isLatest
         }
         catch (UnavailableException outage) when (selection.Notes is { AllowsPartial: true } notes)
         {
-            notes.IsTierUnavailable = true;
+            if (TierStore.IsAboutOneObject(outage))
+            {
+                notes.AddUnreadableBlock(block.Meta.Id);
+            }
+            else
+            {
+                notes.IsTierUnavailable = true;
+            }
+
             notes.Warn($"The result is incomplete. {outage.Message}");
             return Outcome.Omitted;
         }

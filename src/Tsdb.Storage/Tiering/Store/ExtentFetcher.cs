@@ -22,7 +22,7 @@ internal sealed class ExtentFetcher(TierStore store, ExtentCache cache, TimeProv
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan RememberMissing = TimeSpan.FromSeconds(10); // spares each chunk of a missing object a request
 
-    private readonly object _gate = new(); // guards the dictionaries; pulsed when an extent leaves _pending
+    private readonly Lock _gate = new(); // guards the dictionaries, and Fetch.Progress
     private readonly Dictionary<ExtentId, Fetch> _pending = [];
     private readonly Dictionary<ExtentId, long> _missingSince = [];
 
@@ -90,9 +90,10 @@ internal sealed class ExtentFetcher(TierStore store, ExtentCache cache, TimeProv
 
         async Task DrainAsync()
         {
-            for (bool hasFailed = false; queue.TryDequeue(out Fetch? fetch); hasFailed |= fetch.Failure is not null)
+            for (bool hasFailed = false; queue.TryDequeue(out Fetch? fetch);)
             {
                 await RunAsync(fetch, isDropped: hasFailed || isAbandoned()).ConfigureAwait(false);
+                hasFailed |= fetch.Failure is { } failure && !TierStore.IsAboutOneObject(failure);
             }
         }
     }
@@ -145,18 +146,20 @@ internal sealed class ExtentFetcher(TierStore store, ExtentCache cache, TimeProv
 
         while (true)
         {
+            Task progress;
             lock (_gate)
             {
                 if (awaited is null || _pending.GetValueOrDefault(extent) != awaited)
                 {
                     return awaited?.Failure is { } failure && !cache.Touch(extent)
-                        ? throw new UnavailableException(failure.Message, failure.RetryAfter)
+                        ? throw new UnavailableException(failure.Message, failure.RetryAfter, failure.InnerException)
                         : !IsMissing(extent);
                 }
 
-                Monitor.Wait(_gate, PollMs);
+                progress = (awaited.Progress ??= new TaskCompletionSource()).Task;
             }
 
+            progress.Wait(PollMs); // a task, so that the thread pool replaces a waiting worker: the request needs one (decision 0023)
             poll();
         }
     }
@@ -211,7 +214,8 @@ internal sealed class ExtentFetcher(TierStore store, ExtentCache cache, TimeProv
                 }
             }
 
-            Monitor.PulseAll(_gate);
+            fetch.Progress?.SetResult();
+            fetch.Progress = null;
         }
     }
 
@@ -227,6 +231,9 @@ internal sealed class ExtentFetcher(TierStore store, ExtentCache cache, TimeProv
         public long End { get; set; } = first;
 
         public UnavailableException? Failure { get; set; }
+
+        /// <summary>Completes when one of its extents stops being pending; null if no reader waits.</summary>
+        public TaskCompletionSource? Progress { get; set; }
 
         public bool TryBegin() => Interlocked.Exchange(ref _hasBegun, 1) == 0;
     }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Objects;
 
@@ -14,13 +13,12 @@ internal sealed class TierStore(IObjectStore objects, TimeProvider time, TierMet
     /// <summary>The unit in which ranges are delivered and cached.</summary>
     public const int ExtentBytes = 64 << 10;
 
-    /// <summary>How long background work waits for the next bytes of a response.</summary>
+    /// <summary>The longest wait for the next extent of a range.</summary>
     public static readonly TimeSpan BackgroundTimeout = TimeSpan.FromSeconds(30);
-
-    private const int ReadAttempts = 3;
 
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 
+    private readonly StoreLink _link = new(objects, time, metrics);
     private readonly CancellationTokenSource _closing = new(); // has no timer or wait handle, so needs no disposal
 
     public string Address => objects.Address;
@@ -58,74 +56,46 @@ internal sealed class TierStore(IObjectStore objects, TimeProvider time, TierMet
         },
         cancellationToken);
 
-    /// <summary>Reads a range of a block's object, and resumes it if the response breaks.</summary>
+    /// <summary>Reads a range of a block's object, and resumes it if the response breaks or stalls.</summary>
     /// <param name="name">The object.</param>
     /// <param name="offsetBytes">The start of the range.</param>
     /// <param name="lengthBytes">Its length.</param>
     /// <param name="take">Receives each extent with its offset in the object, in order. The bytes are borrowed.</param>
-    /// <param name="timeout">How long to wait for the next extent.</param>
+    /// <param name="timeout">How long to wait while the store sends nothing.</param>
     /// <param name="cancellationToken">Cancels the read.</param>
     /// <returns>False if the object is missing, or ends too early.</returns>
     public async Task<bool> TryReadAsync(
         string name, int offsetBytes, int lengthBytes, Action<int, ReadOnlySpan<byte>> take, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        using var stalled = new CancellationTokenSource(timeout, time);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, stalled.Token, _closing.Token);
-        int endBytes = offsetBytes + lengthBytes;
-        byte[] extent = ArrayPool<byte>.Shared.Rent(ExtentBytes); // not returned after a failure: an abandoned read may still write to it
-        for (int attempt = 1; ; attempt++)
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
+        try
         {
-            try
-            {
-                metrics.Requested("get");
-                await using Stream body = await Task.Run(() => objects.OpenAsync(name, offsetBytes, endBytes - offsetBytes, stop.Token), stop.Token)
-                    .WaitAsync(stop.Token).ConfigureAwait(false);
-                for (int length; offsetBytes < endBytes; offsetBytes += length)
-                {
-                    length = Math.Min(ExtentBytes, endBytes - offsetBytes);
-
-                    // Yields, because a socket thread must not write the cache.
-                    if (await body.ReadAtLeastAsync(extent.AsMemory(0, length), length, throwOnEndOfStream: false, stop.Token).AsTask().WaitAsync(stop.Token)
-                        .ConfigureAwait(ConfigureAwaitOptions.ForceYielding) < length)
-                    {
-                        break;
-                    }
-
-                    metrics.Downloaded(length);
-                    take(offsetBytes, extent.AsSpan(0, length));
-                    stalled.CancelAfter(timeout);
-                }
-
-                ArrayPool<byte>.Shared.Return(extent);
-                return offsetBytes == endBytes;
-            }
-            catch (ObjectStoreException failure) when (failure.IsMissing)
-            {
-                // A directory that is not mounted, or a wrong prefix, lacks every object.
-                return (await ListAsync(ObjectNames.Holders, cancellationToken).ConfigureAwait(false)).Count > 0 ? false : throw NotThisTier();
-            }
-            catch (Exception failure) when (failure is IOException or OperationCanceledException)
-            {
-                cancellationToken.ThrowIfCancellationRequested();
-                if (attempt == ReadAttempts || stop.IsCancellationRequested)
-                {
-                    throw Unavailable(stalled.IsCancellationRequested ? $"No response within {timeout.TotalSeconds:0} s." : failure.Message);
-                }
-
-                metrics.Failed();
-            }
+            return await new RangeDownload(_link, name, offsetBytes, offsetBytes + lengthBytes, take).RunAsync(timeout, stop.Token).ConfigureAwait(false);
+        }
+        catch (ObjectStoreException failure) when (failure.IsMissing)
+        {
+            // A directory that is not mounted, or a wrong prefix, lacks every object.
+            return (await ListAsync(ObjectNames.Holders, cancellationToken).ConfigureAwait(false)).Count > 0 ? false : throw NotThisTier();
+        }
+        catch (Exception failure) when (failure is IOException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw Unavailable(failure.Message, failure);
         }
     }
+
+    /// <summary>Returns true if a failure concerns one object, so that requests for others are still worthwhile.</summary>
+    public static bool IsAboutOneObject(UnavailableException failure) => failure.InnerException is ObjectStoreException { IsRefused: true };
 
     /// <summary>Returns the error for a location that lacks what this data directory has stored.</summary>
     public UnavailableException NotThisTier() =>
         Unavailable("It has none of the objects that this data directory needs. Check the address, and that a directory is mounted.");
 
     /// <summary>Counts a failure, and returns its error.</summary>
-    public UnavailableException Unavailable(string reason)
+    public UnavailableException Unavailable(string reason, Exception? cause = null)
     {
         metrics.Failed();
-        return new UnavailableException($"The storage tier {Address} is unavailable. {reason}", RetryAfter);
+        return new UnavailableException($"The storage tier {Address} is unavailable. {reason}", RetryAfter, cause);
     }
 
     /// <summary>Fails the requests in flight and all later ones.</summary>
@@ -149,8 +119,7 @@ internal sealed class TierStore(IObjectStore objects, TimeProvider time, TierMet
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
         try
         {
-            metrics.Requested(operation);
-            return await Task.Run(() => request(stop.Token), stop.Token).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            return await _link.RequestAsync(operation, () => request(stop.Token), stop.Token).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is IOException or OperationCanceledException)
         {

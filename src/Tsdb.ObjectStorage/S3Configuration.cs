@@ -6,20 +6,20 @@ using Tsdb.Model.Objects;
 
 namespace Tsdb.ObjectStorage;
 
-/// <summary>Creates clients of S3-compatible storage.</summary>
-internal static class S3Client
+/// <summary>Configures clients of S3-compatible storage.</summary>
+internal static class S3Configuration
 {
     private const string DefaultRegion = "us-east-1"; // also expected by services without regions
 
-    /// <summary>Creates a client.</summary>
+    /// <summary>Returns the configuration of a client.</summary>
     /// <param name="options">What to use instead of the environment and the shared configuration files.</param>
-    /// <param name="credentials">The credentials; null for the default chain: the environment, a profile, the instance role.</param>
     /// <exception cref="ObjectStoreException">The named profile does not exist.</exception>
-    public static IAmazonS3 Create(S3Options options, AWSCredentials? credentials = null)
+    public static AmazonS3Config Of(S3Options options)
     {
         var config = new AmazonS3Config
         {
             MaxErrorRetry = options.Retries,
+            ThrottleRetries = false, // an outage would use up the retry quota, and the first stalled request after it would fail
             HttpClientFactory = new S3HttpClientFactory(options.IdleTimeout, Variable("AWS_CA_BUNDLE")),
             // Uploads carry Content-MD5, which all services support, unlike the newer checksums.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
@@ -39,14 +39,15 @@ internal static class S3Client
         {
             config.ServiceURL = endpoint;
             config.AuthenticationRegion = region ?? DefaultRegion;
-            config.ForcePathStyle = true; // such services rarely have a host name per bucket
         }
         else if (region is not null || config.RegionEndpoint is null)
         {
             config.RegionEndpoint = RegionEndpoint.GetBySystemName(region ?? DefaultRegion);
         }
 
-        return credentials is null ? new AmazonS3Client(config) : new AmazonS3Client(credentials, config);
+        // Services other than Amazon's often have no host name per bucket.
+        config.ForcePathStyle = options.Bucket.Addressing is { } style ? style == "path" : endpoint is not null;
+        return config;
     }
 
     private static CredentialProfile? FindProfile(string name) =>
