@@ -181,6 +181,12 @@ public sealed class TenantTests
 
         Assert.That(Value(first, "count_over_time(up[9d])"), Is.EqualTo(61));
         Assert.That(() => first.Write(Up, Now.AddHours(-2), 1), Throws.TypeOf<LimitExceededException>().With.Message.Contains("3600"));
+        Assert.That(_db.ReadRetentionGrace().Deadline, Is.EqualTo(Now.AddDays(1)));
+        Assert.That(first.ReadRetentionGrace, Throws.InvalidOperationException);
+
+        _storage = _storage with { RetentionGrace = TimeSpan.FromMinutes(1) };
+        await ReopenAsync(crashes: false);
+        _db.ForTenant(First).Tenant.Retention = TimeSpan.FromHours(1);
         await Eventually.HoldsAsync(
             () =>
             {

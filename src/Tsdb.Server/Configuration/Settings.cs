@@ -126,7 +126,7 @@ internal static class Settings
 
     public static Setting<TimeSpan> StorageRetentionGrace { get; } = SettingTypes.Duration(
         "Storage:RetentionGrace", StorageDefaults.RetentionGrace, TimeSpan.Zero, TimeSpan.FromDays(3650),
-        "How long the data that a shortened retention expires is only hidden, so that restoring the setting restores it.");
+        "How long a shortened retention can be undone. Until then, the data that it expires is only hidden.");
 
     public static Setting<Storage.RetentionRule?> StorageRetentionRules { get; } = new(
         "Storage:RetentionRules", "RULE", "a series selector and a retention, such as {env=\"dev\"} 7d, or none", "none",
@@ -183,7 +183,7 @@ internal static class Settings
         ("Queries", QuerySettings.All),
         ("InfluxQL", InfluxSettings.All),
         ("Storage", [
-            StorageRetention, StorageRetentionGrace, StorageRetentionRules, StorageRollupRules, StorageRetentionBytes, StorageEnforceRetentionPolicies,
+            StorageRetention, StorageRetentionRules, StorageRollupRules, StorageRetentionBytes, StorageRetentionGrace, StorageEnforceRetentionPolicies,
             StorageShardCount, StorageMemtableBytes, StorageMemtableAge,
             StorageWalSegmentBytes, StorageMaxReplayBytes, StorageWalSyncInterval, StorageMaxExemplars, StorageAllowUnlockedFolder,
             MemorySettings.NewSeriesHeapLimit]),
