@@ -2,14 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace Tsdb.Repository.Tests;
 
-/// <summary>Checks that the messages quoted in docs/troubleshooting.md exist in the product, so that searching for one finds its entry.</summary>
+/// <summary>Checks that the messages quoted in the manual exist in the product, so that searching for one finds its entry.</summary>
 public sealed partial class TroubleshootingPageTests
 {
-    // The code spans in the first column of each table.
-    private static IEnumerable<string> QuotedMessages =>
-        from line in File.ReadLines(Path.Combine(Repository.Root, "docs", "troubleshooting.md"))
-        where line.StartsWith("| `", StringComparison.Ordinal)
-        from match in CodeSpan().Matches(line.Split('|')[1])
+    // The code spans in one column of each table.
+    private static IEnumerable<string> QuotedMessages(string page, int column) =>
+        from line in File.ReadLines(Path.Combine(Repository.Root, "docs", page))
+        where line.StartsWith(column == 1 ? "| `" : "| ", StringComparison.Ordinal)
+        from match in CodeSpan().Matches(line.Split('|')[column])
         select match.Groups["text"].Value;
 
     // Concatenated literals are joined first, so that a wrapped message is on one line.
@@ -20,10 +20,11 @@ public sealed partial class TroubleshootingPageTests
         where line.Contains('"', StringComparison.Ordinal) && !line.TrimStart().StartsWith("//", StringComparison.Ordinal)
         select line;
 
-    [Test]
-    public void QuotedMessages_OccurInTheSource()
+    [TestCase("troubleshooting.md", 1, 40)]
+    [TestCase("deletion.md", 4, 15)]
+    public void QuotedMessages_OccurInTheSource(string page, int column, int minCount)
     {
-        string[] messages = [.. QuotedMessages];
+        string[] messages = [.. QuotedMessages(page, column)];
         string[] lines = [.. LinesWithLiterals];
 
         IEnumerable<string> missing =
@@ -32,8 +33,8 @@ public sealed partial class TroubleshootingPageTests
             where !lines.Any(line => fragments.All(fragment => line.Contains(fragment, StringComparison.Ordinal)))
             select message;
 
-        Assert.That(messages, Has.Length.GreaterThanOrEqualTo(40), "The tables of the page were not recognized.");
-        Assert.That(missing, Is.Empty, "Update docs/troubleshooting.md.");
+        Assert.That(messages, Has.Length.GreaterThanOrEqualTo(minCount), "The tables of the page were not recognized.");
+        Assert.That(missing, Is.Empty, $"Update docs/{page}.");
     }
 
     [GeneratedRegex("`(?<text>[^`]+)`")]
