@@ -3,7 +3,6 @@ using Tsdb.AspNetCore.Endpoints.Documentation;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Queries;
-using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 
 namespace Tsdb.AspNetCore.Endpoints.Read;

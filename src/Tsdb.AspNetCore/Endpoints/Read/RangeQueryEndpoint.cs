@@ -5,7 +5,6 @@ using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Responses;
-using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
 using Tsdb.Query;

@@ -4,7 +4,6 @@ using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Queries;
-using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
