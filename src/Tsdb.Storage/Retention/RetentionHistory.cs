@@ -6,7 +6,6 @@ using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Chunks;
-using Tsdb.Storage.Files;
 using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Masking;
 using Tsdb.Storage.Records;
