@@ -6,6 +6,7 @@ using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Security;
 using Tsdb.Cluster.Transport;
 using Tsdb.Model.Files;
+using Tsdb.Storage.StateFiles;
 
 namespace Tsdb.Cluster;
 
@@ -91,6 +92,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
             NodeIdentity identity = NodeIdentity.TryOpen(folder, time, log) is { } known ? Check(known, options.Token, folder)
                 : joined is { } issued ? NodeIdentity.Store(folder, issued.Authority, issued.Certificate, time, log)
                 : NodeIdentity.Found(folder, time, log);
+            new ClusterInventory(files, options.DataDirectory).Open(log);
             return new ClusterNode(options, directoryLock, identity, new IssuedTokens(folder, time), time, logging);
         }
         catch

@@ -88,7 +88,15 @@ internal static class ServerApplication
         bool hasMemberFlags = options.Cluster.IsMember;
         if (StoredMembership.IsRelevant(options, PhysicalFileSystem.Instance))
         {
-            options = options with { Cluster = StoredMembership.Apply(options, PhysicalFileSystem.Instance) };
+            try
+            {
+                options = options with { Cluster = StoredMembership.Apply(options, PhysicalFileSystem.Instance) };
+            }
+            catch (TsdbException error) when (error is CorruptionException or DataFolderException)
+            {
+                await Console.Error.WriteLineAsync(error.Message);
+                return 1;
+            }
         }
 
         await using WebApplication application = Create(options, configFile, adjust);

@@ -24,6 +24,7 @@ using Tsdb.Storage.Rollups;
 using Tsdb.Storage.Schema;
 using Tsdb.Storage.Selecting;
 using Tsdb.Storage.Snapshots;
+using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.Statistics;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Tenants;
@@ -80,9 +81,11 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         services.Files.CreatePrivateDirectory(directory.Path);
         LockedDirectory files = Own(DirectoryLock.TryAcquire(services.Files, directory, options.AllowUnlockedFolder, _log)
             ?? throw new DataFolderException(directory.Path, $"The data directory {directory.Path} is in use by another process."));
+        LossTracker losses = Own(new LossTracker(files, directory, services.Time, _log));
         TombstoneStore tombstones = Own(OpenTombstones(files));
         ManifestKeeper manifest = Own(new ManifestKeeper(ManifestRecovery.Open(files, directory, _log, out ManifestRebuild? rebuild), tombstones));
         DatabaseList databases = OpenDatabases(files, manifest);
+        losses.Open();
         var deleted = new DeletedSamples(tombstones);
         var retention = new RetentionPolicy(options.Retention, options.RetentionRules, new RetentionClock(services.Time, files, directory.Path, _log));
         var history = new RetentionHistory(files, directory.Path, new GracePeriods(options.RetentionGrace, options.Tier), retention.Clock, services.Time, _log);
@@ -105,8 +108,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             .Max(meta => meta?.DeletionsThrough) ?? default);
         WalMetrics walMetrics = Own(new WalMetrics());
         MetadataStore metadata = Own(OpenMetadata(files));
-        SchemaStore schema = Own(new SchemaStore(
-            files, directory, new FieldRegistrar(options.MaxFields, services.Time, _log), state => policies.Set(state, isLocal: true), _log));
+        SchemaStore schema = Own(OpenSchema(files, policies, losses));
         ExemplarStore exemplars = Own(OpenExemplars(files, retention));
         exemplars.OldestRetainedNs = () => history.OldestKeptNs;
 
@@ -115,7 +117,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         view.StartServing(new TenantSeriesSource(inBlocks, tenantRetention));
         SemaphoreSlim work = Own(new SemaphoreSlim(0)); // released when a shard froze a memtable or needs a checkpoint
         (Shard[] shards, IReadOnlyList<WalReplayResult> replayed) =
-            RecoverShards(published, tombstones, sequence, work, walMetrics, started, cancellationToken);
+            RecoverShards(published, losses, tombstones, sequence, work, walMetrics, started, cancellationToken);
         retention.Clock.Initialize(NewestSampleNs(published.Samples, shards));
         StartRetention(history, published, shards);
 
@@ -132,6 +134,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             metrics.ManifestRebuilt();
         }
 
+        metrics.ObserveLostFiles(() => losses.Count);
         metrics.TombstonesRepaired(tombstones.Corruptions.Count);
         var checkpointer = new Checkpointer(directory, files, tombstones, services.Time, walMetrics, _log);
         var flusher = new ShardFlusher(published, tombstones, checkpointer, services.Time, metrics, _log);
@@ -154,7 +157,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var digester = new ContentDigester(
             series, published.Samples, shards, masks, retention, tenantRetention, policies, hasSizeLimit: options.RetentionBytes is not null);
         var deleter = new SampleDeleter(shards, stored, deletedSeries, tombstones, sequence, _changes);
-        var recovered = new RecoveredWal(replayed, rebuild?.Gone.Count ?? 0) { SchemaLoss = schema.Loss };
+        var recovered = new RecoveredWal(replayed, rebuild?.Gone.Count ?? 0) { SchemaLoss = losses.SchemaDamage };
         TierHolder? holder = published.Files.Tier is null ? null : Own(new TierHolder(published.Files, directory, manifest, services.Time, _log));
         TierWorker? tiering = holder is null ? null : new TierWorker(published, shards, compaction, deleted, holder, services.Time, _log)
         {
@@ -196,6 +199,14 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         return databases;
     }
 
+    // The lost edits may have extended a retention policy, so none is enforced until an operator has checked them.
+    private SchemaStore OpenSchema(IFileSystem files, PolicyRetention policies, LossTracker losses) => new(
+        files, directory, new FieldRegistrar(options.MaxFields, services.Time, _log),
+        state => policies.Set(losses.IsLost(SchemaFile.Name) ? SchemaState.Empty : state, isLocal: true), _log)
+    {
+        LossWarning = losses.CatalogWarning,
+    };
+
     private PublishedBlocks OpenBlocks(IFileSystem files, ManifestKeeper manifest, SampleMasks rollupMasks, SampleMasks removableRollups)
     {
         StorageTier? tier = options.Tier is { } settings ? Own(new StorageTier(settings, services.Files, directory, services.Time, _log)) : null;
@@ -234,6 +245,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
 
     private (Shard[] Shards, IReadOnlyList<WalReplayResult> Replayed) RecoverShards(
         PublishedBlocks published,
+        LossTracker losses,
         TombstoneStore tombstones,
         SequenceCounter sequence,
         SemaphoreSlim work,
@@ -250,8 +262,12 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         };
         var shardServices = new ShardServices(
             services.Time, () => new ShardMemtable(effective.MemtableLimit), () => work.Release(), effective.CheckpointInterval);
-        var recovery = new WalRecovery(directory, effective.ShardCount, published, tombstones, sequence, shardServices, walOptions, walMetrics, view, _log);
+        var recovery = new WalRecovery(directory, effective.ShardCount, published, tombstones, sequence, shardServices, walOptions, walMetrics, view, _log)
+        {
+            Losses = losses,
+        };
         Shard[] shards = recovery.Recover(cancellationToken);
+        published.Samples.LossWarning = losses.SampleWarning;
         long series = shards.Sum(shard => (long)shard.Series.Count);
         TimeSpan elapsed = services.Time.GetElapsedTime(started);
         StorageLog.Opened(_log, directory.Path, published.Samples.All.Length, series, recovery.SampleCount, elapsed.TotalMilliseconds);

@@ -54,7 +54,7 @@ public sealed class SilentLossTests
     }
 
     [Test]
-    public async Task CorruptCatalog_WarnsUntilAcknowledged_KeepsPoliciesApart_AndExportsEveryValue()
+    public async Task CorruptCatalog_WarnsAfterARestart_KeepsPoliciesApart_AndExportsEveryValue()
     {
         var disk = new InMemoryFileSystem();
         await using (TestDatabase intact = await OpenAsync())
@@ -75,8 +75,6 @@ public sealed class SilentLossTests
         string dump = string.Concat(test.Database.Open.InfluxQL.ExportLines("d", TimeRange.All, new(), CancellationToken.None)
             .Select(lines => System.Text.Encoding.UTF8.GetString(lines.Span)));
         Assert.That(dump, Does.Match("(?s)POLICY:autogen\nr s=\"base\" .*r_v value=1 .*POLICY:y\nr s=\"y\" .*r_v value=100 "));
-        disk.DeleteFile("/data/quarantine/SCHEMA-1");
-        Assert.That(await WarningsAsync(test, "SELECT s FROM r"), Is.Empty);
 
         Task<TestDatabase> OpenAsync() => TestDatabase.OpenAsync(configure: options => options with { FileSystem = disk });
     }

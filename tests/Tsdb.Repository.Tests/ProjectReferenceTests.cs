@@ -37,6 +37,10 @@ public sealed class ProjectReferenceTests
         Assert.That(references.Except(Allowed[Path.GetFileNameWithoutExtension(projectFile)]), Is.Empty);
     }
 
+    [TestCaseSource(nameof(CheckedProjects))]
+    public void Project_CompilesOnlyItsOwnFiles(string projectFile) =>
+        Assert.That(XDocument.Load(projectFile).Descendants("Compile").Select(item => (string?)item.Attribute("Include") ?? ""), Has.None.Contains(".."));
+
     [Test]
     public void EveryProjectUnderSrc_HasAnAllowList()
     {

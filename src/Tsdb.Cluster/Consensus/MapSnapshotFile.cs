@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Cluster.Consensus;
 
@@ -26,15 +27,10 @@ internal sealed class MapSnapshotFile(string folder, IFileSystem files)
             return null;
         }
 
-        using IReadableFile file = files.OpenForReading(_path);
-        byte[] bytes = new byte[file.LengthBytes];
-        int end = file.Read(0, bytes) - ChecksumBytes;
-        if (end < HeaderBytes || BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(end)) != Castagnoli.Compute(bytes.AsSpan(0, end)))
-        {
-            throw new CorruptionException(_path, Math.Max(end, 0), "Checksum mismatch.");
-        }
-
-        if (BinaryPrimitives.ReadUInt64LittleEndian(bytes) != FileMagic || BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(8)) != FileVersion)
+        byte[] bytes = files.ReadWhole(_path);
+        int end = ClusterFormats.UnwrapCrc(bytes, _path).Length;
+        if (end < HeaderBytes || BinaryPrimitives.ReadUInt64LittleEndian(bytes) != FileMagic
+            || BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(8)) != FileVersion)
         {
             throw new CorruptionException(_path, 0, $"Not a shard map snapshot of version {FileVersion}.");
         }

@@ -3,10 +3,12 @@ using System.Threading.Channels;
 using Google.Protobuf;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Security;
+using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Reading;
 using Tsdb.Storage;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
@@ -34,12 +36,16 @@ internal sealed class DeletionJournal(ClusterDirectory directory, IFileSystem fi
     /// <summary>Loads the journal and starts recording the database's deletions.</summary>
     public void Open(StorageEngine storage)
     {
-        byte[] bytes = files.FileExists(_path) ? files.ReadWhole(_path) : [];
-        const int start = SHA256.HashSizeInBytes;
-        if (bytes.Length > start && bytes.AsSpan(0, start).SequenceEqual(SHA256.HashData(bytes.AsSpan(start)))
-            && Journal.Parser.ParseFrom(bytes.AsSpan(start)) is { Version: Version } journal)
+        try
         {
-            _terms = [.. journal.Terms];
+            if (files.TryReadWhole(_path) is { } bytes && Journal.Parser.ParseFrom(ClusterFormats.UnwrapSha256(bytes, _path)) is { Version: Version } journal)
+            {
+                _terms = [.. journal.Terms];
+            }
+        }
+        catch (CorruptionException)
+        {
+            // The node has logged it. Without the journal no tail is merged, so no deletion is undone.
         }
 
         storage.ClientDeleter = (selectors, range, shards, cancellationToken) => ExclusivelyAsync(

@@ -1,8 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Tsdb.Cluster.Security;
-using Tsdb.Encoding.Checksums;
 using Tsdb.Model.Errors;
+using Tsdb.Storage.Records;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Wal.Format;
 using Text = System.Text.Encoding;
 
@@ -14,7 +15,6 @@ internal sealed record NodeRole
 {
     private const string FileName = "role.json";
     private const int Version = 3;
-    private const string ChecksumMember = ",\n  \"checksum\": ";
 
     /// <summary>The format version of the file.</summary>
     [JsonPropertyName("version")]
@@ -115,31 +115,18 @@ internal sealed record NodeRole
 
         try
         {
-            NodeRole role = JsonSerializer.Deserialize(text, RoleJson.Default.NodeRole) ?? throw new JsonException("The file is empty.");
-            if (role.FileVersion > Version)
-            {
-                throw new DataFolderException(
-                    directory.Path, $"{directory.PathOf(FileName)} has unsupported version {role.FileVersion}: use the newer release that wrote it.");
-            }
-
-            // The version number may be what is corrupt, so a checksum is verified wherever there is one.
-            int end = text.LastIndexOf(ChecksumMember, StringComparison.Ordinal);
-            return (end < 0 ? role.FileVersion < 3 : text == WithChecksum(text[..end])) ? role : throw new JsonException("The checksum does not match.");
+            string path = directory.PathOf(FileName);
+            return ClusterFormats.DecodeRole(Text.UTF8.GetBytes(text), path, root => root.GetProperty("version").GetInt32() is > Version and var version
+                ? throw new DataFolderException(directory.Path, $"{path} has unsupported version {version}: use the newer release that wrote it.")
+                : root.Deserialize(RoleJson.Default.NodeRole));
         }
-        catch (JsonException error)
+        catch (CorruptionException error)
         {
-            throw new DataFolderException(
-                directory.Path,
-                $"{directory.PathOf(FileName)} is corrupt: {error.Message} Replace this node with an empty data directory; "
-                + "a primary with a standby can start without the file.",
-                error);
+            throw new DataFolderException(directory.Path, $"{error.Path} is corrupt: {error.Detail}. Replace this node with an empty data directory.", error);
         }
     }
 
-    /// <summary>Writes the role atomically.</summary>
-    public void Write(ClusterDirectory directory) =>
-        directory.Write(FileName, WithChecksum(JsonSerializer.Serialize(this with { FileVersion = Version }, RoleJson.Default.NodeRole)[..^"\n}".Length]));
-
-    // One wrong digit in a position would make this node skip records, or win an election that it should lose.
-    private static string WithChecksum(string members) => $"{members}{ChecksumMember}\"{Crc32C.Compute(Text.UTF8.GetBytes(members)):x8}\"\n}}\n";
+    /// <summary>Writes the role atomically, with a checksum: one wrong digit would make this node skip records, or wrongly win an election.</summary>
+    public void Write(ClusterDirectory directory) => directory.Write(FileName, Text.UTF8.GetString(
+        ChecksummedJson.WithChecksum(JsonSerializer.SerializeToUtf8Bytes(this with { FileVersion = Version }, RoleJson.Default.NodeRole))));
 }

@@ -1,5 +1,6 @@
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Records;
 using Tsdb.Storage.StateFiles;
 
 namespace Tsdb.Cluster.Following;
@@ -15,18 +16,20 @@ internal sealed class SnapshotInstaller(IFileSystem files, DataDirectory directo
     private const string Manifest = "MANIFEST";
 
     /// <summary>The staging directory for the snapshot. Call <see cref="Install"/> once it is complete.</summary>
-    public string Incoming => Path.Combine(directory.Cluster, "incoming");
+    public string Incoming => directory.Incoming;
 
     /// <summary>The previous data, kept until the next full resync. It is a valid data directory.</summary>
     public string Former => directory.Former;
 
-    private string Installing => Path.Combine(directory.Cluster, "installing");
+    private string Installing => directory.Installing;
 
     public void Install()
     {
         if (files.DirectoryExists(Incoming))
         {
+            InventoryFiles.Change(files, directory.Path, inventory => inventory.Only(IsNodeLocal));
             MoveToFormer();
+            InventoryFiles.Change(files, directory.Path, inventory => inventory.Only(IsNodeLocal)); // the server may have saved its tenants meanwhile
             files.Rename(Incoming, Installing);
             files.SyncDirectory(directory.Cluster);
         }

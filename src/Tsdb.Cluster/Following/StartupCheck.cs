@@ -16,10 +16,22 @@ namespace Tsdb.Cluster.Following;
 internal sealed class StartupCheck(IFileSystem files, DataDirectory directory, NodeId node, WalSource wal)
 {
     /// <summary>Returns the updated role. A member is never the primary after a start: it must be elected again.</summary>
-    public NodeRole Run(NodeRole role)
+    public NodeRole Run(NodeRole role) => Compare(role, mayLackEnd: false);
+
+    /// <summary>
+    /// Like <see cref="Run"/>, for a standby pair, whose primary continues in a new term. A primary that never had a standby ignores data loss, since no other
+    /// copy exists.
+    /// </summary>
+    public NodeRole RunInPair(NodeRole role)
+    {
+        role = Compare(role, mayLackEnd: role.Follows is null); // the standby returns the records that its primary lacks
+        return role.Follows is null ? role with { Source = null, Places = [], DataLoss = role.Followers.Count > 0 ? role.DataLoss : null } : role;
+    }
+
+    private NodeRole Compare(NodeRole role, bool mayLackEnd)
     {
         WalPosition[] ends = wal.Recovered.Ends;
-        role = role with { DataLoss = role.DataLoss ?? FindLoss(role, ends), DirectoryId = WriteId(role.DirectoryId), Synced = null };
+        role = role with { DataLoss = role.DataLoss ?? FindLoss(role, ends, mayLackEnd), DirectoryId = WriteId(role.DirectoryId), Synced = null };
         role = role.OwnsSource(node) ? role.EndTerm(node, ends) : WithMarkedPosition(role);
         if (role.Trail.Count == 0)
         {
@@ -33,19 +45,10 @@ internal sealed class StartupCheck(IFileSystem files, DataDirectory directory, N
             : role with { Trail = [.. role.Trail.TakeLast(1).Select(mapping => mapping with { Own = [], IsOwn = false })] }; // resharding discarded the WAL
     }
 
-    /// <summary>
-    /// Like <see cref="Run"/>, for a standby pair, whose primary continues in a new term. A primary that never had a standby ignores data loss, since no other
-    /// copy exists.
-    /// </summary>
-    public NodeRole RunInPair(NodeRole role)
-    {
-        role = Run(role);
-        return role.Follows is null ? role with { Source = null, Places = [], DataLoss = role.Followers.Count > 0 ? role.DataLoss : null } : role;
-    }
-
-    private string? FindLoss(NodeRole role, WalPosition[] ends) =>
+    private string? FindLoss(NodeRole role, WalPosition[] ends, bool mayLackEnd) =>
         role.DirectoryId is { } id && ReadId() != id ? $"the data in {directory.Path} was deleted or replaced"
-        : wal.Recovered.Loss ?? (WalMapping.IsBeyond(role.Synced ?? [], ends) ? "the WAL is shorter than what was written to it" : null);
+        : (mayLackEnd ? wal.Recovered.LossBeforeEnd : wal.Recovered.Loss)
+            ?? (WalMapping.IsBeyond(role.Synced ?? [], ends) ? "the WAL is shorter than what was written to it" : null);
 
     private string? ReadId() => files.FileExists(directory.DirectoryIdFile) ? Text.UTF8.GetString(files.ReadWhole(directory.DirectoryIdFile)).Trim() : null;
 

@@ -6,7 +6,6 @@ using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Security;
 using Tsdb.Model.Placement;
-using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Cluster.Membership;
 

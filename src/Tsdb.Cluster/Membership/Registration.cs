@@ -9,6 +9,7 @@ using Tsdb.Cluster.Security;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Databases;
+using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Cluster.Membership;
@@ -31,6 +32,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 
     private readonly ClusterDirectory _folder = new(files, member.Options.DataDirectory);
+    private readonly ClusterInventory _inventory = new(files, member.Options.DataDirectory);
     private Task _registering = Task.CompletedTask;
     private Task _promotion = Task.CompletedTask;
     private Task _duties = Task.CompletedTask;
@@ -116,6 +118,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
         if (_voter is { } voter)
         {
             await voter.DisposeAsync().ConfigureAwait(false);
+            _inventory.CloseRaft();
         }
     }
 
@@ -160,6 +163,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     private JoinGroupMember? FindGroupRequest(JoinMember joining)
     {
         string directory = member.Options.DataDirectory;
+        new StateFileVerifier(files, directory).Require(file => file.Name == ShardsFile.Name);
         var restored = ShardsFile.TryRead(files, directory);
         bool hasData = files.FileExists(Path.Combine(directory, "MANIFEST"));
         return (member.Options.Group ?? restored?.Group) is not { } group ? null : new JoinGroupMember
@@ -168,7 +172,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
             Group = group,
             HasData = hasData,
             Restored = restored is null ? ByteString.Empty : ByteString.CopyFrom(restored.Shards.Bitmap),
-            LabelsDatabases = restored?.LabelsDatabases ?? (!hasData || files.FileExists(Path.Combine(directory, DatabaseFile.Name))),
+            LabelsDatabases = restored?.LabelsDatabases ?? (!hasData || DatabaseFile.AreLabelsIn(files, directory)),
         };
     }
 
@@ -178,6 +182,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
         await (_voter is null ? StartVoterAsync(isFounder: false, stopping, stopping) : Task.CompletedTask).ConfigureAwait(false);
         var vote = new VoteMember { Member = self.Number.Value };
         await commands.ProposeAsync((leader, options) => leader.VoteAsync(vote, options), stopping).ConfigureAwait(false);
+        _inventory.ListExisting();
     }
 
     // The old cluster may have been down while FoundingGuard listened. The caller is not authenticated, so this check ends at the first join or restart.
@@ -197,7 +202,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     // The recovery file is kept until the map is committed, so this is repeated after a crash.
     private async Task RecoverAsync(ShardMap recovery, CancellationToken stopping, CancellationToken cancellationToken)
     {
-        files.DeleteDirectory(RaftDirectory);
+        _inventory.DeleteRaft();
         await StartVoterAsync(isFounder: true, stopping, cancellationToken).ConfigureAwait(false);
         while (_voter!.LeadershipToken.IsCancellationRequested)
         {

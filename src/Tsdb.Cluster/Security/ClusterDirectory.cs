@@ -1,5 +1,5 @@
 using Tsdb.Model.Files;
-using Tsdb.Storage.Files;
+using Tsdb.Storage.StateFiles;
 using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Cluster.Security;
@@ -40,12 +40,15 @@ internal sealed class ClusterDirectory(IFileSystem files, string dataDirectory)
         return Text.UTF8.GetString(bytes, 0, file.Read(0, bytes));
     }
 
+    /// <summary>Returns false if a file does not match its check file.</summary>
+    public bool IsIntact(StateFile file) => new StateFileVerifier(files, dataDirectory).FindDamage(file.Equals).Count == 0;
+
     /// <summary>Replaces a file atomically and durably.</summary>
     public void Write(string name, string text)
     {
         files.CreatePrivateDirectory(dataDirectory);
         files.CreatePrivateDirectory(Path);
-        files.Replace(PathOf(name), Text.UTF8.GetBytes(text));
+        StateFileTable.Find(StateFile.ClusterPrefix + name)!.Replace(files, dataDirectory, Text.UTF8.GetBytes(text));
         files.SyncDirectory(dataDirectory);
     }
 }

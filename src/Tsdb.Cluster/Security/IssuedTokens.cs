@@ -1,10 +1,11 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using Tsdb.Storage.StateFiles;
 
 namespace Tsdb.Cluster.Security;
 
 /// <summary>The join tokens that this node has issued. Each admits one node and is valid for 1 h. Only hashes are stored. Safe for concurrent use.</summary>
-/// <remarks>The file has one line per token (docs/formats.md#cluster-directory). Malformed lines are ignored.</remarks>
+/// <remarks>The file has one line per token (docs/formats.md#cluster-directory). A corrupt file admits no node.</remarks>
 internal sealed class IssuedTokens(ClusterDirectory folder, TimeProvider time)
 {
     private const string FileName = "tokens";
@@ -42,7 +43,7 @@ internal sealed class IssuedTokens(ClusterDirectory folder, TimeProvider time)
                 return "The token is unknown: this node did not issue it, or it expired over 7 days ago.";
             }
 
-            if (found.State == Used)
+            if (found.State != Open)
             {
                 return "The token was already used; each admits one node.";
             }
@@ -61,7 +62,7 @@ internal sealed class IssuedTokens(ClusterDirectory folder, TimeProvider time)
 
     private Entry[] Read() =>
     [
-        .. from line in (folder.TryRead(FileName) ?? "").Split('\n')
+        .. from line in (folder.IsIntact(StateFileTable.JoinTokens) ? folder.TryRead(FileName) ?? "" : "").Split('\n')
            let parts = line.Split(' ')
            where parts.Length == 3
            where DateTimeOffset.TryParse(parts[1], CultureInfo.InvariantCulture, out _)

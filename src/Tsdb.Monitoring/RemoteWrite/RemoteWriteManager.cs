@@ -5,8 +5,8 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
 using Tsdb.Monitoring.Sources;
-using Tsdb.Storage.Files;
 using Tsdb.Storage.Postings;
+using Tsdb.Storage.Records;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Monitoring.RemoteWrite;
@@ -166,7 +166,7 @@ internal sealed class RemoteWriteManager : IAsyncDisposable
 
             try
             {
-                _context.Services.Files.Replace(_path, PositionFile.Encode(positions));
+                _context.Services.Files.ReplaceListed(_path, PositionFile.Encode(positions));
                 (_saved, _isSaveFailing) = (positions, false);
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)

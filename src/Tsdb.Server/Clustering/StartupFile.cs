@@ -1,10 +1,11 @@
 using System.Net;
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using Tsdb.AspNetCore.Configuration;
+using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
-using Tsdb.Server.Configuration;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Records;
+using Tsdb.Storage.StateFiles;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Clustering;
 
@@ -19,53 +20,39 @@ internal sealed record StartupFile(IPEndPoint Listen, string Zone, bool IsWitnes
     private const int Version = 1;
 
     /// <summary>Returns the path in a data directory.</summary>
-    public static string PathIn(string dataDirectory) => Path.Combine(dataDirectory, "cluster", "startup.json");
+    public static string PathIn(string dataDirectory) => StateFileTable.Startup.PathIn(dataDirectory);
 
     /// <summary>Reads the file; null if there is none.</summary>
-    /// <exception cref="SettingException">The file is corrupt or has a newer version.</exception>
+    /// <exception cref="CorruptionException">The file is corrupt.</exception>
+    /// <exception cref="SettingException">The file has a newer version.</exception>
     public static StartupFile? TryRead(IFileSystem files, string dataDirectory)
     {
         string path = PathIn(dataDirectory);
-        if (!files.FileExists(path))
-        {
-            return null;
-        }
-
-        try
-        {
-            using var document = JsonDocument.Parse(files.ReadWhole(path));
-            JsonElement root = document.RootElement;
-            int version = root.GetProperty("version").GetInt32();
-            return version > Version
+        return files.TryReadWhole(path) is not { } bytes ? null : ClusterFormats.DecodeStartup(bytes, path, root =>
+            root.GetProperty("version").GetInt32() is > Version and var version
                 ? throw new SettingException($"{path} has unsupported version {version}: use the newer release that wrote it.")
                 : new StartupFile(
                     IPEndPoint.Parse(root.GetProperty("listen").GetString() ?? ""),
                     root.GetProperty("zone").GetString() ?? "",
                     root.GetProperty("isWitness").GetBoolean(),
-                    root.GetProperty("minCopies").GetInt32() is > 0 and int minCopies ? minCopies : null);
-        }
-        catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
-        {
-            throw new SettingException($"{path} is corrupt. Delete it, and start the server once with {Settings.ClusterListen.Option}.");
-        }
+                    root.GetProperty("minCopies").GetInt32() is > 0 and int minCopies ? minCopies : null));
     }
 
     /// <summary>Writes the file atomically, unless it is up to date.</summary>
     public void Write(IFileSystem files, string dataDirectory)
     {
-        var root = new JsonObject
+        byte[] text = ChecksummedJson.Encode(json =>
         {
-            ["version"] = Version,
-            ["listen"] = Listen.ToString(),
-            ["zone"] = Zone,
-            ["isWitness"] = IsWitness,
-            ["minCopies"] = MinCopies ?? 0,
-        };
-        byte[] text = System.Text.Encoding.UTF8.GetBytes(root.ToJsonString() + "\n");
+            json.WriteNumber("version", Version);
+            json.WriteString("listen", Listen.ToString());
+            json.WriteString("zone", Zone);
+            json.WriteBoolean("isWitness", IsWitness);
+            json.WriteNumber("minCopies", MinCopies ?? 0);
+        });
         string path = PathIn(dataDirectory);
         if (!files.FileExists(path) || !files.ReadWhole(path).AsSpan().SequenceEqual(text))
         {
-            files.Replace(path, text);
+            files.ReplaceListed(path, text);
         }
     }
 }

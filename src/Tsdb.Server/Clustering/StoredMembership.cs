@@ -1,8 +1,12 @@
-using System.Text.Json;
 using Tsdb.AspNetCore.Configuration;
+using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Membership;
+using Tsdb.Cluster.Security;
+using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Server.Configuration;
+using Tsdb.Storage.Files;
+using Tsdb.Storage.StateFiles;
 
 namespace Tsdb.Server.Clustering;
 
@@ -12,15 +16,17 @@ internal static class StoredMembership
 {
     /// <summary>Returns true if the data directory or the flags indicate a cluster. Only then call <see cref="Apply"/>, which loads Tsdb.Cluster.</summary>
     public static bool IsRelevant(ServerOptions options, IFileSystem files) =>
-        options.Cluster.IsMember || files.FileExists(MemberPath(options)) || files.FileExists(RolePath(options));
+        options.Cluster.IsMember || files.DirectoryExists(new DataDirectory(options.DataDirectory).Cluster);
 
     /// <summary>Returns the cluster settings to start with.</summary>
     /// <exception cref="SettingException">The flags contradict the data directory, or omit a setting that it does not store.</exception>
+    /// <exception cref="TsdbException">A file of the node is missing, corrupt or of a newer version.</exception>
     public static ClusterOptions Apply(ServerOptions options, IFileSystem files)
     {
         ClusterOptions flags = options.Cluster;
         try
         {
+            new StateFileVerifier(files, options.DataDirectory).Require(file => file is { IsInCluster: true, OnLoss: LossPolicy.Refuse });
             bool isMember = flags.IsMember || files.FileExists(MemberPath(options));
             if (isMember && FormerMember.Is(files, options.DataDirectory))
             {
@@ -40,8 +46,6 @@ internal static class StoredMembership
 
     private static string MemberPath(ServerOptions options) => Path.Combine(options.DataDirectory, "cluster", "member");
 
-    private static string RolePath(ServerOptions options) => Path.Combine(options.DataDirectory, "cluster", "role.json");
-
     private static ClusterOptions StartMember(ServerOptions options, IFileSystem files)
     {
         ClusterOptions merged = files.FileExists(MemberPath(options)) ? Merge(options, files) : options.Cluster;
@@ -53,10 +57,10 @@ internal static class StoredMembership
         : throw new SettingException(
             $"{options.DataDirectory} belongs to a member of a cluster, which cannot be a standby: start it without {Settings.Follow.Option}.");
 
-    private static ClusterOptions ResumePair(ServerOptions options, IFileSystem files) => ReadRole(files, RolePath(options)) switch
+    private static ClusterOptions ResumePair(ServerOptions options, IFileSystem files) => ReadRole(options, files) switch
     {
-        { IsStandby: true } role => Complete(options, files, "standby") with { Follow = role.Primary },
-        { HasStandby: true } => Merge(options, files), // release 0.2.0 stored no address, and started as a single server
+        { Follows: { } primary } => Complete(options, files, "standby") with { Follow = new Uri(primary) },
+        { Followers.Count: > 0 } => Merge(options, files), // release 0.2.0 stored no address, and started as a single server
         _ => options.Cluster,
     };
 
@@ -79,24 +83,5 @@ internal static class StoredMembership
         };
     }
 
-    private static (bool IsStandby, Uri? Primary, bool HasStandby) ReadRole(IFileSystem files, string rolePath)
-    {
-        if (!files.FileExists(rolePath))
-        {
-            return default;
-        }
-
-        try
-        {
-            using var document = JsonDocument.Parse(files.ReadWhole(rolePath));
-            JsonElement role = document.RootElement;
-            return role.TryGetProperty("follows", out JsonElement follows) && Uri.TryCreate(follows.GetString(), UriKind.Absolute, out Uri? primary)
-                ? (IsStandby: true, Primary: primary, HasStandby: false)
-                : (IsStandby: false, Primary: null, HasStandby: role.TryGetProperty("followers", out JsonElement standbys) && standbys.GetArrayLength() > 0);
-        }
-        catch (Exception error) when (error is JsonException or InvalidOperationException)
-        {
-            return (IsStandby: true, Primary: null, HasStandby: false); // it may be a standby, whose startup reports the corruption
-        }
-    }
+    private static NodeRole? ReadRole(ServerOptions options, IFileSystem files) => NodeRole.TryRead(new ClusterDirectory(files, options.DataDirectory));
 }

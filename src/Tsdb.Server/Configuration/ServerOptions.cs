@@ -1,5 +1,7 @@
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.Model.Errors;
+using Tsdb.Storage.Files;
+using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Configuration;
@@ -57,7 +59,7 @@ internal sealed record ServerOptions : EndpointOptions
         IReadOnlyList<ListenAddress> listen = reader.GetAll(Settings.Listen);
         bool allowsNonLoopback = reader.Get(Settings.AllowAnonymous) || reader.Get(AccessSettings.Anonymous) is not null
             || reader.Get(ProviderSettings.Authority) is not null
-            || HasTokens(Path.Combine(reader.Get(Settings.DataDirectory), TokenFile.Name));
+            || HasTokens(reader.Get(Settings.DataDirectory));
         if (!allowsNonLoopback && listen.FirstOrDefault(address => !address.IsLoopback) is { } open)
         {
             throw new SettingException(
@@ -120,13 +122,15 @@ internal sealed record ServerOptions : EndpointOptions
         NewSeriesHeapLimit = reader.Get(MemorySettings.NewSeriesHeapLimit),
     };
 
-    private static bool HasTokens(string path)
+    private static bool HasTokens(string directory)
     {
         try
         {
+            new StateFileVerifier(PhysicalFileSystem.Instance, directory).Require(file => file == StateFileTable.Tokens);
+            string path = StateFileTable.Tokens.PathIn(directory);
             return File.Exists(path) && TokenFile.Decode(File.ReadAllBytes(path), path).Tokens.Count > 0;
         }
-        catch (Exception error) when (error is CorruptionException or IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is TsdbException or IOException or UnauthorizedAccessException)
         {
             return true; // startup fails later with a specific error about the file
         }

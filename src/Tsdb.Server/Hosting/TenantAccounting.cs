@@ -5,7 +5,7 @@ using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Tenants;
-using Tsdb.Storage.Files;
+using Tsdb.Storage.Records;
 using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Threads;
 
@@ -119,7 +119,7 @@ internal sealed partial class TenantAccounting(
         {
             if (tenants.EncodeUsage() is var usage && !usage.AsSpan().SequenceEqual(_saved))
             {
-                files.Replace(_path, usage);
+                files.ReplaceListed(_path, usage);
                 _saved = usage;
             }
         }

@@ -7,7 +7,7 @@ using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Tenants;
-using Tsdb.Storage.Files;
+using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Threads;
 
@@ -139,7 +139,7 @@ internal sealed partial class RuleStore(
     {
         try
         {
-            files.Replace(FilePath, RulesFile.Encode(_groups!.Values.SelectMany(groups => groups)));
+            StateFileTable.Find(RulesFile.Name)!.Replace(files, options.DataDirectory, RulesFile.Encode(_groups!.Values.SelectMany(groups => groups)));
             _isUnsaved = false;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

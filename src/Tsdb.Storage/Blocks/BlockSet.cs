@@ -30,12 +30,20 @@ internal sealed class BlockSet(params IEnumerable<ExcludedBlock> excluded) : IDi
     /// <summary>Live blocks that cannot be opened. Reads skip them with a warning.</summary>
     public IReadOnlyList<ExcludedBlock> Excluded => _excluded;
 
+    /// <summary>The warning for every read while samples of unknown times are lost; null otherwise.</summary>
+    public string? LossWarning { get; set; }
+
     /// <summary>Adds a warning for each excluded block that may have samples in a range.</summary>
     /// <param name="range">The range.</param>
     /// <param name="notes">Receives the warnings; null if the caller cannot report them.</param>
     /// <exception cref="CorruptionException">An excluded block overlaps the range and <paramref name="notes"/> is null.</exception>
     public void WarnOfExcluded(TimeRange range, ReadingNotes? notes)
     {
+        if (LossWarning is { } warning)
+        {
+            notes?.Warn(warning);
+        }
+
         foreach (ExcludedBlock block in _excluded)
         {
             if (block.Range.Overlaps(range))

@@ -1,4 +1,5 @@
 using Tsdb.Model.Errors;
+using Tsdb.Model.Files;
 using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Databases;
@@ -15,6 +16,10 @@ internal static class DatabaseFile
 
     private const ulong Magic = 0x45534142_42445354; // "TSDBBASE"
     private const uint Version = 1;
+
+    /// <summary>Returns true if the samples of a data directory carry the db label. The inventory remembers that if the file is lost.</summary>
+    public static bool AreLabelsIn(IFileSystem files, string directory) =>
+        files.FileExists(Path.Combine(directory, Name)) || InventoryFiles.TryRead(files, directory)?.Files.Contains(Name) == true;
 
     public static byte[] Encode(IEnumerable<string> names)
     {

@@ -66,7 +66,7 @@ internal sealed class DatabaseList : IDisposable
     /// <exception cref="Model.Errors.DataFolderException">The file has a newer format version.</exception>
     public static DatabaseList Open(IFileSystem files, string directory, bool createLabeled, ILogger log)
     {
-        bool isMarked = files.FileExists(Path.Combine(directory, DatabaseFile.Name));
+        bool isMarked = DatabaseFile.AreLabelsIn(files, directory);
         var names = new DatabaseList(files, directory, areLabels: isMarked || createLabeled, log);
         if (createLabeled && !isMarked)
         {

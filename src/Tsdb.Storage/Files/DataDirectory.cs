@@ -6,9 +6,6 @@ namespace Tsdb.Storage.Files;
 /// <param name="Path">The data directory.</param>
 internal sealed record DataDirectory(string Path)
 {
-    /// <summary>The name under which each WAL directory has the check file of its last segment.</summary>
-    public const string WalEndName = "end";
-
     /// <summary>The file that a process locks while it has the directory open.</summary>
     public string LockFile => System.IO.Path.Combine(Path, "LOCK");
 
@@ -27,6 +24,12 @@ internal sealed record DataDirectory(string Path)
     /// <summary>The directory of the files that make a server a cluster node.</summary>
     public string Cluster => System.IO.Path.Combine(Path, "cluster");
 
+    /// <summary>The snapshot that a full resync is receiving.</summary>
+    public string Incoming => System.IO.Path.Combine(Cluster, "incoming");
+
+    /// <summary>The files of that snapshot that have yet to be moved into place.</summary>
+    public string Installing => System.IO.Path.Combine(Cluster, "installing");
+
     /// <summary>The data that a full resync has replaced, if it is kept. It is a data directory.</summary>
     public string Former => System.IO.Path.Combine(Cluster, "former");
 
@@ -41,6 +44,9 @@ internal sealed record DataDirectory(string Path)
 
     /// <summary>The parent directory of the shards' WALs.</summary>
     public string Wal => System.IO.Path.Combine(Path, "wal");
+
+    /// <summary>Returns the name under which a shard's WAL has its check file. It is outside the WAL directory, whose loss it must reveal.</summary>
+    public string WalEndOf(int shard) => System.IO.Path.Combine(Path, string.Create(CultureInfo.InvariantCulture, $"WAL-{shard:D4}"));
 
     /// <summary>Returns the WAL directory of a shard.</summary>
     public string WalOf(int shard) => System.IO.Path.Combine(Wal, shard.ToString("D4", CultureInfo.InvariantCulture));

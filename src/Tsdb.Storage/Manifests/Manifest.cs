@@ -44,6 +44,7 @@ internal sealed class Manifest : IDisposable
                 log.FilePath, lengthBytes, $"its last {bytes.Length - lengthBytes} bytes are an incomplete edit, possibly from an interrupted write");
         }
 
+        CheckFile.TryRead(files, log.FilePath)?.RequireInLog(bytes, log.FilePath);
         log.OpenForAppend(lengthBytes, ManifestFile.Encode(state.ToEdit()).Length);
         return new Manifest(log, state);
     }

@@ -22,7 +22,13 @@ internal static class ChecksummedJson
             json.WriteEndObject();
         }
 
-        ReadOnlySpan<byte> members = stream.ToArray().AsSpan()[..^"\n}".Length];
+        return WithChecksum(stream.ToArray());
+    }
+
+    /// <summary>Adds the checksum to an object that is indented with line feeds.</summary>
+    public static byte[] WithChecksum(ReadOnlySpan<byte> json)
+    {
+        ReadOnlySpan<byte> members = json[..^"\n}".Length];
         return [.. members, .. Ending(members)];
     }
 

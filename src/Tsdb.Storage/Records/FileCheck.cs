@@ -11,22 +11,18 @@ internal readonly record struct FileCheck(long Id, long LengthBytes)
     /// <summary>The check of a file that is replaced as a whole.</summary>
     public static FileCheck OfContent(ReadOnlySpan<byte> bytes) => new(Crc32C.Compute(bytes), bytes.Length);
 
-    /// <summary>The check of a record log, which the checksum of its first record identifies; 0 if it has none.</summary>
-    public static FileCheck OfLog(ReadOnlySpan<byte> bytes) => new(
-        RecordFormat.TryGetPayload(bytes, RecordFormat.HeaderBytes, out ReadOnlySpan<byte> first) ? Crc32C.Compute(first) : 0, RecordFormat.ValidLength(bytes));
+    /// <summary>The id of a record log: the checksum of its first record, or 0 if it has none.</summary>
+    public static long IdOfLog(ReadOnlySpan<byte> bytes) =>
+        RecordFormat.TryGetPayload(bytes, RecordFormat.HeaderBytes, out ReadOnlySpan<byte> first) ? Crc32C.Compute(first) : 0;
 
     /// <summary>Checks that a record log has all its durable records. Another first record means that an earlier release rewrote the log.</summary>
     /// <exception cref="CorruptionException">Records are missing.</exception>
     public void RequireInLog(ReadOnlySpan<byte> bytes, string path)
     {
-        FileCheck found = OfLog(bytes);
-        if (found.LengthBytes < LengthBytes && (found.Id == Id || found.Id == 0))
+        int endBytes = RecordFormat.ValidLength(bytes);
+        if (endBytes < LengthBytes && IdOfLog(bytes) is var id && (id == Id || id == 0))
         {
-            throw Shortfall(path, found.LengthBytes);
+            throw new CorruptionException(path, endBytes, $"the file is truncated or its end is invalid: {LengthBytes} bytes were written");
         }
     }
-
-    /// <summary>Describes a log whose valid records end too early.</summary>
-    public CorruptionException Shortfall(string path, long endBytes) =>
-        new(path, endBytes, $"the file is truncated or its end is invalid: {LengthBytes} bytes were written");
 }

@@ -32,6 +32,12 @@ internal sealed record Inventory
                 Acknowledged = [.. ReadNames(root, "acknowledged")],
             });
 
+    /// <summary>Returns the name of a file in the inventory of a directory.</summary>
+    public static string NameOf(string directory, string path) => Path.GetRelativePath(directory, path).Replace(Path.DirectorySeparatorChar, '/');
+
+    /// <summary>Returns a copy that also has a loss.</summary>
+    public Inventory WithLoss(string name, string detail) => this with { Losses = Losses.SetItem(name, detail) };
+
     /// <summary>Returns a copy that also lists these files.</summary>
     public Inventory With(params IEnumerable<string> names) => this with { Files = Files.Union(names) };
 

@@ -39,9 +39,8 @@ internal static class InventoryFiles
             }
         }
 
-        Inventory presumed = new Inventory().With(TokensName);
         return isLost || HadInventory(files, new DataDirectory(directory))
-            ? presumed with { Losses = presumed.Losses.Add(Name, "both copies were missing or corrupt, so other files may be missing unnoticed") }
+            ? new Inventory().With(TokensName).WithLoss(Name, "both copies were missing or corrupt, so other files may be missing unnoticed")
             : null;
     }
 
@@ -79,6 +78,7 @@ internal static class InventoryFiles
         // Both are prepared first: if a crash leaves only one, the other's temporary file shows that it is not lost.
         string[] paths = PathsIn(directory);
         Array.ForEach(paths, path => files.WriteSynced(path + ".tmp", content));
+        files.SyncDirectory(directory);
         Array.ForEach(paths, path => files.Rename(path + ".tmp", path));
         files.SyncDirectory(directory);
     }
@@ -102,8 +102,9 @@ internal static class InventoryFiles
 
     private static string[] PathsIn(string directory) => [Path.Combine(directory, Name), Path.Combine(directory, CopyName)];
 
-    // A WAL gets a check file only once the inventory is durable.
+    // A WAL gets a check file only once the inventory is durable. A WAL without a MANIFEST has lost the files around it, unless they are still arriving.
     private static bool HadInventory(IFileSystem files, DataDirectory directory) =>
-        files.DirectoryExists(directory.Wal)
-        && files.List(directory.Wal).Any(name => files.FileExists(Path.Combine(directory.Wal, name, DataDirectory.WalEndName + CheckFile.Extension)));
+        files.FileExists(directory.WalEndOf(0) + CheckFile.Extension)
+        || (files.DirectoryExists(directory.WalOf(0)) && !files.FileExists(Path.Combine(directory.Path, "MANIFEST"))
+            && !files.FileExists(directory.RestoreMarker) && !files.DirectoryExists(directory.Incoming) && !files.DirectoryExists(directory.Installing));
 }

@@ -22,7 +22,9 @@ internal sealed class RecordLog(IFileSystem files, string directory, string name
 
     private readonly string _temporary = Path.Combine(directory, name + ".tmp");
     private readonly ReservedFile _reserved = new(files, Path.Combine(directory, name + ".reserve"), reservedBytes);
+    private readonly CheckFile _check = new(files, Path.Combine(directory, name));
     private IWritableFile? _file; // null before the first write and after a failure
+    private long _checkId;
     private long _rewriteAtBytes;
     private long _readBytes; // the length when read, excluding trailing zeros
 
@@ -48,6 +50,7 @@ internal sealed class RecordLog(IFileSystem files, string directory, string name
 
         byte[] bytes = files.ReadWhole(FilePath);
         _readBytes = bytes.AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
+        _checkId = FileCheck.IdOfLog(bytes);
         return bytes;
     }
 
@@ -67,6 +70,11 @@ internal sealed class RecordLog(IFileSystem files, string directory, string name
         }
 
         _reserved.Ensure(lengthBytes);
+        if (CheckFile.TryRead(files, FilePath)?.Id != _checkId)
+        {
+            _file.Sync(); // a killed process may have left its last record in the page cache
+            _check.Write(new FileCheck(_checkId, lengthBytes));
+        }
     }
 
     /// <summary>
@@ -91,7 +99,9 @@ internal sealed class RecordLog(IFileSystem files, string directory, string name
             throw;
         }
 
+        _checkId = LengthBytes > RecordFormat.HeaderBytes ? _checkId : FileCheck.IdOfLog([.. new byte[RecordFormat.HeaderBytes], .. records]);
         LengthBytes += records.Length;
+        _check.Write(new FileCheck(_checkId, LengthBytes));
         _reserved.Ensure(LengthBytes);
         return true;
     }
@@ -122,11 +132,15 @@ internal sealed class RecordLog(IFileSystem files, string directory, string name
             file.Sync();
         }
 
+        CheckFile.Delete(files, FilePath);
         files.Rename(_temporary, FilePath);
         files.SyncDirectory(directory);
         _file = files.OpenForWriting(FilePath);
         SetLength(content.Length, content.Length);
         _reserved.Ensure(content.Length);
+        _checkId = FileCheck.IdOfLog(content);
+        _check.Write(new FileCheck(_checkId, LengthBytes));
+        InventoryFiles.Add(files, FilePath);
     }
 
     /// <summary>Reserves space for a file that does not exist yet or is about to be rewritten.</summary>
@@ -136,6 +150,7 @@ internal sealed class RecordLog(IFileSystem files, string directory, string name
     /// <summary>Closes the file. All writes are already durable.</summary>
     public void Dispose()
     {
+        _check.Dispose();
         _file?.Dispose();
         _file = null;
     }

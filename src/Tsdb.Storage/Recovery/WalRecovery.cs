@@ -7,6 +7,8 @@ using Tsdb.Storage.Flushing;
 using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Manifests;
+using Tsdb.Storage.Records;
+using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Tombstones;
 using Tsdb.Storage.Wal.Format;
@@ -42,6 +44,9 @@ internal sealed class WalRecovery(
     private readonly MemtableFlusher _flusher = new(published.Files);
     private SequenceNumber _lastWrite; // the last in any WAL, checkpoint or block
 
+    /// <summary>Receives the corruption that replay finds.</summary>
+    public required LossTracker Losses { private get; init; }
+
     /// <summary>Samples read from checkpoints and WALs.</summary>
     public long SampleCount { get; private set; }
 
@@ -54,6 +59,12 @@ internal sealed class WalRecovery(
     {
         RecoveredShard[] recovered = Replay(out WalReplayResult[] logs, cancellationToken);
         Replayed = logs;
+        Losses.Add(logs.SelectMany(replayed => replayed.Quarantined));
+        foreach (int shard in Enumerable.Range(0, logs.Length).Where(shard => logs[shard].Quarantined.Count > 0 || logs.Length != shardCount))
+        {
+            CheckFile.Delete(_files, directory.WalEndOf(shard)); // its position may be written again
+        }
+
         if (recovered.Length != shardCount)
         {
             return Reshard(recovered, logs);
@@ -123,6 +134,7 @@ internal sealed class WalRecovery(
         walMetrics,
         knownSlots: replayer.CheckpointSlots,
         onReplayed: view.Advance,
+        durableEnd: CheckFile.TryRead(_files, directory.WalEndOf(shard)),
         cancellationToken: cancellationToken);
 
     private void Spill(int shard, FrozenMemtable full, SeriesTable series)
@@ -188,7 +200,14 @@ internal sealed class WalRecovery(
 
     private Shard StartShard(int index, RecoveredShard recovered, WalReplayResult replayed)
     {
-        WalWriter wal = WalWriter.Open(_files, directory.WalOf(index), index, replayed, walOptions, services.Time, log, walMetrics);
+        // The check file also proves that the directory has had an inventory.
+        CheckFile? check = Losses.HasInventory ? new CheckFile(_files, directory.WalEndOf(index)) : null;
+        if (check is not null && CheckFile.TryRead(_files, directory.WalEndOf(index)) is null)
+        {
+            CheckFile.Write(_files, directory.WalEndOf(index), default);
+        }
+
+        WalWriter wal = WalWriter.Open(_files, directory.WalOf(index), index, replayed, walOptions, services.Time, log, walMetrics, check);
         if (!_files.FileExists(directory.DirectoryIdFile)) // other nodes may still need flushed segments: the next flush releases them
         {
             wal.Release(FirstSegmentOf(index)); // segments left by a crash between the MANIFEST commit and their deletion

@@ -18,7 +18,6 @@ internal sealed class SchemaStore : IDisposable
     private readonly UnsavedChanges<SchemaEdit> _unsaved;
     private readonly Action<SchemaState> _onChanged;
     private readonly ILogger _log;
-    private readonly Func<bool>? _hasCorruptCopy; // null if there was none at the start
     private volatile SchemaState _state = SchemaState.Empty;
     private SchemaState _saved;
     private bool _needsEndMark;
@@ -41,25 +40,15 @@ internal sealed class SchemaStore : IDisposable
             Open(bytes, files, directory);
         }
 
-        _hasCorruptCopy = HasCorruptCopy() ? HasCorruptCopy : null;
         onChanged(_saved = _state);
-
-        bool HasCorruptCopy() => files.DirectoryExists(directory.Quarantine)
-            && files.List(directory.Quarantine).Any(name => name.StartsWith($"{SchemaFile.Name}-", StringComparison.Ordinal));
     }
 
     public SchemaState State => _state;
 
     public FieldRegistrar Registrar { get; }
 
-    /// <summary>Describes the corruption that made the store lose entries when it was opened; null if there was none.</summary>
-    public string? Loss { get; private set; }
-
-    /// <summary>The warning for queries while a corrupt file is in the quarantine directory; null otherwise.</summary>
-    public string? LossWarning => _hasCorruptCopy?.Invoke() == true
-        ? "the schema catalog was corrupt, so fields, types and retention policies may be missing; "
-            + $"to end this warning, delete quarantine/{SchemaFile.Name}-* in the data directory"
-        : null;
+    /// <summary>The warning for queries while entries may be missing; null otherwise.</summary>
+    public string? LossWarning { get; init; }
 
     /// <summary>Changes the state atomically, and returns the result.</summary>
     public SchemaState Update(Func<SchemaState, SchemaState> change)
@@ -121,10 +110,10 @@ internal sealed class SchemaStore : IDisposable
             return;
         }
 
-        if (SchemaFile.FindCorruption(bytes, _file.FilePath) is { } corruption)
+        CorruptionException? corruption = SchemaFile.FindCorruption(bytes, _file.FilePath);
+        if (corruption is not null)
         {
-            Loss = corruption.Message;
-            StorageLog.SchemaCorrupt(_log, Loss, unreadBytes, directory.Quarantine);
+            StorageLog.SchemaCorrupt(_log, corruption.Message, unreadBytes, directory.Quarantine);
         }
         else
         {
@@ -133,7 +122,7 @@ internal sealed class SchemaStore : IDisposable
 
         TryWrite(() =>
         {
-            if (Loss is not null)
+            if (corruption is not null)
             {
                 QuarantinedCopy.Save(files, directory, SchemaFile.Name, bytes);
             }

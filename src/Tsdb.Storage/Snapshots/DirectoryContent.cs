@@ -3,6 +3,7 @@ using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Head.Checkpoints;
 using Tsdb.Storage.Manifests;
+using Tsdb.Storage.Records;
 using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.Wal.Format;
 
@@ -34,7 +35,11 @@ internal static class DirectoryContent
                 .Concat(Checkpoints(files, log, firstSegment, long.MaxValue).Select(tail => CheckpointName.PathOf(log, tail)))
             select path;
         IEnumerable<string> records = StateFileTable.All.Where(file => file.IsCopied).Select(file => file.PathIn(dataDirectory.Path)).Where(files.FileExists);
-        return blocks.Concat(logs).Concat(records).Select(path => Path.GetRelativePath(dataDirectory.Path, path));
+        IEnumerable<string> checks =
+            from path in records.Concat(Enumerable.Range(0, state.ShardCount).Select(dataDirectory.WalEndOf))
+            where CheckFile.TryRead(files, path) is not null
+            select path + CheckFile.Extension;
+        return blocks.Concat(logs).Concat(checks).Concat(records).Select(path => Path.GetRelativePath(dataDirectory.Path, path));
     }
 
     /// <summary>The segments that one shard's WAL needs, ascending.</summary>

@@ -9,6 +9,7 @@ using Tsdb.Storage.Files;
 using Tsdb.Storage.Head.Checkpoints;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Manifests;
+using Tsdb.Storage.Records;
 using Tsdb.Storage.Schema;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Tiering.Store;
@@ -176,6 +177,10 @@ internal sealed class SnapshotWriter(
             var header = new WalSegmentHeader((uint)log.Shard, segments[^1] + 1, sequence.Last.Value, log.FirstSegmentKept, last.LengthBytes);
             using var end = WalSegment.Create(_files, directory, header, preallocateBytes: 0);
             end.Sync();
+            if (InventoryFiles.TryRead(_files, snapshot.Path) is not null) // the check file would imply one
+            {
+                CheckFile.Write(_files, snapshot.WalEndOf(log.Shard), new FileCheck(segments[^1], last.LengthBytes));
+            }
         }
 
         _files.SyncDirectory(directory);

@@ -36,6 +36,8 @@ internal sealed record StateFile(string Name, LossPolicy OnLoss, Action<byte[], 
     /// <summary>What a loss means, and what the operator can do about it.</summary>
     public string Advice { get; init; } = "";
 
+    public bool IsPattern => Name.Contains('*', StringComparison.Ordinal);
+
     public bool IsInCluster => Name.StartsWith(ClusterPrefix, StringComparison.Ordinal);
 
     /// <summary>The name in its inventory.</summary>
@@ -52,6 +54,23 @@ internal sealed record StateFile(string Name, LossPolicy OnLoss, Action<byte[], 
         FileCheck? check = CheckFile.TryRead(files, path);
         byte[]? bytes = files.DirectoryExists(path) ? [.. ReadTree(files, path)] : files.TryReadWhole(path);
         return (bytes, check == CheckFile.TryRead(files, path) ? check : null);
+    }
+
+    /// <summary>Atomically replaces the file, and keeps its check and the inventory right.</summary>
+    public void Replace(IFileSystem files, string dataDirectory, ReadOnlySpan<byte> content)
+    {
+        string path = PathIn(dataDirectory);
+        CheckFile.Delete(files, path);
+        files.Replace(path, content);
+        if (NeedsContentCheck)
+        {
+            CheckFile.Write(files, path, FileCheck.OfContent(content));
+        }
+
+        if (OnLoss != LossPolicy.Ignore)
+        {
+            InventoryFiles.Add(files, path);
+        }
     }
 
     // The content of a directory is the name and checksum of each file in it.

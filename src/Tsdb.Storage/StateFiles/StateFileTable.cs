@@ -1,5 +1,6 @@
 using System.IO.Enumeration;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Files;
 using Tsdb.Storage.Databases;
 using Tsdb.Storage.Exemplars;
 using Tsdb.Storage.Manifests;
@@ -141,6 +142,13 @@ internal static class StateFileTable
     /// <summary>Returns the row of a path in a data directory; null if it has none.</summary>
     public static StateFile? Find(string relativePath) =>
         All.FirstOrDefault(file => FileSystemName.MatchesSimpleExpression(file.Name, relativePath.Replace('\\', '/'), ignoreCase: false));
+
+    /// <summary>Returns the names that the inventory of the data directory, or that of <c>cluster/</c>, should list.</summary>
+    public static IEnumerable<string> Existing(IFileSystem files, string dataDirectory, bool inCluster) =>
+        from file in All
+        where file is { IsPattern: false, OnLoss: not LossPolicy.Ignore, ListedName: not (InventoryFiles.Name or InventoryFiles.CopyName) }
+        where file.IsInCluster == inCluster && file.ExistsIn(files, dataDirectory)
+        select file.ListedName;
 
     /// <summary>Returns the part of an inventory that applies to a snapshot or backup. The names without a row are WAL segments.</summary>
     public static Inventory ForCopy(Inventory inventory) => inventory.Only(name => Find(name)?.IsCopied ?? true);

@@ -25,8 +25,11 @@ internal sealed class StateFileVerifier(IFileSystem files, string directory)
 
     /// <summary>Returns all current damage, and the earlier losses that no operator has acknowledged.</summary>
     /// <exception cref="DataFolderException">A file has a newer format version.</exception>
-    public List<CorruptionException> Verify() =>
-        [.. FindDamage(_ => true).Select(found => WithAdvice(found.Key, found.Value)).Concat(FindLosses()).DistinctBy(found => found.Path)];
+    public List<CorruptionException> Verify() => WithLosses(FindDamage(_ => true));
+
+    /// <summary>Returns the given damage with its advice, and the earlier losses of other files.</summary>
+    public List<CorruptionException> WithLosses(Dictionary<StateFile, CorruptionException> damage) =>
+        [.. damage.Select(found => WithAdvice(found.Key, found.Value)).Concat(FindLosses()).DistinctBy(found => found.Path)];
 
     /// <summary>Returns the earlier losses that no operator has acknowledged.</summary>
     public IEnumerable<CorruptionException> FindLosses() =>
@@ -40,7 +43,7 @@ internal sealed class StateFileVerifier(IFileSystem files, string directory)
     {
         bool isNode = files.DirectoryExists(new DataDirectory(directory).Cluster) && !files.FileExists(StateFileTable.Left.PathIn(directory));
         var damage = new Dictionary<StateFile, CorruptionException>();
-        foreach (StateFile file in StateFileTable.All.Where(file => !file.Name.Contains('*') && (isNode || !file.IsInCluster) && isWanted(file)))
+        foreach (StateFile file in StateFileTable.All.Where(file => !file.IsPattern && (isNode || !file.IsInCluster) && isWanted(file)))
         {
             // A server may be changing the file. Real damage persists on a second read.
             if (Find(file, OnRead) is not null && Find(file, onRead: null) is { } found)

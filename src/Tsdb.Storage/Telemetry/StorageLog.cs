@@ -109,6 +109,9 @@ internal static partial class StorageLog
         25, LogLevel.Warning, "{Path} has {DamagedBytes} corrupt bytes; the affected databases are not listed until they are written to again.")]
     public static partial void DatabasesCorrupt(ILogger log, string path, long damagedBytes);
 
+    [LoggerMessage(85, LogLevel.Error, "{Damage}")]
+    public static partial void StateFileLost(ILogger log, string damage);
+
     [LoggerMessage(80, LogLevel.Error,
         "{Damage}. The schema entries in {DamagedBytes} bytes are lost, but no sample is; the file is copied to {Quarantine}. The affected fields are listed "
         + "again when they are written. Check the retention policies and continuous queries, and create the missing ones again.")]

@@ -71,6 +71,10 @@ internal sealed class StorageMetrics : IDisposable
             description: "Unix time from which the samples that a shortened retention hides are deleted; 0 if there are none.");
     }
 
+    /// <summary>Registers the number of files whose loss no operator has acknowledged.</summary>
+    public void ObserveLostFiles(Func<int> count) =>
+        _meter.CreateObservableGauge("storage_lost_files", count, description: "State files and WAL segments whose loss tsdb repair has not acknowledged.");
+
     public void Flushed(long samples, long writtenBytes, TimeSpan elapsed)
     {
         _flushes.Add(1);

@@ -11,6 +11,9 @@ namespace Tsdb.Storage.Tombstones;
 /// </remarks>
 internal sealed class TombstoneFiles : IDisposable
 {
+    /// <summary>What to do if deletions are lost.</summary>
+    public const string Remedy = "Restore either file from a backup, or run tsdb repair to start without the lost deletions";
+
     private readonly TombstoneCopy _first;
     private readonly TombstoneCopy _second;
 
@@ -82,8 +85,7 @@ internal sealed class TombstoneFiles : IDisposable
             throw new CorruptionException(
                 corruption.Path,
                 corruption.OffsetBytes,
-                $"{corruption.Detail}, and {TombstoneFile.CopyName} lacks the lost records, so deleted samples could reappear. Restore either file "
-                + "from a backup, or move both away to start without the deletions that still apply to blocks or the WAL");
+                $"{corruption.Detail}, and {TombstoneFile.CopyName} lacks the lost records, so deleted samples could reappear. {Remedy}");
         }
     }
 }

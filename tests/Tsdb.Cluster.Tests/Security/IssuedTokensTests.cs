@@ -11,6 +11,20 @@ public sealed class IssuedTokensTests
     private readonly ClusterDirectory _directory = new(new InMemoryFileSystem(), "data");
 
     [Test]
+    public void Redeem_BitFlippedInTheExpiry_IsRejected()
+    {
+        var disk = new InMemoryFileSystem();
+        var tokens = new IssuedTokens(new ClusterDirectory(disk, "data"), _time);
+        byte[] secret = tokens.Issue();
+        byte[] bytes = disk.ReadAllBytes("data/cluster/tokens");
+        bytes[bytes.AsSpan().IndexOf(" 2026"u8) + 4] ^= 1;
+        disk.WriteAllBytes("data/cluster/tokens", bytes);
+        _time.Advance(TimeSpan.FromDays(1));
+
+        Assert.That(tokens.Redeem(secret), Is.Not.Null);
+    }
+
+    [Test]
     public void Redeem_TwiceAndAcrossRestarts_WorksOnce()
     {
         byte[] secret = new IssuedTokens(_directory, _time).Issue();

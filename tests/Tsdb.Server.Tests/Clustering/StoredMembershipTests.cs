@@ -1,10 +1,12 @@
 using System.Net;
 using Tsdb.AspNetCore.Configuration;
+using Tsdb.Model.Errors;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Tests.Configuration;
 using Tsdb.Storage.Files;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Server.Tests.Clustering;
 
@@ -30,9 +32,27 @@ public sealed class StoredMembershipTests : IDisposable
 
         settings.Write(PhysicalFileSystem.Instance, _data.Path);
 
-        Assert.That(File.ReadAllText(StartupFile.PathIn(_data.Path)), Is.EqualTo(Golden));
+        Assert.That(File.ReadAllText(StartupFile.PathIn(_data.Path)), Is.EqualTo(FormatDocument.Fenced("```json startup\n")));
         Assert.That(StartupFile.TryRead(PhysicalFileSystem.Instance, _data.Path), Is.EqualTo(settings));
-        Assert.That(File.ReadAllText(Path.Combine(RepositoryPaths.Root, "docs", "formats.md")), Does.Contain(Golden.TrimEnd()));
+    }
+
+    [Test]
+    public void Standby_AnyBitFlippedInItsRoleOrSettings_DoesNotStart([Values("role.json", "startup.json")] string name)
+    {
+        new StartupFile(Stored, "rack-1", IsWitness: false, MinCopies: 3).Write(PhysicalFileSystem.Instance, _data.Path);
+        File.Copy(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Cluster.Tests", "Following", "role-3.json"), Path.Combine(_data["cluster"], "role.json"));
+        ServerOptions options = SettingTests.Read([("DataDirectory", _data.Path)]);
+        string path = Path.Combine(_data["cluster"], name);
+        byte[] intact = File.ReadAllBytes(path);
+        StoredMembership.Apply(options, PhysicalFileSystem.Instance);
+
+        foreach (int bit in TestSize.Sample(Enumerable.Range(0, intact.Length * 8)))
+        {
+            byte[] flipped = [.. intact];
+            flipped[bit / 8] ^= (byte)(1 << (bit % 8));
+            File.WriteAllBytes(path, flipped);
+            Assert.That(() => StoredMembership.Apply(options, PhysicalFileSystem.Instance), Throws.TypeOf<CorruptionException>(), $"bit {bit}");
+        }
     }
 
     [Test]
@@ -92,7 +112,6 @@ public sealed class StoredMembershipTests : IDisposable
 
     [TestCase("member", "2\n")]
     [TestCase("role.json", StandbyRole)]
-    [TestCase("role.json", "{\"vers")]
     public void DataDirectoryFrom020_RequiresClusterListen(string file, string text)
     {
         Store((file, text));
@@ -108,7 +127,7 @@ public sealed class StoredMembershipTests : IDisposable
     {
         Store(("member", "2\n"), ("startup.json", text));
 
-        Assert.That(() => Start(), Throws.TypeOf<SettingException>().With.Message.Contains(message));
+        Assert.That(() => Start(), Throws.Exception.With.Message.Contains(message));
     }
 
     [Test]

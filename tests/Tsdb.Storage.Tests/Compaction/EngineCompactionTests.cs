@@ -87,7 +87,8 @@ public sealed class EngineCompactionTests
             int left = 0;
             files.BeforeCall = (made, path) =>
             {
-                bool isCompactionCall = made == call && !path.Contains("wal", StringComparison.Ordinal) && harness.Engine.Statistics.HeadSamples == 0;
+                bool isCompactionCall = made == call && !path.Contains("wal", StringComparison.Ordinal) && harness.Engine.Statistics.HeadSamples == 0
+                    && !path.EndsWith(".check", StringComparison.Ordinal); // whose writes may fail without an error
                 if (isCompactionCall && Interlocked.Decrement(ref left) == 0)
                 {
                     throw new IOException("injected");

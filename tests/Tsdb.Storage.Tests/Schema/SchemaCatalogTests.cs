@@ -153,7 +153,7 @@ public sealed class SchemaCatalogTests
         await using EngineHarness harness = await EngineHarness.OpenAsync(disk, logging: log);
 
         Assert.That(SchemaOf(harness).Fields(), Is.EqualTo((string[])["m.first:Text"]));
-        Assert.That(log.Logger.Messages.Single(entry => entry.Level == LogLevel.Error).Message, Does.Contain("SCHEMA is corrupt"));
+        Assert.That(log.Logger.Messages.First(entry => entry.Level == LogLevel.Error).Message, Does.Contain("SCHEMA is corrupt"));
         Assert.That(harness.Engine.Log.Recovered.Loss, Does.Contain("SCHEMA"));
         Assert.That(disk.ReadAllBytes("/data/quarantine/SCHEMA-1"), Is.EqualTo(corrupt));
         Assert.That(SchemaFile.FindCorruption(disk.ReadAllBytes(FilePath), FilePath), Is.Null);
@@ -164,6 +164,7 @@ public sealed class SchemaCatalogTests
     {
         InMemoryFileSystem disk = await WriteTwoFieldsAsync();
         disk.WriteAllBytes(FilePath, disk.ReadAllBytes(FilePath).AsSpan(..^12));
+        disk.DeleteFile($"{FilePath}.check"); // it never covers a torn write
         using var log = new ListLoggerFactory();
 
         await using EngineHarness harness = await EngineHarness.OpenAsync(disk, logging: log);

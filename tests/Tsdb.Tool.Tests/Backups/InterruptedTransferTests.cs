@@ -122,7 +122,8 @@ public sealed class InterruptedTransferTests
 
         Assert.That(ranConcurrently);
         Assert.That(await BackupCatalog.ListAsync(_store, CancellationToken.None), Does.Contain("again").And.Not.Contain(first.Name));
-        Assert.That(_server.Objects.Keys, Is.SupersetOf(again.Files.SelectMany(file => file.Parts).Select(part => $"db/{BackupCatalog.PathOfPart(part)}")));
+        Assert.That(_server.Objects.Keys, Is.SupersetOf(again.Files.SelectMany(file => file.Parts).Distinct()
+            .Select(part => $"db/{BackupCatalog.PathOfPart(part)}")));
         await _harness.RestoreAsync(_store, "/restored", "again");
         Assert.That(await _harness.ReadAsync("/restored"), Is.EqualTo(await _harness.ReadAsync("/same")));
     }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Tool.Verbs;
 
 namespace Tsdb.Tool.Tests.Verbs;
@@ -8,7 +7,8 @@ public sealed class CommandTreeTests
 {
     private const string Address = "http://127.0.0.1:1/";
 
-    private static readonly string[] FileVerbs = ["inspect", "verify", "repair", "backups", "restore", "certificate", "rules check", "rules test", "scrape"];
+    private static readonly string[] FileVerbs =
+        ["inspect", "verify", "repair", "backups", "restore", "certificate", "rules check", "rules test", "scrape", "token reset"];
 
     private static IEnumerable<string> Verbs => CommandTree.Create().Subcommands.SelectMany(PathsOf);
 

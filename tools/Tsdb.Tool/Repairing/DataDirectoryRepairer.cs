@@ -58,12 +58,15 @@ internal sealed class DataDirectoryRepairer(
 
         using LockedDirectory directoryLock = DirectoryLock.TryAcquire(_files, directory, allowsUnlocked, NullLogger.Instance)
             ?? throw new DataFolderException(directory.Path, $"The data directory {directory.Path} is in use by another process: stop it first.");
+        var stateFiles = new StateFileRepairer(_files, directory, report);
+        stateFiles.RepairFiles();
         using Manifest manifest = ManifestRecovery.Open(_files, directory, NullLogger.Instance, out ManifestRebuild? rebuild);
         if (rebuild is not null)
         {
             report("The MANIFEST was corrupt and has been rebuilt from the blocks and the WAL.");
         }
 
+        stateFiles.AcknowledgeWal(manifest.State, cancellationToken);
         int repaired = 0;
         foreach (BlockId id in manifest.State.Blocks)
         {
@@ -71,7 +74,9 @@ internal sealed class DataDirectoryRepairer(
             repaired += TryRepair(id, manifest, cancellationToken) ? 1 : 0;
         }
 
-        return repaired + (SkipsTier ? 0 : RepairTier(manifest, cancellationToken));
+        repaired += SkipsTier ? 0 : RepairTier(manifest, cancellationToken);
+        stateFiles.RequireStartable();
+        return repaired;
     }
 
     // An object may be missing only for now, as while a bucket is copied.

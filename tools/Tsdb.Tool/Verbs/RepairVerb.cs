@@ -4,6 +4,7 @@ using Spectre.Console;
 using Tsdb.Model.Files;
 using Tsdb.Storage;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.Tiering.Store;
 using Tsdb.Tool.Display;
 using Tsdb.Tool.Repairing;
@@ -21,7 +22,8 @@ internal static class RepairVerb
         var discard = new Option<bool>("--discard-missing") { Description = "Give up the samples of objects that the storage tier lacks" };
         var command = new Command(
             "repair",
-            "Repair corrupt blocks and rebuild a corrupt MANIFEST.\nCopies the intact chunks of corrupt blocks to new blocks and reports what is lost.\n"
+            "Repair corrupt blocks and state files, and acknowledge losses.\n"
+            + "Copies the intact chunks of corrupt blocks to new blocks and reports what is lost.\n"
             + "The corrupt originals are moved to the quarantine directory.")
         {
             directory,
@@ -51,7 +53,8 @@ internal static class RepairVerb
     {
         var services = new StorageServices(disk, TimeProvider.System, Random.Shared, NullLoggerFactory.Instance);
         var data = new DataDirectory(directory);
-        using StorageTier? tier = DirectoryTier.TryOpen(disk, data);
+        bool isTierKnown = new StateFileVerifier(disk, directory).FindDamage(file => file.PathIn(directory) == data.TierFile).Count == 0;
+        using StorageTier? tier = isTierKnown ? DirectoryTier.TryOpen(disk, data) : null;
         int repaired = new DataDirectoryRepairer(data, services, console.WriteLine, allowsUnlocked, tier)
         {
             SkipsTier = skipsTier,
@@ -59,6 +62,6 @@ internal static class RepairVerb
         }.Repair(cancellationToken);
         console.WriteLine(repaired == 0
             ? "No corrupt blocks found."
-            : $"Repaired {repaired} block(s). The server repairs the WAL, checkpoints and other files at its next startup and logs each repair.");
+            : $"Repaired {repaired} block(s). The server repairs the WAL and checkpoints at its next startup and logs each repair.");
     }
 }

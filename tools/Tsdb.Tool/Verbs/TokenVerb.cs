@@ -10,7 +10,7 @@ internal static class TokenVerb
 {
     private const string Path = "api/v1/admin/tokens";
 
-    public static Command Create() => new("token", "Manage access tokens.") { New().ForTenant(), List(), Revoke() };
+    public static Command Create() => new("token", "Manage access tokens.") { New().ForTenant(), List(), Revoke(), TokenResetVerb.Create() };
 
     private static Command New()
     {

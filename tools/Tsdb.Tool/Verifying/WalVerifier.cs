@@ -4,6 +4,7 @@ using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Head.Checkpoints;
 using Tsdb.Storage.Manifests;
+using Tsdb.Storage.Records;
 using Tsdb.Storage.Snapshots;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Wal.Format;
@@ -66,7 +67,7 @@ internal sealed class WalVerifier(IFileSystem files, DataDirectory dataDirectory
         using var metrics = new WalMetrics();
         WalReplayResult result = WalReplay.Run(
             files, directory, shard, firstSegment, new NullWalVisitor(), NullLogger.Instance, metrics,
-            repairs: false, onReplayed: stats.Read, cancellationToken: cancellationToken);
+            repairs: false, onReplayed: stats.Read, durableEnd: CheckFile.TryRead(files, dataDirectory.WalEndOf(shard)), cancellationToken: cancellationToken);
         found.AddRange(result.Quarantined.Select(range =>
             new CorruptionException(range.Path, range.OffsetBytes, $"{range.Reason} (up to byte {range.EndBytes})")));
         foreach (long _ in DirectoryContent.Segments(files, directory, firstSegment, long.MaxValue))

@@ -2,6 +2,8 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Server.Configuration;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Records;
+using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Access.Registering;
@@ -17,10 +19,11 @@ internal sealed partial class RegistryStore
     private bool _isUnsaved;
 
     /// <summary>Loads the registry from the data directory.</summary>
-    /// <exception cref="CorruptionException">A file is corrupt, so permissions are unknown.</exception>
+    /// <exception cref="CorruptionException">A file is missing or corrupt, so permissions are unknown.</exception>
     public RegistryStore(ServerOptions options, IFileSystem files, ILogger<RegistryStore> log)
     {
         (_files, _directory, _log) = (files, options.DataDirectory, log);
+        new StateFileVerifier(files, _directory).Require(file => file == StateFileTable.Tokens || file == StateFileTable.Tenants);
         if (TryRead(TokenFile.Name) is { } tokenBytes)
         {
             (IReadOnlyList<AccessToken> tokens, string? signInKey) = TokenFile.Decode(tokenBytes, PathOf(TokenFile.Name));
@@ -121,6 +124,12 @@ internal sealed partial class RegistryStore
         {
             _files.CreatePrivateDirectory(_directory);
             _files.Replace(PathOf(name), content);
+        }
+
+        // This also creates the inventory, because a witness has no engine that would.
+        if (_files.FileExists(PathOf(name)))
+        {
+            InventoryFiles.TryChange(_files, _directory, inventory => inventory.With(name));
         }
     }
 

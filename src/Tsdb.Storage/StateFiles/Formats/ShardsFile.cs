@@ -1,7 +1,6 @@
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Placement;
-using Tsdb.Storage.Files;
 using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.StateFiles.Formats;
@@ -38,12 +37,13 @@ internal sealed record ShardsFile(string Group, ShardSet Shards, bool LabelsData
     {
         if (files.FileExists(PathIn(directory)))
         {
+            InventoryFiles.Change(files, directory, inventory => inventory.Only(name => name != Name));
             files.DeleteFile(PathIn(directory));
         }
     }
 
     /// <summary>Writes the file durably.</summary>
-    public void Write(IFileSystem files, string directory) => files.Replace(PathIn(directory), ChecksummedJson.Encode(json =>
+    public void Write(IFileSystem files, string directory) => files.ReplaceListed(PathIn(directory), ChecksummedJson.Encode(json =>
     {
         json.WriteNumber("version", Version);
         json.WriteString("group", Group);

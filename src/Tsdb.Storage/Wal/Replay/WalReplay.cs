@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Samples;
+using Tsdb.Storage.Records;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Wal.Format;
 
@@ -59,6 +60,7 @@ internal sealed class WalReplay
     /// <param name="repairs">Whether to truncate a torn tail, which is required before writing again; false is read-only.</param>
     /// <param name="knownSlots">Slots that the visitor already knows; null for none.</param>
     /// <param name="onReplayed">Receives progress in bytes; may be null.</param>
+    /// <param name="durableEnd">The segment and offset up to which records are known to have been durable; null if unknown.</param>
     /// <param name="cancellationToken">Ends the replay between records.</param>
     /// <exception cref="DataFolderException">A newer version wrote the WAL.</exception>
     /// <exception cref="IOException">The disk could not be read.</exception>
@@ -73,14 +75,15 @@ internal sealed class WalReplay
         bool repairs = true,
         SlotSet? knownSlots = null,
         Action<long>? onReplayed = null,
+        FileCheck? durableEnd = null,
         CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(firstSegment, 1);
         return new WalReplay(files, directory, shard, visitor, logger, metrics, repairs, knownSlots ?? new SlotSet(), onReplayed)
-            .ReplayAll(firstSegment, cancellationToken);
+            .ReplayAll(firstSegment, durableEnd, cancellationToken);
     }
 
-    private WalReplayResult ReplayAll(long firstSegment, CancellationToken cancellationToken)
+    private WalReplayResult ReplayAll(long firstSegment, FileCheck? durableEnd, CancellationToken cancellationToken)
     {
         List<long> numbers = WalSegmentName.List(_files, _directory);
         long last = firstSegment - 1;
@@ -102,9 +105,18 @@ internal sealed class WalReplay
             }
         }
 
+        bool isIntactBeforeEnd = _quarantined.Count == 0;
+        if (durableEnd is { } end && end.Id >= firstSegment && (last, lastLengthBytes).CompareTo((end.Id, end.LengthBytes)) < 0
+            && WalSegmentName.PathOf(_directory, end.Id) is var path && !_quarantined.Exists(range => range.Path == path))
+        {
+            string reason = numbers.Contains(end.Id) ? "the file is truncated or its end is invalid" : "the file is missing";
+            Quarantine(path, last == end.Id ? lastLengthBytes : 0, end.LengthBytes, reason);
+        }
+
         if (last < firstSegment && hasLast)
         {
-            lastLengthBytes = EndOf(last);
+            using var reader = new WalSegmentReader(_files, _directory, last);
+            lastLengthBytes = reader.FindEnd();
         }
 
         _metrics.Replayed(_records.SampleCount);
@@ -126,6 +138,7 @@ internal sealed class WalReplay
             TornBytes = _tornBytes,
             FormerBytes = _formerBytes,
             Quarantined = _quarantined,
+            IsIntactBeforeEnd = isIntactBeforeEnd,
         };
     }
 
@@ -339,26 +352,6 @@ internal sealed class WalReplay
         {
             return 0;
         }
-    }
-
-    // After a crash, the last record may be followed by preallocated space or a torn write.
-    private long EndOf(long number)
-    {
-        using var reader = new WalSegmentReader(_files, _directory, number);
-        long endBytes = WalFormat.SegmentHeaderBytes;
-        for (long offsetBytes = endBytes; offsetBytes < reader.WrittenBytes;)
-        {
-            if (reader.TryReadRecord(offsetBytes, out WalRecordHeader header, out _))
-            {
-                endBytes = offsetBytes += header.TotalBytes;
-            }
-            else
-            {
-                offsetBytes = reader.FindNext(offsetBytes);
-            }
-        }
-
-        return endBytes;
     }
 
     private void ReportMissing(long firstMissing, long found)

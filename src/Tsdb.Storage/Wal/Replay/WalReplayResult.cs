@@ -41,4 +41,7 @@ internal sealed record WalReplayResult
 
     /// <summary>The corrupt ranges, whose data is lost. Empty for a healthy WAL.</summary>
     public required IReadOnlyList<WalQuarantinedRange> Quarantined { get; init; }
+
+    /// <summary>True if at most the last records are lost.</summary>
+    public bool IsIntactBeforeEnd { get; init; }
 }

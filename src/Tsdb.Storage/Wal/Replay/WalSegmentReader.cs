@@ -99,6 +99,25 @@ internal sealed class WalSegmentReader : IDisposable
         return WrittenBytes;
     }
 
+    /// <summary>Returns the end of the last intact record. After a crash, preallocated space or a torn write may follow it.</summary>
+    public long FindEnd()
+    {
+        long endBytes = WalFormat.SegmentHeaderBytes;
+        for (long offsetBytes = endBytes; offsetBytes < WrittenBytes;)
+        {
+            if (TryReadRecord(offsetBytes, out WalRecordHeader header, out _))
+            {
+                endBytes = offsetBytes += header.TotalBytes;
+            }
+            else
+            {
+                offsetBytes = FindNext(offsetBytes);
+            }
+        }
+
+        return endBytes;
+    }
+
     /// <summary>Returns true if a later record shows that a corrupt offset was durable, which means data loss rather than a torn write.</summary>
     public bool IsDurable(long corruptOffsetBytes, long nextOffsetBytes)
     {

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Tsdb.Model.Files;
 using Tsdb.Model.Samples;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Records;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Wal.Format;
 
@@ -24,6 +25,12 @@ internal sealed class WalFiles(
 
     /// <summary>The directory of the segments.</summary>
     public string Directory => directory;
+
+    /// <summary>Records where the WAL ends, which no segment can; null for no record.</summary>
+    public CheckFile? Check { get; init; }
+
+    /// <summary>The last segment of earlier runs.</summary>
+    public long LastReplayedSegment { get; } = firstOwnNumber - 1;
 
     public uint Shard => shard;
 

@@ -1,3 +1,4 @@
+using Tsdb.Storage.Records;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Wal.Format;
 
@@ -20,6 +21,7 @@ internal sealed class WalFlusher
     private WalSegment? _segment;
     private long _previousLengthBytes;
     private long _firstSegmentReleased;
+    private FileCheck? _checked;
     private WalOutage? _outage; // a transient one: the disk is full or the directory is gone
 
     /// <summary>Starts the thread. It ends when the queue is closed, or on the first permanent failure.</summary>
@@ -70,6 +72,7 @@ internal sealed class WalFlusher
         finally
         {
             _segment?.Dispose();
+            _files.Check?.Dispose();
             _stopped.SetResult();
         }
     }
@@ -88,6 +91,11 @@ internal sealed class WalFlusher
             if (!TrySync())
             {
                 return false;
+            }
+
+            if (_segment is { SyncedBytes: > WalFormat.SegmentHeaderBytes } segment)
+            {
+                WriteCheck(new FileCheck(segment.Number, segment.SyncedBytes));
             }
 
             _queue.CompleteSync();
@@ -112,8 +120,22 @@ internal sealed class WalFlusher
         return !work.IsClosing;
     }
 
+    private void WriteCheck(FileCheck end)
+    {
+        if (_checked != end)
+        {
+            _checked = end;
+            _files.Check?.Write(end);
+        }
+    }
+
     private void ReleaseBefore(long firstSegmentKept)
     {
+        if ((_checked?.Id ?? _files.LastReplayedSegment) < firstSegmentKept)
+        {
+            WriteCheck(default); // a rebuilt MANIFEST would not know that the segment was flushed
+        }
+
         if (_segment is { } segment && segment.Number < firstSegmentKept)
         {
             // Its generation has been flushed; the next record starts a new segment.

@@ -3,6 +3,7 @@ using Tsdb.Model.Files;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Writing;
+using Tsdb.Storage.Records;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Wal.Format;
 using Tsdb.Storage.Wal.Replay;
@@ -55,6 +56,7 @@ internal sealed class WalWriter : IAsyncDisposable
     /// <param name="timeProvider">The clock, for interval syncs and metrics.</param>
     /// <param name="logger">Logs disk errors.</param>
     /// <param name="metrics">WAL metrics, owned by the caller.</param>
+    /// <param name="check">Receives the durable end of the records; ownership is transferred.</param>
     public static WalWriter Open(
         IFileSystem files,
         string directory,
@@ -63,7 +65,8 @@ internal sealed class WalWriter : IAsyncDisposable
         WalOptions options,
         TimeProvider timeProvider,
         ILogger logger,
-        WalMetrics metrics)
+        WalMetrics metrics,
+        CheckFile? check = null)
     {
         options.Validate();
         if (!files.DirectoryExists(directory))
@@ -74,7 +77,7 @@ internal sealed class WalWriter : IAsyncDisposable
         SpareSegments.DeleteLeftovers(files, directory);
         var readers = new WalReaders(replayed.End);
         var walFiles = new WalFiles(
-            files, directory, (uint)shard, replayed.LastSegment + 1, options.PreallocationBytes, readers, timeProvider, logger, metrics);
+            files, directory, (uint)shard, replayed.LastSegment + 1, options.PreallocationBytes, readers, timeProvider, logger, metrics) { Check = check };
         return new WalWriter(walFiles, readers, replayed, options, timeProvider);
     }
 
