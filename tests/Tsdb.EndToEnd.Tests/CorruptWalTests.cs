@@ -10,8 +10,8 @@ public sealed class CorruptWalTests
 
     private static readonly TestCaseData[] Corruptions =
     [
-        Case("TruncatedLastRecord", bytes => bytes[..^10], Requests - 1, "ends in an incomplete write at byte ", "wal_torn_bytes"),
-        Case("FlippedBitInTheLastRecord", bytes => Flip(bytes, bytes.Length - 3), Requests - 1, "ends in an incomplete write at byte ", "wal_torn_bytes"),
+        Case("TruncatedLastRecord", bytes => bytes[..^10], Requests - 1, " is corrupt from byte ", "wal_quarantined_ranges"),
+        Case("FlippedBitInTheLastRecord", bytes => Flip(bytes, bytes.Length - 3), Requests - 1, " is corrupt from byte ", "wal_quarantined_ranges"),
         Case(
             "RecordOfFourGigabytes",
             bytes => [.. bytes, .. Enumerable.Repeat((byte)0xFF, 64)],

@@ -27,7 +27,6 @@ internal sealed class SnapshotInstaller(IFileSystem files, DataDirectory directo
     {
         if (files.DirectoryExists(Incoming))
         {
-            InventoryFiles.Change(files, directory.Path, inventory => inventory.Only(IsNodeLocal));
             MoveToFormer();
             InventoryFiles.Change(files, directory.Path, inventory => inventory.Only(IsNodeLocal)); // the server may have saved its tenants meanwhile
             files.Rename(Incoming, Installing);
@@ -59,6 +58,12 @@ internal sealed class SnapshotInstaller(IFileSystem files, DataDirectory directo
         }
 
         files.CreatePrivateDirectory(Former);
+        if (!files.FileExists(Path.Combine(Former, InventoryFiles.Name)) && InventoryFiles.TryRead(files, directory.Path) is { } known)
+        {
+            InventoryFiles.Write(files, Former, known.Only(name => !IsNodeLocal(name)).Encode());
+        }
+
+        InventoryFiles.Change(files, directory.Path, inventory => inventory.Only(IsNodeLocal));
         foreach (string name in names.OrderBy(name => name != Manifest))
         {
             files.Rename(Path.Combine(directory.Path, name), Path.Combine(Former, name));

@@ -20,7 +20,6 @@ internal sealed class LossTracker : IDisposable
     private readonly IFileSystem _files;
     private readonly DataDirectory _directory;
     private readonly TimeProvider _time;
-    private readonly ILogger _log;
     private readonly Dictionary<StateFile, CorruptionException> _damage;
     private readonly Lock _gate = new(); // guards saving
     private Inventory _found;
@@ -32,7 +31,7 @@ internal sealed class LossTracker : IDisposable
     /// <exception cref="DataFolderException">A file has a newer format version.</exception>
     public LossTracker(IFileSystem files, DataDirectory directory, TimeProvider time, ILogger log)
     {
-        (_files, _directory, _time, _log) = (files, directory, time, log);
+        (_files, _directory, _time) = (files, directory, time);
         var verifier = new StateFileVerifier(files, directory.Path);
         _damage = verifier.FindDamage(file => !file.IsInCluster && file.OnLoss != LossPolicy.Ignore);
         RequireTombstones();

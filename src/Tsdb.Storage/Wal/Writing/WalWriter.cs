@@ -77,7 +77,10 @@ internal sealed class WalWriter : IAsyncDisposable
         SpareSegments.DeleteLeftovers(files, directory);
         var readers = new WalReaders(replayed.End);
         var walFiles = new WalFiles(
-            files, directory, (uint)shard, replayed.LastSegment + 1, options.PreallocationBytes, readers, timeProvider, logger, metrics) { Check = check };
+            files, directory, (uint)shard, replayed.LastSegment + 1, options.PreallocationBytes, readers, timeProvider, logger, metrics)
+        {
+            Check = check,
+        };
         return new WalWriter(walFiles, readers, replayed, options, timeProvider);
     }
 
