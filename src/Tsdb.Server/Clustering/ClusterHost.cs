@@ -3,7 +3,6 @@ using Tsdb.Embedded;
 using Tsdb.Model.Placement;
 using Tsdb.Server.Configuration;
 using Tsdb.Storage;
-using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Server.Clustering;

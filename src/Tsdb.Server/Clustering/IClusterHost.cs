@@ -6,7 +6,6 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Server.Configuration;
 using Tsdb.Storage;
-using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Server.Clustering;

@@ -1,5 +1,4 @@
 using Tsdb.AspNetCore.Configuration;
-using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Configuration;
 

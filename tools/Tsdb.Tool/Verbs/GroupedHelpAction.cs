@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.Globalization;
-using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Tool.Verbs;
 
