@@ -22,6 +22,7 @@ public sealed partial class FormatVersionTests
         IEnumerable<string> listed = from row in Rows from version in row.Groups["version"].Captures select $"{row.Groups["type"]} {version}";
 
         Assert.That(declared, Does.Contain("WalFormat 2"));
+        Assert.That(listed, Is.Unique);
         Assert.That(declared.Except(listed), Is.Empty, "Add the version to docs/formats.md#versions.");
         foreach (Match row in Rows)
         {
