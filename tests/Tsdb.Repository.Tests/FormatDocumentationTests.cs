@@ -27,6 +27,7 @@ public sealed partial class FormatDocumentationTests
         ["CheckpointSectionType"] = (number, words) => $@"^\| {number} \| {words} \|",
         ["MemberRole"] = (number, words) => $@"\b{number} {words}\b",
         ["MovePhase"] = (number, words) => $@"\b{number} {words}\b",
+        ["ReleaseStage"] = (number, words) => $@"\b{number} {words}\b",
         ["MessageKind"] = (number, words) => $@"^\| {number} \| {words} \|",
         ["ChunkFlags"] = (bit, words) => $@"\b{bit}: {words.Replace("has ", "has (a )?", StringComparison.Ordinal)}",
     };

@@ -234,7 +234,8 @@ internal sealed class TierHolder : IDisposable
     {
         // An old copy of a directory may have outlived all its blocks, and its holder.
         IEnumerable<string> signs = blocks.Select(block => ObjectNames.DirectoryOf(block.TierId));
-        foreach (string directory in known.Holder is not null && known.Address == _tier.Options.Address ? signs.Prepend(ObjectNames.Holders) : signs)
+        bool isKnown = known.Holder is not null && known.Address with { Bucket = _tier.Options.Address.Bucket } == _tier.Options.Address;
+        foreach (string directory in isKnown ? signs.Prepend(ObjectNames.Holders) : signs)
         {
             if ((await _tier.Store.ListAsync(directory, cancellationToken).ConfigureAwait(false)).Count > 0)
             {

@@ -1,6 +1,5 @@
 using Tsdb.Model.Errors;
 using Tsdb.Storage.Blocks.Format;
-using Tsdb.Storage.Blocks.Repair;
 using Tsdb.Storage.Tiering;
 using Tsdb.Storage.Tiering.Store;
 
