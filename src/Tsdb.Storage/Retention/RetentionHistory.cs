@@ -126,6 +126,18 @@ internal sealed class RetentionHistory : IMaskOrigin
         }
     }
 
+    /// <summary>Durably counts every limit as new, because data arrives whose former limits are unknown.</summary>
+    /// <exception cref="IOException">The file could not be written.</exception>
+    public void Restart()
+    {
+        lock (_gate)
+        {
+            FollowClock();
+            SetFormer(_recorded.Keys.Select(scope => new FormerLimit(scope, RetentionLimit.Unlimited, _now)));
+            Save();
+        }
+    }
+
     /// <summary>Ends the grace periods that are over.</summary>
     /// <param name="isClosing">True if no more limits will be set.</param>
     public void Advance(bool isClosing = false)

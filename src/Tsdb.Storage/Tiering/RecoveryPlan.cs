@@ -19,7 +19,7 @@ internal sealed class RecoveryPlan(TierInventory inventory, TierFile state, IRea
     public List<(BlockId Id, HeldBlock? Held)> Choose()
     {
         StoredHolder[] others = request.Holders is []
-            ? [.. inventory.Others.Where(IsFormer)]
+            ? [.. inventory.Others.Where(other => inventory.IsFormer(other, state))]
             : [.. request.Holders.Except([TierInventory.UnaccountedName, inventory.Own.Id.ToString()]).Select(inventory.Find)];
         report.Errors.AddRange(others.Select(other => other.Error?.Message).OfType<string>());
         HolderFile[] sources = [_own, .. others.OrderByDescending(other => other.Written).Select(other => other.Content)];
@@ -46,10 +46,6 @@ internal sealed class RecoveryPlan(TierInventory inventory, TierFile state, IRea
         NoteTheRest(others, [.. chosen.Select(block => block.Id)], released);
         return chosen;
     }
-
-    // A holder with the same host and path that was written after this directory took its own belongs to a namesake.
-    private bool IsFormer(StoredHolder other) =>
-        state.Former.Contains(other.Id) || (other.Content.Owner == _own.Owner && other.Written <= inventory.Own.Id.Created);
 
     private bool IsLacking(BlockId block) => !_present.Contains(block) && inventory.IsComplete(block);
 

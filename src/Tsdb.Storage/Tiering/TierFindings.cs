@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Telemetry;
+using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Storage.Tiering;
 
@@ -12,8 +13,8 @@ internal sealed record TierFindings(int UnaccountedBlocks, IReadOnlyList<string>
     /// <summary>Compares the tier with a directory.</summary>
     /// <param name="inventory">The tier.</param>
     /// <param name="live">The tiered blocks that were live before it was listed, and still are.</param>
-    /// <param name="former">The holders that the directory has left.</param>
-    public static TierFindings Of(TierInventory inventory, IEnumerable<BlockMeta> live, IReadOnlyList<BlockId> former)
+    /// <param name="state">The directory's file TIER.</param>
+    public static TierFindings Of(TierInventory inventory, IEnumerable<BlockMeta> live, TierFile state)
     {
         var warnings = new List<string>();
         BlockId[] unaccounted = [.. inventory.Unaccounted.Order()];
@@ -29,15 +30,17 @@ internal sealed record TierFindings(int UnaccountedBlocks, IReadOnlyList<string>
         }
 
         HolderFile own = inventory.Own.Content;
+        HashSet<UInt128?> digests = [.. own.Blocks.Values.Where(digest => digest > 0)]; // a restored backup has the same samples under other ids
         foreach (StoredHolder other in inventory.Others)
         {
             if (other.Error is { } error)
             {
                 warnings.Add($"No tiered block is deleted until the holder {other.Id} is rewritten by its server, or forgotten: {error.Message}");
             }
-            else if (former.Contains(other.Id))
+            else if (inventory.IsFormer(other, state))
             {
-                int lacking = other.Content.Blocks.Keys.Count(id => other.Content.Keeps(id) && !own.Blocks.ContainsKey(id) && !own.Released.ContainsKey(id));
+                int lacking = other.Content.Blocks.Count(block => other.Content.Keeps(block.Key) && !own.Blocks.ContainsKey(block.Key)
+                    && !own.Released.ContainsKey(block.Key) && !digests.Contains(block.Value));
                 warnings.Add($"The former holder {other} keeps its blocks in the storage tier; this server lacks {lacking} of them. "
                     + $"If that data directory no longer exists, run tsdb tier recover, and then tsdb tier forget {other.Id}.");
             }

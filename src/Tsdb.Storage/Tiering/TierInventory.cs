@@ -70,6 +70,11 @@ internal sealed record TierInventory(
 
     public bool IsListedByOthers(BlockId block) => Others.Any(other => other.Content.Blocks.ContainsKey(block));
 
+    /// <summary>Returns true if this directory has left a holder, or has taken the place of its owner.</summary>
+    /// <remarks>A holder with the same host and path that was written after this directory took its own belongs to a namesake.</remarks>
+    public bool IsFormer(StoredHolder other, TierFile state) =>
+        state.Former.Contains(other.Id) || (other.Content.Owner == Own.Content.Owner && other.Written <= Own.Id.Created);
+
     /// <summary>Returns another holder.</summary>
     /// <exception cref="TierCommandException">There is none of that name.</exception>
     public StoredHolder Find(string name) => Others.FirstOrDefault(other => other.Id.ToString() == name)

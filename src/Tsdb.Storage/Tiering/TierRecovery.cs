@@ -84,7 +84,6 @@ internal sealed class TierRecovery(
     private async Task AdoptAsync(
         HeldBlock held, BlockMeta uploaded, List<Block> dangling, RecoveryRequest request, RecoveryReport report, CancellationToken cancellationToken)
     {
-        // Adopting it would release it.
         if (uploaded.Range.MaxTimeNs < retention.OldestKeptTimestampNs)
         {
             report.Notes.Add($"Block {held.TierId} ({uploaded.Range}) was skipped because it is beyond this server's retention.");
@@ -103,6 +102,7 @@ internal sealed class TierRecovery(
                 async (commit, stop) =>
                 {
                     sequence.Observe(meta.DeletionsThrough);
+                    compaction.Grace.History.Restart();
                     IReadOnlyList<Block> added = await WithRewriteAsync(index.Publish(meta), replaced, stop).ConfigureAwait(false);
                     commit(new PendingReplacement(published.Samples, [.. replaced.Intersect(published.Samples.All)], added)
                     {

@@ -178,7 +178,7 @@ internal sealed class TierWorker : IAsyncDisposable
     {
         Block[] tiered = [.. _published.Samples.All.Where(block => block.IsTiered)];
         TierInventory inventory = await take().ConfigureAwait(false);
-        var findings = TierFindings.Of(inventory, tiered.Intersect(_published.Samples.All).Select(block => block.Meta), Holder.State.Former);
+        var findings = TierFindings.Of(inventory, tiered.Intersect(_published.Samples.All).Select(block => block.Meta), Holder.State);
         findings.LogChanges(_findings, _log);
         (_findings, _surveyed) = (findings, inventory.Own.Id);
         inventory.Own.ThrowIfRejected();

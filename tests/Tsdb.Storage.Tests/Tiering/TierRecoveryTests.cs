@@ -48,6 +48,7 @@ public sealed class TierRecoveryTests
 
         await RestartAsync(loss == "disk" ? new() : loss == "reverted" ? earlier : _node.Disk);
         await _node.PassGraceAsync();
+        Assert.That(loss == "blocks" || _node.Status.Findings.Warnings.Any(warning => warning.Contains("tsdb tier recover", StringComparison.Ordinal)));
         _store.Requests.Clear();
         RecoveryReport report = await _node.RecoverAsync();
 
@@ -64,6 +65,21 @@ public sealed class TierRecoveryTests
         {
             Assert.That(_node.ReadAll(), Is.EqualTo(written));
         }
+    }
+
+    [Test]
+    public async Task Recover_IntoANewDirectoryWithAMistypedRule_HasAGracePeriod()
+    {
+        string[] written = _node.ReadAll();
+        _node.Options = new StorageOptions { RetentionRules = [new RetentionRule([Host(0)], TimeSpan.FromDays(5))] };
+        await RestartAsync(new());
+        await _node.RecoverAsync();
+        await _node.SyncAsync();
+        Assert.That(_node.ReadAll(), Is.Empty);
+
+        _node.Options = new StorageOptions();
+
+        Assert.That((await _node.StartAsync()).ReadAll(), Is.EqualTo(written));
     }
 
     [Test]

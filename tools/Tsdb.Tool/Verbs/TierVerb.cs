@@ -89,7 +89,8 @@ internal static class TierVerb
             Console.WriteLine($"{(parsed.GetValue(dryRun) ? "Would adopt" : "Adopted")} {blocks.Length} blocks with {samples} samples.");
             if (blocks.Length > 0)
             {
-                Console.WriteLine("The tier does not know of later deletions of series, databases or tenants in these blocks: repeat them.");
+                Console.WriteLine("The tier does not know of later deletions of series, databases or tenants in these blocks: repeat them. "
+                    + "If the data directory was restored or reverted, repeat all deletions since that state.");
             }
 
             Print(report, "notes", Console.Out);
