@@ -5,7 +5,6 @@ using Tsdb.Model.Labels;
 using Tsdb.ObjectStorage;
 using Tsdb.Storage;
 using Tsdb.Storage.Files;
-using Tsdb.Storage.Rollups;
 using Tsdb.Storage.Tiering;
 using Tsdb.Storage.Tiering.Store;
 using Tsdb.Testing.Files;
@@ -48,7 +47,7 @@ public sealed class TieredDirectoryTests
     {
         Assert.That(await RunAsync(BackupVerb.Create(), Data, _directory["backups"]), Is.Zero);
         Directory.Move(_directory["tier/blocks"], _directory["away"]);
-        Assert.That(await RunAsync(BackupVerb.Create(), Data, _directory["backups"]), Is.EqualTo(1), "the loss is reported, but the chunks are reused");
+        Assert.That(await RunAsync(BackupVerb.Create(), Data, _directory["backups"]), Is.Zero, "the second backup has the chunks already");
 
         Assert.That(await RunAsync(RestoreVerb.Create(), _directory["backups"], _directory["local"]), Is.Zero);
         Assert.That(await RunAsync(RestoreVerb.Create(), _directory["backups"], _directory["tiered"], "--tier", _directory["other"]), Is.Zero);

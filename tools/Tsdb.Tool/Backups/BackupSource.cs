@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
-using Tsdb.Model.Objects;
 using Tsdb.Storage;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Manifests;
@@ -61,22 +60,13 @@ internal sealed class BackupSource : IDisposable
         return new BackupSource(files, path, snapshot, snapshotLock);
     }
 
-    /// <summary>Finds the corruption that <c>tsdb verify --tier</c> would find.</summary>
+    /// <summary>Finds the corruption that <c>tsdb verify</c> would find. Tiered chunks are compared with their digests when they are first copied.</summary>
     public void Verify(InspectionReport report, CancellationToken cancellationToken)
     {
         // The directory itself, since a snapshot omits some files and writes others from the server's memory.
         var stats = new VerifyStats();
-        try
-        {
-            new DataDirectoryVerifier(_files, new DataDirectory(RequestedPath), report, stats, readsSamples: false) { ReadsTier = true }
-                .Verify(cancellationToken);
-        }
-        catch (ObjectStoreException failure)
-        {
-            // An outage of the tier must not prevent the backup of recent data: the previous backup may have all tiered blocks.
-            report.AddCorruption(RequestedPath, 0, $"its tiered blocks cannot be verified: {failure.Message}");
-        }
-
+        new DataDirectoryVerifier(_files, new DataDirectory(RequestedPath), report, stats, readsSamples: false) { NamesSkipped = false }
+            .Verify(cancellationToken);
         if (IsTemporary && report.IsIntact)
         {
             // Meanwhile the server may have replaced a corrupt file that the snapshot still has. Blocks are compared with their digests as they are copied.

@@ -35,6 +35,9 @@ internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory dir
     /// <summary>True to download the tiered blocks and compare their Merkle roots; false to verify only their local files.</summary>
     public bool ReadsTier { private get; init; }
 
+    /// <summary>False to omit the note on the tiered blocks that are not downloaded.</summary>
+    public bool NamesSkipped { private get; init; } = true;
+
     /// <summary>Verifies everything, continuing after corruption.</summary>
     /// <exception cref="DataFolderException">It is not a data directory.</exception>
     public void Verify(CancellationToken cancellationToken)
@@ -121,7 +124,7 @@ internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory dir
 
     private void VerifyTiered(CancellationToken cancellationToken)
     {
-        if (_tiered.IsEmpty)
+        if (_tiered.IsEmpty || !(ReadsTier || NamesSkipped))
         {
             return;
         }
