@@ -31,8 +31,9 @@ internal sealed class ManifestRebuild(IFileSystem files, DataDirectory directory
     private readonly UnreadEdits _unread = new();
     private ManifestState _state = ManifestState.Empty; // without blocks
 
-    /// <summary>Returns true if a directory contains blocks or WAL segments.</summary>
-    public static bool HasData(IFileSystem files, DataDirectory directory) => BlocksOf(files, directory).Any() || LogsOf(files, directory).Any();
+    /// <summary>Returns true if a directory contains blocks or WAL segments, or a WAL directory with an inventory.</summary>
+    public static bool HasData(IFileSystem files, DataDirectory directory) => BlocksOf(files, directory).Any() || LogsOf(files, directory).Any()
+        || (files.DirectoryExists(directory.WalOf(0)) && files.FileExists(Path.Combine(directory.Path, InventoryFiles.Name)));
 
     /// <summary>Blocks that an edit added but that do not exist, most likely because a lost edit removed them.</summary>
     public IReadOnlyList<BlockId> Gone { get; private set; } = [];

@@ -56,9 +56,21 @@ public sealed class LostFileTests
         await RunAsync(async database => Assert.That(await WarningsAsync(database), Has.One.Contains("tsdb repair")), crashed);
         Assert.That(Verify(crashed), Has.One.Contains(name));
         Assert.That(Repair(crashed), Does.Contain(name));
+        Assert.That(crashed.List($"{Data}/quarantine"), Does.Contain("LOSSES-1"), "a new entry keeps tsdb backup --keep from the earlier backups");
         Assert.That(Verify(crashed), Is.Empty);
         await RunAsync(async database => Assert.That(await WarningsAsync(database), Is.Empty), crashed);
         Assert.That(crashed.List(Data), Does.Contain("DATABASES").And.Not.Contain("DATABASES-UNLABELLED"));
+    }
+
+    [Test]
+    public async Task Manifest_LostBeforeTheFirstWrite_IsRebuilt()
+    {
+        await RunAsync(_ => Task.CompletedTask);
+        Delete("^MANIFEST$");
+
+        await RunAsync(WriteAsync);
+
+        Assert.That(Verify(_disk), Is.Empty);
     }
 
     [Test]

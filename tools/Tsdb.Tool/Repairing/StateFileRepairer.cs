@@ -33,7 +33,7 @@ internal sealed class StateFileRepairer(IFileSystem files, DataDirectory directo
             return;
         }
 
-        findings.ForEach(found => report($"{found.Message}."));
+        Record([.. findings.Select(found => $"{found.Message}.")]);
         bool lostDeletions = damage.Keys.Count(IsTombstones) > 1;
         if (lostDeletions)
         {
@@ -60,7 +60,8 @@ internal sealed class StateFileRepairer(IFileSystem files, DataDirectory directo
             List<WalQuarantinedRange> lost = [.. Replay(shard).Where(range => !known.Acknowledged.Contains(NameOf(range)))];
             if (lost.Count > 0)
             {
-                lost.ForEach(range => report($"{range.Path} is corrupt at byte {range.OffsetBytes}: {range.Reason}. The loss of its samples is acknowledged."));
+                Record(lost.ConvertAll(range =>
+                    $"{range.Path} is corrupt at byte {range.OffsetBytes}: {range.Reason}. The loss of its samples is acknowledged."));
                 if (lost.Exists(range => !_reported.Contains(NameOf(range))))
                 {
                     RequireResync();
@@ -115,6 +116,13 @@ internal sealed class StateFileRepairer(IFileSystem files, DataDirectory directo
         }
 
         return [.. content];
+    }
+
+    // A missing file leaves nothing to quarantine, but tsdb backup --keep must spare the backups that have it.
+    private void Record(List<string> losses)
+    {
+        losses.ForEach(report);
+        QuarantinedCopy.Save(files, directory, "LOSSES", System.Text.Encoding.UTF8.GetBytes(string.Join('\n', losses) + '\n'));
     }
 
     private void Repair(StateFile file)
