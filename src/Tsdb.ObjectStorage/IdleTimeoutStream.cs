@@ -110,6 +110,7 @@ internal sealed class IdleTimeoutStream : Stream
         {
             RestartTimer(); // idle time between requests is allowed, so the timer restarts here
             int transferred = await transfer();
+            ObjectDisposedException.ThrowIf(_timedOut, this); // closing shuts the socket down first, which a pending read may see as the end of the response
             RestartTimer();
             return transferred;
         }
