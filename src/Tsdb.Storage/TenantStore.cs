@@ -129,6 +129,9 @@ public sealed class TenantStore : ITenantData
         return _statistics.ReadCardinality(_labels, limit, cancellationToken);
     }
 
+    /// <inheritdoc cref="Retention.TenantRetention.SetName"/>
+    internal void SetName(string name) => _engine.Stored.Retention.SetName(Id, name);
+
     /// <inheritdoc cref="StorageEngine.DeleteAsync"/>
     public Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken)
     {

@@ -36,6 +36,12 @@ public sealed class RetentionGraceTests
         await server.SendAsync("PUT /api/v1/admin/tenants?name=default&retention=none");
         Assert.That(await server.SendAsync(Export), Is.Empty);
 
+        using var line = new StringContent("sold value=1 1700000000");
+        await server.SendAsync("POST /api/v1/admin/tenants?name=shop");
+        await server.SendAsync("POST /write?precision=s&tenant=shop", line);
+        await server.SendAsync("PUT /api/v1/admin/tenants?name=shop&retention=5d");
+        Assert.That(await server.SendAsync("GET /api/v1/status/retention"), Does.Contain("the retention of tenant shop"));
+
         Task<string> ToolAsync(string verb, ServerProcess target) => DotnetCommand.RunAsync(
             directory.Path, [RepositoryPaths.ProgramOf("tools/Tsdb.Tool", "tsdb.dll"), "retention", verb, "--server", $"{target.Client.BaseAddress}"]);
     }

@@ -113,6 +113,7 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
         if (_store is { } store)
         {
             store.MaxSeries = Find(TenantLimit.Series);
+            store.SetName(Name);
             store.Retention = Find(TenantLimit.Retention) is { } seconds ? TimeSpan.FromSeconds(seconds) : null;
         }
     }

@@ -27,7 +27,8 @@ internal sealed class GraceSurvey(RetentionHistory history, PublishedBlocks publ
             return RetentionGraceStatus.None;
         }
 
-        RetentionGraceStatus total = RetentionGraceStatus.None with { Settings = [.. policy.Former.Select(former => former.Scope.Description).Distinct()] };
+        string[] settings = [.. policy.Former.Select(former => former.Scope.Describe(history.NameOf)).Distinct()];
+        RetentionGraceStatus total = RetentionGraceStatus.None with { Settings = settings };
         foreach (BlockSet set in published.Sets)
         {
             var held = new List<Block>();

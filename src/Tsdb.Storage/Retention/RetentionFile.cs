@@ -35,7 +35,11 @@ internal sealed record RetentionFile(DateTimeOffset Written, ImmutableDictionary
     {
         json.WriteNumber("version", Version);
         json.WriteString("written", Written.UtcDateTime);
-        WriteObjects(json, "limits", Limits.OrderBy(limit => limit.Key.Description, StringComparer.Ordinal), limit => Write(json, limit.Key, limit.Value));
+        WriteObjects(
+            json,
+            "limits",
+            Limits.OrderBy(limit => limit.Key.Describe(id => $"{id.Value:x8}"), StringComparer.Ordinal),
+            limit => Write(json, limit.Key, limit.Value));
         WriteObjects(json, "former", Former, former =>
         {
             Write(json, former.Scope, former.Limit);

@@ -1,7 +1,9 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
+using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Reading;
@@ -68,6 +70,9 @@ internal sealed class RetentionHistory : IMaskOrigin
 
     public GracePeriods Grace { get; }
 
+    /// <summary>The names that the server has given to tenants, for messages.</summary>
+    public ConcurrentDictionary<TenantId, string> TenantNames { get; } = [];
+
     /// <summary>The current state. Each change replaces it.</summary>
     public RemovalPolicy Policy => _policy;
 
@@ -88,6 +93,8 @@ internal sealed class RetentionHistory : IMaskOrigin
             }
         }
     }
+
+    public string NameOf(TenantId tenant) => TenantNames.GetValueOrDefault(tenant) ?? $"{tenant.Value:x8}";
 
     /// <summary>Resumes the stored grace periods. Call once after recovery, before anything is removed.</summary>
     /// <param name="hasData">Returns true if a scope has any series. Without one, a shortening needs no grace period.</param>

@@ -9,34 +9,36 @@ namespace Tsdb.Storage.Retention;
 internal abstract record RetentionScope
 {
     /// <summary>Names the setting in messages.</summary>
-    public abstract string Description { get; }
+    public abstract string Describe(Func<TenantId, string> nameOf);
 }
 
 /// <summary>All raw samples: the default retention and its rules.</summary>
 internal sealed record SamplesScope : RetentionScope
 {
-    public override string Description => "the retention or its rules";
+    public override string Describe(Func<TenantId, string> nameOf) => "the retention or its rules";
 }
 
 /// <summary>The rollups of one resolution.</summary>
 internal sealed record RollupScope(long ResolutionNs) : RetentionScope
 {
-    public override string Description => $"the rollup rules of {RollupRule.TextOf(TimeSpan.FromTicks(ResolutionNs / TimeSpan.NanosecondsPerTick))}";
+    public override string Describe(Func<TenantId, string> nameOf) =>
+        $"the rollup rules of {RollupRule.TextOf(TimeSpan.FromTicks(ResolutionNs / TimeSpan.NanosecondsPerTick))}";
 }
 
 /// <summary>The samples and rollups of a tenant.</summary>
 internal sealed record TenantScope(TenantId Tenant) : RetentionScope
 {
-    public override string Description => Tenant == TenantId.Default ? "the retention of the default tenant" : $"the retention of tenant {Tenant.Value:x8}";
+    public override string Describe(Func<TenantId, string> nameOf) =>
+        Tenant == TenantId.Default ? "the retention of the default tenant" : $"the retention of tenant {nameOf(Tenant)}";
 }
 
 /// <summary>The samples and rollups of an InfluxQL retention policy. The label of a base policy is empty.</summary>
 internal sealed record PolicyScope(TenantId Tenant, string Database, string Label) : RetentionScope
 {
-    public override string Description =>
+    public override string Describe(Func<TenantId, string> nameOf) =>
         $"the {(Label.Length == 0 ? "base retention policy" : $"retention policy {Label}")} "
         + $"on {(Database.Length == 0 ? SchemaNames.DefaultDatabase : Database)}"
-        + (Tenant == TenantId.Default ? "" : $" of tenant {Tenant.Value:x8}");
+        + (Tenant == TenantId.Default ? "" : $" of tenant {nameOf(Tenant)}");
 
     /// <summary>Selects its series within the tenant.</summary>
     public LabelMatcher[] Matchers() => [new(MatchType.Equal, SchemaNames.DatabaseLabel, Database), new(MatchType.Equal, SchemaNames.PolicyLabel, Label)];

@@ -34,6 +34,9 @@ internal sealed class TenantRetention(RetentionHistory history, ChangeJournal ch
         }
     }
 
+    /// <summary>Names a tenant in the warnings about its retention.</summary>
+    public void SetName(TenantId tenant, string name) => history.TenantNames[tenant] = name;
+
     /// <inheritdoc cref="TenantOrigin.OldestKeptNs"/>
     public long OldestKeptNs(TenantId tenant) => _limits.OldestKeptNs(tenant);
 

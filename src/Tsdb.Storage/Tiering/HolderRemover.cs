@@ -67,7 +67,7 @@ internal sealed class HolderRemover(StorageTier tier, BlockSet samples, TierHold
                     : null;
                 lines.Add((reason is null, string.Create(
                     CultureInfo.InvariantCulture,
-                    $"  {block}: {meta.SampleCount} samples, {meta.SizeBytes} bytes, {meta.Range}; {reason ?? "not on this server"}")));
+                    $"  {block}: {meta.SampleCount} samples, {meta.SizeBytes} bytes, {meta.Range}; {reason ?? "unknown to this server"}")));
             }
             catch (CorruptionException corruption)
             {
@@ -76,7 +76,7 @@ internal sealed class HolderRemover(StorageTier tier, BlockSet samples, TierHold
         }
 
         return blocks is [] ? "This would release no block." : string.Join('\n', [
-            $"This would release {blocks.Length} blocks for deletion, of which {lines.Count(line => line.IsLoss)} are not on this server:",
+            $"This would release {blocks.Length} blocks for deletion, of which {lines.Count(line => line.IsLoss)} are unknown to this server:",
             .. lines.OrderBy(line => !line.IsLoss).Take(MaxDescribed).Select(line => line.Text),
             .. blocks.Length > MaxDescribed ? (string[])[$"  and {blocks.Length - MaxDescribed} more"] : []]);
     }

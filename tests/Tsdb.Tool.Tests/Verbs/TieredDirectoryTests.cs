@@ -111,6 +111,7 @@ public sealed class TieredDirectoryTests
     [TestCase("data/blocks", "meta.json")]
     [TestCase("data/blocks", "index.dat")]
     [TestCase("data/blocks", "*")]
+    [TestCase("data", "MANIFEST")]
     public async Task Repair_MissingFiles_RestoresThem(string directory, string files)
     {
         Array.ForEach(Find(directory, files), File.Delete);
@@ -119,6 +120,15 @@ public sealed class TieredDirectoryTests
         Assert.That(await RunAsync(RepairVerb.Create(), Data), Is.Zero);
 
         Assert.That(await RunAsync(VerifyVerb.Create(), Data, "--tier"), Is.Zero);
+        Assert.That(await ReadAsync("data", "tier"), Is.EqualTo(_written));
+    }
+
+    [Test]
+    public async Task Repair_TierFileIsTruncated_SucceedsWithoutTheTier()
+    {
+        SmallDatabase.Truncate(_directory["data/TIER"], 10);
+
+        Assert.That(await RunAsync(RepairVerb.Create(), Data), Is.Zero);
         Assert.That(await ReadAsync("data", "tier"), Is.EqualTo(_written));
     }
 

@@ -42,9 +42,7 @@ internal sealed class DataDirectoryRepairer(
     /// <summary>True to give up the samples of objects that the tier lacks.</summary>
     public bool DiscardsMissing { private get; init; }
 
-    private BlockFiles Tiered => tier is null ? throw DirectoryTier.Unknown(directory) : _blocks;
-
-    private TieredFileRestorer Restorer => field ??= new TieredFileRestorer(Tiered, directory, report);
+    private TieredFileRestorer Restorer => field ??= new TieredFileRestorer(tier is null ? throw DirectoryTier.Unknown(directory) : _blocks, directory, report);
 
     /// <summary>Repairs all corrupt blocks.</summary>
     /// <returns>The number of repaired blocks.</returns>
@@ -85,7 +83,13 @@ internal sealed class DataDirectoryRepairer(
         (int repaired, int incomplete) = (0, 0);
         foreach (BlockMeta block in manifest.State.Blocks.Select(_blocks.TryReadMeta).OfType<BlockMeta>().Where(block => block.Tier is not null))
         {
-            TieredBlockState state = new TieredBlockRepairer(Tiered, report).RepairAsync(block, cancellationToken).GetAwaiter().GetResult();
+            if (tier is null)
+            {
+                report($"The objects in the storage tier were not checked. {DirectoryTier.Unknown(directory).Message}");
+                break;
+            }
+
+            TieredBlockState state = new TieredBlockRepairer(_blocks, report).RepairAsync(block, cancellationToken).GetAwaiter().GetResult();
             repaired += state == TieredBlockState.Intact ? 0 : 1;
             if (state == TieredBlockState.Missing && !DiscardsMissing)
             {

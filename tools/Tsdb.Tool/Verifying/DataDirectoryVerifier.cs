@@ -7,6 +7,7 @@ using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Blocks.Repair;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Manifests;
+using Tsdb.Storage.Recovery;
 using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.Tiering.Store;
 using Tsdb.Tool.Inspecting;
@@ -43,7 +44,10 @@ internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory dir
     public void Verify(CancellationToken cancellationToken)
     {
         ManifestState? state = null;
-        report.TryCheck(() => state = Manifest.Read(files, directory.Path));
+        string manifest = Path.Combine(directory.Path, ManifestFile.Name);
+        report.TryCheck(() => state = !files.FileExists(manifest) && !files.FileExists(directory.RestoreMarker) && ManifestRebuild.HasData(files, directory)
+            ? throw new CorruptionException(manifest, 0, StateFileVerifier.Missing)
+            : Manifest.Read(files, directory.Path));
         VerifyBlocks(state, cancellationToken);
         VerifyTiered(cancellationToken);
         new WalVerifier(files, directory, report, stats).Verify(state, cancellationToken);
