@@ -51,9 +51,12 @@ public sealed class OtherPagesTests : WebPageTest
     {
         using var directory = new TemporaryDirectory();
         await using ServerProcess server = await ServerProcess.StartAsync(directory["data"], "--storage-tier-url", directory["tier"]);
+        await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(directory["tier/blocks/01JD8Z7C00ABCDEFGHJKMNPQRS"]).FullName, "meta.json"), "");
+        (await server.Client.PostAsync("api/v1/admin/tier/sync", content: null)).EnsureSuccessStatusCode().Dispose();
         string address = server.Client.BaseAddress!.AbsoluteUri;
         await OpenAsync(address + "?page=server");
         await Expect(Field("Storage tier")).ToContainTextAsync("0 blocks");
+        await Expect(Field("Storage tier")).ToContainTextAsync("tsdb tier recover unaccounted");
         await CheckAppearanceAsync("tier");
         await Link("Tenants").ClickAsync();
         await Button("New tenant").ClickAsync();

@@ -8,6 +8,8 @@ namespace Tsdb.Storage.Tiering;
 /// <param name="CacheBytes">The size of the cache.</param>
 /// <param name="LastError">Why tiering or garbage collection fails; null if their last attempts succeeded.</param>
 /// <param name="ReleasedBlocks">The number of released blocks that wait for their deletion.</param>
-/// <param name="Findings">What the last collection found.</param>
+/// <param name="UnaccountedBlocks">As in the last <see cref="TierFindings"/>.</param>
+/// <param name="Warnings">Likewise.</param>
 internal sealed record TierStatus(
-    long LocalBytes, long TieredBytes, int TieredBlocks, int PendingBlocks, long CacheBytes, string? LastError, int ReleasedBlocks, TierFindings Findings);
+    long LocalBytes, long TieredBytes, int TieredBlocks, int PendingBlocks, long CacheBytes, string? LastError, int ReleasedBlocks, int UnaccountedBlocks,
+    IReadOnlyList<string> Warnings);

@@ -121,7 +121,8 @@ internal sealed class TierWorker : IAsyncDisposable
             Tier.Cache.SizeBytes,
             _tiering.Error ?? _collecting.Error,
             Holder.State.Released.Values.Count(release => release.Stage != ReleaseStage.HandedOver),
-            _findings);
+            _findings.UnaccountedBlocks,
+            _findings.Warnings);
     }
 
     /// <summary>Stops the loops, and fails the requests in flight.</summary>

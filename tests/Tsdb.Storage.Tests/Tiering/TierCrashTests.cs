@@ -52,7 +52,7 @@ public sealed class TierCrashTests
             Assert.That(recovered.ReadAll(), Is.EqualTo(written), call);
             await recovered.PassGraceAsync();
             Assert.That((recovered.Status.TieredBlocks, objects.Blocks.Length), Is.EqualTo((3, 3)), call);
-            Assert.That((recovered.Status.ReleasedBlocks, recovered.Status.Findings.UnaccountedBlocks), Is.EqualTo((0, 0)), call);
+            Assert.That((recovered.Status.ReleasedBlocks, recovered.Status.UnaccountedBlocks), Is.EqualTo((0, 0)), call);
             Assert.That((await recovered.StartAsync()).ReadAll(), Is.EqualTo(written), call);
         }
 

@@ -48,7 +48,7 @@ public sealed class TierRecoveryTests
 
         await RestartAsync(loss == "disk" ? new() : loss == "reverted" ? earlier : _node.Disk);
         await _node.PassGraceAsync();
-        Assert.That(loss == "blocks" || _node.Status.Findings.Warnings.Any(warning => warning.Contains("tsdb tier recover", StringComparison.Ordinal)));
+        Assert.That(loss == "blocks" || _node.Status.Warnings.Any(warning => warning.Contains("tsdb tier recover", StringComparison.Ordinal)));
         _store.Requests.Clear();
         RecoveryReport report = await _node.RecoverAsync();
 

@@ -42,7 +42,7 @@ public sealed class TierReleaseTests
         _store.Advance(TimeSpan.FromDays(30));
         await copy.SyncAsync();
 
-        Assert.That((copy.Status.TieredBlocks, copy.Status.Findings.Warnings.Count), Is.EqualTo((0, 1)));
+        Assert.That((copy.Status.TieredBlocks, copy.Status.Warnings.Count), Is.EqualTo((0, 1)));
         Assert.That((await _node.StartAsync()).ReadAll(), Is.EqualTo(written));
     }
 
@@ -88,7 +88,7 @@ public sealed class TierReleaseTests
         await copy.PassGraceAsync();
 
         Assert.That(_store.Blocks, Is.EqualTo(_blocks));
-        Assert.That(copy.Status.Findings.UnaccountedBlocks, Is.EqualTo(2));
+        Assert.That(copy.Status.UnaccountedBlocks, Is.EqualTo(2));
     }
 
     [Test]
@@ -100,7 +100,7 @@ public sealed class TierReleaseTests
         await copy.TierAsync(2);
         await DeleteAllAsync(copy);
         Assert.That(_store.Blocks, Has.Length.EqualTo(3));
-        Assert.That(copy.Status.Findings.Warnings.Single(), Does.Contain(_node.HolderId).And.Contain("checksum"));
+        Assert.That(copy.Status.Warnings.Single(), Does.Contain(_node.HolderId).And.Contain("checksum"));
 
         await _node.SyncAsync();
         await copy.SyncAsync();

@@ -101,7 +101,7 @@ public sealed class TierSharingTests
         await node.PassGraceAsync();
 
         Assert.That(await StoredHolder.ReadAllAsync(node.Tiering.Tier.Store, CancellationToken.None), Has.Count.EqualTo(1));
-        Assert.That((store.Blocks.Length, node.Status.Findings.UnaccountedBlocks), Is.EqualTo((1, 1)));
+        Assert.That((store.Blocks.Length, node.Status.UnaccountedBlocks), Is.EqualTo((1, 1)));
         await node.RecoverAsync("unaccounted");
         Assert.That(node.Harness.ReadAll().Keys, Is.EqualTo(new[] { Cpu(1) }));
     }

@@ -71,7 +71,7 @@ internal sealed class TierEndpoints(DatabaseHost host, IClusterHost cluster, Tim
 
         var response = new TierStatusResponse(
             tiering.Tier.Store.Address, status.LocalBytes, status.TieredBytes, status.TieredBlocks, status.PendingBlocks, status.CacheBytes,
-            [.. holders.Select(Describe)], error, status.ReleasedBlocks, status.Findings.UnaccountedBlocks, [.. status.Findings.Warnings]);
+            [.. holders.Select(Describe)], error, status.ReleasedBlocks, status.UnaccountedBlocks, [.. status.Warnings]);
         await Envelope.WriteAsync(context, response, AdminJson.Default.TierStatus);
 
         TierHolderInfo Describe(StoredHolder holder) => new(
