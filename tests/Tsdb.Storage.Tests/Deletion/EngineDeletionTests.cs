@@ -114,13 +114,15 @@ public sealed class EngineDeletionTests
     {
         var files = new FaultyFileSystem(new InMemoryFileSystem());
         await using EngineHarness harness = await BedAsync(place, files);
-        int writes = files.Count(FileCall.Write);
+        var written = new System.Collections.Concurrent.ConcurrentQueue<string>();
+        files.BeforeCall = (call, path) => written.Enqueue($"{call} {path}");
 
         await harness.Engine.DeleteAsync([[new(MatchType.Equal, "host", "other")]], TimeRange.All, CancellationToken.None);
         await harness.Engine.DeleteAsync([IsDb], new TimeRange(4, 9), CancellationToken.None);
         await harness.Engine.DeleteAsync([IsDb], new TimeRange(3, 1), CancellationToken.None);
 
-        Assert.That(files.Count(FileCall.Write), Is.EqualTo(writes));
+        // The WAL releases the segments of the preceding flush in the background, and records that in its check file.
+        Assert.That(written, Has.None.Match($@"^{FileCall.Write} (?!.*WAL-\d+\.check$)"));
         Assert.That(files.FileExists($"/data/{TombstoneFile.Name}"), Is.False);
     }
 
