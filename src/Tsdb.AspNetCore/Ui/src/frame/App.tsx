@@ -17,7 +17,7 @@ function Pages() {
   const { page, tenant, queries } = view.value;
   const { title, Page } = routes[page];
   const [showsShortcuts, setShowsShortcuts] = useState(false);
-  const [renderError, resetRenderError] = useErrorBoundary(reportError);
+  const [renderError, resetRenderError] = useErrorBoundary((error) => reportError(error));
   const { error } = useRequest(readAccess, [tenant], retryUntilSuccess);
 
   useEffect(() => {
