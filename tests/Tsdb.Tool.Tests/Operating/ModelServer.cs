@@ -23,7 +23,7 @@ internal sealed class ModelServer(string path, string? bucket) : IAsyncDisposabl
 
     private const int SamplesPerSeries = 20;
 
-    private static readonly TimeSpan ShortGrace = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan ShortGrace = TimeSpan.FromMilliseconds(4); // the loops wait a quarter of it, and would spin below 1 ms
     private static readonly DateTimeOffset First = DateTimeOffset.UnixEpoch.AddDays((((DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch).Days / 8) - 50) * 8);
 
     private TimeSeriesDatabase? _database;
