@@ -175,6 +175,7 @@ internal sealed class TierHolder : IDisposable
             Revision = state.Revision + 1,
             Writers = [.. writers.Distinct()],
             Published = 0,
+            RenewedMs = doubt is null ? state.RenewedMs : 0,
             Location = Location,
             Mount = grace == _tier.Options.Grace ? _identity.Value.Mount : state.Mount,
             Grace = grace,
@@ -188,7 +189,7 @@ internal sealed class TierHolder : IDisposable
         return continued;
     }
 
-    // Why the holder may belong to another directory; null if it is this one's.
+    // Why this directory must not continue the holder; null if it may.
     private string? DoubtOf(TierFile state, StoredHolder? stored)
     {
         bool isReadable = stored is { Error: null };
@@ -196,6 +197,8 @@ internal sealed class TierHolder : IDisposable
             ? "This data directory was copied or moved, or its host has another name."
             : stored?.Revisions[^1].Number > state.Revision || (isReadable && !state.Writers.Contains(stored!.Content.Writer))
             ? "This data directory was reverted, or a copy of it has written its holder."
+            : stored is null && (state.Published != 0 || state.RenewedMs != 0)
+            ? "The holder of this data directory was forgotten or lost."
             : null;
     }
 

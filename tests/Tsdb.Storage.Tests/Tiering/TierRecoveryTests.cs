@@ -83,6 +83,23 @@ public sealed class TierRecoveryTests
     }
 
     [Test]
+    public async Task Recover_RevertedToAHolderThatWasForgotten_FindsTheLaterOne()
+    {
+        (InMemoryFileSystem earlier, string first) = (_node.Disk.Crash(), _node.HolderId);
+        await RestartAsync(new());
+        await _node.RecoverAsync();
+        _store.Advance(1.Hours());
+        await _node.Tiering.ForgetAsync(first, isConfirmed: true, CancellationToken.None);
+        await _node.TierAsync(1);
+        string[] written = _node.ReadAll();
+        await RestartAsync(earlier);
+
+        await _node.RecoverAsync();
+
+        Assert.That(_node.ReadAll(), Is.EqualTo(written));
+    }
+
+    [Test]
     public async Task Recover_AfterNewWrites_RanksBelowThem()
     {
         await _node.TierAsync(1, 2);

@@ -130,7 +130,10 @@ internal sealed class OperatorModel : IAsyncDisposable
         server.Settings = (hasShortGrace, ShortRetention);
         await (await server.StartAsync()).SyncAsync();
         await server.SyncAsync();
-        Assert.That(server.Read().Where(series => series % Windows < 2), Is.Empty);
+
+        // A directory that has lost its CLOCK file and has only old samples distrusts the clock for a day.
+        bool trustsClock = Directory.GetFiles(server.Path, "CLOCK-*-*") is [];
+        Assert.That(server.Read().Where(series => trustsClock && series % Windows < 2), Is.Empty);
         await server.DisposeAsync();
         server.Settings = former;
     }

@@ -41,7 +41,7 @@ internal sealed record TierFile(TierAddress Address)
     /// <summary>The <see cref="IFileSystem.MountOf"/> under which <see cref="Grace"/> was the setting.</summary>
     public string? Mount { get; init; }
 
-    /// <summary>When the holder was last written, in Unix milliseconds.</summary>
+    /// <summary>When the holder was last written, in Unix milliseconds; 0 if it is new.</summary>
     public long RenewedMs { get; init; }
 
     /// <summary>The holders that this directory has left, oldest first.</summary>
