@@ -107,7 +107,7 @@ internal sealed class RetentionGrace(
         }
     }
 
-    /// <summary>Saves the periods. Expiry goes on if that fails: the operator may have shortened the retention because the disk is full.</summary>
+    /// <summary>Saves the periods. Expiry continues if that fails: the operator may have shortened the retention because the disk is full.</summary>
     public void Save()
     {
         lock (_gate)

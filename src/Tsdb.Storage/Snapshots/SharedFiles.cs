@@ -30,7 +30,7 @@ internal sealed class SharedFiles(IFileSystem files, CancellationToken cancellat
     public void CopyStateFiles(DataDirectory directory, DataDirectory snapshot)
     {
         Inventory? inventory = InventoryFiles.TryRead(files, directory.Path); // first: it lists only files that exist by now
-        foreach (StateFile file in StateFileTable.All.Where(file => file.IsCopied && !IsWrittenAnew(file.Name)))
+        foreach (StateFile file in StateFileTable.All.Where(file => file.IsCopied && !IsWrittenSeparately(file.Name)))
         {
             if (file.Read(files, directory.Path) is ({ } bytes, var check))
             {
@@ -48,7 +48,7 @@ internal sealed class SharedFiles(IFileSystem files, CancellationToken cancellat
         }
     }
 
-    private static bool IsWrittenAnew(string name) => name is ManifestFile.Name or ShardsFile.Name or InventoryFiles.Name or InventoryFiles.CopyName;
+    private static bool IsWrittenSeparately(string name) => name is ManifestFile.Name or ShardsFile.Name or InventoryFiles.Name or InventoryFiles.CopyName;
 
     private static ReadOnlySpan<byte> WithoutTornEnd(byte[] log)
     {
