@@ -46,7 +46,7 @@ public sealed class SyntaxTests
 
     [TestCase("(", 101, "MaxNesting")]
     [TestCase("f + ", 1001, "MaxOperators")]
-    [TestCase(" ", 70_000, "MaxLength")]
+    [TestCase(" ", 2 << 20, "MaxLength")]
     public void Parse_BeyondALimit_NamesTheSetting(string part, int times, string setting) => Assert.That(
         () => InfluxParser.Parse($"SELECT {part.Times(times)}f FROM m", null, SyntaxLimits.Default),
         Throws.TypeOf<QuerySyntaxException>().With.Message.Contains($"(setting {setting})"));

@@ -24,7 +24,7 @@ namespace Tsdb.Cluster.Following;
 internal sealed class DeletionJournal(ClusterDirectory directory, IFileSystem files, TimeProvider time)
 {
     private const uint Version = 1;
-    private const int MaxBytes = 512 << 10; // each deletion rewrites the file
+    private const int MaxBytes = 8 << 20; // each deletion rewrites the file, but one selector may list megabytes of values
 
     private static readonly TimeSpan SyncTimeout = TimeSpan.FromSeconds(1); // a deletion must not wait for a WAL on a full disk
 

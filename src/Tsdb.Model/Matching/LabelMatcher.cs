@@ -25,6 +25,14 @@ public sealed class LabelMatcher
         Pattern = type is MatchType.Matches or MatchType.NotMatches ? RegexPattern.Parse(value) : null;
     }
 
+    /// <summary>Creates a matcher of type <see cref="MatchType.Matches"/> or <see cref="MatchType.NotMatches"/> without compiling its pattern again.</summary>
+    internal LabelMatcher(MatchType type, string name, RegexPattern pattern)
+    {
+        (Type, Value, _valueUtf8, Pattern) = (type, pattern.Text, pattern.TextUtf8, pattern);
+        Name = name;
+        NameUtf8 = Encoding.UTF8.GetBytes(name);
+    }
+
     private LabelMatcher(LabelMatcher other, string name)
     {
         (Type, Value, _valueUtf8, Pattern) = (other.Type, other.Value, other._valueUtf8, other.Pattern);
@@ -52,6 +60,13 @@ public sealed class LabelMatcher
 
     /// <summary>True when a series that lacks the label matches.</summary>
     public bool MatchesEmpty => Matches([]);
+
+    /// <summary>Returns a matcher of exactly the given values, however many. Without values it matches nothing.</summary>
+    internal static LabelMatcher OneOf(string name, IEnumerable<string> values) => values.ToArray() switch
+    {
+        [var only] => new LabelMatcher(MatchType.Equal, name, only),
+        var all => new LabelMatcher(MatchType.Matches, name, RegexPattern.OneOf(all)),
+    };
 
     /// <summary>Returns true if a label value matches. Pass an empty span for a missing label.</summary>
     public bool Matches(ReadOnlySpan<byte> value) => Type switch

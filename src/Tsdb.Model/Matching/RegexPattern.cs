@@ -1,3 +1,4 @@
+using System.Text;
 using Tsdb.Model.Matching.Expressions;
 
 namespace Tsdb.Model.Matching;
@@ -5,7 +6,7 @@ namespace Tsdb.Model.Matching;
 /// <summary>A fully anchored regular expression for label values, with RE2 syntax and semantics and linear matching time. Immutable and thread-safe.</summary>
 /// <remarks>
 /// As in Prometheus, the dot matches newlines. Lookaround, backreferences, <c>\C</c> and Unicode scripts are rejected. Finite value lists and literals with
-/// wildcards around them are matched without an automaton.
+/// wildcards around them are matched without an automaton, so a list may have any length.
 /// </remarks>
 public sealed class RegexPattern
 {
@@ -16,8 +17,9 @@ public sealed class RegexPattern
     private RegexPattern(string text, RegexNode node)
     {
         Text = text;
-        _values = RegexLiterals.SetOf(node);
-        _prefix = RegexLiterals.PrefixOf(node);
+        var literals = new RegexLiterals(text);
+        _values = literals.SetOf(node);
+        _prefix = _values is [var first, ..] ? first[..first.AsSpan().CommonPrefixLength(_values[^1])] : RegexLiterals.PrefixOf(node);
         if (_values is not null)
         {
             _matcher = new SetMatcher(_values);
@@ -29,14 +31,14 @@ public sealed class RegexPattern
         }
         else
         {
-            _matcher = new RegexAutomaton(RegexProgram.Compile(node));
+            _matcher = ListMatcher.TryCreate(node, literals) ?? (ValueMatcher)new RegexAutomaton(RegexProgram.Compile(node));
         }
     }
 
     /// <summary>The expression as written.</summary>
     public string Text { get; }
 
-    /// <summary>All matching values as UTF-8, sorted bytewise and distinct; null if there are more than 1024.</summary>
+    /// <summary>All matching values as UTF-8, sorted bytewise and distinct; null if there are more than about 1024 and the text does not list them.</summary>
     public IReadOnlyList<byte[]>? Values => _values;
 
     /// <summary>The literal prefix of all matching values, as UTF-8; empty if unknown.</summary>
@@ -44,6 +46,9 @@ public sealed class RegexPattern
 
     /// <summary>True if the pattern is known to match every value, including the empty string.</summary>
     public bool MatchesEverything { get; }
+
+    /// <summary>The expression as UTF-8, which its matchers share.</summary>
+    internal byte[] TextUtf8 => field ??= Encoding.UTF8.GetBytes(Text);
 
     /// <summary>Compiles an expression.</summary>
     /// <exception cref="ArgumentException">The expression is invalid; the message gives the reason and position.</exception>
@@ -55,4 +60,22 @@ public sealed class RegexPattern
 
     /// <summary>Returns true if the entire UTF-8 value matches. Allocates only when the automaton builds states.</summary>
     public bool IsMatch(ReadOnlySpan<byte> value) => _matcher.IsMatch(value);
+
+    /// <summary>Returns the pattern that matches exactly the given values.</summary>
+    internal static RegexPattern OneOf(IEnumerable<string> values)
+    {
+        var text = new StringBuilder();
+        foreach (string value in values)
+        {
+            foreach (char c in value)
+            {
+                text.Append('\\', @"\.+*?()|[]{}^$".Contains(c, StringComparison.Ordinal) ? 1 : 0).Append(c);
+            }
+
+            text.Append('|');
+        }
+
+        // Unpaired surrogates are replaced, as in any label value.
+        return Parse(text.Length == 0 ? @"[^\s\S]" : Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text.ToString(0, text.Length - 1))));
+    }
 }

@@ -9,8 +9,8 @@ namespace Tsdb.Server.Transport;
 /// <summary>Configures Kestrel both for a few connections with large bodies and for many with small ones.</summary>
 internal static class KestrelSetup
 {
-    // A query may be 64 KiB of text, percent-encoded to up to three times that, and GET puts it into the request line.
-    private const int MaxRequestLineBytes = 256 << 10;
+    // GET puts a query into the request line. Prometheus and InfluxDB accept as much; it must fit into the read-ahead.
+    private const int MaxRequestLineBytes = 1 << 20;
     private const long ReadAheadBytes = 1L << 20; // per connection: lets a sender run ahead while a batch is being parsed
     private const long ResponseBufferBytes = 1L << 20;
 

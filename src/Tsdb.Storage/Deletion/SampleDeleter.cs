@@ -21,7 +21,7 @@ namespace Tsdb.Storage.Deletion;
 internal sealed class SampleDeleter(
     Shard[] shards, EngineSeriesSource series, DeletedSeries deleted, TombstoneStore tombstones, SequenceCounter sequence, ChangeJournal changes)
 {
-    private const int MaxMatcherBytes = 1 << 20; // per selector; a record can hold slightly more
+    private const int MaxMatcherBytes = 8 << 20; // per selector, which must fit into a record
 
     private static readonly TimeSpan RetryAfterFailure = TimeSpan.FromSeconds(5);
 

@@ -6,8 +6,8 @@ namespace Tsdb.Storage.Postings;
 /// <summary>A label matcher in terms of the pairs of one index. Not thread-safe.</summary>
 /// <remarks>
 /// A matcher that rejects the empty value requires the label, and is decided by the pairs that it accepts. Any other also matches series without the label, and
-/// is decided by the pairs that it rejects. Literal values are looked up at once. Otherwise finding these pairs takes a scan of the label's values, which is
-/// left to <see cref="Resolve"/>, because testing a few series is cheaper.
+/// is decided by the pairs that it rejects. A few literal values are looked up at once. Otherwise finding these pairs takes many lookups or a scan of the
+/// label's values, which is left to <see cref="Resolve"/>, because testing a few series is cheaper.
 /// </remarks>
 internal sealed class PairMatcher
 {
@@ -15,11 +15,13 @@ internal sealed class PairMatcher
     private const int ValueCost = 32;
 
     private const int VerdictCount = 64;
+    private const int MaxEagerLookups = 1024;
 
     private readonly IPairReader _reader;
     private readonly LabelMatcher _matcher;
     private readonly uint _name;
     private readonly (uint First, int Count) _toScan;
+    private readonly IReadOnlyList<byte[]> _toLookUp = [];
     private readonly PostingBuffer _pairs = new();
     private (uint PairAfter, bool Matches)[]? _verdicts; // direct-mapped, by pair + 1; only until the matcher is resolved
 
@@ -42,14 +44,14 @@ internal sealed class PairMatcher
         {
             Add(reader.FindPair(_name, matcher.ValueUtf8.Span));
         }
-        else if (listDecides && matcher.Pattern is { Values: { } values })
+        else if (listDecides && matcher.Pattern is { Values: { } values }
+            && (values.Count <= MaxEagerLookups || values.Count < reader.PairsOfName(_name, matcher.Pattern.Prefix).Count))
         {
-            foreach (byte[] value in values)
+            (_toLookUp, IsResolved) = (values, false);
+            if (values.Count <= MaxEagerLookups)
             {
-                Add(reader.FindPair(_name, value));
+                Resolve(CancellationToken.None);
             }
-
-            _pairs.SortDistinct();
         }
         else
         {
@@ -71,7 +73,7 @@ internal sealed class PairMatcher
     public long SeriesCount { get; private set; }
 
     /// <summary>The cost of <see cref="Resolve"/>.</summary>
-    public long ResolveCost => IsResolved ? 0 : (long)_toScan.Count * ValueCost;
+    public long ResolveCost => IsResolved ? 0 : ((long)_toScan.Count + _toLookUp.Count) * ValueCost;
 
     /// <summary>Finds the pairs that decide, unless they are known.</summary>
     public void Resolve(CancellationToken cancellationToken)
@@ -79,6 +81,12 @@ internal sealed class PairMatcher
         if (IsResolved)
         {
             return;
+        }
+
+        for (int i = 0; i < _toLookUp.Count; i++)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            Add(_reader.FindPair(_name, _toLookUp[i]));
         }
 
         for ((uint pair, int left) = _toScan; left > 0; pair = _reader.NextPair(pair), left--)

@@ -187,6 +187,33 @@ public sealed class RegexPatternTests
         }
     }
 
+    [Test]
+    public void Values_LongList_AreAllListed() => Assert.That(
+        RegexPattern.Parse($"^eu-({string.Join('|', Enumerable.Range(0, 20_000).Select(i => $@"(?:srv-{i}\.campus\.example\.org)"))}|):80$").Values?.Count,
+        Is.EqualTo(20_001));
+
+    [Test]
+    public void IsMatch_LongListWithinAPattern_AgreesWithDotNet()
+    {
+        var random = new Random(1);
+        string[] sides = ["", ".*", ".+", "a", ".*a", "b.*", "[ab]+", "(a|é)?", ".*b*", "a?.+", ".", "(?m:^)"];
+        foreach ((string before, string after) in sides.SelectMany(_ => sides, ValueTuple.Create))
+        {
+            string pattern = $"{before}({string.Join('|', Enumerable.Range(0, 200).Select(i => i < 2 ? Word(0, 3) : Word(4, 9)))}){after}";
+            (RegexPattern parsed, var reference) = (RegexPattern.Parse(pattern), new Regex($@"\A{pattern}\z"));
+            string[] values = [.. Enumerable.Range(0, 200).Select(_ => Word(0, 10))];
+            Assert.That(values.Where(value => parsed.IsMatch(Encoding.UTF8.GetBytes(value)) != reference.IsMatch(value)), Is.Empty, pattern);
+        }
+
+        string Word(int minLength, int endLength) => random.GetString("abé", random.Next(minLength, endLength));
+    }
+
+    [TestCase("[ab]", "character classes")]
+    [TestCase(@"\d", "character classes")]
+    [TestCase("a.|", "instructions")]
+    public void Parse_LongTextThatIsNoList_IsRejected(string part, string limit) =>
+        Assert.That(() => RegexPattern.Parse(string.Concat(Enumerable.Repeat(part, 70_000))), Throws.ArgumentException.With.Message.Contains(limit));
+
     [TestCase("(a*)*b")]
     [TestCase("(a|aa)+b")]
     [TestCase("(.*a){20}b")]

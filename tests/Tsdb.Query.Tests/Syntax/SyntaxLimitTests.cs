@@ -52,7 +52,7 @@ public sealed class SyntaxLimitTests
     {
         string longest = "\"" + new string('x', SyntaxLimits.Default.MaxLength - 2) + "\"";
         Assert.That(() => PromQlParser.Parse(longest), Throws.Nothing);
-        Assert.That(() => PromQlParser.Parse(longest + " "), Throws.TypeOf<QuerySyntaxException>().With.Message.Contains("limit of 65536"));
+        Assert.That(() => PromQlParser.Parse(longest + " "), Throws.TypeOf<QuerySyntaxException>().With.Message.Contains("limit of 2097152"));
     }
 
     private static IEnumerable<string> Queries(int beyond) =>

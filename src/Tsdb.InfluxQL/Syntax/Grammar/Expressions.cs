@@ -67,12 +67,36 @@ internal static class Expressions
         IResult<Expression> left = Operand(input);
         while ((TokenInput)left.Remainder is var at && OperatorOf(at.Token) is { } op && op.Precedence >= minPrecedence)
         {
+            if (op is BinaryOperator.Or or BinaryOperator.And)
+            {
+                left = Logical(op, left.Value, at);
+                continue;
+            }
+
             at.CountOperator();
             IResult<Expression> right = op is BinaryOperator.Matches or BinaryOperator.NotMatches ? Regex(at.Next) : Chain(at.Next, op.Precedence + 1);
             left = Result.Success<Expression>(new Binary(op, left.Value, right.Value), right.Remainder);
         }
 
         return left;
+    }
+
+    private static IResult<Expression> Logical(BinaryOperator op, Expression first, TokenInput at)
+    {
+        var chain = new LogicalChain(op);
+        chain.Add(first);
+        while (OperatorOf(at.Token) == op)
+        {
+            at.CountOperator();
+            IResult<Expression> operand = Chain(at.Next, op.Precedence + 1);
+            at = (TokenInput)operand.Remainder;
+            if (chain.Add(operand.Value))
+            {
+                at.UncountOperators(2); // the logical operator and the comparison
+            }
+        }
+
+        return Result.Success(chain.Build(), at);
     }
 
     private static BinaryOperator? OperatorOf(Token token) => token.Kind != TokenKind.Fixed ? null : token.Text switch

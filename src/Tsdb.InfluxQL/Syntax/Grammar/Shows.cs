@@ -16,7 +16,7 @@ internal static class Shows
     private static readonly Parser<Func<string, bool>> KeyList =
         from keys in After("(", Name.SeparatedBy(","))
         from close in Expect(")")
-        select (Func<string, bool>)keys.Contains;
+        select (Func<string, bool>)keys.ToHashSet().Contains;
 
     private static readonly Parser<Func<string, bool>> KeyFilter = Choice(
         ("=", Name.Select<string, Func<string, bool>>(name => key => key == name)),

@@ -47,6 +47,9 @@ internal sealed class TokenInput : IInput
         }
     }
 
+    /// <summary>Takes back operators that do not become part of the tree.</summary>
+    public void UncountOperators(int count) => _shared.Operators -= count;
+
     public void StartStatement() => _shared.Operators = 0;
 
     private sealed record Shared(List<Token> Tokens, SyntaxLimits Limits)

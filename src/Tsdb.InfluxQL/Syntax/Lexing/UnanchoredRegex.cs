@@ -12,10 +12,16 @@ internal static class UnanchoredRegex
         RegexNode node = RegexParser.Parse(text); // wrapping could hide unbalanced parentheses, and would shift the position in the error
 
         // Grafana writes variables as ^(a|b)$. Without the wildcards, that is a set of values, which the index looks up directly.
-        bool isAnchored = node is RegexConcatenation
-        {
-            Parts: [RegexAssertion { Condition: RegexCondition.BeginText }, .., RegexAssertion { Condition: RegexCondition.EndText }],
-        };
-        return RegexPattern.Parse(isAnchored ? $"(?-s:{text})" : $".*(?-s:{text}).*");
+        return RegexPattern.Parse($"{Wildcard(RegexCondition.BeginText)}(?-s:{text}){Wildcard(RegexCondition.EndText)}");
+
+        string Wildcard(RegexCondition edge) => IsAnchored(node, edge) ? "" : ".*";
     }
+
+    private static bool IsAnchored(RegexNode node, RegexCondition edge) => node switch
+    {
+        RegexAssertion assertion => assertion.Condition == edge,
+        RegexConcatenation { Parts: { Count: > 0 } parts } => IsAnchored(edge == RegexCondition.BeginText ? parts[0] : parts[^1], edge),
+        RegexAlternation alternation => alternation.Alternatives.All(alternative => IsAnchored(alternative, edge)),
+        _ => false,
+    };
 }

@@ -2,17 +2,21 @@ using System.Text;
 
 namespace Tsdb.Model.Matching.Expressions;
 
-/// <summary>Extracts the finite set of values that an expression matches, if it is small, and the literal prefix of all matches.</summary>
-internal static class RegexLiterals
+/// <summary>Extracts the finite set of values that an expression matches, and the literal prefix of all matches. Not thread-safe.</summary>
+/// <param name="text">The expression. The limits grow with it, so they stop products such as <c>[a-z]{9}</c>, but never a list that is written out.</param>
+internal sealed class RegexLiterals(string text)
 {
-    /// <summary>The maximum number of values to enumerate. Beyond it, running the expression is as fast.</summary>
-    private const int MaxCount = 1024;
+    /// <summary>The number of values that are enumerated even if they are not written out. Beyond it, running the expression is as fast.</summary>
+    private const int FewValues = 1024;
 
-    /// <summary>The maximum total size of the enumerated values, in bytes.</summary>
-    private const int MaxTotalBytes = 1 << 20;
+    private const int ArrayBytes = 32;
+
+    private readonly long _maxCount = FewValues + (2L * text.AsSpan().Count('|'));
+    private readonly long _maxTotalBytes = (1 << 20) + (8L * text.Length);
+    private long _spareBytes = (32 << 20) + (32L * text.Length); // for all intermediate products
 
     /// <summary>All matching values as UTF-8, sorted bytewise and distinct; null if the set is too large or infinite.</summary>
-    public static byte[][]? SetOf(RegexNode node)
+    public byte[][]? SetOf(RegexNode node)
     {
         List<byte[]>? all = Expand(node);
         if (all is null)
@@ -33,7 +37,7 @@ internal static class RegexLiterals
         return [.. prefix];
     }
 
-    private static List<byte[]>? Expand(RegexNode node) => node switch
+    private List<byte[]>? Expand(RegexNode node) => node switch
     {
         RegexCharacter character => Expand(character.Set),
         RegexConcatenation concatenation => Expand(concatenation),
@@ -44,7 +48,7 @@ internal static class RegexLiterals
 
     private static List<byte[]>? Expand(RuneSet set)
     {
-        if (set.Count > MaxCount)
+        if (set.Count > FewValues)
         {
             return null;
         }
@@ -64,7 +68,7 @@ internal static class RegexLiterals
         return values;
     }
 
-    private static List<byte[]>? Expand(RegexConcatenation concatenation)
+    private List<byte[]>? Expand(RegexConcatenation concatenation)
     {
         List<byte[]>? values = [[]];
         var run = new List<byte>(); // fast path: most patterns are runs of single characters
@@ -72,7 +76,7 @@ internal static class RegexLiterals
         {
             if (part is RegexCharacter { Set.Count: 1 } character)
             {
-                run.AddRange(Utf8Of(character.Set.Ranges[0].Low));
+                Append(character, run);
                 continue;
             }
 
@@ -87,7 +91,7 @@ internal static class RegexLiterals
         return Product(values, [[.. run]]);
     }
 
-    private static List<byte[]>? Expand(RegexRepetition repetition, int max)
+    private List<byte[]>? Expand(RegexRepetition repetition, int max)
     {
         List<byte[]>? part = Expand(repetition.Part);
         List<byte[]>? power = part is null ? null : [[]];
@@ -105,23 +109,29 @@ internal static class RegexLiterals
         return power is null ? null : Union(powers);
     }
 
-    private static List<byte[]>? Product(List<byte[]>? left, List<byte[]>? right)
+    private List<byte[]>? Product(List<byte[]>? left, List<byte[]>? right)
     {
-        if (left is null || right is null || (long)left.Count * right.Count > MaxCount)
+        if (left is null || right is null || (long)left.Count * right.Count > _maxCount)
         {
             return null;
         }
 
+        if (left is [[]] || right is [[]])
+        {
+            return left is [[]] ? right : left;
+        }
+
         long totalBytes = left.Sum(value => (long)value.Length * right.Count) + right.Sum(value => (long)value.Length * left.Count);
-        return totalBytes > MaxTotalBytes ? null : [.. left.SelectMany(_ => right, byte[] (start, end) => [.. start, .. end])];
+        _spareBytes -= Math.Min(totalBytes, _maxTotalBytes) + ((long)ArrayBytes * left.Count * right.Count);
+        return totalBytes > _maxTotalBytes || _spareBytes < 0 ? null : [.. left.SelectMany(_ => right, byte[] (start, end) => [.. start, .. end])];
     }
 
-    private static List<byte[]>? Union(IEnumerable<List<byte[]>?> sets)
+    private List<byte[]>? Union(IEnumerable<List<byte[]>?> sets)
     {
         var union = new List<byte[]>();
         foreach (List<byte[]>? set in sets)
         {
-            if (set is null || union.Count + set.Count > MaxCount)
+            if (set is null || union.Count + set.Count > _maxCount)
             {
                 return null;
             }
@@ -129,10 +139,16 @@ internal static class RegexLiterals
             union.AddRange(set);
         }
 
-        return union.Sum(value => (long)value.Length) > MaxTotalBytes ? null : union;
+        return union.Sum(value => (long)value.Length) > _maxTotalBytes ? null : union;
     }
 
     private static byte[] Utf8Of(int rune) => Encoding.UTF8.GetBytes(new Rune(rune).ToString());
+
+    private static void Append(RegexCharacter single, List<byte> bytes)
+    {
+        Span<byte> utf8 = stackalloc byte[4];
+        bytes.AddRange(utf8[..new Rune(single.Set.Ranges[0].Low).EncodeToUtf8(utf8)]);
+    }
 
     // Returns true when the node matches exactly what was appended, so that what follows it may be appended too.
     private static bool AppendPrefix(RegexNode node, List<byte> prefix)
@@ -140,7 +156,7 @@ internal static class RegexLiterals
         switch (node)
         {
             case RegexCharacter { Set.Count: 1 } character:
-                prefix.AddRange(Utf8Of(character.Set.Ranges[0].Low));
+                Append(character, prefix);
                 return true;
             case RegexConcatenation concatenation:
                 return concatenation.Parts.All(part => AppendPrefix(part, prefix));

@@ -5,7 +5,8 @@ namespace Tsdb.Model.Matching.Expressions;
 /// </summary>
 internal sealed class RegexParser
 {
-    private const int MaxTextLength = 64 << 10; // enough for an alternation of 1,000 long values
+    /// <summary>The length beyond which only a list can be compiled.</summary>
+    private const int LongTextLength = 64 << 10;
 
     /// <summary>The maximum count of <c>{n,m}</c>, and of the product of nested counts, as in RE2.</summary>
     private const int MaxRepeat = 1000;
@@ -13,19 +14,22 @@ internal sealed class RegexParser
     /// <summary>The maximum group nesting depth. Bounds recursion in the parser and compiler.</summary>
     private const int MaxDepth = 250;
 
+    /// <summary>The same for a long text, because the cost of compiling is the length times the depth.</summary>
+    private const int MaxDepthOfLongText = 16;
+
+    // Shared, so that a list costs no allocation per character.
+    private static readonly RegexCharacter[] Ascii = [.. Enumerable.Range(0, 128).Select(Exactly)];
+
     private readonly RegexReader _reader;
     private readonly List<string> _groupNames = [""]; // by number; 0 is the whole expression
     private readonly bool _keepsGroups;
+    private readonly int _maxDepth;
     private RegexFlags _flags = RegexFlags.DotMatchesNewline;
     private int _depth;
 
     private RegexParser(string text, bool keepsGroups)
     {
-        if (text.Length > MaxTextLength)
-        {
-            throw new ArgumentException($"The regular expression has {text.Length} characters; at most {MaxTextLength} are allowed.", nameof(text));
-        }
-
+        _maxDepth = text.Length > LongTextLength ? MaxDepthOfLongText : MaxDepth;
         _reader = new RegexReader(text);
         _keepsGroups = keepsGroups;
     }
@@ -46,6 +50,8 @@ internal sealed class RegexParser
         groupNames = parser._groupNames;
         return node;
     }
+
+    private static RegexCharacter Exactly(int rune) => new(RuneSet.Of(new RuneRange(rune, rune)));
 
     private RegexNode ReadAll()
     {
@@ -109,7 +115,7 @@ internal sealed class RegexParser
                 ReadGroup(parts, start);
                 break;
             case '[':
-                parts.Add(new RegexCharacter(RegexClassParser.Read(_reader, _flags)));
+                parts.Add(new RegexCharacter(_reader.ReadClass(RegexClassParser.Read, _flags)!));
                 break;
             case '.':
                 parts.Add(new RegexCharacter(_flags.HasFlag(RegexFlags.DotMatchesNewline) ? RuneSet.All : RuneSet.AllButNewline));
@@ -154,7 +160,8 @@ internal sealed class RegexParser
         }
         else
         {
-            parts.Add(RegexEscapes.TryReadClass(_reader, _flags) is { } set ? new RegexCharacter(set) : Literal(RegexEscapes.ReadCharacter(_reader)));
+            RuneSet? set = _reader.ReadClass(RegexEscapes.TryReadClass, _flags);
+            parts.Add(set is null ? Literal(RegexEscapes.ReadCharacter(_reader)) : new RegexCharacter(set));
         }
     }
 
@@ -183,9 +190,9 @@ internal sealed class RegexParser
             _groupNames.Add(name ?? "");
         }
 
-        if (++_depth > MaxDepth)
+        if (++_depth > _maxDepth)
         {
-            _reader.Fail(start, $"groups are nested more than {MaxDepth} levels deep");
+            _reader.Fail(start, $"groups are nested more than {_maxDepth} levels deep");
         }
 
         RegexNode inner = ReadAlternation();
@@ -262,8 +269,8 @@ internal sealed class RegexParser
 
     private RegexCharacter Literal(int rune)
     {
-        RuneSet set = RuneSet.Of(new RuneRange(rune, rune));
-        return new RegexCharacter(_flags.HasFlag(RegexFlags.FoldCase) ? set.FoldCase() : set);
+        RegexCharacter exact = rune < Ascii.Length ? Ascii[rune] : Exactly(rune);
+        return _flags.HasFlag(RegexFlags.FoldCase) ? new RegexCharacter(exact.Set.FoldCase()) : exact;
     }
 
     private bool TryReadRepetition(out int min, out int? max, out bool isLazy)

@@ -86,8 +86,7 @@ internal sealed class InfoSource
         {
             if (_values[i].Count is > 0 and <= MaxListedValues)
             {
-                string anyOf = string.Join('|', _values[i].Select(static value => $"(?:{RegexText.Quote(value)})"));
-                matchers.Add(new LabelMatcher(Model.Matching.MatchType.Matches, IdentifyingLabels[i], anyOf));
+                matchers.Add(LabelMatcher.OneOf(IdentifyingLabels[i], _values[i]));
             }
         }
 

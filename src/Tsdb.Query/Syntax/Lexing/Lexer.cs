@@ -26,7 +26,7 @@ internal sealed class Lexer
     {
         _text = text;
         _limits = limits;
-        _tokens = new List<Token>(text.Length / 4 + 4);
+        _tokens = new List<Token>(Math.Min(text.Length / 4 + 4, 1024)); // a long query is mostly strings
     }
 
     /// <summary>Splits a query into tokens. The last is <see cref="TokenKind.EndOfInput"/> or <see cref="TokenKind.Error"/>.</summary>

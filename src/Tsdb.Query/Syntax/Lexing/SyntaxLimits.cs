@@ -14,8 +14,8 @@ public sealed record SyntaxLimits
     /// <summary>The default limits.</summary>
     public static SyntaxLimits Default { get; } = new();
 
-    /// <summary>The maximum query length in UTF-16 code units. At least 1. Default 65,536.</summary>
-    public int MaxLength { get; init; } = 64 << 10;
+    /// <summary>The maximum query length in UTF-16 code units. At least 1. Default 2,097,152, for dashboards that list thousands of values.</summary>
+    public int MaxLength { get; init; } = 2 << 20;
 
     /// <summary>The maximum nesting depth of all kinds of brackets. 1 to <see cref="DeepestNesting"/>. Default 100.</summary>
     public int MaxNesting { get; init; } = 100;
