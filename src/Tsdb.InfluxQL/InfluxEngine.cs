@@ -87,7 +87,7 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
     }
 
     /// <summary>Streams a database, or all of them, as line protocol. There is no timeout, and corrupt samples are an error.</summary>
-    /// <exception cref="StatementException">The database does not exist, or a series cannot be written as a line.</exception>
+    /// <exception cref="StatementException">The database does not exist.</exception>
     public IEnumerable<ReadOnlyMemory<byte>> ExportLines(
         string? database, TimeRange range, InfluxQueryParameters parameters, CancellationToken cancellationToken)
     {

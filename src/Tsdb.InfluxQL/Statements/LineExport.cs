@@ -13,6 +13,7 @@ using Tsdb.Model.Time;
 namespace Tsdb.InfluxQL.Statements;
 
 /// <summary>Writes databases as line protocol, in the layout of InfluxDB's dumps. Reads in slices of time that fit the memory budget.</summary>
+/// <remarks>Skips what <see cref="LineSyntax"/> rejects. The caller counts that beforehand, because its report precedes the lines.</remarks>
 internal sealed class LineExport(StatementContext context)
 {
     private const long FirstSliceNs = 60 * Timestamps.NsPerSecond;
@@ -28,17 +29,24 @@ internal sealed class LineExport(StatementContext context)
         string[] databases = !context.Store.DatabasesAreLabels ? [database ?? SchemaNames.DefaultDatabase]
             : database is not null ? [database]
             : [.. _schema.Databases().Union(context.Store.Series.LabelValues(SchemaNames.DatabaseLabel, context.Selection([], TimeRange.All), context.Stop))];
+        databases = Array.FindAll(databases, LineSyntax.IsContextName);
         Scope[][] scopes = [.. databases.Select(name => _schema.ExistingScopes(name).Select(_schema.WithUnlisted).ToArray())];
         IEnumerable<string> definitions = databases.Zip(scopes, (name, own) => name == SchemaNames.DefaultDatabase ? "" : Define(name, own[^1].Schema));
-        yield return Text($"# DDL\n{string.Concat(definitions)}# DML\n");
+        yield return Text($"# INFLUXDB EXPORT: precision=ns\n# DDL\n{string.Concat(definitions)}# DML\n");
 
         // Series without a database come before the first comment that names one.
         foreach (Scope scope in scopes.SelectMany(own => own).OrderBy(scope => scope.Database is not ""))
         {
-            foreach (PolicyEntry policy in scope.Schema.Policies.OrderBy(policy => !policy.IsBase))
+            // The first field with a metric name owns it, so the fields that do not own theirs come last.
+            bool[] rounds = scope.Schema.Entries.OfType<FieldEntry>().Any(IsShadowed) ? [false, true] : [false];
+            PolicyEntry[] policies = [.. scope.Schema.Policies.Where(policy => LineSyntax.IsContextName(policy.Name)).OrderBy(policy => !policy.IsBase)];
+            foreach ((bool isShadowed, PolicyEntry policy) in rounds.SelectMany(_ => policies, ValueTuple.Create))
             {
                 Measurement[] measurements =
-                    [.. _schema.Listed(scope with { Policy = policy.Label }, range, _ => true).OrderBy(measurement => measurement.Name, Utf8Order.Instance)];
+                [
+                    .. _schema.Listed(scope with { Policy = policy.Label }, range, _ => true).OrderBy(measurement => measurement.Name, Utf8Order.Instance)
+                        .Select(all => all.Only(all.Fields.Values.Where(field => IsShadowed(field) == isShadowed).Select(field => field.Name))),
+                ];
                 if (measurements.Length > 0 || !scope.Schema.DeclaredPolicies.IsEmpty)
                 {
                     string named = (scope.Database ?? database) is { Length: > 0 } name ? $"# CONTEXT-DATABASE:{name}\n" : "";
@@ -53,10 +61,12 @@ internal sealed class LineExport(StatementContext context)
         }
     }
 
+    private static bool IsShadowed(FieldEntry field) => !field.OwnsMetricName && field.NumericType != FieldType.None;
+
     // Without the durations, by which InfluxDB would reject what is kept here unless they are enforced.
     private static string Define(string database, DatabaseSchema schema) => string.Concat(
         from policy in schema.Policies
-        where !policy.IsBase
+        where !policy.IsBase && LineSyntax.IsContextName(policy.Name)
         select $"CREATE RETENTION POLICY {Quote(policy.Name)} ON {Quote(database)} DURATION INF REPLICATION 1{(policy.IsDefault ? " DEFAULT" : "")}\n")
         .Insert(0, schema.Policies.FirstOrDefault(policy => policy.IsBase) is { } first && !schema.DeclaredPolicies.IsEmpty
             ? $"CREATE DATABASE {Quote(database)} WITH NAME {Quote(first.Name)}\n"
@@ -90,7 +100,7 @@ internal sealed class LineExport(StatementContext context)
 
     private IEnumerable<ReadOnlyMemory<byte>> Lines(SelectPlan plan, TimeRange range)
     {
-        var text = new LineText(plan.Columns);
+        var text = new LineText(plan.Columns) { SkipsInexpressible = true };
         (long samples, long bytes) = (context.Budget.HeldSamples, context.Budget.HeldBytes);
         List<GroupRows> first = SelectExecutor.Execute(plan with { GroupTags = [], Rows = new Page(1, 0) }, range, context);
         (long startNs, long spanNs) = (first.Count == 0 ? long.MaxValue : first[0].Rows.TimesNs[0], FirstSliceNs);

@@ -12,17 +12,21 @@ namespace Tsdb.InfluxQL.Statements;
 internal sealed class LineText(IReadOnlyList<Column> columns)
 {
     private const int BatchChars = 1 << 18;
+    private const int MaxLineChars = 1 << 18; // as UTF-8, below the default limit of a line
 
-    private readonly string[] _keys = [.. columns.Select(column => Escape(column.Name, ",= "))];
+    private readonly string?[] _keys = [.. columns.Select(column => LineSyntax.IsKey(column.Name) ? LineSyntax.EscapeName(column.Name) : null)];
     private readonly StringBuilder _text = new();
 
-    /// <summary>The number of lines so far.</summary>
+    /// <summary>True to skip infinities and the names that <see cref="LineSyntax"/> rejects, which the caller then reports; false to fail.</summary>
+    public bool SkipsInexpressible { get; init; }
+
+    /// <summary>The number of points so far.</summary>
     public long Count { get; private set; }
 
     /// <summary>Returns a measurement with its tags, of which the empty ones are omitted.</summary>
     public static string SeriesKey(string measurement, IEnumerable<Label> tags) =>
-        string.Concat(tags.Where(tag => tag.Value.Length > 0).Select(tag => $",{Escape(tag.Name, ",= ")}={Escape(tag.Value, ",= ")}")
-            .Prepend(Escape(measurement, ", ")));
+        string.Concat(tags.Where(tag => tag.Value.Length > 0).Select(tag => $",{LineSyntax.EscapeName(tag.Name)}={LineSyntax.EscapeName(tag.Value)}")
+            .Prepend(LineSyntax.EscapeMeasurement(measurement)));
 
     /// <summary>Returns batches of lines. Rows without a value are omitted.</summary>
     /// <param name="series">The result.</param>
@@ -32,11 +36,11 @@ internal sealed class LineText(IReadOnlyList<Column> columns)
         int[] rankingTags = [.. Enumerable.Range(0, columns.Count).Where(i => columns[i].Kind == ColumnKind.RankingTag)];
         foreach ((Group group, Frame rows) in series)
         {
-            string key = SeriesKey(measurement ?? group.Name, group.Tags);
+            (string, bool) key = CheckedKey(measurement ?? group.Name, group.Tags);
             for (int row = 0; row < rows.Count; row++)
             {
                 IEnumerable<Label> ranked = rankingTags.Select(i => new Label(columns[i].Name, rows.Columns[i][row].ToString()));
-                Append(rankingTags.Length == 0 ? key : SeriesKey(measurement ?? group.Name, group.Tags.UnionBy(ranked, tag => tag.Name)), rows, row);
+                Append(rankingTags.Length == 0 ? key : CheckedKey(measurement ?? group.Name, [.. group.Tags.UnionBy(ranked, tag => tag.Name)]), rows, row);
                 if (_text.Length >= BatchChars)
                 {
                     yield return TakeBatch();
@@ -50,15 +54,19 @@ internal sealed class LineText(IReadOnlyList<Column> columns)
         }
     }
 
-    private static string Escape(string text, string special)
-    {
-        foreach (char c in special)
-        {
-            text = text.Contains(c, StringComparison.Ordinal) ? text.Replace($"{c}", $"\\{c}", StringComparison.Ordinal) : text;
-        }
+    // Labels from other protocols may hold what a line cannot. Written as they are, they would turn into other tags or lines.
+    private static (string Text, bool IsValid) CheckedKey(string measurement, IReadOnlyList<Label> tags) => (
+        SeriesKey(measurement, tags),
+        LineSyntax.IsMeasurement(measurement) && tags.All(tag => tag.Value.Length == 0 || (LineSyntax.IsKey(tag.Name) && LineSyntax.IsTagValue(tag.Value))));
 
-        return text;
-    }
+    private static string? TextOf(FieldValue value) => value.Type switch
+    {
+        FieldType.Signed64 => $"{value}i",
+        FieldType.Unsigned64 => $"{value}u",
+        FieldType.Text => LineSyntax.Quote(value.AsString()),
+        FieldType.Float64 when !double.IsFinite(value.AsDouble()) => null,
+        _ => value.ToString(),
+    };
 
     private byte[] TakeBatch()
     {
@@ -67,35 +75,34 @@ internal sealed class LineText(IReadOnlyList<Column> columns)
         return batch;
     }
 
-    private void Append(string key, Frame rows, int row)
+    private void Append((string Text, bool IsValid) key, Frame rows, int row)
     {
         int start = _text.Length;
         for (int i = 0; i < _keys.Length; i++)
         {
-            if (rows.Columns[i][row] is { IsNull: false } value && columns[i].Kind != ColumnKind.RankingTag)
+            if (rows.Columns[i][row] is not { IsNull: false } value || columns[i].Kind == ColumnKind.RankingTag)
             {
-                (_text.Length == start ? _text.Append(key).Append(' ') : _text.Append(',')).Append(_keys[i]).Append('=').Append(value.Type switch
-                {
-                    FieldType.Signed64 => $"{value}i",
-                    FieldType.Unsigned64 => $"{value}u",
-                    FieldType.Text => $"\"{Escape(value.AsString(), "\\\"")}\"",
-                    _ => value.ToString(),
-                });
+                continue;
+            }
+
+            if (key.IsValid && _keys[i] is { } field && TextOf(value) is { } text)
+            {
+                // Fields that were written separately may not fit one line together.
+                start = _text.Length > start && _text.Length - start + text.Length > MaxLineChars ? EndLine(rows.TimesNs[row]) : start;
+                (_text.Length == start ? _text.Append(key.Text).Append(' ') : _text.Append(',')).Append(field).Append('=').Append(text);
+            }
+            else if (!SkipsInexpressible)
+            {
+                throw new StatementException($"line protocol cannot express {(key.IsValid ? $"{columns[i].Name}={value} of " : "")}the series {key.Text}");
             }
         }
 
-        if (_text.Length == start)
+        if (_text.Length > start)
         {
-            return;
+            EndLine(rows.TimesNs[row]);
+            Count++;
         }
-
-        // Labels from other protocols may hold what a line cannot. Written as they are, they would turn into other tags or lines.
-        if (key.Contains('\n', StringComparison.Ordinal) || key.StartsWith('#'))
-        {
-            throw new StatementException($"line protocol cannot express the series {key}");
-        }
-
-        _text.Append(CultureInfo.InvariantCulture, $" {rows.TimesNs[row]}\n");
-        Count++;
     }
+
+    private int EndLine(long timestampNs) => _text.Append(CultureInfo.InvariantCulture, $" {timestampNs}\n").Length;
 }
