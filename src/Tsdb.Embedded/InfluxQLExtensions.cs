@@ -1,4 +1,5 @@
 using Tsdb.InfluxQL;
+using Tsdb.InfluxQL.Statements;
 using Tsdb.Model.Schema;
 
 namespace Tsdb.Embedded;
@@ -32,9 +33,10 @@ public static class InfluxQLExtensions
     {
         ArgumentNullException.ThrowIfNull(database);
         InfluxEngine engine = database.Open.InfluxQL;
+        var schedule = new ContinuousQuerySchedule(database.Open.Options.TimeProvider, slice: TimeSpan.MaxValue, retryDelay: TimeSpan.Zero);
         return Task.Run(Run, cancellationToken);
 
         IReadOnlyList<string> Run() =>
-            [.. from run in engine.RunContinuousQueries(new(), cancellationToken) where run.Error is not null select $"{run.Name}: {run.Error}"];
+            [.. from run in engine.RunContinuousQueries(schedule, new(), cancellationToken) where run.Error is not null select $"{run.Name}: {run.Error}"];
     }
 }

@@ -24,6 +24,8 @@ internal sealed class InfluxStore(ITenantData data, LineProtocolWriter writer, T
 
     public IReadOnlyCollection<string> Databases => data.Databases.All;
 
+    public long OldestAcceptedNs => data.Appender.OldestAcceptedTimestampNs;
+
     public ValueTask AddDatabaseAsync(string name) => data.Databases.AddAsync(name);
 
     public ValueTask RemoveDatabaseAsync(string name) => data.Databases.RemoveAsync(name);

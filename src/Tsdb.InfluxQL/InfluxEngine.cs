@@ -1,3 +1,4 @@
+using Tsdb.InfluxQL.Schema;
 using Tsdb.InfluxQL.Statements;
 using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax;
@@ -13,9 +14,6 @@ using Tsdb.Query.Errors;
 using Tsdb.Query.Evaluation.Memory;
 
 namespace Tsdb.InfluxQL;
-
-/// <summary>The outcome of the due runs of one continuous query.</summary>
-internal sealed record ContinuousQueryRun(string Database, string Name, long Written, string? Error);
 
 /// <summary>Executes InfluxQL on one tenant's data, on the calling thread, which it blocks. Safe for concurrent use.</summary>
 /// <param name="store">The data.</param>
@@ -57,33 +55,23 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
     }
 
     /// <summary>The time at which the next continuous query is due; null if there is none.</summary>
-    public long? NextContinuousQueryNs() =>
-        ContinuousQueries.All(store.Schema).Min(query => (long?)ContinuousQueries.Parse(query.Entry).NextRunNs(query.Entry.CompletedNs));
+    public long? NextContinuousQueryNs(ContinuousQuerySchedule schedule) => schedule.NextNs(store.Schema);
 
-    /// <summary>Runs the continuous queries that are due. Each has its own timeout, and one that fails continues from its stored progress next time.</summary>
-    public IReadOnlyList<ContinuousQueryRun> RunContinuousQueries(InfluxQueryParameters parameters, CancellationToken cancellationToken)
+    /// <summary>Runs the continuous queries that are due. Each step has its own timeout and memory limit.</summary>
+    public IReadOnlyList<ContinuousQueryRun> RunContinuousQueries(
+        ContinuousQuerySchedule schedule, InfluxQueryParameters parameters, CancellationToken cancellationToken)
     {
-        var runs = new List<ContinuousQueryRun>();
-        foreach ((string database, ContinuousQueryEntry entry) in ContinuousQueries.All(store.Schema).ToArray())
+        StatementContext planning = Open(parameters, cancellationToken);
+        using QueryBudget planningBudget = planning.Budget;
+        return schedule.Run(store.Schema, new SchemaReader(planning), (job, lastNs) =>
         {
             using var deadline = new Deadline(limits, parameters, time, cancellationToken);
             StatementContext context = Open(parameters, deadline.Token);
             using QueryBudget budget = context.Budget;
-            long? written = null;
-            string? error = deadline.Try(() =>
-            {
-                for (var queries = new ContinuousQueries(context); queries.Step(database, entry.Name, definitions) is { } lines; context.Release(0, 0))
-                {
-                    written = (written ?? 0) + lines;
-                }
-            });
-            if (written is not null || error is not null)
-            {
-                runs.Add(new ContinuousQueryRun(ContinuousQueries.Parse(entry).Statement.Database, entry.Name, written ?? 0, error));
-            }
-        }
-
-        return runs;
+            long written = 0;
+            string? error = deadline.Try(() => written = new ContinuousQueries(context).Step(job, lastNs, definitions));
+            return (written, error);
+        });
     }
 
     /// <summary>Streams a database, or all of them, as line protocol. There is no timeout, and corrupt samples are an error.</summary>

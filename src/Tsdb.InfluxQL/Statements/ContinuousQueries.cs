@@ -3,6 +3,7 @@ using Tsdb.InfluxQL.Schema;
 using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax;
 using Tsdb.InfluxQL.Syntax.Tree;
+using Tsdb.InfluxQL.Time;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
@@ -18,7 +19,7 @@ internal sealed class ContinuousQueries(StatementContext context)
 
     /// <summary>The queries of all databases, with the name of each one's database in the catalog.</summary>
     public static IEnumerable<(string Database, ContinuousQueryEntry Entry)> All(ISchemaCatalog catalog) =>
-        from database in catalog.Databases
+        from database in catalog.Databases.Order(Utf8Order.Instance)
         from entry in catalog.Read(database).ContinuousQueries.Values.OrderBy(entry => entry.Name, Utf8Order.Instance)
         select (database, entry);
 
@@ -34,7 +35,7 @@ internal sealed class ContinuousQueries(StatementContext context)
     {
         string database = _schema.ExistingScopes(statement.Database)[^1].CatalogName;
         StatementContext own = context with { Database = statement.Database, Policy = null };
-        _ = (Plan(new ContinuousQuery(statement), own, TimeRange.All), Selection.Resolve(statement.Query.Target!, own)); // fail now, not at each run
+        _ = (new ContinuousQuery(statement), new SelectPlanner(own).Plan(statement.Query), Selection.Resolve(statement.Query.Target!, own)); // fail early
         if (Find(database, statement.Name) is not { } existing)
         {
             context.ChangeSchema(new SchemaChange(database, new ContinuousQueryEntry(statement.Name, statement.Text, context.NowNs)));
@@ -54,34 +55,51 @@ internal sealed class ContinuousQueries(StatementContext context)
         }
     }
 
-    /// <summary>Takes a query's next step, and stores its progress after its results. Returns the number of lines written; null if nothing is due.</summary>
-    /// <param name="database">The name of the query's database in the catalog.</param>
-    /// <param name="name">The query.</param>
+    /// <summary>Executes a query's next runs, and stores its progress after its results. Returns the number of lines written.</summary>
+    /// <param name="job">The query.</param>
+    /// <param name="lastNs">The last run to execute. Only the first one is executed if merging them could change the result.</param>
     /// <param name="gate">Excludes the statements that change the catalog, so that storing the progress does not restore a dropped query.</param>
-    public long? Step(string database, string name, Lock gate)
+    public long Step(ContinuousQueryJob job, long lastNs, Lock gate)
     {
-        if (Find(database, name) is not { } entry || Parse(entry) is not { } query
-            || query.NextStep(entry.CompletedNs, context.NowNs) is not var (range, runNs))
+        (ContinuousQuery query, ContinuousQueryEntry entry, long firstNs) = (job.Query, job.Entry, job.NextRunNs);
+        StatementContext own = context with { Database = query.Statement.Database, Policy = null, NowNs = firstNs };
+        SelectPlan plan = Plan(query, own, RetainedRange(query, firstNs, lastNs));
+        if (lastNs > firstNs && !query.CanMergeRuns(plan))
         {
-            return null;
+            (lastNs, plan) = (firstNs, Plan(query, own, RetainedRange(query, firstNs, firstNs)));
         }
 
-        StatementContext own = context with { Database = query.Statement.Database, Policy = null };
-        long written = Selection.WriteInto(query.Statement.Query.Target!, Plan(query, own, range), own);
+        long written = Selection.WriteInto(query.Statement.Query.Target!, plan, own);
         lock (gate)
         {
-            if (Find(database, name) == entry)
+            if (Find(job.Database, entry.Name) == entry)
             {
-                context.ChangeSchema(new SchemaChange(database, entry with { CompletedNs = runNs }));
+                context.ChangeSchema(new SchemaChange(job.Database, entry with { CompletedNs = lastNs }));
             }
         }
 
+        job.Entry = entry with { CompletedNs = lastNs };
         return written;
     }
 
     // The schedule replaces the query's own conditions on time.
-    private static SelectPlan Plan(ContinuousQuery query, StatementContext context, TimeRange range) =>
-        new SelectPlanner(context).Plan(query.Statement.Query) with { Range = range };
+    private static SelectPlan Plan(ContinuousQuery query, StatementContext context, TimeRange range)
+    {
+        SelectStatement select = query.Statement.Query;
+        Expression? rest = Condition.Of(select.Condition, new TimeExpressions(context.NowNs, select.Zone)).Rest;
+        var times = new Binary(BinaryOperator.And, Bound(BinaryOperator.GreaterOrEqual, range.MinTimeNs), Bound(BinaryOperator.LessOrEqual, range.MaxTimeNs));
+        return new SelectPlanner(context).Plan(select with { Condition = rest is null ? times : new Binary(BinaryOperator.And, times, rest) });
+
+        static Binary Bound(BinaryOperator op, long timeNs) => new(op, new Variable("time"), new Literal(FieldValue.From(timeNs)));
+    }
+
+    // Leaves out the windows that have expired since the run was due. Their rows would be rejected, which would stop the query for good.
+    private TimeRange RetainedRange(ContinuousQuery query, long firstNs, long lastNs)
+    {
+        (TimeRange range, long oldestNs) = (query.RangeOf(firstNs, lastNs), context.Store.OldestAcceptedNs);
+        bool hasExpired = range.MinTimeNs < oldestNs && range.MinTimeNs + (context.NowNs - firstNs) >= oldestNs;
+        return hasExpired ? range with { MinTimeNs = query.NextWindowNs(oldestNs - 1) } : range;
+    }
 
     private ContinuousQueryEntry? Find(string database, string name) => context.Store.Schema.Read(database).ContinuousQueries.GetValueOrDefault(name);
 }

@@ -9,8 +9,6 @@ namespace Tsdb.InfluxQL.Statements;
 /// <summary>The schedule of a continuous query.</summary>
 internal sealed class ContinuousQuery
 {
-    private const int MaxRunsPerStep = 100;
-
     private readonly Windowing _windows;
     private readonly Windowing _runs;
     private readonly long _reachNs; // how far before its time a run starts to recompute
@@ -35,20 +33,32 @@ internal sealed class ContinuousQuery
 
     public long NextRunNs(long completedNs) => _runs.Of(completedNs).EndNs;
 
-    /// <summary>Returns the windows of the runs that are due, and the time of the last one; null if none is. A long backlog takes several steps.</summary>
-    public (TimeRange Range, long RunNs)? NextStep(long completedNs, long nowNs)
+    /// <summary>Returns the time of the last of some consecutive runs.</summary>
+    public long LastRunNs(long firstNs, int maxCount, long limitNs)
     {
-        long firstNs = NextRunNs(completedNs);
-        if (firstNs > nowNs)
+        long lastNs = firstNs;
+        for (int count = 1; count < maxCount && NextRunNs(lastNs) is var nextNs && nextNs <= limitNs; count++)
         {
-            return null;
+            lastNs = nextNs;
         }
 
-        // Runs that are more frequent than windows overlap, so a step is measured in the longer of the two.
-        Windowing longer = _runs.Length.Nanoseconds > _windows.Length.Nanoseconds && _windows.Length.Months == 0 ? _runs : _windows;
-        long limitNs = Enumerable.Range(0, MaxRunsPerStep).Aggregate(firstNs, (timeNs, _) => timeNs > nowNs ? timeNs : longer.Of(timeNs).EndNs);
-        long lastNs = _runs.Of(Math.Min(nowNs, limitNs)).StartNs;
-        long endNs = longer == _runs ? _windows.Of(lastNs).StartNs : _windows.Of(lastNs - 1).EndNs;
-        return (new TimeRange(_windows.Of(Timestamps.AddSaturating(firstNs - 1, -_reachNs)).StartNs, endNs - 1), lastNs);
+        return lastNs;
     }
+
+    /// <summary>Returns the windows of consecutive runs. They include the one that was incomplete at the run before.</summary>
+    public TimeRange RangeOf(long firstNs, long lastNs)
+    {
+        long fromNs = Math.Min(Timestamps.AddSaturating(firstNs - 1, -_reachNs), _runs.Of(firstNs - 1).StartNs);
+        bool areRunsRarer = _runs.Length.Nanoseconds > _windows.Length.Nanoseconds && _windows.Length.Months == 0;
+        return new TimeRange(_windows.Of(fromNs).StartNs, (areRunsRarer ? _windows.Of(lastNs).StartNs : _windows.Of(lastNs - 1).EndNs) - 1);
+    }
+
+    /// <summary>Returns the start of the window after the one that contains a time.</summary>
+    public long NextWindowNs(long timeNs) => _windows.Of(timeNs).EndNs;
+
+    /// <summary>Returns true if the rows of a window do not depend on the range around it, so that several runs can be one statement.</summary>
+    public bool CanMergeRuns(SelectPlan plan) =>
+        plan is { Subqueries: [], Fill.Kind: FillKind.None, Rows: (0, 0), Series: (0, 0) } && plan.Windows == _windows
+        && plan.Calls.All(call => call.Plan is { Transformations: [], Reduction.Name: not "integral" })
+        && plan.Measurements.All(measurement => measurement.Scope.Schema.FieldsOf(measurement.Name).Values.All(entry => entry.Types is [_]));
 }

@@ -22,6 +22,9 @@ internal interface IInfluxStore
     /// <summary>The databases that were created or written to.</summary>
     IReadOnlyCollection<string> Databases { get; }
 
+    /// <summary>The oldest timestamp that the retention lets a write have.</summary>
+    long OldestAcceptedNs { get; }
+
     ValueTask AddDatabaseAsync(string name);
 
     ValueTask RemoveDatabaseAsync(string name);

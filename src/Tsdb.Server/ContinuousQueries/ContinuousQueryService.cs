@@ -1,11 +1,13 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.InfluxQL;
+using Tsdb.InfluxQL.Statements;
 using Tsdb.Model.Time;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Hosting;
@@ -20,6 +22,7 @@ namespace Tsdb.Server.ContinuousQueries;
 internal sealed partial class ContinuousQueryService : BackgroundService, IContinuousQueryRunner
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Slice = TimeSpan.FromSeconds(1); // a backlog then gives its query slot to those who wait
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(10);
 
@@ -34,6 +37,7 @@ internal sealed partial class ContinuousQueryService : BackgroundService, IConti
     private readonly Counter<long> _written;
     private readonly Channel<bool> _changes = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private readonly Dictionary<Tenant, Task> _running = []; // used only by the loop
+    private readonly ConditionalWeakTable<Tenant, ContinuousQuerySchedule> _schedules = []; // each used by its tenant's run, or else by the loop
     private readonly ConcurrentDictionary<string, LogThrottle> _throttles = []; // by what has failed, until it succeeds
 
     public ContinuousQueryService(
@@ -89,7 +93,7 @@ internal sealed partial class ContinuousQueryService : BackgroundService, IConti
         var waits = new List<TimeSpan?>();
         foreach (Tenant tenant in _cluster.AcceptsWrites ? _tenants.All.Where(tenant => !tenant.IsBeingDeleted && !_running.ContainsKey(tenant)) : [])
         {
-            long? remainingNs = _host.For(tenant).Open.InfluxQL.NextContinuousQueryNs() - Timestamps.FromDateTimeOffset(_time.GetUtcNow());
+            long? remainingNs = _host.For(tenant).Open.InfluxQL.NextContinuousQueryNs(ScheduleOf(tenant)) - Timestamps.FromDateTimeOffset(_time.GetUtcNow());
             if (remainingNs <= 0)
             {
                 _running.Add(tenant, RunAsync(tenant, stop));
@@ -105,14 +109,12 @@ internal sealed partial class ContinuousQueryService : BackgroundService, IConti
 
     private async Task RunAsync(Tenant tenant, CancellationToken stop)
     {
-        bool hasFailed = false;
         string subject = $"those of tenant {tenant.Name}";
         try
         {
             foreach (ContinuousQueryRun run in await EvaluateAsync(tenant, stop))
             {
                 _written.Add(run.Written);
-                hasFailed |= run.Error is not null;
                 Record($"{run.Name} on {run.Database}{(tenant.IsDefault ? "" : $" of tenant {tenant.Name}")}", run.Error);
             }
 
@@ -120,15 +122,16 @@ internal sealed partial class ContinuousQueryService : BackgroundService, IConti
         }
         catch (Exception error)
         {
-            hasFailed = true;
             if (!stop.IsCancellationRequested)
             {
                 Record(subject, error.Message);
             }
-        }
 
-        await Task.Delay(hasFailed ? RetryDelay : TimeSpan.Zero, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(RetryDelay, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
     }
+
+    private ContinuousQuerySchedule ScheduleOf(Tenant tenant) => _schedules.GetValue(tenant, _ => new ContinuousQuerySchedule(_time, Slice, RetryDelay));
 
     private async Task<IReadOnlyList<ContinuousQueryRun>> EvaluateAsync(Tenant tenant, CancellationToken stop)
     {
@@ -141,7 +144,7 @@ internal sealed partial class ContinuousQueryService : BackgroundService, IConti
         IReadOnlyList<ContinuousQueryRun> runs = [];
         await _gate.RunAsync(
             new QueryDescription("continuous queries") { Tenant = tenant, Client = "continuous query", IsNeverRejected = true, HasOwnTimeouts = true },
-            running => runs = engine.RunContinuousQueries(running.Adapt(new InfluxQueryParameters()), running.Stop),
+            running => runs = engine.RunContinuousQueries(ScheduleOf(tenant), running.Adapt(new InfluxQueryParameters()), running.Stop),
             (_, running) =>
             {
                 running.StatementError = runs.FirstOrDefault(run => run.Error is not null)?.Error;
