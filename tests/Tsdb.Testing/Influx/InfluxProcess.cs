@@ -9,7 +9,10 @@ public static class InfluxProcess
     public const string Missing = "influxd was not found on the PATH or in TSDB_PEERS_DIR. See tests/README.md to install it.";
 
     /// <summary>Starts the program at a path, with its configuration and data in a new directory, and waits until it is ready.</summary>
-    public static async Task<PeerProcess> StartAsync(string path, string directory)
+    /// <param name="path">The program.</param>
+    /// <param name="directory">The new directory.</param>
+    /// <param name="httpSettings">Further lines for the section <c>[http]</c>.</param>
+    public static async Task<PeerProcess> StartAsync(string path, string directory, string httpSettings = "")
     {
         int port = PeerProcess.FreePort();
         string configuration = Path.Combine(Directory.CreateDirectory(directory).FullName, "influxdb.conf");
@@ -27,6 +30,7 @@ public static class InfluxProcess
             [http]
             bind-address = "127.0.0.1:{port}"
             log-enabled = false
+            {httpSettings}
 
             """);
         return await PeerProcess.StartInAsync(directory, path, port, "/ping", "run", "-config", configuration);

@@ -34,7 +34,7 @@ public sealed class CommandTreeTests
     }
 
     [Test]
-    public void Parse_ToOption_SetsServer([Values("generate", "import -", "import-prometheus data")] string verb)
+    public void Parse_ToOption_SetsServer([Values("generate", "import -", "import-influxdb url", "import-prometheus data")] string verb)
     {
         ParseResult parsed = CommandTree.Create().Parse($"{verb} --to {Address}");
 

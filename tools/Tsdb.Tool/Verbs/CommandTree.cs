@@ -15,6 +15,7 @@ internal static class CommandTree
         {
             GenerateVerb.Create().ForTenant(),
             ImportVerb.Create().ForTenant(),
+            ImportInfluxDbVerb.Create().ForTenant(),
             ImportPrometheusVerb.Create().ForTenant(),
             ExportVerb.Create().ForTenant(),
             QueryVerb.Create().ForTenant(),
