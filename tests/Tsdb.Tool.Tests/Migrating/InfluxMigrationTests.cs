@@ -81,6 +81,20 @@ public sealed class InfluxMigrationTests
     }
 
     [Test]
+    public async Task Import_OverlappingShardsWithOtherTypes_KeepsEachValue()
+    {
+        await QueryAsync(Source, "", "CREATE DATABASE overlap WITH SHARD DURATION 1h NAME p");
+        await WriteAsync(Source, "overlap", "m a=9007199254740993i,b=\"text\" 7200000000001");
+        await QueryAsync(Source, "", "ALTER RETENTION POLICY p ON overlap SHARD DURATION 1w");
+        await WriteAsync(Source, "overlap", "m a=1.5,b=1 1\nm a=2.5,b=2 7200000000002");
+
+        await _servers.ImportAsync(0, "");
+
+        await _servers.AssertEqualAsync("overlap", "SELECT a::integer FROM m", "SELECT a::float FROM m");
+        Assert.That((await QueryAsync(Target, "overlap", "SELECT b::string FROM m")).Text, Does.Contain("[7200000000001,\"text\"]"));
+    }
+
+    [Test]
     public async Task Import_Killed_ResumesToEqualRows()
     {
         await QueryAsync(Source, "", "CREATE DATABASE w");

@@ -81,7 +81,7 @@ internal sealed class InfluxMigration(
         var stats = new SendStats();
         var lines = new RowLines(slice, log);
         await using ILineTarget writer = connect(slice.Policy, stats);
-        await source.StreamAsync($"SELECT *::field {slice.From} GROUP BY *", AddAsync, cancellationToken);
+        await slice.ReadAsync(source, AddAsync, cancellationToken);
         if (!lines.IsEmpty)
         {
             await SendAsync();

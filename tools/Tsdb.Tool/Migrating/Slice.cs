@@ -14,6 +14,25 @@ internal sealed record Slice(Policy Policy, string Measurement, ILookup<string, 
 
     public string From => $"FROM {Path} WHERE time >= {MinTimeNs} AND time <= {MaxTimeNs}";
 
+    /// <summary>Reads the points from InfluxDB. If a value comes twice, the later one is exact.</summary>
+    public async Task ReadAsync(QueryClient source, Func<SeriesHeader, object?[], ValueTask> onRow, CancellationToken cancellationToken)
+    {
+        await source.StreamAsync($"SELECT *::field {From} GROUP BY *", onRow, cancellationToken);
+
+        // Shards overlap after a change of their duration. If a field's types differ there, the wildcard has rounded or omitted values.
+        foreach (IGrouping<string, string> types in Fields.Where(types => types.Count() > 1))
+        {
+            foreach (string type in types.Intersect(["integer", "string", "boolean"]))
+            {
+                await source.StreamAsync($"SELECT {QueryClient.Quote(types.Key)}::{type} {From} GROUP BY *", SkipCastFloat, cancellationToken);
+            }
+        }
+
+        // The cast also returns floats, truncated. Only an integer that no float equals cannot be one of those.
+        ValueTask SkipCastFloat(SeriesHeader series, object?[] row) =>
+            row[1] is long value && (long)(double)value == value ? ValueTask.CompletedTask : onRow(series, row);
+    }
+
     /// <summary>Counts the values of each field in InfluxDB, where a cast to float also reads integers.</summary>
     public Task<long[]> CountInSourceAsync(QueryClient source, CancellationToken cancellationToken) =>
         CountAsync(source, ["float", "integer", "unsigned"], cancellationToken);
