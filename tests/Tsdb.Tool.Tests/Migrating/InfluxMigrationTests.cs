@@ -178,7 +178,7 @@ public sealed class InfluxMigrationTests
     public async Task Import_RejectedPointsAndOtherDefaultPolicy_CopiesTheRestAndFails()
     {
         await QueryAsync(Source, "", "CREATE DATABASE bad WITH NAME other");
-        await WriteAsync(Source, "bad", "m v=1,s=\"ÿ\",_name=1 1\nm,__rp__=x v=2 2\nm,t=a\\\nb v=3 3", encoding: System.Text.Encoding.Latin1);
+        await WriteAsync(Source, "bad", "m v=1,s=\"ÿ\",_name=1 1\nm,__rp__=x v=2 2\nm,t=a\\\nb v=3 3\n_series v=4 4", encoding: System.Text.Encoding.Latin1);
         await WriteAsync(Target, "bad", "m v=9 1");
 
         string output = await _servers.ImportAsync(1, "--db bad");

@@ -84,7 +84,7 @@ internal sealed class SourceSurvey(QueryClient source, MigrationOptions options,
         string statement = $"SHOW FIELD KEYS ON {QueryClient.Quote(policy.Database)} FROM {policy.Path}./.*/";
         foreach ((object? name, object?[] row) in await source.QueryAsync(statement, cancellationToken))
         {
-            if (name is string measurement && row is [string field, string type] && IsQueryable(measurement) && IsQueryable(field))
+            if (name is string measurement && row is [string field, string type] && IsQueryable(measurement, field))
             {
                 fields.Add((measurement, field, type));
             }
@@ -97,7 +97,9 @@ internal sealed class SourceSurvey(QueryClient source, MigrationOptions options,
         return [.. fields.GroupBy(field => field.Measurement, (name, own) => new Slice(policy, name, own.ToLookup(f => f.Name, f => f.Type), 0, 0))];
     }
 
-    // For these names InfluxDB returns its metadata instead of the stored values.
-    private static bool IsQueryable(string name) =>
-        name is not ("_name" or "_fieldKey" or "_seriesKey" or "_tagKey" or "_tagValue") && !name.AsSpan().ContainsAny('\r', '\0');
+    // For these names InfluxDB returns its metadata or an error instead of the stored values.
+    private static bool IsQueryable(string measurement, string field) =>
+        measurement is not ("_fieldKeys" or "_measurements" or "_name" or "_series" or "_tagKey" or "_tagKeys" or "_tags")
+        && field is not ("_name" or "_fieldKey" or "_seriesKey" or "_tagKey" or "_tagValue")
+        && !(measurement + field).AsSpan().ContainsAny('\r', '\0');
 }
