@@ -55,6 +55,11 @@ public sealed class SyntaxLimitTests
         Assert.That(() => PromQlParser.Parse(longest + " "), Throws.TypeOf<QuerySyntaxException>().With.Message.Contains("limit of 2097152"));
     }
 
+    [Test]
+    public void Parse_TooManyTokens_IsRejected() => Assert.That(
+        () => PromQlParser.Parse($"sum by ({string.Join(',', Enumerable.Repeat("a", 40_000))}) (m)"),
+        Throws.TypeOf<QuerySyntaxException>().With.Message.Contains("more than 65536 names"));
+
     private static IEnumerable<string> Queries(int beyond) =>
         Nested.Select(make => make(SyntaxLimits.Default.MaxNesting + beyond)).Concat(Chained.Select(make => make(SyntaxLimits.Default.MaxOperators + beyond)));
 

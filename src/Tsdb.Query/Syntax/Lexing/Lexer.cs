@@ -42,6 +42,9 @@ internal sealed class Lexer
         var lexer = new Lexer(text, limits);
         while (lexer.ScanOne())
         {
+            if (lexer._tokens.Count > limits.MaxTokens)
+                throw new QuerySyntaxException(
+                    text, default, $"the query has more than {limits.MaxTokens} names, values and symbols (setting {nameof(SyntaxLimits.MaxLength)})");
         }
 
         error = lexer._error;

@@ -23,6 +23,9 @@ public sealed record SyntaxLimits
     /// <summary>The maximum number of operators, signs and ranges. 1 to <see cref="MostOperators"/>, which is the default.</summary>
     public int MaxOperators { get; init; } = MostOperators;
 
+    /// <summary>The maximum number of tokens in PromQL. The length is meant for long strings; lists of labels cost more than linear time.</summary>
+    internal int MaxTokens => Math.Max(64 << 10, MaxLength / 32);
+
     /// <summary>Checks every limit.</summary>
     /// <exception cref="ArgumentException">A limit is out of range; the message names it.</exception>
     public void Validate()
