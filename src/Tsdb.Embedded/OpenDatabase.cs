@@ -1,3 +1,4 @@
+using System.IO.Pipelines;
 using Tsdb.InfluxQL;
 using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
@@ -23,7 +24,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         LineProtocol = new LineProtocolWriter(LinesTo(data), options.LineProtocol, metrics);
         RemoteWrite = new RemoteWriter(data.Appender, data.Metadata, limits, metrics) { Exemplars = data.Exemplars };
         Otlp = new OtlpWriter(data.Appender, storage.Series, data.Metadata, options.Otlp, limits, metrics) { Exemplars = data.Exemplars };
-        Import = new ImportWriter(data.Appender, data.Metadata, options.LineProtocol, metrics) { Exemplars = data.Exemplars };
+        Import = new ImportWriter(data.Appender, data.Metadata, options.LineProtocol, metrics) { Exemplars = data.Exemplars, Points = WritePointsAsync };
         Samples = new SampleWriter(Tenant, data.Appender, options.LineProtocol, options.Storage.LongestRetention);
         Reader = new RawSampleReader(storage.Series);
     }
@@ -41,7 +42,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         LineProtocol = new LineProtocolWriter(root.LineProtocol, LinesTo(data));
         RemoteWrite = new RemoteWriter(root.RemoteWrite, target);
         Otlp = new OtlpWriter(root.Otlp, target);
-        Import = new ImportWriter(root.Import, target);
+        Import = new ImportWriter(root.Import, target) { Points = WritePointsAsync };
         Samples = root.Samples.For(tenant, data.Appender);
         Reader = new RawSampleReader(data.Series);
     }
@@ -51,6 +52,9 @@ internal sealed class OpenDatabase : IAsyncDisposable
 
     /// <summary>The tenant's data: <see cref="Tenant"/> itself, unless it is spread over a cluster.</summary>
     public ITenantData Data { get; }
+
+    /// <summary>Whether series carry their database in a label.</summary>
+    public bool DatabasesAreLabels => Options.AddDatabaseLabel ?? Data.Databases.AreLabels;
 
     public TimeSeriesDatabaseOptions Options { get; }
 
@@ -116,6 +120,18 @@ internal sealed class OpenDatabase : IAsyncDisposable
     {
         await Storage.DisposeAsync().ConfigureAwait(false);
         Telemetry.Dispose();
+    }
+
+    // The database comes first, so that it is replicated with the points.
+    private async ValueTask<WriteReport> WritePointsAsync(PipeReader lines, LineProtocolRequest request, CancellationToken cancellationToken)
+    {
+        if (request.DatabaseLabel is { Length: > 0 } database)
+        {
+            await Data.Databases.AddAsync(database).ConfigureAwait(false);
+        }
+
+        request = DatabasesAreLabels ? request : request with { DatabaseLabel = null };
+        return await LineProtocol.WriteAsync(lines, request, cancellationToken).ConfigureAwait(false);
     }
 
     private static LineProtocolTarget LinesTo(ITenantData data) => new(data.Appender, data.TypedAppender, data.Schema);

@@ -35,6 +35,12 @@ internal static class ImportParameters
     /// <summary>Sets <see cref="CsvOptions.TimeZone"/>.</summary>
     public const string TimeZone = "timezone";
 
+    /// <summary>Sets <see cref="ImportRequest.Database"/>.</summary>
+    public const string Database = "db";
+
+    /// <summary>Sets <see cref="ImportRequest.RetentionPolicy"/>.</summary>
+    public const string RetentionPolicy = "rp";
+
     /// <summary>Creates a request from parameters.</summary>
     /// <param name="format">The format of the text.</param>
     /// <param name="valueOf">Returns the value of a parameter; null or empty if it is absent.</param>
@@ -45,6 +51,8 @@ internal static class ImportParameters
         {
             Format = format,
             Columns = valueOf(Columns),
+            Database = valueOf(Database),
+            RetentionPolicy = valueOf(RetentionPolicy),
             Precision = Get(Precision, ParseUnit, "s, ms, us or ns"),
             DefaultPrecision = Get(DefaultPrecision, ParseUnit, "s, ms, us or ns"),
             Encoding = Get(TextEncoding, ParseEncoding, "the name of a character encoding, such as windows-1252, iso-8859-1 or utf-16"),

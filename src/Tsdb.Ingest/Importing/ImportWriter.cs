@@ -20,6 +20,7 @@ namespace Tsdb.Ingest.Importing;
 public sealed class ImportWriter
 {
     private const int MaxLargeIdleSessions = 8; // a burst of large requests would otherwise retain several MB each
+    private const int PointSliceBytes = 4 << 10; // default values can make points much longer than their rows
     private const int JsonSampleBytes = 64 << 10; // JSON lines have no layout to determine, only an encoding and line endings
 
     private readonly WriteTarget _target;
@@ -62,6 +63,9 @@ public sealed class ImportWriter
         init => _target = _target with { Exemplars = value };
     }
 
+    /// <summary>Writes the typed points of annotated CSV. Without it, such a file needs <see cref="ImportRequest.Columns"/>.</summary>
+    internal PointWriter? Points { get; init; }
+
     /// <summary>Reads the whole body, writes the valid lines, and waits for the requested durability.</summary>
     /// <param name="body">The decompressed body; read to its end, not completed.</param>
     /// <param name="request">Format, labels to add and so on.</param>
@@ -96,6 +100,11 @@ public sealed class ImportWriter
                 request = request with { Format = ImportFormat.OpenMetrics, IsLenient = true };
             }
 
+            if (request is { Format: ImportFormat.Csv, Columns: null or "" } && Points is not null && CsvHeaders.DetectAnnotated(text.Sample, null) is not null)
+            {
+                request = request with { Points = new PointBuffer(Points, request, _options.MaxReportedErrors) };
+            }
+
             return await WriteLinesAsync(text, request, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -117,7 +126,7 @@ public sealed class ImportWriter
                 ReadResult result = await text.Reader.ReadAsync(cancellationToken).ConfigureAwait(false);
                 try
                 {
-                    Feed(session, result.Buffer, request);
+                    await FeedAsync(session, result.Buffer, request, cancellationToken).ConfigureAwait(false);
                 }
                 finally
                 {
@@ -134,6 +143,12 @@ public sealed class ImportWriter
             while (!isCompleted);
 
             session.Finish();
+            if (request.Points is { } points)
+            {
+                await points.FlushAsync(cancellationToken).ConfigureAwait(false);
+                return points.Plus(session.Report());
+            }
+
             await session.Sink.WaitAsync(request.Durability, cancellationToken).ConfigureAwait(false);
             return session.Report();
         }
@@ -150,7 +165,7 @@ public sealed class ImportWriter
         }
     }
 
-    private static void Feed(ImportSession session, in ReadOnlySequence<byte> buffer, ImportRequest request)
+    private static async ValueTask FeedAsync(ImportSession session, ReadOnlySequence<byte> buffer, ImportRequest request, CancellationToken cancellationToken)
     {
         foreach (ReadOnlyMemory<byte> segment in buffer)
         {
@@ -159,7 +174,15 @@ public sealed class ImportWriter
                 throw new RequestTooLargeException(request.MaxBodyBytes, request.MaxBodySetting);
             }
 
-            session.Feed(segment.Span);
+            int step = request.Points is null ? segment.Length : PointSliceBytes;
+            for (int at = 0; at < segment.Length; at += step)
+            {
+                session.Feed(segment.Span.Slice(at, Math.Min(step, segment.Length - at)));
+                if (request.Points is { IsFull: true } points)
+                {
+                    await points.FlushAsync(cancellationToken).ConfigureAwait(false);
+                }
+            }
         }
     }
 

@@ -177,17 +177,6 @@ public sealed class ParquetTests
     }
 
     [Test]
-    public async Task Export_TypedFields_AreReported()
-    {
-        Assert.That(await _server.WriteAsync("typed s=\"text\",i=9007199254740993i 1"), Is.EqualTo(204));
-
-        Assert.That(await ExportAsync("typed.parquet", "--start", "0", "--end", "1"), Is.EqualTo(1));
-
-        TypedFields fields = await TypedFields.ListAsync(_server.Client, CancellationToken.None);
-        Assert.That(string.Join('\n', fields.Describe(wideValues: 1)), Does.Contain("String fields omitted: 1, including typed.s").And.Contain("rounded"));
-    }
-
-    [Test]
     public async Task Export_Interrupted_LeavesNoFile()
     {
         using var client = new HttpClient(new TruncatingHandler()) { BaseAddress = _server.Client.BaseAddress };

@@ -28,19 +28,6 @@ public sealed class HttpTargetTests
     }
 
     [Test]
-    public async Task SendAsync_ChunkThatMustArriveFirst_CompletesOnceItIsAcknowledged()
-    {
-        var stats = new SendStats();
-        await using HttpTarget target = Connect(new FakeServer(attempt => attempt > 2 ? new HttpResponseMessage(HttpStatusCode.NoContent) : Busy()), stats);
-        TextChunk chunk = Chunk("CREATE DATABASE d WITH NAME year\n");
-        chunk.MustArriveFirst = true;
-
-        await target.SendAsync(chunk, CancellationToken.None);
-
-        Assert.That(stats.Lines, Is.EqualTo(1));
-    }
-
-    [Test]
     public async Task SendAsync_ServerBusy_Retries()
     {
         var server = new FakeServer(attempt => attempt > 2 ? new HttpResponseMessage(HttpStatusCode.NoContent) : Busy());

@@ -46,6 +46,24 @@ public sealed class ImportProgressTests
         Assert.That(ImportProgress.Of(stateDirectory, new FileInfo(file.FullName), Server, "csv").Lines, Is.Zero);
     }
 
+    [Test]
+    public void Of_EarlierFileChanged_StartsTheLaterOnesOver()
+    {
+        using var directory = new TemporaryDirectory();
+        string[] files = [directory["a"], directory["b"], directory["c"]];
+        List<ImportProgress> Load() => ImportProgress.Of(new DirectoryInfo(directory["marks"]), files, Server, "", startsOver: false);
+        Array.ForEach(files, file => File.WriteAllText(file, "m v=1 1\n"));
+        foreach (ImportProgress progress in Load())
+        {
+            progress.AddInFlight(0, 1);
+            progress.Acknowledge(0);
+        }
+
+        File.WriteAllText(files[1], "m v=10 1\n");
+
+        Assert.That(Load().Select(progress => progress.Lines), Is.EqualTo((long[])[1, 0, 0]));
+    }
+
     private static async Task<ImportProgress> ImportAsync(Target target, TemporaryDirectory directory, FileInfo file)
     {
         var progress = ImportProgress.Of(new DirectoryInfo(directory["marks"]), file, Server, "csv");

@@ -52,7 +52,7 @@ public sealed class LineFileTests
     {
         const string Year = "# CONTEXT-RETENTION-POLICY:year\n";
         const string Multiline = "m s=\"a\n# CONTEXT-DATABASE:no\n\" 1\n";
-        var chunks = new List<(string Text, string? Database, long LinesBefore, int Lines, bool IsFirst)>();
+        var chunks = new List<(string Text, string? Database, long LinesBefore, int Lines)>();
         byte[] dump = Bytes($"CREATE DATABASE d\n# CONTEXT-DATABASE:d\n{Year}{Multiline}m v=2 2\nm v=3 3\nm v=4 4\n# CONTEXT-DATABASE:e\nm v=5 5\nm v=6 6");
 
         await foreach (TextChunk chunk in new LineFile("file", null, TimeProvider.System).ReadAsync(new MemoryStream(dump), 3, CancellationToken.None))
@@ -60,18 +60,18 @@ public sealed class LineFileTests
             using (chunk)
             {
                 string text = System.Text.Encoding.UTF8.GetString(chunk.Text.Span);
-                chunks.Add((text, chunk.Origin!.Database, chunk.Origin.LinesBefore, chunk.LineCount, chunk.MustArriveFirst));
+                chunks.Add((text, chunk.Origin!.Database, chunk.Origin.LinesBefore, chunk.LineCount));
             }
         }
 
-        Assert.That(chunks, Is.EqualTo(new (string, string?, long, int, bool)[]
+        Assert.That(chunks, Is.EqualTo(new (string, string?, long, int)[]
         {
-            ("CREATE DATABASE d\n", null, 0, 1, true),
-            ($"# CONTEXT-DATABASE:d\n{Year}", "d", 1, 2, true),
-            ($"{Year}{Multiline}m v=2 2\nm v=3 3\n", "d", 2, 3, false),
-            ($"{Year}m v=4 4\n", "d", 7, 1, false),
-            ("# CONTEXT-DATABASE:e\nm v=5 5\n", "e", 9, 2, false),
-            ("m v=6 6", "e", 11, 1, false),
+            ("CREATE DATABASE d\n", null, 0, 1),
+            ($"# CONTEXT-DATABASE:d\n{Year}", "d", 1, 2),
+            ($"{Year}{Multiline}m v=2 2\nm v=3 3\n", "d", 2, 3),
+            ($"{Year}m v=4 4\n", "d", 7, 1),
+            ("# CONTEXT-DATABASE:e\nm v=5 5\n", "e", 9, 2),
+            ("m v=6 6", "e", 11, 1),
         }));
     }
 

@@ -19,6 +19,13 @@ public sealed class ImportVerbTests
         "1712124000=1234 1712988000=0.5")]
     [TestCase("a.txt", "1700000000\t0,5\n" + Padding + "631152000\t2", "--columns 1:time,2:metric:m", "631152000=2 1700000000=0.5")]
     [TestCase("a.txt", "m 1 1700000000\n" + Padding + "m 2 631152000\n", "", "631152000=2 1700000000=1")]
+    [TestCase("a.csv", "at,m\n1700000000,1\nm,at\n" + Padding + "2,1700000001\n", "--columns at:time,m:metric", "1700000000=1 1700000001=2")]
+    [TestCase(
+        "a.txt",
+        "#datatype measurement,double,dateTime\nm,value,at\nm,1,1700000000\n#datatype dateTime,measurement,double\n" + Padding
+            + "#default ,m,\nat,m,value\n" + Padding + "1700000001,,2\n",
+        "--db d",
+        "1700000000=1 1700000001=2")]
     [TestCase("a.txt", "m 1 631152000\n", "--precision s", "631152000=1")]
     [TestCase(
         "a.txt",

@@ -16,6 +16,18 @@ internal sealed record OmittedSamples(long Histograms, string[] HistogramMetrics
     /// <summary>Nothing is omitted.</summary>
     public static OmittedSamples None { get; } = new(0, [], 0, 0, Exact: true);
 
+    /// <summary>NaN and infinite values that are missing.</summary>
+    public long NonFiniteValues { get; init; }
+
+    /// <summary>Series that are missing, or that an import would give other labels.</summary>
+    public long InexpressibleSeries { get; init; }
+
+    /// <summary>String fields that are missing. Not summed, because a batch of metrics does not select them all.</summary>
+    public long StringFields { get; init; }
+
+    /// <summary>Returns true if PromQL would miss values after an import.</summary>
+    public bool LosesValues() => Histograms + NonFiniteValues + InexpressibleSeries > 0;
+
     /// <summary>Reads the report of a response.</summary>
     public static OmittedSamples Of(HttpResponseMessage response) => response.Headers.TryGetValues("X-Tsdb-Omitted", out IEnumerable<string>? values)
         ? JsonSerializer.Deserialize<OmittedSamples>(values.First(), JsonSerializerOptions.Web)!
@@ -27,7 +39,11 @@ internal sealed record OmittedSamples(long Histograms, string[] HistogramMetrics
         [.. HistogramMetrics.Union(other.HistogramMetrics).Take(MaxMetrics)],
         TruncatedTimestamps + other.TruncatedTimestamps,
         StalenessMarkers + other.StalenessMarkers,
-        Exact && other.Exact);
+        Exact && other.Exact)
+    {
+        NonFiniteValues = NonFiniteValues + other.NonFiniteValues,
+        InexpressibleSeries = InexpressibleSeries + other.InexpressibleSeries,
+    };
 
     /// <summary>A sentence for each kind of loss, and the remedy; none if nothing is omitted.</summary>
     public IEnumerable<string> Describe()
@@ -47,12 +63,17 @@ internal sealed record OmittedSamples(long Histograms, string[] HistogramMetrics
             yield return $"Staleness markers omitted: {Text(StalenessMarkers)}";
         }
 
+        if (InexpressibleSeries > 0)
+        {
+            yield return $"Series with CRLF in a label value, or a label name that cannot be a column: {Text(InexpressibleSeries)}";
+        }
+
         if (!Exact)
         {
             yield return "The server did not report what it omitted. Up to release 0.2.0 it omits native histograms and truncates timestamps to milliseconds: "
                 + "upgrade it, or use tsdb backup.";
         }
-        else if (Histograms + TruncatedTimestamps + StalenessMarkers > 0)
+        else if (Histograms + TruncatedTimestamps + StalenessMarkers + InexpressibleSeries > 0)
         {
             yield return "For a lossless export, use --format json.";
         }

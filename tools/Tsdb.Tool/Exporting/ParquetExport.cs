@@ -13,17 +13,12 @@ namespace Tsdb.Tool.Exporting;
 /// <param name="file">The file. It is replaced only by a complete export.</param>
 internal sealed class ParquetExport(HttpClient client, ExportRequest request, FileInfo file)
 {
-    private const double MinWideInteger = 1L << 53;
-
     private readonly JsonArrays _arrays = new();
     private readonly List<string> _histograms = [];
     private long _samples;
 
     /// <summary>Samples received.</summary>
     public long Samples => Interlocked.Read(ref _samples);
-
-    /// <summary>The values that are so large that they may be rounded integers.</summary>
-    public long WideValues { get; private set; }
 
     /// <summary>What the server omitted; only releases up to 0.2.0 do.</summary>
     public OmittedSamples Omitted { get; private set; } = OmittedSamples.None;
@@ -90,7 +85,6 @@ internal sealed class ParquetExport(HttpClient client, ExportRequest request, Fi
     {
         long timestampNs = unchecked((_arrays.Timestamps[index] * Timestamps.NsPerMillisecond) + (_arrays.Nanos.IsEmpty ? 0 : _arrays.Nanos[index]));
         double? value = _histograms.Count == 0 ? _arrays.Values[index] : null;
-        WideValues += value is { } number && double.IsFinite(number) && Math.Abs(number) >= MinWideInteger ? 1 : 0;
         writer.Add(timestampNs, value, value is null ? _histograms[index] : null);
     }
 

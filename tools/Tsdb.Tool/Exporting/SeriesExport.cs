@@ -69,8 +69,12 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
         KeyValuePair<string, string>[] options = request.Format switch
         {
             ExportFormat.Lossless => [new("lossless", "true"), new("stale", "true")], // stale: for servers up to release 0.2.0
-            ExportFormat.Csv => [new("count_omitted", "true"), new("format", progress.Columns!), new("header", progress.LengthBytes == 0 ? "true" : "false")],
-            _ => [new("count_omitted", "true")],
+            ExportFormat.Csv =>
+            [
+                new("count_omitted", "true"), new("spreadsheet", "true"), new("format", progress.Columns!),
+                new("header", progress.LengthBytes == 0 ? "true" : "false"),
+            ],
+            _ => [new("count_omitted", "true"), new("stale_as_null", "true")],
         };
         string path = request.Format == ExportFormat.Csv ? "api/v1/export/csv" : "api/v1/export";
         return _download.AppendAsync(output, path, [.. effective.Parameters(metrics), .. options], cancellationToken);

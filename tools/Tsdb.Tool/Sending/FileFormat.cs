@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Tsdb.Ingest.Importing;
+using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.Importing.Exposition;
 using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.LineProtocol;
@@ -27,7 +28,8 @@ internal static partial class FileFormat
             return ImportFormat.JsonLines;
         }
 
-        if (!StartsWithMetadata().IsMatch(text) && (hasColumns || CsvName().IsMatch(name) || StartsWithExportHeader().IsMatch(text)))
+        bool isAnnotated = CsvHeaders.DetectAnnotated(sample, statedDelimiter: null) is { SkippedLines: <= 1 };
+        if (!StartsWithMetadata().IsMatch(text) && (hasColumns || isAnnotated || CsvName().IsMatch(name) || StartsWithExportHeader().IsMatch(text)))
         {
             return ImportFormat.Csv;
         }

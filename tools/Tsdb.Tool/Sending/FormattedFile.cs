@@ -13,12 +13,14 @@ namespace Tsdb.Tool.Sending;
 /// </summary>
 internal sealed class FormattedFile
 {
+    public const string OnlyForAnnotated = "--db and --rp apply only to annotated CSV without --columns; for line protocol, use --to URL/write?db=NAME";
+
     private const int ChunkBytes = 4 << 20;
 
     private readonly string _name;
     private readonly ImportFormat _format;
     private readonly Dictionary<string, string> _parameters;
-    private readonly CsvTable? _table;
+    private readonly CsvHeaders? _headers;
     private readonly ArrayBufferWriter<byte> _text = new(ChunkBytes);
     private byte[] _context = []; // what the next chunk begins with
     private long _linesBefore;
@@ -34,14 +36,21 @@ internal sealed class FormattedFile
         (_name, _format, _parameters) = (name, format, new Dictionary<string, string>(specified));
         _parameters.Remove(ImportParameters.TextEncoding); // the chunks are UTF-8
         ImportRequest request = ImportParameters.Read(format, _parameters.GetValueOrDefault);
-        _table = format == ImportFormat.Csv ? CsvLayoutDetector.Detect(sample, request) : null;
-        DetectedUnit = request.Precision is not null ? null : format == ImportFormat.Csv ? _table?.DetectedUnit : FileFormat.DetectUnit(sample, format);
+        _headers = format == ImportFormat.Csv ? CsvHeaders.DetectAnnotated(sample, request.Csv.Delimiter) : null;
+        if ((request.Database ?? request.RetentionPolicy) is not null && (_headers is null || request.Columns is not null))
+        {
+            throw new InvalidDataException(OnlyForAnnotated);
+        }
+
+        CsvTable? table = format == ImportFormat.Csv && _headers is null ? CsvLayoutDetector.Detect(sample, request) : null;
+        _headers ??= table is null ? null : new CsvHeaders(table, CsvColumns.Parse(request.Columns));
+        DetectedUnit = request.Precision is not null ? null : format == ImportFormat.Csv ? table?.DetectedUnit : FileFormat.DetectUnit(sample, format);
 
         // Not as the stated unit: that would switch off the rejection of timestamps in another unit further down.
         AddParameter(ImportParameters.DefaultPrecision, DetectedUnit is { } unit ? WriteAddress.FormatUnit(unit) : null);
-        AddParameter(ImportParameters.Delimiter, _table is null ? null : ((char)_table.Delimiter).ToString());
-        AddParameter(ImportParameters.DecimalSeparator, _table?.DecimalSeparator?.ToString());
-        AddParameter(ImportParameters.DateOrder, _table?.DateOrder is { } order ? (order == CsvDateOrder.DayFirst ? "dmy" : "mdy") : null);
+        AddParameter(ImportParameters.Delimiter, _headers is null ? null : ((char)_headers.Delimiter).ToString());
+        AddParameter(ImportParameters.DecimalSeparator, table?.DecimalSeparator?.ToString());
+        AddParameter(ImportParameters.DateOrder, table?.DateOrder is { } order ? (order == CsvDateOrder.DayFirst ? "dmy" : "mdy") : null);
     }
 
     /// <summary>The unit that the first timestamp shows; null if it shows none, or the unit was stated.</summary>
@@ -87,7 +96,8 @@ internal sealed class FormattedFile
         }
     }
 
-    private int FindEnd(ReadOnlySpan<byte> text) => _table is null ? text.LastIndexOf((byte)'\n') + 1 : new CsvFields(_table.Delimiter).MeasureRecords(text);
+    private int FindEnd(ReadOnlySpan<byte> text) =>
+        _headers is null ? text.LastIndexOf((byte)'\n') + 1 : new CsvFields(_headers.Delimiter).MeasureRecords(text);
 
     private TextChunk CreateChunk(ReadOnlySpan<byte> text, bool isLast)
     {
@@ -110,9 +120,9 @@ internal sealed class FormattedFile
             Format = _format,
             Parameters = _parameters,
         };
-        if (_table is { Header.Length: > 0 })
+        if (_headers is not null)
         {
-            _context = [.. _table.Header, (byte)'\n'];
+            _context = isLast ? [] : LastHeaders(_headers, text, _linesBefore == 0 ? _headers.SkippedLines : 0);
         }
         else if (_format is ImportFormat.PrometheusText or ImportFormat.OpenMetrics && LastMetadata(text) is { Length: > 0 } metadata)
         {
@@ -121,6 +131,30 @@ internal sealed class FormattedFile
 
         _linesBefore += lines;
         return chunk;
+    }
+
+    private static byte[] LastHeaders(CsvHeaders headers, ReadOnlySpan<byte> text, int skippedLines)
+    {
+        for (int i = 0; i < skippedLines; i++)
+        {
+            text = text[(text.IndexOf((byte)'\n') + 1)..];
+        }
+
+        var row = new CsvFields(headers.Delimiter);
+        while (!text.IsEmpty)
+        {
+            ReadOnlySpan<byte> record = text = ByteOrderMark.IsAt(text, 0) ? text[ByteOrderMark.Length..] : text;
+            if (row.Take(ref text) != CsvSplit.Complete)
+            {
+                text = record[(record.IndexOf((byte)'\n') + 1)..]; // like the server, read the lines after a stray quote on their own
+            }
+            else if (!row.IsBlank)
+            {
+                headers.TryTake(row, record[..^text.Length].TrimEnd("\r\n"u8));
+            }
+        }
+
+        return headers.Context();
     }
 
     // The comments around the last # TYPE: the samples that follow belong to them.

@@ -21,7 +21,7 @@ internal sealed class HttpTarget : ILineTarget
     /// <summary>Starts the connections.</summary>
     /// <param name="client">Owned by the target.</param>
     /// <param name="uri">The server, or the full address of a write endpoint; a bare server gets the v2 endpoint.</param>
-    /// <param name="connections">Requests in flight at once.</param>
+    /// <param name="connections">Requests in flight at once. With 1, chunks are applied in order, also across retries.</param>
     /// <param name="stats">Counts what arrived.</param>
     /// <param name="time">Waits between attempts.</param>
     public HttpTarget(HttpClient client, Uri uri, int connections, SendStats stats, TimeProvider time)
@@ -37,12 +37,6 @@ internal sealed class HttpTarget : ILineTarget
     /// <inheritdoc/>
     public async ValueTask SendAsync(TextChunk chunk, CancellationToken cancellationToken)
     {
-        if (chunk.MustArriveFirst)
-        {
-            await DeliverAsync(chunk, cancellationToken);
-            return;
-        }
-
         try
         {
             await _chunks.Writer.WriteAsync(chunk, cancellationToken);

@@ -41,6 +41,25 @@ internal sealed class ImportProgress
         return new ImportProgress(stateFile, long.TryParse(text.ReadLine(), NumberStyles.None, CultureInfo.InvariantCulture, out long lines) ? lines : 0);
     }
 
+    /// <summary>Loads the states of files that are sent in order. If one starts over, so do those after it, since they may correct its samples.</summary>
+    public static List<ImportProgress> Of(DirectoryInfo directory, IEnumerable<string> files, Uri server, string settings, bool startsOver)
+    {
+        var states = new List<ImportProgress>();
+        foreach (string file in files)
+        {
+            ImportProgress state = Of(directory, new FileInfo(file), server, settings + states.LastOrDefault()?._file.Name);
+            startsOver |= state.Lines == 0;
+            if (startsOver)
+            {
+                state.Delete();
+            }
+
+            states.Add(startsOver ? new ImportProgress(state._file, 0) : state);
+        }
+
+        return states;
+    }
+
     /// <summary>The default state directory.</summary>
     public static DirectoryInfo DefaultDirectory()
     {
@@ -74,7 +93,13 @@ internal sealed class ImportProgress
     }
 
     /// <summary>Deletes the state, so that the next import starts over.</summary>
-    public void Delete() => _file.Delete();
+    public void Delete()
+    {
+        if (_file.Directory!.Exists)
+        {
+            _file.Delete();
+        }
+    }
 
     private void Save(long lines)
     {

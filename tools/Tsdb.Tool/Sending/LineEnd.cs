@@ -63,7 +63,7 @@ internal static class LineEnd
                 return at;
             }
 
-            at = Math.Min(at + 2, line.Length);
+            at += line[at..].StartsWith("\\ "u8) ? 2 : 1; // a backslash does not escape another one
         }
 
         return line.Length;

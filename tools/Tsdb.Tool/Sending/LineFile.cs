@@ -70,9 +70,7 @@ internal sealed class LineFile(string name, LineProtocolPrecision? specifiedUnit
         }
 
         byte[] comment = inherited is null ? [] : DumpComments.PolicyComment(inherited);
-        TextChunk part = Describe(TextChunk.Copy(text[..length], lineCount, 0, comment), addedLines: inherited is null ? 0 : 1);
-        part.MustArriveFirst |= inherited is null && _policy is not null;
-        return part;
+        return Describe(TextChunk.Copy(text[..length], lineCount, 0, comment), addedLines: inherited is null ? 0 : 1);
     }
 
     private TextChunk Describe(TextChunk chunk, int addedLines)
@@ -85,7 +83,6 @@ internal sealed class LineFile(string name, LineProtocolPrecision? specifiedUnit
 
         _linesBefore -= addedLines;
         chunk.Origin = new ChunkOrigin(name, _linesBefore, specifiedUnit ?? DetectedUnit ?? LineProtocolPrecision.Nanoseconds, _database);
-        chunk.MustArriveFirst = _database is null && text.IndexOf("CREATE DATABASE "u8) >= 0;
         _linesBefore += text.Count((byte)'\n');
         return chunk;
     }

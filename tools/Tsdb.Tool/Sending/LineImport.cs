@@ -122,7 +122,9 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
     {
         if (IsLineProtocol || (Format ?? FileFormat.Detect(sample, name, Parameters.ContainsKey(ImportParameters.Columns))) is not { } format)
         {
-            return null;
+            return Parameters.ContainsKey(ImportParameters.Database) || Parameters.ContainsKey(ImportParameters.RetentionPolicy)
+                ? throw new InvalidDataException(FormattedFile.OnlyForAnnotated)
+                : null;
         }
 
         var file = new FormattedFile(name, format, Parameters, sample);

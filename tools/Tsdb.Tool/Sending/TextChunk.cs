@@ -30,9 +30,6 @@ internal sealed class TextChunk : IDisposable
     /// <summary>Called when the chunk is acknowledged; may be null.</summary>
     public Action? OnAcknowledged { get; set; }
 
-    /// <summary>True if it declares retention policies, whose order matters. Later chunks then wait for it.</summary>
-    public bool MustArriveFirst { get; set; }
-
     /// <summary>Copies text into a chunk, after an optional prefix.</summary>
     public static TextChunk Copy(ReadOnlySpan<byte> text, int lineCount, long sampleCount, ReadOnlySpan<byte> prefix = default)
     {

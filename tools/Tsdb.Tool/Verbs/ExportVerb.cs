@@ -46,7 +46,7 @@ internal static class ExportVerb
         var end = new Option<string?>("--end") { Description = "End time, in the same formats as --start [default: latest]" };
         var format = new Option<string?>("--format")
         {
-            Description = "json (all but strings), victoriametrics, csv, parquet or lp (line protocol) [default: by the file name, otherwise json]",
+            Description = "json, victoriametrics, csv, parquet or lp (line protocol) [default: by the file name, otherwise json]",
             HelpName = "format",
         };
         format.AcceptOnlyFromAmong([.. Formats.Keys, Parquet, LineProtocol]);
@@ -56,9 +56,9 @@ internal static class ExportVerb
             "Export samples to a file that tsdb import can read.\n"
             + "Metadata, exemplars and rollups are not exported; use tsdb backup for those.\n"
             + "The victoriametrics and csv formats omit native histograms and truncate timestamps to milliseconds.\n"
-            + "Only lp keeps strings and field types; it omits native histograms, NaN and staleness markers.\n"
+            + "Only lp keeps strings, field names, types and policies; it omits native histograms, NaN, infinities and staleness markers.\n"
             + "Run the command again to resume an interrupted export, except of lp and parquet.\n"
-            + "Exits with 1 if native histograms were omitted, or if parquet without --match omitted strings.")
+            + "Prints what it omits. Exits with 1 if that includes series, histograms or numbers, or, without --match, strings.")
         {
             file, server, match, database, start, end, format,
         };
@@ -77,56 +77,76 @@ internal static class ExportVerb
             }
 
             using HttpClient client = ServerOption.Connect(parsed.GetValue(server)!, RequestTimeout);
+            var download = new ExportDownload(client, target);
             if (chosen == LineProtocol)
             {
-                (string, string?)[] form =
-                    [("format", LineProtocol), ("db", parsed.GetValue(database)), ("start", Seconds(from, now)), ("end", Seconds(to, now))];
-                await ExportLinesAsync(new ExportDownload(client, target), form, cancellationToken);
-                return 0;
+                KeyValuePair<string, string>[] form =
+                [
+                    new("format", LineProtocol), new("db", parsed.GetValue(database) ?? ""),
+                    new("start", Seconds(from, now) ?? ""), new("end", Seconds(to, now) ?? ""),
+                ];
+                await ExportLinesAsync(download, form, cancellationToken);
+                ExportWarnings warnings = await ExportWarnings.ReadAsync(download, form, cancellationToken);
+                return Report(warnings.Sentences, warnings.Counts.LosesValues());
             }
 
             var request = new ExportRequest(selectors, Seconds(from, now), Seconds(to, now), chosen == Parquet ? ExportFormat.Lossless : Formats[chosen])
             {
                 TypedTimes = $"{from} {to}",
             };
-            if (chosen == Parquet)
+            OmittedSamples? omitted = await (chosen == Parquet
+                ? ExportParquetAsync(client, request, target, cancellationToken)
+                : ExportSeriesAsync(client, request, target, cancellationToken));
+            if (omitted is null)
             {
-                return await ExportParquetAsync(client, request, target, isEverything: parsed.GetResult(match) is null, cancellationToken);
-            }
-
-            var export = new SeriesExport(client, request, target) { Caller = ServerOption.Caller };
-            try
-            {
-                OmittedSamples omitted = OmittedSamples.None;
-                TimeSpan took = await WorkProgress.RunAsync(
-                    "Exporting",
-                    () => export.Total,
-                    () => export.Done,
-                    elapsed => Rate(export.Bytes, elapsed),
-                    async () => omitted = await export.RunAsync(cancellationToken));
-                LoadProgress.Console.WriteLine(string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{export.Total:N0} metrics, {export.Bytes / Megabyte:N1} MB in {took.TotalSeconds:F1} s, {Rate(export.Bytes, took)}"));
-                foreach (string loss in omitted.Describe())
-                {
-                    LoadProgress.Console.MarkupLineInterpolated($"[yellow]{loss}[/]");
-                }
-
-                return omitted.Histograms == 0 ? 0 : 1;
-            }
-            catch (Exception error) when (error is HttpRequestException or IOException)
-            {
-                LoadProgress.Console.MarkupLineInterpolated($"[red]{error.Message}[/]");
-                LoadProgress.Console.WriteLine(
-                    $"{export.Done:N0} of {export.Total:N0} metrics are in {target.Name}.part; run the same command again to resume.");
                 return 1;
             }
+
+            // What even the lossless format omits is what only InfluxQL sees.
+            ExportWarnings typed = await ExportWarnings.ReadAsync(download, [.. request.Parameters([]), new("lossless", "true")], cancellationToken);
+            bool losesStrings = typed.Counts.StringFields > 0 && parsed.GetResult(match) is null;
+            return Report([.. omitted.Describe(), .. typed.Sentences], omitted.LosesValues() || losesStrings);
         });
         return command;
     }
 
-    private static async Task<int> ExportParquetAsync(
-        HttpClient client, ExportRequest request, FileInfo file, bool isEverything, CancellationToken cancellationToken)
+    private static int Report(IEnumerable<string> losses, bool isFailure)
+    {
+        foreach (string loss in losses)
+        {
+            LoadProgress.Console.MarkupLineInterpolated($"[yellow]{loss}[/]");
+        }
+
+        return isFailure ? 1 : 0;
+    }
+
+    // Null if it was interrupted.
+    private static async Task<OmittedSamples?> ExportSeriesAsync(HttpClient client, ExportRequest request, FileInfo file, CancellationToken cancellationToken)
+    {
+        var export = new SeriesExport(client, request, file) { Caller = ServerOption.Caller };
+        OmittedSamples? omitted = null;
+        try
+        {
+            TimeSpan took = await WorkProgress.RunAsync(
+                "Exporting",
+                () => export.Total,
+                () => export.Done,
+                elapsed => Rate(export.Bytes, elapsed),
+                async () => omitted = await export.RunAsync(cancellationToken));
+            LoadProgress.Console.WriteLine(string.Create(
+                CultureInfo.InvariantCulture,
+                $"{export.Total:N0} metrics, {export.Bytes / Megabyte:N1} MB in {took.TotalSeconds:F1} s, {Rate(export.Bytes, took)}"));
+        }
+        catch (Exception error) when (error is HttpRequestException or IOException)
+        {
+            LoadProgress.Console.MarkupLineInterpolated($"[red]{error.Message}[/]");
+            LoadProgress.Console.WriteLine($"{export.Done:N0} of {export.Total:N0} metrics are in {file.Name}.part; run the same command again to resume.");
+        }
+
+        return omitted;
+    }
+
+    private static async Task<OmittedSamples?> ExportParquetAsync(HttpClient client, ExportRequest request, FileInfo file, CancellationToken cancellationToken)
     {
         if (file.Extension == ".gz")
         {
@@ -137,23 +157,15 @@ internal static class ExportVerb
         TimeSpan took = await WorkProgress.RunAsync(
             "Exporting", () => 0, () => 0, _ => $"{export.Samples:N0} samples", () => export.RunAsync(cancellationToken));
         LoadProgress.Console.WriteLine($"{export.Samples:N0} samples, {new FileInfo(file.FullName).Length / Megabyte:N1} MB in {took.TotalSeconds:F1} s");
-
-        // A server that does not report omissions predates typed fields.
-        TypedFields typed = export.Omitted.Exact ? await TypedFields.ListAsync(client, cancellationToken) : new TypedFields([], HasIntegers: false);
-        foreach (string loss in export.Omitted.Describe().Concat(typed.Describe(export.WideValues)))
-        {
-            LoadProgress.Console.MarkupLineInterpolated($"[yellow]{loss}[/]");
-        }
-
-        return isEverything && typed.Strings.Count > 0 ? 1 : 0;
+        return export.Omitted;
     }
 
-    private static async Task ExportLinesAsync(ExportDownload download, (string Name, string? Value)[] form, CancellationToken cancellationToken)
+    private static async Task ExportLinesAsync(ExportDownload download, KeyValuePair<string, string>[] form, CancellationToken cancellationToken)
     {
         TimeSpan took = await WorkProgress.RunAsync("Exporting", () => 0, () => 0, elapsed => Rate(download.Bytes, elapsed), async () =>
         {
             await using Stream output = download.Part.Create();
-            await download.AppendAsync(output, "api/v1/export", form.Select(field => KeyValuePair.Create(field.Name, field.Value ?? "")), cancellationToken);
+            await download.AppendAsync(output, "api/v1/export", form, cancellationToken);
         });
         download.Complete();
         LoadProgress.Console.WriteLine(

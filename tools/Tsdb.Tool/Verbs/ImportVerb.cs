@@ -51,13 +51,14 @@ internal static class ImportVerb
             "import",
             "Import samples from files.\n"
             + "Reads line protocol (including influx_inspect export dumps), JSON lines as exported by this server or VictoriaMetrics,\n"
-            + "the Prometheus and OpenMetrics text formats, CSV and Parquet.\n"
+            + "the Prometheus and OpenMetrics text formats, CSV (including InfluxDB's annotated CSV) and Parquet.\n"
+            + "Files and their lines are applied in order, so the last value for a series and time is kept.\n"
             + "Importing is idempotent. Run the command again to resume an interrupted import. Exits with 1 if any line was rejected.")
         {
             files, format, again,
         };
         var textOptions = new TextOptions(command);
-        var sendOptions = new SendOptions(command);
+        var sendOptions = new SendOptions(command, keepsOrder: true);
         command.Options.Add(dataDirectory);
         command.Validators.Add(result =>
         {
@@ -85,10 +86,11 @@ internal static class ImportVerb
                 Parameters = parameters,
             };
             string settings = $"{formatName} {string.Join(' ', parameters)}{ServerOption.Caller}";
-            Func<string, ImportProgress?> progressOf = file => parsed.GetValue(sendOptions.To) is { } server && file != StandardInput
-                ? ImportProgress.Of(ImportProgress.DefaultDirectory(), new FileInfo(file), server, settings)
-                : null;
-            await RunAsync(import, parsed.GetValue(files)!, progressOf, parsed.GetValue(again), stats, cancellationToken);
+            string[] names = parsed.GetValue(files)!;
+            List<ImportProgress> trackers = parsed.GetValue(sendOptions.To) is { } server
+                ? ImportProgress.Of(ImportProgress.DefaultDirectory(), names.TakeWhile(name => name != StandardInput), server, settings, parsed.GetValue(again))
+                : [];
+            await RunAsync(import, names, trackers, stats, cancellationToken);
             return stats.PartialRequests == 0 ? 0 : 1;
         });
         return command;
@@ -101,28 +103,19 @@ internal static class ImportVerb
         return TimeSeriesDatabase.OpenAsync(directory, new TimeSeriesDatabaseOptions { Storage = storage }, cancellationToken);
     }
 
-    private static Task RunAsync(
-        LineImport import, string[] files, Func<string, ImportProgress?> progressOf, bool again, SendStats stats, CancellationToken cancellationToken)
+    private static Task RunAsync(LineImport import, string[] files, List<ImportProgress> trackers, SendStats stats, CancellationToken cancellationToken)
     {
         long lengthBytes = files.Contains(StandardInput) ? 0 : files.Sum(file => new FileInfo(file).Length); // 0: the length is not known
         return LoadProgress.RunAsync("Importing", lengthBytes, () => import.ReadBytes, stats, async () =>
         {
-            var trackers = new List<ImportProgress>();
-            foreach (string file in files)
+            foreach ((int index, string file) in files.Index())
             {
-                ImportProgress? progress = progressOf(file);
-                if (again && progress is { Lines: > 0 })
-                {
-                    progress.Delete();
-                    progress = progressOf(file);
-                }
-
+                ImportProgress? progress = trackers.ElementAtOrDefault(index);
                 if (progress is { Lines: > 0 })
                 {
                     LoadProgress.Console.WriteLine($"{file}: resuming after line {progress.Lines}; use --again to start from the beginning");
                 }
 
-                trackers.AddRange(progress is null ? [] : [progress]);
                 await using Stream bytes = file == StandardInput ? Console.OpenStandardInput() : new FileInfo(file).OpenRead();
                 await import.ReadAsync(bytes, file == StandardInput ? "standard input" : file, progress, cancellationToken);
             }

@@ -6,9 +6,16 @@ namespace Tsdb.Tool.Verbs;
 /// <summary>The options of the verbs that load a server.</summary>
 internal sealed class SendOptions
 {
+    private readonly bool _keepsOrder;
+
     /// <summary>Adds the options to a verb.</summary>
-    public SendOptions(Command command)
+    /// <param name="command">The verb.</param>
+    /// <param name="keepsOrder">
+    /// True to send one request at a time. Order matters even across series: it decides a field's first type, the owner of a metric name, and policies.
+    /// </param>
+    public SendOptions(Command command, bool keepsOrder = false)
     {
+        Connections.Hidden = _keepsOrder = keepsOrder; // scripts may still pass it
         command.Options.Add(To);
         command.Options.Add(Connections);
         command.Options.Add(LinesPerRequest);
@@ -41,7 +48,7 @@ internal sealed class SendOptions
     /// <summary>Connects to the server.</summary>
     public HttpTarget Connect(ParseResult parsed, Uri uri, SendStats stats)
     {
-        int connections = parsed.GetValue(Connections);
+        int connections = _keepsOrder ? 1 : parsed.GetValue(Connections);
         var handler = new SocketsHttpHandler { MaxConnectionsPerServer = connections };
         HttpClient client = ServerOption.WithCredentials(new HttpClient(handler) { Timeout = TimeSpan.FromMinutes(5) });
         return new HttpTarget(client, uri, connections, stats, TimeProvider.System);

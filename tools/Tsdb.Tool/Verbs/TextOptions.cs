@@ -23,6 +23,8 @@ internal sealed class TextOptions
         ("--timezone", ImportParameters.TimeZone, "Zone of times without an offset, such as America/Chicago or +01:00 [default: UTC]"),
         ("--delimiter", ImportParameters.Delimiter, "comma, semicolon, tab, pipe, space, or one character [default: detected]"),
         ("--decimal", ImportParameters.DecimalSeparator, "Decimal separator: point or comma [default: detected]"),
+        ("--db", ImportParameters.Database, "Database for InfluxDB's annotated CSV [default: none]"),
+        ("--rp", ImportParameters.RetentionPolicy, "Retention policy for InfluxDB's annotated CSV [default: that of the database]"),
     ];
 
     private readonly Dictionary<string, Option<string?>> _options = []; // by parameter
@@ -58,6 +60,8 @@ internal sealed class TextOptions
     {
         NameValueCollection query = HttpUtility.ParseQueryString(server?.Query ?? "");
         query.Remove(ImportParameters.TextEncoding); // the server applies that one, so the file must not be converted here too
+        query.Remove(ImportParameters.Database); // in an address, these two also apply to line protocol
+        query.Remove(ImportParameters.RetentionPolicy);
         return _options.Select(option => (option.Key, Value: query[option.Key] ?? parsed.GetValue(option.Value) ?? ""))
             .Where(parameter => parameter.Value.Length > 0)
             .ToDictionary();

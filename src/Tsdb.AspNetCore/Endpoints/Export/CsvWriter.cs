@@ -1,6 +1,7 @@
 using System.Globalization;
 using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Time;
 using Tsdb.Query.Results;
@@ -18,12 +19,14 @@ internal sealed class CsvWriter : ISampleWriter
 
     private readonly (string Name, TimeFormat? Time)[] _columns;
     private readonly bool _hasHeader;
+    private readonly bool _isForSpreadsheet;
     private byte[][] _cells = []; // the label cells of the current series
 
-    private CsvWriter((string Name, TimeFormat? Time)[] columns, bool hasHeader)
+    private CsvWriter((string Name, TimeFormat? Time)[] columns, bool hasHeader, bool isForSpreadsheet)
     {
         _columns = columns;
         _hasHeader = hasHeader;
+        _isForSpreadsheet = isForSpreadsheet;
     }
 
     /// <inheritdoc/>
@@ -34,18 +37,22 @@ internal sealed class CsvWriter : ISampleWriter
 
     /// <summary>Creates a writer for the requested columns, in VictoriaMetrics syntax: <c>__name__,job,__value__,__timestamp__:unix_s</c>.</summary>
     /// <exception cref="RequestException">A timestamp format is unknown.</exception>
-    public static CsvWriter Of(string format, bool hasHeader) => new([.. format.Split(',').Select(Column)], hasHeader);
+    public static CsvWriter Of(string format, bool hasHeader, bool isForSpreadsheet) => new([.. format.Split(',').Select(Column)], hasHeader, isForSpreadsheet);
 
     /// <summary>Creates a writer with a header row and a column for each label, the value and the timestamp.</summary>
-    public static CsvWriter Of(IEnumerable<string> labelNames) =>
-        new([.. labelNames.Append(Value).Select(name => (name, (TimeFormat?)null)), Column(Timestamp + ":rfc3339")], hasHeader: true);
+    public static CsvWriter Of(IEnumerable<string> labelNames, bool isForSpreadsheet) =>
+        new([.. labelNames.Append(Value).Select(name => (name, (TimeFormat?)null)), Column(Timestamp + ":rfc3339")], hasHeader: true, isForSpreadsheet);
+
+    /// <inheritdoc/>
+    public bool CanExpress(LabelSet series) => series.All(label => label.Name is not (Value or Timestamp)
+        && label.Name == CsvFields.ToName(label.Name) && !label.Value.Contains("\r\n", StringComparison.Ordinal));
 
     /// <inheritdoc/>
     public void Begin(JsonOutput output)
     {
         if (_hasHeader)
         {
-            output.Raw(System.Text.Encoding.UTF8.GetBytes(string.Join(',', _columns.Select(column => Quoted(column.Name))) + "\n"));
+            output.Raw(System.Text.Encoding.UTF8.GetBytes(string.Join(',', _columns.Select(column => Cell(column.Name))) + "\n"));
         }
     }
 
@@ -53,7 +60,7 @@ internal sealed class CsvWriter : ISampleWriter
     public void BeginSeries(ReadOnlySpan<byte> labels)
     {
         var set = LabelSet.FromTrusted(labels);
-        _cells = [.. _columns.Select(column => System.Text.Encoding.UTF8.GetBytes(Quoted(set[column.Name])))];
+        _cells = [.. _columns.Select(column => System.Text.Encoding.UTF8.GetBytes(Cell(set[column.Name])))];
     }
 
     /// <inheritdoc/>
@@ -113,6 +120,8 @@ internal sealed class CsvWriter : ISampleWriter
         System.Text.Encoding.ASCII.TryGetBytes(text, buffer, out int length);
         output.Advance(length);
     }
+
+    private string Cell(string text) => Quoted(SpreadsheetText.Escape(text, _isForSpreadsheet));
 
     // The importer trims whitespace around unquoted cells.
     private static string Quoted(string text) => text.AsSpan().IndexOfAny("\",\r\n") < 0 && text.AsSpan().Trim(" \t").Length == text.Length

@@ -7,11 +7,14 @@ using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Embedded;
 using Tsdb.InfluxQL;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Storage.StateFiles.Formats;
+using MatchType = Tsdb.Model.Matching.MatchType;
 
 namespace Tsdb.AspNetCore.Endpoints.Export;
 
@@ -26,6 +29,9 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
     private const string LineLengthName = "max_rows_per_line";
     private const string LosslessName = "lossless";
     private const string StaleName = "stale";
+    private const string StaleAsNullName = "stale_as_null";
+    private const string SpreadsheetName = "spreadsheet";
+    private const string DryRunName = "dry_run";
     private const int SamplesPerLine = 10_000;
     private const int MaxSamplesPerLine = 500_000; // at up to 47 bytes each, they fit the longest line that an import accepts
 
@@ -45,9 +51,10 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
             DocumentedParameters.Match with { Description = $"{DocumentedParameters.Match.Description} Required, unless format={LineProtocol}." },
             new DocumentedParameter("format", $"{LineProtocol} for line protocol, with strings, field types, nanoseconds, databases and retention policies."),
             new DocumentedParameter("db", $"The database to export with format={LineProtocol}. Default: all databases."),
-            new DocumentedParameter(LosslessName, "true to include native histograms, nanoseconds and NaN payloads, which only this server can import."),
+            new DocumentedParameter(LosslessName, "true to include native histograms, nanoseconds, staleness markers and NaN payloads."),
             new DocumentedParameter(LineLengthName, $"Maximum samples per line; longer series span several lines. Default: {SamplesPerLine}."),
-            new DocumentedParameter(StaleName, "true to write staleness markers as \"stale\" instead of null."));
+            new DocumentedParameter(StaleName, "true to include staleness markers, as \"stale\", which only this server can import."),
+            new DocumentedParameter(StaleAsNullName, "true to include staleness markers, as null, as VictoriaMetrics does."));
         Map(
             routes,
             "/api/v1/export/csv",
@@ -59,7 +66,8 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
                 "format",
                 "Comma-separated columns: label names, __value__, and __timestamp__ with an optional :unix_s, :unix_ms, :unix_ns or :rfc3339 suffix. " +
                 "Default: all labels, the value and the timestamp, with a header row."),
-            new DocumentedParameter("header", "true to write a header row when format is given."));
+            new DocumentedParameter("header", "true to write a header row when format is given."),
+            new DocumentedParameter(SpreadsheetName, "true to put an apostrophe before text that starts with =, +, - or @. An import removes it."));
     }
 
     private delegate ISampleWriter WriterFactory(RequestParameters parameters, Func<IReadOnlyList<string>> labelNames);
@@ -84,6 +92,7 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
                 new DocumentedParameter(
                     ExportLosses.CountAllName,
                     $"true for exact counts of omitted data, which reads the series twice. Default: {ExportLosses.DefaultMaxChecked} samples are checked."),
+                new DocumentedParameter(DryRunName, "true to return only the headers that report omitted data, with an empty body."),
             ]);
 
     private async Task HandleAsync(HttpContext context, Exporter export)
@@ -115,15 +124,31 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
 
         TimeRange range = MetadataRange.Read(parameters);
         CancellationToken stop = context.RequestAborted;
+        (OpenDatabase open, string? database) = (host.For(context.Tenant()).Open, parameters.Find("db"));
+        LabelMatcher matcher = database is null || !open.DatabasesAreLabels ? new(MatchType.Matches, SchemaNames.DatabaseLabel, ".*")
+            : database == SchemaNames.DefaultDatabase ? new(MatchType.Matches, SchemaNames.DatabaseLabel, $"|{database}")
+            : new(MatchType.Equal, SchemaNames.DatabaseLabel, database);
+        SeriesSelection[] selections = [new([matcher], range) { Memory = query.Memory, AsWritten = true }];
+        var losses = new ExportLosses([.. new InfluxOmissions(open, selections, stop).OfLines(database)]);
+        IEnumerable<ISeriesCursor> series =
+            SelectedSeries.Of(open.Data.Series, selections, stop).Concat(SelectedSeries.Of(open.Data.TypedSeries, selections, stop));
+        losses.Count(series, new LineFormat(open.DatabasesAreLabels), MaxChecked(parameters), stop);
+        losses.Report(context.Response);
+        if (parameters.Flag(DryRunName))
+        {
+            return;
+        }
+
         var request = new InfluxQueryParameters { Memory = context.Tenant().QueryMemory, Progress = query.Progress };
         context.Response.ContentType = "text/plain; charset=utf-8";
         var output = new JsonOutput(context.Response);
-        foreach (ReadOnlyMemory<byte> lines in host.For(context.Tenant()).Open.InfluxQL.ExportLines(parameters.Find("db"), range, request, stop))
+        foreach (ReadOnlyMemory<byte> lines in open.InfluxQL.ExportLines(database, range, request, stop))
         {
             output.Raw(lines.Span);
             await output.FlushIfLargeAsync(stop);
         }
 
+        output.Raw(System.Text.Encoding.UTF8.GetBytes(string.Concat(losses.Warnings().Select(warning => $"# {warning.ReplaceLineEndings(" ")}\n"))));
         await output.EndAsync(stop);
     }
 
@@ -136,14 +161,18 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         ISeriesSource source = host.For(context).SeriesSource;
         SeriesSelection[] selections = [.. selectors.Select(matchers => new SeriesSelection(matchers, range) { Memory = query.Memory, AsWritten = true })];
         ISampleWriter writer = writerFor(parameters, () => MetadataRange.Union(selections, selection => source.LabelNames(selection, stop)));
-        var losses = new ExportLosses();
+        var losses = new ExportLosses([.. new InfluxOmissions(host.For(context).Open, selections, stop).OfSeries()]);
         if (writer is not JsonLineWriter { IsLossless: true })
         {
-            long maxChecked = parameters.Flag(ExportLosses.CountAllName) ? long.MaxValue : ExportLosses.DefaultMaxChecked;
-            losses.Count(SelectedSeries.Of(source, selections, stop), writer, maxChecked, stop);
+            losses.Count(SelectedSeries.Of(source, selections, stop), writer, MaxChecked(parameters), stop);
         }
 
         losses.Report(context.Response);
+        if (parameters.Flag(DryRunName))
+        {
+            return;
+        }
+
         context.Response.ContentType = writer.ContentType;
         var output = new JsonOutput(context.Response);
         writer.Begin(output);
@@ -171,16 +200,19 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         }
     }
 
+    private static long MaxChecked(RequestParameters parameters) => parameters.Flag(ExportLosses.CountAllName) ? long.MaxValue : ExportLosses.DefaultMaxChecked;
+
     private static JsonLineWriter JsonWriterFor(RequestParameters parameters)
     {
         bool isLossless = parameters.Flag(LosslessName);
-        return new JsonLineWriter(new JsonValues(isLossless, WritesStaleAsText: isLossless || parameters.Flag(StaleName)));
+        bool writesStaleAsText = isLossless || parameters.Flag(StaleName);
+        return new JsonLineWriter(new JsonValues(isLossless, writesStaleAsText)) { WritesMarkers = writesStaleAsText || parameters.Flag(StaleAsNullName) };
     }
 
     private static CsvWriter CsvWriterFor(RequestParameters parameters, Func<IReadOnlyList<string>> labelNames) =>
         parameters.Find("format") is { } format
-            ? CsvWriter.Of(format, parameters.Flag("header"))
-            : CsvWriter.Of(labelNames());
+            ? CsvWriter.Of(format, parameters.Flag("header"), parameters.Flag(SpreadsheetName))
+            : CsvWriter.Of(labelNames(), parameters.Flag(SpreadsheetName));
 
     private static int LineLength(RequestParameters parameters)
     {

@@ -3,15 +3,17 @@ using Tsdb.AspNetCore.Transport;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.AspNetCore.Endpoints.Export;
 
 /// <summary>Counts the data that a format cannot represent, and reports it in the response headers. Used by one request.</summary>
 /// <remarks>
 /// Headers precede the body, and HTTP/1.1 clients do not read trailers, so the series are read once before the export. Unless the client requests exact
-/// counts, that pass checks a bounded number of samples and then only looks for series with histograms.
+/// counts, that pass checks a bounded number of samples and then only looks at labels and for histograms.
 /// </remarks>
-internal sealed class ExportLosses
+/// <param name="others">What is omitted apart from the series passed to <c>Count</c>.</param>
+internal sealed class ExportLosses(IReadOnlyList<Omission> others)
 {
     /// <summary>The parameter that requests exact counts.</summary>
     public const string CountAllName = "count_omitted";
@@ -23,38 +25,41 @@ internal sealed class ExportLosses
     public const int DefaultMaxChecked = 250_000;
 
     private const int SamplesPerRead = 4096;
-    private const int MaxMetrics = 5;
-    private const int MaxMetricLength = 80; // proxies limit the size of headers
     private const string Remedy = "use /api/v1/export?lossless=true";
 
-    private readonly SortedSet<string> _histogramMetrics = new(StringComparer.Ordinal);
+    private readonly Omission _histograms = new("histograms", "Native histogram samples omitted", Remedy);
+    private readonly Omission _truncatedTimestamps = new("truncatedTimestamps", "Timestamps truncated", Remedy);
+    private readonly Omission _stalenessMarkers = new("stalenessMarkers", "Staleness markers omitted", Remedy);
+    private readonly Omission _nonFinite = new("nonFiniteValues", "NaN and infinite values omitted", Remedy);
+    private readonly Omission _inexpressible = new("inexpressibleSeries", "Series whose names or labels this format cannot express", Remedy);
     private long _checked;
-    private long _histograms;
-    private long _truncatedTimestamps;
-    private long _stalenessMarkers;
     private bool _isExact = true;
 
-    /// <summary>Counts the data that a writer without histogram support would omit from the given series.</summary>
-    public void Count(IEnumerable<ISeriesCursor> series, ISampleWriter writer, long maxChecked, CancellationToken cancellationToken)
+    /// <summary>Counts the data that a format without histogram support would omit from the given series.</summary>
+    public void Count(IEnumerable<ISeriesCursor> series, IExportFormat format, long maxChecked, CancellationToken cancellationToken)
     {
         var samples = new ExportedSeries(SamplesPerRead, withMarkers: true);
         foreach (ISeriesCursor cursor in series)
         {
+            var labels = LabelSet.FromTrusted(cursor.Labels);
+            if (!format.CanExpress(labels))
+            {
+                _inexpressible.Add(labels.ToString());
+            }
+
             samples.Begin();
             while (IsWithin(maxChecked, cancellationToken) && samples.MoveNext(cursor.Columns))
             {
-                Count(samples.TimestampsNs, samples.Values, writer.ResolutionNs, writer.WritesMarkers);
+                Count(samples.TimestampsNs, samples.Values, format);
             }
 
-            if (cursor.MayHaveHistograms && cursor.Histograms is var histograms && histograms.MoveNext())
+            if (cursor.MayHaveHistograms && cursor.Histograms is var histograms && histograms.MoveNext() && !OpaqueValue.IsFieldValue(histograms.Encoded))
             {
-                AddHistogramMetric(LabelSet.FromTrusted(cursor.Labels)[LabelNames.MetricName]);
-                do
+                _histograms.Add(labels[LabelNames.MetricName]);
+                for (_checked++; IsWithin(maxChecked, cancellationToken) && histograms.MoveNext(); _checked++)
                 {
-                    _histograms++;
-                    _checked++;
+                    _histograms.Count++;
                 }
-                while (IsWithin(maxChecked, cancellationToken) && histograms.MoveNext());
             }
         }
     }
@@ -66,12 +71,16 @@ internal sealed class ExportLosses
         using (var json = new Utf8JsonWriter(text)) // escapes everything that is not ASCII
         {
             json.WriteStartObject();
-            json.WriteNumber("histograms", _histograms);
+            json.WriteNumber(_histograms.Member, _histograms.Count);
             json.WriteStartArray("histogramMetrics");
-            _histogramMetrics.ToList().ForEach(json.WriteStringValue);
+            _histograms.Examples.ToList().ForEach(json.WriteStringValue);
             json.WriteEndArray();
-            json.WriteNumber("truncatedTimestamps", _truncatedTimestamps);
-            json.WriteNumber("stalenessMarkers", _stalenessMarkers);
+            Omission[] optional = [_nonFinite, _inexpressible, .. others];
+            foreach (Omission omission in (Omission[])[_truncatedTimestamps, _stalenessMarkers, .. optional.Where(omission => omission.Count > 0)])
+            {
+                json.WriteNumber(omission.Member, omission.Count);
+            }
+
             json.WriteBoolean("exact", _isExact);
             json.WriteEndObject();
         }
@@ -83,22 +92,13 @@ internal sealed class ExportLosses
         }
     }
 
-    private IEnumerable<string> Warnings()
+    /// <summary>A sentence for each kind of loss.</summary>
+    public IEnumerable<string> Warnings()
     {
-        string atLeast = _isExact ? "" : "at least ";
-        if (_histograms > 0)
+        Omission[] ofSamples = [_histograms, _truncatedTimestamps, _stalenessMarkers, _nonFinite];
+        foreach (Omission omission in ofSamples.Append(_inexpressible).Concat(others).Where(omission => omission.Count > 0))
         {
-            yield return $"Native histogram samples omitted: {atLeast}{_histograms}; {Remedy}. Metrics include: {string.Join(", ", _histogramMetrics)}";
-        }
-
-        if (_truncatedTimestamps > 0)
-        {
-            yield return $"Timestamps truncated: {atLeast}{_truncatedTimestamps}; {Remedy}";
-        }
-
-        if (_stalenessMarkers > 0)
-        {
-            yield return $"Staleness markers omitted: {atLeast}{_stalenessMarkers}; {Remedy}";
+            yield return omission.Describe(_isExact || !ofSamples.Contains(omission));
         }
 
         if (!_isExact)
@@ -114,27 +114,24 @@ internal sealed class ExportLosses
         return _isExact;
     }
 
-    private void Count(ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values, long resolutionNs, bool keepsMarkers)
+    private void Count(ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values, IExportFormat format)
     {
+        (long resolutionNs, bool keepsMarkers, bool keepsNonFinite) = (format.ResolutionNs, format.WritesMarkers, format.WritesNonFinite);
         _checked += values.Length;
         for (int i = 0; i < values.Length; i++)
         {
             if (!keepsMarkers && StalenessMarker.Is(values[i]))
             {
-                _stalenessMarkers++;
+                _stalenessMarkers.Count++;
+            }
+            else if (!keepsNonFinite && !double.IsFinite(values[i]))
+            {
+                _nonFinite.Count++;
             }
             else if (timestampsNs[i] % resolutionNs != 0)
             {
-                _truncatedTimestamps++;
+                _truncatedTimestamps.Count++;
             }
-        }
-    }
-
-    private void AddHistogramMetric(string metric)
-    {
-        if (_histogramMetrics.Count < MaxMetrics)
-        {
-            _histogramMetrics.Add(string.Concat(metric.EnumerateRunes().Take(MaxMetricLength)));
         }
     }
 }

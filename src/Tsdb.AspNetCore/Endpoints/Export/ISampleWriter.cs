@@ -3,15 +3,9 @@ using Tsdb.AspNetCore.Json;
 namespace Tsdb.AspNetCore.Endpoints.Export;
 
 /// <summary>Writes samples in one export format. Used by one request.</summary>
-internal interface ISampleWriter
+internal interface ISampleWriter : IExportFormat
 {
     string ContentType { get; }
-
-    /// <summary>Whether staleness markers are written.</summary>
-    bool WritesMarkers => false;
-
-    /// <summary>Timestamps are truncated to a multiple of this.</summary>
-    long ResolutionNs { get; }
 
     /// <summary>Writes the header, if the format has one.</summary>
     void Begin(JsonOutput output)

@@ -37,7 +37,7 @@ internal sealed class JsonLineWriter : ISampleWriter
     public string ContentType => Type;
 
     /// <inheritdoc/>
-    public bool WritesMarkers => true;
+    public bool WritesMarkers { get; init; }
 
     /// <inheritdoc/>
     public long ResolutionNs => IsLossless ? 1 : Timestamps.NsPerMillisecond;

@@ -39,7 +39,9 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time
             ImportParameters.Columns,
             "Comma-separated column mappings: COLUMN:time:FORMAT, COLUMN:label:NAME, COLUMN:metric:NAME. COLUMN is a 1-based position or a " +
             "name in the header; :NAME and :FORMAT are optional. Several time columns, such as date and time of day, are joined with a space. " +
-            "Default: the header names labels, __value__ and __timestamp__, as in exports."),
+            "Default: the header names labels, __value__ and __timestamp__, as in exports, or the body is InfluxDB's annotated CSV."),
+        new(ImportParameters.Database, "The database for the points of annotated CSV without format. Default: none, as for /write."),
+        new(ImportParameters.RetentionPolicy, "Their retention policy. Default: that of the database."),
         new(
             ImportParameters.TimeFormat,
             "The FORMAT of time columns without one: unix_s, unix_ms, unix_us, unix_ns, rfc3339, a .NET pattern such as dd.MM.yy HH:mm, or a Go layout " +

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Tsdb.Ingest.RemoteWrite;
+using Tsdb.Model.Labels;
 
 namespace Tsdb.Ingest.Importing.Csv;
 
@@ -36,6 +37,9 @@ internal sealed class CsvColumns
     /// <summary>The names that the header must have.</summary>
     public IReadOnlyList<string> RequiredNames { get; }
 
+    /// <summary>The name by which a later header is recognized, preferably that of the time; empty for numbered columns.</summary>
+    public string KeyName => !AreNamed ? "" : Array.Find(_entries, entry => entry.Column.Kind == CsvColumnKind.Time).Key ?? RequiredNames[0];
+
     /// <summary>Reads the description; null or empty for none.</summary>
     /// <exception cref="MalformedMessageException">The description is invalid.</exception>
     public static CsvColumns Parse(string? text)
@@ -62,6 +66,8 @@ internal sealed class CsvColumns
             return [.. _entries.Select(entry => entry.Column with { Index = AreNamed ? IndexOf(entry.Key, header) : IndexOf(entry.Key) })];
         }
 
+        header = WithExportNames(header);
+
         // As a label, this column would create one series per row, all at the import time.
         if (!header.Contains(TimestampName) && Array.Find(header, name => TimeNames.Contains(name.Split(':')[0].Trim('_'))) is { } misnamed)
         {
@@ -76,7 +82,13 @@ internal sealed class CsvColumns
 
     /// <summary>The required names that a row lacks. Letter case matters only without a description, where the names become labels.</summary>
     public string[] MissingFrom(string[] row) =>
-        [.. RequiredNames.Except(row, _entries.Length == 0 ? StringComparer.Ordinal : StringComparer.OrdinalIgnoreCase)];
+        [.. _entries.Length == 0 ? RequiredNames.Except(WithExportNames(row)) : RequiredNames.Except(row, StringComparer.OrdinalIgnoreCase)];
+
+    // The web UI's export of one query.
+    private static string[] WithExportNames(string[] header) =>
+        header is [not "query", .., "time", "value"] && header.Contains(LabelNames.MetricName) && !header.Contains(ValueName)
+            ? [.. header[..^2], TimestampName, ValueName]
+            : header;
 
     private static int IndexOf(string number) => int.Parse(number, CultureInfo.InvariantCulture) is >= 1 and <= MaxColumns and int position
         ? position - 1

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using System.Text.Unicode;
 
 namespace Tsdb.Ingest.Importing.Csv;
 
@@ -16,6 +17,11 @@ internal sealed class CsvFields(byte delimiter)
 
     /// <summary>The character between cells.</summary>
     public byte Delimiter => delimiter;
+
+    /// <summary>Whether blanks at the end of an unquoted cell are data. InfluxDB quotes a cell only for those at its start.</summary>
+    public bool KeepsTrailingBlanks { get; init; }
+
+    public bool IsUtf8 => _cells.TrueForAll(cell => Utf8.IsValid(_text.WrittenSpan[cell]));
 
     /// <summary>How many cells the record has.</summary>
     public int Count => _cells.Count;
@@ -35,7 +41,26 @@ internal sealed class CsvFields(byte delimiter)
     public ReadOnlySpan<byte> Trimmed(int index) => this[index].Trim(" \t"u8);
 
     /// <summary>The cells as the names of columns.</summary>
-    public string[] ToNames() => [.. Enumerable.Range(0, Count).Select(i => Encoding.UTF8.GetString(this[i]).Trim().Trim('\uFEFF').ReplaceLineEndings(" "))];
+    public string[] ToNames() => [.. Enumerable.Range(0, Count).Select(i => ToName(Encoding.UTF8.GetString(SpreadsheetText.Unescape(this[i]))))];
+
+    /// <summary>The name of the column with this header cell.</summary>
+    public static string ToName(string cell) => cell.Trim().Trim('\uFEFF').ReplaceLineEndings(" ");
+
+    public string Text(int index) => Encoding.UTF8.GetString(this[index]);
+
+    /// <summary>Gives each empty cell the value at its position.</summary>
+    public void FillEmpty(string[] values)
+    {
+        for (int i = 0; i < Math.Min(Count, values.Length); i++)
+        {
+            if (this[i].IsEmpty)
+            {
+                int start = _text.WrittenCount;
+                Encoding.UTF8.GetBytes(values[i], _text);
+                _cells[i] = start.._text.WrittenCount;
+            }
+        }
+    }
 
     /// <summary>Splits a record.</summary>
     /// <param name="record">The record, without its line ending.</param>
@@ -55,7 +80,8 @@ internal sealed class CsvFields(byte delimiter)
             }
 
             int length = record.IndexOf(delimiter);
-            ReadOnlySpan<byte> plain = (length < 0 ? record : record[..length]).TrimEnd(Padding);
+            ReadOnlySpan<byte> plain = length < 0 ? record : record[..length];
+            plain = KeepsTrailingBlanks && !isQuoted ? plain : plain.TrimEnd(Padding);
             if (isQuoted && !plain.IsEmpty)
             {
                 return CsvSplit.StrayQuote;

@@ -41,8 +41,8 @@ internal static class CsvLayoutDetector
         return CsvNotationDetector.Detect(table, text[start..], request.Csv);
     }
 
-    // Excel's "sep=;" line.
-    private static int MeasureSeparatorLine(ReadOnlySpan<byte> text, out byte delimiter)
+    /// <summary>Returns the length of Excel's <c>sep=;</c> line; 0 if there is none.</summary>
+    public static int MeasureSeparatorLine(ReadOnlySpan<byte> text, out byte delimiter)
     {
         int length = text.IndexOf((byte)'\n') + 1;
         ReadOnlySpan<byte> line = text[..length].TrimEnd("\r\n"u8).Trim((byte)'"');

@@ -32,12 +32,16 @@ internal sealed class CsvLineReader(ImportedSeries series, SampleSink sink, Line
     /// <inheritdoc/>
     public void Inspect(TextSample sample)
     {
-        CsvTable? table = CsvLayoutDetector.Detect(sample, _request!);
-        Unit.Begin(table?.TimeFormat.Unit ?? _request!.Precision, byDefault: null);
-        if (table is not null)
+        ImportRequest request = _request!;
+        var columns = CsvColumns.Parse(request.Columns);
+        var headers = CsvHeaders.DetectAnnotated(sample, request.Csv.Delimiter);
+        CsvTable? table = headers is null ? CsvLayoutDetector.Detect(sample, request) : null;
+        Unit.Begin(request.Precision, byDefault: null);
+        headers ??= table is null ? null : new CsvHeaders(table, columns);
+        if (headers is not null)
         {
-            _records = new CsvRecordReader(table, new CsvRowWriter(table, new CsvTimeReader(table, _request!, Unit), series, sink), results);
-            _skippedLines = table.SkippedLines;
+            _records = new CsvRecordReader(headers, new CsvTables(headers, columns, table, request, RowsOf).Current, results);
+            _skippedLines = headers.SkippedLines;
         }
     }
 
@@ -64,5 +68,15 @@ internal sealed class CsvLineReader(ImportedSeries series, SampleSink sink, Line
     {
         series.End();
         (_request, _records) = (null, null);
+    }
+
+    private CsvRowWriter RowsOf(CsvTable table)
+    {
+        if (table.TimeFormat.Unit is { } unit)
+        {
+            Unit.Begin(unit, byDefault: null);
+        }
+
+        return new CsvRowWriter(table, new CsvTimeReader(table, _request!, Unit), series, sink);
     }
 }

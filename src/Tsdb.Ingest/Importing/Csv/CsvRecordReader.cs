@@ -8,12 +8,12 @@ namespace Tsdb.Ingest.Importing.Csv;
 /// A quoted cell may contain line breaks, so a stray quote would swallow the rows after it. Lines are therefore held back until their record is complete;
 /// if it does not fit the table, only its first line is rejected and the others are read on their own.
 /// </remarks>
-/// <param name="table">The layout of the rows.</param>
-/// <param name="rows">Writes their samples.</param>
+/// <param name="headers">Recognizes the records that are not rows.</param>
+/// <param name="rows">Returns the writer for the rows under the current header.</param>
 /// <param name="results">Records the outcomes.</param>
-internal sealed class CsvRecordReader(CsvTable table, CsvRowWriter rows, LineResults results)
+internal sealed class CsvRecordReader(CsvHeaders headers, Func<ICsvRows> rows, LineResults results)
 {
-    private readonly CsvFields _cells = new(table.Delimiter);
+    private readonly CsvFields _cells = new(headers.Delimiter) { KeepsTrailingBlanks = headers.IsAnnotated };
     private readonly ArrayBufferWriter<byte> _open = new();
     private long _openLine; // the first of the lines in _open
 
@@ -69,7 +69,7 @@ internal sealed class CsvRecordReader(CsvTable table, CsvRowWriter rows, LineRes
 
         byte[] record = split == CsvSplit.Complete ? [.. _open.WrittenSpan, (byte)'\n', .. line] : [];
         bool isAmbiguous = record.Length > 0 && IsRowDespiteQuotes(FirstLine(_open.WrittenSpan)) && IsRowDespiteQuotes(line);
-        if (record.Length == 0 || _cells.Split(record) != CsvSplit.Complete || !table.Fits(_cells))
+        if (record.Length == 0 || _cells.Split(record) != CsvSplit.Complete || !rows().Fits(_cells))
         {
             Flush();
             return false;
@@ -93,8 +93,8 @@ internal sealed class CsvRecordReader(CsvTable table, CsvRowWriter rows, LineRes
     private static ReadOnlySpan<byte> FirstLine(ReadOnlySpan<byte> text) => text.IndexOf((byte)'\n') is >= 0 and int end ? text[..end] : text;
 
     // Two stray quotes in one column make a valid record of all the rows between them.
-    private bool IsRowDespiteQuotes(ReadOnlySpan<byte> line) => _cells.Split(line, CsvQuotes.Literal) == CsvSplit.Complete && table.Fits(_cells)
-        && table.IsData(_cells);
+    private bool IsRowDespiteQuotes(ReadOnlySpan<byte> line) => _cells.Split(line, CsvQuotes.Literal) == CsvSplit.Complete && rows().Fits(_cells)
+        && rows().IsData(_cells);
 
     private void Report(CsvSplit split, ReadOnlySpan<byte> record, long number)
     {
@@ -107,10 +107,10 @@ internal sealed class CsvRecordReader(CsvTable table, CsvRowWriter rows, LineRes
                 _ => $"the row has more than {CsvColumns.MaxColumns} cells",
             });
         }
-        else if (!_cells.IsBlank && !record.SequenceEqual(table.Header)) // concatenated files repeat the header
+        else if (!_cells.IsBlank && !headers.TryTake(_cells, record))
         {
-            ImportStatus status = rows.Write(_cells);
-            results.Add(status, number, record, rows.Fault);
+            ICsvRows writer = rows();
+            results.Add(writer.Write(_cells, number), number, record, writer.Fault);
         }
     }
 }

@@ -12,16 +12,23 @@ namespace Tsdb.Ingest.Importing.Csv;
 /// <param name="times">Reads their times.</param>
 /// <param name="series">Resolves series.</param>
 /// <param name="sink">Receives the samples.</param>
-internal sealed class CsvRowWriter(CsvTable table, CsvTimeReader times, ImportedSeries series, SampleSink sink)
+internal sealed class CsvRowWriter(CsvTable table, CsvTimeReader times, ImportedSeries series, SampleSink sink) : ICsvRows
 {
     private readonly ArrayBufferWriter<byte> _key = new(256);
 
-    /// <summary>Why the last row was rejected, wholly or in part, as part of a sentence.</summary>
+    /// <inheritdoc/>
     public string Fault { get; private set; } = "";
 
-    /// <summary>Writes the values of a row.</summary>
-    public ImportStatus Write(CsvFields row)
+    /// <inheritdoc/>
+    public bool Fits(CsvFields row) => table.Fits(row);
+
+    /// <inheritdoc/>
+    public bool IsData(CsvFields row) => table.IsData(row);
+
+    /// <inheritdoc/>
+    public ImportStatus Write(CsvFields row, long line)
     {
+        row.FillEmpty(table.Defaults);
         if (!table.Fits(row))
         {
             string expected = table.Header.Length > 0 ? $"the header has {table.Width}" : $"{table.Width} are expected";
@@ -127,7 +134,7 @@ internal sealed class CsvRowWriter(CsvTable table, CsvTimeReader times, Imported
         {
             if (row[label.Index] is { IsEmpty: false } value)
             {
-                AddToKey(label.NameUtf8, value);
+                AddToKey(label.NameUtf8, SpreadsheetText.Unescape(value));
             }
         }
 

@@ -50,6 +50,9 @@ internal sealed record CsvTable
     /// <summary>The header as it is written, without its line ending; empty if there is none.</summary>
     public byte[] Header { get; init; } = [];
 
+    /// <summary>The values of empty cells, from the annotation <c>#default</c>.</summary>
+    public string[] Defaults { get; init; } = [];
+
     /// <summary>The lines before the data: title and header.</summary>
     public int SkippedLines { get; init; }
 
@@ -82,8 +85,11 @@ internal sealed record CsvTable
     /// <summary>Returns true if a row has only words where the time and the values belong, and no number or date elsewhere.</summary>
     /// <remarks>Without a time column, a header is indistinguishable from an invalid row.</remarks>
     public bool IsHeader(CsvFields row) => row.Count >= MinWidth && Times.Length > 0 && !HasNumber(row)
-        && !Enumerable.Range(0, row.Count).Any(i => IsNumberOrDate(row.Trimmed(i)))
+        && HasOnlyWords(row)
         && TimeOf(row) is { IsEmpty: false } time && !time.ContainsAnyInRange((byte)'0', (byte)'9');
+
+    /// <summary>Returns true if no cell of a row is a number or a date.</summary>
+    public static bool HasOnlyWords(CsvFields row) => !Enumerable.Range(0, row.Count).Any(i => IsNumberOrDate(row.Trimmed(i)));
 
     /// <summary>Returns true if a row's cell count matches this table, so that no cell can have shifted.</summary>
     public bool Fits(CsvFields row) => row.Count == Width || (row.Count > Width && HasTrailingDelimiters && row.FilledCount <= Width);

@@ -29,8 +29,13 @@ internal sealed class CsvTimeReader(CsvTable table, ImportRequest request, Times
             return true;
         }
 
+        return TryRead(table.TimeOf(row), out timestampNs);
+    }
+
+    /// <summary>Reads the text of a time.</summary>
+    public bool TryRead(ReadOnlySpan<byte> text, out long timestampNs)
+    {
         timestampNs = 0;
-        ReadOnlySpan<byte> text = table.TimeOf(row);
         string? fault = text.IsEmpty ? "is not a valid time"
             : !table.TimeFormat.IsDate && TryReadNumber(text, out decimal number) ? ReadTimestamp(text, number, out timestampNs)
             : table.TimeFormat.Unit is null ? ReadDate(text, out timestampNs)

@@ -1,4 +1,5 @@
 using System.Text;
+using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Writing;
@@ -45,6 +46,15 @@ public sealed record ImportRequest
 
     /// <summary>The fallback unit if detection fails on the first timestamp. Carries the unit of a file over to its later parts.</summary>
     internal LineProtocolPrecision? DefaultPrecision { get; init; }
+
+    /// <summary>The database of the points of annotated CSV; null or empty for none.</summary>
+    internal string? Database { get; init; }
+
+    /// <summary>Their retention policy; null or empty for the default one.</summary>
+    internal string? RetentionPolicy { get; init; }
+
+    /// <summary>Receives the rows if the body is annotated CSV without <see cref="Columns"/>; otherwise null.</summary>
+    internal PointBuffer? Points { get; init; }
 
     /// <summary>Called with the bytes by which a buffer is about to grow; throws to reject the request. Null: no budget.</summary>
     internal Action<long>? ReserveMemory { get; init; }

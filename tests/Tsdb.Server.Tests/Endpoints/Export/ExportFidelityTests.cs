@@ -60,16 +60,21 @@ public sealed class ExportFidelityTests
         Assert.That(await ReadAsync(target), Is.EqualTo(expected));
     }
 
-    [Test]
-    public async Task Export_Default_DistinguishesNaNFromStalenessMarkers()
+    [TestCase("", "")]
+    [TestCase("&stale=false", "")]
+    [TestCase("&stale=true", ",\"stale\"")]
+    [TestCase("&stale_as_null=true", ",null")]
+    public async Task Export_StalenessMarkers_AreOptIn(string parameter, string marker)
     {
-        Response export = await _source.GetAsync($"/api/v1/export?{Small}");
+        Response export = await _source.GetAsync($"/api/v1/export?{Small}{parameter}");
+
         Assert.That(export.Text, Is.EqualTo(
-            """{"metric":{"__name__":"gauge","size":"small"},"values":["NaN",2,3,null],"""
-            + "\"timestamps\":[1714550400000,1714550401000,1714550402005,1714550403000]}\n"));
+            $$"""{"metric":{"__name__":"gauge","size":"small"},"values":["NaN",2,3{{marker}}],"""
+            + $"\"timestamps\":[1714550400000,1714550401000,1714550402005{(marker.Length > 0 ? ",1714550403000" : "")}]}}\n"));
     }
 
-    [TestCase("?", 1, 0)]
+    [TestCase("?", 1, 1)]
+    [TestCase("?stale=true&", 1, 0)]
     [TestCase("/csv?", 1, 1)]
     [TestCase("/csv?format=__value__,__timestamp__:unix_s&", 2, 1)]
     [TestCase("/csv?format=__value__,__timestamp__:unix_ns&", 0, 1)]

@@ -35,6 +35,15 @@ public sealed class CsvEndpointTests
         Assert.That((await _server.GetAsync("/api/v1/export/csv?match[]=m")).Text, Is.EqualTo(text));
     }
 
+    [Test]
+    public async Task Import_ExportOfTheWebUi_NeedsNoFormat()
+    {
+        await _server.WriteAsync("/api/v1/import/csv", "__name__,a,time,value\r\nm,'=1+1,2023-11-14T22:13:20Z,-1.5\r\n");
+
+        Response export = await _server.GetAsync("/api/v1/export/csv?match[]=m&format=a,__value__,__timestamp__:unix_s");
+        Assert.That(export.Text, Is.EqualTo("=1+1,-1.5,1700000000\n"));
+    }
+
     [TestCase("__value__,__timestamp__:unix_s,room", "21.5,1700000000,attic\n22,1700000000,attic\n")]
     [TestCase("__timestamp__,none,__value__&header=true", "__timestamp__,none,__value__\n1700000000000,,21.5\n1700000000500,,22\n")]
     [TestCase("__timestamp__:unix_ns&end=1700000000", "1700000000000000000\n")]

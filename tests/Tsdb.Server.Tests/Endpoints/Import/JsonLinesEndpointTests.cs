@@ -24,7 +24,7 @@ public sealed class JsonLinesEndpointTests
     public async Task Export_AfterImport_RoundTrips()
     {
         Response import = await _server.WriteAsync("/api/v1/import", Lines);
-        Response export = await _server.GetAsync("/api/v1/export?match[]=up");
+        Response export = await _server.GetAsync("/api/v1/export?match[]=up&stale_as_null=true");
 
         Assert.Multiple(() =>
         {

@@ -5,10 +5,12 @@ import { isoTime } from "../text/time";
 import { exactSamples, type TargetResponse } from "./response";
 
 function field(text: string): string {
-  // Spreadsheets execute text that looks like a formula, and labels are untrusted.
-  const escaped = /^[=+\-@\t\r]/.test(text) && !/^[+-](Inf|[\d.]+(e[+-]\d+)?)$/.test(text) ? `'${text}` : text;
-  return /[",\r\n]/.test(escaped) ? `"${escaped.replaceAll('"', '""')}"` : escaped;
+  // Spreadsheets execute text that looks like a formula, and labels are untrusted. An import removes one apostrophe again.
+  const escaped = /^'*[=+\-@\t\r]/.test(text) ? `'${text}` : text;
+  return /[",\r\n]|^ |[ \t]$/.test(escaped) ? `"${escaped.replaceAll('"', '""')}"` : escaped;
 }
+
+const valueField = (text: string) => (/^([+-]Inf|-\d+(\.\d+)?(e[+-]\d+)?)$/.test(text) ? text : field(text));
 
 /** Yields CSV with one row per sample and one column per label, one series at a time. */
 export function* toCsv(responses: TargetResponse[]): Generator<string> {
@@ -18,7 +20,7 @@ export function* toCsv(responses: TargetResponse[]): Generator<string> {
   for (const response of responses) {
     for (const series of response.series) {
       const labels = [...ifSeveral(response.query), ...names.map((name) => series.labels.get(name) ?? ""), ""].map(field).join(",");
-      yield Array.from(exactSamples(series), ([time, value]) => `${labels}${isoTime(time)},${field(value)}\r\n`).join("");
+      yield Array.from(exactSamples(series), ([time, value]) => `${labels}${isoTime(time)},${valueField(value)}\r\n`).join("");
     }
   }
 }

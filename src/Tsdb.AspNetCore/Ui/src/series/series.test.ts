@@ -61,6 +61,9 @@ test("a widened native bucket spans multiple rows", () => {
 test("buckets mixed with other series are not a heatmap", () =>
   expect(distributionsOf([response(series({ le: "1" }), series({ le: "2" }), series({}))])).toEqual([]));
 
+test("CSV export writes labels so that an import restores them", () =>
+  expect([...toCsv([response(series({ a: "+49", b: "'=1", c: " x" }, 1))])][1]).toBe(`'+49,''=1," x",1970-01-01T00:00:00Z,1\r\n`));
+
 test("CSV export quotes fields and escapes formulas", () =>
   expect([...toCsv([response(series({ a: 'x,"y"', b: "=1+1" }, -1.5))])].join("")).toBe(`a,b,time,value\r\n"x,""y""",'=1+1,1970-01-01T00:00:00Z,-1.5\r\n`));
 

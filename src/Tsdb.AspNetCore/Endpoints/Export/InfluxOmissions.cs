@@ -1,0 +1,80 @@
+using Tsdb.Embedded;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
+
+namespace Tsdb.AspNetCore.Endpoints.Export;
+
+/// <summary>Finds what InfluxQL would miss after an export is imported.</summary>
+internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] selections, CancellationToken cancellationToken)
+{
+    private const string Remedy = "use /api/v1/export?format=lp";
+
+    /// <summary>For the formats that hold PromQL's series.</summary>
+    public IEnumerable<Omission> OfSeries()
+    {
+        (HashSet<string> strings, HashSet<string> integers) = ([], []);
+        foreach (ISeriesCursor cursor in SelectedSeries.Of(database.Data.TypedSeries, selections, cancellationToken))
+        {
+            var labels = LabelSet.FromTrusted(cursor.Labels);
+            string key = labels[SchemaNames.FieldLabel];
+            string field = Name(labels[SchemaNames.DatabaseLabel], SchemaNames.MeasurementOf(labels[LabelNames.MetricName], key), key);
+            for (IHistogramReader values = cursor.Histograms; !strings.Contains(field) && values.MoveNext();)
+            {
+                (values.Encoded[0] == OpaqueValue.TextTag ? strings : integers).Add(field);
+            }
+        }
+
+        yield return new Omission("stringFields", "String fields omitted", Remedy).Add(strings);
+        yield return new Omission("roundedFields", "Fields whose integers of 2^53 or more are rounded", Remedy).Add(integers);
+
+        var fields = new Omission("fieldSchemas", "Fields exported as float metrics, with InfluxQL's names and types omitted", Remedy);
+        var policies = new Omission("retentionPolicies", "Retention policies whose definitions are omitted", Remedy);
+        foreach ((string name, HashSet<string> metrics) in MetricsByDatabase().Where(one => one.Value.Count > 0))
+        {
+            DatabaseSchema schema = database.Data.Schema.Read(name);
+            fields.Add(schema.Entries.OfType<FieldEntry>().Where(field => metrics.Contains(field.MetricName) && NeedsSchema(field))
+                .Select(field => Name(name, field.Measurement, field.Name)).Distinct());
+            policies.Add(schema.Policies.Where(policy => policy.Name != PolicyEntry.Autogen.Name || policy.DurationNs > 0)
+                .Select(policy => Name(name, policy.Name)));
+        }
+
+        yield return fields;
+        yield return policies;
+    }
+
+    /// <summary>For line protocol, of one database or, for null, all.</summary>
+    public IEnumerable<Omission> OfLines(string? only)
+    {
+        var durations = new Omission("policyDurations", "Durations of retention policies omitted", "set them with ALTER RETENTION POLICY");
+        var queries = new Omission("continuousQueries", "Continuous queries omitted", "copy them from SHOW CONTINUOUS QUERIES");
+        foreach (string name in only is not null && database.DatabasesAreLabels ? [only] : database.Data.Schema.Databases)
+        {
+            DatabaseSchema schema = database.Data.Schema.Read(name);
+            durations.Add(schema.Policies.Where(policy => policy.DurationNs > 0).Select(policy => Name(name, policy.Name)));
+            queries.Add(schema.ContinuousQueries.Keys.Select(query => Name(name, query)));
+        }
+
+        return [durations, queries];
+    }
+
+    // A metric without a schema is a measurement with the float field "value".
+    private static bool NeedsSchema(FieldEntry field) =>
+        field is not ({ Types: [FieldType.Text] } or { Name: SchemaNames.ValueField, OwnsMetricName: true, Types: [FieldType.Float64] });
+
+    private static string Name(params string[] parts) => string.Join('.', parts.Where(part => part.Length > 0));
+
+    // Of the databases that have a schema. A listing of label values would include series without samples in the range.
+    private Dictionary<string, HashSet<string>> MetricsByDatabase()
+    {
+        Dictionary<string, HashSet<string>> metrics = database.Data.Schema.Databases.ToDictionary(name => name, _ => new HashSet<string>());
+        SeriesSelection[] listings = [.. selections.Select(selection => selection with { LabelsOnly = true })];
+        foreach (ISeriesCursor cursor in metrics.Count == 0 ? [] : SelectedSeries.Of(database.Data.Series, listings, cancellationToken))
+        {
+            var labels = LabelSet.FromTrusted(cursor.Labels);
+            metrics.GetValueOrDefault(database.DatabasesAreLabels ? labels[SchemaNames.DatabaseLabel] : "")?.Add(labels[LabelNames.MetricName]);
+        }
+
+        return metrics;
+    }
+}

@@ -1,0 +1,19 @@
+using Tsdb.Ingest.Importing.Lines;
+
+namespace Tsdb.Ingest.Importing.Csv;
+
+/// <summary>Writes the rows under one header. Not thread-safe.</summary>
+internal interface ICsvRows
+{
+    /// <summary>Why the last row was rejected, wholly or in part, as part of a sentence.</summary>
+    string Fault { get; }
+
+    /// <inheritdoc cref="CsvTable.Fits"/>
+    bool Fits(CsvFields row);
+
+    /// <summary>Returns true if a row that fits looks like data.</summary>
+    bool IsData(CsvFields row);
+
+    /// <summary>Writes the values of the row that starts in the given line.</summary>
+    ImportStatus Write(CsvFields row, long line);
+}

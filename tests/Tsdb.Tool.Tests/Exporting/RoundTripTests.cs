@@ -1,0 +1,171 @@
+using System.Text.Json;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+using Tsdb.Tool.Exporting;
+using Tsdb.Tool.Verbs;
+
+namespace Tsdb.Tool.Tests.Exporting;
+
+/// <summary>Exports from one real server, and imports into another.</summary>
+[NonParallelizable] // the progress display is exclusive
+public sealed class RoundTripTests
+{
+    private TemporaryDirectory _directory = null!;
+    private ServerProcess _source = null!;
+    private ServerProcess _target = null!;
+
+    [OneTimeSetUp]
+    public async Task StartAsync()
+    {
+        _directory = new TemporaryDirectory();
+        ServerProcess[] servers = await Task.WhenAll(ServerProcess.StartAsync(_directory["source"]), ServerProcess.StartAsync(_directory["target"]));
+        (_source, _target) = (servers[0], servers[1]);
+    }
+
+    [OneTimeTearDown]
+    public async Task StopAsync()
+    {
+        await _source.DisposeAsync();
+        await _target.DisposeAsync();
+        _directory.Dispose();
+    }
+
+    [Test]
+    public async Task Csv_TextLikeFormulas_IsEscapedAndRestored()
+    {
+        await WriteAsync("1", [.. ((string[])["=1+1", "+Inf", "-5", "@a", "'=b", "''-c", "'d", "\te"]).Select(text => ("sheet", "m", "=name", text))]);
+
+        Assert.That(await ExportAsync("a.csv", "--match", "{db='sheet'}"), Is.Zero);
+        await File.WriteAllTextAsync(_directory["plain.csv"], await _source.Client.GetStringAsync("/api/v1/export/csv?match[]={db='sheet'}"));
+        await ImportAsync("a.csv");
+        await ImportAsync("plain.csv");
+
+        Assert.That(await File.ReadAllLinesAsync(_directory["a.csv"]), Has.Length.EqualTo(9).And.All.StartsWith("'"));
+        Assert.That(await File.ReadAllLinesAsync(_directory["plain.csv"]), Has.One.StartsWith("=1+1,"));
+        Assert.That(await StoredAsync(_target, "sheet"), Is.EquivalentTo(await StoredAsync(_source, "sheet")));
+    }
+
+    [TestCase("crlf", "l", "a\r\nb")]
+    [TestCase("blank", " l", "a")]
+    [TestCase("reserved", "__value__", "a")]
+    public async Task Csv_LabelThatAnImportWouldChange_ExitsWith1(string database, string name, string value)
+    {
+        await WriteAsync("1", (database, "m", name, value));
+
+        Assert.That(await ExportAsync("changed.csv", "--match", $"{{db='{database}'}}"), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Lines_RandomNames_AreRestoredOrCounted()
+    {
+        var random = new Random(1);
+        string Next() => random.GetString("aaabbé\\\\ ,=\"#\n\r\t", random.Next(1, 4));
+        await WriteAsync("1", [.. Enumerable.Range(0, 400).Select(_ => ("odd", Next(), Next(), Next()))]);
+        await WriteAsync("\"Infinity\"", ("odd", "infinite", "l", "a"));
+
+        Assert.That(await ExportAsync("odd.lp", "--db", "odd"), Is.EqualTo(1));
+        await ImportAsync("odd.lp");
+
+        (string[] all, string[] restored) = (await StoredAsync(_source, "odd"), await StoredAsync(_target, "odd"));
+        Assert.That(restored, Is.SubsetOf(all).And.Length.GreaterThan(40));
+        Assert.That(
+            await File.ReadAllTextAsync(_directory["odd.lp"]),
+            Does.Contain($"cannot express: {all.Length - restored.Length - 1};").And.Contain("# NaN and infinite values omitted: 1;"));
+    }
+
+    [Test]
+    public async Task Lines_SharedMetricNameLongStringsAndEarlyTimes_AreRestored()
+    {
+        string text = new('x', 600_000);
+        await PostAsync("/write?db=fields&precision=ns", $"net_rx value=2 1700000000\nnet rx=1 1700000000\nz a=\"{text}\" 1\nz b=\"{text}\" 1\n");
+
+        Assert.That(await ExportAsync("fields.lp", "--db", "fields"), Is.Zero);
+        await ImportAsync("fields.lp");
+
+        const string query = "/query?db=fields&q=SELECT * FROM /./";
+        Assert.That(await StoredAsync(_target, "fields"), Is.EquivalentTo(await StoredAsync(_source, "fields")));
+        Assert.That(await _target.Client.GetStringAsync(query), Is.EqualTo(await _source.Client.GetStringAsync(query)));
+    }
+
+    [Test]
+    public async Task Series_TypedFields_AreReported([Values("json", "csv", "victoriametrics", "parquet")] string format)
+    {
+        await PostAsync("/query?q=CREATE DATABASE typed WITH NAME year", "");
+        await PostAsync("/write?db=typed&precision=s", "tür state=\"open\",n=9007199254740993i 100\nplain value=1 100\nlater n=1i 102\n");
+
+        ExportWarnings warnings = await ExportWarnings.ReadAsync(
+            new ExportDownload(_source.Client, new FileInfo(_directory["typed"])), [new("match[]", "{db='typed'}"), new("end", "101")], CancellationToken.None);
+
+        Assert.That(await ExportAsync("typed", "--format", format, "--start", "99", "--end", "101"), Is.EqualTo(1));
+        Assert.That(await ExportAsync("typed", "--format", format, "--start", "200", "--end", "201"), Is.Zero);
+        Assert.That(warnings.Sentences, Is.EqualTo((string[])
+        [
+            "String fields omitted: 1; use --format lp. Examples: typed.tür.state",
+            "Fields whose integers of 2^53 or more are rounded: 1; use --format lp. Examples: typed.tür.n",
+            "Fields exported as float metrics, with InfluxQL's names and types omitted: 1; use --format lp. Examples: typed.tür.n",
+            "Retention policies whose definitions are omitted: 1; use --format lp. Examples: typed.year",
+        ]));
+    }
+
+    [Test]
+    public async Task Lines_DurationsAndContinuousQueries_AreReported()
+    {
+        await PostAsync("/query?q=CREATE DATABASE defined WITH DURATION 1w NAME week", "");
+        await PostAsync("/query?q=CREATE CONTINUOUS QUERY hourly ON defined BEGIN SELECT max(v) INTO h FROM m GROUP BY time(1h) END", "");
+
+        Assert.That(await ExportAsync("defined.lp", "--db", "defined"), Is.Zero);
+
+        Assert.That(await File.ReadAllTextAsync(_directory["defined.lp"]), Does.Match("# Durations.*defined.week\n# Continuous.*defined.hourly\n"));
+    }
+
+    [TestCase("json", "[\"stale\"]")]
+    [TestCase("victoriametrics", "[null]")]
+    public async Task Json_StalenessMarker_IsRequested(string format, string values)
+    {
+        await WriteAsync("null", ("ended", "m", "l", "a"));
+
+        await ExportAsync("ended", "--format", format, "--match", "{db='ended'}");
+
+        Assert.That(await File.ReadAllTextAsync(_directory["ended"]), Does.Contain(values));
+    }
+
+    // Concurrently, the short request would overtake the long one.
+    [TestCase("lp", "", "m,db=lp value=N 1700000000")]
+    [TestCase("prom", "", "m{db=\"prom\"} N 1700000000")]
+    [TestCase("csv", "__name__,db,__value__,__timestamp__\n", "m,csv,N,1700000000")]
+    [TestCase("flux", "#datatype measurement,tag,double,dateTime\nm,db,value,time\n", "m,flux,N,1700000000")]
+    [TestCase("json", "", """{"metric":{"__name__":"m","db":"json"},"values":[N],"timestamps":[1700000000]}""")]
+    public async Task Import_CorrectionInALaterRequest_IsKept(string format, string header, string line)
+    {
+        string Lines(IEnumerable<int> values) => header + string.Concat(values.Select(n => line.Replace("N", $"{n}", StringComparison.Ordinal) + "\n"));
+        await File.WriteAllTextAsync(_directory["long"], Lines(Enumerable.Range(0, 20_000)));
+        await File.WriteAllTextAsync(_directory["short"], Lines([-1, -2]));
+
+        await ImportAsync("long", _directory["short"], "--connections", "4", "--lines-per-request", "20000");
+
+        Assert.That((await StoredAsync(_target, format)).Single(), Does.Contain("\"values\":[-2]"));
+    }
+
+    private static async Task<string[]> StoredAsync(ServerProcess server, string database) =>
+        (await server.Client.GetStringAsync($"/api/v1/export?lossless=true&match[]={{db='{database}'}}")).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
+    private Task WriteAsync(string value, params (string Database, string Metric, string Name, string Value)[] series) => PostAsync(
+        "/api/v1/import",
+        string.Concat(
+            from one in series
+            let labels = new Dictionary<string, string> { ["db"] = one.Database, ["__name__"] = one.Metric, [one.Name] = one.Value }
+            select $$"""{"metric":{{JsonSerializer.Serialize(labels)}},"values":[{{value}}],"timestamps":[1700000000000]}""" + "\n"));
+
+    private async Task PostAsync(string path, string text)
+    {
+        using var body = new StringContent(text);
+        using HttpResponseMessage response = await _source.Client.PostAsync(path, body);
+        Assert.That(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync());
+    }
+
+    private async Task ImportAsync(string file, params string[] arguments) =>
+        Assert.That(await ImportVerb.Create().Parse([_directory[file], .. arguments, "--to", $"{_target.Client.BaseAddress}"]).InvokeAsync(), Is.Zero);
+
+    private Task<int> ExportAsync(string file, params string[] arguments) => ExportVerb.Create()
+        .Parse([_directory[file], .. arguments, "--server", $"{_source.Client.BaseAddress}"]).InvokeAsync(new() { EnableDefaultExceptionHandler = false });
+}
