@@ -34,8 +34,10 @@ internal sealed class MigrationHarness(TemporaryDirectory directory, PeerProcess
     public static async Task<InfluxResponse> QueryAsync(HttpClient client, string database, string statement)
     {
         InfluxResponse response = await InfluxResponse.OfAsync(client, Uri.EscapeDataString(database), statement, "ns");
-        Assert.That(response.Text, Does.Not.Contain("\"error\":").And.Not.Contain("\"partial\":"), statement);
-        return response;
+        Assert.That(response.Text, Does.Not.Contain("\"error\":"), statement);
+
+        // InfluxDB also marks a complete series of more than 10,000 rows. A truncated one differs in its rows.
+        return response with { Text = response.Text.Replace(",\"partial\":true", "", StringComparison.Ordinal) };
     }
 
     public static async Task WriteAsync(HttpClient client, string database, string lines, string policy = "", System.Text.Encoding? encoding = null)
