@@ -22,6 +22,8 @@ internal sealed class InfluxStore(ITenantData data, LineProtocolWriter writer, T
 
     public bool DatabasesAreLabels => options.AddDatabaseLabel ?? data.Databases.AreLabels;
 
+    public bool EnforcesDurations => options.Storage.EnforceRetentionPolicies;
+
     public IReadOnlyCollection<string> Databases => data.Databases.All;
 
     public long OldestAcceptedNs => data.Appender.OldestAcceptedTimestampNs;
@@ -35,7 +37,12 @@ internal sealed class InfluxStore(ITenantData data, LineProtocolWriter writer, T
 
     public async ValueTask<string?> WriteAsync(string database, string? policy, ReadOnlyMemory<byte> lines, CancellationToken cancellationToken)
     {
-        LineProtocolRequest request = options.Request(LineProtocolPrecision.Nanoseconds) with { DatabaseLabel = database, RetentionPolicy = policy };
+        LineProtocolRequest request = options.Request(LineProtocolPrecision.Nanoseconds) with
+        {
+            DatabaseLabel = DatabasesAreLabels ? database : null,
+            UnlabeledDatabase = DatabasesAreLabels ? null : database,
+            RetentionPolicy = policy,
+        };
         WriteReport report = await writer.WriteAsync(PipeReader.Create(new ReadOnlySequence<byte>(lines)), request, cancellationToken).ConfigureAwait(false);
         return !report.IsComplete ? report.Message : report.SkippedStringFields > 0 ? "strings are not stored (setting StoreStrings)" : null;
     }

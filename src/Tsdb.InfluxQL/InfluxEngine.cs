@@ -63,13 +63,14 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
     {
         StatementContext planning = Open(parameters, cancellationToken);
         using QueryBudget planningBudget = planning.Budget;
-        return schedule.Run(store.Schema, new SchemaReader(planning), (job, lastNs) =>
+        return schedule.Run(store.Schema, new PolicyReader(planning), (job, lastNs) =>
         {
             using var deadline = new Deadline(limits, parameters, time, cancellationToken);
             StatementContext context = Open(parameters, deadline.Token);
             using QueryBudget budget = context.Budget;
             long written = 0;
             string? error = deadline.Try(() => written = new ContinuousQueries(context).Step(job, lastNs, definitions));
+            job.Warning = context.Notes.Warnings is [var first, ..] ? first : null;
             return (written, error);
         });
     }
@@ -87,12 +88,14 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
         }
     }
 
-    /// <summary>Returns the selectors of exactly the series of a measurement.</summary>
-    public IReadOnlyList<IReadOnlyList<LabelMatcher>> SelectorsOf(string? database, string measurement)
+    /// <summary>Returns the selectors of a deletion from one retention policy of a database, which need not exist.</summary>
+    /// <exception cref="StatementException">The deletion is invalid, or cannot be exact.</exception>
+    public IReadOnlyList<IReadOnlyList<LabelMatcher>> SelectorsOf(
+        DeleteStatement deletion, TimeRange range, string database, string? policy, CancellationToken cancellationToken)
     {
-        StatementContext context = Open(new InfluxQueryParameters(), CancellationToken.None);
+        StatementContext context = Open(new InfluxQueryParameters(), cancellationToken);
         using QueryBudget budget = context.Budget;
-        return [.. new Deletions(context).SelectorsOf(database ?? SchemaNames.DefaultDatabase, measurement)];
+        return new Deletions(context).SelectorsInPolicy(deletion, range, database, policy);
     }
 
     private static InfluxSeries ShowQueries(IRunningQueries? running) => Tables.Of(
@@ -110,6 +113,7 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
         {
             Options = options,
             Progress = parameters.Progress,
+            RequireAdmin = parameters.RequireAdmin,
         };
     }
 
@@ -127,7 +131,8 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
         // Only the result stays in memory.
         long cells = tables.Sum(table => (long)table.RowCount * table.Columns.Count);
         context.Release(samples + cells, bytes + (cells * ResultCellBytes));
-        return new InfluxStatementResult { Series = tables, Error = error, Warnings = context.Notes.Warnings, Zone = (statement as SelectStatement)?.Zone };
+        string[] warnings = [.. context.Notes.Warnings, .. context.Notes.Infos];
+        return new InfluxStatementResult { Series = tables, Error = error, Warnings = warnings, Zone = (statement as SelectStatement)?.Zone };
     }
 
     private IEnumerable<InfluxSeries> Run(Statement statement, StatementContext context, IRunningQueries? running) => statement switch

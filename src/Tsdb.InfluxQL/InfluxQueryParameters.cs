@@ -32,4 +32,7 @@ public sealed record InfluxQueryParameters
     internal Action<CancellationToken>? GiveWay { get; init; }
 
     internal IRunningQueries? Running { get; init; }
+
+    /// <inheritdoc cref="StatementContext.RequireAdmin"/>
+    internal Action RequireAdmin { get; init; } = () => { };
 }

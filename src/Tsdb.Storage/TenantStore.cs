@@ -32,8 +32,8 @@ public sealed class TenantStore : ITenantData
         TypedLabels = SeriesNamespace.Of(id, isTyped: true);
         _appender = new TenantAppender(stored.Appender, id, stored.Retention, stored.Direct);
         TypedSeries = new TenantSeriesSource(stored.Series, stored.Retention, TypedLabels);
-        Schema = new TenantSchema(stored, _appender, engine.CommitAsync);
         Series = new TenantSeriesSource(stored.Series, stored.Retention, _labels);
+        Schema = new TenantSchema(stored, _appender, Series, engine.CommitAsync);
         Metadata = new TenantMetadata(stored.Metadata, _labels);
         Exemplars = new TenantExemplars(stored.Exemplars, _labels, stored.Retention);
         Databases = new DatabaseNames(new TenantDatabases(stored.Databases, engine.CommitAsync), _labels);

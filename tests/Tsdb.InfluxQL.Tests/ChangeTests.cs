@@ -33,6 +33,8 @@ public sealed class ChangeTests
     [TestCase("DROP MEASUREMENT a", "a_b: 10 2i 1 two null | a_b_c: 10 null 2 null 3")]
     [TestCase("DROP MEASUREMENT a_b", "a: 10 1 9007199254740993i x 1 one null | a_b_c: 10 null null null 2 null 3")]
     [TestCase("DROP MEASUREMENT a_b_c; DROP FIELD c FROM a; DROP FIELD s FROM a_b", "a: 10 1 null x 1 one | a_b: 10 null 2i null 1 null")]
+    [TestCase("DROP SERIES WHERE _name != 'a_b'", "a_b: 10 2i 1 two")]
+    [TestCase("DELETE FROM /a/ WHERE _name =~ /c/ OR db = 'x'", "a_b: 10 2i 1 two")]
     [TestCase("DELETE WHERE db = 'x' OR h = '2'", "a_b: 10 2i 1 two")]
     public async Task Delete_MeasurementsWhoseMetricNamesCollide_RemovesOnlyTheNamedSeries(string statements, string expected)
     {
@@ -40,6 +42,29 @@ public sealed class ChangeTests
 
         Assert.That(await test.RunAsync(statements), Does.Not.Contain("error"));
         Assert.That(await test.RunAsync("SELECT * FROM /./"), Is.EqualTo(expected));
+    }
+
+    [Test]
+    public async Task DropMeasurement_FieldNamedLikeTheEndOfAnother_LeavesOtherMeasurements()
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync("m a_b=\"1\",b=\"2\",value=\"3\" 1\nm_a b=\"4\" 1\nm_b value=\"5\" 1");
+
+        Assert.That(await test.RunAsync("DROP MEASUREMENT m; SELECT * FROM /./"), Is.EqualTo("; m_a: 1 4 null | m_b: 1 null 5"));
+    }
+
+    [TestCase("DELETE FROM m WHERE h = 'a'", "error", "m: 1 1 2")]
+    [TestCase("DROP MEASUREMENT m", "error", "m: 1 1 2")]
+    [TestCase("DROP SERIES WHERE _name != 'm'", "error", "m: 1 1 2")]
+    [TestCase("DELETE FROM m, m_w", "^$", "")]
+    [TestCase("DROP FIELD w FROM m; DROP MEASUREMENT m", "^; $", "")]
+    public async Task Delete_MeasurementWithUnrecordedFields_IsCompleteOrRejected(string statement, string outcome, string remaining)
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync();
+        test.WriteUnrecorded("m,h=a v=1,w=2 1");
+        await test.WriteAsync("m,h=a v=1 1");
+
+        Assert.That(await test.RunAsync(statement), Does.Match(outcome));
+        Assert.That(await test.RunAsync("SELECT v, w FROM m"), Is.EqualTo(remaining));
     }
 
     [Test]

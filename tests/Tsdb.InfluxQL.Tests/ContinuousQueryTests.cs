@@ -84,16 +84,18 @@ public sealed class ContinuousQueryTests
     }
 
     [Test]
-    public async Task Run_BacklogBeyondTheRetention_WritesTheRetainedWindows()
+    public async Task Run_BacklogBeyondTheRetention_WritesTheRetainedWindows([Values] bool byPolicy)
     {
         string lines = string.Concat(Enumerable.Range(0, 18).Select(i => $"m v=1 {Start + (i * 600)}\n"));
         await using TestDatabase test = await TestDatabase.OpenAsync(
-            lines, options => options with { Storage = options.Storage with { Retention = TimeSpan.FromHours(2) } });
-        await CreateAsync(test, "SELECT sum(v) INTO x FROM m GROUP BY time(1h)");
+            lines,
+            options => options with { Storage = options.Storage with { Retention = TimeSpan.FromHours(byPolicy ? 9 : 2), EnforceRetentionPolicies = true } });
+        await test.RunAsync($"CREATE RETENTION POLICY p ON d DURATION {(byPolicy ? "2h" : "INF")} REPLICATION 1");
+        await CreateAsync(test, "SELECT sum(v) INTO p.x FROM m GROUP BY time(1h)");
 
         await AdvanceAsync(test, 12_600);
 
-        Assert.That(await test.RunAsync("SELECT * FROM x"), Is.EqualTo("x: 93600 6"));
+        Assert.That(await test.RunAsync("SELECT * FROM p.x"), Is.EqualTo("x: 93600 6"));
     }
 
     [Test]

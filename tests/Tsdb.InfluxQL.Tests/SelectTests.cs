@@ -26,7 +26,7 @@ public sealed class SelectTests
     [TestCase("SELECT last(value) FROM up; SELECT value FROM up ORDER BY time DESC LIMIT 2", "up: 30 0; up: 30 0, 10 1")]
     [TestCase("SELECT idle FROM cpu WHERE idle > 1", "cpu: 10 7")]
     [TestCase("SHOW TAG VALUES FROM cpu WITH KEY = job", "cpu_idle: job b")]
-    [TestCase("DROP MEASUREMENT cpu; DELETE FROM up; SHOW MEASUREMENTS", "; ; measurements: cpu_idle")]
+    [TestCase("DELETE FROM /^cpu$/; DELETE FROM up; SHOW MEASUREMENTS", "; ; measurements: cpu_idle")]
     [TestCase("SELECT value FROM up GROUP BY __name__ LIMIT 1; SELECT * FROM d..up", "up,__name__=: 10 1; ")]
     public async Task Select_MetricsOutsideOfTheCatalog_AreMeasurementsOfTheDefaultDatabase(string query, string expected)
     {

@@ -1,9 +1,4 @@
-using System.Buffers;
-using System.IO.Pipelines;
-using Tsdb.Embedded;
-using Tsdb.Ingest;
-using Tsdb.Ingest.LineProtocol;
-using Tsdb.Model.Time;
+using Tsdb.Storage;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.InfluxQL.Tests;
@@ -21,13 +16,33 @@ public sealed class SilentLossTests
         Assert.That(await test.RunAsync("SELECT v FROM m"), Is.EqualTo("m: 0 1, 10 3"));
     }
 
-    [TestCase("m v=1 0", 1)]
-    [TestCase("", 0)]
-    public async Task CreateDefaultPolicy_WarnsIfItTakesOverData(string lines, int warnings)
+    [Test]
+    public async Task Show_WithoutADatabase_CoversAllOfThem()
     {
-        await using TestDatabase test = await TestDatabase.OpenAsync(lines);
+        await using TestDatabase test = await TestDatabase.OpenAsync("m,h=a v=1 1");
+        await test.WriteAsync("m,h=b v=1 1", database: "e");
 
-        Assert.That(await WarningsAsync(test, "CREATE RETENTION POLICY p ON d DURATION 1d REPLICATION 1 DEFAULT"), Has.Count.EqualTo(warnings));
+        Assert.That(
+            await test.RunAsync("SHOW TAG VALUES FROM m WITH KEY IN (h, db) WHERE up = true", new() { Database = "" }),
+            Is.EqualTo("m: db d, db e, h a, h b"));
+    }
+
+    [Test]
+    public async Task Select_RangeWithOnlyRollups_Warns()
+    {
+        RollupRule[] rules = [new([new(Model.Matching.MatchType.Equal, "db", "d")], TimeSpan.FromHours(1), TimeSpan.FromDays(100))];
+        await using TestDatabase test = await TestDatabase.OpenAsync(
+            "m v=1 100\nm v=2 200", options => options with { Storage = options.Storage with { Retention = TimeSpan.FromDays(3), RollupRules = rules } });
+        for (int day = 0; day < 4; day++)
+        {
+            test.Clock.Advance(TimeSpan.FromDays(1));
+            await test.Database.CompactAsync();
+        }
+
+        Assert.That(await test.RunAsync("SELECT sum(v) FROM m"), Is.Empty);
+        Assert.That(await test.WarningsAsync("SELECT sum(v) FROM m"), Has.One.Contains("only their rollups remain"));
+        Assert.That(await test.WarningsAsync("SELECT sum(v) FROM /m/"), Has.One.Contains("only their rollups remain"));
+        Assert.That(await test.WarningsAsync("SELECT sum(v) FROM m WHERE time > 1d"), Is.Empty);
     }
 
     [Test]
@@ -38,7 +53,7 @@ public sealed class SilentLossTests
         await test.RunAsync("ALTER RETENTION POLICY autogen ON d DURATION 1h; CREATE RETENTION POLICY p ON d DURATION INF REPLICATION 1");
         await test.WriteAsync("m v=1 0", policy: "p");
 
-        Assert.That(await RejectedAsync(test, "m v=2 0\nm v=3 86000"), Has.One.Items.And.All.Contains("older than the retention"));
+        Assert.That(await test.RejectedAsync("m v=2 0\nm v=3 86000"), Has.One.Items.And.All.Contains("older than the retention"));
         Assert.That(await test.RunAsync("SELECT v FROM m; SELECT v FROM p.m"), Is.EqualTo("m: 86000 3; m: 0 1"));
     }
 
@@ -47,7 +62,7 @@ public sealed class SilentLossTests
     {
         await using TestDatabase test = await TestDatabase.OpenAsync("a,exported_db=e x=1 0\na,db=e x=2 0\na,db=f,exported_db=g x=3 0\nb,db=e x=1 0");
 
-        Assert.That(await RejectedAsync(test, "b,exported_db=e x=2 0\nb,db=f,exported_db=g x=3 0"), Has.Length.EqualTo(2).And.All.Contains("exported_db"));
+        Assert.That(await test.RejectedAsync("b,exported_db=e x=2 0\nb,db=f,exported_db=g x=3 0"), Has.Length.EqualTo(2).And.All.Contains("exported_db"));
         Assert.That(
             await test.RunAsync("SELECT x FROM a, b GROUP BY *"),
             Is.EqualTo("a,db=,exported_db=e: 0 1 | a,db=e,exported_db=: 0 2 | a,db=f,exported_db=g: 0 3 | b,db=e,exported_db=: 0 1"));
@@ -71,10 +86,8 @@ public sealed class SilentLossTests
         await using TestDatabase test = await OpenAsync();
 
         Assert.That(await test.RunAsync("SELECT sum(v) FROM r"), Is.EqualTo("r: 0 1"));
-        Assert.That(await WarningsAsync(test, "SELECT s FROM r"), Has.One.Contains("schema catalog was corrupt"));
-        string dump = string.Concat(test.Database.Open.InfluxQL.ExportLines("d", TimeRange.All, new(), CancellationToken.None)
-            .Select(lines => System.Text.Encoding.UTF8.GetString(lines.Span)));
-        Assert.That(dump, Does.Match("(?s)POLICY:autogen\nr s=\"base\" .*r_v value=1 .*POLICY:y\nr s=\"y\" .*r_v value=100 "));
+        Assert.That(await test.WarningsAsync("SELECT s FROM r"), Has.One.Contains("schema catalog was corrupt"));
+        Assert.That(test.Export(), Does.Match("(?s)POLICY:autogen\nr s=\"base\" .*r_v value=1 .*POLICY:y\nr s=\"y\" .*r_v value=100 "));
 
         Task<TestDatabase> OpenAsync() => TestDatabase.OpenAsync(configure: options => options with { FileSystem = disk });
     }
@@ -88,19 +101,5 @@ public sealed class SilentLossTests
 
         Assert.That(await test.RunAsync($"SELECT count(*) FROM m; SELECT count(v) FROM m WHERE s = '{7:D50}'"), Is.EqualTo("m: 0 20000i 20000i; m: 0 1i"));
         Assert.That(await test.RunAsync("SELECT count(distinct(s)) FROM m"), Does.StartWith("error"));
-    }
-
-    private static async Task<IReadOnlyList<string>> WarningsAsync(TestDatabase test, string statement)
-    {
-        using InfluxResult result = await test.Database.QueryInfluxQLAsync(statement, new InfluxQueryParameters { Database = "d" });
-        return result.Statements[0].Warnings;
-    }
-
-    private static async Task<string[]> RejectedAsync(TestDatabase test, string lines)
-    {
-        WriteReport report = await test.Database.WriteLineProtocolAsync(
-            PipeReader.Create(new ReadOnlySequence<byte>(System.Text.Encoding.UTF8.GetBytes(lines))),
-            new LineProtocolRequest { ReceivedNs = 0, DatabaseLabel = "d", Precision = LineProtocolPrecision.Seconds });
-        return [.. report.Errors.Select(error => $"{error}")];
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics.Metrics;
 using System.IO.Pipelines;
 using Microsoft.Extensions.Time.Testing;
 using Tsdb.Embedded;
@@ -40,12 +41,41 @@ internal sealed class TestDatabase : IAsyncDisposable
         let rows = Enumerable.Range(0, table.RowCount).Select(row => string.Join(' ', table.Columns.Select((_, column) => Cell(table, row, column))))
         select $"{table.Name}{string.Concat(table.Tags.Select(tag => $",{tag.Name}={tag.Value}"))}: {string.Join(", ", rows)}");
 
-    public async Task WriteAsync(string lines, string? policy = null, string database = "d")
+    public async Task WriteAsync(string lines, string? policy = null, string database = "d") =>
+        Assert.That(await RejectedAsync(lines, policy, database), Is.Empty);
+
+    /// <summary>Writes lines, and returns the errors.</summary>
+    public async Task<string[]> RejectedAsync(string lines, string? policy = null, string database = "d")
     {
-        var request = new LineProtocolRequest { ReceivedNs = 0, DatabaseLabel = database, RetentionPolicy = policy, Precision = LineProtocolPrecision.Seconds };
+        var request = new LineProtocolRequest
+        {
+            ReceivedNs = 0,
+            DatabaseLabel = database,
+            RetentionPolicy = policy,
+            TakesPoliciesFromComments = true,
+            Precision = LineProtocolPrecision.Seconds,
+        };
         WriteReport report = await Database.WriteLineProtocolAsync(PipeReader.Create(new ReadOnlySequence<byte>(Text.UTF8.GetBytes(lines))), request);
-        Assert.That(report.Errors, Is.Empty);
+        return [.. report.Errors.Select(error => $"{error}")];
     }
+
+    /// <summary>Stores lines as releases before 0.3.0 did, with nothing in the catalog.</summary>
+    public void WriteUnrecorded(string lines)
+    {
+        using var meter = new Meter("unobserved");
+        var request = new LineProtocolRequest { ReceivedNs = 0, DatabaseLabel = "d", Precision = LineProtocolPrecision.Seconds };
+        Assert.That(new LineProtocolWriter(Database.Appender, new(), new IngestMetrics(meter)).Write(Text.UTF8.GetBytes(lines), request).Errors, Is.Empty);
+    }
+
+    public async Task<IReadOnlyList<string>> WarningsAsync(string statement)
+    {
+        using InfluxResult result = await Database.QueryInfluxQLAsync(statement, new InfluxQueryParameters { Database = "d" });
+        return result.Statements[0].Warnings;
+    }
+
+    /// <summary>Returns the database <c>d</c> as line protocol.</summary>
+    public string Export() =>
+        string.Concat(Database.Open.InfluxQL.ExportLines("d", TimeRange.All, new(), CancellationToken.None).Select(lines => Text.UTF8.GetString(lines.Span)));
 
     /// <summary>Returns the printed results of the statements, separated by semicolons.</summary>
     public async Task<string> RunAsync(string query, InfluxQueryParameters? parameters = null)

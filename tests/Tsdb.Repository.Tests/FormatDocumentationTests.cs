@@ -14,6 +14,7 @@ public sealed partial class FormatDocumentationTests
         ["SampleKind"] = (number, words) => $@"\b{number} {words}s\b",
         ["CounterResetHint"] = (number, words) => $@"\b{number} {words}\b",
         ["MetricType"] = (number, words) => $@"\b{number} {words}\b",
+        ["BaseData"] = (number, words) => $@"\b{number} {words}\b",
         ["FieldType"] = (number, words) => $@"\b{number} {words}\b",
         ["ChunkCodec"] = (number, words) => $@"^\| {number} \| {words} \|",
         ["CountForm"] = (number, words) => $@"^\| {number} {words} \|",

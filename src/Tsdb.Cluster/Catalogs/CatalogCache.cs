@@ -49,7 +49,7 @@ internal sealed class CatalogCache(CatalogClient client, FieldRegistrar registra
         }
     }
 
-    /// <summary>Registers a field with one type, or a database tag, and returns the copy's schema.</summary>
+    /// <summary>Registers a field with one type, a database tag or a policy, and returns the copy's schema.</summary>
     public SchemaState Register(SchemaEdit wanted)
     {
         lock (_gate)
@@ -98,8 +98,12 @@ internal sealed class CatalogCache(CatalogClient client, FieldRegistrar registra
     private static bool Owns(SchemaState schema, SchemaEdit edit) => edit.Change.Entry is FieldEntry field
         && schema.Of(edit.Tenant).Read(edit.Change.Database).Describe(field.Measurement, field.Name, field.Types[0]).OwnsMetricName;
 
-    private static bool IsMispredicted(SchemaState schema, SchemaEdit edit) =>
-        edit.Change.Entry is FieldEntry { Types: not [FieldType.Text] } field && field.OwnsMetricName != Owns(schema, edit);
+    private static bool IsMispredicted(SchemaState schema, SchemaEdit edit) => edit.Change.Entry switch
+    {
+        FieldEntry { Types: not [FieldType.Text] } field => field.OwnsMetricName != Owns(schema, edit),
+        PolicyEntry policy => schema.Of(edit.Tenant).Read(edit.Change.Database).FindPolicy(policy.Owner, policy.Name)?.Label != policy.Label,
+        _ => false,
+    };
 
     private bool IsYounger(TimeSpan age, long now) => _requestedAt is { } at && time.GetElapsedTime(at, now) < age;
 

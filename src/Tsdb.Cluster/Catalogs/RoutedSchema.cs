@@ -4,6 +4,7 @@ using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Storage;
 using Tsdb.Storage.Databases;
@@ -17,7 +18,9 @@ namespace Tsdb.Cluster.Catalogs;
 /// <param name="client">Calls the authority.</param>
 /// <param name="cache">The copy for writers.</param>
 /// <param name="latest">The newest shard map.</param>
-internal sealed class RoutedSchema(TenantStore tenant, CatalogClient client, CatalogCache cache, LatestMap latest) : SchemaView(tenant.Id), IDatabaseList
+/// <param name="series">The tenant's series in all groups.</param>
+internal sealed class RoutedSchema(TenantStore tenant, CatalogClient client, CatalogCache cache, LatestMap latest, ISeriesSource series)
+    : SchemaView(tenant.Id), IDatabaseList
 {
     /// <inheritdoc/>
     public override string? LossWarning => tenant.Schema.LossWarning;
@@ -48,7 +51,7 @@ internal sealed class RoutedSchema(TenantStore tenant, CatalogClient client, Cat
         if (cache.HasConflict(tenant.Id, generation))
         {
             throw new UnavailableException(
-                "Two new fields with the same metric name were written through different nodes at once; retry the request.", TimeSpan.FromSeconds(1));
+                "Another node registered a conflicting field or retention policy at the same time; retry the request.", TimeSpan.FromSeconds(1));
         }
     }
 
@@ -70,6 +73,10 @@ internal sealed class RoutedSchema(TenantStore tenant, CatalogClient client, Cat
         cache.ChangeAsync([new CatalogPart { RemovedDatabases = { name } }], affectsWriters: true, CancellationToken.None);
 
     ImmutableHashSet<string> IDatabaseList.Of(TenantId own) => [.. Fetch().Databases.Where(name => tenant.Labels.Owns(Text.UTF8.GetBytes(name)))];
+
+    /// <inheritdoc/>
+    /// <remarks>A server lists each database that it writes to, so a new name needs no call to the groups.</remarks>
+    protected override bool HasSeries(string database) => database.Length == 0 || (Contains(tenant.Labels.Stored(database)) && HasSeries(series, database));
 
     /// <inheritdoc/>
     protected override SchemaState ReadLatest() => Fetch().Schema;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Google.Protobuf;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Schema;
 using Tsdb.Storage.Schema;
 using Tsdb.Storage.Tenants;
 
@@ -33,7 +34,7 @@ internal sealed record Catalog(SchemaState Schema, ImmutableHashSet<string> Data
     /// <summary>Adds the fields and database names of another node's catalog that an engine lacks, so that the samples from that node can be read.</summary>
     public static async Task MergeAsync(StoredData stored, CatalogPart part)
     {
-        stored.Schema.Register(Decode(part.Edits));
+        stored.Schema.Register(Decode(part.Edits).Where(edit => edit.Change.Entry is not PolicyEntry));
         await AddNamesAsync(stored, part.Databases).ConfigureAwait(false);
     }
 

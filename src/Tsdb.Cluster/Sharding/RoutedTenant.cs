@@ -31,7 +31,8 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
 
     private static readonly ShardSet Home = ShardSet.Of([default]);
 
-    private readonly RoutedSchema _schema = new(tenant, parts.CatalogClient, parts.CatalogCache, parts.Latest);
+    private readonly RoutedSchema _schema =
+        new(tenant, parts.CatalogClient, parts.CatalogCache, parts.Latest, new ClusterSeriesSource(parts.Reader, allowsPartial: true, tenant.Id));
 
     public IAppender Appender { get; } = new RoutedAppender(tenant, tenant.Labels, parts.Table, parts.Merger);
 

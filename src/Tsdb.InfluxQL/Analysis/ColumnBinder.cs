@@ -8,6 +8,7 @@ namespace Tsdb.InfluxQL.Analysis;
 /// <summary>Names, types and validates the columns of a statement, and collects their inputs.</summary>
 internal sealed class ColumnBinder(SourceSchema schema, Windowing? windows, bool areWindowsInherited)
 {
+    private readonly HashSet<Expression> _inputs = [];
     private int _writtenCalls;
 
     public List<(FunctionCall Call, CallPlan Plan)> Calls { get; } = [];
@@ -69,7 +70,7 @@ internal sealed class ColumnBinder(SourceSchema schema, Windowing? windows, bool
             case Literal literal:
                 return literal.Value.Type;
             case Variable variable:
-                if (!Variables.Contains(variable))
+                if (_inputs.Add(variable))
                 {
                     Variables.Add(variable);
                 }
@@ -86,7 +87,7 @@ internal sealed class ColumnBinder(SourceSchema schema, Windowing? windows, bool
             case FunctionCall call:
                 _writtenCalls++;
                 var plan = CallPlan.Of(call, windows, areWindowsInherited);
-                if (!Calls.Exists(known => known.Call == call))
+                if (_inputs.Add(call))
                 {
                     Calls.Add((call, plan));
                 }

@@ -5,13 +5,15 @@ using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Time;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
 
 namespace Tsdb.InfluxQL.Analysis;
 
 /// <summary>Validates a <c>SELECT</c> and resolves it against the schema.</summary>
 internal sealed class SelectPlanner(StatementContext context)
 {
-    private readonly SchemaReader _schema = new(context);
+    private readonly SchemaReader _schema = new(context) { IncludesRollups = true }; // whose reads then warn
+    private readonly PolicyReader _policies = new(context);
 
     public SelectPlan Plan(SelectStatement statement) => Plan(statement, outer: null);
 
@@ -90,9 +92,10 @@ internal sealed class SelectPlanner(StatementContext context)
             throw new StatementException("at least one column other than time must be selected");
         }
 
-        Measurement[] measurements = Measurements(statement, [.. PossibleFields(statement, condition.Rest)]);
+        inherited = inherited with { Range = condition.Range.Intersect(outer?.Range ?? TimeRange.All) };
+        Measurement[] measurements = [.. Measurements(statement, [.. PossibleFields(statement, condition.Rest)], inherited.Range)];
         SelectPlan[] subqueries = [.. statement.Sources.OfType<SubquerySource>().Select(source => Plan(source.Statement, inherited))];
-        var schema = new SourceSchema(measurements, subqueries, _schema);
+        var schema = new SourceSchema(measurements, subqueries, condition with { Range = inherited.Range }, new SchemaReader(context), context.Notes);
         string[] groupTags = GroupTags(statement, schema);
         var wildcards = new Wildcards(schema, statement.Dimensions.Any(Wildcards.AreIn) ? null : tag => !groupTags.Contains(tag));
         var binder = new ColumnBinder(schema, inherited.Windows, areWindowsInherited: ownWindows is null);
@@ -107,7 +110,7 @@ internal sealed class SelectPlanner(StatementContext context)
             Columns = outer is null ? columns : [.. columns.Select(column => schema.IsUnknown(column.Value) ? column with { Type = FieldType.None } : column)],
             Calls = binder.Calls,
             Variables = binder.Variables,
-            Condition = condition.Rest is null ? null : schema.Resolve(condition.Rest),
+            Condition = schema.ResolveCondition(),
             Range = condition.Range,
             GroupTags = groupTags,
             Windows = inherited.Windows,
@@ -121,14 +124,41 @@ internal sealed class SelectPlanner(StatementContext context)
         };
     }
 
-    private Measurement[] Measurements(SelectStatement statement, string[] fields) =>
-    [
-        .. from source in statement.Sources.OfType<MeasurementSource>()
-           from scope in _schema.InPolicy(_schema.DatabaseName(source.Database), source.Policy ?? context.Policy)
-           from measurement in _schema.Find(scope, source, fields)
-           select measurement,
-    ];
+    private IEnumerable<Measurement> Measurements(SelectStatement statement, string[] fields, TimeRange range)
+    {
+        bool hasWildcard = statement.Fields.Any(field => Wildcards.AreIn(field.Value));
+        foreach (MeasurementSource source in statement.Sources.OfType<MeasurementSource>())
+        {
+            foreach (Scope scope in _policies.InPolicy(_schema.DatabaseName(source.Database), source.Policy ?? context.Policy))
+            {
+                _policies.WarnOfUnassigned(scope, range, other => _schema.Find(other, source, fields));
+                Measurement[] found = [.. _schema.Find(scope, source, fields)];
+                if (source.Name is { } name && scope.MayHoldEarlierLines)
+                {
+                    WarnOfEarlierLines(scope, name, isFound: found is [_], hasWildcard, range);
+                }
+
+                foreach (Measurement measurement in found)
+                {
+                    yield return measurement;
+                }
+            }
+        }
+    }
+
+    // Such lines are listed as one measurement per metric, until their field is written again.
+    private void WarnOfEarlierLines(Scope scope, string name, bool isFound, bool hasWildcard, TimeRange range)
+    {
+        if (!isFound && scope.Schema.Owners.GetValueOrDefault(name) is { } owner && owner.Measurement != name)
+        {
+            context.Notes.Warn($"{name} is the metric name of the field {owner.Name}: select that from {owner.Measurement}");
+        }
+        else if (hasWildcard && _schema.UnrecordedFields(scope, name, [], range).FirstOrDefault() is { } metric)
+        {
+            context.Notes.Warn($"the wildcard leaves out metrics such as {metric}, which may be unrecorded fields of {name}: select such fields by name");
+        }
+    }
 
     /// <summary>What a subquery inherits from its outer statement.</summary>
-    private sealed record Inherited(DateTimeZone? Zone, Windowing? Windows, bool IsDescending);
+    private sealed record Inherited(DateTimeZone? Zone, Windowing? Windows, bool IsDescending, TimeRange Range = default);
 }

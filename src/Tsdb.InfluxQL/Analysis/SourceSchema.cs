@@ -1,14 +1,21 @@
 using Tsdb.InfluxQL.Schema;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Values;
+using Tsdb.Model.Matching;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
 namespace Tsdb.InfluxQL.Analysis;
 
-/// <summary>The fields and tags of all sources of a statement.</summary>
-internal sealed class SourceSchema(IReadOnlyList<Measurement> measurements, IReadOnlyList<SelectPlan> subqueries, SchemaReader schema)
+/// <summary>The fields and tags of all sources of a statement. Roles and types follow what the sources hold in the statement's range.</summary>
+internal sealed class SourceSchema(
+    IReadOnlyList<Measurement> measurements, IReadOnlyList<SelectPlan> subqueries, Condition condition, SchemaReader schema, ReadingNotes notes)
 {
+    private readonly ILookup<string, Column> _columns = subqueries.SelectMany(plan => plan.Columns).ToLookup(column => column.Name);
+    private readonly Dictionary<string, FieldType[]> _heldTypes = [];
+    private readonly Dictionary<string, bool> _isTag = [];
+
     /// <summary>All tag keys, sorted.</summary>
     public IReadOnlyList<string> Tags => field ??=
     [
@@ -16,31 +23,44 @@ internal sealed class SourceSchema(IReadOnlyList<Measurement> measurements, IRea
             .Distinct().Order(Utf8Order.Instance),
     ];
 
-    private IEnumerable<Column> Columns => subqueries.SelectMany(plan => plan.Columns);
-
     /// <summary>Returns true if a variable is a tag, or a subquery's column of tag values.</summary>
     public bool HoldsTag(Variable variable) =>
-        variable.Role == VariableRole.Tag || Columns.Any(column => column.Name == variable.Name && column.Kind != ColumnKind.Field);
+        variable.Role == VariableRole.Tag || _columns[variable.Name].Any(column => column.Kind != ColumnKind.Field);
 
     /// <summary>Returns true for a name that was resolved as a tag only because it is no field. This reads the index.</summary>
     public bool IsUnknown(Expression expression) => expression is Variable { Role: VariableRole.Tag } tag && !Tags.Contains(tag.Name);
 
-    /// <summary>All fields and columns of subqueries.</summary>
+    /// <summary>All fields and columns of subqueries, without their types.</summary>
     public IEnumerable<Variable> Fields() =>
         measurements.SelectMany(measurement => schema.WithStoredFields(measurement).Fields.Keys)
-            .Concat(Columns.Where(column => column.Kind != ColumnKind.RankingTag).Select(column => column.Name))
-            .Distinct().Select(name => Resolve(new Variable(name, VariableRole.Field)));
+            .Concat(_columns.Where(same => same.Any(column => column.Kind != ColumnKind.RankingTag)).Select(same => same.Key))
+            .Distinct().Select(name => new Variable(name, VariableRole.Field));
+
+    /// <summary>Returns true for a tag, which may also be a field that has no value in the range.</summary>
+    public bool IsOnlyTag(string name) => Tags.Contains(name) && IsTag(name);
+
+    /// <summary>The statement's condition, resolved. Each table replaces the name of its measurement.</summary>
+    public Expression? ResolveCondition() => condition.Rest is { } rest ? Resolve(rest, isCondition: true) : null;
 
     /// <summary>Gives each variable its role and type. A name is a field if any source has such a field, and otherwise a tag.</summary>
-    public Expression Resolve(Expression expression) => expression switch
+    /// <param name="expression">The expression.</param>
+    /// <param name="suits">The types that its use calls for, which a field with several types prefers.</param>
+    /// <param name="isCondition">True within a condition.</param>
+    public Expression Resolve(Expression expression, Func<FieldType, bool>? suits = null, bool isCondition = false) => expression switch
     {
-        Variable variable => Resolve(variable),
-        Binary binary => binary with { Left = Resolve(binary.Left), Right = Resolve(binary.Right) },
+        Variable name when isCondition && name == TagConditions.MeasurementName && subqueries.Count == 0 && !EntriesOf(name.Name).Any() => name,
+        Variable { Role: VariableRole.Any } name when IsTag(name.Name) => Resolve(name with { Role = VariableRole.Tag }, suits),
+        Variable variable => Resolve(variable, suits),
+        Binary binary => binary with
+        {
+            Left = Resolve(binary.Left, Suiting(binary.Operator, binary.Right), isCondition),
+            Right = Resolve(binary.Right, Suiting(binary.Operator, binary.Left), isCondition),
+        },
         FunctionCall call => call with { Arguments = [.. call.Arguments.Select((argument, i) => i == 0 ? ResolveInput(call, argument) : Resolve(argument))] },
         _ => expression,
     };
 
-    private Variable Resolve(Variable variable)
+    public Variable Resolve(Variable variable, Func<FieldType, bool>? suits)
     {
         if (variable.Type != FieldType.None)
         {
@@ -48,23 +68,89 @@ internal sealed class SourceSchema(IReadOnlyList<Measurement> measurements, IRea
         }
 
         // With ::tag, only a subquery's column of tag values counts.
-        bool isTag = variable.Role == VariableRole.Tag;
-        FieldType[] types =
-        [
-            .. from measurement in measurements
-               where !isTag && measurement.Fields.ContainsKey(variable.Name)
-               select measurement.Fields[variable.Name].DefaultType,
-            .. from column in Columns where column.Name == variable.Name && !(isTag && column.Kind == ColumnKind.Field) select column.Type,
-        ];
-        return types.Length > 0 || variable.Role == VariableRole.Field
-            ? new Variable(variable.Name, VariableRole.Field, types.Aggregate(FieldType.None, FieldTypes.Combine))
-            : new Variable(variable.Name, VariableRole.Tag, FieldType.Text);
+        (string name, bool isTag) = (variable.Name, variable.Role == VariableRole.Tag);
+        FieldType[] columns = [.. _columns[name].Where(column => !(isTag && column.Kind == ColumnKind.Field)).Select(column => column.Type)];
+        FieldType[] known = [.. columns.Union(isTag ? [] : EntriesOf(name).SelectMany(entry => entry.Types))];
+        if (known.Length <= 1)
+        {
+            return known is [] && variable.Role != VariableRole.Field
+                ? new Variable(name, VariableRole.Tag, FieldType.Text)
+                : new Variable(name, VariableRole.Field, known.FirstOrDefault());
+        }
+
+        FieldType[] held = [.. columns.Union(isTag ? [] : HeldTypes(name)).Except([FieldType.None]).Order()];
+        IEnumerable<FieldType>[] choices = suits is null ? [held, known] : [held.Where(suits), known.Where(suits), held, known];
+        FieldType type = choices.First(types => types.Any()).Aggregate(FieldType.None, FieldTypes.Combine);
+        foreach (FieldType other in held.Where(other => other != type && !(other.IsNumber && type.IsNumber)))
+        {
+            string fate = other == FieldType.Bool && type.IsNumber && EntriesOf(name).All(entry => entry.NumericType != FieldType.Bool) && columns is []
+                ? "read as 0 and 1"
+                : "left out";
+            notes.Warn($"the field {name} is read as {type.Keyword}, so its {other.Keyword} values are {fate}: select them with \"{name}\"::{other.Keyword}");
+        }
+
+        return new Variable(name, VariableRole.Field, type) { IsInferred = true };
+    }
+
+    private static Func<FieldType, bool>? Suiting(BinaryOperator op, Expression other) => other switch
+    {
+        RegexLiteral => type => type == FieldType.Text,
+        Literal { Value: { IsNumber: false } value } => type => type == value.Type,
+        _ when other is Literal || op is { IsArithmetic: true, IsBitwise: false } => type => type.IsNumber,
+        _ => null,
+    };
+
+    private IEnumerable<FieldEntry> EntriesOf(string name) => measurements.Select(source => source.Fields.GetValueOrDefault(name)).OfType<FieldEntry>();
+
+    // One series may hold strings where another holds numbers, so the conditions on tags count.
+    private FieldType[] HeldTypes(string name) => _heldTypes.GetValueOrDefault(name) ?? (_heldTypes[name] =
+    [
+        .. from measurement in measurements
+           where measurement.Fields.ContainsKey(name)
+           let matchers = TagMatchers(measurement)
+           where measurement.Fields[name].Types.Length > 1 || schema.HasValues(measurement, name, matchers, condition.Range)
+           from type in schema.TypesOf(measurement, measurement.Fields[name], matchers, condition.Range)
+           select type,
+    ]);
+
+    private LabelMatcher[] TagMatchers(Measurement measurement) =>
+    [
+        .. from part in condition.Rest is null ? [] : TagConditions.Operands(TagConditions.For(measurement.Name, condition.Rest), BinaryOperator.And)
+           where part.Walk().OfType<Variable>().All(tag => tag.Role == VariableRole.Tag || !EntriesOf(tag.Name).Any())
+           let matcher = TagConditions.TryMatcher(part, measurement.LabelOf)
+           where matcher is not null
+           select matcher,
+    ];
+
+    // Returns true for a field of the catalog that is only a tag in this policy and range.
+    private bool IsTag(string name)
+    {
+        if (!_isTag.TryGetValue(name, out bool isTag))
+        {
+            isTag = EntriesOf(name).Any() && !_columns.Contains(name) && measurements.Any(source => schema.HasTag(source, name, condition.Range));
+            if (isTag && measurements.Any(source => schema.HasValues(source, name, [], condition.Range)))
+            {
+                notes.Warn($"{name} is both a field and a tag, and means the field: select the tag with \"{name}\"::tag");
+                isTag = false;
+            }
+
+            _isTag.Add(name, isTag);
+        }
+
+        return isTag;
     }
 
     // A function over points reads a tag only from a subquery that groups by it. Otherwise the name is that of a missing field.
-    private Expression ResolveInput(FunctionCall call, Expression argument) =>
-        Resolve(argument) is var resolved && resolved is Variable { Role: VariableRole.Tag } tag && MathFunction.Find(call.Name) is null
-        && !subqueries.Any(plan => plan.GroupTags.Contains(tag.Name))
-            ? new Variable(tag.Name, VariableRole.Field)
+    private Expression ResolveInput(FunctionCall call, Expression argument)
+    {
+        if (MathFunction.Find(call.Name) is not null || argument is not Variable input)
+        {
+            return Resolve(argument, type => type.IsNumber);
+        }
+
+        Variable resolved = Resolve(input, type => Functions.Of(call).Takes(type));
+        return resolved.Role == VariableRole.Tag && !subqueries.Any(plan => plan.GroupTags.Contains(input.Name))
+            ? new Variable(input.Name, VariableRole.Field)
             : resolved;
+    }
 }

@@ -1,5 +1,6 @@
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Values;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.InfluxQL.Analysis;
 
@@ -35,12 +36,15 @@ internal sealed class Wildcards(SourceSchema schema, Func<string, bool>? isSelec
             _ when call.Arguments.Skip(1).Any(AreIn) => throw Misplaced(),
             FunctionCall inner => Expand(inner).Select(expanded => ((Expression)expanded.Call, expanded.Field)),
             Wildcard { Role: not VariableRole.Tag } or RegexLiteral =>
-                from variable in Variables(call.Arguments[0], withTags: false)
-                where !schema.HoldsTag(variable) && (function?.Takes(variable.Type) ?? variable.Type.IsNumber)
+                from field in Variables(call.Arguments[0], withTags: false)
+                let variable = schema.Resolve(field, Takes)
+                where !schema.HoldsTag(variable) && Takes(variable.Type)
                 select ((Expression)variable, variable.Name),
             _ => throw Misplaced(),
         };
         return inputs.Select(input => (call with { Arguments = [input.Input, .. call.Arguments.Skip(1)] }, input.Field));
+
+        bool Takes(FieldType type) => function?.Takes(type) ?? type.IsNumber;
     }
 
     private IEnumerable<Variable> Variables(Expression wildcard, bool withTags)
@@ -48,7 +52,7 @@ internal sealed class Wildcards(SourceSchema schema, Func<string, bool>? isSelec
         VariableRole role = (wildcard as Wildcard)?.Role ?? VariableRole.Any;
         IEnumerable<Variable> fields = schema.Fields().Where(field => role == VariableRole.Any || schema.HoldsTag(field) == (role == VariableRole.Tag));
         IEnumerable<string> tags = withTags && role != VariableRole.Field && isSelectable is not null ? schema.Tags.Where(isSelectable) : [];
-        return fields.Concat(tags.Select(tag => new Variable(tag, VariableRole.Tag)))
+        return fields.Where(field => !withTags || !schema.IsOnlyTag(field.Name)).Concat(tags.Select(tag => new Variable(tag, VariableRole.Tag)))
             .Where(variable => variable.Name != "time") // a second column of that name would replace the timestamps in many clients
             .Where(variable => Matches(wildcard, variable.Name)).OrderBy(variable => variable.Name, Utf8Order.Instance);
     }

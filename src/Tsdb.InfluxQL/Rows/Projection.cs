@@ -18,11 +18,12 @@ internal sealed class Projection
     public Projection(SelectPlan plan, StatementContext context)
     {
         (_plan, _context) = (plan, context);
-        Expression[] inputs = [.. plan.Variables, .. plan.Calls.Select(call => call.Call)];
+        Dictionary<Expression, int> inputs =
+            plan.Variables.Concat<Expression>(plan.Calls.Select(call => call.Call)).Index().ToDictionary(input => input.Item, input => input.Index);
         _inputTypes = [.. plan.Variables.Select(variable => variable.Type), .. plan.Calls.Select(call => call.Plan.Type)];
-        _columns = [.. plan.Columns.Select(column => (Array.IndexOf(inputs, column.Value), Evaluator.Compile(column.Value, Input)))];
+        _columns = [.. plan.Columns.Select(column => (inputs.GetValueOrDefault(column.Value, -1), Evaluator.Compile(column.Value, Input)))];
 
-        RowFunction Input(Expression input) => Read(Array.IndexOf(inputs, input));
+        RowFunction Input(Expression input) => Read(inputs[input]);
 
         static RowFunction Read(int index) => (columns, row) => columns[index][row];
     }

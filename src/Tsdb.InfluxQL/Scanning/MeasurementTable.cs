@@ -29,7 +29,7 @@ internal sealed class MeasurementTable : Table
     public MeasurementTable(Measurement measurement, Expression? condition, TimeRange readable, StatementContext context)
     {
         (_measurement, _readable, _context) = (measurement, readable, context);
-        foreach (Expression part in condition is null ? [] : TagConditions.Operands(condition, BinaryOperator.And))
+        foreach (Expression part in condition is null ? [] : TagConditions.Operands(TagConditions.For(measurement.Name, condition), BinaryOperator.And))
         {
             if (TagConditions.TryMatcher(part, measurement.LabelOf) is { } matcher)
             {
@@ -57,7 +57,7 @@ internal sealed class MeasurementTable : Table
         }
 
         bool isText = variable.Type == FieldType.Text;
-        if (isText ? !field.Types.Contains(FieldType.Text) : !(variable.Type.IsNumber ? field.NumericType.IsNumber : field.NumericType == variable.Type))
+        if (!(variable.Type.IsNumber ? field.NumericType.IsNumber : field.Types.Contains(variable.Type)))
         {
             return;
         }
@@ -70,16 +70,16 @@ internal sealed class MeasurementTable : Table
 
         if (!latestOnly)
         {
-            Read(field, variable.Type, range, isWanted, sink, latestOnly);
+            Read(field, variable, range, isWanted, sink, latestOnly);
             return;
         }
 
         // The latest stored sample may not be a point: a staleness marker, or the exact copy of an integer among strings. Such a series is read in full.
         var latest = new Dictionary<SourceSeries, (long TimeNs, FieldValue Value)>();
-        Read(field, variable.Type, range, series => isWanted(series) && latest.TryAdd(series, default), Keep, latestOnly: true);
+        Read(field, variable, range, series => isWanted(series) && latest.TryAdd(series, default), Keep, latestOnly: true);
         if (latest.Values.Any(point => point.Value.IsNull))
         {
-            Read(field, variable.Type, range, series => latest.TryGetValue(series, out var point) && point.Value.IsNull, Keep, latestOnly: false);
+            Read(field, variable, range, series => latest.TryGetValue(series, out var point) && point.Value.IsNull, Keep, latestOnly: false);
         }
 
         foreach ((SourceSeries series, (long timeNs, FieldValue value)) in latest.Where(entry => !entry.Value.Value.IsNull))
@@ -94,16 +94,20 @@ internal sealed class MeasurementTable : Table
         }
     }
 
-    private void Read(FieldEntry field, FieldType type, TimeRange range, Func<SourceSeries, bool> isWanted, RunSink sink, bool latestOnly)
+    private void Read(FieldEntry field, Variable variable, TimeRange range, Func<SourceSeries, bool> isWanted, RunSink sink, bool latestOnly)
     {
-        if (type == FieldType.Text)
+        if (variable.Type == FieldType.Text)
         {
             ReadOpaque(field, range, isWanted, sink, latestOnly, isText: true);
             return;
         }
 
         Dictionary<(SourceSeries, long), FieldValue>? exact = null;
-        using var numbers = new NumberReader(field.NumericType, type, sink, (series, timeNs) => (exact ??= ReadExact()).GetValueOrDefault((series, timeNs)));
+        using var numbers = new NumberReader(
+            variable.IsInferred || variable.Type == FieldType.Bool ? variable.Type : field.NumericType,
+            variable.Type,
+            variable.Type == FieldType.Bool && field.NumericType != FieldType.Bool ? OnlyBooleans(field, variable.IsInferred, sink) : sink,
+            (series, timeNs) => (exact ??= ReadExact()).GetValueOrDefault((series, timeNs)));
         foreach ((SourceSeries series, ISeriesCursor cursor) in Select(field, isTyped: false, range, isWanted, latestOnly))
         {
             _context.CountSeries(numbers.Read(series, cursor.Columns));
@@ -126,6 +130,27 @@ internal sealed class MeasurementTable : Table
                 return true;
             }
         }
+    }
+
+    private RunSink OnlyBooleans(FieldEntry field, bool keepsMisfits, RunSink sink)
+    {
+        TimeRange[] periods =
+            [.. field.FloatTypesOverTime(_measurement.Scope.Policy!).Where(period => period.Types.Contains(FieldType.Bool)).Select(period => period.Range)];
+        var buffer = new RunBuffer(sink);
+        return (series, run) =>
+        {
+            for (int i = 0; i < run.Length; i++)
+            {
+                long timeNs = run.TimesNs[i];
+                if (Array.Exists(periods, period => period.Contains(timeNs)) && (keepsMisfits || run[i].Type == FieldType.Bool)
+                    && !buffer.Add(series, timeNs, run[i]))
+                {
+                    return false;
+                }
+            }
+
+            return buffer.Flush(series);
+        };
     }
 
     private void ReadOpaque(

@@ -16,6 +16,7 @@ internal sealed class SubqueryTable : Table
     private static readonly Variable Marker = new("", VariableRole.Any, FieldType.Bool);
 
     private readonly SelectPlan _plan;
+    private readonly ILookup<string, int> _columns;
     private readonly List<(SourceSeries Series, Frame Frame, List<int> Rows)> _series = [];
 
     /// <param name="plan">The subquery.</param>
@@ -25,6 +26,7 @@ internal sealed class SubqueryTable : Table
     public SubqueryTable(SelectPlan plan, IEnumerable<GroupRows> result, Expression? condition, StatementContext context)
     {
         (_plan, Condition) = (plan, condition);
+        _columns = plan.Columns.Index().ToLookup(column => column.Item.Name, column => column.Index);
         foreach ((Group group, Frame frame) in result)
         {
             context.Budget.Take(4L * sizeof(int) * frame.Count);
@@ -80,6 +82,5 @@ internal sealed class SubqueryTable : Table
     // Without a change of type, a value that does not fit its column's type passes as it is.
     private static FieldValue Convert(FieldValue value, FieldType from, FieldType to) => from == to ? value : FieldTypes.Cast(value, to);
 
-    private int ColumnOf(Variable variable) =>
-        variable.Role != VariableRole.Field ? -1 : _plan.Columns.Index().FirstOrDefault(column => column.Item.Name == variable.Name, (-1, null!)).Index;
+    private int ColumnOf(Variable variable) => variable.Role != VariableRole.Field ? -1 : _columns[variable.Name].FirstOrDefault(-1);
 }

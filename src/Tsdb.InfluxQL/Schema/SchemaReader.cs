@@ -7,6 +7,7 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Query.Functions.Info;
 using MatchType = Tsdb.Model.Matching.MatchType;
 
 namespace Tsdb.InfluxQL.Schema;
@@ -20,6 +21,9 @@ internal sealed class SchemaReader(StatementContext context)
     /// <inheritdoc cref="SeriesSelection.IncludesRetained"/>
     public bool IncludesRetained { private get; init; }
 
+    /// <summary>True to also find the series of which only rollups remain.</summary>
+    public bool IncludesRollups { private get; init; }
+
     private IInfluxStore Store => context.Store;
 
     /// <summary>Returns the database of a statement, or else that of the request.</summary>
@@ -31,25 +35,45 @@ internal sealed class SchemaReader(StatementContext context)
     /// <summary>The listed databases, sorted.</summary>
     public IEnumerable<string> Databases() => Store.Databases.Append(SchemaNames.DefaultDatabase).Distinct().Order(Utf8Order.Instance);
 
+    /// <summary>Databases that together hold every series once. One whose label came through another protocol is found in the index.</summary>
+    public IEnumerable<string> StoredDatabases() => Store.DatabasesAreLabels
+        ? Databases().Union(Store.Series.LabelValues(SchemaNames.DatabaseLabel, Selection([], TimeRange.All), context.Stop))
+        : [SchemaNames.DefaultDatabase];
+
     /// <summary>Returns the scopes of a database over all policies, whether it exists or not. The last one holds its policies and continuous queries.</summary>
     public Scope[] ScopesOf(string database)
     {
         string?[] labels = !Store.DatabasesAreLabels ? [null] : database == SchemaNames.DefaultDatabase ? ["", database] : [database];
-        return [.. labels.Select(label => new Scope(label, Policy: null, Store.Schema.Read(label ?? "")))];
+        string owner = Store.DatabasesAreLabels ? "" : PolicyEntry.OwnerFor(database);
+        return [.. labels.Select(label => new Scope(label, Policy: null, Store.Schema.Read(label ?? "")) { Owner = owner })];
     }
 
     /// <summary>Like <see cref="ScopesOf"/>, but fails if the database is not listed and has no series.</summary>
-    public Scope[] ExistingScopes(string database)
-    {
-        Scope[] scopes = ScopesOf(database);
-        bool isUnknown = scopes is [{ Database: not null, Schema.Measurements.IsEmpty: true } scope]
-            && !Store.Databases.Contains(database) && MetricNames(scope, []).Count == 0;
-        return isUnknown ? throw new StatementException($"database not found: {database}") : scopes;
-    }
+    public Scope[] ExistingScopes(string database) =>
+        ScopesOf(database) is var scopes && Exists(scopes[0]) ? scopes : throw new StatementException($"database not found: {database}");
 
-    /// <summary>Returns the scopes of a database in one policy: the named one if it is declared, or else the default one.</summary>
-    public Scope[] InPolicy(string database, string? policy) =>
-        [.. ExistingScopes(database).Select(scope => scope with { Policy = scope.Schema.PolicyLabel(policy) })];
+    public bool Exists(Scope scope) =>
+        scope.Database is null or "" || !scope.Schema.Measurements.IsEmpty || Store.Databases.Contains(scope.Database) || HasSeries(scope);
+
+    public bool HasSeries(Scope scope, params LabelMatcher[] matchers) => ValuesOf(scope, LabelNames.MetricName, matchers, limit: 1).Any();
+
+    /// <summary>Returns the values of a label in the float series, and then in the typed ones.</summary>
+    public IEnumerable<string> ValuesOf(Scope scope, string label, LabelMatcher[] matchers, int limit = int.MaxValue) =>
+        from source in (ISeriesSource[])[Store.Series, Store.TypedSeries]
+        from value in source.LabelValues(label, Selection([.. matchers, .. scope.Matchers()], TimeRange.All) with { Limit = limit }, context.Stop)
+        select value;
+
+    /// <summary>Returns the metrics that no field owns: those of other protocols, and lines that were written before the catalog existed.</summary>
+    public IEnumerable<string> UnownedMetrics(Scope scope, LabelMatcher[] matchers, TimeRange range) =>
+        MetricNames(scope, [WithoutFieldLabel, .. matchers], range).Where(name => !scope.Schema.Owners.ContainsKey(name));
+
+    /// <summary>Returns the unowned metrics that a <c>SELECT</c> would read as fields of a measurement. They may as well belong to another.</summary>
+    public IEnumerable<string> UnrecordedFields(Scope scope, string measurement, LabelMatcher[] matchers, TimeRange range)
+    {
+        var prefixed = new LabelMatcher(MatchType.Matches, LabelNames.MetricName, $"{RegexText.Quote(SchemaNames.MetricName(measurement, ""))}.+");
+        return UnownedMetrics(scope, [prefixed, .. matchers], range).Where(metric => SchemaNames.Splits(metric)
+            .Any(split => split.Measurement == measurement && !scope.Schema.FieldsOf(measurement).ContainsKey(split.Field)));
+    }
 
     /// <summary>Returns the measurements that a source names.</summary>
     /// <param name="scope">Where to look.</param>
@@ -63,13 +87,12 @@ internal sealed class SchemaReader(StatementContext context)
         }
 
         ImmutableSortedDictionary<string, FieldEntry> known = scope.Schema.FieldsOf(name);
-        FieldEntry[] candidates =
-            [.. fields.Except(known.Keys).Select(field => Unowned(name, field)).Where(field => !scope.Schema.Owners.ContainsKey(field.MetricName))];
+        IEnumerable<string> strings = scope.MayHoldEarlierLines ? known.Values.Where(field => field.Types is [FieldType.Text]).Select(field => field.Name) : [];
+        string[] candidates = [.. fields.Union(strings).Where(field => MayBeUnowned(scope, name, field))];
         if (candidates.Length > 0)
         {
-            IReadOnlyList<string> found =
-                MetricNames(scope, [Measurement.OneOf(LabelNames.MetricName, [.. candidates.Select(field => field.MetricName)]), WithoutFieldLabel]);
-            known = known.AddRange(candidates.Where(field => found.Contains(field.MetricName)).Select(field => KeyValuePair.Create(field.Name, field)));
+            LabelMatcher metrics = LabelMatcher.OneOf(LabelNames.MetricName, candidates.Select(field => SchemaNames.MetricName(name, field)));
+            known = WithUnowned(scope, name, candidates, [.. MetricNames(scope, [metrics, WithoutFieldLabel])]);
         }
 
         return known.IsEmpty ? [] : [new Measurement(name, scope, known)];
@@ -82,9 +105,7 @@ internal sealed class SchemaReader(StatementContext context)
         HashSet<string> unowned = [.. metrics.Where(name => !scope.Schema.Owners.ContainsKey(name))];
         foreach (string name in scope.Schema.Measurements.Keys.Union(unowned).Where(isWanted))
         {
-            ImmutableSortedDictionary<string, FieldEntry> fields = scope.Schema.FieldsOf(name);
-            bool addsValue = unowned.Contains(name) && !fields.ContainsKey(SchemaNames.ValueField);
-            var measurement = new Measurement(name, scope, addsValue ? fields.Add(SchemaNames.ValueField, Unowned(name, SchemaNames.ValueField)) : fields);
+            var measurement = new Measurement(name, scope, WithUnowned(scope, name, [SchemaNames.ValueField], unowned));
             if (measurement.Fields.Values.Any(field => field.OwnsMetricName && metrics.Contains(field.MetricName)) || HasSeries(measurement, [], range))
             {
                 yield return measurement;
@@ -92,23 +113,17 @@ internal sealed class SchemaReader(StatementContext context)
         }
     }
 
-    /// <summary>Adds the policies and fields that only labels show, because the catalog was full or has lost entries.</summary>
+    /// <summary>Adds the fields that only labels show, because the catalog was full or has lost entries.</summary>
     public Scope WithUnlisted(Scope scope)
     {
         DatabaseSchema schema = scope.Schema;
         foreach (FieldType type in (FieldType[])[FieldType.Float64, FieldType.Text])
         {
             ISeriesSource source = type == FieldType.Text ? Store.TypedSeries : Store.Series;
-            foreach (string name in ValuesOf(source, SchemaNames.PolicyLabel).Where(name => !schema.DeclaredPolicies.ContainsKey(name)))
-            {
-                PolicyEntry policy = PolicyEntry.Autogen with { Name = name, IsDefault = false, IsBase = false, Position = schema.Policies[^1].Position + 1 };
-                schema = schema.Policies.Append(policy).Aggregate(schema, (all, entry) => all.With(entry));
-            }
-
-            IEnumerable<FieldEntry> fields =
-                from field in ValuesOf(source, SchemaNames.FieldLabel)
-                from metric in ValuesOf(source, LabelNames.MetricName, new LabelMatcher(MatchType.Equal, SchemaNames.FieldLabel, field))
-                select new FieldEntry(SchemaNames.MeasurementOf(metric, field), field, [type], OwnsMetricName: false);
+            LabelMatcher[] labeled = [new(MatchType.NotEqual, SchemaNames.FieldLabel, ""), .. scope.Matchers()];
+            IEnumerable<FieldEntry> fields = LabelSets(source, Selection(labeled, TimeRange.All))
+                .Select(labels => (Metric: labels[LabelNames.MetricName], Field: labels[SchemaNames.FieldLabel])).Distinct()
+                .Select(found => new FieldEntry(SchemaNames.MeasurementOf(found.Metric, found.Field), found.Field, [type], OwnsMetricName: false));
             foreach (FieldEntry field in fields.Where(field => !scope.Schema.FieldsOf(field.Measurement).ContainsKey(field.Name)))
             {
                 FieldEntry? number = schema.FieldsOf(field.Measurement).GetValueOrDefault(field.Name);
@@ -117,15 +132,47 @@ internal sealed class SchemaReader(StatementContext context)
         }
 
         return scope with { Schema = schema };
-
-        IReadOnlyList<string> ValuesOf(ISeriesSource source, string label, params LabelMatcher[] matchers) =>
-            source.LabelValues(label, Selection([.. matchers, .. scope.Matchers()], TimeRange.All), context.Stop);
     }
 
-    /// <summary>Omits the fields that only other policies have. The catalog does not distinguish policies.</summary>
-    public Measurement WithStoredFields(Measurement measurement) => measurement.Scope is { Policy: not null, Schema.DeclaredPolicies.Count: > 1 }
-        ? measurement.Only(measurement.Fields.Keys.Where(field => HasSeries(measurement.Only([field]), [], TimeRange.All)))
-        : measurement;
+    /// <summary>Omits the fields that only other policies have. The catalog lists the fields of all policies together.</summary>
+    public Measurement WithStoredFields(Measurement measurement)
+    {
+        if (measurement.Scope is { Policy: "", Schema.DeclaredPolicies.Count: <= 1 } scope
+            && !HasSeries(scope with { Policy = null }, new LabelMatcher(MatchType.NotEqual, SchemaNames.PolicyLabel, "")))
+        {
+            return measurement;
+        }
+
+        HashSet<string> stored = [.. MetricsOf(measurement, [], TimeRange.All)];
+        return measurement.Only(measurement.Fields.Values.Where(field => stored.Contains(field.MetricName)).Select(field => field.Name));
+    }
+
+    /// <summary>Returns the types of a field's values in a policy and range. Reads the index only if the field has several types.</summary>
+    public IReadOnlyCollection<FieldType> TypesOf(Measurement measurement, FieldEntry field, LabelMatcher[] matchers, TimeRange range)
+    {
+        if (field.Types.Length == 1)
+        {
+            return field.Types;
+        }
+
+        HashSet<FieldType> held = field.Types.Contains(FieldType.Text) && HasString(Of(isTyped: true, range), field) ? [FieldType.Text] : [];
+        foreach ((TimeRange period, FieldType[] types) in field.FloatTypesOverTime(measurement.Scope.Policy!))
+        {
+            if (period.Intersect(range) is { IsEmpty: false } part && !held.IsSupersetOf(types) && HasSample(Store.Series, Of(isTyped: false, part)))
+            {
+                held.UnionWith(types);
+            }
+        }
+
+        return held;
+
+        SeriesSelection Of(bool isTyped, TimeRange part) => Selection([.. measurement.Selector(field, isTyped), .. matchers], part);
+    }
+
+    /// <summary>Returns true if a series of a measurement has a tag. Fast if no series has such a label.</summary>
+    public bool HasTag(Measurement measurement, string tag, TimeRange range) =>
+        new LabelMatcher(MatchType.NotEqual, measurement.LabelOf(tag), "") is var present && HasSeries(measurement.Scope, present)
+        && HasSeries(measurement, [present], range);
 
     public IEnumerable<string> TagKeys(Measurement measurement, LabelMatcher[] matchers, TimeRange range) =>
         Collect(measurement, matchers, range, (source, selection) => source.LabelNames(selection, context.Stop)).Select(measurement.TagOf).OfType<string>();
@@ -141,13 +188,58 @@ internal sealed class SchemaReader(StatementContext context)
                 .OrderBy(tag => tag.Name, Utf8Order.Instance),
         ]);
 
-    public bool HasSeries(Measurement measurement, LabelMatcher[] matchers, TimeRange range) =>
-        Collect(measurement, matchers, range, (source, selection) => source.LabelValues(LabelNames.MetricName, selection, context.Stop)).Any();
+    public bool HasSeries(Measurement measurement, LabelMatcher[] matchers, TimeRange range) => MetricsOf(measurement, matchers, range).Any();
 
-    private static FieldEntry Unowned(string measurement, string field) => new(measurement, field, [FieldType.Float64], OwnsMetricName: true);
+    /// <summary>Returns true if a field has a value in a range.</summary>
+    public bool HasValues(Measurement measurement, string field, LabelMatcher[] matchers, TimeRange range) =>
+        Collect<bool>(measurement.Only([field]), matchers, range, (source, selection) => [HasSample(source, selection)]).Contains(true);
+
+    // A field of strings leaves its metric name to the numbers that were written before the catalog existed.
+    private static bool MayBeUnowned(Scope scope, string measurement, string field) =>
+        scope.Schema.FieldsOf(measurement).GetValueOrDefault(field) is null or { Types: [FieldType.Text] }
+        && !scope.Schema.Owners.ContainsKey(SchemaNames.MetricName(measurement, field));
+
+    private static ImmutableSortedDictionary<string, FieldEntry> WithUnowned(Scope scope, string measurement, string[] fields, HashSet<string> metrics)
+    {
+        ImmutableSortedDictionary<string, FieldEntry> known = scope.Schema.FieldsOf(measurement);
+        return known.SetItems(
+            from name in fields
+            where metrics.Contains(SchemaNames.MetricName(measurement, name)) && MayBeUnowned(scope, measurement, name)
+            let types = known.GetValueOrDefault(name)?.Types ?? []
+            select KeyValuePair.Create(name, new FieldEntry(measurement, name, types.Add(FieldType.Float64), OwnsMetricName: true)));
+    }
+
+    // A list of labels would also count a chunk that only spans the range.
+    private bool HasSample(ISeriesSource source, SeriesSelection selection) => LabelSets(source, selection with { Limit = 1 }).Any();
+
+    // The typed series of a field also hold the exact copies of its wide integers.
+    private bool HasString(SeriesSelection selection, FieldEntry field)
+    {
+        if (!field.Types.Any(type => type.IsInteger))
+        {
+            return HasSample(Store.TypedSeries, selection);
+        }
+
+        using ISeriesCursor cursor = Store.TypedSeries.Select(selection, context.Stop);
+        while (cursor.MoveNext())
+        {
+            for (IHistogramReader values = cursor.Histograms; values.MoveNext();)
+            {
+                if (values.Encoded.StartsWith(OpaqueValue.TextTag))
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
+    private IEnumerable<string> MetricsOf(Measurement measurement, LabelMatcher[] matchers, TimeRange range) =>
+        Collect(measurement, matchers, range, (source, selection) => source.LabelValues(LabelNames.MetricName, selection, context.Stop));
 
     private SeriesSelection Selection(LabelMatcher[] matchers, TimeRange range) =>
-        context.Selection(matchers, range) with { IncludesRetained = IncludesRetained };
+        context.Selection(matchers, range) with { IncludesRetained = IncludesRetained, AsWritten = !IncludesRollups };
 
     private IReadOnlyList<string> MetricNames(Scope scope, LabelMatcher[] matchers, TimeRange? range = null) =>
         Store.Series.LabelValues(LabelNames.MetricName, Selection([.. matchers, .. scope.Matchers()], range ?? TimeRange.All), context.Stop);

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Matching;
@@ -10,6 +11,16 @@ namespace Tsdb.InfluxQL.Schema;
 internal static class TagConditions
 {
     private const int MaxAlternatives = 1000;
+
+    /// <summary>The variable that stands for the measurement in a condition.</summary>
+    public static Variable MeasurementName { get; } = new("_name");
+
+    /// <summary>Returns a condition as it applies to one measurement.</summary>
+    [return: NotNullIfNotNull(nameof(condition))]
+    public static Expression? For(string measurement, Expression? condition) =>
+        condition is Binary binary ? binary with { Left = For(measurement, binary.Left), Right = For(measurement, binary.Right) }
+        : condition == MeasurementName ? new Literal(FieldValue.From(measurement))
+        : condition;
 
     /// <summary>Splits a chain of one operator into its operands.</summary>
     public static List<Expression> Operands(Expression expression, BinaryOperator op)
@@ -37,7 +48,7 @@ internal static class TagConditions
         LabelMatcher?[] parts = [.. Operands(condition, BinaryOperator.Or).Select(part => TryComparison(part, labelOf))];
         return parts is [var only] ? only
             : parts.All(part => part is { Type: MatchType.Equal } && part.Name == parts[0]!.Name)
-                ? Measurement.OneOf(parts[0]!.Name, [.. parts.Select(part => part!.Value)])
+                ? LabelMatcher.OneOf(parts[0]!.Name, parts.Select(part => part!.Value))
             : null;
     }
 
@@ -77,8 +88,8 @@ internal static class TagConditions
             (BinaryOperator.Equal, Literal { Value: { Type: FieldType.Text } text }) => new LabelMatcher(MatchType.Equal, labelOf(tag.Name), text.AsString()),
             (BinaryOperator.NotEqual, Literal { Value: { Type: FieldType.Text } text }) =>
                 new LabelMatcher(MatchType.NotEqual, labelOf(tag.Name), text.AsString()),
-            (BinaryOperator.Matches, RegexLiteral regex) => new LabelMatcher(MatchType.Matches, labelOf(tag.Name), regex.Pattern.Text),
-            (BinaryOperator.NotMatches, RegexLiteral regex) => new LabelMatcher(MatchType.NotMatches, labelOf(tag.Name), regex.Pattern.Text),
+            (BinaryOperator.Matches, RegexLiteral regex) => new LabelMatcher(MatchType.Matches, labelOf(tag.Name), regex.Pattern),
+            (BinaryOperator.NotMatches, RegexLiteral regex) => new LabelMatcher(MatchType.NotMatches, labelOf(tag.Name), regex.Pattern),
             _ => null,
         },
         _ => null,

@@ -35,7 +35,7 @@ internal sealed class ContinuousQueries(StatementContext context)
     {
         string database = _schema.ExistingScopes(statement.Database)[^1].CatalogName;
         StatementContext own = context with { Database = statement.Database, Policy = null };
-        _ = (new ContinuousQuery(statement), new SelectPlanner(own).Plan(statement.Query), Selection.Resolve(statement.Query.Target!, own)); // fail early
+        _ = (new ContinuousQuery(statement), Selection.Resolve(statement.Query.Target!, new SelectPlanner(own).Plan(statement.Query), own)); // fail early
         if (Find(database, statement.Name) is not { } existing)
         {
             context.ChangeSchema(new SchemaChange(database, new ContinuousQueryEntry(statement.Name, statement.Text, context.NowNs)));
@@ -96,7 +96,11 @@ internal sealed class ContinuousQueries(StatementContext context)
     // Leaves out the windows that have expired since the run was due. Their rows would be rejected, which would stop the query for good.
     private TimeRange RetainedRange(ContinuousQuery query, long firstNs, long lastNs)
     {
-        (TimeRange range, long oldestNs) = (query.RangeOf(firstNs, lastNs), context.Store.OldestAcceptedNs);
+        (TimeRange range, MeasurementSource target) = (query.RangeOf(firstNs, lastNs), query.Statement.Query.Target!);
+        Scope scope = _schema.ScopesOf(target.Database ?? query.Statement.Database)[^1];
+        long oldestNs = Math.Max(
+            context.Store.OldestAcceptedNs,
+            scope.Schema.FindPolicy(scope.Owner, target.Policy) is { } into ? context.Store.Schema.OldestKeptNs(scope.CatalogName, into.Label) : long.MinValue);
         bool hasExpired = range.MinTimeNs < oldestNs && range.MinTimeNs + (context.NowNs - firstNs) >= oldestNs;
         return hasExpired ? range with { MinTimeNs = query.NextWindowNs(oldestNs - 1) } : range;
     }

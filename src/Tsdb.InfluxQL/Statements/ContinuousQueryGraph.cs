@@ -8,13 +8,13 @@ namespace Tsdb.InfluxQL.Statements;
 internal static class ContinuousQueryGraph
 {
     /// <summary>Sets the inputs, neighbors and rank of each query. The queries of a cycle keep the given order.</summary>
-    public static void Link(IReadOnlyList<ContinuousQueryJob> jobs, SchemaReader schema)
+    public static void Link(IReadOnlyList<ContinuousQueryJob> jobs, PolicyReader policies)
     {
         (ContinuousQueryJob Job, Place[] Reads, Place[] Writes)[] nodes =
         [
             .. from job in jobs
                let statement = job.Query.Statement
-               select (job, Locate(SourcesOf(statement.Query), statement.Database, schema), Locate(TargetsOf(statement.Query), statement.Database, schema)),
+               select (job, Locate(SourcesOf(statement.Query), statement.Database, policies), Locate(TargetsOf(statement.Query), statement.Database, policies)),
         ];
         foreach ((ContinuousQueryJob job, Place[] reads, Place[] writes) in nodes)
         {
@@ -51,14 +51,14 @@ internal static class ContinuousQueryGraph
         ? SourcesOf(select).Select(source => target with { Name = source.Name, Pattern = source.Pattern })
         : [select.Target!];
 
-    private static Place[] Locate(IEnumerable<MeasurementSource> sources, string database, SchemaReader schema)
+    private static Place[] Locate(IEnumerable<MeasurementSource> sources, string database, PolicyReader policies)
     {
         try
         {
             return
             [
                 .. from source in sources
-                   from scope in schema.InPolicy(source.Database ?? database, source.Policy)
+                   from scope in policies.InPolicy(source.Database ?? database, source.Policy)
                    select new Place(scope.Database, scope.Policy, source),
             ];
         }

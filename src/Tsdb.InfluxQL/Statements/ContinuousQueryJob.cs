@@ -32,6 +32,9 @@ internal sealed class ContinuousQueryJob(string database, ContinuousQueryEntry e
     /// <summary>After a failure, the time of its next attempt.</summary>
     public long? RetryNs { get; set; }
 
+    /// <summary>What the last step left out, such as values of another type.</summary>
+    public string? Warning { get; set; }
+
     /// <summary>The latest run of this query that precedes the next run of another.</summary>
     public long LimitNsBefore(ContinuousQueryJob other) => Rank < other.Rank ? other.NextRunNs : other.NextRunNs - 1;
 }

@@ -5,7 +5,7 @@ using Tsdb.Model.Time;
 namespace Tsdb.InfluxQL.Statements;
 
 /// <summary>The outcome of the due runs of one continuous query.</summary>
-internal sealed record ContinuousQueryRun(string Database, string Name, long Written, string? Error);
+internal sealed record ContinuousQueryRun(string Database, string Name, long Written, string? Error, string? Warning);
 
 /// <summary>Decides which of a tenant's continuous queries takes the next step, and how long a step. Not thread-safe.</summary>
 /// <remarks>
@@ -35,10 +35,10 @@ internal sealed class ContinuousQuerySchedule(TimeProvider time, TimeSpan slice,
     }
 
     /// <summary>Takes the steps that are due now, until the slice ends.</summary>
-    public IReadOnlyList<ContinuousQueryRun> Run(ISchemaCatalog catalog, SchemaReader schema, Stepper step)
+    public IReadOnlyList<ContinuousQueryRun> Run(ISchemaCatalog catalog, PolicyReader policies, Stepper step)
     {
         Load(catalog);
-        ContinuousQueryGraph.Link(_jobs, schema);
+        ContinuousQueryGraph.Link(_jobs, policies);
         (long started, long dueNs) = (time.GetTimestamp(), NowNs);
         foreach (ContinuousQueryJob failed in _jobs.Where(job => job.RetryNs <= dueNs))
         {
@@ -56,7 +56,8 @@ internal sealed class ContinuousQuerySchedule(TimeProvider time, TimeSpan slice,
             }
 
             (long written, string? error) = Advance(next, dueNs, step);
-            runs[next] = new ContinuousQueryRun(next.Query.Statement.Database, next.Entry.Name, written + (runs.GetValueOrDefault(next)?.Written ?? 0), error);
+            ContinuousQueryRun? earlier = runs.GetValueOrDefault(next);
+            runs[next] = new(next.Query.Statement.Database, next.Entry.Name, written + (earlier?.Written ?? 0), error, next.Warning ?? earlier?.Warning);
             if (time.GetElapsedTime(started) >= slice)
             {
                 break;

@@ -4,20 +4,17 @@ using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Time;
 using Tsdb.InfluxQL.Values;
-using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
-using MatchType = Tsdb.Model.Matching.MatchType;
 
 namespace Tsdb.InfluxQL.Statements;
 
 /// <summary>Executes the statements that delete samples. Samples go before their catalog entries, so an interrupted statement can be repeated.</summary>
 internal sealed class Deletions(StatementContext context)
 {
-    private static readonly LabelMatcher AnyMetric = new(MatchType.NotEqual, LabelNames.MetricName, "");
-
-    private readonly SchemaReader _schema = new(context) { IncludesRetained = true };
+    private readonly SchemaReader _schema = new(context) { IncludesRetained = true, IncludesRollups = true };
+    private readonly PolicyReader _policies = new(context);
 
     public void Delete(DeleteStatement statement)
     {
@@ -33,33 +30,42 @@ internal sealed class Deletions(StatementContext context)
             RequireLabels("a deletion without FROM");
         }
 
-        var selectors = new List<LabelMatcher[]>();
-        foreach (Scope scope in _schema.ExistingScopes(_schema.DatabaseName(null)))
+        var series = new DeletedSeries(statement with { Condition = condition.Rest }, condition.Range, context);
+        (Scope Scope, Measurement[] Found)[] scopes = [.. RequestScopes().Select(scope => (scope, series.Measurements(scope)))];
+        Apply(
+            scopes.SelectMany(own => series.Selectors(own.Scope, own.Found)),
+            condition.Range,
+            condition.Rest is not null ? [] : scopes.SelectMany(own => PeriodRemovals(
+                own.Scope, own.Found.Select(found => found.Name), period => condition.Range.Intersect(period.Range) == period.Range)));
+    }
+
+    /// <summary>Returns the selectors of a deletion from one policy, for a caller whose response cannot carry warnings.</summary>
+    public LabelMatcher[][] SelectorsInPolicy(DeleteStatement statement, TimeRange range, string database, string? policy)
+    {
+        if (statement is { Sources: [], Condition: null })
         {
-            Measurement[] measurements = [.. statement.Sources.SelectMany(source => _schema.Find(scope, source, [SchemaNames.ValueField]))];
-            RejectFields(
-                condition.Rest, statement.Sources.Count == 0 ? scope.Schema.Measurements.Values : measurements.Select(measurement => measurement.Fields));
-            selectors.AddRange(statement.Sources.Count == 0
-                ? TagConditions.Alternatives(condition.Rest, tag => scope.LabelOf("", tag)).Select(tags => (LabelMatcher[])[.. All(scope), .. tags])
-                : from measurement in measurements
-                  from tags in TagConditions.Alternatives(condition.Rest, measurement.LabelOf)
-                  from selector in measurement.DeletionSelectors()
-                  select (LabelMatcher[])[.. selector, .. tags]);
+            RequireLabels("a deletion without a predicate");
         }
 
-        Apply(selectors, condition.Range, []);
+        Scope scope = _schema.ScopesOf(database)[^1];
+        scope = scope with { Policy = _policies.Get(scope, policy).Label };
+        var series = new DeletedSeries(statement, range, context);
+        if (policy is not null)
+        {
+            _policies.WarnOfUnassigned(scope, range, series.Measurements);
+        }
+
+        LabelMatcher[][] selectors = [.. series.Selectors(scope, series.Measurements(scope))];
+        return context.Notes.Warnings is [var warning, ..] ? throw new StatementException(warning) : selectors;
     }
 
     public void DropMeasurement(DropMeasurementStatement statement)
     {
-        foreach (Scope scope in _schema.ExistingScopes(_schema.DatabaseName(null)))
+        var deletion = new DeleteStatement([new MeasurementSource(null, null, statement.Measurement)], null, AllowsTime: false) { Field = statement.Field };
+        foreach (Measurement found in RequestScopes().SelectMany(new DeletedSeries(deletion, TimeRange.All, context).Measurements).ToArray())
         {
-            foreach (Measurement found in Find(scope, statement.Measurement, statement.Field ?? SchemaNames.ValueField))
-            {
-                Measurement dropped = statement.Field is null ? found : found.Only([statement.Field]);
-                IEnumerable<SchemaEntry> tag = statement.Field is null ? scope.Schema.DatabaseTags.Values.Where(entry => entry.Measurement == found.Name) : [];
-                Apply(dropped.DeletionSelectors(), TimeRange.All, Removals(scope, dropped.Fields.Values.Concat(tag)));
-            }
+            IEnumerable<SchemaEntry> tag = found.Scope.Schema.DatabaseTags.Values.Where(entry => statement.Field is null && entry.Measurement == found.Name);
+            Apply(found.DeletionSelectors(), TimeRange.All, Removals(found.Scope, found.Fields.Values.Concat(tag)));
         }
     }
 
@@ -73,46 +79,47 @@ internal sealed class Deletions(StatementContext context)
         }
 
         Scope scope = _schema.ScopesOf(name)[0];
-        Apply([All(scope)], TimeRange.All, Removals(scope, scope.Schema.Entries));
+        Apply([DeletedSeries.All(scope)], TimeRange.All, Removals(scope, scope.Schema.Entries));
         StatementContext.Wait(context.Store.RemoveDatabaseAsync(name));
     }
 
     public void DropPolicy(DropPolicyStatement statement)
     {
         Scope scope = _schema.ScopesOf(statement.Database)[^1];
-        if (scope.Schema.Policies.FirstOrDefault(policy => policy.Name == statement.Name) is not { } dropped)
+        PolicyEntry[] declared = _policies.Declared(scope);
+        if (declared.Concat(_policies.Undeclared(scope)).FirstOrDefault(policy => policy.Name == statement.Name) is not { } dropped)
         {
             return;
         }
 
-        if (dropped.IsBase)
+        if (dropped.Data == BaseData.Unassigned)
         {
-            RequireLabels("dropping the base retention policy");
+            string note = $"the data of {dropped.Name} is kept, because {PolicyReader.UnassignedNote(scope)}";
+            context.Notes.Warn(declared.Count(policy => policy.IsBase) > 1 ? note : throw new StatementException($"nothing was dropped: {note}"));
+            Apply([], TimeRange.All, Removals(scope, [dropped]));
+            return;
         }
 
-        Apply([All(scope with { Policy = dropped.Label })], TimeRange.All, Removals(scope, [dropped]));
+        // A database without any policy would count as one of an earlier release.
+        SchemaChange[] replacement = scope.Schema.DeclaredPolicies.Count == 1 && declared.Contains(dropped)
+            ? [new(scope.CatalogName, PolicyEntry.Autogen with { IsBase = !_policies.Undeclared(scope).Any(own => own.Name == PolicyEntry.Autogen.Name) })]
+            : [];
+        IEnumerable<SchemaChange> periods = PeriodRemovals(scope, scope.Schema.Measurements.Keys, period => period.Policy == dropped.Label);
+        Apply([DeletedSeries.All(scope with { Policy = dropped.Label })], TimeRange.All, Removals(scope, [dropped]).Concat(replacement).Concat(periods));
     }
-
-    /// <summary>Returns the selectors of exactly the series of a measurement.</summary>
-    public IEnumerable<LabelMatcher[]> SelectorsOf(string database, string measurement) =>
-        _schema.ScopesOf(database).SelectMany(scope => Find(scope, measurement, SchemaNames.ValueField)).SelectMany(found => found.DeletionSelectors());
-
-    private static LabelMatcher[] All(Scope scope) => [AnyMetric, .. scope.Matchers()];
 
     private static SchemaChange[] Removals(Scope scope, IEnumerable<SchemaEntry> entries) =>
         [.. entries.Select(entry => new SchemaChange(scope.CatalogName, entry, IsRemoval: true))];
 
-    private static void RejectFields(Expression? condition, IEnumerable<IReadOnlyDictionary<string, FieldEntry>> measurements)
-    {
-        IEnumerable<Variable> names = condition?.Walk().OfType<Variable>() ?? [];
-        if (names.FirstOrDefault(name => name.Role != VariableRole.Tag && measurements.Any(fields => fields.ContainsKey(name.Name))) is { } field)
-        {
-            throw new StatementException($"a deletion takes conditions on tags and time only, but {field.Name} is a field");
-        }
-    }
+    // Reads the catalog again after the samples are deleted, and leaves a field alone that a writer has changed meanwhile.
+    private IEnumerable<SchemaChange> PeriodRemovals(Scope scope, IEnumerable<string> measurements, Predicate<TypePeriod> isDeleted) =>
+        from field in measurements.SelectMany(name => scope.Schema.FieldsOf(name).Values)
+        where field.Periods.Any(period => isDeleted(period))
+        let present = context.Store.Schema.Read(scope.CatalogName).FieldsOf(field.Measurement).GetValueOrDefault(field.Name)
+        where present is not null && present.Periods.SequenceEqual(field.Periods)
+        select new SchemaChange(scope.CatalogName, present.Without(isDeleted));
 
-    private IEnumerable<Measurement> Find(Scope scope, string measurement, string field) =>
-        _schema.Find(scope, new MeasurementSource(null, null, measurement), [field]);
+    private Scope[] RequestScopes() => _schema.ExistingScopes(_schema.DatabaseName(null));
 
     private void RequireLabels(string what)
     {
@@ -122,16 +129,16 @@ internal sealed class Deletions(StatementContext context)
         }
     }
 
-    private void Apply(IEnumerable<LabelMatcher[]> selectors, TimeRange range, SchemaChange[] removals)
+    private void Apply(IEnumerable<LabelMatcher[]> selectors, TimeRange range, IEnumerable<SchemaChange> changes)
     {
-        if (!range.IsEmpty && selectors.ToArray() is { Length: > 0 } all)
+        if (selectors.ToArray() is [_, ..] all && !range.IsEmpty)
         {
             context.Store.DeleteAsync(all, range, context.Stop).GetAwaiter().GetResult();
         }
 
-        if (removals.Length > 0)
+        if (changes.ToArray() is [_, ..] some)
         {
-            context.ChangeSchema(removals);
+            context.ChangeSchema(some);
         }
     }
 }

@@ -18,6 +18,7 @@ internal sealed class LineExport(StatementContext context)
 {
     private const long FirstSliceNs = 60 * Timestamps.NsPerSecond;
     private const long SliceBytes = 16 << 20;
+    private const int FieldsPerPass = 256; // a pass holds each of its fields for each series, even if most have only one
 
     private readonly SchemaReader _schema = new(context);
 
@@ -25,13 +26,9 @@ internal sealed class LineExport(StatementContext context)
     /// <param name="range">The range.</param>
     public IEnumerable<ReadOnlyMemory<byte>> Export(string? database, TimeRange range)
     {
-        // A database that is not listed, because its label came through another protocol, is found in the index.
-        string[] databases = !context.Store.DatabasesAreLabels ? [database ?? SchemaNames.DefaultDatabase]
-            : database is not null ? [database]
-            : [.. _schema.Databases().Union(context.Store.Series.LabelValues(SchemaNames.DatabaseLabel, context.Selection([], TimeRange.All), context.Stop))];
-        databases = Array.FindAll(databases, LineSyntax.IsContextName);
+        string[] databases = [.. (database is null ? _schema.StoredDatabases() : [database]).Where(LineSyntax.IsContextName)];
         Scope[][] scopes = [.. databases.Select(name => _schema.ExistingScopes(name).Select(_schema.WithUnlisted).ToArray())];
-        IEnumerable<string> definitions = databases.Zip(scopes, (name, own) => name == SchemaNames.DefaultDatabase ? "" : Define(name, own[^1].Schema));
+        IEnumerable<string> definitions = databases.Zip(scopes, (name, own) => name == SchemaNames.DefaultDatabase ? "" : Define(name, PoliciesOf(own[^1])));
         yield return Text($"# INFLUXDB EXPORT: precision=ns\n# DDL\n{string.Concat(definitions)}# DML\n");
 
         // Series without a database come before the first comment that names one.
@@ -39,7 +36,7 @@ internal sealed class LineExport(StatementContext context)
         {
             // The first field with a metric name owns it, so the fields that do not own theirs come last.
             bool[] rounds = scope.Schema.Entries.OfType<FieldEntry>().Any(IsShadowed) ? [false, true] : [false];
-            PolicyEntry[] policies = [.. scope.Schema.Policies.Where(policy => LineSyntax.IsContextName(policy.Name)).OrderBy(policy => !policy.IsBase)];
+            PolicyEntry[] policies = PoliciesOf(scope);
             foreach ((bool isShadowed, PolicyEntry policy) in rounds.SelectMany(_ => policies, ValueTuple.Create))
             {
                 Measurement[] measurements =
@@ -47,13 +44,13 @@ internal sealed class LineExport(StatementContext context)
                     .. _schema.Listed(scope with { Policy = policy.Label }, range, _ => true).OrderBy(measurement => measurement.Name, Utf8Order.Instance)
                         .Select(all => all.Only(all.Fields.Values.Where(field => IsShadowed(field) == isShadowed).Select(field => field.Name))),
                 ];
-                if (measurements.Length > 0 || !scope.Schema.DeclaredPolicies.IsEmpty)
+                if (measurements.Length > 0 || !policies.SequenceEqual([PolicyEntry.Autogen]))
                 {
                     string named = (scope.Database ?? database) is { Length: > 0 } name ? $"# CONTEXT-DATABASE:{name}\n" : "";
                     yield return Text($"{named}# CONTEXT-RETENTION-POLICY:{policy.Name}\n");
                 }
 
-                foreach (ReadOnlyMemory<byte> lines in measurements.SelectMany(Plans).SelectMany(plan => Lines(plan, range)))
+                foreach (ReadOnlyMemory<byte> lines in measurements.SelectMany(Plans).SelectMany(plan => Lines(plan, range.Intersect(plan.Range))))
                 {
                     yield return lines;
                 }
@@ -64,11 +61,11 @@ internal sealed class LineExport(StatementContext context)
     private static bool IsShadowed(FieldEntry field) => !field.OwnsMetricName && field.NumericType != FieldType.None;
 
     // Without the durations, by which InfluxDB would reject what is kept here unless they are enforced.
-    private static string Define(string database, DatabaseSchema schema) => string.Concat(
-        from policy in schema.Policies
-        where !policy.IsBase && LineSyntax.IsContextName(policy.Name)
+    private static string Define(string database, PolicyEntry[] policies) => string.Concat(
+        from policy in policies
+        where !policy.IsBase
         select $"CREATE RETENTION POLICY {Quote(policy.Name)} ON {Quote(database)} DURATION INF REPLICATION 1{(policy.IsDefault ? " DEFAULT" : "")}\n")
-        .Insert(0, schema.Policies.FirstOrDefault(policy => policy.IsBase) is { } first && !schema.DeclaredPolicies.IsEmpty
+        .Insert(0, policies is [{ IsBase: true } first, ..] && !policies.SequenceEqual([PolicyEntry.Autogen])
             ? $"CREATE DATABASE {Quote(database)} WITH NAME {Quote(first.Name)}\n"
             : $"CREATE DATABASE {Quote(database)}\n");
 
@@ -76,26 +73,32 @@ internal sealed class LineExport(StatementContext context)
 
     private static string Quote(string name) => $"\"{name.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
-    // SELECT * GROUP BY *, and then the other values of the fields that have both strings and numbers.
+    // One for each label, the base policy first. Series that several policies share go to the default one.
+    private PolicyEntry[] PoliciesOf(Scope scope) =>
+    [
+        .. scope.Policies.Concat(new PolicyReader(context).Undeclared(scope)).Where(policy => LineSyntax.IsContextName(policy.Name))
+            .OrderBy(policy => (!policy.IsBase, policy.IsBase && !policy.IsDefault)).DistinctBy(policy => policy.Label),
+    ];
+
+    // SELECT * GROUP BY *. A field with several types has a pass for its strings, and one for each period of its other types.
     private IEnumerable<SelectPlan> Plans(Measurement measurement)
     {
         string[] tags = [.. _schema.TagKeys(measurement, [], TimeRange.All).Distinct().Order(Utf8Order.Instance)];
-        Variable[][] passes =
-        [
-            [.. measurement.Fields.Values.Select(field => new Variable(field.Name, VariableRole.Field, field.DefaultType))],
-            [
-                .. from field in measurement.Fields.Values
-                   where field.Types.Contains(FieldType.Text) && field.NumericType != FieldType.None
-                   select new Variable(field.Name, VariableRole.Field, field.DefaultType == FieldType.Text ? field.NumericType : FieldType.Text),
-            ],
-        ];
-        return passes.Where(fields => fields.Length > 0).Select(fields => new SelectPlan
-        {
-            Measurements = [measurement],
-            Columns = [.. fields.Select(field => new Column(field.Name, field, field.Type, ColumnKind.Field))],
-            Variables = fields,
-            GroupTags = tags,
-        });
+        return from field in measurement.Fields.Values
+               let strings = (Range: TimeRange.All, Types: field.Types.Intersect([FieldType.Text]).ToArray())
+               from part in field.FloatTypesOverTime(measurement.Scope.Policy!).Append(strings)
+               where part.Types.Length > 0
+               let variable = new Variable(field.Name, VariableRole.Field, part.Types.Aggregate(FieldTypes.Combine)) { IsInferred = true }
+               group variable by (part.Range, IsSecond: variable.Type == FieldType.Text && field.Types.Length > 1) into pass
+               from fields in pass.Chunk(FieldsPerPass)
+               select new SelectPlan
+               {
+                   Measurements = [measurement],
+                   Columns = [.. fields.Select(field => new Column(field.Name, field, field.Type, ColumnKind.Field))],
+                   Variables = fields,
+                   GroupTags = tags,
+                   Range = pass.Key.Range,
+               };
     }
 
     private IEnumerable<ReadOnlyMemory<byte>> Lines(SelectPlan plan, TimeRange range)

@@ -8,57 +8,96 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.InfluxQL.Statements;
 
-/// <summary>Executes the statements that define and show databases and retention policies.</summary>
+/// <summary>Executes the statements that define and show databases and retention policies. A policy that has data never changes its label.</summary>
 internal sealed class Policies(StatementContext context)
 {
     private const long HourNs = 3600 * Timestamps.NsPerSecond;
     private const long DayNs = 24 * HourNs;
 
     private readonly SchemaReader _schema = new(context);
+    private readonly PolicyReader _policies = new(context);
 
     public InfluxSeries ShowDatabases() => Tables.Of("databases", ["name"], _schema.Databases().Select(name => Tables.Row(name)));
 
     // Clients ask before the first write creates the database, so it need not exist.
-    public InfluxSeries Show(string? database) => Tables.Of(
-        null,
-        ["name", "duration", "shardGroupDuration", "replicaN", "default"],
-        _schema.ScopesOf(database ?? context.Database ?? SchemaNames.DefaultDatabase)[^1].Schema.Policies.Select(policy => (FieldValue[])
-        [
-            .. Tables.Row(policy.Name, DurationText.Of(policy.DurationNs), DurationText.Of(policy.ShardDurationNs)),
-            FieldValue.From((long)policy.Replication),
-            FieldValue.From(policy.IsDefault),
-        ]));
+    public InfluxSeries Show(string? database)
+    {
+        Scope scope = _schema.ScopesOf(database ?? context.Database ?? SchemaNames.DefaultDatabase)[^1];
+        return Tables.Of(
+            null,
+            ["name", "duration", "shardGroupDuration", "replicaN", "default"],
+            scope.Policies.Concat(_policies.Undeclared(scope)).Select(policy => (FieldValue[])
+            [
+                .. Tables.Row(policy.Name, DurationText.Of(policy.DurationNs), DurationText.Of(policy.ShardDurationNs)),
+                FieldValue.From((long)policy.Replication),
+                FieldValue.From(policy.IsDefault),
+            ]));
+    }
 
     public void CreateDatabase(CreateDatabaseStatement statement)
     {
-        if (statement.Name.Length == 0)
+        Scope scope = ScopeOf(statement.Name);
+        if (statement.Policy is { } given)
         {
-            throw new StatementException("the name of a database cannot be empty");
-        }
-
-        if (statement.Policy is { } options)
-        {
-            Scope scope = _schema.ScopesOf(statement.Name)[^1];
-            Create(scope, options with { Name = options.Name ?? PolicyEntry.Autogen.Name }, scope.Schema.DeclaredPolicies.IsEmpty ? [] : scope.Schema.Policies);
+            PolicyOptions options = given with { Name = given.Name ?? PolicyEntry.Autogen.Name };
+            PolicyEntry[] policies = _policies.Declared(scope);
+            PolicyEntry? chosen = Array.Find(policies, policy => policy.IsDefault);
+            if (!scope.Schema.DeclaresPolicies(scope.Owner) || IsPlaceholder(chosen))
+            {
+                Create(scope, policies is [{ IsBase: true, Data: BaseData.Own }] ? [] : policies, options);
+            }
+            else if (Array.Find(policies, policy => policy.Name == options.Name) is { } existing && (chosen ?? existing) == existing
+                && With(existing, options with { IsDefault = false }) == existing)
+            {
+                Store(scope, policies, existing, existing with { IsDefault = true });
+            }
+            else
+            {
+                throw new StatementException(
+                    $"retention policy conflicts with an existing policy: {statement.Name} exists, so use CREATE or ALTER RETENTION POLICY");
+            }
         }
 
         StatementContext.Wait(context.Store.AddDatabaseAsync(statement.Name));
     }
 
+    // Releases before 0.3.0 acknowledged these statements without storing or checking anything, so a client may not have created what it alters.
     public void Define(DefinePolicyStatement statement)
     {
-        (Scope scope, PolicyOptions options) = (_schema.ExistingScopes(statement.Database)[^1], statement.Policy);
-        IReadOnlyList<PolicyEntry> policies = scope.Schema.Policies;
+        (Scope scope, PolicyOptions options) = (ScopeOf(statement.Database), statement.Policy);
+        PolicyEntry[] policies = _policies.Declared(scope);
         if (!statement.IsAlter)
         {
-            Create(scope, options, policies);
-            return;
+            Create(scope, policies, options);
+        }
+        else if (Array.Find(policies, policy => policy.Name == options.Name) is { } policy)
+        {
+            if (options.IsDefault && !policy.IsDefault && !policies.Any(other => other.Data == BaseData.Unassigned))
+            {
+                context.RequireAdmin();
+            }
+
+            Store(scope, policies, policy, With(policy, options), options.Adopts);
+        }
+        else if (scope.MayHoldEarlierLines || policies.Any(other => other.Data == BaseData.Unassigned) || _policies.Find(scope, options.Name) is not null)
+        {
+            Create(scope, policies, options);
+            context.Notes.Warn($"the retention policy {options.Name} was not declared, and has been created");
+        }
+        else
+        {
+            throw new StatementException($"retention policy not found: {options.Name}");
         }
 
-        PolicyEntry policy = policies.FirstOrDefault(policy => policy.Name == options.Name)
-            ?? throw new StatementException($"retention policy not found: {options.Name}");
-        Store(scope, policies, With(policy, options));
+        if (statement.Database != SchemaNames.DefaultDatabase && !_schema.Exists(scope))
+        {
+            StatementContext.Wait(context.Store.AddDatabaseAsync(statement.Database));
+            context.Notes.Warn($"the database {statement.Database} did not exist, and has been created");
+        }
     }
+
+    // True for the policy that stands in for those which an earlier release acknowledged. No client's definition conflicts with it.
+    private static bool IsPlaceholder(PolicyEntry? policy) => policy is { Data: BaseData.Unassigned, DurationNs: 0 } && policy.Name == PolicyEntry.Autogen.Name;
 
     private static PolicyEntry With(PolicyEntry policy, PolicyOptions options)
     {
@@ -82,31 +121,84 @@ internal sealed class Policies(StatementContext context)
             };
     }
 
-    // The first policy that is created as the default becomes the base, and so takes over the series that have no policy label.
-    private void Create(Scope scope, PolicyOptions options, IReadOnlyList<PolicyEntry> policies)
-    {
-        bool isBase = options.IsDefault && policies.All(policy => !policy.IsBase || policy.Name == PolicyEntry.Autogen.Name);
-        int position = policies.Select(policy => policy.Position + 1).DefaultIfEmpty(0).Max();
-        PolicyEntry created = With(new PolicyEntry(options.Name!, 0, 0, 1, IsDefault: false, isBase, position), options);
-        if (policies.FirstOrDefault(policy => policy.Name == created.Name) is not { } existing)
-        {
-            if (isBase && created.Name != PolicyEntry.Autogen.Name && _schema.Listed(scope with { Policy = "" }, TimeRange.All, _ => true).Any())
-            {
-                context.Notes.Warn($"the retention policy {created.Name} takes over the existing data of autogen, and dropping it deletes that data");
-            }
+    private Scope ScopeOf(string database) =>
+        database.Length > 0 ? _schema.ScopesOf(database)[^1] : throw new StatementException("the name of a database cannot be empty");
 
-            Store(scope, policies, created);
-        }
-        else if (existing != created with { IsDefault = existing.IsDefault || created.IsDefault, IsBase = existing.IsBase, Position = existing.Position })
+    private void Create(Scope scope, PolicyEntry[] policies, PolicyOptions options)
+    {
+        PolicyEntry? existing = Array.Find(policies, policy => policy.Name == options.Name);
+        PolicyEntry before = existing ?? NewPolicy(scope, policies, options);
+        PolicyEntry created = With(before with { DurationNs = 0, ShardDurationNs = 0, Replication = 1 }, options);
+        bool isAnothers = existing is { IsBase: true, Owner.Length: > 0 } && !scope.Schema.DeclaresPolicies(scope.Owner); // 0.3.0 recorded no owners
+        if (existing is not null && existing != created && !IsPlaceholder(existing) && !isAnothers)
         {
             throw new StatementException($"retention policy already exists with other options: {created.Name}; change it with ALTER RETENTION POLICY");
         }
+
+        Store(scope, policies, before, created, options.Adopts);
     }
 
-    private void Store(Scope scope, IReadOnlyList<PolicyEntry> policies, PolicyEntry changed)
+    // A database's first default policy gets the series without a label if autogen has not used them.
+    private PolicyEntry NewPolicy(Scope scope, PolicyEntry[] policies, PolicyOptions options)
     {
-        IEnumerable<PolicyEntry> others = policies.Where(policy => policy.Name != changed.Name)
-            .Select(policy => policy with { IsDefault = policy.IsDefault && !changed.IsDefault, IsBase = policy.IsBase && !changed.IsBase });
-        context.ChangeSchema([.. others.Prepend(changed).Select(policy => new SchemaChange(scope.CatalogName, policy))]);
+        PolicyEntry? written = _policies.Undeclared(scope).FirstOrDefault(found => found.Name == options.Name);
+        PolicyEntry policy = written ?? PolicyEntry.Undeclared(scope.Owner, options.Name!) with
+        {
+            IsQualified = scope.Owner.Length > 0 && (options.IsDefault || scope.Schema.DeclaredPolicies.ContainsKey(options.Name!)),
+            IsBase = options.IsDefault && policies.All(other => !other.IsBase || (other.Name, other.Data) == (PolicyEntry.Autogen.Name, BaseData.Own))
+                && !_policies.HasData(scope, PolicyEntry.Autogen),
+        };
+        return policy with { Position = policies.Select(other => other.Position + 1).DefaultIfEmpty(0).Max() };
     }
+
+    private void Store(Scope scope, PolicyEntry[] policies, PolicyEntry before, PolicyEntry changed, bool adopts = false)
+    {
+        PolicyEntry? former = Array.Find(policies, policy => policy.IsDefault);
+        if (adopts)
+        {
+            changed = Adopt(scope, policies, changed);
+        }
+        else if (changed is { IsDefault: true, IsBase: false } && former is { Data: BaseData.Unassigned } && !_policies.HasData(scope, changed))
+        {
+            changed = changed with { IsBase = true, Data = BaseData.Unassigned }; // the series of the database's clients continue
+        }
+
+        bool isEnforced = context.Store.EnforcesDurations;
+        if (changed == before && policies.Contains(before) && isEnforced)
+        {
+            return; // a repeated statement must not suspend an expiry that is in force
+        }
+
+        bool movesDefault = changed.IsDefault && !before.IsDefault && (changed.Data != BaseData.Unassigned || former?.Label is not "")
+            && (_schema.HasSeries(scope) || (isEnforced && scope.Schema.DeclaresPolicies(scope.Owner)));
+        bool changesExpiry = changed.DurationNs != before.DurationNs
+            && (isEnforced || (changed.Data != BaseData.Unassigned && _policies.HasData(scope, changed)));
+        if (adopts || movesDefault || changesExpiry)
+        {
+            context.RequireAdmin();
+        }
+
+        if (changed is { Data: BaseData.Unassigned, DurationNs: > 0 })
+        {
+            context.Notes.Warn($"the duration of {changed.Name} expires nothing, because {PolicyReader.UnassignedNote(scope)}");
+        }
+
+        bool takesBase = changed.IsBase && changed.Data != BaseData.Unassigned;
+        IEnumerable<PolicyEntry> others =
+            from policy in policies
+            where policy.Name != changed.Name && (policy.Owner == scope.Owner || policy.Owner == changed.Owner)
+            select (takesBase ? policy with { IsBase = false, Data = BaseData.Own } : policy) with { IsDefault = policy.IsDefault && !changed.IsDefault };
+        if (others.Prepend(changed).Except(scope.Schema.DeclaredPolicies.Values).ToArray() is [_, ..] entries)
+        {
+            context.ChangeSchema([.. entries.Select(policy => new SchemaChange(scope.CatalogName, policy))]);
+        }
+    }
+
+    private PolicyEntry Adopt(Scope scope, PolicyEntry[] policies, PolicyEntry policy) =>
+        scope.Database is null ? throw new StatementException($"ADOPT is rejected, because {PolicyReader.UnassignedNote(scope)}")
+        : Array.Find(policies, other => other is { IsBase: true, Data: not BaseData.Unassigned } && other.Name != policy.Name) is { } holder
+            ? throw new StatementException($"there is nothing to adopt: the series without a policy label belong to {holder.Name}")
+        : !policy.IsBase && _policies.HasData(scope, policy)
+            ? throw new StatementException($"{policy.Name} already has series of its own: copy the data into it with SELECT … INTO")
+        : policy with { IsBase = true, Data = BaseData.Adopted };
 }

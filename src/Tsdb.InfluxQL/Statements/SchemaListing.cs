@@ -64,21 +64,46 @@ internal sealed class SchemaListing(ShowStatement show, StatementContext context
 
     private IEnumerable<Measurement> Measurements() =>
         from source in show.Sources.DefaultIfEmpty(new MeasurementSource(null, null, null))
-        let database = source.Database ?? show.Database ?? context.Database ?? SchemaNames.DefaultDatabase
-        from scope in source.Policy is null && show.Subject != ShowSubject.FieldKeys
-            ? _schema.ExistingScopes(database)
-            : _schema.InPolicy(database, source.Policy ?? context.Policy)
+        from scope in ScopesOf(source)
         from measurement in source.Name is { } name
             ? Named(scope, source, name)
             : _schema.Listed(scope, TimeRange.All, name => source.Pattern?.IsMatch(name) ?? true)
         select measurement;
 
-    // Lines that were written before the catalog existed are metrics named measurement_field.
+    // Without a database, a statement covers all of them, and their label is a tag.
+    private IEnumerable<Scope> ScopesOf(MeasurementSource source)
+    {
+        var policies = new PolicyReader(context);
+        (bool isPerPolicy, string? name) = (source.Policy is not null || show.Subject == ShowSubject.FieldKeys, source.Policy ?? context.Policy);
+        return (source.Database ?? show.Database ?? context.Database) is { } database
+            ? isPerPolicy ? policies.InPolicy(database, name) : _schema.ExistingScopes(database)
+            : from scope in _schema.StoredDatabases().SelectMany(_schema.ScopesOf)
+              let policy = isPerPolicy ? policies.Find(scope, name) : null
+              where policy is not null || !isPerPolicy
+              select scope with { Policy = policy?.Label, IsDatabaseATag = true };
+    }
+
+    // Lines that were written before the catalog existed are metrics named measurement_field, and clients of that time ask by either name.
     private IEnumerable<Measurement> Named(Scope scope, MeasurementSource source, string name) =>
-        _schema.Find(scope, source, [SchemaNames.ValueField]).ToArray() is { Length: > 0 } found
-            ? found
-            : _schema.Listed(
-                scope, TimeRange.All, metric => metric.StartsWith($"{name}_", StringComparison.Ordinal) && !scope.Schema.Measurements.ContainsKey(metric));
+        _schema.Find(scope, source, [SchemaNames.ValueField]).ToArray() is { Length: > 0 } found ? found
+        : scope.MayHoldEarlierLines && scope.Schema.Owners.GetValueOrDefault(name) is { } owner
+            ? [new Measurement(owner.Measurement, scope, scope.Schema.FieldsOf(owner.Measurement)).Only([owner.Name]) with { Name = name }]
+        : _schema.Listed(
+            scope, TimeRange.All, metric => metric.StartsWith($"{name}_", StringComparison.Ordinal) && !scope.Schema.Measurements.ContainsKey(metric));
+
+    // As in InfluxDB, a list of tags ignores a comparison with a number or a Boolean. Dashboards rely on it.
+    private Expression? WithoutValueComparisons(Expression? condition)
+    {
+        if (condition is Binary { Operator.IsComparison: true, Left: Variable variable, Right: Literal { Value.Type: not FieldType.Text } })
+        {
+            context.Notes.Warn($"the condition on {variable.Name} is ignored: compare a tag with a string in single quotes");
+            return new Literal(FieldValue.From(true));
+        }
+
+        return condition is Binary { Operator: BinaryOperator.And or BinaryOperator.Or } both
+            ? both with { Left = WithoutValueComparisons(both.Left)!, Right = WithoutValueComparisons(both.Right)! }
+            : condition;
+    }
 
     // As in InfluxDB, each comparison is about the measurement: it has the tag, and some value is equal or, if the comparison is negated, none is.
     private bool Satisfies(Measurement measurement, Expression? condition)
@@ -105,12 +130,14 @@ internal sealed class SchemaListing(ShowStatement show, StatementContext context
 
     private IEnumerable<string[]> RowsOf(Measurement measurement)
     {
+        Expression? condition = TagConditions.For(
+            measurement.Name, show.Subject is ShowSubject.TagKeys or ShowSubject.TagValues ? WithoutValueComparisons(_condition.Rest) : _condition.Rest);
         if (show is { Subject: ShowSubject.Measurements, Counting: Counting.None })
         {
-            return !_condition.Range.IsEmpty && Satisfies(measurement, _condition.Rest) ? [[measurement.Name]] : [];
+            return !_condition.Range.IsEmpty && Satisfies(measurement, condition) ? [[measurement.Name]] : [];
         }
 
-        IEnumerable<LabelMatcher[]> alternatives = TagConditions.Alternatives(_condition.Rest, measurement.LabelOf);
+        IEnumerable<LabelMatcher[]> alternatives = TagConditions.Alternatives(condition, measurement.LabelOf);
         TimeRange range = _condition.Range;
         return range.IsEmpty ? [] : alternatives.SelectMany(matchers => show.Subject switch
         {
@@ -123,7 +150,7 @@ internal sealed class SchemaListing(ShowStatement show, StatementContext context
             ShowSubject.Series => _schema.TagSets(measurement, matchers, range).Select(tags => new[] { LineText.SeriesKey(measurement.Name, tags) }),
             _ =>
                 from field in _schema.HasSeries(measurement, matchers, range) ? _schema.WithStoredFields(measurement).Fields.Values : []
-                from type in field.Types
+                from type in _schema.TypesOf(measurement, field, matchers, range)
                 select new[] { field.Name, type.Keyword },
         });
     }

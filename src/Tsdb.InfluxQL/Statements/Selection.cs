@@ -26,20 +26,25 @@ internal static class Selection
             .Select(series => new InfluxSeries(series.Group.Name, series.Group.Tags, columns, series.Rows.TimesNs, series.Rows.Columns, series.Rows.Count));
     }
 
-    /// <summary>Returns the database in the catalog and the policy of <c>INTO</c>. An unknown policy would overwrite the default one, so it fails.</summary>
-    public static (string Database, string? Policy) Resolve(MeasurementSource target, StatementContext context)
+    /// <summary>Returns the database and the policy of <c>INTO</c>, which must exist.</summary>
+    public static (string Database, string Policy) Resolve(MeasurementSource target, SelectPlan plan, StatementContext context)
     {
         var schema = new SchemaReader(context);
-        (Scope scope, string? policy) = (schema.ExistingScopes(schema.DatabaseName(target.Database))[^1], target.Policy ?? context.Policy);
-        return string.IsNullOrEmpty(policy) || scope.Schema.Policies.Any(known => known.Name == policy)
-            ? (scope.CatalogName, policy)
-            : throw new StatementException($"retention policy not found: {policy}");
+        string database = schema.DatabaseName(target.Database);
+        Scope scope = schema.ExistingScopes(database)[^1];
+        PolicyEntry policy = new PolicyReader(context).Get(scope, target.Policy ?? context.Policy);
+        return policy.IsBase && scope.Policies.Count(other => other.IsBase) > 1 && ReadsTarget(plan)
+            ? throw new StatementException($"the result would overwrite its source, because {PolicyReader.UnassignedNote(scope)}")
+            : (database, policy.Name);
+
+        bool ReadsTarget(SelectPlan part) => part.Subqueries.Any(ReadsTarget)
+            || part.Measurements.Any(source => (source.Scope.Database, source.Scope.Policy, source.Name) == (scope.Database, "", target.Name ?? source.Name));
     }
 
     /// <summary>Writes the result through the line protocol writer, so that its limits, catalog and durability apply. Returns the number of lines.</summary>
     public static long WriteInto(MeasurementSource target, SelectPlan plan, StatementContext context)
     {
-        (string database, string? policy) = Resolve(target, context);
+        (string database, string policy) = Resolve(target, plan, context);
         var lines = new LineText(plan.Columns);
         List<GroupRows> result = SelectExecutor.Execute(plan, TimeRange.All, context);
         foreach (ReadOnlyMemory<byte> batch in lines.Format(result, target.Name))

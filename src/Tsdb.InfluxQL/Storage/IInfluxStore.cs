@@ -19,6 +19,9 @@ internal interface IInfluxStore
     /// <summary>Whether series carry their database in a label. Otherwise all databases hold the same series.</summary>
     bool DatabasesAreLabels { get; }
 
+    /// <summary>Whether the durations of retention policies expire data.</summary>
+    bool EnforcesDurations { get; }
+
     /// <summary>The databases that were created or written to.</summary>
     IReadOnlyCollection<string> Databases { get; }
 
@@ -33,7 +36,7 @@ internal interface IInfluxStore
     Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken);
 
     /// <summary>Writes line protocol with nanosecond timestamps.</summary>
-    /// <param name="database">The value of the database label; empty for none.</param>
+    /// <param name="database">The database.</param>
     /// <param name="policy">The retention policy; null for the default.</param>
     /// <param name="lines">The lines.</param>
     /// <param name="cancellationToken">Cancels the write.</param>

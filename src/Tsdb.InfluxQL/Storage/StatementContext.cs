@@ -29,6 +29,9 @@ internal sealed record StatementContext(IInfluxStore Store, string? Database, st
 
     public QueryProgress? Progress { get; init; }
 
+    /// <summary>Called before a change whose effect needs the admin permission. Throws if the request lacks it.</summary>
+    public required Action RequireAdmin { get; init; }
+
     /// <summary>Reports that a series was read.</summary>
     public void CountSeries(long samples) => Progress?.Report(Progress.SeriesRead + 1, Progress.SamplesRead + samples, Budget.HeldBytes);
 

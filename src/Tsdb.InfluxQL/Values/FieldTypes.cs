@@ -28,9 +28,6 @@ internal static class FieldTypes
         public FieldType NumericType => entry.Types.Count(type => type != FieldType.Text) > 1
             ? FieldType.Float64
             : entry.Types.FirstOrDefault(type => type != FieldType.Text);
-
-        /// <summary>The type that is read without a cast. Between strings and numbers the first one written decides.</summary>
-        public FieldType DefaultType => entry.Types is [FieldType.Text, ..] ? FieldType.Text : entry.NumericType;
     }
 
     /// <summary>The type of a field that has these types in two sources.</summary>

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.LineProtocol;
 
@@ -11,7 +12,7 @@ internal sealed class FieldRegistry(SeriesMapper mapper)
 {
     private const int MaxRemembered = 2048;
 
-    private readonly Dictionary<KeyDigest, bool> _ownsMetricName = []; // by scope, measurement, key and kind
+    private readonly Dictionary<KeyDigest, (bool OwnsMetricName, TimeRange Coverage)> _registered = []; // by scope, measurement, key and kind
     private readonly ArrayBufferWriter<byte> _scratch = new(128);
     private ISchemaCatalog? _catalog;
 
@@ -21,7 +22,7 @@ internal sealed class FieldRegistry(SeriesMapper mapper)
         if (_catalog != catalog)
         {
             _catalog = catalog;
-            _ownsMetricName.Clear();
+            _registered.Clear();
         }
     }
 
@@ -33,34 +34,45 @@ internal sealed class FieldRegistry(SeriesMapper mapper)
             return false;
         }
 
-        return _catalog is null || (_ownsMetricName.TryGetValue(DigestOf(key, kind), out bool owns)
-            ? owns
+        return _catalog is null || (_registered.TryGetValue(DigestOf(key, kind), out var known)
+            ? known.OwnsMetricName
             : _catalog.ReadCached(mapper.Scope.Database)
                 .Describe(Encoding.UTF8.GetString(mapper.Measurement), NameOf(key), TypeOf(kind)).OwnsMetricName);
     }
 
-    /// <summary>Registers a field, and returns true if it owns its metric name. That differs from the prediction if another field was faster.</summary>
-    public bool Register(ReadOnlySpan<byte> key, FieldKind kind, bool predicted)
+    /// <summary>Registers a field. Sets its lifetime, and whether it owns its metric name, which differs from the prediction if another was faster.</summary>
+    public void Register(ReadOnlySpan<byte> key, ref FieldToken field, long timestampNs)
     {
-        if (_catalog is null || kind > FieldKind.String)
+        field.Lifetime = FieldLifetime.Always;
+        if (_catalog is null || field.Kind > FieldKind.String)
         {
-            return predicted;
+            return;
         }
 
-        KeyDigest digest = DigestOf(key, kind);
-        if (!_ownsMetricName.TryGetValue(digest, out bool owns))
+        KeyDigest digest = DigestOf(key, field.Kind);
+        if (!_registered.TryGetValue(digest, out var known) || !known.Coverage.Contains(timestampNs))
         {
-            FieldEntry? entry = _catalog.Register(mapper.Scope.Database, Encoding.UTF8.GetString(mapper.Measurement), NameOf(key), TypeOf(kind));
-            owns = kind != FieldKind.String && (entry?.OwnsMetricName ?? predicted);
-            if (_ownsMetricName.Count == MaxRemembered)
+            string database = mapper.Scope.Database;
+            if (_catalog.ReadCached(database).DeclaredPolicies.IsEmpty && !_catalog.PredatesPolicies(database))
             {
-                _ownsMetricName.Clear();
+                _catalog.RegisterPolicy(database, PolicyEntry.Autogen); // which records that all of its data has a known policy
             }
 
-            _ownsMetricName.Add(digest, owns);
+            var period = TypePeriod.From(mapper.Scope.Policy, TypeOf(field.Kind), timestampNs);
+            FieldEntry? entry = _catalog.Register(database, Encoding.UTF8.GetString(mapper.Measurement), NameOf(key), period.Type, period);
+            if (_registered.Count == MaxRemembered)
+            {
+                _registered.Clear();
+            }
+
+            bool owns = field.Kind != FieldKind.String && (entry?.OwnsMetricName ?? field.OwnsMetricName);
+            _registered[digest] = known = (owns, entry?.Coverage(period) ?? TimeRange.All);
         }
 
-        return owns;
+        field.OwnsMetricName = known.OwnsMetricName;
+        field.Lifetime = known.Coverage == TimeRange.All ? FieldLifetime.Always
+            : known.Coverage.Contains(TypePeriod.HourOf(timestampNs).MinTimeNs) ? FieldLifetime.ThisHour
+            : FieldLifetime.ThisLine;
     }
 
     /// <summary>Applies the label that the measurement has for its tag <c>db</c>; false if the line has another tag of that name.</summary>

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.LineProtocol;
@@ -22,14 +23,15 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
 
     /// <summary>Resolves each field of the current line. An invalid line creates no series, and a rejected one registers no field.</summary>
     /// <param name="text">The text the reader read.</param>
+    /// <param name="timestampNs">The line's timestamp.</param>
     /// <param name="target">Finds and creates series.</param>
     /// <param name="tally">Counts the look-ups.</param>
     /// <param name="faultAt">Where the fault is.</param>
-    public LineFault Resolve(ReadOnlySpan<byte> text, LineProtocolTarget target, ref IngestTally tally, out int faultAt)
+    public LineFault Resolve(ReadOnlySpan<byte> text, long timestampNs, LineProtocolTarget target, ref IngestTally tally, out int faultAt)
     {
         bool isKnown = reader.GroupId != 0;
         faultAt = reader.Prefix.Start;
-        if (isKnown && ResolveLooseFields(text))
+        if (isKnown && ResolveLooseFields(text, timestampNs))
         {
             return LineFault.None;
         }
@@ -53,14 +55,14 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
         }
 
         // Series come first, because the engine may reject them. Their labels rest on a prediction, which the registration rarely corrects.
-        if (!TryResolveSeries(text, target, ref tally) || (!RegisterAsPredicted(text) && !TryResolveSeries(text, target, ref tally)))
+        if (!TryResolveSeries(text, target, ref tally) || (!RegisterAsPredicted(text, timestampNs) && !TryResolveSeries(text, target, ref tally)))
         {
             return LineFault.RejectedByEngine;
         }
 
         if (isKnown)
         {
-            RememberLooseFields(text);
+            RememberLooseFields(text, timestampNs);
         }
         else
         {
@@ -71,7 +73,7 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
         return LineFault.None;
     }
 
-    private bool ResolveLooseFields(ReadOnlySpan<byte> text)
+    private bool ResolveLooseFields(ReadOnlySpan<byte> text, long timestampNs)
     {
         bool areAllResolved = true;
         Span<FieldToken> tokens = reader.Fields.Tokens;
@@ -81,7 +83,8 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
             ref FieldToken field = ref tokens[i];
             if (!field.IsResolved)
             {
-                field.IsResolved = cache.TryFindField(reader.GroupId, field.KeyIn(text), field.Kind, out series[i]);
+                field.IsResolved = cache.TryFindField(reader.GroupId, field.KeyIn(text), field.Kind, out series[i])
+                    || cache.TryFindField(reader.GroupId, HourlyKey(field.KeyIn(text), timestampNs), field.Kind, out series[i]);
                 areAllResolved &= field.IsResolved;
             }
         }
@@ -135,30 +138,44 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
         return areAllResolved;
     }
 
-    private bool RegisterAsPredicted(ReadOnlySpan<byte> text)
+    private bool RegisterAsPredicted(ReadOnlySpan<byte> text, long timestampNs)
     {
         bool isAsPredicted = true;
         foreach (ref FieldToken field in reader.Fields.Tokens)
         {
-            if (!field.IsResolved && _registry.Register(field.KeyIn(text), field.Kind, field.OwnsMetricName) != field.OwnsMetricName)
+            if (!field.IsResolved)
             {
-                (field.OwnsMetricName, isAsPredicted) = (!field.OwnsMetricName, false);
+                bool predicted = field.OwnsMetricName;
+                _registry.Register(field.KeyIn(text), ref field, timestampNs);
+                isAsPredicted &= field.OwnsMetricName == predicted;
             }
         }
 
         return isAsPredicted;
     }
 
-    private void RememberLooseFields(ReadOnlySpan<byte> text)
+    private void RememberLooseFields(ReadOnlySpan<byte> text, long timestampNs)
     {
         Span<FieldToken> tokens = reader.Fields.Tokens;
         for (int i = 0; i < tokens.Length; i++)
         {
-            if (!tokens[i].IsResolved)
+            if (tokens[i] is { IsResolved: false, Lifetime: not FieldLifetime.ThisLine } field)
             {
-                cache.AddField(reader.GroupId, tokens[i].KeyIn(text), tokens[i].Kind, reader.Fields.Series[i]);
+                ReadOnlySpan<byte> key = field.Lifetime == FieldLifetime.Always ? field.KeyIn(text) : HourlyKey(field.KeyIn(text), timestampNs);
+                cache.AddField(reader.GroupId, key, field.Kind, reader.Fields.Series[i]);
             }
         }
+    }
+
+    // No key contains a line feed.
+    private ReadOnlySpan<byte> HourlyKey(ReadOnlySpan<byte> key, long timestampNs)
+    {
+        long hourNs = TypePeriod.HourOf(timestampNs).MinTimeNs;
+        _keys.ResetWrittenCount();
+        _keys.Write(key);
+        _keys.Write("\n"u8);
+        _keys.Write(MemoryMarshal.AsBytes(new ReadOnlySpan<long>(in hourNs)));
+        return _keys.WrittenSpan;
     }
 
     private void RememberGroup(ReadOnlySpan<byte> text)
@@ -171,7 +188,7 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
         for (int i = 0; i < tokens.Length; i++)
         {
             // Skipped strings have no series, and exact copies are not in the text.
-            if (tokens[i] is { IsResolved: false, Kind: <= FieldKind.String } field)
+            if (tokens[i] is { IsResolved: false, Kind: <= FieldKind.String, Lifetime: FieldLifetime.Always } field)
             {
                 _keys.Write(text.Slice(field.KeyStart, field.KeyLength + 1)); // with its '='
                 _ends.Add(_keys.WrittenCount);

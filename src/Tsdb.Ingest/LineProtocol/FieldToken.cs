@@ -3,6 +3,14 @@ using Tsdb.Model.Schema;
 
 namespace Tsdb.Ingest.LineProtocol;
 
+/// <summary>How long a resolved field may be cached. The catalog must learn the periods of a field that has changed its type.</summary>
+internal enum FieldLifetime : byte
+{
+    Always,
+    ThisHour,
+    ThisLine,
+}
+
 /// <summary>The key position and value of one field. Positions are offsets into the text being read.</summary>
 internal struct FieldToken
 {
@@ -28,6 +36,9 @@ internal struct FieldToken
 
     /// <summary>True if the series has no <see cref="SchemaNames.FieldLabel"/>; valid only while the field is being resolved.</summary>
     public bool OwnsMetricName;
+
+    /// <summary>For which timestamps the catalog need not see the field again; valid like <see cref="OwnsMetricName"/>.</summary>
+    public FieldLifetime Lifetime;
 
     /// <summary>Why the field was rejected; valid only immediately after a failed parse.</summary>
     public LineFault Fault;

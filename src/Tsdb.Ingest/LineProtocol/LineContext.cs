@@ -4,50 +4,50 @@ namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>Tracks the database and retention policy of the lines being read: those of the request, or those that a dump names. Not thread-safe.</summary>
 /// <remarks>
-/// A dump declares the policies that it names, or their lines would overwrite each other. In a database without declared policies, <c>autogen</c> becomes the
-/// base policy if the DDL lists it, and otherwise the first policy named does.
+/// A dump declares the policies that it names. In a new database, <c>autogen</c> becomes the base policy if the DDL lists it, and otherwise the first policy
+/// named does. In any other, the base and the default policy stay.
 /// </remarks>
 internal sealed class LineContext
 {
     /// <summary>The maximum number of databases in a report, and of policies that a request declares.</summary>
     public const int MaxNames = 1000;
 
-    private readonly List<(string Database, string Policy, bool IsDefault)> _listed = []; // by the DDL, and not yet declared
-    private readonly Dictionary<string, DatabaseSchema> _schemas = []; // including the declarations
-    private readonly List<SchemaChange> _declarations = [];
+    private readonly List<(Place Place, string Policy, bool IsDefault)> _listed = []; // by the DDL, and not yet declared
     private List<string> _databases = [];
     private CacheScope _scope = CacheScope.None;
     private ISchemaCatalog? _catalog;
     private bool _takesDatabases;
     private bool _takesPolicies;
-    private string _database = "";
-    private string? _requestedPolicy;
-    private string? _commentedLabel; // of the policy that a comment has selected
+    private int _declaredCount;
+    private Place _place;
+    private string? _policy;
 
     /// <summary>The databases that the body has named.</summary>
     public IReadOnlyList<string> Databases => _databases.Count == 0 ? (IReadOnlyList<string>)[] : _databases;
 
-    /// <summary>True if <see cref="Declarations"/> has returned any.</summary>
-    public bool HasDeclarations => _declarations.Count > 0;
+    public bool HasDeclarations => _declaredCount > 0;
+
+    /// <summary>True if the lines of the last <see cref="CurrentScope"/> name no policy, and their database's default policy was dropped.</summary>
+    public bool LacksPolicy { get; private set; }
 
     /// <summary>Starts a request.</summary>
     public void Begin(LineProtocolRequest request, ISchemaCatalog? catalog)
     {
-        (_catalog, _database, _requestedPolicy, _commentedLabel) = (catalog, request.DatabaseLabel ?? "", request.RetentionPolicy, null);
-        _takesDatabases = request.TakesDatabasesFromComments && _database.Length == 0;
-        _takesPolicies = request.TakesPoliciesFromComments && string.IsNullOrEmpty(_requestedPolicy) && catalog is not null;
+        (_catalog, _policy, _declaredCount) = (catalog, request.RetentionPolicy, 0);
+        _place = new Place(request.DatabaseLabel ?? "", PolicyEntry.OwnerFor(request.UnlabeledDatabase));
+        _takesDatabases = request.TakesDatabasesFromComments && _place.Database.Length == 0;
+        _takesPolicies = request.TakesPoliciesFromComments && string.IsNullOrEmpty(_policy) && catalog is not null;
         _databases = _databases.Count == 0 ? _databases : [];
         _listed.Clear();
-        _schemas.Clear();
-        _declarations.Clear();
     }
 
     /// <summary>Returns the scope of the next lines, according to the catalog as it is now.</summary>
     public CacheScope CurrentScope()
     {
         long generation = _catalog?.Generation ?? 0; // first, so that a concurrent change invalidates the scope
-        string label = _commentedLabel ?? _catalog?.PolicyLabel(_database, _requestedPolicy) ?? "";
-        return (_scope.Database, _scope.Policy, _scope.Generation) == (_database, label, generation) ? _scope : _scope = new(_database, label, generation);
+        PolicyEntry? policy = _catalog is null ? PolicyEntry.Autogen : FindPolicy(_catalog);
+        (string database, string label, LacksPolicy) = (_place.Database, policy?.Label ?? "", policy is null);
+        return (_scope.Database, _scope.Policy, _scope.Generation) == (database, label, generation) ? _scope : _scope = new(database, label, generation);
     }
 
     /// <summary>Applies a line that is not a point, and returns true if it is a context comment or a statement.</summary>
@@ -56,17 +56,17 @@ internal sealed class LineContext
         fault = LineFault.None;
         if (ContextComment.TryRead(line, ContextComment.Database) is { } database)
         {
-            (_database, _commentedLabel) = (Resolve(database), null);
+            DeclareListed();
+            (_place, _policy) = (Resolve(database), _takesPolicies ? null : _policy);
         }
         else if (_takesPolicies && ContextComment.TryRead(line, ContextComment.Policy) is { } policy)
         {
+            fault = List(_place, _policy = policy, isDefault: false);
             DeclareListed();
-            PolicyEntry? entry = Declare(_database, policy);
-            (_commentedLabel, fault) = (entry?.Label ?? policy, entry is null ? LineFault.TooManyPolicies : LineFault.None);
         }
         else if (DefinitionStatement.TryRead(line) is var (created, listed))
         {
-            fault = List(Resolve(created), listed, isDefault: false);
+            fault = List(Resolve(created), listed, isDefault: false, isFirst: listed == PolicyEntry.Autogen.Name);
         }
         else if (DefinitionStatement.TryReadDefault(line) is var (owner, chosen))
         {
@@ -80,65 +80,92 @@ internal sealed class LineContext
         return true;
     }
 
-    /// <summary>Returns the policies to add to the catalog, once the body has been read.</summary>
-    public IReadOnlyList<SchemaChange> Declarations()
+    /// <summary>Adds the policies that the DDL has listed to the catalog. Returns false if there are none.</summary>
+    public bool DeclareListed()
     {
-        DeclareListed();
-        return _declarations.Count == 0 ? Array.Empty<SchemaChange>() : _declarations.ToArray();
+        if (_listed.Count == 0)
+        {
+            return false;
+        }
+
+        foreach (var named in _listed.GroupBy(listed => listed.Place))
+        {
+            Declare(_catalog!, named.Key, [.. named.Select(listed => listed.Policy)], named.FirstOrDefault(listed => listed.IsDefault, named.First()).Policy);
+        }
+
+        _listed.Clear();
+        return true;
+    }
+
+    // Where databases are not labels, the series that they share count as older than any one's policies.
+    private static bool PredatesPolicies(ISchemaCatalog catalog, Place place) =>
+        place.Owner.Length > 0 ? !catalog.ReadCached(place.Database).DeclaresPolicies(place.Owner) : catalog.PredatesPolicies(place.Database);
+
+    // Earlier releases stored the lines of every undeclared policy in the same series. These continue until their database declares a policy.
+    private PolicyEntry? FindPolicy(ISchemaCatalog catalog)
+    {
+        DatabaseSchema schema = catalog.ReadCached(_place.Database);
+        return schema.FindPolicy(_place.Owner, _policy) is { } declared ? declared
+            : string.IsNullOrEmpty(_policy) ? null
+            : catalog.LossWarning is null && PredatesPolicies(catalog, _place) ? schema.FindPolicy(_place.Owner, null)
+            : PolicyEntry.Undeclared(_place.Owner, _policy);
     }
 
     // The request's own database takes precedence over those in the body.
-    private string Resolve(string database)
+    private Place Resolve(string database)
     {
         if (_takesDatabases && _databases.Count < MaxNames && !_databases.Contains(database))
         {
             _databases.Add(database);
         }
 
-        return _takesDatabases ? database : _database;
+        return _takesDatabases ? new Place(database, "") : _place;
     }
 
-    private LineFault List(string database, string? policy, bool isDefault)
+    private LineFault List(Place place, string? policy, bool isDefault, bool isFirst = false)
     {
-        if (!_takesPolicies || policy is null)
+        if (!_takesPolicies || string.IsNullOrEmpty(policy))
         {
             return LineFault.None;
         }
 
-        if (_listed.Count + _declarations.Count >= MaxNames)
+        if (_listed.Count + _declaredCount >= MaxNames)
         {
-            return LineFault.TooManyPolicies;
+            return _catalog!.ReadCached(place.Database).FindPolicy(place.Owner, policy) is null ? LineFault.TooManyPolicies : LineFault.None;
         }
 
-        _listed.Insert(policy == PolicyEntry.Autogen.Name && !isDefault ? 0 : _listed.Count, (database, policy, isDefault));
+        _listed.Insert(isFirst ? 0 : _listed.Count, (place, policy, isDefault));
         return LineFault.None;
     }
 
-    private void DeclareListed()
+    private void Declare(ISchemaCatalog catalog, Place place, string[] names, string chosen)
     {
-        foreach ((string database, string policy, _) in _listed)
+        bool isOlder = PredatesPolicies(catalog, place);
+        bool isNew = !isOlder && catalog.ReadCached(place.Database).DeclaredPolicies.IsEmpty;
+        if (isNew)
         {
-            Declare(database, policy);
+            Register(PolicyEntry.Autogen with { Name = names[0], IsDefault = names[0] == chosen });
+        }
+        else if (isOlder && names.Any(IsMissing))
+        {
+            Register(PolicyEntry.Autogen.OwnedBy(place.Owner) with { Data = BaseData.Unassigned });
         }
 
-        _listed.Clear();
-    }
-
-    // Returns null if the policy is new and the request has declared too many.
-    private PolicyEntry? Declare(string database, string policy)
-    {
-        DatabaseSchema schema = _schemas.GetValueOrDefault(database) ?? _catalog!.ReadCached(database);
-        if (schema.DeclaredPolicies.TryGetValue(policy, out PolicyEntry? entry) || _declarations.Count == MaxNames)
+        foreach (string name in names.Where(IsMissing))
         {
-            return entry;
+            int position = catalog.ReadCached(place.Database).Policies[^1].Position + 1;
+            Register(PolicyEntry.Undeclared(place.Owner, name) with { IsDefault = isNew && name == chosen, Position = position });
         }
 
-        bool isFirst = schema.DeclaredPolicies.IsEmpty;
-        bool isDefault = _listed.Find(listed => listed.IsDefault && listed.Database == database).Policy is { } chosen
-            && _catalog!.ReadCached(database).DeclaredPolicies.IsEmpty ? policy == chosen : isFirst;
-        entry = PolicyEntry.Autogen with { Name = policy, IsDefault = isDefault, IsBase = isFirst, Position = isFirst ? 0 : schema.Policies[^1].Position + 1 };
-        _schemas[database] = schema.With(entry);
-        _declarations.Add(new SchemaChange(database, entry));
-        return entry;
+        bool IsMissing(string name) => catalog.ReadCached(place.Database).FindPolicy(place.Owner, name) is null;
+
+        void Register(PolicyEntry policy)
+        {
+            catalog.RegisterPolicy(place.Database, policy);
+            _declaredCount++;
+        }
     }
+
+    /// <summary>A database: the value of its label, or else its name as the owner of policies.</summary>
+    private readonly record struct Place(string Database, string Owner);
 }

@@ -34,6 +34,7 @@ internal enum LineFault : byte
     TagHoldsDatabaseTag,
     StringTooLong,
     TooManyPolicies,
+    NoDefaultPolicy,
     BeyondRetention,
     RejectedByEngine, // the engine supplies the message
 

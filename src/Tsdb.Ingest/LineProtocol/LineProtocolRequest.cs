@@ -27,7 +27,7 @@ public sealed record LineProtocolRequest
     public bool TakesDatabasesFromComments { get; init; }
 
     /// <summary>
-    /// The retention policy; null, empty or undeclared for the database's default policy. A policy other than the base policy becomes the label <c>__rp__</c>.
+    /// The retention policy; null or empty for the database's default policy. A policy other than the base policy becomes the label <c>__rp__</c>.
     /// </summary>
     public string? RetentionPolicy { get; init; }
 
@@ -45,4 +45,7 @@ public sealed record LineProtocolRequest
 
     /// <summary>The setting that changes <see cref="MaxBodyBytes"/>, for the error that names it.</summary>
     public string MaxBodySetting { get; init; } = nameof(MaxBodyBytes);
+
+    /// <summary>The database if it does not become a label. It then only selects the retention policies.</summary>
+    internal string? UnlabeledDatabase { get; init; }
 }

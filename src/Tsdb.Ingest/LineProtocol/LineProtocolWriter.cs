@@ -102,11 +102,6 @@ public sealed class LineProtocolWriter
             session.Finish([]);
             if (schema is not null)
             {
-                if (session.Context.Declarations() is [_, ..] policies)
-                {
-                    await schema.ChangeAsync(policies, cancellationToken).ConfigureAwait(false);
-                }
-
                 // Also if this request registered nothing: it may have used cache entries of a request that is still in flight.
                 await schema.SaveAsync(generation, cancellationToken).ConfigureAwait(false);
             }

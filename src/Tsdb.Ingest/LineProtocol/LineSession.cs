@@ -107,6 +107,7 @@ internal sealed class LineSession
             ReadLines(piece, isFinal: true);
         }
 
+        Context.DeclareListed();
         Append();
     }
 
@@ -234,7 +235,7 @@ internal sealed class LineSession
     {
         CacheScope scope = _reader.Scope = Context.CurrentScope();
         long byPolicyNs = _target.Schema?.OldestKeptNs(scope.Database, scope.Policy) ?? long.MinValue;
-        _oldestNs = Math.Max(Math.Max(_target.Appender.OldestAcceptedTimestampNs, byPolicyNs), Timestamps.EarliestNs);
+        _oldestNs = Context.LacksPolicy ? long.MaxValue : Math.Max(Math.Max(_target.Appender.OldestAcceptedTimestampNs, byPolicyNs), Timestamps.EarliestNs);
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
@@ -253,7 +254,9 @@ internal sealed class LineSession
 
         if (timestampNs < _oldestNs || timestampNs > Timestamps.LatestNs)
         {
-            return timestampNs is < Timestamps.EarliestNs or > Timestamps.LatestNs ? LineFault.TimestampOutOfRange : LineFault.BeyondRetention;
+            return timestampNs is < Timestamps.EarliestNs or > Timestamps.LatestNs ? LineFault.TimestampOutOfRange
+                : Context.LacksPolicy ? LineFault.NoDefaultPolicy
+                : LineFault.BeyondRetention;
         }
 
         LineFields fields = _reader.Fields;
@@ -264,10 +267,20 @@ internal sealed class LineSession
 
         if (!_reader.IsResolved || _reader.GroupId == 0)
         {
-            LineFault fault = _resolver.Resolve(text, _target, ref _tally, out faultAt);
+            if (Context.DeclareListed())
+            {
+                UpdateScope(); // or the first line would declare autogen
+            }
+
+            LineFault fault = _resolver.Resolve(text, timestampNs, _target, ref _tally, out faultAt);
             if (fault != LineFault.None)
             {
                 return fault;
+            }
+
+            if (_target.Schema?.Generation > _reader.Scope.Generation)
+            {
+                UpdateScope(); // a field has changed its type, so the cache must no longer hide values of its former type
             }
         }
 

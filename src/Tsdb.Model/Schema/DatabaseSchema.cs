@@ -24,12 +24,19 @@ internal sealed record DatabaseSchema
     /// <summary>By ID.</summary>
     public ImmutableDictionary<string, DashboardEntry> Dashboards { get; private init; } = [];
 
-    /// <summary>The stored policies; see <see cref="Policies"/>.</summary>
-    public ImmutableDictionary<string, PolicyEntry> DeclaredPolicies { get; private init; } = [];
+    /// <summary>The stored policies, by key.</summary>
+    public ImmutableDictionary<string, PolicyEntry> DeclaredPolicies
+    {
+        get;
+        private init
+        {
+            field = value;
+            Policies = value.IsEmpty ? [PolicyEntry.Autogen] : [.. value.Values.OrderBy(policy => policy.Position).ThenBy(p => p.Key, StringComparer.Ordinal)];
+        }
+    } = [];
 
-    /// <summary>The policies in order of creation; <see cref="PolicyEntry.Autogen"/> if none is declared.</summary>
-    public IReadOnlyList<PolicyEntry> Policies =>
-        DeclaredPolicies.IsEmpty ? [PolicyEntry.Autogen] : [.. DeclaredPolicies.Values.OrderBy(policy => policy.Position)];
+    /// <summary>The policies of all owners in order of creation; <see cref="PolicyEntry.Autogen"/> if none is declared.</summary>
+    public ImmutableArray<PolicyEntry> Policies { get; private init; } = [PolicyEntry.Autogen];
 
     /// <summary>Every stored entry.</summary>
     public IEnumerable<SchemaEntry> Entries =>
@@ -38,9 +45,29 @@ internal sealed record DatabaseSchema
 
     public ImmutableSortedDictionary<string, FieldEntry> FieldsOf(string measurement) => Measurements.GetValueOrDefault(measurement, NoFields);
 
-    /// <summary>Returns the policy label for a request: that of the named policy if it is declared, or else that of the default policy.</summary>
-    public string PolicyLabel(string? policy) =>
-        DeclaredPolicies.IsEmpty ? "" : (DeclaredPolicies.GetValueOrDefault(policy ?? "") ?? Policies.FirstOrDefault(other => other.IsDefault))?.Label ?? "";
+    public bool DeclaresPolicies(string owner) => DeclaredPolicies.Values.Any(policy => policy.Owner == owner);
+
+    /// <summary>Returns an owner's policies, and then those without an owner. A request that names no database reaches those of every owner.</summary>
+    public ImmutableArray<PolicyEntry> PoliciesOf(string owner) => Policies.All(policy => policy.Owner.Length == 0) ? Policies : VisibleTo(owner);
+
+    /// <summary>Returns the policy of a name, or the default policy if the name is null or empty; null if there is none.</summary>
+    public PolicyEntry? FindPolicy(string owner, string? name)
+    {
+        foreach (PolicyEntry policy in PoliciesOf(owner))
+        {
+            if (string.IsNullOrEmpty(name) ? policy.IsDefault : policy.Name == name)
+            {
+                return policy;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns true if a writer may add a policy: it replaces none, takes no data from another, and does not change the default.</summary>
+    public bool Admits(PolicyEntry policy) => !DeclaredPolicies.ContainsKey(policy.Key)
+        && !(policy.IsBase && (DeclaresPolicies(policy.Owner) || (policy.Data == BaseData.Own && !Measurements.IsEmpty)))
+        && !(policy.IsDefault && DeclaredPolicies.Values.Any(other => other.IsDefault && other.Owner == policy.Owner));
 
     /// <summary>Adds or replaces an entry.</summary>
     public DatabaseSchema With(SchemaEntry entry) => entry switch
@@ -51,7 +78,7 @@ internal sealed record DatabaseSchema
             Owners = field.OwnsMetricName ? Owners.SetItem(field.MetricName, field) : OwnersWithout(field),
         },
         DatabaseTagEntry tag => this with { DatabaseTags = DatabaseTags.SetItem(tag.Measurement, tag) },
-        PolicyEntry policy => this with { DeclaredPolicies = DeclaredPolicies.SetItem(policy.Name, policy) },
+        PolicyEntry policy => this with { DeclaredPolicies = DeclaredPolicies.SetItem(policy.Key, policy) },
         DashboardEntry dashboard => this with { Dashboards = Dashboards.SetItem(dashboard.Id, dashboard) },
         _ => this with { ContinuousQueries = ContinuousQueries.SetItem(((ContinuousQueryEntry)entry).Name, (ContinuousQueryEntry)entry) },
     };
@@ -67,19 +94,29 @@ internal sealed record DatabaseSchema
             Owners = OwnersWithout(field),
         },
         DatabaseTagEntry tag => this with { DatabaseTags = DatabaseTags.Remove(tag.Measurement) },
-        PolicyEntry policy => this with { DeclaredPolicies = DeclaredPolicies.Remove(policy.Name) },
+        PolicyEntry policy => this with { DeclaredPolicies = DeclaredPolicies.Remove(policy.Key) },
         DashboardEntry dashboard => this with { Dashboards = Dashboards.Remove(dashboard.Id) },
         _ => this with { ContinuousQueries = ContinuousQueries.Remove(((ContinuousQueryEntry)entry).Name) },
     };
 
     /// <summary>Returns the entry of a field once it has been written with a type: the present entry itself if that changes nothing.</summary>
-    public FieldEntry Describe(string measurement, string field, FieldType type)
+    public FieldEntry Describe(string measurement, string field, FieldType type, params IEnumerable<TypePeriod> periods)
     {
         FieldEntry entry = FieldsOf(measurement).GetValueOrDefault(field) ?? new FieldEntry(measurement, field, [], OwnsMetricName: false);
+        entry = periods.Where(period => period.Type == type).Aggregate(entry, (before, period) => before.With(period));
         bool isFirstNumber = type != FieldType.Text && entry.Types.All(known => known == FieldType.Text);
         return entry.Types.Contains(type)
             ? entry
             : entry with { Types = entry.Types.Add(type), OwnsMetricName = isFirstNumber ? !Owners.ContainsKey(entry.MetricName) : entry.OwnsMetricName };
+    }
+
+    private ImmutableArray<PolicyEntry> VisibleTo(string owner)
+    {
+        ILookup<string, PolicyEntry> owned = Policies.ToLookup(policy => policy.Owner);
+        PolicyEntry[] visible =
+            [.. owned[owner].Concat(owned[""]).DefaultIfEmpty(PolicyEntry.Autogen).Concat(owner.Length == 0 ? Policies : []).DistinctBy(policy => policy.Name)];
+        PolicyEntry? chosen = Array.Find(visible, policy => policy.IsDefault);
+        return [.. visible.Select(policy => policy with { IsDefault = policy == chosen })];
     }
 
     private ImmutableDictionary<string, FieldEntry> OwnersWithout(FieldEntry field) =>

@@ -4,7 +4,7 @@ namespace Tsdb.Model.Schema;
 /// <remarks>A database is named by the value of its series' <see cref="SchemaNames.DatabaseLabel"/>, which is empty for series without it.</remarks>
 internal interface ISchemaCatalog
 {
-    /// <summary>Changes when a field is removed or a policy changes, which invalidates what writers have cached.</summary>
+    /// <summary>Changes when a field is removed or changes its type, or a policy changes, which invalidates what writers have cached.</summary>
     long Generation { get; }
 
     /// <summary>Says that entries were lost to corruption, until an operator has acknowledged it; null otherwise.</summary>
@@ -18,8 +18,7 @@ internal interface ISchemaCatalog
     DatabaseSchema Read(string database);
 
     /// <summary>
-    /// Starts a write request. Afterwards <see cref="Generation"/>, <see cref="ReadCached"/> and <see cref="PolicyLabel"/> reflect every acknowledged removal
-    /// and change of a policy.
+    /// Starts a write request. Afterwards <see cref="Generation"/> and <see cref="ReadCached"/> reflect every acknowledged removal and change of a policy.
     /// </summary>
     /// <returns>The generation, for <see cref="SaveAsync(long, CancellationToken)"/>.</returns>
     ValueTask<long> BeginWriteAsync(CancellationToken cancellationToken) => new(Generation);
@@ -27,15 +26,19 @@ internal interface ISchemaCatalog
     /// <summary>Like <see cref="Read"/>, for writers: it never blocks, and may lack the newest fields of other shard groups' nodes.</summary>
     DatabaseSchema ReadCached(string database) => Read(database);
 
-    /// <summary>Like <see cref="DatabaseSchema.PolicyLabel"/> of <see cref="ReadCached"/>.</summary>
-    string PolicyLabel(string database, string? policy);
+    /// <summary>Returns true if a database has data but declares no policy. Its first line would have declared one, so an earlier release wrote it.</summary>
+    /// <remarks>Reads the index, and may block, only while the database has no entries.</remarks>
+    bool PredatesPolicies(string database);
 
     /// <summary>Returns the oldest timestamp that the duration of a policy keeps now, if it is enforced.</summary>
     long OldestKeptNs(string database, string policyLabel) => long.MinValue;
 
     /// <summary>Records that a field is written with a type. It is durable after <see cref="SaveAsync(CancellationToken)"/>.</summary>
     /// <returns>The field's entry; null if the catalog is full.</returns>
-    FieldEntry? Register(string database, string measurement, string field, FieldType type);
+    FieldEntry? Register(string database, string measurement, string field, FieldType type, TypePeriod? period = null);
+
+    /// <summary>Adds a policy if the database <see cref="DatabaseSchema.Admits"/> it. Like <see cref="Register"/>.</summary>
+    void RegisterPolicy(string database, PolicyEntry policy);
 
     /// <summary>Records the label that holds a measurement's tag <c>db</c>, unless one is recorded. Like <see cref="Register"/>.</summary>
     void RegisterDatabaseTag(string database, string measurement, string label);

@@ -18,11 +18,19 @@ internal static class SchemaNames
     /// <summary>The field whose metric name is its measurement.</summary>
     public const string ValueField = "value";
 
+    /// <summary>Telegraf's measurement whose fields are whole metric names.</summary>
+    public const string Prometheus = "prometheus";
+
     /// <summary>Returns the metric name of a field.</summary>
     public static string MetricName(string measurement, string field) =>
-        field == ValueField ? measurement : measurement == "prometheus" ? field : $"{measurement}_{field}";
+        field == ValueField ? measurement : measurement == Prometheus ? field : $"{measurement}_{field}";
 
     /// <summary>The inverse of <see cref="MetricName"/>.</summary>
     public static string MeasurementOf(string metricName, string field) =>
-        field == ValueField ? metricName : metricName.Length > field.Length + 1 ? metricName[..^(field.Length + 1)] : "prometheus";
+        field == ValueField ? metricName : metricName.Length > field.Length + 1 ? metricName[..^(field.Length + 1)] : Prometheus;
+
+    /// <summary>Returns every measurement and field that has a metric name, other than the field <c>value</c>.</summary>
+    public static IEnumerable<(string Measurement, string Field)> Splits(string metricName) =>
+        Enumerable.Range(0, metricName.Length).Where(at => metricName[at] == '_').Select(at => (metricName[..at], metricName[(at + 1)..]))
+            .Append((Prometheus, metricName)).Where(split => MetricName(split.Item1, split.Item2) == metricName);
 }

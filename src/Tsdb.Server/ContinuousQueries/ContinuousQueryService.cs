@@ -115,7 +115,12 @@ internal sealed partial class ContinuousQueryService : BackgroundService, IConti
             foreach (ContinuousQueryRun run in await EvaluateAsync(tenant, stop))
             {
                 _written.Add(run.Written);
-                Record($"{run.Name} on {run.Database}{(tenant.IsDefault ? "" : $" of tenant {tenant.Name}")}", run.Error);
+                string query = $"{run.Name} on {run.Database}{(tenant.IsDefault ? "" : $" of tenant {tenant.Name}")}";
+                Record(query, run.Error);
+                if (run.Warning is not null && IsLogDue($"warnings of {query}"))
+                {
+                    LogIncomplete(_log, query, run.Warning);
+                }
             }
 
             _throttles.TryRemove(subject, out _);
@@ -162,11 +167,16 @@ internal sealed partial class ContinuousQueryService : BackgroundService, IConti
         {
             _throttles.TryRemove(subject, out _);
         }
-        else if (_throttles.GetOrAdd(subject, _ => new LogThrottle(_time, LogInterval)).IsDue())
+        else if (IsLogDue(subject))
         {
             LogFailed(_log, subject, Failure.Translated(error));
         }
     }
+
+    private bool IsLogDue(string subject) => _throttles.GetOrAdd(subject, _ => new LogThrottle(_time, LogInterval)).IsDue();
+
+    [LoggerMessage(2, LogLevel.Warning, "Continuous query ran with a warning: {Query}: {Warning}")]
+    private static partial void LogIncomplete(ILogger logger, string query, string warning);
 
     [LoggerMessage(1, LogLevel.Warning, "Continuous query failed, and will be retried: {Query}: {Reason}")]
     private static partial void LogFailed(ILogger logger, string query, string reason);

@@ -44,7 +44,9 @@ internal sealed class PolicyRetention(bool isEnforced, RetentionHistory history,
             if (!_hasWarned && Array.Find(finite, limit => !Applies(limit)) is { } ignored)
             {
                 _hasWarned = true;
-                string reason = isEnforced ? "its series have no label db to tell them from the others" : "EnforceRetentionPolicies is off";
+                string reason = !isEnforced ? "EnforceRetentionPolicies is off"
+                    : ignored.Database.Length == 0 ? "its series have no label db to tell them from the others"
+                    : "its series hold data of unknown policy, which ALTER RETENTION POLICY ... ADOPT assigns";
                 StorageLog.PolicyNotEnforced(log, ignored.Policy.Name, ignored.Database, reason);
             }
 
@@ -97,7 +99,7 @@ internal sealed class PolicyRetention(bool isEnforced, RetentionHistory history,
     }
 
     // Without either label, the rule would also expire all that was written by other protocols.
-    private bool Applies(string database, PolicyEntry policy) => isEnforced && (database.Length > 0 || !policy.IsBase);
+    private bool Applies(string database, PolicyEntry policy) => isEnforced && policy.Data != BaseData.Unassigned && (database.Length > 0 || !policy.IsBase);
 
     private bool Applies(Limit limit) => Applies(limit.Database, limit.Policy);
 

@@ -14,7 +14,7 @@ internal sealed class FieldRegistrar(int maxFields, TimeProvider time, ILogger l
 
     /// <summary>Returns the state with a registration, which never replaces anything that is known.</summary>
     /// <param name="state">The present state.</param>
-    /// <param name="wanted">A database tag, or a field with the types to add. It gets its metric name if it claims it and no other field has it.</param>
+    /// <param name="wanted">A database tag, a policy, or a field with the types to add, which gets its metric name if it claims it and that is free.</param>
     public SchemaState Register(SchemaState state, SchemaEdit wanted)
     {
         DatabaseSchema schema = state.Of(wanted.Tenant).Read(wanted.Change.Database);
@@ -27,6 +27,7 @@ internal sealed class FieldRegistrar(int maxFields, TimeProvider time, ILogger l
                 StorageLog.SchemaFull(log, maxFields, field.Name, field.Measurement);
                 return state;
             case DatabaseTagEntry tag when !schema.DatabaseTags.ContainsKey(tag.Measurement) && (hasRoom || schema.Measurements.ContainsKey(tag.Measurement)):
+            case PolicyEntry policy when schema.Admits(policy) && (hasRoom || policy != PolicyEntry.Autogen):
                 return state.With(wanted);
             default:
                 return state;
@@ -36,7 +37,7 @@ internal sealed class FieldRegistrar(int maxFields, TimeProvider time, ILogger l
     private static SchemaState AddType(SchemaState state, SchemaEdit wanted, FieldEntry field, FieldType type)
     {
         DatabaseSchema schema = state.Of(wanted.Tenant).Read(wanted.Change.Database);
-        FieldEntry entry = schema.Describe(field.Measurement, field.Name, type);
+        FieldEntry entry = schema.Describe(field.Measurement, field.Name, type, field.Periods);
         bool mayOwn = field.OwnsMetricName || schema.FieldsOf(field.Measurement).GetValueOrDefault(field.Name) is { OwnsMetricName: true };
         return state.With(wanted with { Change = wanted.Change with { Entry = mayOwn ? entry : entry with { OwnsMetricName = false } } });
     }

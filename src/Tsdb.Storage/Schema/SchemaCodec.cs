@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Tsdb.Encoding.Bits;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
 using Tsdb.Storage.Records;
 using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
@@ -17,10 +18,17 @@ namespace Tsdb.Storage.Schema;
 ///  4 continuous query:  name | text | completed
 ///  5 dashboard:         ID | JSON
 /// </code>
+/// A field or policy may be followed by an extension. It has the form of the removal of a dashboard without an ID, which release 0.3.0 skips:
+/// <code>
+///  of a field:   1 | count of earlier types | periods: policy label | type | first time | last time
+///  of a policy:  1 | owner | is qualified | its data
+/// </code>
 /// Authoritative: docs/formats.md#schema.
 /// </remarks>
 internal static class SchemaCodec
 {
+    private const int ExtensionVersion = 1;
+
     private enum Kind
     {
         Field = 1,
@@ -29,6 +37,8 @@ internal static class SchemaCodec
         ContinuousQuery = 4,
         Dashboard = 5,
     }
+
+    private static ReadOnlySpan<byte> ExtensionStart => [0, 2 * (int)Kind.Dashboard, 2, 0, 0];
 
     /// <summary>Encodes edits as payloads of whole edits.</summary>
     /// <param name="edits">The edits.</param>
@@ -62,7 +72,13 @@ internal static class SchemaCodec
             var tenant = new TenantId((uint)reader.Number(0, uint.MaxValue));
             var kind = (Kind)reader.Number((long)Kind.Field, (long)Kind.Dashboard);
             (bool isRemoval, string database) = (reader.Flag(), reader.String());
-            edits.Add(new SchemaEdit(tenant, new SchemaChange(database, ReadEntry(kind, ref reader), isRemoval)));
+            SchemaEntry plain = ReadEntry(kind, ref reader);
+            if ((plain is FieldEntry or PolicyEntry && reader.TrySkip(ExtensionStart) ? Extend(plain, new Reader(reader.Bytes())) : plain) is not { } entry)
+            {
+                return null;
+            }
+
+            edits.Add(new SchemaEdit(tenant, new SchemaChange(database, entry, isRemoval)));
         }
 
         return reader.HasFailed ? null : edits;
@@ -77,7 +93,7 @@ internal static class SchemaCodec
                 ImmutableArray<FieldType> types = [];
                 for (long left = reader.Number(0, (long)FieldType.Bool); left > 0; left--)
                 {
-                    types = types.Add((FieldType)reader.Number((long)FieldType.Float64, (long)FieldType.Bool));
+                    types = types.Add(reader.Type());
                 }
 
                 return new FieldEntry(measurement, name, types, owns);
@@ -92,6 +108,26 @@ internal static class SchemaCodec
         }
     }
 
+    private static SchemaEntry? Extend(SchemaEntry entry, Reader reader)
+    {
+        reader.Number(ExtensionVersion, ExtensionVersion);
+        if (entry is FieldEntry field)
+        {
+            (int earlier, List<TypePeriod> periods) = ((int)reader.Number(0, field.Types.Length), []);
+            while (!reader.IsAtEnd)
+            {
+                periods.Add(new TypePeriod(reader.String(), reader.Type(), new TimeRange(reader.Number(), reader.Number())));
+            }
+
+            return reader.HasFailed ? null : field with { EarlierTypeCount = earlier, Periods = [.. periods] };
+        }
+
+        PolicyEntry policy =
+            (PolicyEntry)entry with { Owner = reader.String(), IsQualified = reader.Flag(), Data = (BaseData)reader.Number(0, (long)BaseData.Adopted) };
+        string prefix = policy.IsQualified ? $"{policy.Owner}/" : "";
+        return reader.HasFailed || !policy.Name.StartsWith(prefix, StringComparison.Ordinal) ? null : policy with { Name = policy.Name[prefix.Length..] };
+    }
+
     private static void Write(SchemaEdit edit, PayloadBuilder payload)
     {
         (Kind Kind, string[] Texts, long[] Numbers) entry = edit.Change.Entry switch
@@ -99,7 +135,7 @@ internal static class SchemaCodec
             FieldEntry field =>
                 (Kind.Field, [field.Measurement, field.Name], [Of(field.OwnsMetricName), field.Types.Length, .. field.Types.Select(type => (long)type)]),
             DatabaseTagEntry tag => (Kind.DatabaseTag, [tag.Measurement, tag.Label], []),
-            PolicyEntry policy => (Kind.Policy, [policy.Name],
+            PolicyEntry policy => (Kind.Policy, [policy.Key],
                 [policy.DurationNs, policy.ShardDurationNs, policy.Replication, Of(policy.IsDefault), Of(policy.IsBase), policy.Position]),
             ContinuousQueryEntry query => (Kind.ContinuousQuery, [query.Name, query.Text], [query.CompletedNs]),
             DashboardEntry dashboard => (Kind.Dashboard, [dashboard.Id, dashboard.Json], []),
@@ -108,13 +144,45 @@ internal static class SchemaCodec
         payload.WriteZigZag(edit.Tenant.Value);
         payload.WriteZigZag((long)entry.Kind);
         payload.WriteZigZag(Of(edit.Change.IsRemoval));
-        foreach (byte[] text in entry.Texts.Prepend(edit.Change.Database).Select(Text.UTF8.GetBytes))
+        foreach (string text in entry.Texts.Prepend(edit.Change.Database))
         {
-            payload.WriteZigZag(text.Length);
-            payload.Write(text);
+            WriteBytes(Text.UTF8.GetBytes(text), payload);
         }
 
         Array.ForEach(entry.Numbers, payload.WriteZigZag);
+        if (edit.Change.Entry is FieldEntry { Periods.IsEmpty: false } or (PolicyEntry and not PolicyEntry { Owner: "", Data: BaseData.Own }))
+        {
+            payload.Write(ExtensionStart);
+            WriteBytes(ExtensionOf(edit.Change.Entry).Payload, payload);
+        }
+    }
+
+    private static PayloadBuilder ExtensionOf(SchemaEntry entry)
+    {
+        var extension = new PayloadBuilder();
+        extension.WriteZigZag(ExtensionVersion);
+        if (entry is PolicyEntry policy)
+        {
+            WriteBytes(Text.UTF8.GetBytes(policy.Owner), extension);
+            Array.ForEach([Of(policy.IsQualified), (long)policy.Data], extension.WriteZigZag);
+        }
+        else if (entry is FieldEntry field)
+        {
+            extension.WriteZigZag(field.EarlierTypeCount);
+            foreach (TypePeriod period in field.Periods)
+            {
+                WriteBytes(Text.UTF8.GetBytes(period.Policy), extension);
+                Array.ForEach([(long)period.Type, period.Range.MinTimeNs, period.Range.MaxTimeNs], extension.WriteZigZag);
+            }
+        }
+
+        return extension;
+    }
+
+    private static void WriteBytes(ReadOnlySpan<byte> bytes, PayloadBuilder payload)
+    {
+        payload.WriteZigZag(bytes.Length);
+        payload.Write(bytes);
     }
 
     private static long Of(bool flag) => flag ? 1 : 0;
@@ -136,12 +204,23 @@ internal static class SchemaCodec
 
         public bool Flag() => Number(0, 1) == 1;
 
-        public string String()
+        public FieldType Type() => (FieldType)Number((long)FieldType.Float64, (long)FieldType.Bool);
+
+        public string String() => Text.UTF8.GetString(Bytes());
+
+        public bool TrySkip(ReadOnlySpan<byte> expected)
+        {
+            bool isNext = _payload[_position..].StartsWith(expected);
+            _position += isNext ? expected.Length : 0;
+            return isNext;
+        }
+
+        public ReadOnlySpan<byte> Bytes()
         {
             long length = Number(min: 0);
             int taken = (int)(length <= _payload.Length - _position ? length : Fail(0));
             _position += taken;
-            return Text.UTF8.GetString(_payload.Slice(_position - taken, taken));
+            return _payload.Slice(_position - taken, taken);
         }
 
         private long Fail(long result)

@@ -65,23 +65,25 @@ internal sealed record SchemaTable
     {
         FieldEntry field => schema.FieldsOf(field.Measurement).GetValueOrDefault(field.Name),
         DatabaseTagEntry tag => schema.DatabaseTags.GetValueOrDefault(tag.Measurement),
-        PolicyEntry policy => schema.DeclaredPolicies.GetValueOrDefault(policy.Name),
+        PolicyEntry policy => schema.DeclaredPolicies.GetValueOrDefault(policy.Key),
         DashboardEntry dashboard => schema.Dashboards.GetValueOrDefault(dashboard.Id),
         _ => schema.ContinuousQueries.GetValueOrDefault(((ContinuousQueryEntry)entry).Name),
     };
 
-    // A record compares its array of types by reference.
+    // A record compares its arrays by reference.
     private static bool AreEqual(SchemaEntry? left, SchemaEntry right) => (left, right) is (FieldEntry one, FieldEntry other)
-        ? one.OwnsMetricName == other.OwnsMetricName && one.Types.SequenceEqual(other.Types)
+        ? one.OwnsMetricName == other.OwnsMetricName && one.Types.SequenceEqual(other.Types) && one.Periods.SequenceEqual(other.Periods)
         : left == right;
 
-    // Writers that cached a field stay right as long as it keeps its types and, once it has a numeric one, its labels.
+    // Writers that cached a field stay right as long as it keeps its types, periods and labels, and no further policy needs periods.
     private bool AffectsWriters(SchemaChange change) => (change.Entry, Find(Read(change.Database), change.Entry)) switch
     {
         (ContinuousQueryEntry or DashboardEntry, _) => false,
-        (PolicyEntry, _) => true,
+        (PolicyEntry policy, _) => policy != PolicyEntry.Autogen || !Read(change.Database).Policies.SequenceEqual([policy]) || change.IsRemoval,
         (FieldEntry field, FieldEntry known) when !change.IsRemoval =>
-            known.Types.Except(field.Types).Any() || (field.OwnsMetricName != known.OwnsMetricName && known.Types is not [FieldType.Text]),
+            known.Types.Except(field.Types).Any() || (field.OwnsMetricName != known.OwnsMetricName && known.Types is not [FieldType.Text])
+            || known.Periods.Any(former => !field.Periods.Any(period => period.Covers(former)))
+            || field.Periods.Any(period => known.Periods.All(former => former.Policy != period.Policy)),
         (_, var known) => known is not null,
     };
 }

@@ -1,5 +1,10 @@
+using Tsdb.Model.Labels;
+using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Schema;
 
@@ -28,17 +33,27 @@ internal abstract class SchemaView(TenantId tenant) : ISchemaCatalog
     public DatabaseSchema ReadCached(string database) => Cached.Of(tenant).Read(database);
 
     /// <inheritdoc/>
-    public string PolicyLabel(string database, string? policy) => ReadCached(database).PolicyLabel(policy);
+    public bool PredatesPolicies(string database) => ReadCached(database) is { DeclaredPolicies.IsEmpty: true } schema
+        && (!schema.Measurements.IsEmpty || (HasSeries(database) && Read(database).DeclaredPolicies.IsEmpty)); // another writer may have been faster
 
     /// <inheritdoc/>
     public abstract long OldestKeptNs(string database, string policyLabel);
 
     /// <inheritdoc/>
-    public FieldEntry? Register(string database, string measurement, string field, FieldType type) =>
-        ReadCached(database).FieldsOf(measurement).GetValueOrDefault(field) is { } known && known.Types.Contains(type)
-            ? known
-            : Register(new SchemaEdit(tenant, new SchemaChange(database, new FieldEntry(measurement, field, [type], OwnsMetricName: true))))
-                .Of(tenant).Read(database).FieldsOf(measurement).GetValueOrDefault(field);
+    public FieldEntry? Register(string database, string measurement, string field, FieldType type, TypePeriod? period = null)
+    {
+        if (ReadCached(database).FieldsOf(measurement).GetValueOrDefault(field) is { } known && known.Types.Contains(type)
+            && (period is null || known.Coverage(period.Value) is not null))
+        {
+            return known;
+        }
+
+        var wanted = new FieldEntry(measurement, field, [type], OwnsMetricName: true) { Periods = period is null ? [] : [period.Value] };
+        return Register(new SchemaEdit(tenant, new SchemaChange(database, wanted))).Of(tenant).Read(database).FieldsOf(measurement).GetValueOrDefault(field);
+    }
+
+    /// <inheritdoc/>
+    public void RegisterPolicy(string database, PolicyEntry policy) => Register(new SchemaEdit(tenant, new SchemaChange(database, policy)));
 
     /// <inheritdoc/>
     public void RegisterDatabaseTag(string database, string measurement, string label)
@@ -58,6 +73,21 @@ internal abstract class SchemaView(TenantId tenant) : ISchemaCatalog
 
     /// <inheritdoc/>
     public virtual ValueTask SaveAsync(long generation, CancellationToken cancellationToken) => SaveAsync(cancellationToken);
+
+    /// <summary>Returns true if a source has samples of a database.</summary>
+    protected static bool HasSeries(ISeriesSource source, string database)
+    {
+        var selection = new SeriesSelection([new LabelMatcher(MatchType.Equal, SchemaNames.DatabaseLabel, database)], TimeRange.All)
+        {
+            Limit = 1,
+            IncludesRetained = true,
+            Notes = new ReadingNotes(),
+        };
+        return source.LabelValues(LabelNames.MetricName, selection, CancellationToken.None).Count > 0 || selection.Notes.Warnings.Count > 0;
+    }
+
+    /// <summary>Returns true if the tenant has samples of a database, or if an unreadable block may.</summary>
+    protected abstract bool HasSeries(string database);
 
     /// <summary>Returns a state with every acknowledged change.</summary>
     protected virtual SchemaState ReadLatest() => Cached;

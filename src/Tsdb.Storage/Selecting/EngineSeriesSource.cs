@@ -38,8 +38,15 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     public EngineSeriesSource Without(IReadOnlyCollection<Block> omitted) => new(shards, blocks, masks, retention, rollups) { Omitted = omitted };
 
     /// <inheritdoc/>
-    public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken) =>
-        Open(selection, selection.Notes, !selection.LabelsOnly, cancellationToken);
+    public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken)
+    {
+        if (Rollups is not null && selection is { AsWritten: true, LabelsOnly: false, Notes.Infos.Count: 0 } && HasOnlyRollups(selection, cancellationToken))
+        {
+            selection.Notes.Inform("some raw samples in the time range have expired and are left out: only their rollups remain, which PromQL reads");
+        }
+
+        return Open(selection, selection.Notes, !selection.LabelsOnly, cancellationToken);
+    }
 
     /// <inheritdoc/>
     public IReadOnlyList<string> LabelNames(SeriesSelection selection, CancellationToken cancellationToken)
@@ -136,6 +143,25 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
         {
             names.Add(CanonicalLabels.TakeFirst(ref labels).Name);
         }
+    }
+
+    // Returns true if a selected series has data in the range from before its own retention.
+    private bool HasOnlyRollups(SeriesSelection selection, CancellationToken cancellationToken)
+    {
+        foreach (long oldestNs in retention.OldestKeptByRule().Where(oldestNs => oldestNs > selection.Range.MinTimeNs))
+        {
+            TimeRange expired = selection.Range.Intersect(new TimeRange(long.MinValue, oldestNs - 1));
+            using SeriesCursor cursor = OpenForLabels(selection with { AsWritten = false, LatestOnly = false, Range = expired }, cancellationToken);
+            while (cursor.MoveNext())
+            {
+                if (retention.OldestKeptNsOf(cursor.Labels) >= oldestNs)
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
     }
 
     private bool ReachesRollups(SeriesSelection selection) =>

@@ -41,7 +41,7 @@ internal sealed unsafe class RollupSamples : IDisposable
         _retention = retention;
         _snapshot = snapshot;
         _selection = selection;
-        _choice = new RollupChoice(set, retention, snapshot, selection.Range, edgeNs: 1, selection.Tenant);
+        _choice = new RollupChoice(set, retention, snapshot, Bounded(selection.Range, snapshot), edgeNs: 1, selection.Tenant);
         _reader = new RollupReader(selection.ReachNs > 0 ? Edges : All);
         _rollups = new RollupBuffer(selection.Memory);
     }
@@ -86,6 +86,14 @@ internal sealed unsafe class RollupSamples : IDisposable
         _samples.Capacity = 0;
         _chunk = null;
         _chunkBytes = 0;
+    }
+
+    // The choice is made day by day, and a range may be unbounded.
+    private static TimeRange Bounded(TimeRange range, SourceSnapshot snapshot)
+    {
+        long minNs = Timestamps.AddSaturating(snapshot.Rollups.Min(block => (long?)block.Meta.Range.MinTimeNs) ?? 0, -Days.LengthNs);
+        long maxNs = Timestamps.AddSaturating(snapshot.Rollups.Max(block => (long?)block.Meta.Range.MaxTimeNs) ?? 0, Days.LengthNs);
+        return range.IsEmpty ? range : new(Math.Clamp(minNs, range.MinTimeNs, range.MaxTimeNs), Math.Clamp(maxNs, range.MinTimeNs, range.MaxTimeNs));
     }
 
     private void Gather(long oldestKeptNs)

@@ -1,3 +1,4 @@
+using Tsdb.Model.Reading;
 using Tsdb.Storage.Schema;
 
 namespace Tsdb.Storage.Tenants;
@@ -5,8 +6,9 @@ namespace Tsdb.Storage.Tenants;
 /// <summary>One tenant's schema catalog in this engine.</summary>
 /// <param name="stored">The data of all tenants.</param>
 /// <param name="writer">The tenant's appender, which is closed when the tenant is deleted.</param>
+/// <param name="series">The tenant's series.</param>
 /// <param name="commit">Runs a change that no write of samples follows.</param>
-internal sealed class TenantSchema(StoredData stored, TenantAppender writer, CommitChange commit) : SchemaView(writer.Tenant)
+internal sealed class TenantSchema(StoredData stored, TenantAppender writer, ISeriesSource series, CommitChange commit) : SchemaView(writer.Tenant)
 {
     /// <inheritdoc/>
     public override string? LossWarning => stored.Schema.LossWarning;
@@ -19,6 +21,9 @@ internal sealed class TenantSchema(StoredData stored, TenantAppender writer, Com
 
     /// <inheritdoc/>
     public override ValueTask SaveAsync(CancellationToken cancellationToken) => stored.Schema.SaveAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    protected override bool HasSeries(string database) => HasSeries(series, database);
 
     /// <inheritdoc/>
     /// <remarks>Replicas get the entry before the samples that follow it.</remarks>

@@ -13,7 +13,7 @@ public sealed class RetentionPolicyTests
 
     [TestCase("year", "__rp__=\"year\",")]
     [TestCase("autogen", "")]
-    [TestCase("undeclared", "")]
+    [TestCase("undeclared", "__rp__=\"undeclared\",")]
     [TestCase(null, "")]
     public async Task Write_RequestedPolicy_IsALabelUnlessItIsTheBase(string? policy, string label)
     {
@@ -78,7 +78,7 @@ public sealed class RetentionPolicyTests
 
         await WriteAsync(fixture, $"{TwoPolicies}# CONTEXT-DATABASE:d\n# CONTEXT-RETENTION-POLICY:year\nm v=1 1\n", Dump with { RetentionPolicy = "autogen" });
 
-        Assert.That(fixture.Catalog.Read("d").DeclaredPolicies, Is.Empty);
+        Assert.That(fixture.Catalog.Read("d").DeclaredPolicies.Keys, Is.EqualTo(new[] { "autogen" }));
         Assert.That(fixture.Appender.Samples, Is.EqualTo(new[] { "m_v{db=\"d\"} 1@1" }));
     }
 
@@ -95,7 +95,7 @@ public sealed class RetentionPolicyTests
         {
             (1001L, "a request may declare at most 1000 retention policies (at byte 1)"),
         }));
-        Assert.That(fixture.Catalog.Read("d").Policies, Has.Count.EqualTo(1000));
+        Assert.That(fixture.Catalog.Read("d").Policies, Has.Length.EqualTo(1000));
     }
 
     private static Task<WriteReport> WriteAsync(WriterFixture fixture, string text, LineProtocolRequest? request = null) =>

@@ -102,7 +102,7 @@ public sealed class TypedFieldsTests
         WriteReport report = fixture.Write($"m s=\"a\\\\cd\" 1\nm s=\"abcd\" 1\n{line}\n", WriterFixture.Request with { DatabaseLabel = "d" });
 
         Assert.That(report.Message, Is.EqualTo($"partial write: 1 of 3 lines rejected, 0 samples and 2 strings written; line 3: {reason}"));
-        Assert.That(fixture.Catalog.Read("d").Entries.Count(), Is.EqualTo(1));
+        Assert.That(fixture.Catalog.Read("d").Entries.Count(entry => entry is not PolicyEntry), Is.EqualTo(1));
         Assert.That((fixture.Appender.Samples.Length, fixture.TypedValues.Length), Is.EqualTo((0, 2)));
     }
 
@@ -126,7 +126,7 @@ public sealed class TypedFieldsTests
         using var fixture = new WriterFixture();
         fixture.Write("m v=1i 1");
 
-        await fixture.Catalog.ChangeAsync([new SchemaChange("", fixture.Catalog.Read("").Entries.Single(), IsRemoval: true)], CancellationToken.None);
+        await fixture.Catalog.ChangeAsync([new SchemaChange("", fixture.Catalog.Read("").Owners.Values.Single(), IsRemoval: true)], CancellationToken.None);
         fixture.Write("m v=1i 2");
 
         Assert.That(fixture.Catalog.Fields, Is.EqualTo(new[] { "/m.v Signed64" }));

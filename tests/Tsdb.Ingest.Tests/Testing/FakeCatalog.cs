@@ -34,14 +34,23 @@ internal sealed class FakeCatalog : ISchemaCatalog
         }
     }
 
-    public string PolicyLabel(string database, string? policy) => Read(database).PolicyLabel(policy);
+    public bool PredatesPolicies(string database) => Read(database) is { DeclaredPolicies.IsEmpty: true, Measurements.IsEmpty: false };
 
-    public FieldEntry? Register(string database, string measurement, string field, FieldType type)
+    public void RegisterPolicy(string database, PolicyEntry policy)
+    {
+        lock (_gate)
+        {
+            _schemas[database] = Read(database).Admits(policy) ? Read(database).With(policy) : Read(database);
+            Generation += policy == PolicyEntry.Autogen ? 0 : 1;
+        }
+    }
+
+    public FieldEntry? Register(string database, string measurement, string field, FieldType type, TypePeriod? period = null)
     {
         lock (_gate)
         {
             RegisterCount++;
-            FieldEntry? entry = IsFull ? null : Read(database).Describe(measurement, field, type);
+            FieldEntry? entry = IsFull ? null : Read(database).Describe(measurement, field, type, period is null ? [] : [period.Value]);
             _schemas[database] = entry is null ? Read(database) : Read(database).With(entry);
             return entry;
         }

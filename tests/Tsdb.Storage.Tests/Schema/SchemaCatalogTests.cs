@@ -37,6 +37,21 @@ public sealed class SchemaCatalogTests
     }
 
     [Test]
+    public void Codec_Extensions_AreAsDocumented()
+    {
+        byte[] example = FormatDocument.Bytes("hex schema extensions");
+        SchemaEntry[] entries =
+        [
+            new FieldEntry("m", "f", [FieldType.Bool, FieldType.Signed64], true) { EarlierTypeCount = 1, Periods = [new("p", FieldType.Signed64, new(1, 2))] },
+            new PolicyEntry("p", 0, 0, 1, IsDefault: true, IsBase: true, 0).OwnedBy("d") with { Data = BaseData.Unassigned },
+        ];
+        SchemaEdit[] edits = [.. entries.Select(entry => new SchemaEdit(TenantId.Default, new SchemaChange("", entry)))];
+
+        Assert.That(SchemaCodec.Encode(edits, int.MaxValue).Single(), Is.EqualTo(example));
+        Assert.That(SchemaState.Empty.With(SchemaCodec.Decode(example)!).EditsTo(SchemaState.Empty.With(edits)), Is.Empty);
+    }
+
+    [Test]
     public void Codec_Dashboard_IsAsDocumented()
     {
         byte[] example = FormatDocument.Bytes("hex dashboard edit");
@@ -93,7 +108,7 @@ public sealed class SchemaCatalogTests
         }
 
         Assert.That(changed, Is.EqualTo((bool[])[false, true, false, true]));
-        Assert.That((schema.PolicyLabel("db", "undeclared"), schema.Fields().Length), Is.EqualTo(("day", 0)));
+        Assert.That((schema.Read("db").FindPolicy("", null)!.Label, schema.Fields().Length), Is.EqualTo(("day", 0)));
     }
 
     [Test]

@@ -66,14 +66,16 @@ internal static class InspectSchemaVerb
         [
             "field",
             $"{FieldText.Quoted(field.Measurement)} {FieldText.Quoted(field.Name)}",
-            string.Join(", ", field.Types) + (field.OwnsMetricName ? "; owns its metric name" : ""),
+            string.Join(", ", field.Types) + (field.OwnsMetricName ? "; owns its metric name" : "")
+                + string.Concat(field.Periods.Select(period => $"; {period.Type} in {FieldText.Quoted(period.Policy)}, {period.Range}")),
         ],
         DatabaseTagEntry tag => ["tag db", FieldText.Quoted(tag.Measurement), $"label {tag.Label}"],
         PolicyEntry policy =>
         [
             "policy",
-            FieldText.Quoted(policy.Name),
-            $"duration {FieldText.Number(policy.DurationNs)} ns{(policy.IsDefault ? ", default" : "")}{(policy.IsBase ? ", base" : "")}",
+            FieldText.Quoted(policy.Key),
+            $"duration {FieldText.Number(policy.DurationNs)} ns{(policy.IsDefault ? ", default" : "")}{(policy.IsBase ? ", base" : "")}"
+                + (policy.Data == BaseData.Unassigned ? ", unassigned data" : ""),
         ],
         ContinuousQueryEntry query =>
             ["continuous query", FieldText.Quoted(query.Name), $"{FieldText.Quoted(query.Text)}, run through {FieldText.Time(query.CompletedNs)}"],

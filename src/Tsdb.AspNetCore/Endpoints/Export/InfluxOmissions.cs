@@ -41,6 +41,7 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
 
         yield return fields;
         yield return policies;
+        yield return Rollups();
     }
 
     /// <summary>For line protocol, of one database or, for null, all.</summary>
@@ -55,7 +56,7 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
             queries.Add(schema.ContinuousQueries.Keys.Select(query => Name(name, query)));
         }
 
-        return [durations, queries];
+        return [durations, queries, Rollups()];
     }
 
     // A metric without a schema is a measurement with the float field "value".
@@ -63,6 +64,17 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
         field is not ({ Types: [FieldType.Text] } or { Name: SchemaNames.ValueField, OwnsMetricName: true, Types: [FieldType.Float64] });
 
     private static string Name(params string[] parts) => string.Join('.', parts.Where(part => part.Length > 0));
+
+    // A read of raw samples has an info if only their rollups remain.
+    private Omission Rollups() => new("rollupSelectors", "Selectors whose expired samples remain only as rollups, which are omitted", "use tsdb backup")
+    {
+        Count = selections.Count(selection =>
+        {
+            var notes = new ReadingNotes();
+            _ = SelectedSeries.Of(database.Data.Series, [selection with { Notes = notes, LatestOnly = true }], cancellationToken).Count();
+            return notes.Infos.Count > 0;
+        }),
+    };
 
     // Of the databases that have a schema. A listing of label values would include series without samples in the range.
     private Dictionary<string, HashSet<string>> MetricsByDatabase()

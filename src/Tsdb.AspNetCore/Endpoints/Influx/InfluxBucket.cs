@@ -29,7 +29,7 @@ internal readonly record struct InfluxBucket(string Database, string? Policy)
         (string database, string policy) = (name[..slash], name[(slash + 1)..]);
         DatabaseSchema schema = data.Schema.ReadCached(areLabels ? database : "");
         return policy.Length == 0 ? new InfluxBucket(database, null)
-            : schema.Policies.Any(declared => declared.Name == policy) ? new InfluxBucket(database, policy)
+            : schema.FindPolicy(areLabels ? "" : PolicyEntry.OwnerFor(database), policy) is not null ? new InfluxBucket(database, policy)
             : new InfluxBucket(name, null);
     }
 }

@@ -20,7 +20,7 @@ internal sealed class InfluxDeleteEndpoint(IDatabaseHost host) : IEndpoint
             "Deletes samples (InfluxDB 2)",
             "Deletes the samples of the bucket from start to stop, inclusive, that match the predicate, such as _measurement=\"cpu\" AND " +
             "_field=\"usage_idle\" AND host=\"a\". Without _field, all fields of the measurement are deleted.",
-            new DocumentedParameter("bucket", "The bucket.") { IsRequired = true },
+            new DocumentedParameter("bucket", "The bucket: a database, for its default retention policy, or database/policy.") { IsRequired = true },
             new DocumentedParameter("org", "Accepted and ignored."),
             new DocumentedParameter("orgID", "Accepted and ignored."))
         .WithBody(new DocumentedBody(
@@ -42,7 +42,7 @@ internal sealed class InfluxDeleteEndpoint(IDatabaseHost host) : IEndpoint
         try
         {
             using JsonDocument body = await RequestBody.ReadJsonAsync(context);
-            deletion = InfluxDeletion.Read(body.RootElement, bucket, database.Open, context.RequestAborted);
+            deletion = await InfluxDeletion.ReadAsync(body.RootElement, bucket, database.Open, context.RequestAborted);
         }
         catch (JsonException error)
         {

@@ -30,7 +30,7 @@ internal sealed class InfluxQueryEndpoint(
                 "Runs InfluxQL statements",
                 "Runs the statements in order. A syntax error fails the request with 400; any other error is in the result of its statement, and the later " +
                 "ones are not executed. The Accept header selects JSON, text/csv or application/x-msgpack. SELECT and SHOW need the read permission; " +
-                "CREATE, ALTER and INTO need write; DELETE, DROP and KILL need admin.",
+                "CREATE, ALTER and INTO need write; DELETE, DROP, KILL, and a change of the default policy or of the duration of data need admin.",
                 new("q", "One or more statements, separated by semicolons. May be a file in a multipart form.") { IsRequired = true },
                 new("db", "The database of statements that name none."),
                 new("rp", "The retention policy of statements that name none."),
@@ -56,8 +56,9 @@ internal sealed class InfluxQueryEndpoint(
         }
 
         InfluxScript script = Parse(context, text, parameters.Find("params"));
-        AccessRights needed = guard.RightsFor(script);
-        await (needed.HasFlag(AccessRights.Admin) ? audit.ServeAsync(context, AuthorizeAndRunAsync) : AuthorizeAndRunAsync(context));
+        AccessRights needed = StatementGuard.RightsFor(script);
+        bool definesPolicy = script.Statements.Any(statement => statement is DefinePolicyStatement or CreateDatabaseStatement { Policy: not null });
+        await (needed.HasFlag(AccessRights.Admin) || definesPolicy ? audit.ServeAsync(context, AuthorizeAndRunAsync) : AuthorizeAndRunAsync(context));
 
         Task AuthorizeAndRunAsync(HttpContext _)
         {
@@ -98,6 +99,7 @@ internal sealed class InfluxQueryEndpoint(
             Database = parameters.Find("db"),
             RetentionPolicy = parameters.Find("rp"),
             Running = new VisibleQueries(context, active, access, time),
+            RequireAdmin = () => guard.Check(context, AccessRights.Admin),
             AllowsPartial = !script.ChangesData && host.AllowsPartial(context),
         };
         if (!script.ReadsSeries && !script.ChangesData)

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Ingest;
@@ -56,7 +57,7 @@ internal sealed partial class InfluxWriteEndpoint(LineProtocolReceiver receiver,
     {
         foreach (string name in query.Keys)
         {
-            if (!dialect.Parameters.Any(known => known.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
+            if (name != TenantRequests.Parameter && !dialect.Parameters.Any(known => known.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
                 && _loggedParameters.Count < MaxLoggedParameters && _loggedParameters.TryAdd(name, true))
             {
                 LogUnknownParameter(logger, dialect.Path, name, string.Join(", ", dialect.Parameters.Select(known => known.Name)));

@@ -43,6 +43,7 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
             Precision = precision ?? LineProtocolPrecision.Nanoseconds,
             DetectsPrecision = precision is null && write.DetectPrecision,
             DatabaseLabel = addsLabel ? database : null,
+            UnlabeledDatabase = addsLabel ? null : database,
             TakesDatabasesFromComments = addsLabel && database.Length == 0,
             RetentionPolicy = policy,
             TakesPoliciesFromComments = true,

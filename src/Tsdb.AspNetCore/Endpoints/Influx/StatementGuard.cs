@@ -4,22 +4,21 @@ using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.InfluxQL;
-using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx;
 
 /// <summary>Makes the checks that middleware makes for other routes. For <c>/query</c> they depend on the statements. Safe for concurrent use.</summary>
-internal sealed class StatementGuard(IAccessPolicy access, CsrfGuard csrf, IClusterView cluster)
+internal sealed class StatementGuard(IAccessPolicy access, CsrfGuard csrf)
 {
     /// <summary>The parameter with which a client, such as the web UI, rules out changes.</summary>
     public const string ReadOnlyName = "read_only";
 
-    /// <summary>Returns the permissions that statements need.</summary>
-    public AccessRights RightsFor(InfluxScript script) =>
+    /// <summary>Returns the permissions that statements need whatever their effect.</summary>
+    public static AccessRights RightsFor(InfluxScript script) =>
         (script.Access.HasFlag(InfluxAccess.Read) ? AccessRights.Read : 0)
         | (script.Access.HasFlag(InfluxAccess.Write) ? AccessRights.Write : 0)
-        | (script.Access.HasFlag(InfluxAccess.Admin) || ExpiresData(script) ? AccessRights.Admin : 0);
+        | (script.Access.HasFlag(InfluxAccess.Admin) ? AccessRights.Admin : 0);
 
     /// <exception cref="RequestException">The request may not run statements that need these permissions.</exception>
     public void Check(HttpContext context, AccessRights needed)
@@ -57,9 +56,4 @@ internal sealed class StatementGuard(IAccessPolicy access, CsrfGuard csrf, IClus
             throw TenantRequests.Unknown(named);
         }
     }
-
-    // An enforced duration deletes data.
-    private bool ExpiresData(InfluxScript script) => cluster.Options.Storage.EnforceRetentionPolicies
-        && script.Statements.Any(statement =>
-            statement is DefinePolicyStatement { Policy.DurationNs: > 0 } or CreateDatabaseStatement { Policy.DurationNs: > 0 });
 }

@@ -33,13 +33,13 @@ internal static class Definitions
         from name in After("POLICY", DatabaseName)
         from database in After("ON", DatabaseName)
         from first in Peek
-        from policy in Options(new PolicyOptions(name), isRequired: true)
+        from policy in Options(new PolicyOptions(name), isRequired: true, isAlter)
         select isAlter || policy.DurationNs is not null ? new DefinePolicyStatement(database, policy, isAlter) : throw first.Unexpected("DURATION");
 
     private static Parser<long?> OptionalDuration(string keyword) => Clause(keyword, Duration.Select(duration => (long?)duration), null);
 
     // Each option may occur once, which also bounds the recursion.
-    private static Parser<PolicyOptions> Options(PolicyOptions policy, bool isRequired) => Peek.Then(next =>
+    private static Parser<PolicyOptions> Options(PolicyOptions policy, bool isRequired, bool isAlter = false) => Peek.Then(next =>
     {
         Parser<PolicyOptions>? option =
             next.Is("DURATION") && policy.DurationNs is null ? DurationOrInfinite.Select(duration => policy with { DurationNs = duration })
@@ -47,8 +47,9 @@ internal static class Definitions
             : next.Is("REPLICATION") && policy.Replication is null ? Count.Select(count => policy with { Replication = count })
             : next.Is("NAME") && policy.Name is null ? DatabaseName.Select(name => policy with { Name = name })
             : next.Is("DEFAULT") && !policy.IsDefault ? Parse.Return(policy with { IsDefault = true })
+            : next.IsWord("ADOPT") && isAlter && !policy.Adopts ? Parse.Return(policy with { Adopts = true })
             : null;
-        return option is not null ? After(next.Text, option).Then(changed => Options(changed, isRequired: false))
+        return option is not null ? AnyToken.Then(_ => option).Then(changed => Options(changed, isRequired: false, isAlter))
             : isRequired ? throw next.Unexpected("DURATION, REPLICATION or SHARD DURATION")
             : Parse.Return(policy);
     });

@@ -44,7 +44,11 @@ internal sealed record ShowStatement(ShowSubject Subject, Counting Counting = Co
 internal sealed record KillStatement(long QueryId) : Statement;
 
 /// <summary><c>DELETE</c>, or <c>DROP SERIES</c>, which takes no time range.</summary>
-internal sealed record DeleteStatement(IReadOnlyList<MeasurementSource> Sources, Expression? Condition, bool AllowsTime) : Statement;
+internal sealed record DeleteStatement(IReadOnlyList<MeasurementSource> Sources, Expression? Condition, bool AllowsTime) : Statement
+{
+    /// <summary>The only field to delete; null for all.</summary>
+    public string? Field { get; init; }
+}
 
 /// <summary><c>DROP MEASUREMENT</c>, or <c>DROP FIELD</c> if a field is named.</summary>
 internal sealed record DropMeasurementStatement(string Measurement, string? Field) : Statement;
@@ -57,7 +61,7 @@ internal sealed record DropContinuousQueryStatement(string Name, string Database
 
 /// <summary>The options that a statement gives for a retention policy.</summary>
 internal sealed record PolicyOptions(
-    string? Name = null, long? DurationNs = null, long? ShardDurationNs = null, int? Replication = null, bool IsDefault = false);
+    string? Name = null, long? DurationNs = null, long? ShardDurationNs = null, int? Replication = null, bool IsDefault = false, bool Adopts = false);
 
 internal sealed record CreateDatabaseStatement(string Name, PolicyOptions? Policy) : Statement;
 

@@ -49,6 +49,18 @@ public sealed class InfluxAccessTests
     }
 
     [Test]
+    public async Task Get_FromABrowser_CannotChangeTheDefaultPolicy()
+    {
+        await using RunningServer server = await RunningServer.StartAsync();
+        await server.WriteAsync("/write?db=d&precision=s", "m v=1 1");
+        server.Client.DefaultRequestHeaders.UserAgent.ParseAdd("Mozilla/5.0");
+
+        Assert.That((await server.GetAsync("/query?q=CREATE DATABASE d WITH NAME autogen")).Status, Is.EqualTo(200));
+        Assert.That((await server.GetAsync("/query?q=CREATE RETENTION POLICY p ON d DURATION 1h REPLICATION 1 DEFAULT")).Status, Is.EqualTo(403));
+        Assert.That(await server.RowsAsync("SELECT v FROM m", "d"), Is.EqualTo("[[1,1]]"));
+    }
+
+    [Test]
     public async Task Duration_IfEnforced_NeedsAdmin()
     {
         await using RunningServer server = await RunningServer.StartAsync(("Storage:EnforceRetentionPolicies", "true"), ("Anonymous", "write"));

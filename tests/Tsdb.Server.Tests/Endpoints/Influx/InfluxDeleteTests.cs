@@ -66,7 +66,21 @@ public sealed class InfluxDeleteTests
         Response response = await DeleteAsync("""_measurement="mem" """);
 
         Assert.That((response.Status, await RemainingAsync()), Is.EqualTo((400, "1 2 3 4 5 6")));
-        Assert.That(response.Json.GetProperty("message").GetString(), Does.Contain("_field=\"used\""));
+        Assert.That(response.Json.GetProperty("message").GetString(), Does.Contain("mem_used"));
+    }
+
+    [TestCase("b", 204, "5 6 7")]
+    [TestCase("b/", 204, "5 6 7")]
+    [TestCase("b/year", 204, "1 2 3 4 5 7")]
+    [TestCase("b/undeclared", 204, "1 2 3 4 5 6")]
+    [TestCase("b/unknown", 400, "1 2 3 4 5 6 7")]
+    public async Task Delete_BucketWithAPolicy_DeletesFromThatPolicyAlone(string bucket, int status, string remaining)
+    {
+        await _server.PostFormAsync("/query", ("q", "CREATE RETENTION POLICY year ON b DURATION INF REPLICATION 1"));
+        await _server.WriteAsync("/api/v2/write?bucket=b/year", "disk,host=x value=6 1000000000");
+        await _server.WriteAsync("/write?db=b&rp=undeclared&precision=s", "disk,host=x value=7 1");
+
+        Assert.That(((await DeleteAsync("", bucket: bucket)).Status, await RemainingAsync()), Is.EqualTo((status, remaining)));
     }
 
     [Test]
@@ -87,11 +101,11 @@ public sealed class InfluxDeleteTests
         Assert.That(response.Text, Does.Contain("not valid JSON"));
     }
 
-    private async Task<Response> DeleteAsync(string predicate, string start = "1970-01-01T00:00:00Z", string stop = "1970-01-01T00:00:01Z")
+    private async Task<Response> DeleteAsync(string predicate, string start = "1970-01-01T00:00:00Z", string stop = "1970-01-01T00:00:01Z", string bucket = "b")
     {
         using var content = new StringContent(JsonSerializer.Serialize(new { start, stop, predicate }));
         content.Headers.ContentType = MediaTypeHeaderValue.Parse("application/json");
-        return await Response.OfAsync(await _server.Client.PostAsync("/api/v2/delete?org=o&bucket=b", content));
+        return await Response.OfAsync(await _server.Client.PostAsync($"/api/v2/delete?org=o&bucket={bucket}", content));
     }
 
     private async Task<string> RemainingAsync()

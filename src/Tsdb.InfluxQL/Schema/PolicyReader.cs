@@ -1,0 +1,90 @@
+using Tsdb.InfluxQL.Storage;
+using Tsdb.InfluxQL.Values;
+using Tsdb.Model.Matching;
+using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
+using MatchType = Tsdb.Model.Matching.MatchType;
+
+namespace Tsdb.InfluxQL.Schema;
+
+/// <summary>Finds retention policies, from the catalog and the index. Data counts even if only its rollups remain, or a grace period hides it.</summary>
+internal sealed class PolicyReader(StatementContext context)
+{
+    private readonly SchemaReader _schema = new(context) { IncludesRetained = true, IncludesRollups = true };
+
+    /// <summary>Says why no policy expires or drops the series without a policy label.</summary>
+    public static string UnassignedNote(Scope scope) => scope.Database is null
+        ? "all databases share their series in this data directory"
+        : $"{scope.Database} has data of unknown retention policy, which ALTER RETENTION POLICY <name> ON <database> ADOPT assigns to one";
+
+    public bool HasData(Scope scope, PolicyEntry policy) => _schema.HasSeries(scope with { Policy = policy.Label });
+
+    /// <summary>Returns the declared policies, with what the index shows about the data of the base policy.</summary>
+    public PolicyEntry[] Declared(Scope scope)
+    {
+        return [.. scope.Policies.Select(policy => policy is { IsBase: true, Data: BaseData.Own } && IsUnassigned(policy) ? Unassigned(policy) : policy)];
+
+        // Release 0.3.0 gave the lines of its predecessors to the first default policy. They show as metrics that no field owns.
+        bool IsUnassigned(PolicyEntry policy) => scope.Database is null || (scope.Schema.DeclaredPolicies.IsEmpty
+            ? HasData(scope, policy)
+            : policy.Name != PolicyEntry.Autogen.Name && _schema.UnownedMetrics(scope with { Policy = "" }, [], TimeRange.All).Any());
+
+        PolicyEntry Unassigned(PolicyEntry policy) => policy.OwnedBy(scope.Owner) with { Data = BaseData.Unassigned };
+    }
+
+    /// <summary>Returns a policy for the series that belong to no declared one, such as those of a write to an undeclared policy.</summary>
+    public IEnumerable<PolicyEntry> Undeclared(Scope scope)
+    {
+        string prefix = PolicyEntry.Undeclared(scope.Owner, "").Key;
+        LabelMatcher[] others =
+            [.. scope.Policies.Select(own => own.Label).Union([""]).Select(label => new LabelMatcher(MatchType.NotEqual, SchemaNames.PolicyLabel, label))];
+        IEnumerable<PolicyEntry> labeled =
+            from label in _schema.ValuesOf(scope with { Policy = null }, SchemaNames.PolicyLabel, others).Distinct()
+            where label.StartsWith(prefix, StringComparison.Ordinal)
+            select PolicyEntry.Undeclared(scope.Owner, label[prefix.Length..]);
+        PolicyEntry orphans = PolicyEntry.Autogen with { Name = "_unassigned", IsDefault = false };
+        return scope.Policies.Any(policy => policy.IsBase) || !HasData(scope, orphans) ? labeled : labeled.Append(orphans);
+    }
+
+    /// <summary>Returns the policy of a name, or the default policy if the name is null or empty; null if there is none.</summary>
+    public PolicyEntry? Find(Scope scope, string? name) =>
+        scope.Schema.FindPolicy(scope.Owner, name) ?? Undeclared(scope).FirstOrDefault(policy => policy.Name == name);
+
+    /// <exception cref="StatementException">There is no such policy.</exception>
+    public PolicyEntry Get(Scope scope, string? name) => Find(scope, name) ?? throw NotFound(name);
+
+    /// <summary>Returns the scopes of a database in the policy that a write with the same names would use.</summary>
+    /// <exception cref="StatementException">There is no such database or policy.</exception>
+    public Scope[] InPolicy(string database, string? name)
+    {
+        Scope[] scopes = _schema.ExistingScopes(database);
+        if (In(scopes, name) is [_, ..] found)
+        {
+            return found;
+        }
+
+        Scope[] earlier = In(scopes.Where(scope => !scope.Schema.DeclaresPolicies(scope.Owner)), null) is [_, ..] some ? some : throw NotFound(name);
+        context.Notes.Warn($"the retention policy {name} is not declared: the result covers all lines that were written before {database} declared policies");
+        return earlier;
+    }
+
+    /// <summary>Warns if a read of one policy may miss some of its points, or include those of another.</summary>
+    public void WarnOfUnassigned(Scope scope, TimeRange range, Func<Scope, IEnumerable<Measurement>> find)
+    {
+        string[] sharing = [.. scope.Policies.Where(policy => policy.Data == BaseData.Unassigned).Select(policy => policy.Name)];
+        if (scope.Policy is "" && sharing.Length > 1)
+        {
+            context.Notes.Warn($"the retention policies {string.Join(", ", sharing)} read the same points, because {UnassignedNote(scope)}");
+        }
+        else if (scope.Policy is not "" && sharing.Length > 0 && find(scope with { Policy = "" }).Any(found => _schema.HasSeries(found, [], range)))
+        {
+            context.Notes.Warn($"points that were written before this retention policy was declared are in {sharing[0]}: {UnassignedNote(scope)}");
+        }
+    }
+
+    private static StatementException NotFound(string? name) =>
+        new($"retention policy not found: {(string.IsNullOrEmpty(name) ? "the database has no default policy" : name)}");
+
+    private Scope[] In(IEnumerable<Scope> scopes, string? name) =>
+        [.. from scope in scopes let policy = Find(scope, name) where policy is not null select scope with { Policy = policy.Label }];
+}

@@ -1,0 +1,110 @@
+using Tsdb.InfluxQL.Schema;
+using Tsdb.InfluxQL.Storage;
+using Tsdb.InfluxQL.Syntax.Tree;
+using Tsdb.InfluxQL.Values;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Matching;
+using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
+using MatchType = Tsdb.Model.Matching.MatchType;
+
+namespace Tsdb.InfluxQL.Statements;
+
+/// <summary>Finds the series of a deletion: those that a <c>SELECT</c> with its clauses reads. Fails where that would be a guess.</summary>
+/// <param name="statement">The deletion, without conditions on time.</param>
+/// <param name="range">Its range.</param>
+/// <param name="context">Its context.</param>
+internal sealed class DeletedSeries(DeleteStatement statement, TimeRange range, StatementContext context)
+{
+    private const int MaxListedMetrics = 10;
+
+    private readonly SchemaReader _schema = new(context) { IncludesRetained = true, IncludesRollups = true };
+    private readonly Variable[] _variables = [.. statement.Condition?.Walk().OfType<Variable>().Distinct() ?? []];
+
+    public static LabelMatcher[] All(Scope scope) => [new(MatchType.NotEqual, LabelNames.MetricName, ""), .. scope.Matchers()];
+
+    /// <summary>Returns the measurements that the statement names, with the fields to delete.</summary>
+    public Measurement[] Measurements(Scope scope) => statement.Sources.Count == 0
+        ? [.. _schema.Listed(scope, TimeRange.All, _ => true)]
+        : [.. statement.Sources.SelectMany(source => Find(scope, source))];
+
+    public IEnumerable<LabelMatcher[]> Selectors(Scope scope, Measurement[] measurements)
+    {
+        Array.ForEach(measurements, RejectFields);
+        RejectUnrecordedNames(scope, measurements);
+
+        // The label of a tag db depends on the measurement.
+        return statement.Sources.Count == 0 && !_variables.Contains(TagConditions.MeasurementName)
+            && !_variables.Any(tag => tag.Name.EndsWith(SchemaNames.DatabaseLabel, StringComparison.Ordinal))
+            ? TagsOf(scope, "").Select(tags => (LabelMatcher[])[.. All(scope), .. tags])
+            : from measurement in measurements
+              from selector in measurement.DeletionSelectors()
+              from tags in TagsOf(scope, measurement.Name)
+              select (LabelMatcher[])[.. selector, .. tags];
+    }
+
+    private static string Unrecorded(string measurement, string[] metrics) =>
+        $"the fields of {measurement} are not all recorded, and {metrics.Length} metrics could belong to it or to another measurement: "
+        + $"{string.Join(", ", metrics.Take(MaxListedMetrics))}{(metrics.Length > MaxListedMetrics ? ", …" : "")}. "
+        + "Name each of them as a measurement, or select them or leave them out with a regular expression in FROM";
+
+    private List<LabelMatcher[]> TagsOf(Scope scope, string measurement) =>
+        TagConditions.Alternatives(TagConditions.For(measurement, statement.Condition), tag => scope.LabelOf(measurement, tag));
+
+    private IEnumerable<Measurement> Find(Scope scope, MeasurementSource source)
+    {
+        Measurement[] found = [.. _schema.Find(scope, source, [statement.Field ?? SchemaNames.ValueField])];
+        if (source.Name is not { } name)
+        {
+            return found;
+        }
+
+        Array.ForEach(found, RejectFields);
+        if (found is [] && scope.Schema.Owners.GetValueOrDefault(name) is { } owner)
+        {
+            context.Notes.Warn($"{name} is not a measurement, but the metric name of the field {owner.Name} of {owner.Measurement}");
+        }
+
+        if (statement.Field is null && TagsOf(scope, name).SelectMany(tags => _schema.UnrecordedFields(scope, name, tags, range)).Distinct()
+            .Where(metric => !statement.Sources.Any(other => other.Pattern?.IsMatch(metric) ?? other.Name == metric)).ToArray() is [_, ..] metrics)
+        {
+            // A metric such as http_requests is a whole measurement as SHOW lists it, whatever other metrics start with its name.
+            bool isMetric = found is [_] && !scope.Schema.Measurements.ContainsKey(name);
+            context.Notes.Warn(isMetric ? Unrecorded(name, metrics) : throw new StatementException(Unrecorded(name, metrics)));
+        }
+
+        return statement.Field is null ? found : found.Select(measurement => measurement.Only([statement.Field]));
+    }
+
+    private void RejectFields(Measurement measurement)
+    {
+        foreach (Variable variable in _variables.Where(variable => variable.Role != VariableRole.Tag && measurement.Fields.ContainsKey(variable.Name)))
+        {
+            if (_schema.HasValues(measurement, variable.Name, [], range) || !_schema.HasTag(measurement, variable.Name, range))
+            {
+                throw new StatementException(
+                    $"a deletion takes conditions on tags and time only, but {variable.Name} is a field; a tag of that name is {variable.Name}::tag");
+            }
+        }
+    }
+
+    // With _name != 'cpu', the metric cpu_idle of an earlier release would count as another measurement.
+    private void RejectUnrecordedNames(Scope scope, Measurement[] measurements)
+    {
+        var doubtful =
+            from comparison in statement.Condition?.Walk().OfType<Binary>() ?? []
+            where comparison.Walk().OfType<Variable>().SequenceEqual([TagConditions.MeasurementName])
+            from metric in measurements.Select(measurement => measurement.Name)
+            where !scope.Schema.Measurements.ContainsKey(metric) && !Names(comparison, metric)
+            from split in SchemaNames.Splits(metric)
+            where Names(comparison, split.Measurement)
+            group metric by split.Measurement;
+        if (doubtful.FirstOrDefault() is { } metrics)
+        {
+            throw new StatementException(Unrecorded(metrics.Key, [.. metrics.Distinct()]));
+        }
+
+        static bool Names(Binary comparison, string name) => (TagConditions.Alternatives(TagConditions.For(name, comparison), tag => tag).Count > 0)
+            != (comparison.Operator is BinaryOperator.NotEqual or BinaryOperator.NotMatches);
+    }
+}
