@@ -28,8 +28,4 @@ public interface IClusterRole : IAsyncDisposable
 
     /// <summary>Starts replication from or to the open database.</summary>
     void Start(TimeSeriesDatabase database);
-
-    /// <summary>Waits until the in-sync replicas have the primary's changes that are not in the WAL, such as database names.</summary>
-    /// <exception cref="UnavailableException">They do not confirm in time, or this node is no longer the primary.</exception>
-    Task ReplicateAsync(CancellationToken cancellationToken);
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Tsdb.InfluxQL.Storage;
+using Tsdb.InfluxQL.Values;
 using Tsdb.Ingest;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Matching;
@@ -8,6 +9,7 @@ using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Storage;
+using Tsdb.Storage.Databases;
 
 namespace Tsdb.Embedded;
 
@@ -28,7 +30,13 @@ internal sealed class InfluxStore(ITenantData data, LineProtocolWriter writer, T
 
     public long OldestAcceptedNs => data.Appender.OldestAcceptedTimestampNs;
 
-    public ValueTask AddDatabaseAsync(string name) => data.Databases.AddAsync(name);
+    public async ValueTask AddDatabaseAsync(string name)
+    {
+        if (!await data.Databases.TryAddAsync(name).ConfigureAwait(false))
+        {
+            throw new StatementException(DatabaseNames.LimitMessage);
+        }
+    }
 
     public ValueTask RemoveDatabaseAsync(string name) => data.Databases.RemoveAsync(name);
 

@@ -191,7 +191,7 @@ public sealed class TimeSeriesDatabase : ITsdb
     public WriteReport WriteLineProtocol(ReadOnlySpan<byte> text, LineProtocolPrecision precision = LineProtocolPrecision.Nanoseconds)
     {
         WriteReport report = Open.LineProtocol.Write(text, _options.Request(precision));
-        Open.Storage.Stored.Schema.Save(); // nothing saves it in the background, and samples must not outlive their types in a crash
+        Open.Data.Schema.SaveAsync(CancellationToken.None).AsTask().GetAwaiter().GetResult(); // samples must not outlive their types in a crash
         return report;
     }
 

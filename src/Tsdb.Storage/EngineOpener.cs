@@ -24,6 +24,7 @@ using Tsdb.Storage.Rollups;
 using Tsdb.Storage.Schema;
 using Tsdb.Storage.Selecting;
 using Tsdb.Storage.Snapshots;
+using Tsdb.Storage.State;
 using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.Statistics;
 using Tsdb.Storage.Telemetry;
@@ -49,6 +50,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
     private readonly ILogger _log = new SafeLogger(services.Logging.CreateLogger("Tsdb.Storage"));
     private readonly List<IDisposable> _opened = []; // in disposal order: last opened first
     private readonly ChangeJournal _changes = new();
+    private readonly StateLog _state = new();
 
     /// <summary>Opens the directory and starts the engine.</summary>
     public async Task<StorageEngine> OpenAsync(CancellationToken cancellationToken)
@@ -84,7 +86,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         LossTracker losses = Own(new LossTracker(files, directory, services.Time, _log));
         TombstoneStore tombstones = Own(OpenTombstones(files));
         ManifestKeeper manifest = Own(new ManifestKeeper(ManifestRecovery.Open(files, directory, _log, out ManifestRebuild? rebuild), tombstones));
-        DatabaseList databases = OpenDatabases(files, manifest);
+        bool areLabels = Initialize(files, manifest);
         losses.Open();
         var deleted = new DeletedSamples(tombstones);
         var retention = new RetentionPolicy(options.Retention, options.RetentionRules, new RetentionClock(services.Time, files, directory.Path, _log));
@@ -107,17 +109,19 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             .SelectMany(set => set.All.Select(block => block.Meta).Concat(set.Excluded.Select(block => block.Meta)))
             .Max(meta => meta?.DeletionsThrough) ?? default);
         WalMetrics walMetrics = Own(new WalMetrics());
-        MetadataStore metadata = Own(OpenMetadata(files));
-        SchemaStore schema = Own(OpenSchema(files, policies, losses));
-        ExemplarStore exemplars = Own(OpenExemplars(files, retention));
-        exemplars.OldestRetainedNs = () => history.OldestKeptNs;
+        StateFormat[] formats = [SchemaFile.Format, DatabaseFile.FormatOf(areLabels), MetadataFile.Format, ExemplarFile.Format, StateFormat.General];
+        var stateFiles = new StateCheckpoints(_state, formats, files, directory, _log);
+        stateFiles.Load(losses.IsDamaged);
+        var exemplars = new ExemplarStore(_state, options.MaxExemplars, () => retention.OldestKeptTimestampNs, () => history.OldestKeptNs);
 
         using ITimer progressTimer = services.Time.CreateTimer(_ => LogProgress(started), null, ProgressInterval, ProgressInterval);
         var inBlocks = new SealedSeriesSource(published.Samples, masks, retention, published.Rollups, new WalHorizon(directory, files, manifest.State), view);
         view.StartServing(new TenantSeriesSource(inBlocks, tenantRetention));
         SemaphoreSlim work = Own(new SemaphoreSlim(0)); // released when a shard froze a memtable or needs a checkpoint
         (Shard[] shards, IReadOnlyList<WalReplayResult> replayed) =
-            RecoverShards(published, losses, tombstones, sequence, work, walMetrics, started, cancellationToken);
+            RecoverShards(published, losses, stateFiles, tombstones, sequence, work, walMetrics, started, cancellationToken);
+        stateFiles.TryWrite();
+        SchemaStore schema = OpenSchema(policies, losses);
         retention.Clock.Initialize(NewestSampleNs(published.Samples, shards));
         StartRetention(history, published, shards);
 
@@ -136,12 +140,13 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
 
         metrics.ObserveLostFiles(() => losses.Count);
         metrics.TombstonesRepaired(tombstones.Corruptions.Count);
-        var checkpointer = new Checkpointer(directory, files, tombstones, services.Time, walMetrics, _log);
+        var checkpointer = new Checkpointer(directory, files, tombstones, stateFiles, services.Time, walMetrics, _log);
         var flusher = new ShardFlusher(published, tombstones, checkpointer, services.Time, metrics, _log);
         var obsolete = new ObsoleteTombstones(tombstones, deleted, shards, [.. published.Sets]);
-        var snapshots = new SnapshotWriter(directory, published, shards, schema, sequence, services.Time, _log);
+        var snapshots = new SnapshotWriter(directory, published, shards, stateFiles, sequence, services.Time, _log);
         SeriesAdmission? admission = options.NewSeriesHeapLimit is { } limit ? new SeriesAdmission(limit, services.Time, _log) : null;
         var appender = new EngineAppender(shards, () => retention.OldestKeptTimestampNs, manifest.Admit, _changes) { Admission = admission };
+        _state.Start(appender);
         metrics.ObserveRejectedWrites(() => admission?.Rejections ?? 0);
         var flushing = new FlushWorker(shards, work, flusher, checkpointer, options.MemtableAge, options.CollectGarbage, services.Time, metrics, _log)
         {
@@ -157,7 +162,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var digester = new ContentDigester(
             series, published.Samples, shards, masks, retention, tenantRetention, policies, hasSizeLimit: options.RetentionBytes is not null);
         var deleter = new SampleDeleter(shards, stored, deletedSeries, tombstones, sequence, _changes);
-        var recovered = new RecoveredWal(replayed, rebuild?.Gone.Count ?? 0) { SchemaLoss = losses.SchemaDamage };
+        var recovered = new RecoveredWal(replayed, rebuild?.Gone.Count ?? 0) { StateLoss = losses.StateDamage };
         TierHolder? holder = published.Files.Tier is null ? null : Own(new TierHolder(published.Files, directory, manifest, services.Time, _log));
         TierWorker? tiering = holder is null ? null : new TierWorker(published, shards, compaction, deleted, holder, services.Time, _log)
         {
@@ -165,14 +170,14 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             Recovery = new TierRecovery(published, flushing, compaction, deleter, deleted, retention, sequence, holder, _log),
         };
         return new StorageEngine(
-            new StoredData(appender, series, metadata, exemplars, databases, schema, tenantRetention, policies),
+            new StoredData(appender, series, _state, new MetadataStore(_state), exemplars, new DatabaseList(_state, areLabels), schema, tenantRetention, policies),
             shards,
             flushing,
             compaction,
             tiering,
             deleter,
             snapshots,
-            new WalSource(files, directory, shards, tombstones, deleter, snapshots, exemplars) { Recovered = recovered },
+            new WalSource(files, directory, shards, tombstones, deleter, snapshots, stateFiles) { Recovered = recovered },
             new RepairTools(published, shards, removable, flushing, compaction, digester, tombstones),
             statistics,
             files,
@@ -186,23 +191,26 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         return part;
     }
 
-    private DatabaseList OpenDatabases(IFileSystem files, ManifestKeeper manifest)
+    // Returns whether databases are labels. That is decided before the first MANIFEST commit, after which the directory no longer counts as new.
+    private bool Initialize(IFileSystem files, ManifestKeeper manifest)
     {
-        // Must precede the first MANIFEST commit, after which the directory no longer counts as new.
-        bool isNew = manifest.State.ShardCount == 0;
-        DatabaseList databases = Own(DatabaseList.Open(files, directory.Path, isNew && options.LabelsDatabasesWhenNew, _log));
-        if (isNew)
+        if (manifest.State.ShardCount == 0)
         {
+            if (options.LabelsDatabasesWhenNew && !DatabaseFile.AreLabelsIn(files, directory.Path))
+            {
+                StateCheckpoints.Replace(files, directory.Path, DatabaseFile.FormatOf(areLabels: true), []);
+            }
+
             manifest.Commit(new ManifestEdit { ShardCount = options.ShardCount });
         }
 
-        return databases;
+        return DatabaseFile.AreLabelsIn(files, directory.Path);
     }
 
     // The lost edits may have extended a retention policy, so none is enforced until an operator has checked them.
-    private SchemaStore OpenSchema(IFileSystem files, PolicyRetention policies, LossTracker losses) => new(
-        files, directory, new FieldRegistrar(options.MaxFields, services.Time, _log),
-        state => policies.Set(losses.IsLost(SchemaFile.Name) ? SchemaState.Empty : state, isLocal: true), _log)
+    private SchemaStore OpenSchema(PolicyRetention policies, LossTracker losses) => new(
+        _state, new FieldRegistrar(options.MaxFields, services.Time, _log),
+        state => policies.Set(losses.IsSchemaLost ? SchemaState.Empty : state, isLocal: true))
     {
         LossWarning = losses.CatalogWarning,
     };
@@ -246,6 +254,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
     private (Shard[] Shards, IReadOnlyList<WalReplayResult> Replayed) RecoverShards(
         PublishedBlocks published,
         LossTracker losses,
+        StateCheckpoints stateFiles,
         TombstoneStore tombstones,
         SequenceCounter sequence,
         SemaphoreSlim work,
@@ -265,6 +274,8 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var recovery = new WalRecovery(directory, effective.ShardCount, published, tombstones, sequence, shardServices, walOptions, walMetrics, view, _log)
         {
             Losses = losses,
+            State = _state,
+            StateFiles = stateFiles,
         };
         Shard[] shards = recovery.Recover(cancellationToken);
         published.Samples.LossWarning = losses.SampleWarning;
@@ -299,27 +310,5 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         }
 
         return tombstones;
-    }
-
-    private ExemplarStore OpenExemplars(IFileSystem files, RetentionPolicy retention)
-    {
-        var exemplars = ExemplarStore.Open(files, directory.Path, options.MaxExemplars, () => retention.OldestKeptTimestampNs);
-        if (exemplars.CorruptBytes > 0)
-        {
-            StorageLog.ExemplarsCorrupt(_log, directory.Path, exemplars.CorruptBytes);
-        }
-
-        return exemplars;
-    }
-
-    private MetadataStore OpenMetadata(IFileSystem files)
-    {
-        var metadata = MetadataStore.Open(files, directory.Path);
-        if (metadata.CorruptBytes > 0)
-        {
-            StorageLog.MetadataCorrupt(_log, directory.Path, metadata.CorruptBytes);
-        }
-
-        return metadata;
     }
 }

@@ -172,7 +172,8 @@ public sealed class StorageEngine : IAsyncDisposable
         await ReclaimAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Removes a tenant's state other than its series. This is all a replica must do after the primary deleted the tenant.</summary>
+    /// <summary>Removes a tenant's state other than its series.</summary>
+    /// <exception cref="UnavailableException">The tenant has state records, and this node accepts no writes. Its primary removes them.</exception>
     internal void RemoveTenantState(TenantId tenant)
     {
         if (_tenants.TryRemove(tenant, out TenantStore? store))
@@ -181,9 +182,7 @@ public sealed class StorageEngine : IAsyncDisposable
         }
 
         Stored.Retention.Set(tenant, null);
-        Stored.Databases.Remove(tenant);
-        Stored.Metadata.Remove(tenant);
-        Stored.Schema.Remove(tenant);
+        Stored.State.Remove(record => record.Tenant == tenant);
     }
 
     /// <summary>Opens or creates a data directory and replays its WAL.</summary>
@@ -214,8 +213,7 @@ public sealed class StorageEngine : IAsyncDisposable
 
     /// <summary>Completes when every earlier append, and the schema that describes it, is on disk.</summary>
     public ValueTask SyncAsync(CancellationToken cancellationToken) => new(Task.WhenAll(
-        _shards.Select(shard => shard.WaitAsync(shard.LogPosition, Durability.Always, cancellationToken).AsTask())
-            .Append(Stored.Schema.SaveAsync(cancellationToken).AsTask())));
+        _shards.Select(shard => shard.WaitAsync(shard.LogPosition, Durability.Always, cancellationToken).AsTask())));
 
     /// <summary>
     /// Deletes the existing samples and exemplars in a range from the series that match any selector. On completion the deletion is durable and visible to all
@@ -245,6 +243,12 @@ public sealed class StorageEngine : IAsyncDisposable
             Stored.Appender.EndWrite();
         }
 
+        if (Stored.Exemplars.Removals(selectors, range, shards).ToArray() is [_, ..] exemplars)
+        {
+            Stored.State.Write(exemplars);
+            await Stored.State.SyncAsync(CancellationToken.None).ConfigureAwait(false);
+        }
+
         if (replicas is not null)
         {
             await SyncAsync(cancellationToken).ConfigureAwait(false); // the WAL marker orders the deletion among the writes
@@ -252,25 +256,7 @@ public sealed class StorageEngine : IAsyncDisposable
         }
     }
 
-    /// <inheritdoc cref="CommitChange"/>
-    internal async ValueTask CommitAsync(Action change, CancellationToken cancellationToken)
-    {
-        Stored.Direct.ThrowIfClosed();
-        IWriteQuorum? replicas = Replicas;
-        Stored.Appender.BeginWrite();
-        try
-        {
-            await Task.Run(change, cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            Stored.Appender.EndWrite();
-        }
-
-        await (replicas is null ? Stored.Schema.SaveAsync(cancellationToken).AsTask() : ReplicateAsync(replicas, cancellationToken)).ConfigureAwait(false);
-    }
-
-    /// <summary>Waits until replicas hold everything that this engine has applied, including what is sent beside the WAL.</summary>
+    /// <summary>Waits until replicas hold everything that this engine has applied, and have confirmed that it is still their primary.</summary>
     internal async Task ReplicateAsync(IWriteQuorum replicas, CancellationToken cancellationToken)
     {
         Log.AppendBarrier();
@@ -278,16 +264,12 @@ public sealed class StorageEngine : IAsyncDisposable
         await replicas.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Like <see cref="DeleteStoredAsync"/>, without waiting for replicas.</summary>
+    /// <summary>Like <see cref="DeleteStoredAsync"/> for the samples alone, without waiting for replicas.</summary>
     internal Task DeleteLocalAsync(
         IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, ShardSet? shards, CancellationToken cancellationToken) =>
-        range.IsEmpty || shards is { Count: 0 } ? Task.CompletedTask : Task.Run(
-            () =>
-            {
-                _deleter.Delete(selectors, range, shards, cancellationToken);
-                Stored.Exemplars.Delete(selectors, range, shards);
-            },
-            cancellationToken);
+        range.IsEmpty || shards is { Count: 0 }
+            ? Task.CompletedTask
+            : Task.Run(() => _deleter.Delete(selectors, range, shards, cancellationToken), cancellationToken);
 
     /// <summary>Rewrites existing samples for replicas that deleted them; see <see cref="SampleRewriter"/>.</summary>
     internal async Task<bool> TryRewriteAsync(IReadOnlyList<LabelMatcher> selector, TimeRange range, CancellationToken cancellationToken)

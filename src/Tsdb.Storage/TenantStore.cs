@@ -33,10 +33,10 @@ public sealed class TenantStore : ITenantData
         _appender = new TenantAppender(stored.Appender, id, stored.Retention, stored.Direct);
         TypedSeries = new TenantSeriesSource(stored.Series, stored.Retention, TypedLabels);
         Series = new TenantSeriesSource(stored.Series, stored.Retention, _labels);
-        Schema = new TenantSchema(stored, _appender, Series, engine.CommitAsync);
+        Schema = new TenantSchema(stored, _appender, Series);
         Metadata = new TenantMetadata(stored.Metadata, _labels);
         Exemplars = new TenantExemplars(stored.Exemplars, _labels, stored.Retention);
-        Databases = new DatabaseNames(new TenantDatabases(stored.Databases, engine.CommitAsync), _labels);
+        Databases = new DatabaseNames(stored.Databases, _labels);
     }
 
     /// <summary>The tenant.</summary>

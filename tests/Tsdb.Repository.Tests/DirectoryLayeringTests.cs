@@ -25,7 +25,7 @@ public sealed class DirectoryLayeringTests
         ["Tsdb.Storage"] =
         [
             "Files", "Threads", "Changes",
-            "Telemetry", "Records", "Postings", "Chunks", "Chunks/Reading", "Tombstones", "Metadata", "Exemplars", "Databases", "Schema",
+            "Telemetry", "Records", "Postings", "Chunks", "Chunks/Reading", "Tombstones", "State", "Metadata", "Exemplars", "Databases", "Schema",
             "Blocks/Format", "Tiering/Store",
             "Blocks/Columns", "Blocks/Lookup", "Blocks/Reading", "Blocks/Writing/Files", "Blocks/Writing/Columns", "Blocks/Writing/Lookup",
             "Tiering/Reading",
@@ -56,7 +56,7 @@ public sealed class DirectoryLayeringTests
         ["Tsdb.Monitoring"] =
             ["Sources", "Relabeling", "Http", "Discovery/Kubernetes", "Discovery", "Notifying", "RemoteWrite", "Configuration", "Scraping"],
         ["Tsdb.Cluster"] = ["Placement", "Consensus", "Discovery", "Security", "Transport", "Joining", "Nodes",
-            "Forwarding", TypeUse.Root, "Repair", "Following", "Groups", "Catalogs", "Routing", "Reading", "Moves", "Sharding", "Membership"],
+            "Forwarding", TypeUse.Root, "Repair", "Upgrade", "Following", "Groups", "Catalogs", "Routing", "Reading", "Moves", "Sharding", "Membership"],
         ["Tsdb.AspNetCore"] =
         [
             "Access", "Configuration", "Transport/Requests", "Transport", "Json", "Errors", "Tenants", "Hosting", "Queries", "Responses", "Access/Guarding",

@@ -15,6 +15,7 @@ public sealed partial class FormatDocumentationTests
         ["CounterResetHint"] = (number, words) => $@"\b{number} {words}\b",
         ["MetricType"] = (number, words) => $@"\b{number} {words}\b",
         ["BaseData"] = (number, words) => $@"\b{number} {words}\b",
+        ["StateKind"] = (number, words) => $@"\| {number} {words} \|",
         ["FieldType"] = (number, words) => $@"\b{number} {words}\b",
         ["ChunkCodec"] = (number, words) => $@"^\| {number} \| {words} \|",
         ["CountForm"] = (number, words) => $@"^\| {number} {words} \|",

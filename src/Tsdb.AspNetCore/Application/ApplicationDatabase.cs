@@ -58,8 +58,5 @@ internal sealed class ApplicationDatabase(TimeSeriesDatabase database, EndpointO
     public Task ServeAtPrimaryAsync(HttpContext context, RequestDelegate local) => local(context);
 
     /// <inheritdoc/>
-    public Task ReplicateAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <inheritdoc/>
     public Task<string> SnapshotNodeAsync(bool withHead, CancellationToken cancellationToken) => Database.SnapshotAsync(withHead, cancellationToken);
 }

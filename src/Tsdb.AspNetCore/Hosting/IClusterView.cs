@@ -28,10 +28,6 @@ internal interface IClusterView
     /// <exception cref="UnavailableException">There is no primary now, or this server is a standby.</exception>
     Task ServeAtPrimaryAsync(HttpContext context, RequestDelegate local);
 
-    /// <summary>Waits until the in-sync replicas have the changes that are not in the WAL, such as database names.</summary>
-    /// <exception cref="UnavailableException">They do not confirm in time, or this node is no longer the primary.</exception>
-    Task ReplicateAsync(CancellationToken cancellationToken);
-
     /// <summary>Creates a snapshot of this node of a sharded cluster, and returns its directory.</summary>
     Task<string> SnapshotNodeAsync(bool withHead, CancellationToken cancellationToken);
 }

@@ -1,11 +1,12 @@
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
 using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
+using Tsdb.Cluster.Transport;
 using Tsdb.Model.Errors;
 using Tsdb.Storage;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Tenants;
 
 namespace Tsdb.Cluster.Catalogs;
@@ -17,51 +18,49 @@ internal sealed class CatalogAuthority(GroupContext context)
     private const int MaxVersions = 256; // they share most of their memory; a caller with an older one gets the whole catalog
 
     private readonly Lock _gate = new(); // guards the versions
-    private readonly List<(ulong Version, Catalog Catalog)> _served = [];
+    private readonly List<Replicated> _served = [];
     private volatile Replicated? _replicated;
 
     /// <summary>Serves a request. A failure is its only reply.</summary>
     public async IAsyncEnumerable<CatalogReply> ExchangeAsync(CatalogRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        (Catalog? catalog, ShardFailure? failure) = (null, null);
+        (Replicated? current, ShardFailure? failure) = (null, null);
         try
         {
             await context.Storage.RunAsync(
-                async (storage, stop) => catalog = await TryApplyAsync(storage, request, stop).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+                async (storage, stop) => current = await TryApplyAsync(storage, request, stop).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
         }
         catch (TsdbException error)
         {
             failure = ShardFailures.Of(error);
         }
 
-        if (catalog is null)
+        if (current is null)
         {
             yield return new CatalogReply { Failure = failure ?? ShardFailures.Misrouted(context, request.MapVersion, "It is not serving the schema now.") };
             yield break;
         }
 
-        (ulong version, Catalog? known) = Remember(catalog, request.Known);
-        foreach (CatalogPart part in catalog.PartsSince(known))
+        foreach (CatalogPart part in current.Catalog.PartsSince(Remember(current, request.Known)))
         {
             yield return new CatalogReply { Part = part };
         }
 
-        yield return new CatalogReply { Version = version };
+        yield return new CatalogReply { Version = current.Version };
     }
 
-    private static async Task ChangeAsync(StoredData stored, CatalogRequest request)
+    // The version is a hash, so that the callers' copies stay valid after a failover.
+    private static Replicated Read(StoredData stored, InSyncReplicas term)
     {
-        stored.Schema.Register(Catalog.Decode(request.Registrations));
-        if (request.Change is { } change)
+        lock (stored.State.Gate)
         {
-            stored.Schema.Update(state => state.With(Catalog.Decode(change.Edits)));
-            await Task.Run(() => stored.Databases.Remove(change.RemovedDatabases)).ConfigureAwait(false);
-            await Catalog.AddNamesAsync(stored, change.Databases).ConfigureAwait(false);
+            ulong hash = (ulong)(stored.State.TableOf(StateKind.Schema).Hash + stored.State.TableOf(StateKind.Database).Hash);
+            return new Replicated(term, Catalog.Of(stored), hash | 1);
         }
     }
 
     // Returns null unless this node is the authority.
-    private async Task<Catalog?> TryApplyAsync(StorageEngine storage, CatalogRequest request, CancellationToken cancellationToken)
+    private async Task<Replicated?> TryApplyAsync(StorageEngine storage, CatalogRequest request, CancellationToken cancellationToken)
     {
         Replicated current;
         using (context.Gate.Enter())
@@ -76,10 +75,11 @@ internal sealed class CatalogAuthority(GroupContext context)
             {
                 cancellationToken.ThrowIfCancellationRequested(); // the caller may have sent a retry, and later changes
                 term.ThrowIfTooFew();
-                await ChangeAsync(storage.Stored, request).ConfigureAwait(false);
+                storage.Stored.State.Write(storage.Stored.Schema.Registrations(Catalog.Decode(request.Registrations)));
+                storage.Stored.State.Write(Catalog.RecordsOf(request.Change ?? new CatalogPart(), storage.Stored));
             }
 
-            current = new Replicated(term, Catalog.Of(storage.Stored));
+            current = Read(storage.Stored, term);
         }
 
         // A writer does not register a field that it finds here, so it must not find one that a failover can lose. Without a lease, only the replicas'
@@ -91,23 +91,23 @@ internal sealed class CatalogAuthority(GroupContext context)
             _replicated = current;
         }
 
-        return current.Catalog;
+        return current;
     }
 
-    private (ulong Version, Catalog? Known) Remember(Catalog catalog, ulong knownVersion)
+    // Returns the catalog that the caller has, if it is known.
+    private Catalog? Remember(Replicated current, ulong knownVersion)
     {
         lock (_gate)
         {
-            Catalog? known = _served.FindLast(served => served.Version == knownVersion).Catalog;
-            if (_served.Count == 0 || _served[^1].Catalog != catalog)
+            if (_served.LastOrDefault() != current)
             {
                 _served.RemoveRange(0, _served.Count / MaxVersions);
-                _served.Add((BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))) | 1, catalog)); // differs from other primaries' versions
+                _served.Add(current);
             }
 
-            return (_served[^1].Version, known);
+            return _served.FindLast(served => served.Version == knownVersion)?.Catalog;
         }
     }
 
-    private sealed record Replicated(InSyncReplicas Term, Catalog Catalog);
+    private sealed record Replicated(InSyncReplicas Term, Catalog Catalog, ulong Version);
 }

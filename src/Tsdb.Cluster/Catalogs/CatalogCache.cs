@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Google.Protobuf;
-using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Protocol;
+using Tsdb.Cluster.Transport;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;

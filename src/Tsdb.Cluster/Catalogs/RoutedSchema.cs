@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
+using Tsdb.Cluster.Transport;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
@@ -59,13 +59,11 @@ internal sealed class RoutedSchema(TenantStore tenant, CatalogClient client, Cat
     public bool Contains(string name) => cache.Copy.Databases.Contains(name);
 
     /// <inheritdoc/>
-    public async ValueTask AddAsync(string name)
+    public async ValueTask<bool> TryAddAsync(string name)
     {
         await cache.RenewAsync(CancellationToken.None).ConfigureAwait(false);
-        if (!Contains(name))
-        {
-            await cache.ChangeAsync([new CatalogPart { Databases = { name } }], affectsWriters: false, CancellationToken.None).ConfigureAwait(false);
-        }
+        var request = new CatalogRequest { IsForWriters = true, Change = new CatalogPart { Databases = { name } } };
+        return Contains(name) || (await client.ExchangeAsync(request, CancellationToken.None).ConfigureAwait(false)).Databases.Contains(name);
     }
 
     /// <inheritdoc/>

@@ -1,11 +1,15 @@
+using Google.Protobuf;
 using Grpc.Core;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Security;
+using Tsdb.Cluster.Upgrade;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
-using Tsdb.Model.Reading;
+using Tsdb.Model.Placement;
 using Tsdb.Storage;
 using Tsdb.Storage.Replication;
+using Tsdb.Storage.State;
+using Tsdb.Storage.Tenants;
 using Tsdb.Storage.Tombstones;
 using Tsdb.Storage.Wal.Format;
 
@@ -32,6 +36,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
             Log = role.OwnWalId(identity.Id),
             DataLoss = replica.IsMember ? "" : role.DataLoss ?? "",
             HasDroppedTerms = WalMapping.IsFull(role.Trail),
+            LogsState = true,
         });
     }
 
@@ -56,6 +61,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         NodeId replicaId = NodeOf(context);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, source.InSync?.Ended ?? default);
         var last = new CopyPart { Log = replica.Role.OwnWalId(identity.Id) };
+        StateLineage.Ensure(source.Database.Storage.Stored.State);
 
         // The snapshot must not spread undetected corruption: flush, so that it does not depend on the WAL, and verify the blocks.
         await source.Database.Storage.FlushAsync(ended.Token).ConfigureAwait(false);
@@ -70,18 +76,34 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
     {
         ReplicationSource source = RequirePrimary();
         StorageEngine storage = source.Database.Storage;
-        var selection = new SeriesSelection(Messages.ToMatchers(request), Messages.ToRange(request)) { Shards = Messages.ToShards(request) };
-        foreach (SeriesPage page in SeriesPages.Read(storage.Stored.Series.Retained, selection, context.CancellationToken))
+        foreach (SeriesPage page in SeriesPages.Read(storage.Stored.Series.Retained, Messages.ToSelection(request), context.CancellationToken))
         {
             await responseStream.WriteAsync(page, context.CancellationToken).ConfigureAwait(false);
         }
 
-        await storage.SyncAsync(context.CancellationToken).ConfigureAwait(false); // so that the WAL that the caller replays next covers what was read
-        if (replica.InSync != source.InSync)
-        {
-            throw NotPrimary();
-        }
+        await EndReadAsync(source, context.CancellationToken).ConfigureAwait(false);
     }
+
+    /// <inheritdoc/>
+    public override Task ReadState(StateRequest request, IServerStreamWriter<StateBatch> responseStream, ServerCallContext context) =>
+        MapErrorsAsync(async () =>
+        {
+            ReplicationSource source = RequirePrimary();
+            StateLog state = source.Database.Storage.Stored.State;
+            if (request.HasUnlessLineage && request.UnlessLineage.Span.SequenceEqual(StateLineage.Ensure(state)))
+            {
+                return;
+            }
+
+            foreach (byte[] batch in StateCodec.Encode(request.HasKeys
+                ? StateCodec.Decode(request.Keys.Span).Select(key => key with { Value = state.Find(key.Kind, key.Tenant, key.Key) })
+                : state.List()))
+            {
+                await responseStream.WriteAsync(new() { Records = UnsafeByteOperations.UnsafeWrap(batch) }, context.CancellationToken).ConfigureAwait(false);
+            }
+
+            await EndReadAsync(source, context.CancellationToken).ConfigureAwait(false);
+        });
 
     /// <inheritdoc/>
     public override Task Follow(IAsyncStreamReader<Followed> requestStream, IServerStreamWriter<Step> responseStream, ServerCallContext context) =>
@@ -102,12 +124,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
                 {
                     Shards = replica.ReturnableShards,
                 };
-                if (part.Catalog is { } catalog && replica.ReturnableShards()?.Contains(default) != false) // else another group has the catalog
-                {
-                    await Catalog.MergeAsync(storage.Stored, catalog).ConfigureAwait(false);
-                    await storage.SyncAsync(context.CancellationToken).ConfigureAwait(false);
-                }
-
+                LegacyStateReceiver.Merge(storage.Stored, replica.ReturnableShards()?.Contains(default) == false ? null : part.Catalog);
                 if (part.Deletion is { } deletion && await storage.TryRewriteAsync(
                     Messages.ToMatchers(deletion), Messages.ToRange(deletion), context.CancellationToken).ConfigureAwait(false))
                 {
@@ -119,6 +136,10 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
                     await returned.ApplyAsync((int)records.Shard, records.Bytes.Memory, context.CancellationToken).ConfigureAwait(false);
                 }
             }
+
+            (StoredData stored, ShardSet shards) = (RequirePrimary().Database.Storage.Stored, replica.ReturnableShards() ?? ShardSet.All);
+            StateTail.Merge(stored, returned?.State.Where(record => record.IsIn(shards)) ?? [], own: null);
+            await stored.State.SyncAsync(context.CancellationToken).ConfigureAwait(false);
         }).ConfigureAwait(false);
         return new ReturnReply { Samples = returned?.Count ?? 0, Deletions = deletions };
     }
@@ -168,7 +189,10 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         try
         {
             var sender = new WalSender(
-                source.Database, responseStream, role.Term, () => source.InSync?.IsAwaited(replicaId) ?? false, () => source.InSync?.Committed, time);
+                source.Database, responseStream, role.Term, () => source.InSync?.IsAwaited(replicaId) ?? false, () => source.InSync?.Committed, time)
+            {
+                Legacy = first.LogsState ? null : new LegacyStateSender(source.Database.Storage.Stored),
+            };
             await sender.RunAsync(Messages.ToPositions(first.Places), ended.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!context.CancellationToken.IsCancellationRequested)
@@ -193,6 +217,16 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
             source.Retention.Retain(replicaId, places);
         }
         while (await followed.MoveNext(cancellationToken).ConfigureAwait(false));
+    }
+
+    // The WAL that the caller replays next must cover what it has read.
+    private async Task EndReadAsync(ReplicationSource source, CancellationToken cancellationToken)
+    {
+        await source.Database.Storage.SyncAsync(cancellationToken).ConfigureAwait(false);
+        if (replica.InSync != source.InSync)
+        {
+            throw NotPrimary();
+        }
     }
 
     // A standby may also be the source of another standby.

@@ -5,7 +5,6 @@ using Tsdb.Model.Metadata;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
-using Tsdb.Storage.Exemplars;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Wal.Format;
 using MatchType = Tsdb.Model.Matching.MatchType;
@@ -36,14 +35,6 @@ internal static class Messages
     }
 
     public static Place ToMessage(WalPosition place) => new() { Segment = place.Segment, OffsetBytes = place.OffsetBytes };
-
-    public static Exemplar ToMessage(StoredExemplar exemplar) => new()
-    {
-        Series = UnsafeByteOperations.UnsafeWrap(exemplar.Series),
-        Labels = UnsafeByteOperations.UnsafeWrap(exemplar.Labels),
-        TimeNs = exemplar.TimestampNs,
-        Value = exemplar.Value,
-    };
 
     public static Family ToMessage(MetricMetadata family) => new() { Name = family.Family, Type = (uint)family.Type, Help = family.Help, Unit = family.Unit };
 
@@ -85,6 +76,8 @@ internal static class Messages
 
     public static LabelMatcher[] ToMatchers(Deletion deletion) =>
         [.. deletion.Matchers.Select(matcher => new LabelMatcher((MatchType)matcher.Type, matcher.Name, matcher.Value))];
+
+    public static SeriesSelection ToSelection(Deletion deletion) => new(ToMatchers(deletion), ToRange(deletion)) { Shards = ToShards(deletion) };
 
     public static TimeRange ToRange(Deletion deletion) =>
         deletion.Scope is { } scope ? new(scope.MinTimeNs, scope.MaxTimeNs) : new(deletion.MinTimeNs, deletion.MaxTimeNs);

@@ -200,7 +200,7 @@ internal sealed partial class Replica : IAsyncDisposable
         PublishRole();
     }
 
-    /// <summary>Waits until the in-sync replicas hold everything that this node has applied, including what is sent beside the WAL.</summary>
+    /// <summary>Waits until the in-sync replicas hold everything that this node has applied.</summary>
     /// <param name="term">The replicas of the term in which it was applied.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="UnavailableException">They do not acknowledge it in time, or the term has ended.</exception>

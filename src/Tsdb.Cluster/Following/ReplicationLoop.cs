@@ -51,7 +51,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
     {
         try
         {
-            await ConnectAsync(cancellationToken).ConfigureAwait(false);
+            RoleReply other = await ConnectAsync(cancellationToken).ConfigureAwait(false);
             NodeRole role = replica.Role;
             IReadOnlyList<WalPosition> own = role.Trail is [.., var last] && last.Source == role.Source && last.Theirs.SequenceEqual(role.Places)
                 ? last.Own // the WAL may already extend past the saved positions, so its end cannot be used
@@ -65,6 +65,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
                 _source.Database, node.Channels.To(primary), primary, node.Local, role.Source!, from, Save, time, logging.CreateLogger<WalFollower>())
             {
                 CaughtUp = replica.MarkCaughtUp,
+                LogsState = other.LogsState,
             };
             await _follower.RunAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -79,14 +80,14 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
     }
 
     // Waits until the primary serves this node's source WAL, or a newer one to which the node can switch.
-    private async Task ConnectAsync(CancellationToken cancellationToken)
+    private async Task<RoleReply> ConnectAsync(CancellationToken cancellationToken)
     {
         for (int attempt = 0; ; attempt++)
         {
             RoleReply? other = await _roleClient.GetRoleAsync(primary.ToString(), cancellationToken).ConfigureAwait(false);
             if (other is not null && await TryConnectAsync(other, cancellationToken).ConfigureAwait(false))
             {
-                return;
+                return other;
             }
 
             if (attempt == RetryDelay / PollInterval)
@@ -115,7 +116,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
     private async Task<bool> TryChangeSourceAsync(RoleReply other, CancellationToken cancellationToken)
     {
         CallInvoker calls = node.Channels.To(primary);
-        var tail = new TailReturn(_source.Database.Storage, primary, calls, _log);
+        var tail = new TailReturn(_source.Database.Storage, primary, calls, other.LogsState, _log);
         var truncation = new TailTruncation(_source.Database.Storage, replica.Roles, calls, tail, _log);
         var merge = new TailMerge(replica, primary, calls, tail, _log);
         try

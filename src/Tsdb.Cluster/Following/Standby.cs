@@ -73,9 +73,6 @@ public sealed partial class Standby : IClusterRole
         _ => null,
     };
 
-    /// <inheritdoc/>
-    public Task ReplicateAsync(CancellationToken cancellationToken) => Task.CompletedTask; // a standby replicates asynchronously
-
     /// <summary>This node holds everything that the primary had on disk at this time; null on the primary or if unknown.</summary>
     public DateTimeOffset? CompleteThrough => _replica.CompleteThrough;
 

@@ -101,7 +101,7 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
         WalFootprint tail = _tailStart.Count == _storage.Log.Ends.Length
             ? WalFootprint.Read(_storage.Log, _tailStart)
             : throw new WalGoneException("the WALs diverge before the oldest retained position");
-        if (!tail.Selections.Any())
+        if (!tail.Selections.Any() && tail.State.Count == 0)
         {
             return null;
         }
@@ -134,6 +134,7 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
                 [Messages.ToMatchers(deletion)], Messages.ToRange(deletion), Messages.ToShards(deletion), cancellationToken).ConfigureAwait(false);
         }
 
+        await StateTail.RestoreAsync(_storage.Stored.State, fallback.LogsState ? tail.State : [], _primary, cancellationToken).ConfigureAwait(false);
         await _storage.SyncAsync(cancellationToken).ConfigureAwait(false);
         LogMerged(log, primary.Authority, reply.Samples, first.Deletions.Count - reply.Unapplied.Count);
         return reply;
@@ -144,7 +145,7 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
         using WalFeed feed = _storage.Log.Read(_tailStart);
         using AsyncClientStreamingCall<MergePart, MergeReply> call = _primary.Merge(cancellationToken: cancellationToken);
         await call.RequestStream.WriteAsync(first, cancellationToken).ConfigureAwait(false);
-        foreach (CatalogPart catalog in Catalog.Of(_storage.Stored).PartsSince(Catalog.Empty))
+        foreach (CatalogPart catalog in fallback.LegacyCatalog)
         {
             await call.RequestStream.WriteAsync(new MergePart { Catalog = catalog }, cancellationToken).ConfigureAwait(false);
         }

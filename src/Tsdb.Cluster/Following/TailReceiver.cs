@@ -1,12 +1,15 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Protocol;
+using Tsdb.Cluster.Upgrade;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Storage;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Replication;
+using Tsdb.Storage.State;
+using Tsdb.Storage.Threads;
 using Tsdb.Storage.Tombstones;
 using Tsdb.Storage.Wal.Format;
 
@@ -60,7 +63,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
         var samples = new ReturnedSamples(storage.UnreplicatedAppender, storage.Stored.Series.Retained, () => later, (int)first.Shards);
         while (await parts.MoveNext(cancellationToken).ConfigureAwait(false))
         {
-            await (parts.Current.Catalog is { } catalog ? Catalog.MergeAsync(storage.Stored, catalog) : Task.CompletedTask).ConfigureAwait(false);
+            LegacyStateReceiver.Merge(storage.Stored, parts.Current.Catalog);
             deletionsSeen += parts.Current.IsDeletion ? 1 : 0;
             foreach (Records records in parts.Current.Records)
             {
@@ -75,6 +78,11 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
             }
         }
 
+        if (samples.State.Count > 0)
+        {
+            await DedicatedThread.RunAsync(() => MergeState(storage, samples.State, FindOwn(first.Source).Start)).ConfigureAwait(false);
+        }
+
         await storage.SyncAsync(cancellationToken).ConfigureAwait(false);
         reply.Samples = samples.Count;
         reply.Later.AddRange(FindOwn(first.Source).Deletions);
@@ -85,7 +93,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
     private async Task DeleteAsync(
         StorageEngine storage, IEnumerable<Deletion> tail, WalPosition[] since, MergeReply reply, CancellationToken cancellationToken)
     {
-        List<SeriesSelection> pending = [.. tail.Select(ToSelection).Where(deletion => HasSamples(storage, deletion, cancellationToken))];
+        List<SeriesSelection> pending = [.. tail.Select(Messages.ToSelection).Where(deletion => HasSamples(storage, deletion, cancellationToken))];
         if (pending.Count == 0)
         {
             return; // without reading the WAL, which may be gone
@@ -134,8 +142,24 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
         return cursor.MoveNext();
     }
 
-    private static SeriesSelection ToSelection(Deletion deletion) =>
-        new(Messages.ToMatchers(deletion), Messages.ToRange(deletion)) { Shards = Messages.ToShards(deletion) };
+    // The bulk of the WAL is read first. The rest is read under the state's lock, so that no client's change is overwritten.
+    private static void MergeState(StorageEngine storage, HashSet<StateRecord> tail, WalPosition[] since)
+    {
+        try
+        {
+            WalFootprint own = WalFootprint.Read(storage.Log, since);
+            lock (storage.Stored.State.Gate)
+            {
+                storage.SyncAsync(CancellationToken.None).AsTask().GetAwaiter().GetResult();
+                own.State.UnionWith(WalFootprint.Read(storage.Log, own.End).State);
+                StateTail.Merge(storage.Stored, tail, own.State);
+            }
+        }
+        catch (Exception gone) when (gone is WalGoneException or ArgumentException)
+        {
+            StateTail.Merge(storage.Stored, tail, own: null);
+        }
+    }
 
     private static Tombstone ToTombstone(Deletion deletion) =>
         new(default, TenantId.Default, Messages.ToMatchers(deletion), Messages.ToRange(deletion)) { Shards = Messages.ToShards(deletion) };

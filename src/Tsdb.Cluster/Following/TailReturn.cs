@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Protocol;
+using Tsdb.Cluster.Transport;
 using Tsdb.Storage;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Replication;
@@ -12,10 +13,16 @@ namespace Tsdb.Cluster.Following;
 /// <param name="storage">This node's data.</param>
 /// <param name="primary">The primary's address, for messages.</param>
 /// <param name="invoker">The channel to the primary.</param>
+/// <param name="logsState">False if the primary runs release 0.3.0.</param>
 /// <param name="log">The server log.</param>
-internal sealed partial class TailReturn(StorageEngine storage, Uri primary, CallInvoker invoker, ILogger log)
+internal sealed partial class TailReturn(StorageEngine storage, Uri primary, CallInvoker invoker, bool logsState, ILogger log)
 {
     private readonly Protocol.Following.FollowingClient _primary = new(invoker);
+
+    public bool LogsState => logsState;
+
+    /// <summary>What a primary of release 0.3.0 needs instead of the tail's state records.</summary>
+    public IEnumerable<CatalogPart> LegacyCatalog => logsState ? [] : Catalog.Of(storage.Stored).PartsSince(Catalog.Empty);
 
     /// <summary>Sends this node's WAL from the given positions.</summary>
     /// <returns>False if the tail has a deletion on which the two nodes still differ.</returns>
@@ -25,7 +32,7 @@ internal sealed partial class TailReturn(StorageEngine storage, Uri primary, Cal
         int deletions = 0;
         using WalFeed feed = storage.Log.Read(from);
         using AsyncClientStreamingCall<ReturnPart, ReturnReply> call = _primary.Return(cancellationToken: cancellationToken);
-        foreach (CatalogPart catalog in Catalog.Of(storage.Stored).PartsSince(Catalog.Empty))
+        foreach (CatalogPart catalog in LegacyCatalog)
         {
             await call.RequestStream.WriteAsync(new ReturnPart { Shards = (uint)from.Count, Catalog = catalog }, cancellationToken).ConfigureAwait(false);
         }

@@ -80,6 +80,7 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
             throw new WalGoneException("an unacknowledged deletion may have removed rollups");
         }
 
+        await StateTail.RestoreAsync(storage.Stored.State, merge.LogsState ? tail.State : [], _primary, cancellationToken).ConfigureAwait(false);
         try
         {
             foreach (SeriesSelection selection in tail.Selections)

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Transport;
+using Tsdb.Cluster.Upgrade;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Storage.Replication;
@@ -44,6 +45,7 @@ internal sealed partial class WalFollower(
     private readonly PositionMarkers _markers = database.Storage.Log.MarkPositions(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)) >> 1);
     private AppliedPosition _position = from;
     private AppliedPosition _saved = from;
+    private LegacyStateReceiver? _legacy;
     private long _savedAt;
     private volatile bool _isAwaited;
     private bool _isUnreachable;
@@ -51,6 +53,9 @@ internal sealed partial class WalFollower(
 
     /// <summary>Called whenever the replica has caught up to a heartbeat of the primary.</summary>
     public required Action CaughtUp { private get; init; }
+
+    /// <summary>False if the primary runs release 0.3.0.</summary>
+    public required bool LogsState { private get; init; }
 
     /// <summary>The id of the primary's WAL.</summary>
     public string Source => source;
@@ -106,29 +111,28 @@ internal sealed partial class WalFollower(
         }
 
         await database.SyncAsync(CancellationToken.None).ConfigureAwait(false);
-        await SaveAsync(Position with { Local = LocalEnds }, CancellationToken.None).ConfigureAwait(false);
+        await SaveAsync(Position with { Local = LocalEnds }).ConfigureAwait(false);
     }
 
     private async Task FollowAsync(CancellationToken cancellationToken)
     {
+        await StateLineage.AdoptAsync(database.Storage.Stored.State, _primary, LogsState, cancellationToken).ConfigureAwait(false);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using AsyncDuplexStreamingCall<Followed, Step> call = _primary.Follow(cancellationToken: ended.Token);
         await SyncAsync(cancellationToken).ConfigureAwait(false); // the first message is also an acknowledgment
-        await SaveAsync(Position, cancellationToken).ConfigureAwait(false);
+        await SaveAsync(Position).ConfigureAwait(false);
         Followed first = Acknowledgement(Position);
-        (first.Log, first.Address) = (source, $"{local.ClusterAddress}");
+        (first.Log, first.Address, first.LogsState) = (source, $"{local.ClusterAddress}", true);
         await call.RequestStream.WriteAsync(first, ended.Token).ConfigureAwait(false);
         Task acknowledging = Task.Run(() => AcknowledgeAsync(call.RequestStream, ended.Token), CancellationToken.None);
         try
         {
-            var applier = new WalApplier(database.Storage.UnreplicatedAppender, Position.Positions.Count);
-            var catalog = new CatalogReceiver(database.Storage.Stored, log);
+            var applier =
+                new WalApplier(database.Storage.UnreplicatedAppender, Position.Positions.Count) { State = LogsState ? database.Storage.Stored.State : null };
+            _legacy = LogsState ? null : new LegacyStateReceiver(database.Storage.Stored);
             while (await call.ResponseStream.MoveNext(ended.Token).ConfigureAwait(false))
             {
-                Step step = call.ResponseStream.Current;
-                await (step.Catalog is { } part ? catalog.ApplyAsync(part) : Catalog.AddNamesAsync(database.Storage.Stored, step.Databases))
-                    .ConfigureAwait(false);
-                await ApplyAsync(step, applier, ended.Token).ConfigureAwait(false);
+                await ApplyAsync(call.ResponseStream.Current, applier, ended.Token).ConfigureAwait(false);
             }
         }
         finally
@@ -161,13 +165,13 @@ internal sealed partial class WalFollower(
             if (_saved.IsCatchingUp && !position.IsCatchingUp)
             {
                 // Recovery ignores markers until this is saved.
-                await RetryAsync(() => SaveAsync(position, cancellationToken), cancellationToken).ConfigureAwait(false);
+                await RetryAsync(() => SaveAsync(position), cancellationToken).ConfigureAwait(false);
             }
 
             await requests.WriteAsync(Acknowledgement(position), cancellationToken).ConfigureAwait(false);
             if (time.GetElapsedTime(_savedAt) >= (IsSaved(position) ? IdleSaveInterval : RetryDelay))
             {
-                await RetryAsync(() => SaveAsync(position, cancellationToken), cancellationToken).ConfigureAwait(false);
+                await RetryAsync(() => SaveAsync(position), cancellationToken).ConfigureAwait(false);
                 _markers.Reset();
             }
         }
@@ -200,7 +204,7 @@ internal sealed partial class WalFollower(
         if (step.Deletion is not null)
         {
             // Replaying a deletion after a restart or a failover would hide later writes until they are replayed too.
-            await RetryAsync(() => SaveAsync(Position, cancellationToken), cancellationToken).ConfigureAwait(false);
+            await RetryAsync(() => SaveAsync(Position), cancellationToken).ConfigureAwait(false);
         }
 
         _isAwaited = step.IsAwaited;
@@ -212,15 +216,12 @@ internal sealed partial class WalFollower(
         }
     }
 
-    private async Task SyncAsync(CancellationToken cancellationToken)
-    {
-        await database.SyncAsync(cancellationToken).ConfigureAwait(false);
-        await database.Storage.Stored.Exemplars.SaveAsync(cancellationToken).ConfigureAwait(false);
-    }
+    private Task SyncAsync(CancellationToken cancellationToken) => database.SyncAsync(cancellationToken).AsTask();
 
     // Idempotent.
     private async Task WriteAsync(Step step, WalApplier applier, CancellationToken cancellationToken)
     {
+        _legacy?.Apply(step, step.Deletion is null ? null : Messages.ToSelection(step.Deletion));
         if (step.Deletion is { } deletion)
         {
             await database.Storage.DeleteLocalAsync(
@@ -232,8 +233,6 @@ internal sealed partial class WalFollower(
         {
             applier.Apply((int)records.Shard, records.Bytes.Span);
         }
-
-        SideData.Add(database.Storage.Stored, step.Families, step.Exemplars);
     }
 
     // Retries indefinitely: the local disk may be full, or slower than the primary's.
@@ -255,9 +254,8 @@ internal sealed partial class WalFollower(
     }
 
     // The samples must already be durable.
-    private async Task SaveAsync(AppliedPosition position, CancellationToken cancellationToken)
+    private Task SaveAsync(AppliedPosition position)
     {
-        await database.Storage.Stored.Metadata.SaveAsync(cancellationToken).ConfigureAwait(false);
         lock (_gate)
         {
             if (WalMapping.IsReached(_saved.Positions, position.Positions) && (_saved.IsCatchingUp || !position.IsCatchingUp))
@@ -267,6 +265,8 @@ internal sealed partial class WalFollower(
                 _savedAt = time.GetTimestamp();
             }
         }
+
+        return Task.CompletedTask;
     }
 
     [LoggerMessage(1, LogLevel.Warning, "The primary is unreachable. {Reason}")]

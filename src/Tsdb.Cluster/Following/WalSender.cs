@@ -1,14 +1,13 @@
 using Grpc.Core;
 using Tsdb.Cluster.Protocol;
+using Tsdb.Cluster.Upgrade;
 using Tsdb.Embedded;
-using Tsdb.Model.Metadata;
 using Tsdb.Storage.Replication;
-using Tsdb.Storage.Tenants;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Streams writes and deletions to one replica as soon as they are durable, with a heartbeat every second. Single use.</summary>
+/// <summary>Streams the records of the WAL to one replica as soon as they are durable, with a heartbeat every second. Single use.</summary>
 /// <param name="database">The source database.</param>
 /// <param name="steps">The response stream.</param>
 /// <param name="term">This node's term.</param>
@@ -19,16 +18,13 @@ internal sealed class WalSender(
     TimeSeriesDatabase database, IServerStreamWriter<Step> steps, ulong term, Func<bool> isAwaited, Func<IReadOnlyList<WalPosition>?> committed,
     TimeProvider time)
 {
-    private const int MaxExemplarsPerStep = 10_000; // a few MB
-
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(1);
 
-    private HashSet<MetricMetadata> _families = []; // already sent, as is _catalog
-    private Catalog? _catalog;
     private WalPosition[] _sent = [];
-    private long? _metadataVersion;
-    private long _exemplarOffset; // starts at the oldest; the replica drops duplicates
     private (DateTimeOffset Time, WalPosition[] Ends)? _heartbeat; // sent once the stream reaches these ends
+
+    /// <summary>Set for a replica of release 0.3.0.</summary>
+    public LegacyStateSender? Legacy { private get; init; }
 
     /// <summary>Streams until canceled.</summary>
     /// <param name="from">The start position.</param>
@@ -70,42 +66,24 @@ internal sealed class WalSender(
         }
     }
 
-    // Fields and exemplars are stored before their samples, so they are sent no later than the samples.
     private async Task SendAsync(Step step, CancellationToken cancellationToken)
     {
-        var catalog = Catalog.Of(database.Storage.Stored);
         step.IsAwaited = isAwaited();
-        foreach (CatalogPart part in catalog.PartsSince(_catalog))
+        foreach (Step before in Legacy?.Changes() ?? [])
         {
-            Step carrier = part.HasMore ? new Step { Places = { _sent.Select(Messages.ToMessage) }, IsAwaited = step.IsAwaited } : step;
-            carrier.Catalog = part;
-            carrier.Databases.Add(part.Databases);
-            await (part.HasMore ? steps.WriteAsync(carrier, cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
+            before.MergeFrom(new Step { Places = { _sent.Select(Messages.ToMessage) }, IsAwaited = step.IsAwaited });
+            await steps.WriteAsync(before, cancellationToken).ConfigureAwait(false);
         }
 
-        (_sent, _catalog) = (Messages.ToPositions(step.Places), catalog);
-        step.Exemplars.Add(database.Storage.Log.Exemplars.ReadNext(ref _exemplarOffset, MaxExemplarsPerStep).Select(Messages.ToMessage));
+        _sent = Messages.ToPositions(step.Places);
         await steps.WriteAsync(step, cancellationToken).ConfigureAwait(false);
     }
 
-    // Metric metadata is small and rarely changes, so heartbeats carry its changes; it is not in the WAL.
-    private Step CreateHeartbeat(DateTimeOffset completeThrough, WalPosition[] positions)
+    private Step CreateHeartbeat(DateTimeOffset completeThrough, WalPosition[] positions) => new()
     {
-        var step = new Step
-        {
-            CompleteThroughNs = Messages.ToNs(completeThrough),
-            Term = term,
-            Committed = { (committed() ?? []).Select(Messages.ToMessage) },
-            Places = { positions.Select(Messages.ToMessage) },
-        };
-        StoredData stored = database.Storage.Stored;
-        if (stored.Metadata.Version is var version && version != _metadataVersion)
-        {
-            IReadOnlyList<MetricMetadata> families = stored.Metadata.List();
-            step.Families.AddRange(families.Where(family => !_families.Contains(family)).Select(Messages.ToMessage));
-            (_families, _metadataVersion) = ([.. families], version);
-        }
-
-        return step;
-    }
+        CompleteThroughNs = Messages.ToNs(completeThrough),
+        Term = term,
+        Committed = { (committed() ?? []).Select(Messages.ToMessage) },
+        Places = { positions.Select(Messages.ToMessage) },
+    };
 }

@@ -166,9 +166,6 @@ public sealed partial class ClusterMember : IClusterRole
         Wake();
     }
 
-    /// <inheritdoc/>
-    public Task ReplicateAsync(CancellationToken cancellationToken) => _data.ReplicateAsync(cancellationToken);
-
     /// <summary>Probes all members.</summary>
     public Task<ClusterStatus> ReadStatusAsync(CancellationToken cancellationToken) => _status.ReadAsync().WaitAsync(cancellationToken);
 

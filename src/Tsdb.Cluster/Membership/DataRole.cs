@@ -114,11 +114,6 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
         replica.MarkCaughtUp();
     }
 
-    /// <summary>Waits until the in-sync replicas hold everything that is on this node's disk, if it is the primary.</summary>
-    /// <exception cref="UnavailableException">They do not acknowledge it in time.</exception>
-    public Task ReplicateAsync(CancellationToken cancellationToken) =>
-        replica.ReplicateAsync(replica.InSync ?? throw InSyncReplicas.UnknownOutcome("This node is not the primary."), cancellationToken);
-
     private ReplicaPosition? FindPosition(NodeRole role)
     {
         NodeId node = member.Node.Identity.Id;

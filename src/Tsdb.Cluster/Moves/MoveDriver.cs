@@ -44,13 +44,7 @@ internal sealed partial class MoveDriver(GroupContext context)
         {
             if (Array.Find(moves, move => !move.IsActive && context.Time.GetElapsedTime(_endedAt[move.Id]) >= DelayOf(move, group.Map)) is { } over)
             {
-                ShardSet leftover = over.Shards.Except(group.Owned);
-                if (leftover.Contains(default))
-                {
-                    await Catalog.Empty.InstallAsync(storage.Stored).ConfigureAwait(false); // its policies would go on expiring samples
-                }
-
-                await storage.DeleteStoredAsync([[]], TimeRange.All, leftover, ended.Token).ConfigureAwait(false);
+                await PurgeAsync(storage, over.Shards.Except(group.Owned), ended.Token).ConfigureAwait(false);
                 await context.ReportMoveAsync(new MoveReport { Move = over.Id }, ended.Token).ConfigureAwait(false);
             }
             else if (Array.Find(moves, move => move.IsActive) is { } active)
@@ -62,6 +56,12 @@ internal sealed partial class MoveDriver(GroupContext context)
         {
             // The next primary continues.
         }
+    }
+
+    private static Task PurgeAsync(StorageEngine storage, ShardSet shards, CancellationToken cancellationToken)
+    {
+        storage.Stored.State.Remove(record => record.IsIn(shards));
+        return storage.DeleteStoredAsync([[]], TimeRange.All, shards, cancellationToken);
     }
 
     // An aborted move stays in the map for the backoff, which keeps the plan from retrying it.
@@ -107,7 +107,7 @@ internal sealed partial class MoveDriver(GroupContext context)
                 _progress = new MoveProgress { Move = move.Id };
                 if (move.Phase == MovePhase.Copying) // otherwise its progress was lost with an earlier term
                 {
-                    await storage.DeleteStoredAsync([[]], TimeRange.All, move.Shards, stop.Token).ConfigureAwait(false);
+                    await PurgeAsync(storage, move.Shards, stop.Token).ConfigureAwait(false);
                     await new MoveReceiver(context, storage, term, move, progress => _progress = progress).RunAsync(stop.Token).ConfigureAwait(false);
                 }
             }

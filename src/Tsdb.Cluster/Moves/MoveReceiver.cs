@@ -10,6 +10,7 @@ using Tsdb.Model.Placement;
 using Tsdb.Model.Writing;
 using Tsdb.Storage;
 using Tsdb.Storage.Head.Shards;
+using Tsdb.Storage.State;
 
 namespace Tsdb.Cluster.Moves;
 
@@ -32,7 +33,6 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
 
     private readonly SampleDecoder _decoder = new(storage.Stored.Appender.ShardCount);
     private readonly Member _source = context.Map.ViewOf(move.From).Primary ?? throw new PlacementException("The source was removed.");
-    private readonly CatalogReceiver _catalog = new(storage.Stored, context.Log); // each connection starts with a reset
     private TransferRequest _resume = new() { Move = move.Id, Tier = storage.Tiering?.Tier.Store.Address ?? "" };
     private Task? _fencing;
     private bool _hasBlocks;
@@ -60,12 +60,13 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
     {
         await context.PushMapAsync(_source, context.Map.Version).ConfigureAwait(false);
         (long started, long minOffsetMs) = (context.Time.GetTimestamp(), long.MaxValue);
+        _resume.LogsState = true;
         using AsyncServerStreamingCall<TransferPart> call = context.ClientOf(_source).Transfer(_resume, cancellationToken: cancellationToken);
         try
         {
             await foreach (TransferPart part in call.ResponseStream.ReadAllAsync(cancellationToken).ConfigureAwait(false))
             {
-                await ApplyAsync(part, cancellationToken).ConfigureAwait(false);
+                await ApplyAsync(part.LogsState ? part : throw new PlacementException("Upgrade the source first."), cancellationToken).ConfigureAwait(false);
                 if (part.IsLast)
                 {
                     return true;
@@ -110,15 +111,10 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
                 .ConfigureAwait(false);
         }
 
-        if (part.Catalog is { } catalog)
+        if (!part.State.IsEmpty)
         {
-            await _catalog.ApplyAsync(catalog).ConfigureAwait(false);
-            await storage.Stored.Schema.SaveAsync(cancellationToken).ConfigureAwait(false);
-        }
-
-        if (part.Extras is { } extras)
-        {
-            await SideData.SaveAsync(storage.Stored, extras, cancellationToken).ConfigureAwait(false);
+            storage.Stored.State.Write(StateCodec.Decode(part.State.Span));
+            await context.Replica.ReplicateAsync(term, cancellationToken).ConfigureAwait(false); // a replica that lags leaves the in-sync set
         }
 
         _resume = part.Resume ?? _resume;

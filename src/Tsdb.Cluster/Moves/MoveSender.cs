@@ -8,8 +8,8 @@ using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Storage;
-using Tsdb.Storage.Postings;
 using Tsdb.Storage.Replication;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Moves;
@@ -24,20 +24,21 @@ namespace Tsdb.Cluster.Moves;
 internal sealed class MoveSender(
     GroupContext context, StorageEngine storage, InSyncReplicas term, ShardMove move, ISeriesSource stored, Func<TransferPart, Task> send)
 {
-    private const int ExtrasPerPart = 500;
-
     private static readonly TimeSpan IdleInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly ShardSamples _samples = new(move.Shards, storage.Stored.Appender.ShardCount);
     private readonly long _started = context.Time.GetTimestamp();
-    private Catalog? _catalog; // already sent
 
     /// <summary>Sends the stored samples and the WAL, until the move is fenced and the destination has been sent every write that passed the gate.</summary>
     public async Task RunAsync(TransferRequest from, CancellationToken cancellationToken)
     {
         await SendAsync(new TransferPart { Resume = from }).ConfigureAwait(false);
         from = await CopyAsync(from, cancellationToken).ConfigureAwait(false);
-        await SendCatalogAsync().ConfigureAwait(false); // most of it, so that the fence stays short
+        foreach (TransferPart part in PartsOf(storage.Stored.State.List().Where(record => record.IsIn(move.Shards))))
+        {
+            await SendAsync(part).ConfigureAwait(false);
+        }
+
         using WalFeed feed = storage.Log.Read(Messages.ToPositions(from.Places));
         for (ShardMap map = context.Map; PhaseIn(map) != MovePhase.Fenced; map = context.Map)
         {
@@ -62,17 +63,14 @@ internal sealed class MoveSender(
             cancellationToken.ThrowIfCancellationRequested();
         }
 
-        await SendCatalogAsync().ConfigureAwait(false);
-        foreach (Extras extras in ListExtras())
-        {
-            await SendAsync(new TransferPart { Extras = extras }).ConfigureAwait(false);
-        }
-
         cancellationToken.ThrowIfCancellationRequested(); // what was read after the end of the term may have been truncated
         await SendAsync(new TransferPart { IsLast = true }).ConfigureAwait(false);
     }
 
     private static TransferPart PartOf(Samples samples) => new() { Samples = UnsafeByteOperations.UnsafeWrap(LZ4Pickler.Pickle(samples.ToByteArray())) };
+
+    private static IEnumerable<TransferPart> PartsOf(IEnumerable<StateRecord> records) =>
+        StateCodec.Encode(records).Select(batch => new TransferPart { State = UnsafeByteOperations.UnsafeWrap(batch) });
 
     private MovePhase PhaseIn(ShardMap map) =>
         map.FindMove(move.Id) is { IsActive: true } current ? current.Phase : throw new PlacementException("The move was aborted.");
@@ -114,7 +112,7 @@ internal sealed class MoveSender(
             return false;
         }
 
-        List<TransferPart> parts = [.. _samples.Read(next).Select(PartOf)];
+        List<TransferPart> parts = [.. _samples.Read(next).Select(PartOf), .. PartsOf(_samples.State)];
         if (next.Deletion is { } deletion && (deletion.Shards ?? ShardSet.All).Intersect(move.Shards) is { Count: > 0 } shards)
         {
             parts.Add(new TransferPart { Deletion = Messages.ToMessage(deletion.ToSelection() with { Shards = shards }) });
@@ -133,7 +131,11 @@ internal sealed class MoveSender(
     private async Task<WalPosition[]> FenceAsync(CancellationToken cancellationToken)
     {
         Task replicasKnow = context.PushMapToReplicasAsync(term, context.Map.Version, cancellationToken);
-        storage.Stored.Direct.Close();
+        lock (storage.Stored.State.Gate)
+        {
+            storage.Stored.Direct.Close();
+        }
+
         storage.Tenants.ToList().ForEach(tenant => tenant.Writer.WaitForAppends());
         await context.Gate.DrainAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         await context.Replica.ReplicateAsync(term, cancellationToken).ConfigureAwait(false);
@@ -141,30 +143,9 @@ internal sealed class MoveSender(
         return storage.Log.Ends;
     }
 
-    // They are not in the WAL, so only their final state is sent.
-    private IEnumerable<Extras> ListExtras()
-    {
-        long cursor = 0;
-        IEnumerable<Extras> exemplars = storage.Log.Exemplars.ReadNext(ref cursor, int.MaxValue)
-            .Where(exemplar => ShardFilter.Includes(move.Shards, exemplar.Series))
-            .Chunk(ExtrasPerPart).Select(chunk => new Extras { Exemplars = { chunk.Select(Messages.ToMessage) } });
-        return !move.Shards.Contains(default) ? exemplars : exemplars
-            .Concat(storage.Stored.Metadata.List().Chunk(ExtrasPerPart).Select(chunk => new Extras { Families = { chunk.Select(Messages.ToMessage) } }));
-    }
-
-    private async Task SendCatalogAsync()
-    {
-        var catalog = Catalog.Of(storage.Stored);
-        foreach (CatalogPart part in move.Shards.Contains(default) ? catalog.PartsSince(_catalog) : [])
-        {
-            await SendAsync(new TransferPart { Catalog = part }).ConfigureAwait(false);
-        }
-
-        _catalog = catalog;
-    }
-
     private Task SendAsync(TransferPart part)
     {
+        part.LogsState = true;
         part.SentMs = (long)context.Time.GetElapsedTime(_started).TotalMilliseconds;
         context.CountSent("move", part.CalculateSize());
         return send(part);

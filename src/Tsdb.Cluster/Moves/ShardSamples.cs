@@ -7,6 +7,7 @@ using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Replication;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Wal.Replay;
 
 namespace Tsdb.Cluster.Moves;
@@ -28,6 +29,9 @@ internal sealed class ShardSamples
         _shards = shards;
         _decoder = new WalDecoder(Enumerable.Range(0, writers).Select(_ => new Visitor(this)));
     }
+
+    /// <summary>The state records of these shards in the last part that was read.</summary>
+    public List<StateRecord> State { get; } = [];
 
     /// <summary>Reads the stored samples of a time range.</summary>
     /// <exception cref="Model.Errors.CorruptionException">Some are corrupt.</exception>
@@ -66,6 +70,7 @@ internal sealed class ShardSamples
     public Samples[] Read(WalPart part)
     {
         _full.Clear();
+        State.Clear();
         foreach (ShardRecords records in part.Records)
         {
             _decoder.Read(records.Shard, records.Bytes.Span);
@@ -110,6 +115,8 @@ internal sealed class ShardSamples
         private readonly Dictionary<uint, Series> _series = []; // of the moving shards
 
         public bool NeedsRepeatedSeries => false;
+
+        public void OnState(IReadOnlyList<StateRecord> records) => samples.State.AddRange(records.Where(record => record.IsIn(samples._shards)));
 
         public void OnSeries(TenantId tenant, SequenceNumber sequence, uint slot, ReadOnlySpan<byte> canonicalLabels)
         {

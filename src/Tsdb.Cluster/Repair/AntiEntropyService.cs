@@ -74,7 +74,7 @@ internal sealed class AntiEntropyService(
                 }
 
                 digest = await DedicatedThread.RunAsync(() => storage.Repair.Digester.Digest(range, stop)).ConfigureAwait(false);
-                digest.Schema = await DedicatedThread.RunAsync(storage.Stored.Schema.State.ComputeHash).ConfigureAwait(false);
+                digest.State = storage.Stored.State.Hashes();
                 await waitUntilReplicated(stop).ConfigureAwait(false);
             },
             cancellationToken).ConfigureAwait(false);

@@ -4,6 +4,7 @@ using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Repair;
+using Tsdb.Storage.State;
 
 namespace Tsdb.Cluster.Repair;
 
@@ -17,12 +18,13 @@ internal static class DigestMessages
         Days = { digest.Days.Select(day => new DayDigest { Day = day.Key, Hash = Encode(day.Value.Hash), Samples = day.Value.SampleCount }) },
         Shards = { digest.Shards.Select(Encode) },
         RetentionEdges = { digest.RetentionEdges.Select(edge => new RetentionEdge { MinTimeNs = edge.MinTimeNs, MaxTimeNs = edge.MaxTimeNs }) },
-        Schema = digest.Schema is { } schema ? Encode(schema) : ByteString.Empty,
+        State = { (digest.State ?? []).ToDictionary(kind => (uint)kind.Key, kind => Encode(kind.Value)) },
+        LogsState = digest.State is not null,
     };
 
     public static ContentDigest ToDigest(DigestReply reply)
     {
-        var digest = new ContentDigest { Schema = reply.Schema.IsEmpty ? null : Decode(reply.Schema) };
+        var digest = new ContentDigest { State = reply.LogsState ? reply.State.ToDictionary(kind => (StateKind)kind.Key, kind => Decode(kind.Value)) : null };
         foreach (DayDigest day in reply.Days)
         {
             digest.Days[day.Day] = (Decode(day.Hash), day.Samples);

@@ -5,6 +5,7 @@ using Tsdb.Embedded;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Repair;
+using Tsdb.Storage.State;
 
 namespace Tsdb.Cluster.Repair;
 
@@ -53,7 +54,7 @@ internal sealed class Verification(IEnumerable<DataNode> nodes, Func<DataNode, I
             await ConfirmAsync(day, ContentDigest.RangeOf(day).Intersect(range), first, cancellationToken).ConfigureAwait(false);
         }
 
-        string[] schemaDifferences = await CompareSchemasAsync(first, cancellationToken).ConfigureAwait(false);
+        string[] stateDifferences = await CompareStateAsync(first, cancellationToken).ConfigureAwait(false);
         var report = new VerifyReport(
             through,
             [.. _all.Select(participant => participant.Describe(first.GetValueOrDefault(participant), isCut[false]))],
@@ -62,17 +63,17 @@ internal sealed class Verification(IEnumerable<DataNode> nodes, Func<DataNode, I
             [.. _changingDays.Select(DateOf)],
             _differences)
         {
-            SchemaDifferences = schemaDifferences,
+            SchemaDifferences = stateDifferences,
         };
-        return repair && _differences.Count > 0 ? await RepairAsync(report, cancellationToken).ConfigureAwait(false) : report;
+        return repair && _differences.Count + stateDifferences.Length > 0 ? await RepairAsync(report, cancellationToken).ConfigureAwait(false) : report;
     }
 
     private static DateOnly DateOf(long day) => DateOnly.FromDateTime(DateTime.UnixEpoch).AddDays((int)day);
 
-    private static Participant[] MinorityOf(Dictionary<Participant, ContentDigest> digests, int shard)
+    private static Participant[] MinorityOf(Dictionary<Participant, ContentDigest> digests, Func<ContentDigest, UInt128> hashOf)
     {
         Participant[] all = [.. digests.Keys];
-        IGrouping<UInt128, Participant>? majority = all.GroupBy(participant => digests[participant].Shards[shard])
+        IGrouping<UInt128, Participant>? majority = all.GroupBy(participant => hashOf(digests[participant]))
             .FirstOrDefault(same => 2 * same.Count() > all.Length || (all.Length == 2 && same.Single().Node.IsPrimary));
         return [.. all.Except(majority ?? Enumerable.Empty<Participant>())];
     }
@@ -98,16 +99,17 @@ internal sealed class Verification(IEnumerable<DataNode> nodes, Func<DataNode, I
 
         _differences.AddRange(
             from shard in isStable[true]
-            let minority = MinorityOf(later, shard).Select(participant => participant.Address).ToArray()
+            let minority = MinorityOf(later, digest => digest.Shards[shard]).Select(participant => participant.Address).ToArray()
             group (Shard: new VirtualShard((ushort)shard), Minority: minority) by string.Join(' ', minority) into same
             select new ContentDifference(DateOf(day), ShardSet.Of(same.Select(leaf => leaf.Shard)), same.First().Minority));
     }
 
-    // Returns the replicas whose schema differs from the primary's twice, while neither changes.
-    private async Task<string[]> CompareSchemasAsync(Dictionary<Participant, ContentDigest> first, CancellationToken cancellationToken)
+    // Returns the nodes in the minority for a kind of state that differs twice, while it changes on no node.
+    private async Task<string[]> CompareStateAsync(Dictionary<Participant, ContentDigest> first, CancellationToken cancellationToken)
     {
-        if (first.Keys.FirstOrDefault(participant => participant.Node.IsPrimary) is not { } primary || first[primary].Schema is not { } expected
-            || first.Keys.Where(replica => (first[replica].Schema ?? expected) != expected).ToArray() is not { Length: > 0 } differing)
+        StateKind[] differing = first.Values.Any(digest => digest.State is null) ? []
+            : [.. first.Values.SelectMany(digest => digest.State!.Keys).Distinct().Where(kind => MinorityIn(kind).Length > 0)];
+        if (differing.Length == 0)
         {
             return [];
         }
@@ -115,9 +117,12 @@ internal sealed class Verification(IEnumerable<DataNode> nodes, Func<DataNode, I
         await Task.Delay(PassDelay, time, cancellationToken).ConfigureAwait(false);
         Dictionary<Participant, ContentDigest> second =
             await DigestAsync(new TimeRange(long.MinValue, long.MinValue), scrub: false, cancellationToken).ConfigureAwait(false);
-        return [.. differing.Where(replica => IsStable(primary) && IsStable(replica)).Select(replica => replica.Address)];
+        return [.. differing.Where(IsStable).SelectMany(MinorityIn).Select(node => node.Address).Distinct()];
 
-        bool IsStable(Participant participant) => second.GetValueOrDefault(participant)?.Schema == first[participant].Schema;
+        Participant[] MinorityIn(StateKind kind) => MinorityOf(first, digest => digest.State!.GetValueOrDefault(kind));
+
+        bool IsStable(StateKind kind) =>
+            first.All(node => second.GetValueOrDefault(node.Key)?.State?.GetValueOrDefault(kind) == node.Value.State!.GetValueOrDefault(kind));
     }
 
     private async Task<Dictionary<Participant, ContentDigest>> DigestAsync(TimeRange range, bool scrub, CancellationToken cancellationToken)
@@ -136,7 +141,7 @@ internal sealed class Verification(IEnumerable<DataNode> nodes, Func<DataNode, I
             return report with { RepairError = "Not every data node was compared, so the majority is unknown." };
         }
 
-        if (_differences.SelectMany(difference => difference.Minority).Distinct().ToArray() is not [string address])
+        if (_differences.SelectMany(difference => difference.Minority).Concat(report.SchemaDifferences).Distinct().ToArray() is not [string address])
         {
             return report with { RepairError = "More than one node differs from the others, so a full resync could discard the only correct data." };
         }
@@ -144,7 +149,8 @@ internal sealed class Verification(IEnumerable<DataNode> nodes, Func<DataNode, I
         Participant minority = _all.Single(participant => participant.Address == address);
         try
         {
-            string reason = $"tsdb cluster verify found that this node's samples differ from the others', first on {_differences[0].Day:O}.";
+            string reason = _differences.Count == 0 ? "tsdb cluster verify found that this node's state differs from the others'."
+                : $"tsdb cluster verify found that this node's samples differ from the others', first on {_differences[0].Day:O}.";
             await minority.Connection.ResyncAsync(reason, cancellationToken).ConfigureAwait(false);
             return report with { Resyncing = address };
         }

@@ -18,7 +18,7 @@ public sealed record VerifyReport(
     /// <summary>True if every data node was compared and no difference was found.</summary>
     public bool IsConsistent => Differences.Count == 0 && SchemaDifferences.Count == 0 && Members.Count > 0 && Members.All(member => member.Error is null);
 
-    /// <summary>The replicas whose schema catalog differs from their primary's. A restart makes a replica copy it again.</summary>
+    /// <summary>The nodes whose state records differ from the majority's.</summary>
     public IReadOnlyList<string> SchemaDifferences { get; init; } = [];
 
     /// <summary>The member that was asked to run a full resync; null if none.</summary>

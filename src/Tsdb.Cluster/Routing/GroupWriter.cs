@@ -6,6 +6,7 @@ using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Metadata;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Writing;
 using Tsdb.Storage;
@@ -135,6 +136,8 @@ internal sealed class GroupWriter(GroupContext context)
         }
     }
 
+    private static byte[] Utf8(string text) => System.Text.Encoding.UTF8.GetBytes(text);
+
     private async Task ApplyOtherAsync(StorageEngine storage, ShardWrite request, ShardSet shards, ShardWriteReply reply, CancellationToken cancellationToken)
     {
         if (request.Samples is { } samples)
@@ -142,9 +145,14 @@ internal sealed class GroupWriter(GroupContext context)
             ApplyOperations(storage, samples, request.Operations, reply);
         }
 
-        if (request.Extras is { } extras)
+        foreach (Family family in request.Extras?.Families ?? [])
         {
-            await SideData.SaveAsync(storage.Stored, extras, cancellationToken).ConfigureAwait(false);
+            storage.Stored.Metadata.Set(Utf8(family.Name), (MetricType)family.Type, Utf8(family.Help), Utf8(family.Unit));
+        }
+
+        foreach (Exemplar exemplar in request.Extras?.Exemplars ?? [])
+        {
+            storage.Stored.Exemplars.Add(exemplar.Series.Span, exemplar.Labels.Span, exemplar.TimeNs, exemplar.Value);
         }
 
         if (request.Deletions is [var first, ..])

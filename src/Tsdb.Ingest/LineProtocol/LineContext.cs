@@ -25,8 +25,6 @@ internal sealed class LineContext
     /// <summary>The databases that the body has named.</summary>
     public IReadOnlyList<string> Databases => _databases.Count == 0 ? (IReadOnlyList<string>)[] : _databases;
 
-    public bool HasDeclarations => _declaredCount > 0;
-
     /// <summary>True if the lines of the last <see cref="CurrentScope"/> name no policy, and their database's default policy was dropped.</summary>
     public bool LacksPolicy { get; private set; }
 

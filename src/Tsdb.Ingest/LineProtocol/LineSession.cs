@@ -146,7 +146,6 @@ internal sealed class LineSession
             DetectedPrecision = _scale.Detected,
             RoundedIntegers = _tally.IntegersRounded,
             Databases = Context.Databases,
-            HasDeclaredPolicies = Context.HasDeclarations,
             Misconception = bodyError,
             Errors = errors,
         }.With(Batch.Routed);

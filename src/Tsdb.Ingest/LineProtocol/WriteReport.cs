@@ -41,9 +41,6 @@ public sealed record WriteReport
     /// <summary>If no line was accepted because the body is not line protocol, a message that identifies its format; otherwise null.</summary>
     public string? Misconception { get; init; }
 
-    /// <summary>True if a dump has declared a new retention policy.</summary>
-    internal bool HasDeclaredPolicies { get; init; }
-
     /// <summary>True if nothing was rejected.</summary>
     public bool IsComplete => RefusedLines + RefusedSeries == 0;
 

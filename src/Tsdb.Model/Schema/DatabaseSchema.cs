@@ -119,8 +119,10 @@ internal sealed record DatabaseSchema
         return [.. visible.Select(policy => policy with { IsDefault = policy == chosen })];
     }
 
+    // While a replica replays older records over newer ones, two fields can claim a name.
     private ImmutableDictionary<string, FieldEntry> OwnersWithout(FieldEntry field) =>
-        Owners.GetValueOrDefault(field.MetricName) is { } owner && (owner.Measurement, owner.Name) == (field.Measurement, field.Name)
-            ? Owners.Remove(field.MetricName)
-            : Owners;
+        SchemaNames.Splits(field.MetricName).Append((field.MetricName, SchemaNames.ValueField)).Where(names => names != (field.Measurement, field.Name))
+            .Select(names => FieldsOf(names.Item1).GetValueOrDefault(names.Item2)).FirstOrDefault(other => other is { OwnsMetricName: true }) is { } owner
+            ? Owners.SetItem(field.MetricName, owner)
+            : Owners.Remove(field.MetricName);
 }

@@ -2,8 +2,6 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
-using Tsdb.Storage.Exemplars;
-using Tsdb.Storage.Postings;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Wal.Format;
 
@@ -24,14 +22,12 @@ internal sealed class PrimarySender
     private readonly RoundSender _sender;
     private readonly Round _round;
     private readonly StoredSamples _stored;
-    private readonly long _startNs;
 
     public PrimarySender(RemoteWriteContext context, EndpointStatistics statistics, SendProgress progress, RoundSender sender, LabelSet externalLabels)
     {
         (_context, _statistics, _progress, _sender) = (context, statistics, progress, sender);
         _round = new Round(statistics, externalLabels);
         _stored = new StoredSamples(context, statistics, _round, sender);
-        _startNs = progress.Position.TimeNs;
     }
 
     /// <summary>Sends until it is canceled, or has reached the end of the WAL after <paramref name="draining"/> was canceled.</summary>
@@ -132,9 +128,7 @@ internal sealed class PrimarySender
 
     private async Task SendRoundAsync(WalPosition[] positions, long? completeAtNs, CancellationToken cancellationToken)
     {
-        long? cursor = completeAtNs is not null && _statistics.Config.SendsExemplars ? ReadExemplars() : _progress.ExemplarCursor;
         await _sender.SendAsync(_round.Take(), cancellationToken).ConfigureAwait(false);
-        _progress.ExemplarCursor = cursor;
         _progress.Update(current => current with { Wal = positions, TimeNs = completeAtNs ?? current.TimeNs });
     }
 
@@ -166,28 +160,5 @@ internal sealed class PrimarySender
         }
 
         _progress.Update(current => current with { Shards = owned, ShardsSeenNs = nowNs });
-    }
-
-    // Exemplars are not in the WAL, and their cursor does not survive a restart: the first read selects them by time. Returns the next cursor.
-    private long ReadExemplars()
-    {
-        long? from = _progress.ExemplarCursor;
-        long cursor = from ?? 0;
-        IReadOnlyList<StoredExemplar> exemplars = _context.Storage.Log.Exemplars.ReadNext(ref cursor, int.MaxValue);
-        if (cursor - from - exemplars.Count is long evicted and > 0)
-        {
-            _statistics.Drop(OutgoingKind.Exemplars, "evicted", "newer exemplars replaced them before they were sent", evicted);
-        }
-
-        foreach (StoredExemplar exemplar in exemplars)
-        {
-            if ((from is not null || exemplar.TimestampNs >= _startNs) && _context.IsTenants(exemplar.Series)
-                && ShardFilter.Includes(_progress.Position.Shards, exemplar.Series))
-            {
-                _round.Add(_round.SeriesOf(exemplar.Series), exemplar.TimestampNs, exemplar.Value, LabelSet.FromTrusted(exemplar.Labels));
-            }
-        }
-
-        return cursor;
     }
 }

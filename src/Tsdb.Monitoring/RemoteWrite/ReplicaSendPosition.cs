@@ -30,7 +30,6 @@ internal sealed class ReplicaSendPosition(RemoteWriteContext context, SendProgre
         {
             SendPosition position = _pending.Dequeue();
             progress.Update(_ => position);
-            progress.ExemplarCursor = null;
         }
     }
 }

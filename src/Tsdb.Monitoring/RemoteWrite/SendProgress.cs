@@ -21,9 +21,6 @@ internal sealed class SendProgress : IDisposable
 
     public SendPosition Position => _position;
 
-    /// <summary>The cursor in the exemplar store; null until the first read. Used by one sender at a time.</summary>
-    public long? ExemplarCursor { get; set; }
-
     public void Update(Func<SendPosition, SendPosition> change)
     {
         lock (_gate)

@@ -1,7 +1,10 @@
+using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
+using Tsdb.Storage.Exemplars;
+using Tsdb.Storage.State;
 
 namespace Tsdb.Monitoring.RemoteWrite;
 
@@ -24,6 +27,19 @@ internal sealed class StoredSamples(RemoteWriteContext context, EndpointStatisti
     /// <summary>Call once the WAL has been read beyond the last range.</summary>
     public void Forget() => _sentThroughNs = _sentThroughNs.Count > 0 ? [] : _sentThroughNs;
 
+    /// <summary>Adds the exemplars among state records to the round, if the endpoint takes them.</summary>
+    public void AddExemplars(IEnumerable<StateRecord> records, TimeRange range, ShardSet? shards)
+    {
+        foreach (StateRecord record in statistics.Config.SendsExemplars ? records : [])
+        {
+            if (record is { Kind: StateKind.Exemplar, Value: not null } && record.Tenant == context.Tenant.Tenant && record.IsIn(shards ?? ShardSet.All)
+                && ExemplarFile.Read(record) is var exemplar && range.Contains(exemplar.TimestampNs))
+            {
+                round.Add(round.SeriesOf(exemplar.Series.Span), exemplar.TimestampNs, exemplar.Value, LabelSet.FromTrusted(exemplar.Labels.Span));
+            }
+        }
+    }
+
     /// <summary>Sends the samples of a range. Returns false if the receiver took none for too long; the caller then repeats the range.</summary>
     public async Task<bool> TrySendAsync(TimeRange range, ShardSet? shards, CancellationToken cancellationToken)
     {
@@ -44,6 +60,7 @@ internal sealed class StoredSamples(RemoteWriteContext context, EndpointStatisti
                     read.Add((series.Id, Read(series, cursor)));
                 }
 
+                AddExemplars(hasMore ? [] : context.Storage.Stored.State.List(StateKind.Exemplar), range, shards);
                 await sender.SendAsync(round.Take(), either.Token).ConfigureAwait(false);
                 read.ForEach(series => _sentThroughNs[series.Series] = series.ThroughNs);
                 stall.CancelAfter(MaxStall);

@@ -1,8 +1,10 @@
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
+using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Replication;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Wal.Format;
 using Tsdb.Storage.Wal.Replay;
 
@@ -67,6 +69,8 @@ internal sealed class WalSamples : IDisposable
         private readonly Dictionary<uint, OutgoingSeries> _series = []; // of the tenant
 
         public bool NeedsRepeatedSeries => false;
+
+        public void OnState(IReadOnlyList<StateRecord> records) => owner._stored.AddExemplars(records, TimeRange.All, owner._shards);
 
         public void OnSeries(TenantId tenant, SequenceNumber sequence, uint slot, ReadOnlySpan<byte> canonicalLabels)
         {

@@ -90,10 +90,6 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
     public Task ServeAtPrimaryAsync(HttpContext context, RequestDelegate local) => proxy.ServeAsync(context, local);
 
     /// <inheritdoc/>
-    public Task ReplicateAsync(CancellationToken cancellationToken) =>
-        runtime.Router is null ? runtime.Role.ReplicateAsync(cancellationToken) : Task.CompletedTask; // a routed change has been replicated by its owner
-
-    /// <inheritdoc/>
     public void ThrowIfStandby() => _ = runtime.Role.Primary;
 
     /// <inheritdoc/>

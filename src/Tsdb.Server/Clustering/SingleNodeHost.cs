@@ -86,9 +86,6 @@ internal sealed class SingleNodeHost(ServerOptions options) : IClusterHost
     public Task ServeAtPrimaryAsync(HttpContext context, RequestDelegate local) => local(context);
 
     /// <inheritdoc/>
-    public Task ReplicateAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <inheritdoc/>
     public void ThrowIfStandby()
     {
     }

@@ -153,7 +153,7 @@ internal sealed partial class ContinuousQueryService : BackgroundService, IConti
             (_, running) =>
             {
                 running.StatementError = runs.FirstOrDefault(run => run.Error is not null)?.Error;
-                return _cluster.ReplicateAsync(running.Stop);
+                return Task.CompletedTask;
             },
             timeout: null,
             stop);

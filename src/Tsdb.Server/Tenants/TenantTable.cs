@@ -146,6 +146,10 @@ internal sealed partial class TenantTable
         {
             database.Storage.RemoveTenantState(deleted.Id);
         }
+        catch (UnavailableException error) when (error.IsFailover)
+        {
+            // The primary logs the removal.
+        }
         catch (UnavailableException error)
         {
             LogMetadataNotRemoved(_log, deleted.Name, error.Message);

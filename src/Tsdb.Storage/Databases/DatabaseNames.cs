@@ -1,3 +1,4 @@
+using Tsdb.Model.Errors;
 using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Databases;
@@ -6,6 +7,9 @@ namespace Tsdb.Storage.Databases;
 /// <remarks>The engine has no databases; this list serves protocols whose clients expect them.</remarks>
 public sealed class DatabaseNames
 {
+    internal static readonly string LimitMessage =
+        $"a tenant can list at most {DatabaseList.MaxNames} databases, with names of up to {DatabaseList.MaxNameBytes} bytes";
+
     private readonly IDatabaseList _stored;
     private readonly SeriesNamespace _tenant;
 
@@ -22,15 +26,26 @@ public sealed class DatabaseNames
 
     /// <summary>Adds and persists a name, unless there are already 1,000. If the disk write fails, the name may be lost on restart.</summary>
     /// <param name="name">The name; not empty.</param>
-    public ValueTask AddAsync(string name)
+    public async ValueTask AddAsync(string name)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        return _tenant.Stored(name) is { Length: > 0 } stored ? _stored.AddAsync(stored) : ValueTask.CompletedTask;
+        try
+        {
+            await TryAddAsync(name).ConfigureAwait(false);
+        }
+        catch (UnavailableException)
+        {
+            // The WAL logs its own failure, and the next write reports it.
+        }
     }
+
+    /// <summary>Adds a name durably. Returns false if it exceeds the limits.</summary>
+    /// <exception cref="UnavailableException">The disk or the replicas failed.</exception>
+    internal ValueTask<bool> TryAddAsync(string name) => _tenant.Stored(name) is { Length: > 0 } stored ? _stored.TryAddAsync(stored) : new(false);
 
     /// <summary>Returns true if a name is listed in the copy that writers use. Never blocks.</summary>
     internal bool Contains(string name) => _tenant.Stored(name) is { Length: > 0 } stored && _stored.Contains(stored);
 
-    /// <summary>Removes a name from the list, but none of the database's data. If the disk write fails, the name may be back after a restart.</summary>
+    /// <summary>Removes a name from the list, but none of the database's data.</summary>
     internal ValueTask RemoveAsync(string name) => _tenant.Stored(name) is { Length: > 0 } stored ? _stored.RemoveAsync(stored) : ValueTask.CompletedTask;
 }

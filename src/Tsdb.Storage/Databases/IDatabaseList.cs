@@ -15,8 +15,8 @@ internal interface IDatabaseList
     /// <summary>As <see cref="DatabaseNames.Contains"/>.</summary>
     bool Contains(string name);
 
-    /// <summary>As <see cref="DatabaseNames.AddAsync"/>.</summary>
-    ValueTask AddAsync(string name);
+    /// <summary>As <see cref="DatabaseNames.TryAddAsync"/>.</summary>
+    ValueTask<bool> TryAddAsync(string name);
 
     /// <summary>As <see cref="DatabaseNames.RemoveAsync"/>.</summary>
     ValueTask RemoveAsync(string name);

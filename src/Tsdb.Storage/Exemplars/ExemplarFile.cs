@@ -1,100 +1,70 @@
 using System.Buffers.Binary;
+using System.IO.Hashing;
 using Tsdb.Encoding.Bits;
 using Tsdb.Model.Labels;
+using Tsdb.Storage.Postings;
 using Tsdb.Storage.Records;
+using Tsdb.Storage.State;
 
 namespace Tsdb.Storage.Exemplars;
 
-/// <summary>Encodes the on-disk EXEMPLARS file: a header followed by records.</summary>
+/// <summary>Encodes exemplars as state records, keyed by the hash of their value, and as the on-disk EXEMPLARS file.</summary>
 /// <remarks>
 /// <code>
-///  payload: exemplars; each: series labels, exemplar labels: varint length and bytes each | time zig-zag varint | value f64
+///  value: series labels, exemplar labels: varint length and bytes each | time zig-zag varint | value f64
 /// </code>
 /// Authoritative: docs/formats.md#exemplars.
 /// </remarks>
 internal static class ExemplarFile
 {
-    /// <summary>The file name in the data directory.</summary>
-    public const string Name = "EXEMPLARS";
+    public static StateFormat Format { get; } = new("EXEMPLARS", 0x4D455845_42445354, StateKind.Exemplar, TryDecode); // "TSDBEXEM"
 
-    private const int FullPayloadBytes = 1 << 20;
-    private const ulong Magic = 0x4D455845_42445354; // "TSDBEXEM"
-    private const uint Version = 1;
-
-    public static byte[] Encode(IEnumerable<StoredExemplar> exemplars) =>
-        [.. RecordFormat.EncodeHeader(Magic, Version), .. EncodeRecords(exemplars, RecordFormat.HeaderBytes)];
-
-    /// <summary>Encodes exemplars as records that start at the given file offset.</summary>
-    public static byte[] EncodeRecords(IEnumerable<StoredExemplar> exemplars, long offsetBytes)
+    public static StateRecord RecordOf(ReadOnlySpan<byte> series, ReadOnlySpan<byte> labels, long timestampNs, double value)
     {
-        using var records = new MemoryStream();
         var payload = new PayloadBuilder();
-        foreach (StoredExemplar exemplar in exemplars)
+        payload.WriteSized(series);
+        payload.WriteSized(labels);
+        payload.WriteZigZag(timestampNs);
+        payload.WriteDouble(value);
+        return new StateRecord(StateKind.Exemplar, SeriesNamespace.OwnerOf(series), XxHash128.Hash(payload.Payload), payload.Payload.ToArray())
         {
-            payload.WriteVarint((uint)exemplar.Series.Length);
-            payload.Write(exemplar.Series);
-            payload.WriteVarint((uint)exemplar.Labels.Length);
-            payload.Write(exemplar.Labels);
-            payload.WriteZigZag(exemplar.TimestampNs);
-            payload.WriteDouble(exemplar.Value);
-            if (payload.LengthBytes >= FullPayloadBytes)
-            {
-                records.Write(RecordFormat.EncodeRecord(payload.Payload, offsetBytes + records.Length));
-                payload.Clear();
-            }
-        }
-
-        if (payload.LengthBytes > 0)
-        {
-            records.Write(RecordFormat.EncodeRecord(payload.Payload, offsetBytes + records.Length));
-        }
-
-        return records.ToArray();
+            Shard = SeriesPlacement.VirtualShardOf(series),
+        };
     }
 
-    /// <summary>Decodes a file into a table, skipping corrupt records.</summary>
-    /// <param name="bytes">The whole file.</param>
-    /// <param name="path">The file, for messages.</param>
-    /// <param name="table">Receives the exemplars.</param>
-    /// <returns>The number of unreadable bytes; 0 if the file is intact.</returns>
-    /// <exception cref="Model.Errors.DataFolderException">The file has a newer format version.</exception>
-    public static int Decode(ReadOnlySpan<byte> bytes, string path, ExemplarTable table) =>
-        RecordFormat.ReadEach(bytes, Magic, Version, path, payload => TryReadExemplars(payload, table));
-
-    /// <summary>Verifies a file that may still be growing: an incomplete last record is not corruption.</summary>
-    /// <exception cref="Model.Errors.CorruptionException">The file is corrupt.</exception>
-    /// <exception cref="Model.Errors.DataFolderException">The file has a newer format version.</exception>
-    public static void Check(ReadOnlySpan<byte> bytes, string path) => RecordFormat.Check(bytes, Magic, Version, path);
-
-    private static bool TryReadExemplars(ReadOnlySpan<byte> payload, ExemplarTable table)
+    public static StoredExemplar Read(StateRecord record)
     {
         int position = 0;
-        while (position < payload.Length)
-        {
-            if (!TryReadLabels(payload, ref position, out byte[] series) || !TryReadLabels(payload, ref position, out byte[] labels)
-                || !Varint.TryReadZigZag(payload, ref position, out long timestampNs) || payload.Length - position < sizeof(double))
-            {
-                return false;
-            }
-
-            table.TryAdd(new StoredExemplar(series, labels, timestampNs, BinaryPrimitives.ReadDoubleLittleEndian(payload[position..])));
-            position += sizeof(double);
-        }
-
-        return true;
+        return TryRead(record.Value, ref position)!.Value;
     }
 
-    private static bool TryReadLabels(ReadOnlySpan<byte> payload, ref int position, out byte[] labels)
+    private static List<StateRecord>? TryDecode(ReadOnlySpan<byte> payload)
     {
-        labels = [];
-        if (!Varint.TryReadCount(payload, ref position, payload.Length, out int length) || length > payload.Length - position
-            || !CanonicalLabels.IsCanonical(payload.Slice(position, length)))
+        (byte[] bytes, List<StateRecord> records) = (payload.ToArray(), []);
+        for (int position = 0; position < bytes.Length;)
         {
-            return false;
+            if (TryRead(bytes, ref position) is not var (series, labels, timestampNs, value)
+                || !CanonicalLabels.IsCanonical(series.Span) || !CanonicalLabels.IsCanonical(labels.Span))
+            {
+                return null;
+            }
+
+            records.Add(RecordOf(series.Span, labels.Span, timestampNs, value));
         }
 
-        labels = payload.Slice(position, length).ToArray();
-        position += length;
-        return true;
+        return records;
+    }
+
+    private static StoredExemplar? TryRead(ReadOnlyMemory<byte> payload, ref int position) =>
+        TryReadLabels(payload, ref position, out ReadOnlyMemory<byte> series) && TryReadLabels(payload, ref position, out ReadOnlyMemory<byte> labels)
+        && Varint.TryReadZigZag(payload.Span, ref position, out long timestampNs) && (position += sizeof(double)) <= payload.Length
+            ? new StoredExemplar(series, labels, timestampNs, BinaryPrimitives.ReadDoubleLittleEndian(payload.Span[(position - sizeof(double))..]))
+            : null;
+
+    private static bool TryReadLabels(ReadOnlyMemory<byte> payload, ref int position, out ReadOnlyMemory<byte> labels)
+    {
+        bool isValid = PayloadBuilder.TryReadSized(payload.Span, ref position, out ReadOnlySpan<byte> bytes);
+        labels = isValid ? payload[(position - bytes.Length)..position] : default;
+        return isValid;
     }
 }

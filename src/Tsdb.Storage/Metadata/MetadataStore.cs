@@ -1,106 +1,74 @@
-using Tsdb.Model.Errors;
-using Tsdb.Model.Files;
+using System.Text.Unicode;
 using Tsdb.Model.Metadata;
 using Tsdb.Model.Placement;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Records;
+using Tsdb.Storage.State;
 
 namespace Tsdb.Storage.Metadata;
 
-/// <summary>The persistent metric metadata of all tenants, by stored name. Thread-safe.</summary>
-internal sealed class MetadataStore : IMetadataStore, IDisposable
+/// <summary>The metric metadata of all tenants, by stored name, within a size limit. Thread-safe.</summary>
+internal sealed class MetadataStore(StateLog state)
 {
-    /// <summary>The memory limit, about 100,000 families. Needed because clients can send any number of names.</summary>
-    private const long MaxBytes = 32L << 20;
+    /// <summary>Families with longer names are dropped.</summary>
+    public const int MaxFamilyBytes = 16 << 10;
 
-    private readonly Lock _gate = new(); // guards the table
-    private readonly MetadataTable _table = new(MaxBytes);
-    private readonly MetadataLog _log;
-    private readonly UnsavedChanges<MetadataEntry> _changes;
-    private bool _hasRemoved; // the file still contains removed entries
+    /// <summary>Longer help texts and units are truncated.</summary>
+    public const int MaxTextBytes = 4 << 10;
 
-    private MetadataStore(IFileSystem files, string directory)
-    {
-        _log = MetadataLog.Open(files, directory, _table);
-        _changes = new UnsavedChanges<MetadataEntry>(_gate, Write, "metric metadata");
-    }
+    private const long MaxDefaultBytes = 32L << 20; // about 100,000 families; clients can send any number of names
+    private const long MaxTenantBytes = 4L << 20; // less, because there may be many
 
-    /// <summary>The number of unreadable bytes in the file. The lost families return when a client sends them again.</summary>
-    public long CorruptBytes => _log.CorruptBytes;
+    private readonly StateTable _table = state.TableOf(StateKind.Metadata);
+    private readonly PayloadBuilder _value = new(); // guarded by the state's lock
 
     /// <summary>Grows with each change.</summary>
-    public long Version => _changes.Version;
+    public long Version => _table.Version;
 
-    /// <summary>Opens the store. The caller must hold the data directory lock.</summary>
-    /// <exception cref="DataFolderException">The file has a newer format version.</exception>
-    public static MetadataStore Open(IFileSystem files, string directory) => new(files, directory);
-
-    /// <inheritdoc/>
+    /// <inheritdoc cref="IMetadataStore.Set"/>
     public void Set(ReadOnlySpan<byte> family, MetricType type, ReadOnlySpan<byte> help, ReadOnlySpan<byte> unit)
     {
-        lock (_gate)
+        help = Truncate(help);
+        unit = Truncate(unit);
+        TenantId tenant = SeriesNamespace.OwnerOfName(family);
+        lock (state.Gate)
         {
-            if (_table.TrySet(family, type, help, unit, out MetadataEntry? entry))
+            _value.Clear();
+            MetadataFile.Write(family[..Math.Min(family.Length, MaxFamilyBytes)], type, help, unit, _value);
+            StateRecord? known = _table.Find(tenant, family);
+            if (_value.Payload.SequenceEqual(known?.Value) || family.Length is 0 or > MaxFamilyBytes
+                || !Utf8.IsValid(family) || !Utf8.IsValid(help) || !Utf8.IsValid(unit))
             {
-                _changes.Add(entry);
+                return;
+            }
+
+            StateRecord record = MetadataFile.RecordOf(family, _value.Payload);
+            if (_table.SizeOf(tenant) + StateTable.SizeOf(record) - StateTable.SizeOf(known) <= (tenant == TenantId.Default ? MaxDefaultBytes : MaxTenantBytes))
+            {
+                state.Write(record);
             }
         }
     }
 
-    /// <inheritdoc/>
-    public ValueTask SaveAsync(CancellationToken cancellationToken) => _changes.SaveAsync(cancellationToken);
-
-    /// <inheritdoc/>
-    public IReadOnlyList<MetricMetadata> List() => [.. Snapshot(tenant: null).Select(entry => Describe(entry, prefixBytes: 0))];
+    /// <inheritdoc cref="IMetadataStore.SaveAsync"/>
+    public ValueTask SaveAsync(CancellationToken cancellationToken) => state.SaveAsync(StateKind.Metadata, cancellationToken);
 
     /// <summary>Lists the metadata of one tenant, without the tenant prefix in the names.</summary>
-    public IReadOnlyList<MetricMetadata> List(SeriesNamespace tenant) => [.. Snapshot(tenant.Tenant).Select(entry => Describe(entry, tenant.Prefix.Length))];
-
-    /// <summary>Durably removes all metadata of a tenant.</summary>
-    /// <exception cref="UnavailableException">The disk write failed.</exception>
-    public void Remove(TenantId tenant)
+    public IReadOnlyList<MetricMetadata> List(SeriesNamespace tenant)
     {
-        lock (_gate)
-        {
-            if (_table.Remove(tenant))
-            {
-                _hasRemoved = true;
-                _changes.Touch();
-            }
-        }
-
-        _changes.Save();
+        StateRecord[] records = state.Read(StateKind.Metadata, table => table.Of(tenant.Tenant).ToArray());
+        Array.Sort(records, (left, right) => left.Key.AsSpan().SequenceCompareTo(right.Key));
+        return [.. records.Select(MetadataFile.Read).Select(metadata => metadata with { Family = tenant.AsWritten(metadata.Family) })];
     }
 
-    /// <summary>Closes the file. No call may be in flight.</summary>
-    public void Dispose() => _log.Dispose();
-
-    private static string Text(ReadOnlySpan<byte> utf8) => System.Text.Encoding.UTF8.GetString(utf8);
-
-    private static MetricMetadata Describe(MetadataEntry entry, int prefixBytes) =>
-        new(Text(entry.Family.AsSpan(prefixBytes)), entry.Type, Text(entry.Help), Text(entry.Unit));
-
-    private void Write(IReadOnlyList<MetadataEntry> changed)
+    private static ReadOnlySpan<byte> Truncate(ReadOnlySpan<byte> text)
     {
-        if (Interlocked.Exchange(ref _hasRemoved, false))
+        int length = Math.Min(text.Length, MaxTextBytes);
+        while (length > 0 && length < text.Length && (text[length] & 0xC0) == 0x80)
         {
-            _log.Rewrite(Snapshot(tenant: null));
-        }
-        else
-        {
-            _log.Write(changed, () => Snapshot(tenant: null));
-        }
-    }
-
-    private MetadataEntry[] Snapshot(TenantId? tenant)
-    {
-        MetadataEntry[] entries;
-        lock (_gate)
-        {
-            entries = [.. tenant is { } one ? _table.EntriesOf(one) : _table.Entries];
+            length--; // back up to a character boundary
         }
 
-        Array.Sort(entries, (left, right) => left.Family.AsSpan().SequenceCompareTo(right.Family));
-        return entries;
+        return text[..length];
     }
 }

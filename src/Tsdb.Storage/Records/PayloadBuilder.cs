@@ -16,6 +16,22 @@ internal sealed class PayloadBuilder
 
     public void Clear() => LengthBytes = 0;
 
+    /// <summary>Reads what <see cref="WriteSized"/> wrote, and advances past it.</summary>
+    public static bool TryReadSized(ReadOnlySpan<byte> payload, scoped ref int position, out ReadOnlySpan<byte> bytes)
+    {
+        bool isValid = Varint.TryReadCount(payload, ref position, payload.Length, out int length) && length <= payload.Length - position;
+        bytes = isValid ? payload.Slice(position, length) : [];
+        position += bytes.Length;
+        return isValid;
+    }
+
+    /// <summary>Appends bytes after their length as a varint.</summary>
+    public void WriteSized(ReadOnlySpan<byte> bytes)
+    {
+        WriteVarint((uint)bytes.Length);
+        Write(bytes);
+    }
+
     /// <summary>Appends a byte.</summary>
     public void WriteByte(byte value) => Reserve(1)[0] = value;
 

@@ -8,6 +8,7 @@ using Tsdb.Storage.Head.Memtable;
 using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Postings;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Tombstones;
 using Tsdb.Storage.Wal.Format;
 using Tsdb.Storage.Wal.Replay;
@@ -38,6 +39,9 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
     /// <summary>The deletions in sequence order; each is applied between the writes before and after it.</summary>
     public IReadOnlyList<Tombstone> Deletions { private get; init; } = [];
 
+    /// <summary>Receives the state records.</summary>
+    public StateLog? State { private get; init; }
+
     /// <summary>The number of samples replayed, including those from a checkpoint.</summary>
     public long SampleCount { get; private set; }
 
@@ -49,6 +53,9 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
 
     /// <inheritdoc/>
     public bool NeedsRepeatedSeries => false;
+
+    /// <inheritdoc/>
+    public void OnState(IReadOnlyList<StateRecord> records) => State?.Apply(records);
 
     /// <inheritdoc/>
     public void OnHeader(in CheckpointHeader header)

@@ -8,6 +8,7 @@ using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Records;
+using Tsdb.Storage.State;
 using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Tombstones;
@@ -46,6 +47,12 @@ internal sealed class WalRecovery(
 
     /// <summary>Receives the corruption that replay finds.</summary>
     public required LossTracker Losses { private get; init; }
+
+    /// <summary>Receives the state records.</summary>
+    public required StateLog State { private get; init; }
+
+    /// <summary>Written before resharding deletes the WAL.</summary>
+    public required StateCheckpoints StateFiles { private get; init; }
 
     /// <summary>Samples read from checkpoints and WALs.</summary>
     public long SampleCount { get; private set; }
@@ -104,7 +111,7 @@ internal sealed class WalRecovery(
                 directory.WalOf(shard),
                 shard,
                 FirstSegmentOf(shard),
-                () => new ShardReplayer(services.NewMemtable, (full, series) => Spill(shard, full, series)) { Deletions = tombstones.All },
+                () => new ShardReplayer(services.NewMemtable, (full, series) => Spill(shard, full, series)) { Deletions = tombstones.All, State = State },
                 cancellationToken);
             view.Expect(Measure(shard, tailSegment).TailBytes);
             results[shard] = ReplayLog(shard, tailSegment, replayer, cancellationToken);
@@ -183,6 +190,7 @@ internal sealed class WalRecovery(
             nextSlot = Math.Max(nextSlot, shard.Series.NextSlot);
         }
 
+        StateFiles.Write();
         long firstSegment = logs.Max(replayed => replayed.LastSegment) + 1;
         published.Manifest.Commit(new ManifestEdit
         {

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Format;
+using Tsdb.Storage.State;
 
 namespace Tsdb.Storage.Repair;
 
@@ -22,8 +23,8 @@ internal sealed class ContentDigest
     /// <summary>The retention boundaries on this node. Replicas differ there because their clocks and blocks differ.</summary>
     public List<TimeRange> RetentionEdges { get; } = [];
 
-    /// <summary>The hash of the schema catalogs; null if it is unknown.</summary>
-    public UInt128? Schema { get; set; }
+    /// <summary>The hash of each kind of state; null if they are unknown.</summary>
+    public Dictionary<StateKind, UInt128>? State { get; set; }
 
     /// <summary>The hash of all samples.</summary>
     public UInt128 Root => Days.Values.Aggregate(UInt128.Zero, (sum, day) => sum + day.Hash);

@@ -2,6 +2,7 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Writing;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Wal.Replay;
 
 namespace Tsdb.Storage.Replication;
@@ -31,5 +32,15 @@ internal sealed class LabeledSampleVisitor(LabeledSampleVisitor.OnSample onSampl
         {
             onSample(_series[opaque.Series[i]], opaque.TimestampsNs[i], 0, opaque.EncodedAt(i));
         }
+    }
+
+    /// <summary>Collects the last state record of each key; null to skip them.</summary>
+    public HashSet<StateRecord>? State { get; init; }
+
+    /// <inheritdoc/>
+    public void OnState(IReadOnlyList<StateRecord> records)
+    {
+        State?.ExceptWith(records);
+        State?.UnionWith(records);
     }
 }

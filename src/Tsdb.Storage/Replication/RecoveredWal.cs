@@ -11,13 +11,13 @@ internal sealed record RecoveredWal(IReadOnlyList<WalReplayResult> Shards, int M
     /// <summary>The end of each shard's intact records.</summary>
     public WalPosition[] Ends => [.. Shards.Select(shard => shard.End)];
 
-    /// <inheritdoc cref="StateFiles.LossTracker.SchemaDamage"/>
-    public string? SchemaLoss { get; init; }
+    /// <inheritdoc cref="StateFiles.LossTracker.StateDamage"/>
+    public string? StateLoss { get; init; }
 
     /// <summary>Describes the data that recovery had to skip; null if there was none.</summary>
     public string? Loss => Shards.SelectMany(shard => shard.Quarantined).FirstOrDefault() is { } range
         ? $"the WAL segment {range.Path} is corrupt at byte {range.OffsetBytes}: {range.Reason}"
-        : MissingBlocks > 0 ? $"{MissingBlocks} blocks are missing" : SchemaLoss;
+        : MissingBlocks > 0 ? $"{MissingBlocks} blocks are missing" : StateLoss;
 
     /// <summary>Like <see cref="Loss"/>, but ignores a WAL that only ends too early.</summary>
     public string? LossBeforeEnd => (this with { Shards = [.. Shards.Where(shard => !shard.IsIntactBeforeEnd)] }).Loss;

@@ -7,6 +7,7 @@ using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Postings;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Tombstones;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO also has a MatchType
 
@@ -36,8 +37,11 @@ internal sealed class ReturnedSamples
         _existing = existing;
         _deletions = deletions;
         _batch = new WriteBatch(appender.ShardCount);
-        _decoder = new WalDecoder(Enumerable.Range(0, shardCount).Select(_ => new LabeledSampleVisitor(Collect)));
+        _decoder = new WalDecoder(Enumerable.Range(0, shardCount).Select(_ => new LabeledSampleVisitor(Collect) { State = State }));
     }
+
+    /// <summary>The last state record of each key so far, which the caller merges at the end.</summary>
+    public HashSet<StateRecord> State { get; } = new(StateRecord.ByKey);
 
     /// <summary>Returns the virtual shards whose samples are merged; null for all.</summary>
     public Func<ShardSet?> Shards { get; init; } = () => null;

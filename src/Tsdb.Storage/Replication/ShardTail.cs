@@ -232,7 +232,8 @@ internal sealed class ShardTail : IDisposable
                 break;
             }
 
-            if (header.Type == WalRecordType.Series || (!isBeforeStart && header.Type != WalRecordType.Mark))
+            bool mayBeState = header.Flags.HasFlag(WalRecordFlags.Lz4) || record[WalFormat.RecordHeaderBytes..].StartsWith(MarkPayload.State);
+            if (header.Type == WalRecordType.Series || (!isBeforeStart && (header.Type != WalRecordType.Mark || mayBeState)))
             {
                 record.CopyTo(_buffer.AsSpan(kept));
                 kept += record.Length;

@@ -3,6 +3,7 @@ using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Head.Series;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Wal.Replay;
 
 namespace Tsdb.Storage.Replication;
@@ -31,6 +32,9 @@ internal sealed class WalApplier
         _decoder = new WalDecoder(Enumerable.Range(0, shardCount).Select(_ => new ShardVisitor(this)));
         _reviewed = appender.ReviewHandles(since: 0).Moment;
     }
+
+    /// <summary>Receives the state records; null to skip them.</summary>
+    public StateLog? State { get; init; }
 
     /// <summary>Appends the samples of a run of records. They are visible, but not yet durable, when this returns.</summary>
     /// <param name="shard">The source shard.</param>
@@ -75,6 +79,8 @@ internal sealed class WalApplier
     private sealed class ShardVisitor(WalApplier applier) : IWalVisitor
     {
         private readonly PagedArray<SeriesHandle> _series = new();
+
+        public void OnState(IReadOnlyList<StateRecord> records) => applier.State?.Apply(records);
 
         public void OnSeries(TenantId tenant, SequenceNumber sequence, uint slot, ReadOnlySpan<byte> canonicalLabels) =>
             _series.Add(slot) = applier._appender.Resolve(canonicalLabels);

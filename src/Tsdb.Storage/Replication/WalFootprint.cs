@@ -3,6 +3,7 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Wal.Format;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO also has a MatchType
 
@@ -16,6 +17,12 @@ internal sealed class WalFootprint
 
     private readonly Dictionary<long, Group> _buckets = [];
     private readonly List<SeriesSelection> _deletions = [];
+
+    /// <summary>The last state record of each key that the tail changed.</summary>
+    public HashSet<StateRecord> State { get; } = new(StateRecord.ByKey);
+
+    /// <summary>The positions after the tail.</summary>
+    public WalPosition[] End { get; private set; } = [];
 
     /// <summary>True if the tail contains a deletion.</summary>
     public bool HasDeletions => _deletions.Count > 0;
@@ -32,7 +39,8 @@ internal sealed class WalFootprint
     public static WalFootprint Read(WalSource wal, IReadOnlyList<WalPosition> from)
     {
         var footprint = new WalFootprint();
-        var decoder = new WalDecoder(from.Select(_ => new LabeledSampleVisitor((series, timeNs, _, _) => footprint.Add(series, timeNs))));
+        var decoder = new WalDecoder(
+            from.Select(_ => new LabeledSampleVisitor((series, timeNs, _, _) => footprint.Add(series, timeNs)) { State = footprint.State }));
         using WalFeed feed = wal.Read(from);
         while (feed.TryRead() is { } part)
         {
@@ -47,6 +55,7 @@ internal sealed class WalFootprint
             }
         }
 
+        footprint.End = feed.Positions;
         return footprint;
     }
 

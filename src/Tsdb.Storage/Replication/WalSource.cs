@@ -1,10 +1,10 @@
 using Tsdb.Model.Files;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Deletion;
-using Tsdb.Storage.Exemplars;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Snapshots;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Threads;
 using Tsdb.Storage.Tombstones;
 using Tsdb.Storage.Wal.Format;
@@ -18,10 +18,10 @@ namespace Tsdb.Storage.Replication;
 /// <param name="tombstones">Its deletions.</param>
 /// <param name="deleter">Deletes its samples.</param>
 /// <param name="snapshots">Creates its snapshots.</param>
-/// <param name="exemplars">Its exemplars.</param>
+/// <param name="stateFiles">The checkpoints of its state.</param>
 internal sealed class WalSource(
     IFileSystem files, DataDirectory directory, Shard[] shards, TombstoneStore tombstones, SampleDeleter deleter, SnapshotWriter snapshots,
-    ExemplarStore exemplars)
+    StateCheckpoints stateFiles)
 {
     /// <summary>The durable end of each shard's WAL.</summary>
     public WalPosition[] Ends => Array.ConvertAll(shards, shard => shard.LogReaders.Durable);
@@ -29,16 +29,13 @@ internal sealed class WalSource(
     /// <summary>The result of WAL recovery at startup.</summary>
     public required RecoveredWal Recovered { get; init; }
 
-    /// <summary>The exemplars, which are not in the WAL.</summary>
-    public ExemplarStore Exemplars => exemplars;
-
     /// <summary>The deletions that a block or the WAL still needs.</summary>
     public IReadOnlyList<Tombstone> Deletions => tombstones.All;
 
     /// <summary>Starts recording a replica's position in this WAL.</summary>
     public PositionMarkers MarkPositions(ulong firstId) => new(shards, firstId);
 
-    /// <summary>Advances the WAL without a write, so that replicas acknowledge data that is sent outside the WAL.</summary>
+    /// <summary>Advances the WAL without a write, so that the next acknowledgment proves that this node is still the primary.</summary>
     public void AppendBarrier() => shards[0].Exclusively(() => shards[0].Mark(default, MarkPayload.Plain));
 
     /// <summary>Returns positions after every earlier write at which a feed can start: no deletion lies before some of them and after others.</summary>
@@ -72,6 +69,8 @@ internal sealed class WalSource(
     /// <exception cref="Model.Errors.UnavailableException">The disk is full or failed; no files are left behind.</exception>
     public async Task<(string Folder, WalPosition[] Ends)> SnapshotAsync(CancellationToken cancellationToken)
     {
+        await DedicatedThread.RunAsync(() => stateFiles.Write(alsoUnchanged: true)).ConfigureAwait(false);
+
         // The shards are sealed before the call first yields. A deletion between two seals would be replayed after writes that followed it.
         Task<Snapshot>? creating = null;
         deleter.Exclusively(() => creating = snapshots.CreateAsync(withMemory: true, cancellationToken));

@@ -1,70 +1,33 @@
-using Tsdb.Model.Errors;
-using Tsdb.Storage.Records;
+using Tsdb.Model.Schema;
+using Tsdb.Storage.State;
 
 namespace Tsdb.Storage.Schema;
 
-/// <summary>Encodes the on-disk SCHEMA file: a header, then records of edits (<see cref="SchemaCodec"/>). Specification: docs/formats.md#schema.</summary>
+/// <summary>Encodes edits (<see cref="SchemaCodec"/>) as state records, and as the on-disk SCHEMA file. Specification: docs/formats.md#schema.</summary>
+/// <remarks>The value of a record is the edit that sets an entry, and its key is the edit that removes it.</remarks>
 internal static class SchemaFile
 {
     /// <summary>The file name in the data directory.</summary>
     public const string Name = "SCHEMA";
 
-    private const ulong Magic = 0x4D484353_42445354; // "TSDBSCHM"
-    private const uint Version = 1;
-    private const int RewrittenRecordBytes = 1 << 10; // small, because corruption loses a whole record
-    private const int AppendedRecordBytes = 1 << 20; // large, so that a crash keeps all edits of a statement or none
+    public static StateFormat Format { get; } = new(
+        Name, 0x4D484353_42445354, StateKind.Schema, payload => payload is [0] ? [] : SchemaCodec.Decode(payload)?.ConvertAll(RecordOf)); // "TSDBSCHM"
 
-    public static byte[] Encode(IEnumerable<SchemaEdit> edits)
+    public static StateRecord RecordOf(SchemaEdit edit)
     {
-        byte[] records = EncodeRecords(edits, RecordFormat.HeaderBytes, RewrittenRecordBytes);
-        return [.. RecordFormat.EncodeHeader(Magic, Version), .. records, .. EncodeEndMark(RecordFormat.HeaderBytes + records.Length)];
+        SchemaEntry names = edit.Change.Entry switch
+        {
+            FieldEntry field => new FieldEntry(field.Measurement, field.Name, [], OwnsMetricName: false),
+            DatabaseTagEntry tag => tag with { Label = "" },
+            PolicyEntry policy => new PolicyEntry(policy.Key, 0, 0, 0, IsDefault: false, IsBase: false, 0),
+            DashboardEntry dashboard => dashboard with { Json = "" },
+            var query => (ContinuousQueryEntry)query with { Text = "", CompletedNs = 0 },
+        };
+        byte[] key = Encode(edit with { Change = new SchemaChange(edit.Change.Database, names, IsRemoval: true) });
+        return new StateRecord(StateKind.Schema, edit.Tenant, key, edit.Change.IsRemoval ? null : Encode(edit));
+
+        static byte[] Encode(SchemaEdit one) => SchemaCodec.Encode([one], int.MaxValue).Single();
     }
 
-    /// <summary>Encodes a record without edits. It keeps corruption of the record before it from being taken for a torn write.</summary>
-    public static byte[] EncodeEndMark(long offsetBytes) => RecordFormat.EncodeRecord([0], offsetBytes);
-
-    public static bool HasEndMark(ReadOnlySpan<byte> bytes) => bytes.EndsWith(EncodeEndMark(bytes.Length - RecordFormat.RecordHeaderBytes - 1));
-
-    /// <summary>Encodes edits as records that start at the given file offset.</summary>
-    public static byte[] EncodeRecords(IEnumerable<SchemaEdit> edits, long offsetBytes, int fullBytes = AppendedRecordBytes)
-    {
-        using var records = new MemoryStream();
-        foreach (byte[] payload in SchemaCodec.Encode(edits, fullBytes))
-        {
-            records.Write(RecordFormat.EncodeRecord(payload, offsetBytes + records.Length));
-        }
-
-        return records.ToArray();
-    }
-
-    /// <summary>Decodes the edits in a file, skipping corrupt records.</summary>
-    /// <param name="bytes">The whole file.</param>
-    /// <param name="path">The file, for messages.</param>
-    /// <param name="apply">Receives the edits in order.</param>
-    /// <returns>The number of unreadable bytes; 0 if the file is intact.</returns>
-    /// <exception cref="DataFolderException">The file has a newer format version.</exception>
-    public static int Decode(ReadOnlySpan<byte> bytes, string path, Action<SchemaEdit> apply) => RecordFormat.ReadEach(bytes, Magic, Version, path, payload =>
-    {
-        List<SchemaEdit>? edits = payload is [0] ? [] : SchemaCodec.Decode(payload);
-        edits?.ForEach(apply);
-        return edits is not null;
-    });
-
-    /// <summary>Returns the first corruption of a file, or null. An incomplete last record is none, since the file may still be growing.</summary>
-    /// <exception cref="DataFolderException">The file has a newer format version.</exception>
-    public static CorruptionException? FindCorruption(ReadOnlySpan<byte> bytes, string path)
-    {
-        try
-        {
-            RecordFormat.Check(bytes, Magic, Version, path);
-        }
-        catch (CorruptionException corruption)
-        {
-            return corruption;
-        }
-
-        return Decode(bytes[..RecordFormat.ValidLength(bytes)], path, _ => { }) == 0
-            ? null
-            : new CorruptionException(path, RecordFormat.HeaderBytes, "the checksums match, but a record after this offset holds invalid edits");
-    }
+    public static SchemaEdit Read(StateRecord record) => SchemaCodec.Decode(record.Value ?? record.Key)![0];
 }

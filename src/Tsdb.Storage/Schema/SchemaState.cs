@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
-using System.IO.Hashing;
 using Tsdb.Model.Placement;
 
 namespace Tsdb.Storage.Schema;
 
 /// <summary>The schema catalogs of all tenants at one time. Immutable; a change without effect returns the same instance.</summary>
-/// <remarks>The file, replicas and other shard groups are all kept up to date alike: with the difference from the state that they last received.</remarks>
 internal sealed class SchemaState
 {
     private SchemaState(ImmutableDictionary<TenantId, SchemaTable> tables) => Tables = tables;
@@ -17,17 +15,11 @@ internal sealed class SchemaState
     /// <summary>The edits that build this state from an empty one.</summary>
     public IEnumerable<SchemaEdit> Content => Empty.EditsTo(this);
 
-    /// <summary>Returns a hash of the entries that does not depend on their order.</summary>
-    public UInt128 ComputeHash() => SchemaCodec.Encode(Content, fullBytes: 1).Aggregate(UInt128.Zero, (sum, edit) => sum + XxHash128.HashToUInt128(edit));
-
     public SchemaTable Of(TenantId tenant) => Tables.GetValueOrDefault(tenant, SchemaTable.Empty);
 
     public SchemaState With(SchemaEdit edit) => With(edit.Tenant, Of(edit.Tenant).With(edit.Change));
 
     public SchemaState With(IEnumerable<SchemaEdit> edits) => edits.Aggregate(this, (state, edit) => state.With(edit));
-
-    /// <summary>Removes all entries of a tenant.</summary>
-    public SchemaState Without(TenantId tenant) => With(tenant, Of(tenant).ReplacedBy(SchemaTable.Empty));
 
     /// <inheritdoc cref="SchemaTable.ReplacedBy"/>
     public SchemaState ReplacedBy(SchemaState other) =>

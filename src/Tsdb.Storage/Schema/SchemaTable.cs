@@ -61,7 +61,7 @@ internal sealed record SchemaTable
         .Concat<SchemaEntry>(schema.DatabaseTags.Values).Concat(schema.DeclaredPolicies.Values).Concat(schema.ContinuousQueries.Values)
         .Concat(ReferenceEquals(schema.Dashboards, other.Dashboards) ? [] : schema.Dashboards.Values);
 
-    private static SchemaEntry? Find(DatabaseSchema schema, SchemaEntry entry) => entry switch
+    public static SchemaEntry? Find(DatabaseSchema schema, SchemaEntry entry) => entry switch
     {
         FieldEntry field => schema.FieldsOf(field.Measurement).GetValueOrDefault(field.Name),
         DatabaseTagEntry tag => schema.DatabaseTags.GetValueOrDefault(tag.Measurement),

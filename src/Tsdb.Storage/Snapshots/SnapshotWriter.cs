@@ -10,8 +10,9 @@ using Tsdb.Storage.Head.Checkpoints;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Records;
-using Tsdb.Storage.Schema;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Telemetry;
+using Tsdb.Storage.Threads;
 using Tsdb.Storage.Tiering.Store;
 using Tsdb.Storage.Wal.Format;
 using Tsdb.Storage.Wal.Writing;
@@ -29,12 +30,13 @@ namespace Tsdb.Storage.Snapshots;
 /// <param name="dataDirectory">The open data directory.</param>
 /// <param name="published">Its blocks.</param>
 /// <param name="shards">Its shards.</param>
-/// <param name="schema">Its schema catalogs.</param>
+/// <param name="stateFiles">The checkpoints of its state.</param>
 /// <param name="sequence">Provides the last sequence number.</param>
 /// <param name="time">The clock.</param>
 /// <param name="log">Logs each snapshot.</param>
 internal sealed class SnapshotWriter(
-    DataDirectory dataDirectory, PublishedBlocks published, Shard[] shards, SchemaStore schema, SequenceCounter sequence, TimeProvider time, ILogger log)
+    DataDirectory dataDirectory, PublishedBlocks published, Shard[] shards, StateCheckpoints stateFiles, SequenceCounter sequence, TimeProvider time,
+    ILogger log)
 {
     private static readonly TimeSpan RetryAfterFailure = TimeSpan.FromSeconds(5);
 
@@ -48,12 +50,12 @@ internal sealed class SnapshotWriter(
     {
         long started = time.GetTimestamp();
         long[] endSegments = await Task.WhenAll(shards.Select(shard => shard.SealWalAsync(cancellationToken))).ConfigureAwait(false);
-        await schema.SaveAsync(cancellationToken).ConfigureAwait(false); // after sealing, so that it describes every sample in the snapshot
         string name = SnapshotNames.Of(published.Files.NewId(), time.GetUtcNow());
         var unfinished = new DataDirectory(Path.Combine(dataDirectory.Snapshots, SnapshotNames.TemporaryOf(name)));
         string finished = Path.Combine(dataDirectory.Snapshots, name);
         try
         {
+            await DedicatedThread.RunAsync(() => stateFiles.Write()).ConfigureAwait(false); // after sealing, so that it describes every sample
             int blocks = Write(unfinished, endSegments, withMemory, cancellationToken);
             _files.Rename(unfinished.Path, finished);
             _files.SyncDirectory(dataDirectory.Snapshots);

@@ -56,12 +56,16 @@ internal sealed class LossTracker : IDisposable
     /// <summary>False only while a full disk keeps a directory from getting its first inventory.</summary>
     public bool HasInventory => _files.FileExists(Path.Combine(_directory.Path, InventoryFiles.Name));
 
-    /// <summary>Describes the damage to the schema catalog that this start has found; null if there was none.</summary>
-    public string? SchemaDamage => _damage.GetValueOrDefault(StateFileTable.Catalog)?.Message;
+    /// <summary>Describes the damage to the state log's checkpoints that this start has found; null if there was none.</summary>
+    public string? StateDamage => _damage.FirstOrDefault(found => found.Key.IsReplicated).Value?.Message;
+
+    /// <summary>True if schema entries may be missing, from their checkpoint or from the WAL that holds the state records.</summary>
+    public bool IsSchemaLost => IsLost(SchemaFile.Name)
+        || _found.Losses.Keys.Any(name => name.StartsWith(Inventory.NameOf(_directory.Path, _directory.WalOf(0)), StringComparison.Ordinal));
 
     /// <summary>The warning for InfluxQL statements; null if they need none.</summary>
     public string? CatalogWarning =>
-        IsLost(SchemaFile.Name) ? $"the schema catalog was corrupt or missing, so fields, types and retention policies may be missing; {Remedy}"
+        IsSchemaLost ? $"the schema catalog was corrupt or missing, so fields, types and retention policies may be missing; {Remedy}"
         : IsLost(DatabaseFile.Name) || IsLost(DatabaseFile.UnlabeledName) ? $"the list of databases was corrupt or missing, and may be incomplete; {Remedy}"
         : null;
 
@@ -73,6 +77,9 @@ internal sealed class LossTracker : IDisposable
 
     /// <summary>Returns true if the loss of a file is not acknowledged yet.</summary>
     public bool IsLost(string name) => _found.Losses.ContainsKey(name);
+
+    /// <summary>Returns true if this start has found a file damaged or missing.</summary>
+    public bool IsDamaged(string name) => _damage.Keys.Any(file => file.Name == name);
 
     /// <summary>Starts writing the inventory. Until its MANIFEST is open, a directory without one may belong to another program.</summary>
     public void Open()

@@ -18,6 +18,9 @@ internal sealed record StateFile(string Name, LossPolicy OnLoss, Action<byte[], 
     /// <summary>True for a record log, which grows while the directory is open. Any other file is replaced as a whole.</summary>
     public bool IsLog { get; init; }
 
+    /// <summary>True for a checkpoint of the state log. A node that has lost it must be repaired from another.</summary>
+    public bool IsReplicated { get; init; }
+
     /// <summary>For a file whose records are independent: its content without any records, to which a repair adds the intact ones.</summary>
     public Func<byte[]>? Empty { get; init; }
 

@@ -1,5 +1,4 @@
 using System.IO.Enumeration;
-using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Databases;
 using Tsdb.Storage.Exemplars;
@@ -8,6 +7,7 @@ using Tsdb.Storage.Metadata;
 using Tsdb.Storage.Records;
 using Tsdb.Storage.Retention;
 using Tsdb.Storage.Schema;
+using Tsdb.Storage.State;
 using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Tiering.Store;
 using Tsdb.Storage.Tombstones;
@@ -38,11 +38,8 @@ internal static class StateFileTable
         Advice = "Restore the file from a backup, or let tsdb repair recreate the tenants without their limits; their data is kept",
     };
 
-    public static StateFile Catalog { get; } = Log(SchemaFile.Name, LossPolicy.Report, CheckSchema) with
-    {
-        Empty = () => SchemaFile.Encode([]),
-        Advice = "Fields, retention policies, continuous queries and dashboards may be missing or outdated",
-    };
+    public static StateFile Catalog { get; } =
+        Checkpoint(SchemaFile.Format, "Fields, retention policies, continuous queries and dashboards may be missing or outdated");
 
     public static StateFile Startup { get; } =
         new("cluster/startup.json", LossPolicy.Refuse, (bytes, path) => ClusterFormats.DecodeStartup(bytes, path, _ => true))
@@ -70,20 +67,13 @@ internal static class StateFileTable
         Tokens, // before the tenants, which the server saves first, so that no token in a copy refers to a tenant that it lacks
         Tenants,
         Catalog,
-        DatabasesRow(DatabaseFile.Name),
-        DatabasesRow(DatabaseFile.UnlabeledName),
+        DatabasesRow(areLabels: true),
+        DatabasesRow(areLabels: false),
         Log(TombstoneFile.Name, LossPolicy.Rebuild, CheckTombstones),
         Log(TombstoneFile.CopyName, LossPolicy.Rebuild, CheckTombstones),
-        Log(MetadataFile.Name, LossPolicy.Report, (bytes, path) => MetadataFile.Check(bytes, path)) with
-        {
-            Empty = () => MetadataFile.Encode([]),
-            Advice = "Metric metadata is missing until clients send it again",
-        },
-        Log(ExemplarFile.Name, LossPolicy.Report, (bytes, path) => ExemplarFile.Check(bytes, path)) with
-        {
-            Empty = () => ExemplarFile.Encode([]),
-            Advice = "Exemplars may be missing",
-        },
+        Checkpoint(MetadataFile.Format, "Metric metadata is missing until clients send it again"),
+        Checkpoint(ExemplarFile.Format, "Exemplars may be missing"),
+        Checkpoint(StateFormat.General, "Rule groups, pushed groups and the records of shards and retention may be missing"),
         new(RulesFile.Name, LossPolicy.Report, (bytes, path) => RulesFile.Check(bytes, path))
         {
             IsCopied = true,
@@ -158,11 +148,11 @@ internal static class StateFileTable
     private static StateFile Node(string name, Action<byte[], string>? check = null) =>
         new(StateFile.ClusterPrefix + name, LossPolicy.Refuse, check) { Advice = ReplaceNode };
 
-    private static StateFile DatabasesRow(string name) => Log(name, LossPolicy.Report, (bytes, path) => DatabaseFile.Check(bytes, path)) with
-    {
-        Empty = () => DatabaseFile.Encode([]),
-        Advice = "Databases may be unlisted until they are created or written to again",
-    };
+    private static StateFile Checkpoint(StateFormat format, string advice) =>
+        Log(format.Name, LossPolicy.Report, format.Check) with { IsReplicated = true, Empty = () => format.Encode([]), Advice = advice };
+
+    private static StateFile DatabasesRow(bool areLabels) =>
+        Checkpoint(DatabaseFile.FormatOf(areLabels), "Databases may be unlisted until they are created or written to again");
 
     private static StateFile InventoryRow(string name) => new(name, LossPolicy.Rebuild, (bytes, path) => Inventory.Decode(bytes, path))
     {
@@ -174,13 +164,9 @@ internal static class StateFileTable
 
     private static void CheckTrailingCrc(byte[] bytes, string path) => ClusterFormats.UnwrapCrc(bytes, path);
 
-    private static void CheckSchema(byte[] bytes, string path) => ThrowIfAny(SchemaFile.FindCorruption(bytes, path));
-
-    private static void CheckTombstones(byte[] bytes, string path) => ThrowIfAny(TombstoneFile.Decode(bytes, path).Error);
-
-    private static void ThrowIfAny(CorruptionException? corruption)
+    private static void CheckTombstones(byte[] bytes, string path)
     {
-        if (corruption is not null)
+        if (TombstoneFile.Decode(bytes, path).Error is { } corruption)
         {
             throw corruption;
         }

@@ -97,44 +97,23 @@ internal static partial class StorageLog
     [LoggerMessage(50, LogLevel.Information, "Created snapshot {Path}: {Blocks} blocks and the WAL, in {Milliseconds:F0} ms.")]
     public static partial void SnapshotCreated(ILogger log, string path, int blocks, double milliseconds);
 
-    [LoggerMessage(20, LogLevel.Warning,
-        "The metric metadata in {Path} has {DamagedBytes} corrupt bytes; the affected metric families have no metadata until a client sends it again.")]
-    public static partial void MetadataCorrupt(ILogger log, string path, long damagedBytes);
-
-    [LoggerMessage(
-        62, LogLevel.Warning, "The exemplar file in {Path} has {DamagedBytes} corrupt bytes; the exemplars in them are lost. Samples are not affected.")]
-    public static partial void ExemplarsCorrupt(ILogger log, string path, long damagedBytes);
-
-    [LoggerMessage(
-        25, LogLevel.Warning, "{Path} has {DamagedBytes} corrupt bytes; the affected databases are not listed until they are written to again.")]
-    public static partial void DatabasesCorrupt(ILogger log, string path, long damagedBytes);
-
     [LoggerMessage(85, LogLevel.Error, "{Damage}")]
     public static partial void StateFileLost(ILogger log, string damage);
 
-    [LoggerMessage(80, LogLevel.Error,
-        "{Damage}. The schema entries in {DamagedBytes} bytes are lost, but no sample is; the file is copied to {Quarantine}. The affected fields are listed "
-        + "again when they are written. Check the retention policies and continuous queries, and create the missing ones again.")]
-    public static partial void SchemaCorrupt(ILogger log, string damage, long damagedBytes, string quarantine);
-
     [LoggerMessage(81, LogLevel.Warning, "{Path} ends in an incomplete record of {TornBytes} bytes, from an interrupted write; it is dropped.")]
-    public static partial void SchemaTorn(ILogger log, string path, long tornBytes);
+    public static partial void StateFileTorn(ILogger log, string path, long tornBytes);
 
     [LoggerMessage(82, LogLevel.Warning,
         "The schema catalog is full ({Limit} fields, set by MaxFields): the field {Field} of the measurement {Measurement} and other new fields are stored "
         + "without an entry, so InfluxQL does not list them or know their types. This is logged at most once an hour.")]
     public static partial void SchemaFull(ILogger log, int limit, string field, string measurement);
 
-    [LoggerMessage(83, LogLevel.Warning, "Cannot write {Path}; no acknowledged change is affected. {Reason}")]
-    public static partial void SchemaNotSaved(ILogger log, string path, string reason);
+    [LoggerMessage(83, LogLevel.Warning, "Cannot write a state file in {Path}; no acknowledged change is affected. {Reason}")]
+    public static partial void StateFileNotSaved(ILogger log, string path, string reason);
 
     [LoggerMessage(84, LogLevel.Warning,
         "The duration of the retention policy {Policy} of the database \"{Database}\" is not enforced: {Reason}. Only the first such policy is logged.")]
     public static partial void PolicyNotEnforced(ILogger log, string policy, string database, string reason);
-
-    [LoggerMessage(26, LogLevel.Warning,
-        "Cannot write a database name to {Path}: {Reason} After a restart, the database is not listed until it is written to again.")]
-    public static partial void DatabaseNotSaved(ILogger log, string path, string reason);
 
     [LoggerMessage(
         40, LogLevel.Error, "{Damage}. Corrupt chunks of this block are excluded from reads, and affected queries return a warning. "

@@ -5,12 +5,14 @@ using Tsdb.Storage.Metadata;
 using Tsdb.Storage.Retention;
 using Tsdb.Storage.Schema;
 using Tsdb.Storage.Selecting;
+using Tsdb.Storage.State;
 
 namespace Tsdb.Storage.Tenants;
 
 /// <summary>The data of all tenants in stored form. Tenant views filter it, and replication copies it.</summary>
 /// <param name="Appender">Writes samples.</param>
 /// <param name="Series">Reads series.</param>
+/// <param name="State">Everything other than samples. The next four are views of it.</param>
 /// <param name="Metadata">The metric metadata.</param>
 /// <param name="Exemplars">The latest exemplars.</param>
 /// <param name="Databases">The InfluxDB databases.</param>
@@ -18,8 +20,8 @@ namespace Tsdb.Storage.Tenants;
 /// <param name="Retention">The per-tenant retention limits.</param>
 /// <param name="Policies">The durations of retention policies.</param>
 internal sealed record StoredData(
-    EngineAppender Appender, EngineSeriesSource Series, MetadataStore Metadata, ExemplarStore Exemplars, DatabaseList Databases, SchemaStore Schema,
-    TenantRetention Retention, PolicyRetention Policies)
+    EngineAppender Appender, EngineSeriesSource Series, StateLog State, MetadataStore Metadata, ExemplarStore Exemplars, DatabaseList Databases,
+    SchemaStore Schema, TenantRetention Retention, PolicyRetention Policies)
 {
     /// <summary>Whether the tenant views accept writes and deletions.</summary>
     public DirectWrites Direct { get; } = new();

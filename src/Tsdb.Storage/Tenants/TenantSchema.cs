@@ -1,5 +1,6 @@
 using Tsdb.Model.Reading;
 using Tsdb.Storage.Schema;
+using Tsdb.Storage.State;
 
 namespace Tsdb.Storage.Tenants;
 
@@ -7,8 +8,7 @@ namespace Tsdb.Storage.Tenants;
 /// <param name="stored">The data of all tenants.</param>
 /// <param name="writer">The tenant's appender, which is closed when the tenant is deleted.</param>
 /// <param name="series">The tenant's series.</param>
-/// <param name="commit">Runs a change that no write of samples follows.</param>
-internal sealed class TenantSchema(StoredData stored, TenantAppender writer, ISeriesSource series, CommitChange commit) : SchemaView(writer.Tenant)
+internal sealed class TenantSchema(StoredData stored, TenantAppender writer, ISeriesSource series) : SchemaView(writer.Tenant)
 {
     /// <inheritdoc/>
     public override string? LossWarning => stored.Schema.LossWarning;
@@ -20,32 +20,33 @@ internal sealed class TenantSchema(StoredData stored, TenantAppender writer, ISe
     public override long OldestKeptNs(string database, string policyLabel) => stored.Policies.OldestKeptNs(ReadCached(database), database, policyLabel);
 
     /// <inheritdoc/>
-    public override ValueTask SaveAsync(CancellationToken cancellationToken) => stored.Schema.SaveAsync(cancellationToken);
+    public override ValueTask SaveAsync(CancellationToken cancellationToken) => stored.State.SaveAsync(StateKind.Schema, cancellationToken);
 
     /// <inheritdoc/>
     protected override bool HasSeries(string database) => HasSeries(series, database);
 
     /// <inheritdoc/>
-    /// <remarks>Replicas get the entry before the samples that follow it.</remarks>
     protected override SchemaState Register(SchemaEdit wanted)
     {
-        writer.ThrowIfClosed();
-        stored.Direct.ThrowIfClosed();
-        stored.Appender.BeginWrite();
-        try
-        {
-            return stored.Schema.Register([wanted]);
-        }
-        finally
-        {
-            stored.Appender.EndWrite();
-        }
+        Write(stored.Schema.Registrations(wanted));
+        return Cached;
     }
 
     /// <inheritdoc/>
     protected override ValueTask ApplyAsync(SchemaEdit[] edits, CancellationToken cancellationToken)
     {
-        writer.ThrowIfClosed();
-        return commit(() => stored.Schema.Update(state => state.With(edits)), cancellationToken);
+        Write(edits.Select(SchemaFile.RecordOf));
+        return SaveAsync(cancellationToken);
+    }
+
+    // Under the lock, so that the deletion of the tenant or the fence of a move covers every change that passes the checks.
+    private void Write(IEnumerable<StateRecord> records)
+    {
+        lock (stored.State.Gate)
+        {
+            writer.ThrowIfClosed();
+            stored.Direct.ThrowIfClosed();
+            stored.State.Write(records);
+        }
     }
 }

@@ -69,7 +69,7 @@ public sealed class VerificationTests
     }
 
     [Test]
-    public async Task SchemaOfAReplicaDiffers_IsReportedWithoutAResync()
+    public async Task SchemaOfAReplicaDiffers_IsReportedAndResynced()
     {
         _nodes.ForEach(node => node.Database.Tenant.Schema.Register("db", "m", "f", FieldType.Text));
         _nodes[2].Database.Tenant.Schema.Register("db", "m", "f", FieldType.Bool);
@@ -77,7 +77,7 @@ public sealed class VerificationTests
         VerifyReport report = await VerifyAsync();
 
         Assert.That((report.IsConsistent, report.SchemaDifferences.Single()), Is.EqualTo((false, _nodes[2].Address.Authority)));
-        Assert.That(report.Resyncing, Is.Null);
+        Assert.That(report.Resyncing, Is.EqualTo(_nodes[2].Address.Authority));
     }
 
     [Test]

@@ -193,7 +193,6 @@ public sealed class ForwardingTests
     [Test]
     public async Task CreateDatabase_OnAnyNode_RunsOnPrimaryAndIsReplicated()
     {
-        int replications = _primary.Role.Replications;
 
         Response[] responses =
         [
@@ -208,7 +207,6 @@ public sealed class ForwardingTests
 
         Assert.That(responses.Select(response => response.Status), Is.EqualTo([200, 200, 200, 200, 201, 204]));
         Assert.That((await DatabasesAsync(_primary), await DatabasesAsync(_replica)), Is.EqualTo(("bucket,direct,gateway,in a&form,url,written", "")));
-        Assert.That(_primary.Role.Replications - replications, Is.EqualTo(responses.Length));
 
         static async Task<string> DatabasesAsync(ScriptedNode node) => string.Join(
             ',', (await node.Server.GetAsync("/api/v2/buckets")).Json.GetProperty("buckets").EnumerateArray().Select(bucket => bucket.GetProperty("name")));

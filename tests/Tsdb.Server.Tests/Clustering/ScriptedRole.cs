@@ -9,16 +9,12 @@ namespace Tsdb.Server.Tests.Clustering;
 internal sealed class ScriptedRole(bool hasSamples) : IClusterRole
 {
     private int _lookups;
-    private int _replications;
 
     /// <summary>Returns the primary, null for this node, or throws.</summary>
     public Func<Uri?> FindPrimary { get; set; } = () => null;
 
     /// <summary>The number of primary lookups.</summary>
     public int Lookups => Volatile.Read(ref _lookups);
-
-    /// <summary>The number of times that the server has waited for replication.</summary>
-    public int Replications => Volatile.Read(ref _replications);
 
     public Task WhenRestartNeeded { get; } = new TaskCompletionSource().Task;
 
@@ -42,12 +38,6 @@ internal sealed class ScriptedRole(bool hasSamples) : IClusterRole
 
     public void Start(TimeSeriesDatabase database)
     {
-    }
-
-    public Task ReplicateAsync(CancellationToken cancellationToken)
-    {
-        Interlocked.Increment(ref _replications);
-        return Task.CompletedTask;
     }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
 using Tsdb.Storage.Schema;
@@ -31,8 +30,7 @@ public sealed class SchemaCatalogTests
         byte[] example = FormatDocument.Bytes("hex SCHEMA");
         SchemaState read = SchemaState.Empty;
 
-        Assert.That(SchemaFile.Encode(SchemaState.Empty.With(Example).Content), Is.EqualTo(example));
-        Assert.That(SchemaFile.Decode(example, FilePath, edit => read = read.With(edit)), Is.Zero);
+        Assert.That(SchemaFile.Format.Decode(example, FilePath, records => read = read.With(records.Select(SchemaFile.Read))), Is.Zero);
         Assert.That(read.EditsTo(SchemaState.Empty.With(Example)), Is.Empty);
     }
 
@@ -153,7 +151,7 @@ public sealed class SchemaCatalogTests
             Assert.That(harness.Engine.Tenant(TenantId.Default).ReadTexts().Select(sample => sample.Text), Is.SupersetOf(requests), call);
             Assert.That(SchemaOf(harness).Fields(), Is.SupersetOf(requests.Select(request => $"m.f{request}:Text")), call);
             Assert.That(SchemaOf(harness).Fields().Intersect(requests.Select(request => $"dropped.f{request}:Bool*")), Is.Empty, call);
-            Assert.That(harness.Engine.Log.Recovered.SchemaLoss, Is.Null, call);
+            Assert.That(harness.Engine.Log.Recovered.StateLoss, Is.Null, call);
         }
     }
 
@@ -171,7 +169,7 @@ public sealed class SchemaCatalogTests
         Assert.That(log.Logger.Messages.First(entry => entry.Level == LogLevel.Error).Message, Does.Contain("SCHEMA is corrupt"));
         Assert.That(harness.Engine.Log.Recovered.Loss, Does.Contain("SCHEMA"));
         Assert.That(disk.ReadAllBytes("/data/quarantine/SCHEMA-1"), Is.EqualTo(corrupt));
-        Assert.That(SchemaFile.FindCorruption(disk.ReadAllBytes(FilePath), FilePath), Is.Null);
+        Assert.That(() => SchemaFile.Format.Check(disk.ReadAllBytes(FilePath), FilePath), Throws.Nothing);
     }
 
     [Test]
@@ -187,24 +185,6 @@ public sealed class SchemaCatalogTests
         Assert.That(SchemaOf(harness).Fields(), Is.EqualTo((string[])["m.first:Text"]));
         Assert.That(Problems(log).Single(), Does.Contain("incomplete record"));
         Assert.That(harness.Engine.Log.Recovered.Loss, Is.Null);
-    }
-
-    [Test]
-    public async Task Save_OnAFullDisk_FailsUntilThereIsSpace()
-    {
-        InMemoryFileSystem disk = await WriteTwoFieldsAsync();
-        var files = new FaultyFileSystem(disk);
-        await using EngineHarness harness = await EngineHarness.OpenAsync(files);
-        files.IsFull = true;
-        SchemaOf(harness).Register("db", "m", "third", FieldType.Text);
-
-        await Assert.ThatAsync(() => SchemaOf(harness).SaveAsync(None).AsTask(), Throws.TypeOf<UnavailableException>());
-        await Assert.ThatAsync(() => harness.Engine.SyncAsync(None).AsTask(), Throws.TypeOf<UnavailableException>());
-        files.IsFull = false;
-        await harness.Engine.SyncAsync(None);
-
-        await using EngineHarness crashed = await EngineHarness.OpenAsync(disk.Crash());
-        Assert.That(SchemaOf(crashed).Fields(), Has.Length.EqualTo(3));
     }
 
     [Test]

@@ -47,7 +47,7 @@ internal static class VerifyReportText
         string[] schemas = report.TryGetProperty("schemaDifferences", out _) ? Texts(report, "schemaDifferences") : [];
         if (schemas.Length > 0)
         {
-            yield return $"The schema differs from the primary's at {List(schemas)}. A restart makes a replica copy it again.";
+            yield return $"The schema or other state differs at {List(schemas)}.";
         }
 
         yield return schemas.Length > 0 && differences.Length == 0 ? "No differences in the samples." : Conclude(report, differences.Length);

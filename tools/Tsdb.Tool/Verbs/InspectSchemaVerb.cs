@@ -1,8 +1,14 @@
 using System.CommandLine;
+using Microsoft.Extensions.Logging.Abstractions;
 using Spectre.Console;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Schema;
+using Tsdb.Storage.Files;
+using Tsdb.Storage.Replication;
 using Tsdb.Storage.Schema;
+using Tsdb.Storage.State;
+using Tsdb.Storage.Telemetry;
+using Tsdb.Storage.Wal.Replay;
 using Tsdb.Tool.Display;
 using Tsdb.Tool.Inspecting;
 
@@ -25,10 +31,11 @@ internal static class InspectSchemaVerb
     {
         var report = new InspectionReport(console);
         string file = Directory.Exists(path) ? Path.Combine(path, SchemaFile.Name) : path;
-        if (File.Exists(file))
+        StateRecord[] logged = Directory.Exists(path) ? ReadWal(new DataDirectory(path).WalOf(0)) : [];
+        if (File.Exists(file) || logged.Length > 0)
         {
             report.Heading(file);
-            Show(File.ReadAllBytes(file), file, report);
+            Show(File.Exists(file) ? File.ReadAllBytes(file) : SchemaFile.Format.Encode([]), logged, file, report);
         }
         else
         {
@@ -38,25 +45,40 @@ internal static class InspectSchemaVerb
         return report.Finish();
     }
 
-    private static void Show(byte[] bytes, string file, InspectionReport report)
+    // The file is a checkpoint, which the WAL continues.
+    private static StateRecord[] ReadWal(string directory)
+    {
+        using var metrics = new WalMetrics();
+        var visitor = new LabeledSampleVisitor((_, _, _, _) => { }) { State = new(StateRecord.ByKey) };
+        WalReplay.Run(PhysicalFileSystem.Instance, directory, shard: 0, firstSegment: 1, visitor, NullLogger.Instance, metrics, repairs: false);
+        return [.. visitor.State.Where(record => record.Kind == StateKind.Schema)];
+    }
+
+    private static void Show(byte[] bytes, StateRecord[] logged, string file, InspectionReport report)
     {
         SchemaState state = SchemaState.Empty;
-        int unreadBytes = SchemaFile.Decode(bytes, file, edit => state = state.With(edit));
+        int unreadBytes = SchemaFile.Format.Decode(bytes, file, records => state = state.With(records.Select(SchemaFile.Read)));
         using (PagedTable table = report.CreateTable("tenant", "database", "entry", "name", "content"))
         {
-            foreach (SchemaEdit edit in state.Content)
+            foreach (SchemaEdit edit in state.With(logged.Select(SchemaFile.Read)).Content)
             {
                 table.Add([FieldText.Number(edit.Tenant.Value), FieldText.Quoted(edit.Change.Database), .. CellsOf(edit.Change.Entry)]);
             }
         }
 
-        if (SchemaFile.FindCorruption(bytes, file) is { } corruption)
+        try
+        {
+            SchemaFile.Format.Check(bytes, file);
+        }
+        catch (CorruptionException corruption)
         {
             report.AddCorruption(corruption);
+            return;
         }
-        else if (unreadBytes > 0)
+
+        if (unreadBytes > 0)
         {
-            report.Note($"{file} ends in an incomplete record: that change was never acknowledged, or is still being written.");
+            report.Note($"{file} ends in an incomplete record: that change was never acknowledged.");
         }
     }
 

@@ -14,7 +14,7 @@ namespace Tsdb.AspNetCore.Endpoints.Influx;
 
 /// <summary><c>/api/v2/buckets</c>: lists the buckets that were written to or created, in InfluxDB 2's format.</summary>
 /// <remarks>A write creates its bucket implicitly, so a lookup by name always succeeds.</remarks>
-internal sealed class BucketsEndpoint(IDatabaseHost host, IClusterView cluster) : IEndpoint
+internal sealed class BucketsEndpoint(IDatabaseHost host) : IEndpoint
 {
     private const string Path = "/api/v2/buckets";
 
@@ -64,8 +64,11 @@ internal sealed class BucketsEndpoint(IDatabaseHost host, IClusterView cluster) 
             throw new RequestException(StatusCodes.Status400BadRequest, "The body must be a JSON object with the bucket name.");
         }
 
-        await host.For(context).Databases.AddAsync(name);
-        await cluster.ReplicateAsync(context.RequestAborted);
+        if (!await host.For(context).Databases.TryAddAsync(name))
+        {
+            throw new RequestException(StatusCodes.Status400BadRequest, $"The bucket was not created: {DatabaseNames.LimitMessage}.");
+        }
+
         context.Response.StatusCode = StatusCodes.Status201Created;
         await JsonOutput.RespondAsync(context, Describe(context, name), InfluxJson.Default.Bucket);
     }

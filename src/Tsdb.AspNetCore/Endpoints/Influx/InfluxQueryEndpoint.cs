@@ -128,7 +128,6 @@ internal sealed class InfluxQueryEndpoint(
             if (script.ChangesData)
             {
                 continuousQueries?.Wake();
-                await cluster.ReplicateAsync(stop);
             }
 
             context.Response.Headers["X-Influxdb-Version"] = InfluxIdentity.Version;

@@ -6,7 +6,6 @@ using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Ingest;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Writing;
-using Tsdb.Storage.Databases;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx;
 
@@ -36,7 +35,6 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
             (database, policy) = await InfluxBucket.ResolveAsync(database, open.Open.Data, addsLabel, context.RequestAborted);
         }
 
-        int? knownNames = cluster.IsSharded ? null : open.Databases.Count; // routed names are replicated by their owner
         var request = new LineProtocolRequest
         {
             ReceivedNs = ReceiveTime.NsOf(context, time),
@@ -55,13 +53,9 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
         WriteReport report = dialect.HasWriteModes && IsFlag(context.Request, InfluxDialect.AcceptPartialName, "false")
             ? await WriteAllOrNothingAsync(context, open, body.Reader, request)
             : await open.WriteLineProtocolAsync(body.Reader, request, context.RequestAborted);
-        await RememberAsync(open.Databases, report.WrittenLines > 0 ? database : null, report.Databases);
-
-        // Only the names from before the write were replicated with it. A concurrent request may have added this request's name. A dump's header has no
-        // samples with which its policies would be replicated.
-        if (knownNames is not null && (open.Databases.Count != knownNames || (report.WrittenLines == 0 && report.HasDeclaredPolicies)))
+        foreach (string name in report.WrittenLines > 0 && database.Length > 0 ? report.Databases.Prepend(database) : report.Databases)
         {
-            await cluster.ReplicateAsync(context.RequestAborted);
+            await open.Databases.TryAddAsync(name); // beyond the limit, a database is stored but not listed
         }
 
         if (report.DetectedPrecision is { } detected)
@@ -90,19 +84,6 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
         return check.IsComplete
             ? await open.WriteLineProtocolAsync(PipeReader.Create(new ReadOnlySequence<byte>(text.Memory)), request, context.RequestAborted)
             : check;
-    }
-
-    private static async ValueTask RememberAsync(DatabaseNames databases, string? named, IReadOnlyList<string> inComments)
-    {
-        if (!string.IsNullOrEmpty(named))
-        {
-            await databases.AddAsync(named);
-        }
-
-        foreach (string name in inComments)
-        {
-            await databases.AddAsync(name);
-        }
     }
 
     // Logs once per precision, because such a client sends it on every write.

@@ -45,7 +45,7 @@ internal sealed record Verification(
     [property: Description("Skipped because retention ends within them.")] IReadOnlyList<DateOnly> RetentionDays,
     [property: Description("Compared only in part because they were being changed.")] IReadOnlyList<DateOnly> ChangingDays,
     DayDifference[] Differences,
-    [property: Description("The replicas whose schema differs from their primary's. Restart them.")] IReadOnlyList<string> SchemaDifferences,
+    [property: Description("The nodes whose schema or other state differs from the majority's.")] IReadOnlyList<string> SchemaDifferences,
     [property: Description("The member that was instructed to start a full resync.")] string? Resyncing,
     [property: Description("Why the requested repair was not started.")] string? RepairError);
 

@@ -7,6 +7,7 @@ using Tsdb.Storage.Chunks.Reading;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Head.Memtable;
 using Tsdb.Storage.Head.Shards;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Threads;
 using Tsdb.Storage.Tombstones;
@@ -17,11 +18,12 @@ namespace Tsdb.Storage.Head.Checkpoints;
 /// <param name="dataDirectory">The data directory.</param>
 /// <param name="files">The file system.</param>
 /// <param name="tombstones">Persisted before a checkpoint is published, because the checkpoint may omit deleted samples.</param>
+/// <param name="state">The checkpoints of the state.</param>
 /// <param name="time">The clock.</param>
 /// <param name="metrics">Counts checkpoints and failures.</param>
 /// <param name="log">Logs each checkpoint.</param>
 internal sealed class Checkpointer(
-    DataDirectory dataDirectory, IFileSystem files, TombstoneStore tombstones, TimeProvider time, WalMetrics metrics, ILogger log)
+    DataDirectory dataDirectory, IFileSystem files, TombstoneStore tombstones, StateCheckpoints state, TimeProvider time, WalMetrics metrics, ILogger log)
 {
     private readonly LogThrottle _notDeleted = new(time);
 
@@ -50,7 +52,7 @@ internal sealed class Checkpointer(
             // The checkpoint may include series created meanwhile, which later WAL records do not define again. Make their series records durable before
             // publishing, or losing the checkpoint would leave their samples without labels.
             await shard.WaitAsync(shard.LogPosition, Durability.Always, cancellationToken).ConfigureAwait(false);
-            await DedicatedThread.RunAsync(() => Publish(path)).ConfigureAwait(false);
+            await DedicatedThread.RunAsync(() => Publish(shard, path)).ConfigureAwait(false);
             metrics.Checkpointed(lengthBytes);
             StorageLog.Checkpointed(log, shard.Index, source.Memtable.SampleCount, lengthBytes, time.GetElapsedTime(started).TotalMilliseconds);
         }
@@ -70,6 +72,15 @@ internal sealed class Checkpointer(
         finally
         {
             source.Memtable.Release();
+        }
+    }
+
+    /// <summary>Call before a shard's replay starts later in its WAL, which for the first shard holds the state records.</summary>
+    public void SaveState(Shard shard)
+    {
+        if (shard.Index == 0)
+        {
+            state.Write();
         }
     }
 
@@ -103,10 +114,11 @@ internal sealed class Checkpointer(
         return lengthBytes;
     }
 
-    private void Publish(string path)
+    private void Publish(Shard shard, string path)
     {
         string directory = Path.GetDirectoryName(path)!;
         tombstones.Record();
+        SaveState(shard);
         files.Rename(CheckpointName.TemporaryOf(path), path);
         files.SyncDirectory(directory);
         List<long> all = CheckpointName.List(files, directory);

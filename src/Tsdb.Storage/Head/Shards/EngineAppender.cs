@@ -2,6 +2,7 @@ using Tsdb.Model.Placement;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Changes;
 using Tsdb.Storage.Postings;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Storage.Head.Shards;
@@ -12,7 +13,8 @@ namespace Tsdb.Storage.Head.Shards;
 /// <param name="oldestAcceptedNs">Returns the oldest accepted timestamp.</param>
 /// <param name="admit">Called before each series outside the default namespace.</param>
 /// <param name="changes">Records the time range of each batch.</param>
-internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs, Action<NamespaceKind> admit, ChangeJournal changes) : IAppender
+internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs, Action<NamespaceKind> admit, ChangeJournal changes)
+    : IAppender, IStateWal
 {
     private int _writesInFlight;
 
@@ -24,6 +26,9 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
 
     /// <summary>The replicas that must acknowledge a write; null if none.</summary>
     public IWriteQuorum? Replicas { get; set; }
+
+    /// <inheritdoc/>
+    public object? Term => Replicas;
 
     /// <summary>Limits the series that clients create; null for no limit. Does not apply to replicated writes.</summary>
     public SeriesAdmission? Admission { get; init; }
@@ -166,6 +171,32 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
 
         Task done = WriteTraces.OfWal(WaitAllAsync(waits).WaitAsync(cancellationToken), durability);
         return new ValueTask(Replicas is { } replicas ? WaitAsync(done, replicas, cancellationToken) : done);
+    }
+
+    /// <inheritdoc/>
+    public long AppendState(byte[] batch, bool isReplicated)
+    {
+        if (isReplicated)
+        {
+            return shards[0].AppendState(batch);
+        }
+
+        BeginWrite();
+        try
+        {
+            return shards[0].AppendState(batch);
+        }
+        finally
+        {
+            EndWrite();
+        }
+    }
+
+    /// <inheritdoc/>
+    public Task WaitForStateAsync(long position, bool onReplicas, CancellationToken cancellationToken)
+    {
+        Task written = position > 0 ? shards[0].WaitAsync(position, Durability.Always, cancellationToken).AsTask() : Task.CompletedTask;
+        return onReplicas && Replicas is { } replicas ? WaitAsync(written, replicas, cancellationToken) : written;
     }
 
     /// <summary>Admits a write or deletion, which <see cref="EndWrite"/> must follow.</summary>

@@ -30,9 +30,7 @@ internal sealed class Shard : IAsyncDisposable
     private readonly SequenceCounter _sequence;
     private readonly ShardServices _services;
     private readonly SlotMarks _marks;
-    private readonly IdleSeries _idle;
-    private readonly RotationQueue _rotations; // guarded by _gate
-    private readonly ChurnMeter _churn; // of the active memtable, guarded by _gate
+    private readonly SeriesEviction _eviction;
     private readonly SeriesLog _seriesLog; // guarded by _gate
 
     private volatile SeriesTable _series; // replaced atomically under _gate when idle series are evicted
@@ -41,12 +39,9 @@ internal sealed class Shard : IAsyncDisposable
     private SequenceNumber _activeMax;
     private SequenceNumber _oldestLogged; // guarded by _gate; 0 while the WAL has nothing to replay
     private long _activeSince; // TimeProvider timestamp, guarded by _gate
-    private uint _activeGeneration = 1; // the SlotMarks generation in which the active memtable started; guarded by _gate
-    private long _evictionEpoch; // written under _gate
     private long _firstSegment; // of the oldest memtable, guarded by _gate
     private long _generationStart; // WAL position, guarded by _gate; negative if the active memtable was recovered
     private long _tailStart; // the WAL position from which a restart replays; guarded by _gate
-    private bool _hasEvicted; // in this generation; guarded by _gate
     private volatile bool _isCheckpointDue;
 
     /// <summary>Creates a shard from its recovered state.</summary>
@@ -58,10 +53,8 @@ internal sealed class Shard : IAsyncDisposable
         _services = services;
         _series = recovered.Series;
         _marks = recovered.Logged;
-        _idle = new IdleSeries(_gate, _marks);
-        _rotations = new RotationQueue(services.Time);
-        _seriesLog = new SeriesLog(wal, _marks, onEvicted: () => AdvanceEvictionEpoch(2));
-        _churn = new ChurnMeter(recovered.Series.Count);
+        _eviction = new SeriesEviction(_gate, _marks, recovered.Series.Count, services.Time);
+        _seriesLog = new SeriesLog(wal, _marks, onEvicted: () => _eviction.AdvanceEpoch(2));
         _memtables = new MemtableSet(recovered.Memtable, recovered.Frozen);
         _activeMin = recovered.MinSequence;
         _activeMax = recovered.MaxSequence;
@@ -79,7 +72,7 @@ internal sealed class Shard : IAsyncDisposable
     public SeriesTable Series => _series;
 
     /// <summary>Increases on each eviction and the rotation after it; see <see cref="IAppender.Forgettings"/>.</summary>
-    public long EvictionEpoch => Volatile.Read(ref _evictionEpoch);
+    public long EvictionEpoch => _eviction.Epoch;
 
     /// <summary>The current memtables. Call <see cref="ShardMemtable.TryAcquire"/> before reading one.</summary>
     public MemtableSet Memtables => _memtables;
@@ -157,20 +150,7 @@ internal sealed class Shard : IAsyncDisposable
     {
         lock (_gate)
         {
-            _wal.ThrowIfUnavailable();
-            bool canFreeze = _memtables.Frozen.Length < MaxFrozenMemtables;
-            if (_memtables.Active.IsFull && !canFreeze)
-            {
-                throw new UnavailableException(
-                    $"The write rate exceeds disk throughput: {MaxFrozenMemtables} memtables of this shard are waiting to be flushed.", RetryWhileFlushing);
-            }
-
-            if (_memtables.Active.IsFull || (IsWalFull && canFreeze && _activeMin.Value > 0)
-                || (_churn.IsDue && _rotations.Count == 0 && _memtables.Frozen.IsEmpty))
-            {
-                Rotate();
-            }
-
+            MakeRoom();
             SequenceNumber sequence = _sequence.Next();
             int loggedSeries = _seriesLog.Write(tenant, sequence, _series, columns.Series);
             if (columns.Histograms is { } opaque)
@@ -184,13 +164,25 @@ internal sealed class Shard : IAsyncDisposable
             _oldestLogged = _oldestLogged.Value == 0 ? sequence : _oldestLogged;
             _memtables.Active.Append(columns.Series, columns.TimestampsNs, columns.Values);
             AppendOpaque(tenant, sequence, columns.Histograms);
-            _churn.Observe(loggedSeries, _memtables.Active.SampleCount);
-            columns.LogPosition = _wal.Position;
-            if (!_isCheckpointDue && columns.LogPosition - _tailStart >= _services.CheckpointBytes.For(_memtables.Active.SeriesCount))
+            _eviction.Churn.Observe(loggedSeries, _memtables.Active.SampleCount);
+            columns.LogPosition = EndWrite();
+        }
+    }
+
+    /// <summary>Logs a batch of state records, and returns the WAL position to wait for. It counts as a write, so that a flush releases its WAL.</summary>
+    /// <exception cref="UnavailableException">As for <see cref="Append"/>.</exception>
+    public long AppendState(ReadOnlySpan<byte> batch)
+    {
+        lock (_gate)
+        {
+            MakeRoom();
+            _wal.AppendState(batch);
+            if (_activeMin.Value == 0)
             {
-                _isCheckpointDue = true;
-                _services.OnWork();
+                _activeMin = _activeMax = _sequence.Next();
             }
+
+            return EndWrite();
         }
     }
 
@@ -305,34 +297,11 @@ internal sealed class Shard : IAsyncDisposable
         return nextSegment;
     }
 
-    /// <summary>
-    /// Evicts idle series (see <see cref="IdleSeries"/>) once their samples are flushed and <paramref name="grace"/> has passed since the rotation, so that
-    /// in-flight writes with their handles can finish. After a churn rotation, also waits until the active series have been written again. Called only by the
-    /// flush loop.
-    /// </summary>
-    /// <returns>The number of series evicted.</returns>
-    public int EvictIdleSeries(TimeSpan grace)
-    {
-        uint? idleBefore;
-        lock (_gate)
-        {
-            idleBefore = _rotations.TakeCompleted(grace, _memtables, _churn.AreSeriesRewritten(_memtables.Active.SampleCount));
-        }
+    /// <inheritdoc cref="SeriesEviction.Evict"/>
+    public int EvictIdleSeries(TimeSpan grace) => _eviction.Evict(grace, () => _memtables, _series, rebuilt => _series = rebuilt);
 
-        return idleBefore is { } generation ? _idle.Evict(_series, generation, SwapSeries) : 0;
-    }
-
-    /// <summary>True while an eviction is pending after a rotation.</summary>
-    public bool HasPendingEviction
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _rotations.Count > 0;
-            }
-        }
-    }
+    /// <inheritdoc cref="SeriesEviction.IsPending"/>
+    public bool HasPendingEviction => _eviction.IsPending;
 
     /// <summary>Writes and fsyncs the rest of the WAL and frees the memtables. Later appends are rejected.</summary>
     public async ValueTask DisposeAsync()
@@ -347,6 +316,34 @@ internal sealed class Shard : IAsyncDisposable
         }
     }
 
+    private void MakeRoom()
+    {
+        _wal.ThrowIfUnavailable();
+        bool canFreeze = _memtables.Frozen.Length < MaxFrozenMemtables;
+        if (_memtables.Active.IsFull && !canFreeze)
+        {
+            throw new UnavailableException(
+                $"The write rate exceeds disk throughput: {MaxFrozenMemtables} memtables of this shard are waiting to be flushed.", RetryWhileFlushing);
+        }
+
+        if (_memtables.Active.IsFull || (IsWalFull && canFreeze && _activeMin.Value > 0)
+            || (_eviction.IsRotationDue && _memtables.Frozen.IsEmpty))
+        {
+            Rotate();
+        }
+    }
+
+    private long EndWrite()
+    {
+        if (!_isCheckpointDue && _wal.Position - _tailStart >= _services.CheckpointBytes.For(_memtables.Active.SeriesCount))
+        {
+            _isCheckpointDue = true;
+            _services.OnWork();
+        }
+
+        return _wal.Position;
+    }
+
     private void AppendOpaque(TenantId tenant, SequenceNumber sequence, HistogramColumns? opaque)
     {
         if (opaque is { Count: > 0 })
@@ -359,14 +356,6 @@ internal sealed class Shard : IAsyncDisposable
     private SequenceNumber OldestInMemory => _memtables.Frozen.IsEmpty ? _activeMin : _memtables.Frozen[0].MinSequence;
 
     private bool IsWalFull => _wal.Position - _generationStart >= _services.MaxGenerationBytes.For(_memtables.Active.SeriesCount);
-
-    private void SwapSeries(SeriesTable rebuilt)
-    {
-        (_series, _hasEvicted) = (rebuilt, true);
-        AdvanceEvictionEpoch(1); // makes callers revalidate cached handles
-    }
-
-    private void AdvanceEvictionEpoch(int steps) => Volatile.Write(ref _evictionEpoch, _evictionEpoch + steps);
 
     private void Rotate() => BeginGeneration(Freeze());
 
@@ -383,13 +372,8 @@ internal sealed class Shard : IAsyncDisposable
 
     private void BeginGeneration(FrozenMemtable? frozen)
     {
-        _marks.BeginGeneration();
         _activeSince = _services.Time.GetTimestamp();
-        _rotations.Add(new Rotation(frozen, _churn.IsDue ? _marks.Generation : _activeGeneration, _activeSince, _churn.IsDue));
-        _churn.Reset();
-        _activeGeneration = _marks.Generation;
-        AdvanceEvictionEpoch(_hasEvicted ? 1 : 0); // makes caches drop the keys of evicted series
-        _hasEvicted = false;
+        _eviction.BeginGeneration(frozen, _activeSince);
         _services.OnWork();
     }
 }

@@ -10,6 +10,9 @@ internal readonly struct MarkPayload(ReadOnlyMemory<byte> bytes) : IWalPayload
     /// <summary>The kind that holds a replica's position in its primary's WAL.</summary>
     public const byte Position = 2;
 
+    /// <summary>The kind that holds a batch of state records.</summary>
+    public const byte State = 3;
+
     /// <summary>Marks a deletion, or nothing if the record has no sequence number.</summary>
     public static MarkPayload Plain { get; } = new(new byte[1]);
 

@@ -1,6 +1,7 @@
 using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Writing;
+using Tsdb.Storage.State;
 
 namespace Tsdb.Storage.Wal.Replay;
 
@@ -23,4 +24,9 @@ internal interface IWalVisitor
 
     /// <summary>Receives opaque samples for slots defined by <see cref="OnSeries"/>. They are valid only during the call.</summary>
     void OnOpaque(TenantId tenant, SequenceNumber sequence, HistogramColumns opaque);
+
+    /// <summary>Receives a change of the state.</summary>
+    void OnState(IReadOnlyList<StateRecord> records)
+    {
+    }
 }

@@ -2,6 +2,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Writing;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Wal.Replay;
@@ -68,6 +69,12 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
         if (payload is [MarkPayload.Position, ..])
         {
             PositionMarks = [.. PositionMarks.TakeLast(1), payload.ToArray()];
+        }
+        else if (payload is [MarkPayload.State, .. var batch])
+        {
+            List<StateRecord>? records = StateCodec.TryDecode(batch);
+            visitor.OnState(records ?? []);
+            return records is null ? Undecodable : null;
         }
 
         return null;

@@ -140,6 +140,10 @@ internal sealed class WalWriter : IAsyncDisposable
         _queue.SyncSoon();
     }
 
+    /// <summary>Appends a batch of state records. As a marker, it is skipped by replicas of release 0.3.0.</summary>
+    public void AppendState(ReadOnlySpan<byte> batch) =>
+        _queue.Append(WalRecordType.Mark, TenantId.Default.Value, 0, 1 + batch.Length, new MarkPayload((byte[])[MarkPayload.State, .. batch]));
+
     /// <summary>Completes when everything up to a position has the requested durability.</summary>
     /// <exception cref="Model.Errors.UnavailableException">The durability was not reached; the writes must not be acknowledged.</exception>
     public ValueTask WaitAsync(long position, Durability durability, CancellationToken cancellationToken) =>

@@ -2,13 +2,14 @@ using System.Collections.Immutable;
 using Google.Protobuf;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Errors;
-using Tsdb.Model.Schema;
+using Tsdb.Storage.Databases;
 using Tsdb.Storage.Schema;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Tenants;
 
-namespace Tsdb.Cluster.Following;
+namespace Tsdb.Cluster.Transport;
 
-/// <summary>The schema catalogs and the database names of all tenants at one time. They are not in the WAL, so nodes send their differences.</summary>
+/// <summary>The schema catalogs and the database names of all tenants at one time. The nodes of a sharded cluster cache them.</summary>
 /// <param name="Schema">The schema catalogs.</param>
 /// <param name="Databases">The database names, in stored form.</param>
 internal sealed record Catalog(SchemaState Schema, ImmutableHashSet<string> Databases)
@@ -30,22 +31,6 @@ internal sealed record Catalog(SchemaState Schema, ImmutableHashSet<string> Data
     /// <exception cref="CorruptionException">The bytes are not edits.</exception>
     public static List<SchemaEdit> Decode(ByteString edits) =>
         SchemaCodec.Decode(edits.Span) ?? throw new CorruptionException("A message of another node", 0, "the edits of the schema are invalid");
-
-    /// <summary>Adds the fields and database names of another node's catalog that an engine lacks, so that the samples from that node can be read.</summary>
-    public static async Task MergeAsync(StoredData stored, CatalogPart part)
-    {
-        stored.Schema.Register(Decode(part.Edits).Where(edit => edit.Change.Entry is not PolicyEntry));
-        await AddNamesAsync(stored, part.Databases).ConfigureAwait(false);
-    }
-
-    /// <summary>Adds database names to an engine.</summary>
-    public static async Task AddNamesAsync(StoredData stored, IEnumerable<string> names)
-    {
-        foreach (string name in names)
-        {
-            await stored.Databases.AddAsync(name).ConfigureAwait(false);
-        }
-    }
 
     /// <summary>Returns the parts that turn another catalog into this one: none if they are equal, and at least one without a catalog.</summary>
     public List<CatalogPart> PartsSince(Catalog? known)
@@ -78,11 +63,7 @@ internal sealed record Catalog(SchemaState Schema, ImmutableHashSet<string> Data
         return new Catalog(start.Schema.With(Decode(part.Edits)), start.Databases.Except(part.RemovedDatabases).Union(part.Databases));
     }
 
-    /// <summary>Makes this the catalog of an engine. The schema is durable after the engine's next sync.</summary>
-    public Task InstallAsync(StoredData stored)
-    {
-        stored.Schema.Update(state => state.ReplacedBy(Schema));
-        stored.Databases.Remove(stored.Databases.All.Except(Databases));
-        return AddNamesAsync(stored, Databases.Except(stored.Databases.All));
-    }
+    /// <summary>Returns the state records that make the changes of a part. The state log enumerates them under its lock.</summary>
+    public static IEnumerable<StateRecord> RecordsOf(CatalogPart part, StoredData stored) => Decode(part.Edits).Select(SchemaFile.RecordOf)
+        .Concat(part.RemovedDatabases.Select(name => DatabaseFile.RecordOf(name).AsRemoval())).Concat(stored.Databases.Additions(part.Databases));
 }

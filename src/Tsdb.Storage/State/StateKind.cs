@@ -1,0 +1,21 @@
+namespace Tsdb.Storage.State;
+
+/// <summary>What a <see cref="StateRecord"/> describes. The numbers never change meaning.</summary>
+/// <remarks>A new kind needs only a number here. It is then logged, replicated, checkpointed, verified and moved like the others.</remarks>
+internal enum StateKind : byte
+{
+    /// <summary>Fields, retention policies, continuous queries and dashboards.</summary>
+    Schema = 1,
+
+    /// <summary>The name of an InfluxDB database.</summary>
+    Database = 2,
+
+    /// <summary>The type, help and unit of a metric family.</summary>
+    Metadata = 3,
+
+    /// <summary>An exemplar.</summary>
+    Exemplar = 4,
+
+    /// <summary>A completed step of an upgrade.</summary>
+    Upgrade = 5,
+}

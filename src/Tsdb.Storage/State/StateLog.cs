@@ -1,0 +1,142 @@
+using System.Collections.Concurrent;
+using Tsdb.Model.Errors;
+using Tsdb.Model.Placement;
+
+namespace Tsdb.Storage.State;
+
+/// <summary>Everything of all tenants that is not a sample, as keyed records in the WAL. A change is visible at once. Thread-safe.</summary>
+/// <remarks>Only the primary decides on a change, including evictions and cleanups. Replicas apply its records, and so hold exactly the same.</remarks>
+internal sealed class StateLog
+{
+    private readonly ConcurrentDictionary<StateKind, Tracked> _kinds = [];
+    private IStateWal? _wal;
+    private long _position;
+
+    /// <summary>Guards the tables. A caller holds it to decide on a change and write it in one step. Taken before the shards' locks.</summary>
+    public Lock Gate { get; } = new();
+
+    /// <summary>The kinds that have or had records.</summary>
+    public IEnumerable<StateKind> Kinds => _kinds.Keys.Order();
+
+    /// <summary>Ends recovery: further changes are logged.</summary>
+    public void Start(IStateWal wal) => _wal = wal;
+
+    /// <summary>Returns a table, to be read while <see cref="Gate"/> is held.</summary>
+    public StateTable TableOf(StateKind kind) => Track(kind).Table;
+
+    /// <summary>Reads a table under the lock.</summary>
+    public T Read<T>(StateKind kind, Func<StateTable, T> read)
+    {
+        lock (Gate)
+        {
+            return read(TableOf(kind));
+        }
+    }
+
+    public byte[]? Find(StateKind kind, TenantId tenant, byte[] key) => Read(kind, table => table.Find(tenant, key)?.Value);
+
+    public StateRecord[] List(StateKind kind) => Read(kind, table => table.Records.ToArray());
+
+    /// <summary>Returns the records of all kinds.</summary>
+    public IEnumerable<StateRecord> List() => Kinds.SelectMany(List);
+
+    /// <summary>Returns the hash of each kind that has records.</summary>
+    public Dictionary<StateKind, UInt128> Hashes() =>
+        Kinds.Select(kind => (kind, Hash: Read(kind, table => table.Hash))).Where(entry => entry.Hash != 0).ToDictionary();
+
+    /// <summary>Passes the present records of a kind to an observer, and then each change, in order and under <see cref="Gate"/>.</summary>
+    public void Observe(StateKind kind, Action<IEnumerable<StateRecord>> observer)
+    {
+        lock (Gate)
+        {
+            observer(TableOf(kind).Records);
+            Track(kind).Observers += observer;
+        }
+    }
+
+    /// <summary>Makes a change as the primary. Up to 1 MiB is atomic. It is durable after <see cref="SaveAsync"/>.</summary>
+    /// <exception cref="UnavailableException">This node accepts no writes now.</exception>
+    public void Write(params IEnumerable<StateRecord> records) => Change(records, isReplicated: false);
+
+    /// <summary>Applies the records of another node, or those that recovery has read.</summary>
+    /// <exception cref="UnavailableException">The WAL is not writable.</exception>
+    public void Apply(params IEnumerable<StateRecord> records) => Change(records, isReplicated: true);
+
+    /// <summary>Like <see cref="Write"/> with the removals of the matching records of all kinds.</summary>
+    public void Remove(Func<StateRecord, bool> isRemoved) => Write(List().Where(isRemoved).Select(record => record.AsRemoval()));
+
+    /// <summary>Completes when the present records of a kind are durable, also on the in-sync replicas; at once if they are known to be.</summary>
+    /// <exception cref="UnavailableException">The disk or the replicas failed. The changes stay visible.</exception>
+    public ValueTask SaveAsync(StateKind kind, CancellationToken cancellationToken)
+    {
+        Tracked tracked = Track(kind);
+        (long position, object? term) = (Volatile.Read(ref tracked.Position), _wal!.Term);
+        return tracked.Table.Version == 0 || (tracked.Saved is var saved && saved.Position == position && saved.Term == term)
+            ? ValueTask.CompletedTask
+            : WaitAsync(tracked, new Saved(position, term), cancellationToken);
+    }
+
+    /// <summary>Completes when all earlier changes are on this node's disk.</summary>
+    public Task SyncAsync(CancellationToken cancellationToken) =>
+        _wal?.WaitForStateAsync(Volatile.Read(ref _position), onReplicas: false, cancellationToken) ?? Task.CompletedTask;
+
+    private Tracked Track(StateKind kind) => _kinds.GetOrAdd(kind, _ => new Tracked());
+
+    private async ValueTask WaitAsync(Tracked tracked, Saved wanted, CancellationToken cancellationToken)
+    {
+        await _wal!.WaitForStateAsync(wanted.Position, onReplicas: true, cancellationToken).ConfigureAwait(false);
+        tracked.Saved = wanted;
+    }
+
+    private void Change(IEnumerable<StateRecord> records, bool isReplicated)
+    {
+        lock (Gate)
+        {
+            StateRecord[] changes = [.. records.Reverse().Distinct(StateRecord.ByKey).Reverse().Where(record => TableOf(record.Kind).IsChangedBy(record))];
+            if (Array.Find(changes, record => record.Key.Length + record.Value?.Length > StateCodec.MaxRecordBytes) is { } large)
+            {
+                throw new ArgumentException($"A record of the kind {large.Kind} exceeds {StateCodec.MaxRecordBytes} bytes.", nameof(records));
+            }
+
+            if (_wal is null)
+            {
+                Publish(changes);
+                return;
+            }
+
+            foreach (byte[] batch in StateCodec.Encode(changes))
+            {
+                Volatile.Write(ref _position, _wal.AppendState(batch, isReplicated));
+                Publish(StateCodec.Decode(batch)); // exactly what was logged, since the next batch may fail
+            }
+        }
+    }
+
+    private void Publish(IEnumerable<StateRecord> changes)
+    {
+        foreach (IGrouping<StateKind, StateRecord> alike in changes.GroupBy(record => record.Kind))
+        {
+            Tracked tracked = Track(alike.Key);
+            Volatile.Write(ref tracked.Position, _position); // first: whoever sees a change must find it unsaved
+            foreach (StateRecord record in alike)
+            {
+                tracked.Table.Apply(record);
+            }
+
+            tracked.Observers?.Invoke(alike);
+        }
+    }
+
+    private sealed record Saved(long Position, object? Term);
+
+    private sealed class Tracked
+    {
+        public long Position; // in the WAL, after the last change
+
+        public StateTable Table { get; } = new();
+
+        public Saved Saved { get; set; } = new(0, null);
+
+        public Action<IEnumerable<StateRecord>>? Observers { get; set; }
+    }
+}
