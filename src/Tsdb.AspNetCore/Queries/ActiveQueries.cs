@@ -11,6 +11,8 @@ namespace Tsdb.AspNetCore.Queries;
 internal sealed partial class ActiveQueries(
     QueryOptions options, QueryMemory memory, IFileSystem files, TimeProvider time, ILogger<ActiveQueries> logger) : IDisposable
 {
+    private const int SlotPools = 4; // queries and parts, each short or long
+
     private readonly ConcurrentDictionary<long, RunningQuery> _queries = new();
     private volatile ActiveQueryJournal? _journal;
     private long _lastId;
@@ -23,7 +25,7 @@ internal sealed partial class ActiveQueries(
     {
         try
         {
-            _journal = ActiveQueryJournal.Open(files, directory, 2 * options.MaxConcurrency, out IReadOnlyList<AbandonedQuery> abandoned);
+            _journal = ActiveQueryJournal.Open(files, directory, SlotPools * options.MaxConcurrency, out IReadOnlyList<AbandonedQuery> abandoned);
             foreach (AbandonedQuery query in abandoned)
             {
                 LogInterruptedQuery(logger, query.Text, query.Client, Timestamps.ToDateTimeOffset(query.StartNs));

@@ -18,6 +18,8 @@ internal sealed class QueryGate(
     QueryOptions options, ActiveQueries active, QueryRecorder recorder, TimeProvider time, ThreadClock? clock = null, IClusterView? cluster = null)
     : IDisposable
 {
+    private const string CanceledByAdmin = "The query was canceled by an administrator.";
+
     private readonly QueryLimiter _slots = new(
         options.MaxConcurrency,
         options.QueueLength,
@@ -26,6 +28,8 @@ internal sealed class QueryGate(
         time);
 
     private readonly QueryLimiter _longSlots = new(options.MaxConcurrency, queueLength: 0, rejection: "", time);
+    private readonly QueryLimiter _partSlots = new(options.MaxConcurrency, queueLength: 0, rejection: "", time);
+    private readonly QueryLimiter _longPartSlots = new(options.MaxConcurrency, queueLength: 0, rejection: "", time);
     private readonly QueryThreads _threads = new(time, clock);
     private readonly QuickQueries _quick = new();
 
@@ -61,7 +65,7 @@ internal sealed class QueryGate(
         catch (OperationCanceledException) when (stop.IsCancellationRequested && !clientDisconnected.IsCancellationRequested)
         {
             failure = query.AdminCancellation.IsCancellationRequested
-                ? new RequestException(StatusCodes.Status422UnprocessableEntity, "The query was canceled by an administrator.")
+                ? new RequestException(StatusCodes.Status422UnprocessableEntity, CanceledByAdmin)
                 : TimedOut(query.State, allowed);
             throw failure;
         }
@@ -74,6 +78,28 @@ internal sealed class QueryGate(
         {
             active.Remove(query);
             recorder.Record(EndOf(query, time.GetElapsedTime(start), failure, clientDisconnected.IsCancellationRequested));
+        }
+    }
+
+    /// <summary>Evaluates a part of a sharded query. Parts have their own slots, because coordinators hold theirs while they wait for each other.</summary>
+    /// <remarks>The coordinator has admitted the query, which bounds this queue, so a part is never rejected. It also times and records the query.</remarks>
+    public async Task<T> RunPartAsync<T>(QueryDescription description, Func<CancellationToken, T> evaluate, CancellationToken callEnded)
+    {
+        using RunningQuery part = active.Add(description);
+        callEnded.UnsafeRegister(Cancel, part.AdminCancellation); // lasts for the call: the result may be a cursor that keeps the token
+        part.Stop = part.AdminCancellation.Token;
+        try
+        {
+            using var slot = new Slot(await _partSlots.AcquireAsync(isNeverRejected: true, part.Stop), _longPartSlots);
+            return await _threads.RunAsync(() => active.RunJournaled(part, running => evaluate(running.Stop)), slot.MarkLong);
+        }
+        catch (OperationCanceledException) when (part.Stop.IsCancellationRequested && !callEnded.IsCancellationRequested)
+        {
+            throw new QueryExecutionException(CanceledByAdmin);
+        }
+        finally
+        {
+            active.Remove(part);
         }
     }
 

@@ -23,10 +23,6 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
     private bool _isDisposed; // guarded by _gate
 
     /// <summary>Runs work on a dedicated thread.</summary>
-    /// <exception cref="UnavailableException">No thread can be started.</exception>
-    public Task<T> RunAsync<T>(Func<T> work) => RunAsync(work, onLongRunning: static () => { });
-
-    /// <summary>Runs work on a dedicated thread.</summary>
     /// <param name="work">The work.</param>
     /// <param name="onLongRunning">Called, on any thread, when the work has taken longer than <see cref="ThrottleAfter"/>.</param>
     /// <param name="isThrottled">True to throttle the work from the start.</param>

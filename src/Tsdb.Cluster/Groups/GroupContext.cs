@@ -26,7 +26,7 @@ internal sealed record GroupContext(ClusterNode Node, LatestMap Latest, Replica 
     public required long MoveBytesPerSecond { get; init; }
 
     /// <summary>Runs a read of this node's data outside the thread pool.</summary>
-    public required Func<Func<object>, Task<object>> RunRead { get; init; }
+    public required RunQueryPart RunRead { get; init; }
 
     /// <summary>Has the Raft leader decide a step of a move, and returns the map afterwards. Retries until it is canceled.</summary>
     public required Func<MoveReport, CancellationToken, Task<ShardMap>> ReportMoveAsync { get; init; }

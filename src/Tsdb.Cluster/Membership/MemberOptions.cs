@@ -1,4 +1,5 @@
 using Tsdb.Cluster.Consensus;
+using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Placement;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Threads;
@@ -39,7 +40,7 @@ public sealed record MemberOptions
     internal Func<VoterOptions, LatestMap, IFileSystem, CancellationToken, Task<IVoter>> StartVoter { get; init; } = RestartingVoter.StartAsync;
 
     /// <summary>Runs a read of this node's shard group outside the thread pool.</summary>
-    internal Func<Func<object>, Task<object>> RunRead { get; init; } = DedicatedThread.RunAsync;
+    internal RunQueryPart RunRead { get; init; } = (_, _, work, stop) => DedicatedThread.RunAsync(() => work(stop));
 
     /// <summary>Selects gossip recipients.</summary>
     internal Random Random { get; init; } = new();

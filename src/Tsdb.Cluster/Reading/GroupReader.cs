@@ -15,12 +15,9 @@ namespace Tsdb.Cluster.Reading;
 
 /// <summary>Serves the reads of coordinators from this node's data. Safe for concurrent use.</summary>
 /// <param name="context">This member.</param>
-internal sealed class GroupReader(GroupContext context) : IDisposable
+internal sealed class GroupReader(GroupContext context)
 {
     private const string Moving = "Some of its virtual shards are being moved.";
-
-    // Separate from the slots of coordinators, which would otherwise wait for each other.
-    private readonly SemaphoreSlim _slots = new(Math.Max(16, 4 * Environment.ProcessorCount));
 
     /// <summary>Sends the parts of the response. A failure is its last part.</summary>
     public async Task ReadAsync(ShardRead request, Func<ShardReadPart, Task> send, CancellationToken cancellationToken)
@@ -36,9 +33,6 @@ internal sealed class GroupReader(GroupContext context) : IDisposable
             await send(new ShardReadPart { Failure = failure }).ConfigureAwait(false);
         }
     }
-
-    /// <inheritdoc/>
-    public void Dispose() => _slots.Dispose();
 
     private static ISeriesSource SourceOf(TenantStore tenant, ShardRead request) => request.IsTyped ? tenant.TypedSeries : tenant.Series;
 
@@ -94,7 +88,7 @@ internal sealed class GroupReader(GroupContext context) : IDisposable
 
         TenantStore tenant = storage.Tenant(new TenantId(request.Tenant));
         await (request.Series is { } series
-            ? StreamAsync(SourceOf(tenant, request), scope.Of(series), SendIfValid, cancellationToken)
+            ? StreamAsync(tenant, request, scope.Of(series), SendIfValid, cancellationToken)
             : EvaluateAsync(tenant, request, scope, SendIfValid, send, cancellationToken)).ConfigureAwait(false);
     }
 
@@ -107,9 +101,10 @@ internal sealed class GroupReader(GroupContext context) : IDisposable
         {
             QueryEngine queries = context.Replica.Source.Database.Open.Queries;
             IEnumerable<ShardReadPart> parts = await RunAsync(
-                () => request.SubjectCase == ShardRead.SubjectOneofCase.Part
-                    ? ReadMessages.PartsOf(result = queries.EvaluatePart(tenant.Id, request.Part.ToByteArray(), scope.Filter, request.AllowsPartial, stop))
-                    : ReadOther(tenant, request, scope, stop),
+                request,
+                token => request.SubjectCase == ShardRead.SubjectOneofCase.Part
+                    ? ReadMessages.PartsOf(result = queries.EvaluatePart(tenant.Id, request.Part.ToByteArray(), scope.Filter, request.AllowsPartial, token))
+                    : ReadOther(tenant, request, scope, token),
                 stop).ConfigureAwait(false);
             foreach ((int index, ShardReadPart part) in parts.Index())
             {
@@ -122,27 +117,20 @@ internal sealed class GroupReader(GroupContext context) : IDisposable
         }
     }
 
-    private async Task StreamAsync(ISeriesSource source, SeriesSelection selection, Func<ShardReadPart, Task> send, CancellationToken cancellationToken)
+    private async Task StreamAsync(TenantStore tenant, ShardRead request, SeriesSelection selection, Func<ShardReadPart, Task> send, CancellationToken stop)
     {
-        using ISeriesCursor cursor = await RunAsync(() => source.Select(selection, cancellationToken), cancellationToken).ConfigureAwait(false);
+        using ISeriesCursor cursor = await RunAsync(request, token => SourceOf(tenant, request).Select(selection, token), stop).ConfigureAwait(false);
         foreach (SeriesPage page in SeriesPages.Read(cursor, selection.LabelsOnly))
         {
             await send(new ShardReadPart { Page = page, CountEstimate = cursor.CountEstimate }).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         }
     }
 
-    private async Task<T> RunAsync<T>(Func<T> work, CancellationToken cancellationToken)
+    private async Task<T> RunAsync<T>(ShardRead request, Func<CancellationToken, T> work, CancellationToken cancellationToken)
         where T : class
     {
-        await _slots.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            return (T)await context.RunRead(work).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        }
-        finally
-        {
-            _slots.Release();
-        }
+        string text = request.Part.IsEmpty ? $"{request.SubjectCase} of a shard group" : PartRequest.Read(request.Part.ToByteArray()).QueryText;
+        return (T)await context.RunRead(new TenantId(request.Tenant), text, work, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
     }
 
     private sealed record Scope(ShardSet? Filter, ReadingNotes? Notes)

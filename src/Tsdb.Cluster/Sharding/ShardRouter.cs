@@ -138,7 +138,6 @@ internal sealed partial class ShardRouter : IAsyncDisposable
         await _context.DisposeAsync().ConfigureAwait(false);
         _moves.Dispose();
         _reader.Dispose();
-        _localReader.Dispose();
         _singleGroupEnded.Dispose();
     }
 

@@ -3,6 +3,7 @@ using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Cluster;
 using Tsdb.Cluster.Following;
+using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Sharding;
@@ -18,7 +19,7 @@ namespace Tsdb.Server.Clustering;
 /// <summary>The lifecycle of this server's cluster node and its role. Safe for concurrent use once it has started.</summary>
 internal sealed partial class NodeRuntime(
     ServerOptions options, RegistryStore registry, TenantTable tenants, IFileSystem files, TimeProvider time, ILoggerFactory logging,
-    RequestDispatcher dispatcher, RunOnQueryThread runOnQueryThread, IHostApplicationLifetime lifetime) : IAsyncDisposable
+    RequestDispatcher dispatcher, RunQueryPart runQueryPart, IHostApplicationLifetime lifetime) : IAsyncDisposable
 {
     private const string Joining = "This server is joining its cluster.";
 
@@ -193,7 +194,7 @@ internal sealed partial class NodeRuntime(
                 IsWitness = options.Cluster.IsWitness,
                 Group = options.Cluster.Group,
                 MoveBytesPerSecond = options.Cluster.MoveBytesPerSecond,
-                RunRead = runOnQueryThread.Invoke,
+                RunRead = runQueryPart,
                 Zone = options.Cluster.Zone,
                 MinCopies = options.Cluster.MinCopies,
                 Settings = SettingPairs.ToSettings(SharedSettings.Of(options).Concat(registry.Current.ToSettings().Where(own => own.Values.Count > 0))),

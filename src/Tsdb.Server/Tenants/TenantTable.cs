@@ -46,6 +46,9 @@ internal sealed partial class TenantTable
     /// <summary>Returns a tenant; null if it is unknown or being deleted.</summary>
     public Tenant? Find(string name) => _byName.GetValueOrDefault(name) is { IsBeingDeleted: false } tenant ? tenant : null;
 
+    /// <summary>Returns a tenant; null if it is unknown.</summary>
+    public Tenant? Find(TenantId id) => _byName.Values.FirstOrDefault(tenant => tenant.Id == id);
+
     /// <summary>Attaches all tenants to the database.</summary>
     public void Open(TimeSeriesDatabase database)
     {

@@ -41,6 +41,27 @@ public sealed class QueryGateTests
     }
 
     [Test]
+    public async Task RunPart_CoordinatorHoldsOnlySlot_RunsOnePartAtATime()
+    {
+        using QueryGate gate = Gate(1, 0);
+        using var release = new ManualResetEventSlim();
+        using var started = new SemaphoreSlim(0);
+        using var call = new CancellationTokenSource();
+        Task<int> coordinator = RunAsync(gate, stop => Wait(release, stop), null, CancellationToken.None);
+        Task<int> first = gate.RunPartAsync(new QueryDescription("first"), stop => Hang(started, stop), call.Token);
+        Task<int> second = gate.RunPartAsync(new QueryDescription("second"), _ => 2, CancellationToken.None);
+        await started.WaitAsync();
+        Assert.That(_harness.Active.List().Skip(1).Select(part => part.State), Is.EqualTo([QueryState.Running, QueryState.Waiting]));
+
+        await call.CancelAsync();
+        await Assert.ThatAsync(() => first, Throws.InstanceOf<OperationCanceledException>());
+        Assert.That(await second, Is.EqualTo(2));
+        release.Set();
+        await coordinator;
+        Assert.That(_harness.Active.List(), Is.Empty);
+    }
+
+    [Test]
     public async Task Run_ExceedsTimeout_CancelsQuery()
     {
         using QueryGate gate = Gate(1, 0);

@@ -1,0 +1,37 @@
+using System.Text.Json;
+using Tsdb.Testing.Processes;
+using static Tsdb.EndToEnd.Tests.Sharding.ShardedCluster;
+
+namespace Tsdb.EndToEnd.Tests.Sharding;
+
+/// <summary>Admission of the parts that shard groups evaluate for each other.</summary>
+[NonParallelizable] // its endless query occupies two cores
+public sealed class QueryPartTests
+{
+    private const int Time = OtlpClient.First;
+    private const string Endless = "sum(max_over_time(quantile_over_time(0.5, last_over_time(m[9d])[1d:1s])[1d:1s]))";
+
+    [Test]
+    public async Task Parts_ConcurrencyOfOne_FinishAndAreListedAndCancelable()
+    {
+        await using var cluster = new ClusterHarness();
+        ServerProcess first = await cluster.StartAsync(1, "--query-max-concurrency", "1");
+        ServerProcess second = await cluster.StartAsync(2, "--query-max-concurrency", "1", "--cluster-group", "b");
+        await cluster.MoveAsync(1, "rebalance");
+        await first.SendAsync("POST /api/v1/import/prometheus", Lines(100, i => $"m{{i=\"{i}\"}} 1 {Time}000"));
+
+        double[] sums = await Task.WhenAll(Enumerable.Range(0, 20).Select(i => (i % 2 == 0 ? first : second).NumberAsync("sum(m) + count(m)", Time)));
+        Assert.That(sums, Is.All.EqualTo(200));
+
+        Task<(int Status, string Text)> query = first.TrySendAsync($"GET /api/v1/query?query={Uri.EscapeDataString(Endless)}&time={Time + 200_000}");
+        JsonElement active = default;
+        await Eventually.HoldsAsync(
+            async () => (active = DataOf(await second.SendAsync("GET /api/v1/status/active_queries"))).GetArrayLength() > 0,
+            TimeSpan.FromSeconds(30),
+            cluster.Describe);
+        Assert.That(active[0].GetRawText(), Does.Contain(Endless).And.Contain("coordinator"));
+
+        await second.SendAsync($"DELETE /api/v1/admin/queries?id={active[0].GetProperty("id")}");
+        Assert.That((await query).Text, Does.Contain("canceled by an administrator"));
+    }
+}
