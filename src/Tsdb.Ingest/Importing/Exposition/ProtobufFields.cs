@@ -1,6 +1,6 @@
 using Tsdb.Ingest.Protobuf;
 
-namespace Tsdb.Monitoring.Scraping;
+namespace Tsdb.Ingest.Importing.Exposition;
 
 /// <summary>Enumerates the fields of a protobuf message. Every member throws <see cref="FormatException"/> for a malformed one.</summary>
 internal ref struct ProtobufFields(ReadOnlySpan<byte> message)
