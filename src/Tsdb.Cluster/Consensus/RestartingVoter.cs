@@ -2,6 +2,7 @@ using DotNext.IO.Log;
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Placement;
 using Tsdb.Model.Files;
+using Tsdb.Storage.Threads;
 
 namespace Tsdb.Cluster.Consensus;
 
@@ -19,7 +20,8 @@ internal sealed partial class RestartingVoter : IVoter
     private RestartingVoter(Voter voter, Func<CancellationToken, Task<Voter>> start, ILogger log)
     {
         (_voter, _start, _log) = (voter, start, log);
-        _watching = Task.Run(() => WatchAsync(_stopping.Token));
+        _watching = Task.Run(() => new BackgroundLoop("raft_voter", Interval, TimeProvider.System)
+            .RunAsync(() => CheckAsync(_stopping.Token), error => LogRestartFailed(_log, error.Message), _stopping.Token));
     }
 
     /// <inheritdoc/>
@@ -91,24 +93,7 @@ internal sealed partial class RestartingVoter : IVoter
         }
     }
 
-    private async Task WatchAsync(CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            await Task.Delay(Interval, cancellationToken).ConfigureAwait(false);
-            try
-            {
-                await RestartIfFailedAsync(cancellationToken).ConfigureAwait(false);
-                await _voter!.EndSnapshotLoopAsync(cancellationToken).ConfigureAwait(false);
-            }
-            catch (Exception error) when (!cancellationToken.IsCancellationRequested)
-            {
-                LogRestartFailed(_log, error.Message);
-            }
-        }
-    }
-
-    private async Task RestartIfFailedAsync(CancellationToken cancellationToken)
+    private async Task CheckAsync(CancellationToken cancellationToken)
     {
         if (_voter is { } voter && await voter.FindFailureAsync(cancellationToken).ConfigureAwait(false) is { } failure)
         {
@@ -122,6 +107,8 @@ internal sealed partial class RestartingVoter : IVoter
             _voter = await _start(cancellationToken).ConfigureAwait(false);
             LogRestarted(_log);
         }
+
+        await _voter.EndSnapshotLoopAsync(cancellationToken).ConfigureAwait(false);
     }
 
     [LoggerMessage(1, LogLevel.Error, "The Raft voter is stopped until the disk accepts writes again: {Reason}")]

@@ -2,6 +2,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Storage.Replication;
+using Tsdb.Storage.Threads;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
@@ -31,21 +32,10 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
 
     private WalSource Wal => _source.Database.Storage.Log;
 
-    public async Task RunAsync(CancellationToken cancellationToken)
-    {
-        while (!cancellationToken.IsCancellationRequested && !replica.WhenOutdated.IsCompleted)
-        {
-            try
-            {
-                await FollowTermAsync(cancellationToken).ConfigureAwait(false);
-            }
-            catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
-            {
-                LogInterrupted(_log, primary.Authority, failure.Message); // for example, a full disk
-                await Task.Delay(RetryDelay, time, cancellationToken).ConfigureAwait(false);
-            }
-        }
-    }
+    public Task RunAsync(CancellationToken cancellationToken) => new BackgroundLoop("replication", TimeSpan.Zero, time, new Backoff(RetryDelay)).RunAsync(
+        () => replica.WhenOutdated.IsCompleted ? Task.Delay(Timeout.InfiniteTimeSpan, time, cancellationToken) : FollowTermAsync(cancellationToken),
+        failure => LogInterrupted(_log, primary.Authority, failure.Message), // for example, a full disk
+        cancellationToken);
 
     private async Task FollowTermAsync(CancellationToken cancellationToken)
     {

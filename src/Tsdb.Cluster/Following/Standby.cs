@@ -6,6 +6,7 @@ using Tsdb.Cluster.Security;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
+using Tsdb.Storage.Threads;
 
 namespace Tsdb.Cluster.Following;
 
@@ -264,14 +265,8 @@ public sealed partial class Standby : IClusterRole
     }
 
     // The standby may have been promoted while this primary was unreachable, and clients may still write here.
-    private async Task WatchAsync()
-    {
-        while (true)
-        {
-            await Task.Delay(RetryAfter, _time, _stopping.Token).ConfigureAwait(false);
-            await CheckForSuccessorAsync(_stopping.Token).ConfigureAwait(false);
-        }
-    }
+    private Task WatchAsync() =>
+        new BackgroundLoop("successor_watch", RetryAfter, _time).RunAsync(() => CheckForSuccessorAsync(_stopping.Token), _log, _stopping.Token);
 
     private async Task CheckForSuccessorAsync(CancellationToken cancellationToken)
     {

@@ -1,6 +1,7 @@
 using Tsdb.Cluster.Placement;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
+using Tsdb.Storage.Threads;
 
 namespace Tsdb.Cluster.Groups;
 
@@ -14,8 +15,7 @@ namespace Tsdb.Cluster.Groups;
 internal sealed class ShardFanOut(GroupContext context, Func<GroupView, ShardSet, Task> attempt, CancellationToken cancellationToken)
 {
     private static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(9); // many clients time out after 10 s
-    private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan MaxDelay = TimeSpan.FromMilliseconds(160);
+    private static readonly Backoff Retry = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(160));
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     private readonly long _started = context.Time.GetTimestamp();
@@ -25,19 +25,19 @@ internal sealed class ShardFanOut(GroupContext context, Func<GroupView, ShardSet
 
     /// <summary>Runs the attempts concurrently, and completes when all have ended.</summary>
     /// <exception cref="UnavailableException">A group is unavailable. The others may have served their part.</exception>
-    public Task RunAsync(ShardSet shards) => RunAsync(shards, FirstDelay);
+    public Task RunAsync(ShardSet shards) => RunAsync(shards, attempts: 1);
 
-    private Task RunAsync(ShardSet shards, TimeSpan delay)
+    private Task RunAsync(ShardSet shards, int attempts)
     {
         ShardMap map = context.Map;
         return Task.WhenAll(
             from owner in map.Owners.Parts
             let part = owner.Shards.Intersect(shards)
             where part.Count > 0
-            select RunAsync(map.ViewOf(owner.Group), part, delay));
+            select RunAsync(map.ViewOf(owner.Group), part, attempts));
     }
 
-    private async Task RunAsync(GroupView group, ShardSet shards, TimeSpan delay)
+    private async Task RunAsync(GroupView group, ShardSet shards, int attempts)
     {
         try
         {
@@ -56,8 +56,9 @@ internal sealed class ShardFanOut(GroupContext context, Func<GroupView, ShardSet
             }
         }
 
+        TimeSpan delay = Retry.After(attempts);
         await context.Latest.WhenNewerThan(group.Map).WaitAsync(delay, context.Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
-        await RunAsync(shards, delay < MaxDelay ? delay * 2 : delay).ConfigureAwait(false);
+        await RunAsync(shards, attempts + 1).ConfigureAwait(false);
     }
 }

@@ -5,6 +5,7 @@ using Tsdb.Cluster.Moves;
 using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
+using Tsdb.Storage.Threads;
 
 namespace Tsdb.Cluster.Membership;
 
@@ -22,45 +23,40 @@ internal sealed partial class LeaderDuties(MemberContext member, IVoter maps)
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var scheduler = new MoveScheduler(member.Peers, member.Time);
-        while (!cancellationToken.IsCancellationRequested)
-        {
-            await Task.Delay(Interval, member.Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (maps.LeadershipToken.IsCancellationRequested || cancellationToken.IsCancellationRequested || member.Map is not { Groups.IsEmpty: false } map)
-            {
-                continue;
-            }
-
-            await TryAsync(
-                async () =>
-                {
-                    await RestoreAsync(map, cancellationToken).ConfigureAwait(false);
-                    foreach (GroupView group in map.Views.Where(group => _checks.GetValueOrDefault(group.Number) is null or { IsCompleted: true }))
-                    {
-                        _checks[group.Number] = TryAsync(() => CheckAsync(group, group.Primary!, cancellationToken), cancellationToken);
-                    }
-
-                    await (map.IsSettled ? Task.CompletedTask : maps.ProposeAsync(scheduler.Next, cancellationToken)).ConfigureAwait(false);
-                },
-                cancellationToken).ConfigureAwait(false);
-        }
-
-        await Task.WhenAll(_checks.Values).ConfigureAwait(false);
+        await new BackgroundLoop("raft_leader", Interval, member.Time)
+            .RunAsync(() => WhileLeaderAsync(RunRoundAsync(scheduler, cancellationToken)), error => LogFailed(member.Log, error.Message), cancellationToken)
+            .ConfigureAwait(false);
+        await Task.WhenAll(_checks.Values).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async Task TryAsync(Func<Task> duty, CancellationToken cancellationToken)
+    private static async Task WhileLeaderAsync(Task duty)
     {
         try
         {
-            await duty().ConfigureAwait(false);
+            await duty.ConfigureAwait(false);
         }
-        catch (Exception failure) when (failure is NotRaftLeaderException || cancellationToken.IsCancellationRequested)
+        catch (NotRaftLeaderException)
         {
             // The next leader decides by its own probes.
         }
-        catch (Exception failure)
+    }
+
+    private async Task RunRoundAsync(MoveScheduler scheduler, CancellationToken cancellationToken)
+    {
+        if (maps.LeadershipToken.IsCancellationRequested || member.Map is not { Groups.IsEmpty: false } map)
         {
-            LogFailed(member.Log, failure.Message);
+            return;
         }
+
+        await RestoreAsync(map, cancellationToken).ConfigureAwait(false);
+        List<Task> ended = []; // awaited last, so that the failure of one group's check delays nothing
+        foreach (GroupView group in map.Views.Where(group => _checks.GetValueOrDefault(group.Number) is null or { IsCompleted: true }))
+        {
+            ended.Add(_checks.GetValueOrDefault(group.Number, Task.CompletedTask));
+            _checks[group.Number] = WhileLeaderAsync(CheckAsync(group, group.Primary!, cancellationToken));
+        }
+
+        await Task.WhenAll([.. ended, map.IsSettled ? Task.CompletedTask : maps.ProposeAsync(scheduler.Next, cancellationToken)]).ConfigureAwait(false);
     }
 
     // If a majority was reverted, Raft has lost maps that gossip still carries, and every node would ignore the newly committed ones as outdated. Each entry

@@ -6,6 +6,7 @@ using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
 using Tsdb.Storage;
+using Tsdb.Storage.Threads;
 
 namespace Tsdb.Cluster.Moves;
 
@@ -18,12 +19,11 @@ namespace Tsdb.Cluster.Moves;
 internal sealed partial class MoveDriver(GroupContext context)
 {
     private static readonly TimeSpan ReadGracePeriod = TimeSpan.FromSeconds(5); // for reads that began at the source before the fence
-    private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(32);
+    private static readonly Backoff Retry = new(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(32));
 
     private Dictionary<uint, long> _endedAt = []; // when each committed or aborted move was first seen
     private volatile MoveProgress? _progress;
-    private TimeSpan _backoff;
+    private int _aborts; // consecutive
 
     /// <summary>The progress of the last move to this node; null if there was none.</summary>
     public MoveProgress? Progress => _progress;
@@ -66,7 +66,7 @@ internal sealed partial class MoveDriver(GroupContext context)
 
     // An aborted move stays in the map for the backoff, which keeps the plan from retrying it.
     private TimeSpan DelayOf(ShardMove move, ShardMap map) => move.Phase == MovePhase.Committed ? ReadGracePeriod
-        : map.Plan.ShardsOf(move.To).Overlaps(move.Shards) ? _backoff
+        : map.Plan.ShardsOf(move.To).Overlaps(move.Shards) ? Retry.After(_aborts)
         : TimeSpan.Zero;
 
     private async Task ReceiveAsync(StorageEngine storage, InSyncReplicas term, ShardMove move, CancellationToken cancellationToken)
@@ -90,13 +90,13 @@ internal sealed partial class MoveDriver(GroupContext context)
         long bytes = _progress?.Bytes ?? 0;
         if (context.Group.Owned.Overlaps(move.Shards))
         {
-            _backoff = TimeSpan.Zero;
+            _aborts = 0;
             LogCommitted(context.Log, move.Shards, source, bytes);
             return;
         }
 
         error ??= "It was canceled, a primary changed, or the fence timed out.";
-        _backoff = _backoff == TimeSpan.Zero ? FirstBackoff : _backoff < MaxBackoff ? _backoff * 2 : _backoff;
+        _aborts++;
         _progress = new MoveProgress { Move = move.Id, Bytes = bytes, Error = error };
         LogAborted(context.Log, move.Shards, source, error);
 

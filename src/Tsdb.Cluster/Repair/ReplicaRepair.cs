@@ -103,7 +103,7 @@ internal sealed partial class ReplicaRepair : IAsyncDisposable
     private string? UnrepairableReason(CorruptBlock block) => _attempts.GetValueOrDefault(block.Id)?.UnrepairableReason;
 
     private Task RunAsync(StorageEngine storage, CancellationToken stop) =>
-        BackgroundLoop.RunAsync(() => RunRoundAsync(storage.Repair, stop), failure => LogRoundFailed(_log, failure), MaxRetryDelay, _time, stop);
+        new BackgroundLoop("replica_repair", PollInterval, _time, new Backoff(MaxRetryDelay)).RunAsync(() => RunRoundAsync(storage.Repair, stop), _log, stop);
 
     private async Task RunRoundAsync(RepairTools tools, CancellationToken cancellationToken)
     {
@@ -122,8 +122,6 @@ internal sealed partial class ReplicaRepair : IAsyncDisposable
                 _attempts[block.Id] = await AttemptAsync(tools.Healer, block, peers, last, cancellationToken).ConfigureAwait(false);
             }
         }
-
-        await Task.Delay(PollInterval, _time, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task<Attempt> AttemptAsync(BlockHealer healer, CorruptBlock block, IReadOnlyList<Uri> peers, Attempt? last, CancellationToken stop)
@@ -202,9 +200,6 @@ internal sealed partial class ReplicaRepair : IAsyncDisposable
 
     [LoggerMessage(3, LogLevel.Error, "{Reason} Queries that need the data return a warning; the repair is retried every minute.")]
     private static partial void LogUnrepairable(ILogger logger, string reason);
-
-    [LoggerMessage(4, LogLevel.Error, "The check for corrupt blocks failed and will be retried")]
-    private static partial void LogRoundFailed(ILogger logger, Exception failure);
 
     private sealed record Attempt(IReadOnlyList<Uri> Peers, long Ended, TimeSpan RetryDelay)
     {

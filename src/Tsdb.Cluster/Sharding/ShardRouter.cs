@@ -176,11 +176,18 @@ internal sealed partial class ShardRouter : IAsyncDisposable
         using (ExecutionContext.SuppressFlow()) // the caller may be a request
         {
             return Task.WhenAll(
-                Repeat(stop => _driver.StepAsync(storage, stop), MoveInterval, wakesOnNewMap: true),
-                Repeat(stop => usage.ExchangeAsync(storage, stop), UsageInterval),
-                Repeat(ReclaimAsync, UsageInterval),
-                storage.Stored.Policies.IsEnforced ? Repeat(AdoptPoliciesAsync, UsageInterval) : Task.CompletedTask,
-                Repeat(ExpireAsync, ExpiryInterval));
+                Repeat("shard_moves", MoveAsync, TimeSpan.Zero),
+                Repeat("shard_usage", stop => usage.ExchangeAsync(storage, stop), UsageInterval),
+                Repeat("shard_reclaim", ReclaimAsync, UsageInterval),
+                storage.Stored.Policies.IsEnforced ? Repeat("shard_policies", AdoptPoliciesAsync, UsageInterval) : Task.CompletedTask,
+                Repeat("shard_routes", ExpireAsync, ExpiryInterval));
+        }
+
+        async Task MoveAsync(CancellationToken stop)
+        {
+            ShardMap map = _context.Map;
+            await _driver.StepAsync(storage, stop).ConfigureAwait(false);
+            await _context.Latest.WhenNewerThan(map).WaitAsync(MoveInterval, _context.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         // Compaction by itself waits until a quarter of a block is deleted. Tiered blocks stay, because the other group refers to them.
@@ -213,19 +220,9 @@ internal sealed partial class ShardRouter : IAsyncDisposable
         }
     }
 
-    private Task Repeat(Func<CancellationToken, Task> work, TimeSpan interval, bool wakesOnNewMap = false) => Task.Run(() => BackgroundLoop.RunAsync(
-        async () =>
-        {
-            ShardMap map = _context.Map;
-            await work(_stopping.Token).ConfigureAwait(false);
-            await (wakesOnNewMap
-                ? _context.Latest.WhenNewerThan(map).WaitAsync(interval, _context.Time, _stopping.Token)
-                : Task.Delay(interval, _context.Time, _stopping.Token)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        },
-        failure => LogFailed(_context.Log, failure.Message),
-        TimeSpan.FromSeconds(1),
-        _context.Time,
-        _stopping.Token));
+    private Task Repeat(string name, Func<CancellationToken, Task> work, TimeSpan interval) => Task.Run(() =>
+        new BackgroundLoop(name, interval, _context.Time, new Backoff(TimeSpan.FromSeconds(1)))
+            .RunAsync(() => work(_stopping.Token), failure => LogFailed(_context.Log, failure.Message), _stopping.Token));
 
     [LoggerMessage(11, LogLevel.Warning, "A step of a shard move or of its cleanup failed, and will be retried: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);

@@ -2,14 +2,13 @@ using Microsoft.Extensions.Logging;
 using Tsdb.Monitoring.Discovery.Kubernetes;
 using Tsdb.Monitoring.Http;
 using Tsdb.Monitoring.Sources;
+using Tsdb.Storage.Threads;
 
 namespace Tsdb.Monitoring.Discovery;
 
 /// <summary>A running <see cref="DiscoveryConfig"/> and its last result. Only its own task reports; any thread may read.</summary>
 internal sealed class Provider : IAsyncDisposable
 {
-    private const int MaxFailureCount = 20;
-
     private readonly DiscoveryConfig _config;
     private readonly Action _changed;
     private readonly ILogger _logger;
@@ -51,7 +50,7 @@ internal sealed class Provider : IAsyncDisposable
     public void Report(IReadOnlyList<TargetGroup> groups, IReadOnlyList<string> errors)
     {
         ProviderResult former = _result;
-        _failureCount = errors.Count == 0 ? 0 : Math.Min(_failureCount + 1, MaxFailureCount);
+        _failureCount = errors.Count == 0 ? 0 : _failureCount + 1;
         DiscoveryMetrics.CountFailures(Services.Meter, _config.Mechanism, errors.Count);
         foreach (string error in errors.Except(former.Errors))
         {
@@ -76,28 +75,11 @@ internal sealed class Provider : IAsyncDisposable
 
     /// <summary>Returns the time until the next refresh. Until the first success there are no targets to keep, so retries come sooner.</summary>
     public TimeSpan PauseFor(TimeSpan interval) =>
-        _result.HasReported ? interval : TimeSpan.FromSeconds(Math.Min(interval.TotalSeconds, 1 << Math.Max(0, _failureCount - 1)));
+        _result.HasReported ? interval : new Backoff(TimeSpan.FromSeconds(1), interval).After(Math.Max(1, _failureCount));
 
     /// <summary>Refreshes until it is canceled. An exception is reported as a failure.</summary>
-    public async Task RepeatAsync(Func<Task> refresh, Func<TimeSpan> pause, CancellationToken cancellationToken)
-    {
-        while (!cancellationToken.IsCancellationRequested)
-        {
-            try
-            {
-                await refresh().ConfigureAwait(false);
-            }
-            catch (Exception error)
-            {
-                if (!cancellationToken.IsCancellationRequested)
-                {
-                    Fail(HttpErrors.Describe(error));
-                }
-            }
-
-            await Task.Delay(pause(), Services.Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
+    public Task RepeatAsync(Func<Task> refresh, Func<TimeSpan> pause, CancellationToken cancellationToken) =>
+        new BackgroundLoop("discovery", _ => pause(), Services.Time).RunAsync(refresh, error => Fail(HttpErrors.Describe(error)), cancellationToken);
 
     public async ValueTask DisposeAsync()
     {

@@ -6,6 +6,7 @@ using Tsdb.Model.Labels;
 using Tsdb.Monitoring.Http;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Rules;
+using Tsdb.Storage.Threads;
 
 namespace Tsdb.Monitoring.Notifying;
 
@@ -14,8 +15,7 @@ internal sealed class AlertmanagerSender : IAsyncDisposable
 {
     private const int MaxBatch = 256;
 
-    private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(10);
+    private static readonly Backoff Retry = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(10));
     private static readonly TimeSpan MaxDrain = TimeSpan.FromSeconds(10);
 
     private readonly TimeProvider _time;
@@ -102,7 +102,7 @@ internal sealed class AlertmanagerSender : IAsyncDisposable
 
     private async Task RunAsync()
     {
-        TimeSpan backoff = MinBackoff;
+        int failures = 0;
         await foreach (bool _ in _added.Reader.ReadAllAsync().ConfigureAwait(false))
         {
             while (Queue.Peek(MaxBatch) is [_, ..] batch)
@@ -112,12 +112,12 @@ internal sealed class AlertmanagerSender : IAsyncDisposable
                 Queue.Complete(batch, isRetried: error is not null);
                 if (error is null)
                 {
-                    if (backoff > MinBackoff)
+                    if (failures > 0)
                     {
                         _telemetry.Logger.Recovered(Name);
                     }
 
-                    backoff = MinBackoff;
+                    failures = 0;
                     continue;
                 }
 
@@ -126,13 +126,12 @@ internal sealed class AlertmanagerSender : IAsyncDisposable
                     return;
                 }
 
-                if (backoff == MinBackoff)
+                if (++failures == 1)
                 {
                     _telemetry.Logger.Retrying(Name, error);
                 }
 
-                await Task.Delay(backoff, _time, _draining.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                backoff = backoff * 2 < MaxBackoff ? backoff * 2 : MaxBackoff;
+                await Task.Delay(Retry.After(failures), _time, _draining.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }

@@ -1,6 +1,7 @@
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Time;
+using Tsdb.Storage.Threads;
 
 namespace Tsdb.Monitoring.RemoteWrite;
 
@@ -48,23 +49,8 @@ internal sealed class EndpointQueue : IAsyncDisposable
     private async Task RunAsync(Task predecessor)
     {
         await predecessor.ConfigureAwait(false);
-        do
-        {
-            try
-            {
-                await (_context.IsPrimary() ? LeadAsync() : FollowAsync()).ConfigureAwait(false);
-            }
-            catch (OperationCanceledException) when (_draining.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception error)
-            {
-                Statistics.Restart(error);
-                await _context.PauseAsync(RoleInterval, _draining.Token).ConfigureAwait(false);
-            }
-        }
-        while (!_draining.IsCancellationRequested);
+        await new BackgroundLoop("remote_write", TimeSpan.Zero, _context.Time, new Backoff(RoleInterval))
+            .RunAsync(() => _context.IsPrimary() ? LeadAsync() : FollowAsync(), Statistics.Restart, _draining.Token).ConfigureAwait(false);
     }
 
     private async Task FollowAsync()

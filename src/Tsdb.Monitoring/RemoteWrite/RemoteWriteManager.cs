@@ -7,6 +7,7 @@ using Tsdb.Model.Time;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Records;
+using Tsdb.Storage.Threads;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Monitoring.RemoteWrite;
@@ -70,7 +71,8 @@ internal sealed class RemoteWriteManager : IAsyncDisposable
 
             _queues = next;
             Save(); // a crash must not move the start of a new endpoint
-            _saving ??= SaveRegularlyAsync();
+            _saving ??= new BackgroundLoop("send_positions", SaveInterval, _context.Time)
+                .RunAsync(BackgroundLoop.Round(Save), _context.Logger, _stopping.Token);
         }
     }
 
@@ -142,15 +144,6 @@ internal sealed class RemoteWriteManager : IAsyncDisposable
         {
             _context.Logger.PositionsLost(error.Message);
             return [];
-        }
-    }
-
-    private async Task SaveRegularlyAsync()
-    {
-        while (!_stopping.IsCancellationRequested)
-        {
-            await _context.PauseAsync(SaveInterval, _stopping.Token).ConfigureAwait(false);
-            Save();
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Model.Metadata;
+using Tsdb.Storage.Threads;
 
 namespace Tsdb.Monitoring.RemoteWrite;
 
@@ -96,7 +97,7 @@ internal sealed class RoundSender(RemoteWriteContext context, EndpointStatistics
 
     private async Task SendBatchAsync(RequestEncoder encoder, OutgoingSample[] batch, int splits, CancellationToken cancellationToken)
     {
-        TimeSpan backoff = Config.Queue.MinBackoff;
+        var backoff = new Backoff(Config.Queue.MinBackoff, Config.Queue.MaxBackoff);
         byte[]? body = null;
         for (int attempt = 0; ; attempt++)
         {
@@ -129,8 +130,7 @@ internal sealed class RoundSender(RemoteWriteContext context, EndpointStatistics
 
             Array.ForEach(counts, count => statistics.Retry(count.Key, count.Value, response.Error!));
             using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, draining);
-            await Task.Delay(response.RetryAfter ?? backoff, context.Time, either.Token).ConfigureAwait(false);
-            backoff = backoff * 2 < Config.Queue.MaxBackoff ? backoff * 2 : Config.Queue.MaxBackoff;
+            await Task.Delay(response.RetryAfter ?? backoff.After(attempt + 1), context.Time, either.Token).ConfigureAwait(false);
         }
     }
 

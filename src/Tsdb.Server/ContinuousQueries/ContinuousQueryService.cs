@@ -64,8 +64,8 @@ internal sealed partial class ContinuousQueryService : BackgroundService, IConti
         await _host.WhenReady.WaitAsync(stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         if (_host.IsReady)
         {
-            await BackgroundLoop.RunAsync(
-                () => CheckAsync(stoppingToken), error => Record("those of all tenants", error.Message), RetryDelay, _time, stoppingToken);
+            await new BackgroundLoop("continuous_queries", TimeSpan.Zero, _time, new Backoff(RetryDelay)).RunAsync(
+                () => CheckAsync(stoppingToken), error => Record("those of all tenants", error.Message), stoppingToken);
             await Task.WhenAll(_running.Values);
         }
     }

@@ -3,13 +3,15 @@ using Tsdb.Model.Errors;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
+using Tsdb.Storage.Threads;
 using ClusterSettings = System.Collections.Generic.IReadOnlyList<(string Key, System.Collections.Generic.IReadOnlyList<string> Values)>;
 
 namespace Tsdb.Server.Hosting;
 
 /// <summary>Changes tokens and tenants, on all nodes of a cluster. Safe for concurrent use.</summary>
 /// <remarks>In a cluster they are settings that Raft commits, and every reachable node has applied a change before it is acknowledged.</remarks>
-internal sealed class RegistryChanges(RegistryStore store, IClusterHost cluster, ServerOptions options, TimeProvider time) : BackgroundService
+internal sealed class RegistryChanges(RegistryStore store, IClusterHost cluster, ServerOptions options, TimeProvider time, ILogger<RegistryChanges> log)
+    : BackgroundService
 {
     private static readonly TimeSpan SaveRetryInterval = TimeSpan.FromSeconds(1);
 
@@ -56,14 +58,9 @@ internal sealed class RegistryChanges(RegistryStore store, IClusterHost cluster,
     }
 
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        using var timer = new PeriodicTimer(SaveRetryInterval, time);
-        while (options.Cluster.Listen is not null && await timer.WaitForNextTickAsync(stoppingToken))
-        {
-            store.SaveIfUnsaved();
-        }
-    }
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => options.Cluster.Listen is null
+        ? Task.CompletedTask
+        : new BackgroundLoop("registry", SaveRetryInterval, time).RunAsync(BackgroundLoop.Round(store.SaveIfUnsaved), log, stoppingToken);
 
     private static IReadOnlyList<string> ValuesOf(ClusterSettings settings, string key) => settings.FirstOrDefault(setting => setting.Key == key).Values ?? [];
 }

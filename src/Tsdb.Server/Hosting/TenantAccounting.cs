@@ -61,16 +61,9 @@ internal sealed partial class TenantAccounting(
         await Task.WhenAll(RepeatAsync(() => AccountAsync(stoppingToken), stoppingToken), RepeatAsync(() => ReclaimAsync(stoppingToken), stoppingToken));
     }
 
-    private Task RepeatAsync(Func<Task> work, CancellationToken stop) => BackgroundLoop.RunAsync(
-        async () =>
-        {
-            await (host.IsReady ? work() : Task.CompletedTask);
-            await Task.Delay(Interval, time, stop);
-        },
-        failure => LogFailed(log, failure.Message),
-        TimeSpan.FromMinutes(1),
-        time,
-        stop);
+    private Task RepeatAsync(Func<Task> work, CancellationToken stop) =>
+        new BackgroundLoop("tenant_accounting", Interval, time, new Backoff(TimeSpan.FromMinutes(1)))
+            .RunAsync(() => host.IsReady ? work() : Task.CompletedTask, failure => LogFailed(log, failure.Message), stop);
 
     private Task ReclaimAsync(CancellationToken stop) => tenants.TakeDeleted() ? host.Database.ReclaimAsync(stop) : Task.CompletedTask;
 

@@ -6,6 +6,7 @@ using Tsdb.Rules.Yaml;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
+using Tsdb.Storage.Threads;
 
 namespace Tsdb.Server.Monitoring;
 
@@ -111,11 +112,12 @@ internal sealed partial class MonitoringHost(
     }
 
     // A checksum must be seen twice, so that files are not read while they are being replaced.
-    private async Task PollAsync(TimeSpan interval, CancellationToken stoppingToken)
+    private Task PollAsync(TimeSpan interval, CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(interval, services.Time);
         (ulong Seen, ulong Tried) last = default;
-        while (await timer.WaitForNextTickAsync(stoppingToken))
+        return new BackgroundLoop("config_reload", interval, services.Time).RunAsync(BackgroundLoop.Round(Poll), logger, stoppingToken);
+
+        void Poll()
         {
             lock (_gate)
             {

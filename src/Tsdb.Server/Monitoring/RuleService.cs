@@ -142,13 +142,12 @@ internal sealed partial class RuleService(
     private Task RefreshAsync()
     {
         string? lastFailure = null;
-        return BackgroundLoop.RunAsync(
+        return new BackgroundLoop("rule_groups", RefreshInterval, services.Time).RunAsync(
             async () =>
             {
                 await store.RefreshAsync(_stop.Token);
                 Update();
                 lastFailure = null;
-                await Task.Delay(RefreshInterval, services.Time, _stop.Token);
             },
             failure =>
             {
@@ -157,8 +156,6 @@ internal sealed partial class RuleService(
                     LogNotRefreshed(logger, lastFailure = failure.Message);
                 }
             },
-            RefreshInterval,
-            services.Time,
             _stop.Token);
     }
 

@@ -17,8 +17,8 @@ internal sealed partial class PushRepeater(
         await host.WhenReady.WaitAsync(stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         if (host.IsReady)
         {
-            await BackgroundLoop.RunAsync(
-                () => RunRoundAsync(stoppingToken), failure => LogFailed(log, failure.Message), options.Push.Interval, time, stoppingToken);
+            await new BackgroundLoop("pushed_groups", TimeSpan.Zero, time, new Backoff(options.Push.Interval)).RunAsync(
+                () => RunRoundAsync(stoppingToken), failure => LogFailed(log, failure.Message), stoppingToken);
         }
     }
 

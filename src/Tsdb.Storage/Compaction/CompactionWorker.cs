@@ -214,7 +214,8 @@ internal sealed class CompactionWorker : IAsyncDisposable
     }
 
     // Any failure is logged and retried; the inputs remain intact.
-    private Task RunAsync() => BackgroundLoop.RunAsync(RunRoundAsync, ReportFailure, RetryAfterFailure, _time, _stop.Token);
+    private Task RunAsync() =>
+        new BackgroundLoop("compaction", TimeSpan.Zero, _time, new Backoff(RetryAfterFailure)).RunAsync(RunRoundAsync, ReportFailure, _stop.Token);
 
     private async Task RunRoundAsync()
     {

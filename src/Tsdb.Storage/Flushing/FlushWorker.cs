@@ -143,7 +143,8 @@ internal sealed class FlushWorker : IAsyncDisposable
 
     private async Task RunAsync()
     {
-        await BackgroundLoop.RunAsync(RunRoundAsync, ReportFailure, RetryAfterFailure, _time, _stop.Token).ConfigureAwait(false);
+        await new BackgroundLoop("flush", TimeSpan.Zero, _time, new Backoff(RetryAfterFailure))
+            .RunAsync(RunRoundAsync, ReportFailure, _stop.Token).ConfigureAwait(false);
         _rounds.Close(new OperationCanceledException("The database is closing."));
     }
 

@@ -1,51 +1,69 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Logging;
+
 namespace Tsdb.Storage.Threads;
 
-/// <summary>Repeats background work until canceled. Stateless and safe for concurrent use.</summary>
+/// <summary>Repeats background work until canceled.</summary>
 /// <remarks>Any exception, even a failure to start a thread, fails only the current round. Otherwise the loop would end silently.</remarks>
-internal static class BackgroundLoop
+/// <param name="name">Names the loop in the metric and the log.</param>
+/// <param name="pauseAfter">Returns the delay after a round, given the number of consecutive failures.</param>
+/// <param name="time">The clock.</param>
+internal sealed partial class BackgroundLoop(string name, Func<int, TimeSpan> pauseAfter, TimeProvider time)
 {
-    /// <summary>Runs one round after another.</summary>
-    /// <param name="round">The work, including the delay between rounds.</param>
-    /// <param name="onFailure">Called with the exception of a failed round.</param>
-    /// <param name="retryAfter">The delay after a failed round.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="stop">Ends the loop and cancels waits within a round.</param>
-    /// <returns>Completes after cancellation, once the last round has ended. Never faults.</returns>
-    public static async Task RunAsync(Func<Task> round, Action<Exception> onFailure, TimeSpan retryAfter, TimeProvider time, CancellationToken stop)
+    private static readonly TimeSpan MaxPause = TimeSpan.FromDays(49); // the limit of a timer
+    private static readonly Counter<long> Failures =
+        new Meter("Tsdb.Background").CreateCounter<long>("background_failures", "{round}", "Failed rounds of background work, which are retried.");
+
+    /// <summary>Creates a loop that waits for an interval after each round, or for the backoff, if there is one, after a failed round.</summary>
+    public BackgroundLoop(string name, TimeSpan interval, TimeProvider time, Backoff? retry = null)
+        : this(name, failures => failures == 0 ? interval : retry?.After(failures) ?? interval, time)
     {
-        while (!stop.IsCancellationRequested)
-        {
-            try
-            {
-                await round().ConfigureAwait(false);
-            }
-            catch (Exception) when (stop.IsCancellationRequested)
-            {
-                // Canceled.
-            }
-            catch (Exception failure)
-            {
-                await RecoverAsync(() => onFailure(failure)).ConfigureAwait(false);
-                await RecoverAsync(() => Task.Delay(retryAfter, time, stop)).ConfigureAwait(false);
-            }
-        }
     }
 
-    private static Task RecoverAsync(Action action) => RecoverAsync(() =>
-    {
-        action();
-        return Task.CompletedTask;
-    });
+    /// <summary>Runs rounds, and logs their failures.</summary>
+    public Task RunAsync(Func<Task> round, ILogger log, CancellationToken stop) => RunAsync(round, failure => LogFailed(log, name, failure), stop);
 
-    private static async Task RecoverAsync(Func<Task> action)
+    /// <summary>Runs at least one round. Completes after cancellation, once the last round has ended, and never faults.</summary>
+    public async Task RunAsync(Func<Task> round, Action<Exception> onFailure, CancellationToken stop)
+    {
+        int failures = 0;
+        KeyValuePair<string, object?> tag = new("loop", name);
+        Failures.Add(0, tag);
+        do
+        {
+            Exception? failure = await TryAsync(round).ConfigureAwait(false);
+            failures = failure is null ? 0 : failures + 1;
+            if (failure is not null && !stop.IsCancellationRequested)
+            {
+                Failures.Add(1, tag);
+                await TryAsync(Round(() => onFailure(failure))).ConfigureAwait(false);
+            }
+
+            await TryAsync(() => Task.Delay(new TimeSpan(Math.Min(pauseAfter(failures).Ticks, MaxPause.Ticks)), time, stop)).ConfigureAwait(false);
+        }
+        while (!stop.IsCancellationRequested);
+    }
+
+    /// <summary>Makes a round of synchronous work.</summary>
+    public static Func<Task> Round(Action work) => () =>
+    {
+        work();
+        return Task.CompletedTask;
+    };
+
+    private static async Task<Exception?> TryAsync(Func<Task> action)
     {
         try
         {
             await action().ConfigureAwait(false);
+            return null;
         }
-        catch (Exception)
+        catch (Exception failure)
         {
-            // Canceled, or reporting or the timer failed. Continue immediately.
+            return failure;
         }
     }
+
+    [LoggerMessage(900, LogLevel.Error, "The background loop {Loop} failed, and will be retried")]
+    private static partial void LogFailed(ILogger logger, string loop, Exception failure);
 }

@@ -66,16 +66,8 @@ internal sealed class TierWorker : IAsyncDisposable
         TimeSpan interval = TimeSpan.FromTicks(Math.Min(MaxInterval.Ticks, Tier.Options.Grace.Ticks / CollectionsPerGrace));
         _loops = Task.WhenAll(RunAsync(_collecting, KeepAsync), RunAsync(_tiering, stop => TierAsync(false, stop)));
 
-        Task RunAsync(TierDuty duty, Func<CancellationToken, Task> work) => Task.Run(() => BackgroundLoop.RunAsync(
-            async () =>
-            {
-                await duty.RunAsync(work, _stop.Token).ConfigureAwait(false);
-                await Task.Delay(interval, _time, _stop.Token).ConfigureAwait(false);
-            },
-            onFailure: _ => { }, // the duty has reported it
-            interval,
-            _time,
-            _stop.Token));
+        Task RunAsync(TierDuty duty, Func<CancellationToken, Task> work) => Task.Run(() => new BackgroundLoop("tier", interval, _time)
+            .RunAsync(() => duty.RunAsync(work, _stop.Token), onFailure: _ => { }, _stop.Token)); // the duty reports failures
     }
 
     /// <summary>Tiers the blocks that are ready, and collects garbage.</summary>

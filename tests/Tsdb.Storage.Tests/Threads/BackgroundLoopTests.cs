@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
@@ -15,7 +16,18 @@ public sealed class BackgroundLoopTests
     {
         using var stop = new CancellationTokenSource();
         int rounds = 0;
-        Task loop = BackgroundLoop.RunAsync(
+        long counted = 0;
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Name == "background_failures")
+            {
+                listener.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<long>((_, count, tags, _) => Interlocked.Add(ref counted, tags is [{ Key: "loop", Value: "test" }] ? count : 0));
+        listener.Start();
+        Task loop = new BackgroundLoop("test", TimeSpan.FromTicks(1), TimeProvider.System).RunAsync(
             () => ++rounds switch
             {
                 1 => throw new InsufficientMemoryException(), // as when no thread can be started
@@ -25,13 +37,18 @@ public sealed class BackgroundLoopTests
                 _ => stop.CancelAsync(),
             },
             _ => throw new InvalidOperationException("Injected failure."),
-            TimeSpan.FromTicks(1),
-            TimeProvider.System,
             stop.Token);
 
         await loop.WaitAsync(TimeSpan.FromSeconds(30));
-        Assert.That(rounds, Is.EqualTo(5));
+        Assert.That((rounds, counted), Is.EqualTo((5, 3L)));
     }
+
+    [TestCase(0, 0)]
+    [TestCase(1, 2)]
+    [TestCase(3, 8)]
+    [TestCase(int.MaxValue, 30)]
+    public void Backoff_ConsecutiveFailures_DoublesUpToMaximum(int failures, int seconds) =>
+        Assert.That(new Backoff(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(30)).After(failures), Is.EqualTo(TimeSpan.FromSeconds(seconds)));
 
     [Test]
     public async Task Compact_AfterFlushAndLoggerFailed_Succeeds()

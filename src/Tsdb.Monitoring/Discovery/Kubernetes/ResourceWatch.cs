@@ -5,6 +5,7 @@ using System.Net;
 using System.Text.Json;
 using Tsdb.Monitoring.Http;
 using Tsdb.Monitoring.Sources;
+using Tsdb.Storage.Threads;
 
 namespace Tsdb.Monitoring.Discovery.Kubernetes;
 
@@ -17,8 +18,8 @@ internal sealed class ResourceWatch : IAsyncDisposable
     private const int MaxObjects = 1_000_000; // Kubernetes supports 150,000 pods
     private const int MaxErrorBytes = 64 << 10;
     private const int WatchSeconds = 300;
-    private const int MaxPauseSeconds = 30;
 
+    private static readonly Backoff Retry = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30));
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(WatchSeconds + 30); // ends a request whose connection died silently
 
     private readonly WatchKey _key;
@@ -63,7 +64,7 @@ internal sealed class ResourceWatch : IAsyncDisposable
 
     private async Task RunAsync()
     {
-        for (int pauseSeconds = 1; !_stop.IsCancellationRequested;)
+        for (int shortAttempts = 0; !_stop.IsCancellationRequested;)
         {
             long start = _time.GetTimestamp();
             try
@@ -84,9 +85,8 @@ internal sealed class ResourceWatch : IAsyncDisposable
             }
 
             // Attempts that end quickly are spaced out, whatever the reason.
-            bool hasLasted = _time.GetElapsedTime(start).TotalSeconds > MaxPauseSeconds;
-            await Task.Delay(TimeSpan.FromSeconds(hasLasted ? 0 : pauseSeconds), _time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            pauseSeconds = hasLasted ? 1 : Math.Min(2 * pauseSeconds, MaxPauseSeconds);
+            shortAttempts = _time.GetElapsedTime(start) > Retry.Max ? 0 : shortAttempts + 1;
+            await Task.Delay(Retry.After(shortAttempts), _time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
