@@ -4,6 +4,7 @@ using Spectre.Console;
 using Tsdb.Model.Errors;
 using Tsdb.Storage.Files;
 using Tsdb.Tool.Display;
+using Tsdb.Tool.Http;
 using Tsdb.Tool.Verbs;
 
 // A missing library is reported before any work begins, because its first use would end the process.
@@ -18,12 +19,12 @@ try
     ParseResult parsed = CommandTree.Create().Parse(args);
     if (parsed.GetValue(ServerOption.Token) is { } token)
     {
-        Environment.SetEnvironmentVariable(ServerOption.TokenVariable, token); // read by all server clients
+        Environment.SetEnvironmentVariable(ServerConnection.TokenVariable, token); // read by all server clients
     }
 
     if (parsed.GetValue(ServerOption.Tenant) is { } tenant)
     {
-        Environment.SetEnvironmentVariable(ServerOption.TenantVariable, tenant);
+        Environment.SetEnvironmentVariable(ServerConnection.TenantVariable, tenant);
     }
 
     return await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false });

@@ -15,26 +15,36 @@ internal static class PrometheusDuration
     private static readonly TimeSpan MaxDuration = TimeSpan.FromMicroseconds(long.MaxValue / 1000);
 
     /// <summary>Parses a duration; a bare 0 needs no unit. Returns false if the text is invalid or exceeds 292 years.</summary>
-    public static bool TryParse(ReadOnlySpan<char> text, out TimeSpan duration)
+    public static bool TryParse(ReadOnlySpan<char> text, out TimeSpan duration) => TryParse(text, out duration, out _);
+
+    /// <summary>Like the other overload, and tells the two failures apart.</summary>
+    public static bool TryParse(ReadOnlySpan<char> text, out TimeSpan duration, out bool overflows)
     {
-        duration = TimeSpan.Zero;
-        if (text is "0")
+        (duration, overflows) = (TimeSpan.Zero, false);
+        ReadOnlySpan<char> rest = text;
+        foreach ((string suffix, TimeSpan span) in Units)
         {
-            return true;
+            int digits = rest.IndexOfAnyExceptInRange('0', '9');
+            if (digits <= 0 || !rest[digits..].StartsWith(suffix) || (suffix == "m" && rest[digits..] is ['m', 's', ..]))
+            {
+                continue;
+            }
+
+            overflows = !long.TryParse(rest[..digits], CultureInfo.InvariantCulture, out long count) || count > (MaxDuration - duration).Ticks / span.Ticks;
+            if (overflows)
+            {
+                return false;
+            }
+
+            duration += TimeSpan.FromTicks(count * span.Ticks);
+            rest = rest[(digits + suffix.Length)..];
         }
 
-        bool isDuration = !text.IsEmpty;
-        int unit = 0;
-        while (isDuration && !text.IsEmpty)
-        {
-            isDuration = TryReadPart(ref text, ref unit, ref duration);
-        }
-
-        return isDuration;
+        return text is "0" || (rest.IsEmpty && !text.IsEmpty);
     }
 
-    /// <summary>Formats a duration in its largest units, truncated to milliseconds.</summary>
-    public static string Format(TimeSpan duration)
+    /// <summary>Formats a duration in its largest units, truncated to milliseconds. With only exact days, 1d12h is 36h.</summary>
+    public static string Format(TimeSpan duration, bool onlyExactDays = false)
     {
         string text = "";
         foreach ((string suffix, TimeSpan span) in Units)
@@ -42,7 +52,8 @@ internal static class PrometheusDuration
             long count = duration.Ticks / span.Ticks;
 
             // Use years and weeks only if there is no remainder: 15d reads better than 2w1d.
-            if (count > 0 && (suffix is not ("y" or "w") || duration.Ticks % span.Ticks == 0))
+            bool mustBeExact = suffix is "y" or "w" || (suffix == "d" && onlyExactDays);
+            if (count > 0 && (!mustBeExact || duration.Ticks % span.Ticks == 0))
             {
                 duration -= count * span;
                 text += count.ToString(CultureInfo.InvariantCulture) + suffix;
@@ -50,33 +61,5 @@ internal static class PrometheusDuration
         }
 
         return text.Length == 0 ? "0s" : text;
-    }
-
-    // Consumes a number and its unit, which must be smaller than the preceding units (indexes below `unit` are used up).
-    private static bool TryReadPart(ref ReadOnlySpan<char> text, ref int unit, ref TimeSpan duration)
-    {
-        int digits = text.IndexOfAnyExceptInRange('0', '9');
-        if (digits <= 0 || !long.TryParse(text[..digits], NumberStyles.None, CultureInfo.InvariantCulture, out long count))
-        {
-            return false;
-        }
-
-        text = text[digits..];
-        int letters = text.IndexOfAnyInRange('0', '9') is var next and >= 0 ? next : text.Length;
-        ReadOnlySpan<char> suffix = text[..letters];
-        text = text[letters..];
-        while (unit < Units.Length && !suffix.SequenceEqual(Units[unit].Suffix))
-        {
-            unit++;
-        }
-
-        if (unit == Units.Length || count > (MaxDuration - duration).Ticks / Units[unit].Span.Ticks)
-        {
-            return false;
-        }
-
-        duration += count * Units[unit].Span;
-        unit++;
-        return true;
     }
 }

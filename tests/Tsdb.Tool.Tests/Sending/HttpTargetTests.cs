@@ -78,7 +78,7 @@ public sealed class HttpTargetTests
         Assert.That(WriteErrors.Describe(body, origin: null), Is.EqualTo(new[] { expected }));
 
     private static HttpTarget Connect(FakeServer server, SendStats stats) =>
-        new(new HttpClient(server), new Uri("http://server"), connections: 3, stats, TimeProvider.System);
+        new(new HttpClient(server), new Uri("http://server"), connections: 3, stats);
 
     private static TextChunk Chunk(string text) => TextChunk.Copy(System.Text.Encoding.UTF8.GetBytes(text), lineCount: 1, sampleCount: 2);
 

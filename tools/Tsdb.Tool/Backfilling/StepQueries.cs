@@ -4,18 +4,15 @@ using System.Text.Json;
 using Tsdb.Model.Labels;
 using Tsdb.Query.Errors;
 using Tsdb.Rules.Templates;
-using Tsdb.Tool.Sending;
+using Tsdb.Tool.Http;
 
 namespace Tsdb.Tool.Backfilling;
 
 /// <summary>Evaluates an expression at consecutive steps through a server's query API.</summary>
 /// <param name="client">Has the server's address and the credentials.</param>
 /// <param name="warn">Receives each warning of the server once.</param>
-/// <param name="time">Waits between attempts.</param>
-internal sealed class StepQueries(HttpClient client, Action<string> warn, TimeProvider time)
+internal sealed class StepQueries(HttpClient client, Action<string> warn)
 {
-    private const int MaxAttempts = 30;
-
     private readonly HashSet<string> _warnings = [];
 
     /// <summary>Returns the samples of each step; the value of a native histogram is null. A single step is an instant query.</summary>
@@ -58,36 +55,20 @@ internal sealed class StepQueries(HttpClient client, Action<string> warn, TimePr
 
     private async Task<JsonDocument> PostAsync(string path, Dictionary<string, string> parameters, CancellationToken cancellationToken)
     {
-        for (int attempt = 1; ; attempt++)
+        using var form = new FormUrlEncodedContent(parameters);
+        using HttpResponseMessage response = await ServerConnection.RetryAsync(
+            () => client.PostAsync(new Uri(path, UriKind.Relative), form, cancellationToken), waitsIfBusy: true, cancellationToken);
+        if (!response.IsSuccessStatusCode)
         {
-            using var form = new FormUrlEncodedContent(parameters);
-            using HttpResponseMessage response = await client.PostAsync(new Uri(path, UriKind.Relative), form, cancellationToken);
-            if (response.IsSuccessStatusCode)
-            {
-                JsonDocument document = await JsonDocument.ParseAsync(await response.Content.ReadAsStreamAsync(cancellationToken), default, cancellationToken);
-                JsonElement[] warnings = document.RootElement.TryGetProperty("warnings", out JsonElement found) ? [.. found.EnumerateArray()] : [];
-                Array.ForEach([.. warnings.Select(warning => warning.GetString()!).Where(_warnings.Add)], warn);
-                return document;
-            }
-
-            string body = await response.Content.ReadAsStringAsync(cancellationToken);
-            Failure? failure = response.Content.Headers.ContentType?.MediaType == "application/json"
-                ? JsonSerializer.Deserialize<Failure>(body, JsonSerializerOptions.Web)
-                : null;
-            string reason = failure?.Error ?? body.Trim();
-            if (response.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.UnprocessableEntity || failure?.ErrorType == "timeout")
-            {
-                throw new QueryExecutionException(reason);
-            }
-
-            if (response.StatusCode is not (HttpStatusCode.ServiceUnavailable or HttpStatusCode.TooManyRequests) || attempt == MaxAttempts)
-            {
-                throw new HttpRequestException($"{client.BaseAddress}{path} returned {(int)response.StatusCode} {response.ReasonPhrase}: {reason}");
-            }
-
-            await Task.Delay(RetryDelay.After(response, attempt), time, cancellationToken);
+            ServerError error = await ServerError.ReadAsync(response, cancellationToken);
+            throw response.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.UnprocessableEntity || error.IsQueryTimeout
+                ? new QueryExecutionException(error.Reason)
+                : error.ToException();
         }
-    }
 
-    private sealed record Failure(string? ErrorType, string? Error);
+        JsonDocument document = await JsonDocument.ParseAsync(await response.Content.ReadAsStreamAsync(cancellationToken), default, cancellationToken);
+        JsonElement[] warnings = document.RootElement.TryGetProperty("warnings", out JsonElement found) ? [.. found.EnumerateArray()] : [];
+        Array.ForEach([.. warnings.Select(warning => warning.GetString()!).Where(_warnings.Add)], warn);
+        return document;
+    }
 }

@@ -3,6 +3,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.StateFiles.Formats;
+using Tsdb.Tool.Http;
 
 namespace Tsdb.Tool.Backups;
 
@@ -62,12 +63,12 @@ internal sealed class ServerSnapshots(IFileSystem files, DataDirectory directory
         try
         {
             using HttpResponseMessage response = await server.PostAsync(new Uri("api/v1/admin/tsdb/snapshot", UriKind.Relative), null, cancellationToken);
-            using JsonDocument json = JsonDocument.Parse(await response.Content.ReadAsStringAsync(cancellationToken));
-            return response.IsSuccessStatusCode
-                ? json.RootElement.GetProperty("data").GetProperty("name").GetString() ?? ""
-                : throw new DataFolderException(
-                    directory.Path,
-                    $"{directory.Path} is in use, and the server at {server.BaseAddress} failed to create a snapshot: {json.RootElement.GetProperty("error")}");
+            return (await ServerConnection.ReadAsync(response, cancellationToken)).GetProperty("name").GetString() ?? "";
+        }
+        catch (HttpRequestException rejection) when (rejection.StatusCode is not null)
+        {
+            throw new DataFolderException(
+                directory.Path, $"{directory.Path} is in use, and the server at {server.BaseAddress} failed to create a snapshot: {rejection.Message}");
         }
         catch (TaskCanceledException timeout) when (timeout.InnerException is TimeoutException)
         {

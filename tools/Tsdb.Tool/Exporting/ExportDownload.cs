@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using Tsdb.Tool.Http;
 
 namespace Tsdb.Tool.Exporting;
 
@@ -15,23 +16,16 @@ internal sealed class ExportDownload(HttpClient client, FileInfo file)
     /// <summary>Bytes received.</summary>
     public long Bytes => Interlocked.Read(ref _bytes);
 
-    /// <exception cref="HttpRequestException">The response is an error.</exception>
-    public static async Task EnsureSuccessAsync(HttpResponseMessage response, CancellationToken cancellationToken)
-    {
-        if (!response.IsSuccessStatusCode)
-        {
-            string body = await response.Content.ReadAsStringAsync(cancellationToken);
-            throw new HttpRequestException($"The server returned {(int)response.StatusCode} {response.ReasonPhrase}: {body.Trim()}");
-        }
-    }
-
     /// <summary>Posts a form, and returns the response before its body has arrived.</summary>
     /// <exception cref="HttpRequestException">The response is an error.</exception>
     public async Task<HttpResponseMessage> PostAsync(string path, IEnumerable<KeyValuePair<string, string>> form, CancellationToken cancellationToken)
     {
-        using var message = new HttpRequestMessage(HttpMethod.Post, path) { Content = new FormUrlEncodedContent(form) };
-        HttpResponseMessage response = await client.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-        await EnsureSuccessAsync(response, cancellationToken);
+        using var content = new FormUrlEncodedContent(form);
+        HttpResponseMessage response = await ServerConnection.RetryAsync(
+            () => client.SendAsync(new(HttpMethod.Post, path) { Content = content }, HttpCompletionOption.ResponseHeadersRead, cancellationToken),
+            waitsIfBusy: false,
+            cancellationToken);
+        await ServerError.ThrowIfFailedAsync(response, cancellationToken);
         return response;
     }
 

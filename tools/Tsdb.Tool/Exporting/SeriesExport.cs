@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json;
+using Tsdb.Tool.Http;
 
 namespace Tsdb.Tool.Exporting;
 
@@ -96,8 +97,9 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
     private async Task<string[]> ListAsync(string path, ExportRequest effective, CancellationToken cancellationToken)
     {
         string query = string.Join('&', effective.Parameters([]).Select(pair => $"{Uri.EscapeDataString(pair.Key)}={Uri.EscapeDataString(pair.Value)}"));
-        using HttpResponseMessage response = await client.GetAsync(new Uri($"{path}?{query}", UriKind.Relative), cancellationToken);
-        await ExportDownload.EnsureSuccessAsync(response, cancellationToken);
+        using HttpResponseMessage response = await ServerConnection.RetryAsync(
+            () => client.GetAsync(new Uri($"{path}?{query}", UriKind.Relative), cancellationToken), waitsIfBusy: false, cancellationToken);
+        await ServerError.ThrowIfFailedAsync(response, cancellationToken);
         JsonElement body = await response.Content.ReadFromJsonAsync<JsonElement>(cancellationToken);
         return [.. body.GetProperty("data").EnumerateArray().Select(name => name.GetString()!).Order(StringComparer.Ordinal)];
     }

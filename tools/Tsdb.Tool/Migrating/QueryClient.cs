@@ -1,5 +1,4 @@
-using System.Net;
-using Tsdb.Tool.Sending;
+using Tsdb.Tool.Http;
 
 namespace Tsdb.Tool.Migrating;
 
@@ -8,7 +7,6 @@ namespace Tsdb.Tool.Migrating;
 internal sealed class QueryClient(HttpClient client, MigrationLog log)
 {
     private const string MessagePack = "application/x-msgpack";
-    private const int MaxAttempts = 10;
     private const int MaxQuotedChars = 300;
 
     public static string Quote(string name) => $"\"{string.Concat(name.Select(c => c is '"' or '\\' ? $"\\{c}" : c == '\n' ? "\\n" : $"{c}"))}\"";
@@ -31,7 +29,8 @@ internal sealed class QueryClient(HttpClient client, MigrationLog log)
     /// <exception cref="HttpRequestException">The statement failed, or its response is incomplete.</exception>
     public async Task StreamAsync(string statement, Func<SeriesHeader, object?[], ValueTask> onRow, CancellationToken cancellationToken)
     {
-        using HttpResponseMessage response = await PostAsync(statement, cancellationToken);
+        using HttpResponseMessage response = await ServerConnection.RetryAsync(
+            () => PostAsync(statement, cancellationToken), waitsIfBusy: true, cancellationToken);
         await using Stream body = await response.Content.ReadAsStreamAsync(cancellationToken);
         string? error;
         try
@@ -65,21 +64,9 @@ internal sealed class QueryClient(HttpClient client, MigrationLog log)
 
     private async Task<HttpResponseMessage> PostAsync(string statement, CancellationToken cancellationToken)
     {
-        for (int attempt = 1; ; attempt++)
-        {
-            using var request = new HttpRequestMessage(HttpMethod.Post, "query?epoch=ns&chunked=true&chunk_size=2000");
-            request.Content = new FormUrlEncodedContent([KeyValuePair.Create("q", statement)]);
-            request.Headers.Accept.ParseAdd(MessagePack);
-            HttpResponseMessage response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-            if (response.StatusCode is not (HttpStatusCode.ServiceUnavailable or HttpStatusCode.TooManyRequests) || attempt == MaxAttempts)
-            {
-                return response;
-            }
-
-            using (response)
-            {
-                await Task.Delay(RetryDelay.After(response, attempt), cancellationToken);
-            }
-        }
+        using var request = new HttpRequestMessage(HttpMethod.Post, "query?epoch=ns&chunked=true&chunk_size=2000");
+        request.Content = new FormUrlEncodedContent([KeyValuePair.Create("q", statement)]);
+        request.Headers.Accept.ParseAdd(MessagePack);
+        return await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Tsdb.Model.Labels;
 using Tsdb.Rules.Yaml;
+using Tsdb.Tool.Verbs;
 
 namespace Tsdb.Tool.RuleTesting;
 
@@ -26,8 +27,7 @@ internal sealed record RuleTest(
 
     private static long ReadStart(YamlValue start) => start.Text() is not { } text ? 0
         : long.TryParse(text, CultureInfo.InvariantCulture, out _) ? (long)start.Integer(-MaxTimeMs / 1000, MaxTimeMs / 1000)! * 1000
-        : DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
-            && Math.Abs(time.ToUnixTimeMilliseconds()) < MaxTimeMs ? time.ToUnixTimeMilliseconds()
+        : TimeText.TryParseDate(text, out DateTimeOffset time) && Math.Abs(time.ToUnixTimeMilliseconds()) < MaxTimeMs ? time.ToUnixTimeMilliseconds()
         : throw start.Error("expected Unix seconds or an RFC 3339 time between the years 1678 and 2262");
 
     private static Dictionary<string, string> ReadTexts(YamlValue map) => map.Entries().ToDictionary(entry => entry.Key, entry => entry.Value.Text() ?? "");

@@ -2,37 +2,36 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Threading.Channels;
 using Tsdb.Ingest.Importing;
+using Tsdb.Tool.Http;
 
 namespace Tsdb.Tool.Sending;
 
-/// <summary>Posts lines over several concurrent connections, retrying after 429 and 503.</summary>
+/// <summary>Posts lines over several concurrent connections, with retries.</summary>
 internal sealed class HttpTarget : ILineTarget
 {
-    private const int MaxAttempts = 30;
-
     private readonly HttpClient _client;
     private readonly WriteAddress _address;
     private readonly SendStats _tally;
-    private readonly TimeProvider _time;
     private readonly Channel<TextChunk> _chunks;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _senders; // started here, awaited by CompleteAsync and DisposeAsync
 
     /// <summary>Starts the connections.</summary>
-    /// <param name="client">Owned by the target.</param>
+    /// <param name="client">See <see cref="OwnsClient"/>.</param>
     /// <param name="uri">The server, or the full address of a write endpoint; a bare server gets the v2 endpoint.</param>
     /// <param name="connections">Requests in flight at once. With 1, chunks are applied in order, also across retries.</param>
     /// <param name="stats">Counts what arrived.</param>
-    /// <param name="time">Waits between attempts.</param>
-    public HttpTarget(HttpClient client, Uri uri, int connections, SendStats stats, TimeProvider time)
+    public HttpTarget(HttpClient client, Uri uri, int connections, SendStats stats)
     {
         _client = client;
         _address = new WriteAddress(uri);
         _tally = stats;
-        _time = time;
         _chunks = Channel.CreateBounded<TextChunk>(connections);
         _senders = Task.WhenAll(Enumerable.Range(0, connections).Select(_ => Task.Run(SendLoopAsync)));
     }
+
+    /// <summary>False if the client is shared, and must not be disposed with the target.</summary>
+    public bool OwnsClient { get; init; } = true;
 
     /// <inheritdoc/>
     public async ValueTask SendAsync(TextChunk chunk, CancellationToken cancellationToken)
@@ -61,7 +60,7 @@ internal sealed class HttpTarget : ILineTarget
         await _stop.CancelAsync();
         _chunks.Writer.TryComplete();
         await _senders.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _client.Dispose();
+        (OwnsClient ? _client : null)?.Dispose();
         _stop.Dispose();
     }
 
@@ -92,33 +91,17 @@ internal sealed class HttpTarget : ILineTarget
 
     private async Task PostAsync(TextChunk chunk, CancellationToken cancellationToken)
     {
-        Uri uri = _address.For(chunk.Origin);
-        for (int attempt = 1; ; attempt++)
+        using var content = new ReadOnlyMemoryContent(chunk.Text);
+        content.Headers.ContentType = new MediaTypeHeaderValue(
+            chunk.Origin?.Format == ImportFormat.OpenMetrics ? "application/openmetrics-text" : "text/plain", "utf-8");
+        using HttpResponseMessage response = await ServerConnection.RetryAsync(
+            () => _client.PostAsync(_address.For(chunk.Origin), content, cancellationToken), waitsIfBusy: true, cancellationToken, _tally.AddRetry);
+        if (response.StatusCode == HttpStatusCode.BadRequest)
         {
-            using var content = new ReadOnlyMemoryContent(chunk.Text);
-            content.Headers.ContentType = new MediaTypeHeaderValue(
-                chunk.Origin?.Format == ImportFormat.OpenMetrics ? "application/openmetrics-text" : "text/plain", "utf-8");
-            using HttpResponseMessage response = await _client.PostAsync(uri, content, cancellationToken);
-            if (response.IsSuccessStatusCode)
-            {
-                return;
-            }
-
-            string body = await response.Content.ReadAsStringAsync(cancellationToken);
-            if (response.StatusCode == HttpStatusCode.BadRequest)
-            {
-                _tally.AddPartial(WriteErrors.Describe(body, chunk.Origin));
-                return;
-            }
-
-            bool isBusy = response.StatusCode is HttpStatusCode.ServiceUnavailable or HttpStatusCode.TooManyRequests;
-            if (!isBusy || attempt == MaxAttempts)
-            {
-                throw new HttpRequestException($"{uri} returned {(int)response.StatusCode} {response.ReasonPhrase}: {body.Trim()}");
-            }
-
-            _tally.AddRetry();
-            await Task.Delay(RetryDelay.After(response, attempt), _time, cancellationToken);
+            _tally.AddPartial(WriteErrors.Describe(await response.Content.ReadAsStringAsync(cancellationToken), chunk.Origin));
+            return;
         }
+
+        await ServerError.ThrowIfFailedAsync(response, cancellationToken);
     }
 }

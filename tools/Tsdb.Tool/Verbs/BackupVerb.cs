@@ -4,6 +4,7 @@ using Tsdb.ObjectStorage;
 using Tsdb.Storage.Files;
 using Tsdb.Tool.Backups;
 using Tsdb.Tool.Display;
+using Tsdb.Tool.Http;
 
 namespace Tsdb.Tool.Verbs;
 
@@ -50,7 +51,7 @@ internal static class BackupVerb
         {
             string path = LocalDirectory.Parse(parsed.GetValue(directory)!);
             using IObjectStore store = stores.Open(parsed, parsed.GetValue(to)!);
-            using HttpClient client = ServerOption.Connect(parsed.GetValue(server)!, SnapshotTimeout);
+            using HttpClient client = ServerConnection.Open(parsed.GetValue(server)!, SnapshotTimeout);
             using BackupSource source = await BackupSource.OpenAsync(PhysicalFileSystem.Instance, path, client, parsed.GetValue(unlocked), cancellationToken);
             var job = new BackupJob(PhysicalFileSystem.Instance, store, TimeProvider.System, LoadProgress.Console)
             {

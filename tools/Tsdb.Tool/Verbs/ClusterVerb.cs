@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Spectre.Console;
 using Tsdb.Tool.Display;
+using Tsdb.Tool.Http;
 using Tsdb.Tool.Querying;
 
 namespace Tsdb.Tool.Verbs;
@@ -22,7 +23,7 @@ internal static class ClusterVerb
         var command = new Command("status", "Show the nodes, shard groups, moves and any problems.") { json, server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            JsonElement status = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, "api/v1/status/cluster", cancellationToken);
+            JsonElement status = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, "api/v1/status/cluster", cancellationToken);
             if (parsed.GetValue(json))
             {
                 Console.WriteLine(status);
@@ -74,7 +75,7 @@ internal static class ClusterVerb
         {
             IEnumerable<string> parameters = parsed.GetValue(settings)!.Select(setting => $"setting={Uri.EscapeDataString(setting)}");
             string path = $"api/v1/admin/cluster/set?{string.Join('&', parameters)}";
-            JsonElement data = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
+            JsonElement data = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
             ResultConsole.Create().Write(ClusterTable.OfSettings(data.GetProperty("settings")));
         });
         return command;
@@ -87,7 +88,7 @@ internal static class ClusterVerb
             "token", "Create a join token for one new node, valid for 1 h.\nStart the new node with --cluster-join HOST:PORT --cluster-token TOKEN") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            JsonElement data = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/token", cancellationToken);
+            JsonElement data = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/token", cancellationToken);
             ResultConsole.Create().WriteLine(data.GetProperty("token").GetString()!);
         });
         return command;
@@ -101,7 +102,7 @@ internal static class ClusterVerb
             server,
         };
         command.SetAction((parsed, cancellationToken) =>
-            ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/drain", cancellationToken));
+            ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/drain", cancellationToken));
         return command;
     }
 
@@ -115,7 +116,7 @@ internal static class ClusterVerb
         {
             string path = $"api/v1/admin/cluster/remove?member={Uri.EscapeDataString(parsed.GetValue(member)!)}"
                 + (parsed.GetValue(acceptLoss) ? "&accept_loss=true" : "");
-            return ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
+            return ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
         });
         return command;
     }
@@ -126,7 +127,7 @@ internal static class ClusterVerb
         var command = new Command("leave", "Turn a node into a standalone server that keeps its data.") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/leave", cancellationToken);
+            await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/leave", cancellationToken);
             ResultConsole.Create().WriteLine("This server is now standalone and has kept all its data.");
         });
         return command;
@@ -146,7 +147,7 @@ internal static class ClusterVerb
         {
             bool runs = parsed.GetValue(acceptLoss);
             string path = $"api/v1/admin/cluster/recover?accept_loss={(runs ? "true" : "false")}";
-            JsonElement data = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
+            JsonElement data = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
             IAnsiConsole console = ResultConsole.Create();
             console.WriteLine(data.GetProperty("mayLose").GetString()!);
             if (string.Join(", ", data.GetProperty("removed").EnumerateArray()) is { Length: > 0 } removed)
@@ -165,7 +166,7 @@ internal static class ClusterVerb
         var command = new Command("promote", "Promote a standby to primary, or make a primary accept its data loss.") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            JsonElement data = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/promote", cancellationToken);
+            JsonElement data = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/promote", cancellationToken);
             string missing = data.TryGetProperty("completeThrough", out JsonElement completeThrough)
                 ? $"Writes to {data.GetProperty("followed")} between {completeThrough} and {data.GetProperty("at")} may be missing until it returns."
                 : $"It is unknown which writes to {data.GetProperty("followed")} are missing.";
@@ -186,7 +187,7 @@ internal static class ClusterVerb
         command.SetAction(async (parsed, cancellationToken) =>
         {
             string path = $"api/v1/admin/cluster/verify{(parsed.GetValue(repair) ? "?repair=true" : "")}";
-            JsonElement report = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, Timeout.InfiniteTimeSpan, cancellationToken);
+            JsonElement report = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, Timeout.InfiniteTimeSpan, cancellationToken);
             IAnsiConsole console = ResultConsole.Create();
             foreach (string line in VerifyReportText.Of(report))
             {

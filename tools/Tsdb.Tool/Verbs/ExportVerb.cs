@@ -3,6 +3,7 @@ using System.Globalization;
 using Spectre.Console;
 using Tsdb.Tool.Display;
 using Tsdb.Tool.Exporting;
+using Tsdb.Tool.Http;
 
 namespace Tsdb.Tool.Verbs;
 
@@ -76,7 +77,7 @@ internal static class ExportVerb
                 throw new FormatException("Line protocol is selected with --db, and the other formats with --match.");
             }
 
-            using HttpClient client = ServerOption.Connect(parsed.GetValue(server)!, RequestTimeout);
+            using HttpClient client = ServerConnection.Open(parsed.GetValue(server)!, RequestTimeout);
             var download = new ExportDownload(client, target);
             if (chosen == LineProtocol)
             {
@@ -123,7 +124,7 @@ internal static class ExportVerb
     // Null if it was interrupted.
     private static async Task<OmittedSamples?> ExportSeriesAsync(HttpClient client, ExportRequest request, FileInfo file, CancellationToken cancellationToken)
     {
-        var export = new SeriesExport(client, request, file) { Caller = ServerOption.Caller };
+        var export = new SeriesExport(client, request, file) { Caller = ServerConnection.Caller };
         OmittedSamples? omitted = null;
         try
         {

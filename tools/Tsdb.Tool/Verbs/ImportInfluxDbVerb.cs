@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net.Http.Headers;
 using Spectre.Console;
 using Tsdb.Tool.Display;
+using Tsdb.Tool.Http;
 using Tsdb.Tool.Migrating;
 using Tsdb.Tool.Sending;
 
@@ -44,9 +45,10 @@ internal static class ImportInfluxDbVerb
             }
 
             using HttpClient source = ConnectSource(parsed.GetValue(url)!, parsed.GetValue(user), parsed.GetValue(password));
-            using HttpClient target = ServerOption.Connect(parsed.GetValue(to)!, ResponseTimeout);
+            using HttpClient target = ServerConnection.Open(parsed.GetValue(to)!, ResponseTimeout);
             string selection = string.Join('\n', [parsed.GetValue(since), parsed.GetValue(until), .. options.Databases]);
-            var copied = new CopiedSlices(ImportProgress.DefaultDirectory(), $"{source.BaseAddress}\n{target.BaseAddress}\n{ServerOption.Caller}\n{selection}");
+            var copied = new CopiedSlices(
+                ImportProgress.DefaultDirectory(), $"{source.BaseAddress}\n{target.BaseAddress}\n{ServerConnection.Caller}\n{selection}");
             if (parsed.GetValue(again))
             {
                 copied.Clear();
@@ -60,18 +62,16 @@ internal static class ImportInfluxDbVerb
     private static async Task<int> RunAsync(
         HttpClient source, HttpClient target, MigrationOptions options, CopiedSlices copied, CancellationToken cancellationToken)
     {
-        using var pool = new SocketsHttpHandler();
         var log = new MigrationLog(message => LoadProgress.Console.MarkupLineInterpolated($"[yellow]{message}[/]"));
         var migration = new InfluxMigration(new QueryClient(source, log), new QueryClient(target, log), Connect, options, log);
         Console.WriteLine(await migration.RunAsync(copied, cancellationToken));
         return log.ErrorCount == 0 ? 0 : 1;
 
-        HttpTarget Connect(Policy policy, SendStats stats) => new(
-            ServerOption.WithCredentials(new HttpClient(pool, disposeHandler: false) { Timeout = ResponseTimeout }),
-            new Uri(target.BaseAddress!, $"write?db={Uri.EscapeDataString(policy.Database)}&rp={Uri.EscapeDataString(policy.Name)}"),
-            connections: 1,
-            stats,
-            TimeProvider.System);
+        HttpTarget Connect(Policy policy, SendStats stats)
+        {
+            var uri = new Uri(target.BaseAddress!, $"write?db={Uri.EscapeDataString(policy.Database)}&rp={Uri.EscapeDataString(policy.Name)}");
+            return new HttpTarget(target, uri, connections: 1, stats) { OwnsClient = false };
+        }
     }
 
     private static HttpClient ConnectSource(string url, string? user, string? password)
@@ -82,7 +82,7 @@ internal static class ImportInfluxDbVerb
         }
 
         // Messages show the address, so it must not hold the password.
-        HttpClient client = ServerOption.Connect(new Uri(uri.GetComponents(UriComponents.HttpRequestUrl, UriFormat.UriEscaped)), ResponseTimeout);
+        HttpClient client = ServerConnection.Open(new Uri(uri.GetComponents(UriComponents.HttpRequestUrl, UriFormat.UriEscaped)), ResponseTimeout);
         client.DefaultRequestHeaders.Clear(); // the access token and the tenant are the target's
         string[] inUrl = uri.UserInfo.Length > 0 ? [.. uri.UserInfo.Split(':', 2).Select(Uri.UnescapeDataString)] : [];
         user ??= inUrl.ElementAtOrDefault(0) ?? Environment.GetEnvironmentVariable(UserVariable);

@@ -6,6 +6,7 @@ using Tsdb.Ingest.PrometheusData;
 using Tsdb.ObjectStorage;
 using Tsdb.Storage.Files;
 using Tsdb.Tool.Display;
+using Tsdb.Tool.Http;
 using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Verbs;
@@ -45,7 +46,7 @@ internal static class ImportPrometheusVerb
             LoadProgress.Console.WriteLine("Reading the WAL and the head chunks…");
             using PrometheusFolder source = PrometheusFolder.Open(PhysicalFileSystem.Instance, parsed.GetValue(directory)!, corruptions, cancellationToken);
             await using IMessageTarget target = await ConnectAsync(
-                parsed.GetValue(to), parsed.GetValue(dataDirectory), parsed.GetValue(unlocked), writers, stats, cancellationToken);
+                parsed.GetValue(to), parsed.GetValue(dataDirectory), parsed.GetValue(unlocked), stats, cancellationToken);
             var messages = new ImportMessages(source, SamplesPerMessage);
             await LoadProgress.RunAsync(
                 "Importing",
@@ -60,7 +61,7 @@ internal static class ImportPrometheusVerb
     }
 
     private static async Task<IMessageTarget> ConnectAsync(
-        Uri? server, string? dataDirectory, bool allowsUnlocked, int connections, SendStats stats, CancellationToken cancellationToken)
+        Uri? server, string? dataDirectory, bool allowsUnlocked, SendStats stats, CancellationToken cancellationToken)
     {
         if (server is null)
         {
@@ -69,9 +70,7 @@ internal static class ImportPrometheusVerb
             return new DirectoryMessageTarget(await TimeSeriesDatabase.OpenAsync(LocalDirectory.Parse(dataDirectory!), options, cancellationToken), stats);
         }
 
-        var handler = new SocketsHttpHandler { MaxConnectionsPerServer = connections };
-        HttpClient client = ServerOption.WithCredentials(new HttpClient(handler) { Timeout = TimeSpan.FromMinutes(5) });
-        return new HttpMessageTarget(client, server, stats, TimeProvider.System);
+        return new HttpMessageTarget(ServerConnection.Open(server, SendOptions.WriteTimeout), server, stats);
     }
 
     private static string Describe(ImportTally stats, int blocks, long corruptions) => string.Create(

@@ -6,6 +6,7 @@ using Tsdb.Ingest.LineProtocol;
 using Tsdb.ObjectStorage;
 using Tsdb.Storage;
 using Tsdb.Tool.Display;
+using Tsdb.Tool.Http;
 using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Verbs;
@@ -85,7 +86,7 @@ internal static class ImportVerb
                 IsParquet = formatName == Parquet,
                 Parameters = parameters,
             };
-            string settings = $"{formatName} {string.Join(' ', parameters)}{ServerOption.Caller}";
+            string settings = $"{formatName} {string.Join(' ', parameters)}{ServerConnection.Caller}";
             string[] names = parsed.GetValue(files)!;
             List<ImportProgress> trackers = parsed.GetValue(sendOptions.To) is { } server
                 ? ImportProgress.Of(ImportProgress.DefaultDirectory(), names.TakeWhile(name => name != StandardInput), server, settings, parsed.GetValue(again))

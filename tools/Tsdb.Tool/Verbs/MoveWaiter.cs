@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Spectre.Console;
+using Tsdb.Tool.Http;
 using Tsdb.Tool.Querying;
 
 namespace Tsdb.Tool.Verbs;
@@ -62,7 +63,7 @@ internal sealed class MoveWaiter(Uri server, IAnsiConsole console, TimeProvider 
             string reason = "It is not a member of a cluster.";
             try
             {
-                JsonElement status = await ServerCall.SendAsync(server, HttpMethod.Get, "api/v1/status/cluster", cancellationToken);
+                JsonElement status = await ServerConnection.SendAsync(server, HttpMethod.Get, "api/v1/status/cluster", cancellationToken);
                 if (status.TryGetProperty("moves", out _))
                 {
                     return status;

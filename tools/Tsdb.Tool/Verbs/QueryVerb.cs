@@ -5,6 +5,7 @@ using System.Text.RegularExpressions;
 using Spectre.Console;
 using Tsdb.Model.Schema;
 using Tsdb.Tool.Display;
+using Tsdb.Tool.Http;
 using Tsdb.Tool.Querying;
 
 namespace Tsdb.Tool.Verbs;
@@ -78,9 +79,17 @@ internal static partial class QueryVerb
                 parameters["partial"] = "allow";
             }
 
-            using HttpClient client = ServerOption.Connect(parsed.GetValue(server)!, RequestTimeout);
+            using HttpClient client = ServerConnection.Open(parsed.GetValue(server)!, RequestTimeout);
             using var form = new FormUrlEncodedContent(parameters);
-            using HttpResponseMessage response = await client.PostAsync(new Uri(path, UriKind.Relative), form, cancellationToken);
+            Task<HttpResponseMessage> Post() => client.PostAsync(new Uri(path, UriKind.Relative), form, cancellationToken);
+
+            // An InfluxQL statement may write.
+            using HttpResponseMessage response = await (isInfluxQL ? Post() : ServerConnection.RetryAsync(Post, waitsIfBusy: false, cancellationToken));
+            if (!response.IsSuccessStatusCode && await ServerError.ReadAsync(response, cancellationToken) is { IsFromApi: false } error)
+            {
+                throw error.ToException();
+            }
+
             string body = await response.Content.ReadAsStringAsync(cancellationToken);
             return isInfluxQL ? ShowInfluxQL(body, parsed.GetValue(json))
                 : parsed.GetValue(json) ? PrintJson(body, response.IsSuccessStatusCode)

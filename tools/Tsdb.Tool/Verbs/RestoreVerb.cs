@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Spectre.Console;
 using Tsdb.Model.Objects;
-using Tsdb.Model.Time;
 using Tsdb.ObjectStorage;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.StateFiles.Formats;
@@ -40,7 +39,7 @@ internal static class RestoreVerb
                 PhysicalFileSystem.Instance,
                 new DataDirectory(path),
                 stores.TierAt(parsed, url, parsed.GetValue(endpoint), parsed.GetValue(region), tierBucket.Read(parsed)),
-                PrometheusDuration.TryParse(parsed.GetValue(after), out TimeSpan age) && age >= TimeSpan.FromHours(1)
+                TimeText.TryParseDuration(parsed.GetValue(after), out TimeSpan age) && age >= TimeSpan.FromHours(1)
                     ? age
                     : throw new FormatException($"{after.Name} must be a duration of at least 1h, such as 30d."));
             var restorer = new BackupRestorer(PhysicalFileSystem.Instance, path, store, stats) { Tier = tiering };

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
+using Tsdb.Tool.Http;
 
 namespace Tsdb.Tool.Verbs;
 
@@ -18,7 +19,7 @@ internal static class RetentionVerb
         var command = new Command("status", "Show what can still be restored, and until when.") { json, server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            JsonElement status = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, StatusPath, cancellationToken);
+            JsonElement status = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, StatusPath, cancellationToken);
             Console.WriteLine(parsed.GetValue(json) ? $"{status}" : Summarize(status));
         });
         return command;
@@ -30,8 +31,9 @@ internal static class RetentionVerb
         var command = new Command("apply", "End the grace period now.\nDeletes the hidden data on one node. This cannot be undone.") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            JsonElement status = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, StatusPath, cancellationToken);
-            await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/retention/apply", Timeout.InfiniteTimeSpan, cancellationToken);
+            JsonElement status = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, StatusPath, cancellationToken);
+            await ServerConnection.SendAsync(
+                parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/retention/apply", Timeout.InfiniteTimeSpan, cancellationToken);
             Console.WriteLine($"Ended the grace period of {AmountOf(status)}.");
         });
         return command;

@@ -1,8 +1,8 @@
 using System.CommandLine;
-using Tsdb.Model.Time;
 using Tsdb.Rules.Files;
 using Tsdb.Rules.Scheduling;
 using Tsdb.Tool.Backfilling;
+using Tsdb.Tool.Http;
 using Tsdb.Tool.Sending;
 using static Tsdb.Tool.Verbs.RulesVerb;
 
@@ -31,7 +31,7 @@ internal static class RulesBackfillVerb
                 throw new FormatException("--start must not be after --end, and --end must not be in the future.");
             }
 
-            TimeSpan step = PrometheusDuration.TryParse(parsed.GetValue(interval), out TimeSpan given) && given > TimeSpan.Zero ? given
+            TimeSpan step = TimeText.TryParseDuration(parsed.GetValue(interval), out TimeSpan given) && given > TimeSpan.Zero ? given
                 : throw new FormatException("--eval-interval must be a positive duration such as 15s or 1m.");
 
             // The server hashes the full path into the times of a group.
@@ -45,10 +45,10 @@ internal static class RulesBackfillVerb
     private static async Task<bool> RunAsync(
         RuleGroup[] groups, (DateTimeOffset First, DateTimeOffset Last) range, Uri server, ParseResult parsed, CancellationToken cancellationToken)
     {
-        HttpClient client = ServerOption.Connect(server, RequestTimeout);
+        HttpClient client = ServerConnection.Open(server, RequestTimeout);
         var stats = new SendStats();
-        await using var target = new HttpMessageTarget(client, new Uri(client.BaseAddress!, "api/v1/write"), stats, TimeProvider.System);
-        var queries = new StepQueries(client, warning => WriteError(parsed, $"warning: {warning}"), TimeProvider.System);
+        await using var target = new HttpMessageTarget(client, new Uri(client.BaseAddress!, "api/v1/write"), stats);
+        var queries = new StepQueries(client, warning => WriteError(parsed, $"warning: {warning}"));
         bool isComplete = true;
         foreach (RuleGroup group in groups)
         {

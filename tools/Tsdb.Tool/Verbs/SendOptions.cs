@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Tsdb.Tool.Http;
 using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Verbs;
@@ -6,6 +7,9 @@ namespace Tsdb.Tool.Verbs;
 /// <summary>The options of the verbs that load a server.</summary>
 internal sealed class SendOptions
 {
+    /// <summary>The timeout of a write request.</summary>
+    public static readonly TimeSpan WriteTimeout = TimeSpan.FromMinutes(5);
+
     private readonly bool _keepsOrder;
 
     /// <summary>Adds the options to a verb.</summary>
@@ -46,11 +50,6 @@ internal sealed class SendOptions
     }
 
     /// <summary>Connects to the server.</summary>
-    public HttpTarget Connect(ParseResult parsed, Uri uri, SendStats stats)
-    {
-        int connections = _keepsOrder ? 1 : parsed.GetValue(Connections);
-        var handler = new SocketsHttpHandler { MaxConnectionsPerServer = connections };
-        HttpClient client = ServerOption.WithCredentials(new HttpClient(handler) { Timeout = TimeSpan.FromMinutes(5) });
-        return new HttpTarget(client, uri, connections, stats, TimeProvider.System);
-    }
+    public HttpTarget Connect(ParseResult parsed, Uri uri, SendStats stats) =>
+        new(ServerConnection.Open(uri, WriteTimeout), uri, _keepsOrder ? 1 : parsed.GetValue(Connections), stats);
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Spectre.Console;
 using Tsdb.Tool.Display;
+using Tsdb.Tool.Http;
 using Tsdb.Tool.Querying;
 
 namespace Tsdb.Tool.Verbs;
@@ -45,7 +46,7 @@ internal static class ShardVerbs
         var command = new Command("cancel", "Drop the plan, and abort the moves that are not committed.") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, $"{Route}/cancel", cancellationToken);
+            await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, $"{Route}/cancel", cancellationToken);
             ResultConsole.Create().WriteLine("No moves are planned now. Virtual shards that have already moved stay with their new shard group.");
         });
         return command;
@@ -64,7 +65,7 @@ internal static class ShardVerbs
         {
             // Without hard links, a snapshot copies the data directory.
             JsonElement data =
-                await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, $"{Route}/snapshot", Timeout.InfiniteTimeSpan, cancellationToken);
+                await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, $"{Route}/snapshot", Timeout.InfiniteTimeSpan, cancellationToken);
             IAnsiConsole console = ResultConsole.Create();
             foreach (JsonElement group in data.GetProperty("groups").EnumerateArray())
             {
@@ -84,7 +85,7 @@ internal static class ShardVerbs
         command.SetAction(async (parsed, cancellationToken) =>
         {
             bool isDryRun = dryRun is not null && parsed.GetValue(dryRun);
-            JsonElement plan = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, $"{Route}/{request(parsed)}", cancellationToken);
+            JsonElement plan = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, $"{Route}/{request(parsed)}", cancellationToken);
             JsonElement moves = plan.GetProperty("moves");
             IAnsiConsole console = ResultConsole.Create();
             if (moves.GetArrayLength() == 0)

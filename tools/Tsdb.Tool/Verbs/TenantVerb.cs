@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using Spectre.Console;
 using Tsdb.Tool.Display;
+using Tsdb.Tool.Http;
 
 namespace Tsdb.Tool.Verbs;
 
@@ -37,7 +38,7 @@ internal static class TenantVerb
         var command = new Command(verb, description) { name, server };
         Func<ParseResult, string> limits = AddLimits(command);
         command.SetAction((parsed, cancellationToken) =>
-            ServerCall.SendAsync(parsed.GetValue(server)!, method, PathOf(parsed.GetValue(name)!) + limits(parsed), cancellationToken));
+            ServerConnection.SendAsync(parsed.GetValue(server)!, method, PathOf(parsed.GetValue(name)!) + limits(parsed), cancellationToken));
         return command;
     }
 
@@ -50,10 +51,10 @@ internal static class TenantVerb
         {
             if (limits(parsed) is { Length: > 0 } changed)
             {
-                await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Put, PathOf("*") + changed, cancellationToken);
+                await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Put, PathOf("*") + changed, cancellationToken);
             }
 
-            Console.WriteLine(Describe(await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, $"{Path}/defaults", cancellationToken)));
+            Console.WriteLine(Describe(await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, $"{Path}/defaults", cancellationToken)));
         });
         return command;
     }
@@ -65,7 +66,7 @@ internal static class TenantVerb
         var command = new Command("list", "List tenants with their usage and limits.") { json, server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            JsonElement data = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, Path, cancellationToken);
+            JsonElement data = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, Path, cancellationToken);
             if (parsed.GetValue(json))
             {
                 Console.WriteLine(data);
@@ -96,7 +97,7 @@ internal static class TenantVerb
         Option<Uri?> server = ServerOption.CreateForAdmin();
         Argument<string> name = Name();
         var command = new Command("delete", "Permanently delete a tenant, its data and its tokens, and reclaim the disk space.") { name, server };
-        command.SetAction((parsed, cancellationToken) => ServerCall.SendAsync(
+        command.SetAction((parsed, cancellationToken) => ServerConnection.SendAsync(
             parsed.GetValue(server)!, HttpMethod.Delete, PathOf(parsed.GetValue(name)!), Timeout.InfiniteTimeSpan, cancellationToken));
         return command;
     }

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using Spectre.Console;
 using Tsdb.Tool.Display;
+using Tsdb.Tool.Http;
 
 namespace Tsdb.Tool.Verbs;
 
@@ -20,7 +21,7 @@ internal static class TierVerb
         var command = new Command("status", "Show what is local, tiered and cached, and who uses the tier.") { json, server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            JsonElement status = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, StatusPath, cancellationToken);
+            JsonElement status = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, StatusPath, cancellationToken);
             if (parsed.GetValue(json))
             {
                 Console.WriteLine(status);
@@ -50,8 +51,8 @@ internal static class TierVerb
         };
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/tier/sync", Timeout.InfiniteTimeSpan, cancellationToken);
-            JsonElement status = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, StatusPath, cancellationToken);
+            await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/tier/sync", Timeout.InfiniteTimeSpan, cancellationToken);
+            JsonElement status = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, StatusPath, cancellationToken);
             Console.WriteLine(Summarize(status));
             Print(status, "warnings", Console.Error);
         });
@@ -77,7 +78,7 @@ internal static class TierVerb
         {
             string path = $"api/v1/admin/tier/recover?released={FlagOf(parsed, released)}&dry_run={FlagOf(parsed, dryRun)}"
                 + string.Concat(parsed.GetValue(holders)!.Select(holder => $"&holder={Uri.EscapeDataString(holder)}"));
-            JsonElement report = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, Timeout.InfiniteTimeSpan, cancellationToken);
+            JsonElement report = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, Timeout.InfiniteTimeSpan, cancellationToken);
             JsonElement[] blocks = [.. report.GetProperty("blocks").EnumerateArray()];
             foreach (JsonElement block in blocks)
             {
@@ -114,7 +115,7 @@ internal static class TierVerb
         command.SetAction(async (parsed, cancellationToken) =>
         {
             string path = $"api/v1/admin/tier/forget?holder={Uri.EscapeDataString(parsed.GetValue(holder)!)}&confirm={FlagOf(parsed, yes)}";
-            await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, Timeout.InfiniteTimeSpan, cancellationToken);
+            await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, Timeout.InfiniteTimeSpan, cancellationToken);
             Console.WriteLine($"Forgot the holder {parsed.GetValue(holder)}.");
         });
         return command;

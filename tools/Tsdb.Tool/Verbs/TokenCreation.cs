@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Tsdb.Storage.StateFiles.Formats;
+using Tsdb.Tool.Http;
 
 namespace Tsdb.Tool.Verbs;
 
@@ -11,18 +12,18 @@ internal static class TokenCreation
     /// <exception cref="HttpRequestException">The server rejects the request, or the secret cannot be read.</exception>
     public static async Task<JsonElement> RequestAsync(Uri server, string path, CancellationToken cancellationToken)
     {
-        using HttpClient client = ServerOption.Connect(server, ServerCall.DefaultTimeout);
+        using HttpClient client = ServerConnection.Open(server, ServerConnection.DefaultTimeout);
         var target = new Uri(path, UriKind.Relative);
         using HttpResponseMessage response = await client.PostAsync(target, content: null, cancellationToken);
         if (!server.IsLoopback || response.StatusCode != HttpStatusCode.Forbidden
             || !response.Headers.TryGetValues(BootstrapSecret.PathHeader, out IEnumerable<string>? files))
         {
-            return await ServerCall.ReadAsync(response, cancellationToken);
+            return await ServerConnection.ReadAsync(response, cancellationToken);
         }
 
         client.DefaultRequestHeaders.Add(BootstrapSecret.Header, ReadSecret(Uri.UnescapeDataString(files.First())));
         using HttpResponseMessage second = await client.PostAsync(target, content: null, cancellationToken);
-        return await ServerCall.ReadAsync(second, cancellationToken);
+        return await ServerConnection.ReadAsync(second, cancellationToken);
     }
 
     // The server names the file, so nothing but a bootstrap secret may be sent from it.

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Spectre.Console;
 using Tsdb.Tool.Display;
+using Tsdb.Tool.Http;
 
 namespace Tsdb.Tool.Verbs;
 
@@ -28,7 +29,7 @@ internal static class TokenVerb
         {
             string lifetime = parsed.GetValue(expires) is { } given ? $"&expires={Uri.EscapeDataString(given)}" : "";
             string path = $"{Path}?name={Uri.EscapeDataString(parsed.GetValue(name)!)}&allow={Uri.EscapeDataString(parsed.GetValue(allow)!)}{lifetime}";
-            path += (parsed.GetValue(ServerOption.Tenant) ?? ServerOption.SelectedTenant) is { } tenants ? $"&tenant={Uri.EscapeDataString(tenants)}" : "";
+            path += (parsed.GetValue(ServerOption.Tenant) ?? ServerConnection.SelectedTenant) is { } tenants ? $"&tenant={Uri.EscapeDataString(tenants)}" : "";
             JsonElement data = await TokenCreation.RequestAsync(parsed.GetValue(server)!, path, cancellationToken);
             ResultConsole.Create().WriteLine(data.GetProperty("secret").GetString()!);
             foreach (JsonElement client in data.GetProperty("withoutToken").EnumerateArray())
@@ -45,7 +46,7 @@ internal static class TokenVerb
         var command = new Command("list", "List access tokens, without their secrets.") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            JsonElement data = await ServerCall.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, Path, cancellationToken);
+            JsonElement data = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, Path, cancellationToken);
             Table table = new Table().AddColumns("name", "permissions", "tenants", "created", "expires");
             foreach (JsonElement token in data.EnumerateArray())
             {
@@ -71,7 +72,7 @@ internal static class TokenVerb
         Option<Uri?> server = ServerOption.CreateForAdmin();
         Argument<string> name = Name();
         var command = new Command("revoke", "Revoke an access token immediately.") { name, server };
-        command.SetAction((parsed, cancellationToken) => ServerCall.SendAsync(
+        command.SetAction((parsed, cancellationToken) => ServerConnection.SendAsync(
             parsed.GetValue(server)!, HttpMethod.Delete, $"{Path}?name={Uri.EscapeDataString(parsed.GetValue(name)!)}", cancellationToken));
         return command;
     }

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.Ingest;
+using Tsdb.Model.Time;
 
 namespace Tsdb.AspNetCore.Transport.Requests;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
-using Tsdb.Model.Time;
 
-namespace Tsdb.AspNetCore.Transport.Requests;
+namespace Tsdb.Model.Time;
 
 /// <summary>Reads times and durations as the Prometheus API writes them.</summary>
 internal static class RequestTime

@@ -1,6 +1,6 @@
-using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Model.Time;
 
-namespace Tsdb.Server.Tests.Transport.Requests;
+namespace Tsdb.Model.Tests.Time;
 
 public sealed class RequestTimeTests
 {
