@@ -32,9 +32,6 @@ internal sealed class PendingWrite : RoutedWrite
     /// <summary>The tenants that have appended.</summary>
     public HashSet<TenantStore> Tenants { get; } = [];
 
-    /// <summary>True if no owner has reported a slot for some series.</summary>
-    public bool HasNewSeries { get; private set; }
-
     public IReadOnlyList<(uint Series, Route Route, long TimestampNs, byte[] Encoded)> Histograms => _histograms;
 
     public IReadOnlyList<(uint Series, Route Route, byte[] Operation)> Operations => _operations;
@@ -52,7 +49,7 @@ internal sealed class PendingWrite : RoutedWrite
         for (int i = 0; i < series.Length; i++)
         {
             Route route = RouteOf(series[i], table, ref generation);
-            _floats[route.Shard.Value / ShardsPerBucket].Extend(1)[0] = new RoutedSample(route, timestampsNs[i], values[i], series[i]);
+            _floats[route.Shard.Value / ShardsPerBucket].Add(new RoutedSample(route, timestampsNs[i], values[i], series[i]));
         }
 
         SizeBytes += series.Length * RoutedSample.SizeBytes;
@@ -62,21 +59,6 @@ internal sealed class PendingWrite : RoutedWrite
             _histograms.Add((slot, RouteOf(slot, table, ref generation), histograms.TimestampsNs[i], histograms.EncodedAt(i).ToArray()));
             SizeBytes += RoutedSample.SizeBytes + histograms.EncodedAt(i).Length;
         }
-    }
-
-    /// <summary>Copies the samples of a write that has no operations.</summary>
-    public void AddSamples(PendingWrite other)
-    {
-        for (int bucket = 0; bucket < BucketCount; bucket++)
-        {
-            other.FloatsIn(bucket).CopyTo(_floats[bucket].Extend(other._floats[bucket].Count));
-            _shards[bucket] |= other._shards[bucket];
-        }
-
-        _histograms.AddRange(other._histograms);
-        other._generations.ForEach(Keep);
-        Tenants.UnionWith(other.Tenants);
-        (SizeBytes, HasNewSeries) = (SizeBytes + other.SizeBytes, HasNewSeries || other.HasNewSeries);
     }
 
     /// <summary>Adds a deferred operation.</summary>
@@ -112,7 +94,7 @@ internal sealed class PendingWrite : RoutedWrite
             bucket.Clear();
         }
 
-        (SizeBytes, HasNewSeries) = (0, false);
+        SizeBytes = 0;
         _histograms.Clear();
         _operations.Clear();
         _generations.Clear();
@@ -141,7 +123,6 @@ internal sealed class PendingWrite : RoutedWrite
 
         Route route = generation[series];
         _shards[route.Shard.Value / ShardsPerBucket] |= 1UL << route.Shard.Value;
-        HasNewSeries |= route.Owner == 0;
         return route;
     }
 
@@ -159,15 +140,14 @@ internal sealed class PendingWrite : RoutedWrite
         public int Count;
 
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        public Span<RoutedSample> Extend(int count)
+        public void Add(RoutedSample sample)
         {
-            if (Samples is null || Samples.Length - Count < count)
+            if (Samples is null || Samples.Length == Count)
             {
-                Grow(Count + count);
+                Grow();
             }
 
-            Count += count;
-            return Samples.AsSpan(Count - count, count);
+            Samples![Count++] = sample;
         }
 
         public void Clear()
@@ -180,9 +160,9 @@ internal sealed class PendingWrite : RoutedWrite
             this = default;
         }
 
-        private void Grow(int length)
+        private void Grow()
         {
-            var larger = new Bucket { Samples = ArrayPool<RoutedSample>.Shared.Rent(Math.Max(MinBucketLength, 2 * length)), Count = Count };
+            var larger = new Bucket { Samples = ArrayPool<RoutedSample>.Shared.Rent(Math.Max(MinBucketLength, 2 * Count)), Count = Count };
             Samples.AsSpan(0, Count).CopyTo(larger.Samples);
             Clear();
             this = larger;

@@ -12,7 +12,7 @@ namespace Tsdb.Cluster.Routing;
 /// <param name="space">The namespace of the tenant in which series are resolved.</param>
 /// <param name="table">The series of all tenants.</param>
 /// <param name="writer">Sends the samples.</param>
-internal sealed class RoutedAppender(TenantStore tenant, SeriesNamespace space, RouteTable table, RequestMerger writer) : IRoutingAppender
+internal sealed class RoutedAppender(TenantStore tenant, SeriesNamespace space, RouteTable table, ShardWriter writer) : IRoutingAppender
 {
     private const int StackBytes = 1024;
     private const int MaxPendingBytes = 4 << 20;

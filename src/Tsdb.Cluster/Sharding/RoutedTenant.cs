@@ -34,11 +34,11 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
     private readonly RoutedSchema _schema =
         new(tenant, parts.CatalogClient, parts.CatalogCache, parts.Latest, new ClusterSeriesSource(parts.Reader, allowsPartial: true, tenant.Id));
 
-    public IAppender Appender { get; } = new RoutedAppender(tenant, tenant.Labels, parts.Table, parts.Merger);
+    public IAppender Appender { get; } = new RoutedAppender(tenant, tenant.Labels, parts.Table, parts.Writer);
 
     public ISeriesSource Series { get; } = new ClusterSeriesSource(parts.Reader, allowsPartial, tenant.Id);
 
-    public IAppender TypedAppender { get; } = new RoutedAppender(tenant, tenant.TypedLabels, parts.Table, parts.Merger);
+    public IAppender TypedAppender { get; } = new RoutedAppender(tenant, tenant.TypedLabels, parts.Table, parts.Writer);
 
     public ISeriesSource TypedSeries { get; } = new ClusterSeriesSource(parts.Reader, allowsPartial, tenant.Id) { IsTyped = true };
 
@@ -113,8 +113,5 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
     /// <summary>The components that all tenants share.</summary>
     internal sealed record Shared(
         LatestMap Latest, RouteTable Table, ShardWriter Writer, SideWriter Side, ShardReader Reader, ExemplarStore LocalExemplars, CatalogClient CatalogClient,
-        CatalogCache CatalogCache)
-    {
-        public required RequestMerger Merger { get; init; }
-    }
+        CatalogCache CatalogCache);
 }

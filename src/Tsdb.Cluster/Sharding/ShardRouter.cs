@@ -159,10 +159,7 @@ internal sealed partial class ShardRouter : IAsyncDisposable
             var writer = new ShardWriter(_context, _localWriter);
             var table = new RouteTable(storage.Stored.Appender.Admission, _context.Time);
             var cache = new CatalogCache(_catalog, storage.Stored.Schema.Registrar, _context.Time);
-            var shared = new RoutedTenant.Shared(_context.Latest, table, writer, new SideWriter(writer), _reader, storage.Stored.Exemplars, _catalog, cache)
-            {
-                Merger = new RequestMerger(writer.SendAsync, shards => _context.Map.Owners.Parts.All(part => part.Shards.Overlaps(shards)), _context.Time),
-            };
+            var shared = new RoutedTenant.Shared(_context.Latest, table, writer, new SideWriter(writer), _reader, storage.Stored.Exemplars, _catalog, cache);
             _routed = new RoutedDatabases(
                 database, partial => new ClusterSeriesSource(_reader, partial), (tenant, partial) => new RoutedTenant(tenant, shared, partial));
             _loops = StartLoops(storage, shared);
