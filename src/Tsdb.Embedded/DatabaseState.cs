@@ -44,8 +44,14 @@ internal sealed class DatabaseState(TimeSeriesDatabaseOptions options) : IAsyncD
     public UnavailableException? Outage => (_open ?? _closed)?.Storage.Outage;
 
     /// <summary>Evaluates a query over a view, or over the currently readable data. Records telemetry only once the database is open.</summary>
-    public QueryResult Evaluate(OpenDatabase? view, string operation, string query, Func<QueryEngine, QueryResult> evaluate) =>
-        Opening is { } opening ? evaluate(opening.Queries) : Open.Telemetry.Measure(operation, query, () => evaluate((view ?? Open).Queries));
+    public QueryResult Evaluate(
+        OpenDatabase? view, string operation, string query, QueryParameters? parameters, Func<QueryEngine, QueryParameters?, QueryResult> evaluate)
+    {
+        QueryParameters? inTenant = view is null ? parameters : (parameters ?? QueryParameters.Default) with { Tenant = view.Tenant.Id };
+        return Opening is { } opening
+            ? evaluate(opening.Queries, inTenant)
+            : Open.Telemetry.Measure(operation, query, () => evaluate((view ?? Open).Queries, inTenant));
+    }
 
     /// <summary>Opens the database; see <see cref="TimeSeriesDatabase.StartAsync"/>.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)

@@ -115,6 +115,23 @@ internal sealed class OpenDatabase : IAsyncDisposable
     /// <summary>Creates writers with their own series caches over other data of the default tenant. The result owns nothing and is not disposed.</summary>
     public OpenDatabase Over(ITenantData data) => new(Storage, data, Queries, Options, Telemetry);
 
+    public WriteReport WriteLines(ReadOnlySpan<byte> text, LineProtocolPrecision precision)
+    {
+        WriteReport report = LineProtocol.Write(text, Options.Request(precision));
+        Data.Schema.SaveAsync(CancellationToken.None).AsTask().GetAwaiter().GetResult(); // samples must not outlive their types in a crash
+        return report;
+    }
+
+    public async ValueTask<WriteReport> WriteLinesAsync(Stream stream, LineProtocolPrecision precision, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(stream);
+        PipeReader body = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: 128 << 10, leaveOpen: true));
+        LineProtocolRequest request = Options.Request(precision) with { MaxBodyBytes = long.MaxValue };
+        WriteReport report = await LineProtocol.WriteAsync(body, request, cancellationToken).ConfigureAwait(false);
+        await body.CompleteAsync().ConfigureAwait(false);
+        return report;
+    }
+
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {

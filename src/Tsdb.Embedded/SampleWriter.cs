@@ -29,6 +29,7 @@ internal sealed class SampleWriter(TenantStore tenant, IAppender appender, LineP
     /// <summary>Appends one sample; it is visible on return.</summary>
     public void Write(LabelSet labels, in Sample sample)
     {
+        ArgumentNullException.ThrowIfNull(labels);
         CheckLimits(labels);
         CheckTime(labels, sample.TimestampNs, appender.OldestAcceptedTimestampNs);
         WriteBatch batch = Rent();
@@ -40,6 +41,8 @@ internal sealed class SampleWriter(TenantStore tenant, IAppender appender, LineP
     /// <summary>Appends one histogram; it is visible on return.</summary>
     public void Write(LabelSet labels, long timestampNs, NativeHistogram histogram)
     {
+        ArgumentNullException.ThrowIfNull(labels);
+        HistogramArgument.Check(histogram);
         CheckLimits(labels);
         CheckTime(labels, timestampNs, appender.OldestAcceptedTimestampNs);
         WriteBatch batch = Rent();

@@ -125,11 +125,7 @@ public sealed class TimeSeriesDatabase : ITsdb
     /// <exception cref="LimitExceededException">The series exceeds a label limit, or the sample is older than the retention period.</exception>
     /// <exception cref="ArgumentException">The series has no labels, or the timestamp is outside the queryable range.</exception>
     /// <exception cref="UnavailableException">The database cannot currently accept writes.</exception>
-    public void Write(LabelSet labels, long timestampNs, double value)
-    {
-        ArgumentNullException.ThrowIfNull(labels);
-        Open.Samples.Write(labels, new Sample(timestampNs, value));
-    }
+    public void Write(LabelSet labels, long timestampNs, double value) => Open.Samples.Write(labels, new Sample(timestampNs, value));
 
     /// <summary>Writes one sample; see the other overload.</summary>
     /// <exception cref="OverflowException">The time does not fit in 64-bit nanoseconds.</exception>
@@ -148,12 +144,7 @@ public sealed class TimeSeriesDatabase : ITsdb
     /// <param name="timestampNs">Nanoseconds since the Unix epoch, from <see cref="Timestamps.EarliestNs"/> to <see cref="Timestamps.LatestNs"/>.</param>
     /// <param name="histogram">The histogram, kept bit for bit.</param>
     /// <exception cref="ArgumentException">The histogram's spans overlap or do not match its bucket counts, or its schema or bounds are invalid.</exception>
-    public void Write(LabelSet labels, long timestampNs, NativeHistogram histogram)
-    {
-        ArgumentNullException.ThrowIfNull(labels);
-        HistogramArgument.Check(histogram);
-        Open.Samples.Write(labels, timestampNs, histogram);
-    }
+    public void Write(LabelSet labels, long timestampNs, NativeHistogram histogram) => Open.Samples.Write(labels, timestampNs, histogram);
 
     /// <summary>Writes one native histogram; see the other overload.</summary>
     /// <exception cref="OverflowException">The time does not fit in 64-bit nanoseconds.</exception>
@@ -164,21 +155,14 @@ public sealed class TimeSeriesDatabase : ITsdb
     /// <exception cref="LimitExceededException">A series exceeds a label limit, or a sample is older than the retention; nothing was written.</exception>
     /// <exception cref="ArgumentException">A series has no labels, or a timestamp is outside the queryable range; nothing was written.</exception>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
-    public void Write(SampleBatch batch)
-    {
-        ArgumentNullException.ThrowIfNull(batch);
-        Open.Samples.Write(batch);
-    }
+    public void Write(SampleBatch batch) => Open.Samples.Write(batch ?? throw new ArgumentNullException(nameof(batch)));
 
     /// <summary>Writes a batch and waits for the requested durability. Throws the same exceptions as <see cref="Write(SampleBatch)"/>.</summary>
     /// <param name="batch">The samples. The batch is not modified; clear it before reuse.</param>
     /// <param name="durability">The durability to wait for; null for the configured default.</param>
     /// <param name="cancellationToken">Cancels the wait; appended samples are kept.</param>
-    public ValueTask WriteAsync(SampleBatch batch, Durability? durability = null, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(batch);
-        return Open.Samples.WriteAsync(batch, durability ?? _options.Durability, cancellationToken);
-    }
+    public ValueTask WriteAsync(SampleBatch batch, Durability? durability = null, CancellationToken cancellationToken = default) =>
+        Open.Samples.WriteAsync(batch ?? throw new ArgumentNullException(nameof(batch)), durability ?? _options.Durability, cancellationToken);
 
     /// <summary>
     /// Writes the valid lines of line protocol text. They are visible on return, and handed to the operating system within the sync interval. Call
@@ -188,12 +172,8 @@ public sealed class TimeSeriesDatabase : ITsdb
     /// <param name="precision">The unit of the timestamps.</param>
     /// <returns>A report of the written and rejected lines.</returns>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
-    public WriteReport WriteLineProtocol(ReadOnlySpan<byte> text, LineProtocolPrecision precision = LineProtocolPrecision.Nanoseconds)
-    {
-        WriteReport report = Open.LineProtocol.Write(text, _options.Request(precision));
-        Open.Data.Schema.SaveAsync(CancellationToken.None).AsTask().GetAwaiter().GetResult(); // samples must not outlive their types in a crash
-        return report;
-    }
+    public WriteReport WriteLineProtocol(ReadOnlySpan<byte> text, LineProtocolPrecision precision = LineProtocolPrecision.Nanoseconds) =>
+        Open.WriteLines(text, precision);
 
     /// <summary>Reads line protocol to the end of a stream, writes the valid lines, and waits for the configured durability.</summary>
     /// <param name="stream">The text, UTF-8; not disposed.</param>
@@ -202,15 +182,8 @@ public sealed class TimeSeriesDatabase : ITsdb
     /// <returns>A report of the written and rejected lines.</returns>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public async ValueTask<WriteReport> WriteLineProtocolAsync(
-        Stream stream, LineProtocolPrecision precision = LineProtocolPrecision.Nanoseconds, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(stream);
-        PipeReader body = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: 128 << 10, leaveOpen: true));
-        LineProtocolRequest request = _options.Request(precision) with { MaxBodyBytes = long.MaxValue };
-        WriteReport report = await Open.LineProtocol.WriteAsync(body, request, cancellationToken).ConfigureAwait(false);
-        await body.CompleteAsync().ConfigureAwait(false);
-        return report;
-    }
+        Stream stream, LineProtocolPrecision precision = LineProtocolPrecision.Nanoseconds, CancellationToken cancellationToken = default) =>
+        await Open.WriteLinesAsync(stream, precision, cancellationToken).ConfigureAwait(false);
 
     /// <summary>Reads line protocol to the end of a pipe, with explicit request settings; see the other overload.</summary>
     /// <param name="body">The text; read to its end, not completed.</param>
@@ -326,22 +299,23 @@ public sealed class TimeSeriesDatabase : ITsdb
 
     /// <summary>Like <see cref="QueryAsync"/>, on this thread.</summary>
     public QueryResult Query(string query, DateTimeOffset at, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
-        _state.Evaluate(_tenant, "query", query, queries => queries.Instant(query, at, ScopeToTenant(parameters), cancellationToken));
+        _state.Evaluate(_tenant, "query", query, parameters, (engine, inTenant) => engine.Instant(query, at, inTenant, cancellationToken));
 
     /// <summary>Like <see cref="QueryAsync"/>, on this thread, at a Unix time in <b>milliseconds</b>; <c>Write</c> takes nanoseconds.</summary>
     public QueryResult Query(string query, long timestampMs, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
-        _state.Evaluate(_tenant, "query", query, queries => queries.Instant(query, timestampMs, ScopeToTenant(parameters), cancellationToken));
+        _state.Evaluate(_tenant, "query", query, parameters, (engine, inTenant) => engine.Instant(query, timestampMs, inTenant, cancellationToken));
 
     /// <summary>Like <see cref="QueryRangeAsync"/>, on this thread.</summary>
     public QueryResult QueryRange(
         string query, DateTimeOffset start, DateTimeOffset end, TimeSpan step, QueryParameters? parameters = null,
         CancellationToken cancellationToken = default) =>
-        _state.Evaluate(_tenant, "query_range", query, queries => queries.Range(query, start, end, step, ScopeToTenant(parameters), cancellationToken));
+        _state.Evaluate(_tenant, "query_range", query, parameters, (engine, inTenant) => engine.Range(query, start, end, step, inTenant, cancellationToken));
 
     /// <summary>Like <see cref="QueryRangeAsync"/>, on this thread, with Unix times and step in <b>milliseconds</b>; <c>Write</c> takes nanoseconds.</summary>
     public QueryResult QueryRange(
         string query, long startMs, long endMs, long stepMs, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
-        _state.Evaluate(_tenant, "query_range", query, queries => queries.Range(query, startMs, endMs, stepMs, ScopeToTenant(parameters), cancellationToken));
+        _state.Evaluate(
+            _tenant, "query_range", query, parameters, (engine, inTenant) => engine.Range(query, startMs, endMs, stepMs, inTenant, cancellationToken));
 
     /// <summary>
     /// Reads the raw float and histogram samples of every matching series. Each series includes a prefix, in write order, of the samples written to it
@@ -389,7 +363,4 @@ public sealed class TimeSeriesDatabase : ITsdb
     /// <param name="cancellationToken">Cancels opening. Cancellation and exceptions are as for <see cref="OpenAsync"/>.</param>
     /// <exception cref="ObjectDisposedException">The database was disposed before or during the call.</exception>
     public Task StartAsync(CancellationToken cancellationToken) => _tenant is null ? _state.StartAsync(cancellationToken) : Task.CompletedTask;
-
-    private QueryParameters? ScopeToTenant(QueryParameters? requested) =>
-        _tenant is null ? requested : (requested ?? QueryParameters.Default) with { Tenant = Tenant.Id };
 }

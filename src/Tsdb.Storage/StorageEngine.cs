@@ -20,7 +20,6 @@ using Tsdb.Storage.Snapshots;
 using Tsdb.Storage.Statistics;
 using Tsdb.Storage.Tenants;
 using Tsdb.Storage.Tiering;
-using Tsdb.Storage.Wal.Writing;
 
 namespace Tsdb.Storage;
 
@@ -34,28 +33,13 @@ public sealed class StorageEngine : IAsyncDisposable
     private readonly ConcurrentDictionary<TenantId, TenantStore> _tenants = [];
     private readonly TenantStore _default;
     private readonly Shard[] _shards;
-    private readonly LockedDirectory _directory;
+    private readonly EngineLifetime _lifetime;
     private readonly StatisticsReader _statistics;
     private readonly SampleDeleter _deleter;
     private readonly FlushWorker _flushing;
     private readonly SnapshotWriter _snapshots;
-    private readonly IReadOnlyList<IDisposable> _opened;
-    private bool _disposed;
-    private UnavailableException? _finalOutage; // set when the directory is released
 
     /// <summary>Takes ownership of the components of an open data directory and starts the background loops.</summary>
-    /// <param name="stored">The data of all tenants.</param>
-    /// <param name="shards">The shards.</param>
-    /// <param name="flushing">Flushes memtables to blocks.</param>
-    /// <param name="compaction">Compacts blocks.</param>
-    /// <param name="tiering">Moves blocks to the storage tier; null if there is none.</param>
-    /// <param name="deleter">Deletes samples.</param>
-    /// <param name="snapshots">Creates snapshots.</param>
-    /// <param name="log">Serves the WAL to replicas.</param>
-    /// <param name="repair">Repairs blocks from peers.</param>
-    /// <param name="statistics">Computes statistics.</param>
-    /// <param name="directory">The locked data directory.</param>
-    /// <param name="opened">The components to dispose after the shards, in order.</param>
     internal StorageEngine(
         StoredData stored,
         Shard[] shards,
@@ -81,12 +65,9 @@ public sealed class StorageEngine : IAsyncDisposable
         Log = log;
         Repair = repair;
         _statistics = statistics;
-        _directory = directory;
-        _opened = opened;
+        _lifetime = new EngineLifetime(shards, flushing, compaction, tiering, directory, opened);
         _default = Tenant(TenantId.Default);
-        _flushing.Start();
-        Compaction.Start();
-        Tiering?.Start();
+        _lifetime.Start();
     }
 
     /// <summary>Writes samples.</summary>
@@ -105,7 +86,7 @@ public sealed class StorageEngine : IAsyncDisposable
     /// The error that blocks all writes until an operator intervenes: the data directory is gone, or its disk failed. Otherwise null, including while the disk
     /// is full. After disposal, the error that kept the last writes from reaching the disk.
     /// </summary>
-    public UnavailableException? Outage => _disposed ? _finalOutage : FindOutage();
+    public UnavailableException? Outage => _lifetime.Outage;
 
     /// <summary>The InfluxDB databases named by clients.</summary>
     public DatabaseNames Databases => _default.Databases;
@@ -145,8 +126,7 @@ public sealed class StorageEngine : IAsyncDisposable
     internal TierWorker? Tiering { get; }
 
     /// <summary>Why writes are rejected or soon will be: an <see cref="Outage"/>, a full disk, or failing flushes. Null otherwise.</summary>
-    internal string? WriteFailure => Outage?.Message ?? _shards.Select(shard => shard.WalOutage?.Message).FirstOrDefault(message => message is not null)
-        ?? (_flushing.IsFailing ? "Memtables cannot be flushed to disk." : null);
+    internal string? WriteFailure => _lifetime.WriteFailure;
 
     /// <summary>The current statistics. Cheap enough to poll every second.</summary>
     public StorageStatistics Statistics => _statistics.Read();
@@ -286,7 +266,7 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <exception cref="UnavailableException">A block could not be written. No data is lost, and the operation will be retried.</exception>
     public Task ReclaimAsync(CancellationToken cancellationToken)
     {
-        ObjectDisposedException.ThrowIf(_disposed, this);
+        ObjectDisposedException.ThrowIf(_lifetime.IsDisposed, this);
         return Compaction.ReclaimAsync(includesTiered: true, cancellationToken);
     }
 
@@ -300,7 +280,7 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <exception cref="UnavailableException">A flush or compaction failed. No data is lost, and it will be retried.</exception>
     public async Task CompactAsync(CancellationToken cancellationToken)
     {
-        ObjectDisposedException.ThrowIf(_disposed, this);
+        ObjectDisposedException.ThrowIf(_lifetime.IsDisposed, this);
         await FlushAndTrimWalAsync(cancellationToken).ConfigureAwait(false);
         await Compaction.SettleAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -315,7 +295,7 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <exception cref="UnavailableException">The disk is full or failed; the partial snapshot is removed.</exception>
     public Task<string> SnapshotAsync(bool withMemory, CancellationToken cancellationToken)
     {
-        ObjectDisposedException.ThrowIf(_disposed, this);
+        ObjectDisposedException.ThrowIf(_lifetime.IsDisposed, this);
         return Task.Run(async () => (await _snapshots.CreateAsync(withMemory, cancellationToken).ConfigureAwait(false)).DirectoryPath, cancellationToken);
     }
 
@@ -323,35 +303,7 @@ public sealed class StorageEngine : IAsyncDisposable
     /// Stops the background loops, fsyncs the WAL, checkpoints the head and releases the data directory. Active memtables are not flushed, to avoid small
     /// blocks. No call may be in flight.
     /// </summary>
-    public async ValueTask DisposeAsync()
-    {
-        if (_disposed)
-        {
-            return;
-        }
-
-        _disposed = true;
-        try
-        {
-            await (Tiering?.DisposeAsync().AsTask() ?? Task.CompletedTask).ConfigureAwait(false);
-            await Compaction.DisposeAsync().ConfigureAwait(false);
-            await _flushing.DrainAsync().ConfigureAwait(false);
-            await _flushing.DisposeAsync().ConfigureAwait(false);
-            await Task.WhenAll(_shards.Select(CloseAsync)).ConfigureAwait(false);
-        }
-        finally
-        {
-            _finalOutage = FindOutage();
-            foreach (IDisposable part in _opened)
-            {
-                part.Dispose();
-            }
-        }
-    }
-
-    private UnavailableException? FindOutage() => _directory.Loss is { } loss
-        ? WalOutage.Gone(loss).ToException()
-        : _shards.Select(shard => shard.WalError).FirstOrDefault(error => error is not null)?.ToException();
+    public ValueTask DisposeAsync() => _lifetime.DisposeAsync();
 
     /// <summary>Flushes the memtables, so that a snapshot needs none of the WAL that exists now.</summary>
     /// <exception cref="UnavailableException">A flush failed.</exception>
@@ -361,11 +313,5 @@ public sealed class StorageEngine : IAsyncDisposable
     {
         await _flushing.FlushAllAsync(cancellationToken).ConfigureAwait(false);
         await Task.WhenAll(_shards.Select(shard => shard.TrimWalAsync(cancellationToken))).ConfigureAwait(false);
-    }
-
-    private async Task CloseAsync(Shard shard)
-    {
-        await _flushing.SaveAsync(shard).ConfigureAwait(false);
-        await shard.DisposeAsync().ConfigureAwait(false);
     }
 }

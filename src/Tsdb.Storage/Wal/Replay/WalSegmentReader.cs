@@ -42,6 +42,22 @@ internal sealed class WalSegmentReader : IDisposable
     /// <summary>The previous segment number of a recycled file; 0 for a new file or an unreadable header.</summary>
     public long FormerNumber { get; }
 
+    /// <summary>Returns a segment's length according to the header of the next one; 0 if that is unknown.</summary>
+    public static long RecordedLength(IFileSystem files, string directory, long number)
+    {
+        try
+        {
+            using IReadableFile next = files.OpenForReading(WalSegmentName.PathOf(directory, number + 1));
+            Span<byte> bytes = stackalloc byte[WalFormat.SegmentHeaderBytes];
+            bool isValid = WalSegmentHeader.TryRead(bytes[..next.Read(0, bytes)], out WalSegmentHeader header, out _) && header.Number == number + 1;
+            return isValid ? header.PreviousLengthBytes : 0;
+        }
+        catch (Exception error) when (error is UnreadableException or FileNotFoundException)
+        {
+            return 0;
+        }
+    }
+
     /// <summary>Reads up to <paramref name="count"/> bytes, fewer only at the end of the file. Valid until the next call.</summary>
     public ReadOnlySpan<byte> Read(long offsetBytes, int count)
     {
