@@ -46,10 +46,10 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         ReplicationSource source = RequirePrimary();
         NodeRole role = replica.Role;
         IReadOnlyList<WalMapping> history = [.. role.Trail, role.EndTerm(identity.Id, source.Wal.Ends).Trail[^1]]; // includes the current term
-        WalMapping? mapping = WalMapping.FindBefore(history, request.Source, Messages.ToPositions(request.Places));
+        IReadOnlyList<WalPosition> from = WalMapping.FindBefore(history, request.Source, Messages.ToPositions(request.Places))?.Own ?? [];
         return Task.FromResult(new FindPlaceReply
         {
-            From = { (mapping?.Own ?? []).Select(Messages.ToMessage) },
+            From = { (role.IsForced && source.Wal.Lacks(from) ? [] : from).Select(Messages.ToMessage) }, // an accepted loss needs a full resync
             Had = { (WalMapping.FindLast(history, request.Source)?.Theirs ?? []).Select(Messages.ToMessage) },
         });
     }
@@ -177,7 +177,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         }
 
         // A restart starts a new term, so this node is a virtual machine that was reverted while running.
-        if (WalMapping.IsBeyond(Messages.ToPositions(first.Places), source.Database.Storage.Log.Ends))
+        if (source.Wal.Lacks(Messages.ToPositions(first.Places)))
         {
             replica.ReportDataLoss($"the replica {first.Address} holds more of this node's WAL than this node");
             throw NotPrimary();

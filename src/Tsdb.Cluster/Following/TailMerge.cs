@@ -89,7 +89,7 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
         return null;
     }
 
-    // A former primary's WAL ends at the start of a segment once a flush has deleted the earlier ones, whose records the other node may lack.
+    // If a former primary does not know where its flushed WAL ended, as in data of release 0.3.0, it must assume that the other node lacks records.
     private bool IsAhead(WalMapping term, WalPosition[] replicated) => WalMapping.FindLast(_role.Trail, term.Source) is { IsOwn: true }
         ? !WalMapping.IsReached(term.Theirs, replicated)
         : WalMapping.IsBeyond(term.Theirs, replicated);

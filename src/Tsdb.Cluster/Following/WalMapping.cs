@@ -66,9 +66,9 @@ internal sealed record WalMapping(string Source, IReadOnlyList<WalPosition> Thei
     public static bool IsReached(IReadOnlyList<WalPosition> positions, IReadOnlyList<WalPosition> by) =>
         positions.Count == by.Count && positions.Zip(by).All(pair => !(pair.First > pair.Second));
 
-    /// <summary>Returns true if any position implies a record after the corresponding end. The start of a segment implies no record.</summary>
+    /// <summary>Returns true if any position implies a record after the corresponding end.</summary>
     public static bool IsBeyond(IReadOnlyList<WalPosition> positions, IReadOnlyList<WalPosition> ends) =>
-        positions.Count == ends.Count && positions.Zip(ends).Any(pair => pair.First.OffsetBytes > WalFormat.SegmentHeaderBytes && pair.First > pair.Second);
+        positions.Count == ends.Count && positions.Zip(ends).Any(pair => pair.First.IsBeyond(pair.Second));
 
     /// <summary>Returns the lower position of each shard.</summary>
     public static WalPosition[] Min(IReadOnlyList<WalPosition> one, IReadOnlyList<WalPosition> other) => [.. one.Zip(other, (a, b) => a < b ? a : b)];

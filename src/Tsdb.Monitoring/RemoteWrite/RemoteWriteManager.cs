@@ -101,7 +101,7 @@ internal sealed class RemoteWriteManager : IAsyncDisposable
     {
         // A position beyond the end belongs to a WAL that has lost records, or has been replaced.
         WalPosition[] ends = _context.Storage.Log.Ends;
-        bool isForeign = saved?.Wal is { } wal && (wal.Count != ends.Length || wal.Zip(ends).Any(pair => IsBeyond(pair.First, pair.Second)));
+        bool isForeign = saved?.Wal is { } wal && (wal.Count != ends.Length || _context.Storage.Log.Lacks(wal));
         SendPosition position = isForeign ? saved!.ByTime() : saved ?? new SendPosition(null, _context.NowNs, _context.OwnedShards(), _context.NowNs);
         var queue = new EndpointQueue(_context, config, externalLabels, new SendProgress(_context.Storage.Log, position), Task.CompletedTask);
         if (isForeign)
@@ -111,9 +111,6 @@ internal sealed class RemoteWriteManager : IAsyncDisposable
 
         return queue;
     }
-
-    // The start of the next segment is the same place as the end.
-    private static bool IsBeyond(WalPosition position, WalPosition end) => position > end && position != new WalPosition(end.Segment + 1, 0);
 
     private Task Retire(Task stopping)
     {

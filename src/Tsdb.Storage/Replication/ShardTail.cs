@@ -21,6 +21,7 @@ internal sealed class ShardTail : IDisposable
     private IReadableFile? _segment;
     private WalPosition _position; // before _from while earlier SERIES records are read
     private long _endBytes; // the length of the segment once it has a successor; 0 until then
+    private long _previousBytes; // the length of the previous segment; 0 if unknown
     private int _markerBytes;
     private bool _hasStarted;
 
@@ -40,7 +41,7 @@ internal sealed class ShardTail : IDisposable
     }
 
     /// <summary>The position of the next record.</summary>
-    public WalPosition Position => _position < _from ? _from : _position;
+    public WalPosition Position => Boundary < _from ? _from : Boundary;
 
     /// <summary>
     /// The sequence number of the deletion or restart marker at the current position; null if the next record is not a marker, or has not been read.
@@ -49,6 +50,11 @@ internal sealed class ShardTail : IDisposable
 
     /// <summary>True if the marker is a restart marker.</summary>
     public bool IsRestart { get; private set; }
+
+    // Only a marker stops the reader before the first record of a segment.
+    private WalPosition Boundary => Marker is not null && _position.OffsetBytes == WalFormat.SegmentHeaderBytes && _previousBytes > 0
+        ? new WalPosition(_position.Segment - 1, _previousBytes)
+        : _position;
 
     /// <summary>Advances past the marker.</summary>
     public void SkipMarker()
@@ -128,7 +134,8 @@ internal sealed class ShardTail : IDisposable
             _hasStarted = true;
         }
 
-        _segment = Open(_position.Segment, out _);
+        _segment = Open(_position.Segment, out WalSegmentHeader header);
+        _previousBytes = header.PreviousLengthBytes;
         _position = _position with { OffsetBytes = WalFormat.SegmentHeaderBytes };
         _hold.Segment = Math.Max(_hold.Segment, _position.Segment);
         return true;

@@ -8,6 +8,7 @@ using Tsdb.Storage.State;
 using Tsdb.Storage.Threads;
 using Tsdb.Storage.Tombstones;
 using Tsdb.Storage.Wal.Format;
+using Tsdb.Storage.Wal.Replay;
 
 namespace Tsdb.Storage.Replication;
 
@@ -31,6 +32,10 @@ internal sealed class WalSource(
 
     /// <summary>The deletions that a block or the WAL still needs.</summary>
     public IReadOnlyList<Tombstone> Deletions => tombstones.All;
+
+    /// <summary>Returns true if a reader has seen records that this WAL has lost, even if it has continued in a later segment.</summary>
+    public bool Lacks(IReadOnlyList<WalPosition> positions) =>
+        positions.Count == shards.Length && positions.Where((position, shard) => position.IsBeyond(EndOf(shard, position.Segment))).Any();
 
     /// <summary>Starts recording a replica's position in this WAL.</summary>
     public PositionMarkers MarkPositions(ulong firstId) => new(shards, firstId);
@@ -75,6 +80,12 @@ internal sealed class WalSource(
         Task<Snapshot>? creating = null;
         deleter.Exclusively(() => creating = snapshots.CreateAsync(withMemory: true, cancellationToken));
         Snapshot snapshot = await creating!.ConfigureAwait(false);
-        return (snapshot.DirectoryPath, [.. snapshot.EndSegments.Select(segment => new WalPosition(segment, 0))]);
+        return (snapshot.DirectoryPath, [.. snapshot.EndSegments.Select((next, shard) => EndOf(shard, next - 1))]);
     }
+
+    // The durable end of a shard's records up to and including a segment.
+    private WalPosition EndOf(int shard, long segment) =>
+        shards[shard].LogReaders.Durable is var durable && durable.Segment <= segment ? durable
+        : WalSegmentReader.RecordedLength(files, directory.WalOf(shard), segment) is > 0 and var lengthBytes ? new WalPosition(segment, lengthBytes)
+        : new WalPosition(segment + 1, 0);
 }

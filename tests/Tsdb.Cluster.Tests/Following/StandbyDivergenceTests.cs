@@ -157,13 +157,17 @@ public sealed class StandbyDivergenceTests : StandbyFixture
     }
 
     [Test]
-    public async Task Primary_Reverted_RecoversWritesAndDeletionsFromStandby()
+    public async Task Primary_Reverted_RecoversWritesAndDeletionsFromStandby([Values] bool isJustAfterResync)
     {
-        // The samples arrive through the WAL. After a full resync and no further write, the nodes may have no common position, and report a loss.
-        TestServer second = await StartSecondAsync();
-        await First.WriteAsync("cpu", 0, 10);
-        await second.WaitForSamplesAsync("cpu", 10);
-        await UntilAsync(() => second.Standby.StaleReason is null);
+        First.Database.Storage.Log.Hold(from: null); // keeps the segments that the resync flushes
+        TestServer second = isJustAfterResync ? await StartCaughtUpAsync() : await StartSecondAsync();
+        if (!isJustAfterResync)
+        {
+            await First.WriteAsync("cpu", 0, 10);
+            await second.WaitForSamplesAsync("cpu", 10);
+            await UntilAsync(() => second.Standby.StaleReason is null);
+        }
+
         await StopAsync(second);
         await RestartFirstAsync(() => TemporaryDirectory.Copy(Root["first"], Root["snapshot"]));
         second = await StartAsync("second", First.Address);

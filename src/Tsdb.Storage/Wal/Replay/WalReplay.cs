@@ -21,7 +21,7 @@ internal static class WalReplay
     /// <param name="repairs">Whether to truncate a torn tail, which is required before writing again; false is read-only.</param>
     /// <param name="knownSlots">Slots that the visitor already knows; null for none.</param>
     /// <param name="onReplayed">Receives progress in bytes; may be null.</param>
-    /// <param name="durableEnd">The segment and offset up to which records are known to have been durable; null if unknown.</param>
+    /// <param name="durableEnd">The segment, negated once it is flushed, and the offset up to which records were durable; null if unknown.</param>
     /// <param name="cancellationToken">Ends the replay between records.</param>
     /// <exception cref="Model.Errors.DataFolderException">A newer version wrote the WAL.</exception>
     /// <exception cref="IOException">The disk could not be read.</exception>
@@ -71,6 +71,10 @@ internal static class WalReplay
         {
             using var reader = new WalSegmentReader(files, directory, last);
             lastLengthBytes = reader.FindEnd();
+        }
+        else if (last < firstSegment && durableEnd is { } flushed && flushed.Id == -last)
+        {
+            lastLengthBytes = flushed.LengthBytes;
         }
 
         metrics.Replayed(records.SampleCount);

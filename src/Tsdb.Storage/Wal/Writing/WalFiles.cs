@@ -32,6 +32,8 @@ internal sealed class WalFiles(
     /// <summary>The last segment of earlier runs.</summary>
     public long LastReplayedSegment { get; } = firstOwnNumber - 1;
 
+    public WalPosition Durable => readers.Durable;
+
     public uint Shard => shard;
 
     public ILogger Logger => logger;

@@ -131,9 +131,17 @@ internal sealed class WalFlusher
 
     private void ReleaseBefore(long firstSegmentKept)
     {
+        if (_segment?.Number < firstSegmentKept)
+        {
+            SyncBestEffort(); // readers see only durable records, and no later fsync covers this segment
+        }
+
         if ((_checked?.Id ?? _files.LastReplayedSegment) < firstSegmentKept)
         {
-            WriteCheck(default); // a rebuilt MANIFEST would not know that the segment was flushed
+            // The end outlives its segment. The sign marks it as flushed, which a rebuilt MANIFEST would not know.
+            WalPosition end = _files.Durable;
+            bool isFinal = _segment?.Number != end.Segment || _segment.UnsyncedBytes == 0;
+            WriteCheck(end.Segment < firstSegmentKept && isFinal ? new FileCheck(-end.Segment, end.OffsetBytes) : default);
         }
 
         if (_segment is { } segment && segment.Number < firstSegmentKept)
@@ -300,7 +308,7 @@ internal sealed class WalFlusher
 
     private bool TrySync() => _segment is null || TryUntilDone(_sync);
 
-    // A last best-effort fsync when the WAL is closed during an outage.
+    // A last fsync of a segment, which must not wait for the end of an outage.
     private void SyncBestEffort()
     {
         try
@@ -312,7 +320,7 @@ internal sealed class WalFlusher
         }
         catch (IOException error) when (_files.OutageOf(error) is not null)
         {
-            // The outage has already been logged.
+            // The outage is reported by the writes that it affects.
         }
     }
 
