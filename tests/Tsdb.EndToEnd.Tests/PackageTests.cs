@@ -79,6 +79,23 @@ public sealed class PackageTests
     }
 
     [Test]
+    public void Pack_Libraries_RequireTheirOwnVersionOfEachOther()
+    {
+        var ranges = new List<string>();
+        foreach (string library in Libraries)
+        {
+            using ZipArchive content = ZipFile.OpenRead(PackageOf(library));
+            using Stream nuspec = content.GetEntry($"{library}.nuspec")!.Open();
+            ranges.AddRange(XElement.Load(nuspec).Descendants()
+                .Where(element => element.Name.LocalName == "dependency" && Libraries.Contains(element.Attribute("id")!.Value))
+                .Select(dependency => dependency.Attribute("version")!.Value));
+        }
+
+        string version = Path.GetFileNameWithoutExtension(PackageOf("Tsdb.Model"))["Tsdb.Model.".Length..];
+        Assert.That(ranges, Is.Not.Empty.And.All.EqualTo($"[{version}]"));
+    }
+
+    [Test]
     public void Pack_EveryPackage_HasThirdPartyNotices()
     {
         foreach (string name in (string[])[.. Libraries, "Tsdb.Tool"])
