@@ -1,11 +1,23 @@
 #!/usr/bin/env bash
-# Builds everything, runs all tests and prints a one-line summary. Requires only the .NET SDK.
+# Builds with assertions, runs tests and prints a one-line summary. Requires only the .NET SDK.
+#   tests/run.sh          the linters and all tests in their short form, which includes quick
+#   tests/run.sh quick    the unit tests of the libraries (quick.slnf)
+#   tests/run.sh long     also the gated tests, and a rolling upgrade from the previous release; takes hours
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 1
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 export DOTNET_TieredPGO=0 # tests are too short to benefit from PGO; disabling it saves about 17% of CPU time
 export DOTNET_EnableWriteXorExecute=0 # speeds up JIT compilation, which dominates the hundreds of short-lived processes
 export DOTNET_TC_CallCountThreshold=0x800 # by default, methods are optimized after 30 calls, which for most of them costs more than it saves
+
+previous_release=ef5e1cae # 0.3.0
+form=${1:-default} solution=TsdbServer.sln parallel=4 hang_timeout=8min
+case $form in
+    default) ;;
+    quick) solution=tests/quick.slnf ;;
+    long) parallel=1 hang_timeout=3h ;; # some tests measure time
+    *) echo "Usage: $0 [quick|long]" >&2; exit 2 ;;
+esac
 
 logs=$(mktemp -d)
 log=$logs/all
@@ -27,6 +39,7 @@ in_background() {
 
 finish_background() {
     local job
+    [ ${#jobs[@]} -gt 0 ] || return 0
     for job in "${jobs[@]}"; do wait "$job" || status=1; done
     cat "$logs"/*.out
 }
@@ -34,6 +47,16 @@ finish_background() {
 # Tests use third-party programs if they are present. They are downloaded only in CI.
 get_clients() {
     [ -z "${CI:-}" ] || tests/get-clients.sh || echo "Some third-party programs are missing; tests that need them are skipped."
+    check_workflows
+}
+
+check_workflows() {
+    local PATH=$PATH:$HOME/.cache/tsdb-peers/usr/bin
+    if command -v actionlint > /dev/null; then
+        run actionlint .github/workflows/*.yml
+    else
+        echo "Skipping the workflow lint: actionlint is not installed."
+    fi
 }
 
 check_scripts() {
@@ -56,22 +79,33 @@ check_page() {
     run env NO_COLOR=1 npm test --prefix "$page"
 }
 
-in_background get_clients
-in_background check_scripts
-dotnet restore TsdbServer.sln --verbosity quiet &
+dotnet restore "$solution" --verbosity quiet &
 restore=$!
-[ -z "${CI:-}" ] || run npm ci --prefix "$page" --include=dev --no-audit --no-fund
-if [ -x "$page/node_modules/.bin/tsc" ]; then
-    export WebPage=required # fail if the web UI does not build, instead of falling back to the plain page
-    in_background check_page
-else
-    echo "Skipping the web UI's type check, lint and unit tests: run 'npm ci' in $page."
+if [ "$form" != quick ]; then
+    in_background get_clients
+    in_background check_scripts
+    [ -z "${CI:-}" ] || run npm ci --prefix "$page" --include=dev --no-audit --no-fund
+    if [ -x "$page/node_modules/.bin/tsc" ]; then
+        export WebPage=required # fail if the web UI does not build, instead of falling back to the plain page
+        in_background check_page
+    else
+        echo "Skipping the web UI's type check, lint and unit tests: run 'npm ci' in $page."
+    fi
 fi
 
 wait "$restore" || status=1
 # The compiler allocates heavily, and its default background collector competes with the build for CPUs.
-run env DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 dotnet build TsdbServer.sln --configuration Release --no-restore
+run env DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 dotnet build "$solution" --configuration Release --no-restore \
+    -p:Assertions=true
 finish_background
+
+if [ "$form" = long ]; then
+    mkdir "$logs/previous"
+    git archive "$previous_release" | tar -x -C "$logs/previous" || status=1
+    run dotnet build "$logs/previous/src/Tsdb.Server" --configuration Release -p:WebPage=plain -p:RunAnalyzers=false -p:NuGetAudit=false
+    export TSDB_LONG=1 TSDB_OLD_SERVER_DIR=$logs/previous/src/Tsdb.Server/bin/Release/net10.0
+    export TSDB_MOVE_FAULTS=${TSDB_MOVE_FAULTS:-20} TSDB_CLUSTER_FAULTS=${TSDB_CLUSTER_FAULTS:-40}
+fi
 
 # Tests one project and prints its output without interleaving. With a filter, runs the matching tests with SIMD disabled.
 test_project() {
@@ -80,7 +114,8 @@ test_project() {
     [ -z "$filter" ] || options=(--filter "$filter" -e DOTNET_EnableHWIntrinsic=0)
 
     # Naming the assembly saves an MSBuild process. The hang detector is another process, so only tests that use sockets get it.
-    [[ $name != Tsdb.@(EndToEnd|Cluster|Browser|Server|Tool|Differential|Monitoring).Tests ]] || options+=(--blame-hang-timeout 8min --blame-hang-dump-type none)
+    [[ $name != Tsdb.@(EndToEnd|Cluster|Browser|Server|Tool|Differential|Monitoring).Tests ]] \
+        || options+=(--blame-hang-timeout "$hang_timeout" --blame-hang-dump-type none)
     output=$(dotnet test "tests/$name/bin/Release/net10.0/$name.dll" --results-directory "$logs" ${options[@]+"${options[@]}"} 2>&1) || failed=1
     printf '== %s\n%s\n' "$title" "$output" | tee "$logs/$title.log"
     return "$failed"
@@ -88,6 +123,11 @@ test_project() {
 
 # One project per line. Slow projects come first, so that short ones keep all CPUs busy at the end.
 test_runs() {
+    if [ "$form" = quick ]; then
+        sed -n 's|.*/\(.*\)\.csproj.*|\1|p' "$solution"
+        return
+    fi
+
     local slow=(EndToEnd Cluster Browser Storage Server Tool) project
     printf 'Tsdb.%s.Tests\n' "${slow[@]}"
     for project in tests/Tsdb.*.Tests/*.csproj; do
@@ -103,11 +143,14 @@ test_runs() {
 }
 
 export -f test_project
-export logs
-test_runs | xargs -L 1 -P 4 bash -c 'test_project "$@"' bash || status=1
+export logs hang_timeout
+test_runs | xargs -L 1 -P "$parallel" bash -c 'test_project "$@"' bash || status=1
 cat "$logs"/*.log >> "$log"
 
 grep '^  Skipped ' "$log" | sed 's/ \[[^][]*\]$//' | sort -u | cut -c 1-200
+while IFS=$'\t' read -r suite source; do
+    [ -d "${TSDB_CONFORMANCE_DIR:-../shared/conformance}/$suite" ] || echo "  Missing suite $suite, from $source"
+done < tests/data/third-party.tsv
 
 # Repeat each failure with the start of its message.
 grep -A 2 '^  Failed ' "$log" | cut -c 1-500

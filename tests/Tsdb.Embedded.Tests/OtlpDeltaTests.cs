@@ -83,7 +83,7 @@ public sealed class OtlpDeltaTests
     [Test]
     public async Task Write_EveryCaseOfTheConformanceData_GivesItsTotals()
     {
-        string directory = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
+        string directory = RepositoryPaths.Recorded;
         await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_directory.Path);
         List<string> expected = [];
         foreach (string line in await File.ReadAllLinesAsync(Path.Combine(directory, "otlp", "delta.jsonl")))

@@ -11,7 +11,7 @@ public sealed partial class RepositoryTidyTests
     private static readonly string[] TopLevel =
     [
         "src", "tests", "bench", "tools", "data-samples", "docs", ".ci", "TsdbServer.sln", "global.json", "README.md", "CHANGELOG.md", "LICENSE",
-        "Directory.Build.props", "Directory.Packages.props", "BannedSymbols.txt", ".editorconfig", ".gitattributes", ".gitignore",
+        "Directory.Build.props", "Directory.Packages.props", "BannedSymbols.txt", ".editorconfig", ".gitattributes", ".gitignore", ".github",
     ];
 
     [Test]
@@ -83,6 +83,19 @@ public sealed partial class RepositoryTidyTests
 
         Assert.That(bare, Is.Empty);
     }
+
+    [Test]
+    public void LongForm_SetsEveryVariableThatGatesATest()
+    {
+        string script = File.ReadAllText(Path.Combine(Repository.Root, "tests", "run.sh"));
+        string[] gates = [.. Repository.SourceFiles.SelectMany(file => SkipVariable().Matches(File.ReadAllText(file))).Select(match => match.Groups[1].Value)];
+
+        Assert.That(gates, Does.Contain("TSDB_LONG"));
+        Assert.That(gates.Except(["TSDB_PEERS_DIR", "TSDB_CHROMIUM"]).Where(name => !script.Contains($" {name}=", StringComparison.Ordinal)), Is.Empty);
+    }
+
+    [GeneratedRegex(@"new IgnoreException\(.*?(TSDB_\w+)")]
+    private static partial Regex SkipVariable();
 
     [GeneratedRegex(@"\b(TODO|FIXME|HACK|XXX|NotImplementedException|Thread\.Sleep|async void)\b|#region|\[Ignore|Assert\.(Ignore|Inconclusive|Pass)\b")]
     private static partial Regex BannedWords();

@@ -1,4 +1,3 @@
-using Tsdb.Testing.Files;
 using Tsdb.Testing.Influx;
 using Tsdb.Testing.Processes;
 
@@ -12,7 +11,7 @@ public sealed class ShardedInfluxQLTests
     public async Task RecordedCases_OverThreeGroups_Match()
     {
         LongForm.Require();
-        RecordedInfluxCases cases = RecordedInfluxCases.Find() ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
+        var cases = new RecordedInfluxCases();
         await using var cluster = new ClusterHarness();
         await cluster.StartAsync(1);
         await cluster.StartAsync(2, "--cluster-group", "b");

@@ -21,7 +21,7 @@ public sealed class OtlpConformanceTests
     [TestCase("cases.jsonl", true)]
     public void Write_EveryCase_MakesTheSeriesOfPrometheus(string file, bool asJson)
     {
-        string folder = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
+        string folder = RepositoryPaths.Recorded;
         int count = 0;
         var differences = new List<string>();
         foreach (OtlpCase written in OtlpCase.Read(folder, file).Where(IsToBeLikePrometheus))

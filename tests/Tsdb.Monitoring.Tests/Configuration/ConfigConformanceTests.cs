@@ -59,7 +59,8 @@ public sealed class ConfigConformanceTests
         }));
     }
 
-    internal static JsonElement[] Read(string file) => [.. File.ReadLines(Path.Combine(Cases, file)).Select(line => JsonElement.Parse(line))];
+    internal static JsonElement[] Read(string file) =>
+        [.. File.ReadLines(Path.Combine(RepositoryPaths.Recorded, "scrape", file)).Select(line => JsonElement.Parse(line))];
 
     internal static LabelSet LabelsOf(JsonElement owner, string member) =>
         LabelSet.Of([.. owner.GetProperty(member).EnumerateObject().Select(label => (label.Name, label.Value.GetString()!))]);

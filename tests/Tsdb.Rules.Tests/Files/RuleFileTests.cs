@@ -29,15 +29,13 @@ public sealed class RuleFileTests
     }
 
     [Test]
-    public void Parse_ConformanceCases_AgreeWithPromtool()
+    public void Parse_ConformanceCases_AgreeWithPromtool([Values] bool areOwn)
     {
-        List<(string Name, string Text, bool IsValid)> cases =
-        [
-            .. File.ReadLines(Path.Combine(Cases, "rule-files.jsonl")).Select(line => JsonElement.Parse(line))
-                .Select(one => (one.GetProperty("name").GetString()!, one.GetProperty("text").GetString()!, one.GetProperty("valid").GetBoolean())),
-            .. File.ReadLines(Path.Combine(Cases, "rulefmt", "verdicts.tsv")).Select(line => line.Split('\t'))
-                .Select(one => (one[0], File.ReadAllText(Path.Combine(Cases, "rulefmt", one[0])), one[1] == "pass")),
-        ];
+        IEnumerable<(string Name, string Text, bool IsValid)> cases = areOwn
+            ? File.ReadLines(Path.Combine(RepositoryPaths.Recorded, "rules", "rule-files.jsonl")).Select(line => JsonElement.Parse(line))
+                .Select(one => (one.GetProperty("name").GetString()!, one.GetProperty("text").GetString()!, one.GetProperty("valid").GetBoolean()))
+            : File.ReadLines(Path.Combine(Cases, "rulefmt", "verdicts.tsv")).Select(line => line.Split('\t'))
+                .Select(one => (one[0], File.ReadAllText(Path.Combine(Cases, "rulefmt", one[0])), one[1] == "pass"));
         Assert.That(cases.Where(one => IsValid(one.Text) != one.IsValid).Select(one => one.Name), Is.Empty);
 
         static bool IsValid(string text)

@@ -46,7 +46,7 @@ public sealed class TemplateTests
     [Test]
     public void Expand_ConformanceCases_MatchPrometheus()
     {
-        string directory = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
+        string directory = RepositoryPaths.Recorded;
         using IDisposable scope = Assert.EnterMultipleScope();
         foreach (string line in File.ReadLines(Path.Combine(directory, "rules", "templates.jsonl")))
         {

@@ -10,7 +10,7 @@ public sealed class InfluxQLConformanceTests
     [TestCase(true)]
     public async Task RecordedCases_FromMemtablesOrBlocks_Match(bool fromBlocks)
     {
-        RecordedInfluxCases cases = Cases();
+        var cases = new RecordedInfluxCases();
         await using RunningServer server = await RunningServer.StartAsync();
         await cases.LoadAsync(server.Client);
 
@@ -29,7 +29,7 @@ public sealed class InfluxQLConformanceTests
     [Test]
     public async Task RecordedCases_AfterRestart_Match()
     {
-        RecordedInfluxCases cases = Cases();
+        var cases = new RecordedInfluxCases();
         using var directory = new TemporaryDirectory();
         RunningServer server = await RunningServer.StartAsync(("DataDirectory", directory["data"]));
         try
@@ -51,7 +51,7 @@ public sealed class InfluxQLConformanceTests
     [Test]
     public async Task RecordedCases_ExportedAndImported_Match()
     {
-        RecordedInfluxCases cases = Cases();
+        var cases = new RecordedInfluxCases();
         await using RunningServer source = await RunningServer.StartAsync();
         await using RunningServer target = await RunningServer.StartAsync();
         await cases.LoadAsync(source.Client);
@@ -62,8 +62,6 @@ public sealed class InfluxQLConformanceTests
         Assert.That((export.Status, import.Status), Is.EqualTo((200, 204)), import.Text);
         await AssertAllMatchAsync(cases, () => Task.FromResult(target.Client));
     }
-
-    private static RecordedInfluxCases Cases() => RecordedInfluxCases.Find() ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
 
     private static async Task AssertAllMatchAsync(RecordedInfluxCases cases, Func<Task<HttpClient>> beginRound)
     {

@@ -4,12 +4,15 @@ namespace Tsdb.Testing.Files;
 public static class RepositoryPaths
 {
     /// <summary>The skip reason for tests that run when <see cref="Conformance"/> is null.</summary>
-    public const string NoConformanceData = "The conformance data is missing: put it into ../shared/conformance or set TSDB_CONFORMANCE_DIR.";
+    public const string NoConformanceData = "The third-party suites are missing: see tests/data/README.md.";
 
     /// <summary>The repository root: the nearest directory above the test assembly that contains the solution.</summary>
     public static string Root { get; } = FindRoot();
 
-    /// <summary>The conformance data directory: TSDB_CONFORMANCE_DIR, or shared/conformance next to the repository. Null if it does not exist.</summary>
+    /// <summary>The project's own recorded cases.</summary>
+    public static string Recorded => Path.Combine(Root, "tests", "data");
+
+    /// <summary>The third-party suites: TSDB_CONFORMANCE_DIR, or shared/conformance next to the repository. Null if it does not exist.</summary>
     public static string? Conformance
     {
         get

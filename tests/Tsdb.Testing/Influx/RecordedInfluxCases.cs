@@ -6,23 +6,19 @@ namespace Tsdb.Testing.Influx;
 /// <summary>Sends the InfluxQL requests of the conformance data to a server, and compares the responses with those recorded from InfluxDB.</summary>
 public sealed class RecordedInfluxCases
 {
-    private readonly string _directory;
+    private readonly string _directory = Path.Combine(RepositoryPaths.Recorded, "influxql");
     private readonly (string Id, JsonElement[] Steps)[] _cases;
 
-    private RecordedInfluxCases(string directory)
+    /// <summary>Reads the cases.</summary>
+    public RecordedInfluxCases()
     {
-        _directory = directory;
         _cases =
         [
-            .. from line in File.ReadLines(Path.Combine(directory, "cases.jsonl"))
+            .. from line in File.ReadLines(Path.Combine(_directory, "cases.jsonl"))
                let entry = JsonElement.Parse(line)
                select (entry.GetProperty("id").GetString()!, entry.GetProperty("steps").EnumerateArray().ToArray()),
         ];
     }
-
-    /// <summary>Reads the cases; null if they are missing.</summary>
-    public static RecordedInfluxCases? Find() =>
-        RepositoryPaths.Conformance is { } root && Path.Combine(root, "influxql") is var directory && Directory.Exists(directory) ? new(directory) : null;
 
     /// <summary>Creates and fills the databases.</summary>
     public async Task LoadAsync(HttpClient client)

@@ -21,7 +21,8 @@ public sealed class RulesVerbTests
     [TestCase("rulefmt", "check")]
     public async Task Run_ConformanceFiles_GivePromtoolsVerdicts(string kind, string verb, params string[] moreVerdicts)
     {
-        string directory = Path.Combine(RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData), "rules", kind);
+        string root = kind == "unit" ? RepositoryPaths.Recorded : RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
+        string directory = Path.Combine(root, "rules", kind);
         using IDisposable scope = Assert.EnterMultipleScope();
         foreach (string[] verdict in File.ReadLines(Path.Combine(directory, "verdicts.tsv")).Concat(moreVerdicts).Select(line => line.Split('\t')))
         {

@@ -14,9 +14,14 @@ public sealed class SeriesTableGrowthTests
     public void GetOrAdd_ManySeries_TakeFewBytes() => Assert.That(Measure(50_000).BytesPerSeries, Is.LessThan(200));
 
     [Test]
-    [Explicit("takes seconds and needs an idle machine")]
+    [NonParallelizable]
     public void GetOrAdd_AMillionSeries_TakeFewBytesAndNoCallIsLong()
     {
+        if (!Testing.Samples.TestSize.IsLong)
+        {
+            throw new IgnoreException("Runs only with TSDB_LONG=1, on an idle machine.");
+        }
+
         (long bytesPerSeries, TimeSpan longest) = Measure(1_000_000);
         Assert.That(bytesPerSeries, Is.LessThan(200));
         Assert.That(longest.TotalMilliseconds, Is.LessThan(50), "the limit allows for one GC pause");
