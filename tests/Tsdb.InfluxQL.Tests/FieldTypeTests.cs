@@ -24,6 +24,7 @@ public sealed class FieldTypeTests
     [TestCase("v::boolean", "time > 0", "10000 true, 30000 false", null)]
     [TestCase("v", "time < 20000s", "1 unknown", "boolean values are left out")]
     [TestCase("v", "time > 25000s", "30000 0, 40000 1", "boolean values are read as 0 and 1")]
+    [TestCase("*", "v = 'unknown'", "1 unknown", "float values are left out")]
     [TestCase("count(v)", "time > 0", "0 5i", "string values are left out")]
     public async Task Select_FieldThatChangedItsType_ReadsWhatTheRangeHolds(string column, string condition, string rows, string? warning)
     {
@@ -38,6 +39,16 @@ public sealed class FieldTypeTests
             Assert.That(await test.RunAsync(query), Is.EqualTo($"m: {rows}"));
             Assert.That(await test.WarningsAsync(query), warning is null ? Is.Empty : Has.One.Contains(warning));
         }
+    }
+
+    [Test]
+    public async Task Select_TypesMixedInOneHour_KeepsWideIntegersAndWarnsOfBooleans()
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync("m v=5i 1\nm v=true 2\nm v=1.5 3\nm v=9007199254740993i 4");
+
+        Assert.That(await test.RunAsync("SELECT v FROM m"), Does.EndWith("3 1.5, 4 9007199254740993i"));
+        Assert.That(test.Export(), Does.Contain("v=9007199254740993i"));
+        Assert.That(await test.WarningsAsync("SELECT v::boolean FROM m"), Has.One.Contains("read as false and true"));
     }
 
     [Test]

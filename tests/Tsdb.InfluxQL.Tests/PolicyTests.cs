@@ -81,6 +81,18 @@ public sealed class PolicyTests
     }
 
     [Test]
+    public async Task Write_ToAPolicyThatSharesEarlierLinesWithTheDefault_StaysInIt()
+    {
+        await using TestDatabase test = await OpenAsync("");
+        test.WriteUnrecorded("m v=1 1");
+        await test.RunAsync(CreateHour);
+        await test.WriteAsync("m v=2 2", policy: "autogen");
+
+        Assert.That(await test.RunAsync("SELECT v FROM autogen.m; SELECT v FROM m"), Is.EqualTo("m: 1 1, 2 2; m: 1 1"));
+        Assert.That(await test.RunAsync("ALTER RETENTION POLICY hour ON d ADOPT; SELECT v FROM autogen.m"), Is.EqualTo("; m: 2 2"));
+    }
+
+    [Test]
     public async Task Policies_WhereDatabasesAreNotLabels_BelongToOneDatabase()
     {
         await using TestDatabase test = await TestDatabase.OpenAsync(configure: options => options with { Storage = new() });

@@ -36,9 +36,11 @@ public sealed class SilentLossTests
         for (int day = 0; day < 4; day++)
         {
             test.Clock.Advance(TimeSpan.FromDays(1));
+            await test.WriteAsync($"other v=1 {test.Clock.GetUtcNow().ToUnixTimeSeconds()}"); // which completes the earlier days
             await test.Database.CompactAsync();
         }
 
+        Assert.That(test.Database.Statistics.RollupBytes, Is.Positive);
         Assert.That(await test.RunAsync("SELECT sum(v) FROM m"), Is.Empty);
         Assert.That(await test.WarningsAsync("SELECT sum(v) FROM m"), Has.One.Contains("only their rollups remain"));
         Assert.That(await test.WarningsAsync("SELECT sum(v) FROM /m/"), Has.One.Contains("only their rollups remain"));

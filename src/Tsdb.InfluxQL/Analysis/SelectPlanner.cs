@@ -96,6 +96,7 @@ internal sealed class SelectPlanner(StatementContext context)
         Measurement[] measurements = [.. Measurements(statement, [.. PossibleFields(statement, condition.Rest)], inherited.Range)];
         SelectPlan[] subqueries = [.. statement.Sources.OfType<SubquerySource>().Select(source => Plan(source.Statement, inherited))];
         var schema = new SourceSchema(measurements, subqueries, condition with { Range = inherited.Range }, new SchemaReader(context), context.Notes);
+        Expression? resolved = schema.ResolveCondition();
         string[] groupTags = GroupTags(statement, schema);
         var wildcards = new Wildcards(schema, statement.Dimensions.Any(Wildcards.AreIn) ? null : tag => !groupTags.Contains(tag));
         var binder = new ColumnBinder(schema, inherited.Windows, areWindowsInherited: ownWindows is null);
@@ -110,7 +111,7 @@ internal sealed class SelectPlanner(StatementContext context)
             Columns = outer is null ? columns : [.. columns.Select(column => schema.IsUnknown(column.Value) ? column with { Type = FieldType.None } : column)],
             Calls = binder.Calls,
             Variables = binder.Variables,
-            Condition = schema.ResolveCondition(),
+            Condition = resolved,
             Range = condition.Range,
             GroupTags = groupTags,
             Windows = inherited.Windows,

@@ -15,6 +15,7 @@ internal sealed class SourceSchema(
     private readonly ILookup<string, Column> _columns = subqueries.SelectMany(plan => plan.Columns).ToLookup(column => column.Name);
     private readonly Dictionary<string, FieldType[]> _heldTypes = [];
     private readonly Dictionary<string, bool> _isTag = [];
+    private Variable[] _compared = [];
 
     /// <summary>All tag keys, sorted.</summary>
     public IReadOnlyList<string> Tags => field ??=
@@ -40,7 +41,13 @@ internal sealed class SourceSchema(
     public bool IsOnlyTag(string name) => Tags.Contains(name) && IsTag(name);
 
     /// <summary>The statement's condition, resolved. Each table replaces the name of its measurement.</summary>
-    public Expression? ResolveCondition() => condition.Rest is { } rest ? Resolve(rest, isCondition: true) : null;
+    /// <remarks>Call it first: a column prefers the type that the condition compares, since other values are not in the matching rows.</remarks>
+    public Expression? ResolveCondition()
+    {
+        Expression? resolved = condition.Rest is { } rest ? Resolve(rest, isCondition: true) : null;
+        _compared = [.. resolved?.Walk().OfType<Variable>().Where(variable => variable.IsInferred).Distinct() ?? []];
+        return resolved;
+    }
 
     /// <summary>Gives each variable its role and type. A name is a field if any source has such a field, and otherwise a tag.</summary>
     /// <param name="expression">The expression.</param>
@@ -79,7 +86,9 @@ internal sealed class SourceSchema(
         }
 
         FieldType[] held = [.. columns.Union(isTag ? [] : HeldTypes(name)).Except([FieldType.None]).Order()];
-        IEnumerable<FieldType>[] choices = suits is null ? [held, known] : [held.Where(suits), known.Where(suits), held, known];
+        IEnumerable<FieldType> compared = _compared.Where(other => other.Name == name).Select(other => other.Type);
+        IEnumerable<FieldType>[] choices =
+            suits is null ? [compared, held, known] : [compared.Where(suits), held.Where(suits), known.Where(suits), held, known];
         FieldType type = choices.First(types => types.Any()).Aggregate(FieldType.None, FieldTypes.Combine);
         foreach (FieldType other in held.Where(other => other != type && !(other.IsNumber && type.IsNumber)))
         {

@@ -106,8 +106,11 @@ internal sealed class MeasurementTable : Table
         using var numbers = new NumberReader(
             variable.IsInferred || variable.Type == FieldType.Bool ? variable.Type : field.NumericType,
             variable.Type,
-            variable.Type == FieldType.Bool && field.NumericType != FieldType.Bool ? OnlyBooleans(field, variable.IsInferred, sink) : sink,
-            (series, timeNs) => (exact ??= ReadExact()).GetValueOrDefault((series, timeNs)));
+            variable.Type == FieldType.Bool && field.NumericType != FieldType.Bool ? OnlyBooleans(field, range, variable.IsInferred, sink) : sink,
+            (series, timeNs) => (exact ??= ReadExact()).GetValueOrDefault((series, timeNs)))
+        {
+            KeepsWideIntegers = variable.IsInferred,
+        };
         foreach ((SourceSeries series, ISeriesCursor cursor) in Select(field, isTyped: false, range, isWanted, latestOnly))
         {
             _context.CountSeries(numbers.Read(series, cursor.Columns));
@@ -132,17 +135,21 @@ internal sealed class MeasurementTable : Table
         }
     }
 
-    private RunSink OnlyBooleans(FieldEntry field, bool keepsMisfits, RunSink sink)
+    private RunSink OnlyBooleans(FieldEntry field, TimeRange range, bool keepsMisfits, RunSink sink)
     {
-        TimeRange[] periods =
-            [.. field.FloatTypesOverTime(_measurement.Scope.Policy!).Where(period => period.Types.Contains(FieldType.Bool)).Select(period => period.Range)];
+        var periods = field.FloatTypesOverTime(_measurement.Scope.Policy!).Where(period => period.Types.Contains(FieldType.Bool)).ToArray();
+        if (periods.Any(period => period.Types.Length > 1 && period.Range.Overlaps(range)))
+        {
+            _context.Notes.Warn($"the field {field.Name} has Booleans and numbers in the same period, so 0 and 1 there are read as false and true");
+        }
+
         var buffer = new RunBuffer(sink);
         return (series, run) =>
         {
             for (int i = 0; i < run.Length; i++)
             {
                 long timeNs = run.TimesNs[i];
-                if (Array.Exists(periods, period => period.Contains(timeNs)) && (keepsMisfits || run[i].Type == FieldType.Bool)
+                if (Array.Exists(periods, period => period.Range.Contains(timeNs)) && (keepsMisfits || run[i].Type == FieldType.Bool)
                     && !buffer.Add(series, timeNs, run[i]))
                 {
                     return false;

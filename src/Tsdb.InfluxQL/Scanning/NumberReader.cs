@@ -17,6 +17,9 @@ internal sealed class NumberReader(FieldType stored, FieldType wanted, RunSink s
     private double[] _numbers = [];
     private ulong _timeColumn; // identifies the contents of _timesNs
 
+    /// <summary>True to return the wide integers among floats exactly.</summary>
+    public bool KeepsWideIntegers { private get; init; }
+
     /// <summary>Reads one series, and returns the number of samples.</summary>
     public long Read(SourceSeries series, IColumnReader columns)
     {
@@ -67,14 +70,14 @@ internal sealed class NumberReader(FieldType stored, FieldType wanted, RunSink s
 
     private bool ArePlain(ReadOnlySpan<double> numbers)
     {
-        if (wanted == FieldType.Float64)
+        if (wanted == FieldType.Float64 && !KeepsWideIntegers)
         {
             return !double.IsNaN(Run.Sum(numbers));
         }
 
         foreach (double number in numbers)
         {
-            if (!Fits(number, wanted) || Math.Abs(number) >= OpaqueValue.WideInteger)
+            if (!Fits(number, wanted) || Math.Abs(number) is not < OpaqueValue.WideInteger)
             {
                 return false;
             }
@@ -98,9 +101,9 @@ internal sealed class NumberReader(FieldType stored, FieldType wanted, RunSink s
 
     // A value that does not fit the catalog's type was stored before the catalog knew the field. An exact copy that does not round to the float is outdated.
     private FieldValue ValueOf(SourceSeries series, long timeNs, double number) =>
-        wanted == FieldType.Float64 || !Fits(number, stored) ? FieldValue.From(number)
+        (wanted == FieldType.Float64 && !KeepsWideIntegers) || !Fits(number, stored) ? FieldValue.From(number)
         : wanted == FieldType.Bool ? FieldValue.From(number != 0)
         : Math.Abs(number) >= OpaqueValue.WideInteger && exactAt(series, timeNs) is { IsNumber: true } exact && exact.AsDouble() == number
-            ? FieldTypes.Cast(exact, wanted)
+            ? wanted == FieldType.Float64 ? exact : FieldTypes.Cast(exact, wanted)
         : FieldTypes.Cast(FieldValue.From(number), wanted);
 }

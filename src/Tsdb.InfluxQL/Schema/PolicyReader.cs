@@ -46,6 +46,10 @@ internal sealed class PolicyReader(StatementContext context)
         return scope.Policies.Any(policy => policy.IsBase) || !HasData(scope, orphans) ? labeled : labeled.Append(orphans);
     }
 
+    /// <summary>Returns what was written to a policy with unassigned data while the default policy shared that; at most one entry.</summary>
+    public IEnumerable<PolicyEntry> LabeledPartOf(Scope scope, PolicyEntry policy) =>
+        policy.Data == BaseData.Unassigned ? Undeclared(scope).Where(part => part.Name == policy.Name) : [];
+
     /// <summary>Returns the policy of a name, or the default policy if the name is null or empty; null if there is none.</summary>
     public PolicyEntry? Find(Scope scope, string? name) =>
         scope.Schema.FindPolicy(scope.Owner, name) ?? Undeclared(scope).FirstOrDefault(policy => policy.Name == name);
@@ -86,5 +90,11 @@ internal sealed class PolicyReader(StatementContext context)
         new($"retention policy not found: {(string.IsNullOrEmpty(name) ? "the database has no default policy" : name)}");
 
     private Scope[] In(IEnumerable<Scope> scopes, string? name) =>
-        [.. from scope in scopes let policy = Find(scope, name) where policy is not null select scope with { Policy = policy.Label }];
+    [
+        .. from scope in scopes
+           let policy = Find(scope, name)
+           where policy is not null
+           from part in LabeledPartOf(scope, policy).Prepend(policy)
+           select scope with { Policy = part.Label },
+    ];
 }

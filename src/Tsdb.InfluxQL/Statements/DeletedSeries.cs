@@ -68,8 +68,8 @@ internal sealed class DeletedSeries(DeleteStatement statement, TimeRange range, 
         if (statement.Field is null && TagsOf(scope, name).SelectMany(tags => _schema.UnrecordedFields(scope, name, tags, range)).Distinct()
             .Where(metric => !statement.Sources.Any(other => other.Pattern?.IsMatch(metric) ?? other.Name == metric)).ToArray() is [_, ..] metrics)
         {
-            // A metric such as http_requests is a whole measurement as SHOW lists it, whatever other metrics start with its name.
-            bool isMetric = found is [_] && !scope.Schema.Measurements.ContainsKey(name);
+            // Outside of a database, a metric such as http_requests is a whole measurement as SHOW lists it, whatever other metrics start with its name.
+            bool isMetric = found is [_] && scope.CatalogName is "" && !scope.Schema.Measurements.ContainsKey(name);
             context.Notes.Warn(isMetric ? Unrecorded(name, metrics) : throw new StatementException(Unrecorded(name, metrics)));
         }
 

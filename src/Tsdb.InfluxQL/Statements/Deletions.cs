@@ -48,14 +48,15 @@ internal sealed class Deletions(StatementContext context)
         }
 
         Scope scope = _schema.ScopesOf(database)[^1];
-        scope = scope with { Policy = _policies.Get(scope, policy).Label };
+        PolicyEntry named = _policies.Get(scope, policy);
+        Scope[] parts = [.. _policies.LabeledPartOf(scope, named).Prepend(named).Select(part => scope with { Policy = part.Label })];
         var series = new DeletedSeries(statement, range, context);
         if (policy is not null)
         {
-            _policies.WarnOfUnassigned(scope, range, series.Measurements);
+            _policies.WarnOfUnassigned(parts[0], range, series.Measurements);
         }
 
-        LabelMatcher[][] selectors = [.. series.Selectors(scope, series.Measurements(scope))];
+        LabelMatcher[][] selectors = [.. parts.SelectMany(part => series.Selectors(part, series.Measurements(part)))];
         return context.Notes.Warnings is [var warning, ..] ? throw new StatementException(warning) : selectors;
     }
 

@@ -26,7 +26,7 @@ internal sealed class Policies(StatementContext context)
         return Tables.Of(
             null,
             ["name", "duration", "shardGroupDuration", "replicaN", "default"],
-            scope.Policies.Concat(_policies.Undeclared(scope)).Select(policy => (FieldValue[])
+            scope.Policies.Concat(_policies.Undeclared(scope)).DistinctBy(policy => policy.Name).Select(policy => (FieldValue[])
             [
                 .. Tables.Row(policy.Name, DurationText.Of(policy.DurationNs), DurationText.Of(policy.ShardDurationNs)),
                 FieldValue.From((long)policy.Replication),
@@ -198,7 +198,7 @@ internal sealed class Policies(StatementContext context)
         scope.Database is null ? throw new StatementException($"ADOPT is rejected, because {PolicyReader.UnassignedNote(scope)}")
         : Array.Find(policies, other => other is { IsBase: true, Data: not BaseData.Unassigned } && other.Name != policy.Name) is { } holder
             ? throw new StatementException($"there is nothing to adopt: the series without a policy label belong to {holder.Name}")
-        : !policy.IsBase && _policies.HasData(scope, policy)
+        : (policy.IsBase ? _policies.LabeledPartOf(scope, policy).Any() : _policies.HasData(scope, policy))
             ? throw new StatementException($"{policy.Name} already has series of its own: copy the data into it with SELECT … INTO")
         : policy with { IsBase = true, Data = BaseData.Adopted };
 }

@@ -103,7 +103,13 @@ internal sealed class LineContext
     private PolicyEntry? FindPolicy(ISchemaCatalog catalog)
     {
         DatabaseSchema schema = catalog.ReadCached(_place.Database);
-        return schema.FindPolicy(_place.Owner, _policy) is { } declared ? declared
+        PolicyEntry? declared = schema.FindPolicy(_place.Owner, _policy);
+        if (declared is { Data: BaseData.Unassigned, IsDefault: false } && schema.FindPolicy(_place.Owner, null) is { IsBase: true })
+        {
+            return PolicyEntry.Undeclared(_place.Owner, declared.Name); // only the default policy continues the series that they share
+        }
+
+        return declared is not null ? declared
             : string.IsNullOrEmpty(_policy) ? null
             : catalog.LossWarning is null && PredatesPolicies(catalog, _place) ? schema.FindPolicy(_place.Owner, null)
             : PolicyEntry.Undeclared(_place.Owner, _policy);

@@ -118,6 +118,27 @@ public sealed class RoundTripTests
         Assert.That(await File.ReadAllTextAsync(_directory["defined.lp"]), Does.Match("# Durations.*defined.week\n# Continuous.*defined.hourly\n"));
     }
 
+    [Test]
+    public async Task Lines_UnrecordedFieldsAndSharedPolicies_AreReported()
+    {
+        await WriteAsync("1", ("earlier", "m_f", "l", "a"));
+        await PostAsync("/query?q=CREATE DATABASE earlier WITH NAME week", "");
+
+        await ExportAsync("earlier.lp", "--db", "earlier");
+
+        Assert.That(await File.ReadAllTextAsync(_directory["earlier.lp"]), Does.Match("# Databases whose.*earlier\n# Metrics without.*earlier.m_f\n"));
+    }
+
+    [Test]
+    public async Task Import_PolicyWithoutLines_StaysInItsDatabase()
+    {
+        await File.WriteAllTextAsync(_directory["two.lp"], "# CONTEXT-DATABASE:one\n# CONTEXT-RETENTION-POLICY:week\n# CONTEXT-DATABASE:two\nm v=2\n");
+
+        await ImportAsync("two.lp");
+
+        Assert.That(await _target.Client.GetStringAsync("/query?q=SHOW RETENTION POLICIES ON two"), Does.Contain("autogen").And.Not.Contain("week"));
+    }
+
     [TestCase("json", "[\"stale\"]")]
     [TestCase("victoriametrics", "[null]")]
     public async Task Json_StalenessMarker_IsRequested(string format, string values)

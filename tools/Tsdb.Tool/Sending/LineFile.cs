@@ -55,7 +55,7 @@ internal sealed class LineFile(string name, LineProtocolPrecision? specifiedUnit
             {
                 hasOtherLines = true;
             }
-            else if (hasOtherLines)
+            else if (hasOtherLines || (length > 0 && ContextComment.TryRead(line, ContextComment.Database) is not null))
             {
                 break;
             }

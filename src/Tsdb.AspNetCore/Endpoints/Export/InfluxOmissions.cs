@@ -1,5 +1,6 @@
 using Tsdb.Embedded;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 
@@ -49,14 +50,16 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
     {
         var durations = new Omission("policyDurations", "Durations of retention policies omitted", "set them with ALTER RETENTION POLICY");
         var queries = new Omission("continuousQueries", "Continuous queries omitted", "copy them from SHOW CONTINUOUS QUERIES");
+        var roles = new Omission("policyRoles", "Databases whose policies share series or lack a default or base, which an import changes", "use tsdb backup");
         foreach (string name in only is not null && database.DatabasesAreLabels ? [only] : database.Data.Schema.Databases)
         {
             DatabaseSchema schema = database.Data.Schema.Read(name);
             durations.Add(schema.Policies.Where(policy => policy.DurationNs > 0).Select(policy => Name(name, policy.Name)));
             queries.Add(schema.ContinuousQueries.Keys.Select(query => Name(name, query)));
+            roles.Add(schema.Policies.Count(policy => policy.IsBase) == 1 && schema.Policies.Any(policy => policy.IsDefault) ? [] : [name]);
         }
 
-        return [durations, queries, Rollups()];
+        return [durations, queries, roles, UnrecordedFields(), Rollups()];
     }
 
     // A metric without a schema is a measurement with the float field "value".
@@ -64,6 +67,19 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
         field is not ({ Types: [FieldType.Text] } or { Name: SchemaNames.ValueField, OwnsMetricName: true, Types: [FieldType.Float64] });
 
     private static string Name(params string[] parts) => string.Join('.', parts.Where(part => part.Length > 0));
+
+    // Here, m_f is also the field f of m. Imported, it is only a measurement.
+    private Omission UnrecordedFields() =>
+        new Omission("unrecordedFields", "Metrics without a recorded field, which become measurements with the field value", "the JSON format keeps them").Add(
+            from selection in selections
+            from name in database.DatabasesAreLabels ? ValuesOf(SchemaNames.DatabaseLabel, selection) : [""]
+            let owners = database.Data.Schema.Read(name).Owners
+            let own = name is "" ? selection : selection with { Matchers = [LabelMatcher.OneOf(SchemaNames.DatabaseLabel, [name])] }
+            from metric in ValuesOf(LabelNames.MetricName, own)
+            where metric.Contains('_', StringComparison.Ordinal) && !owners.ContainsKey(metric)
+            select Name(name, metric));
+
+    private IReadOnlyList<string> ValuesOf(string label, SeriesSelection selection) => database.Data.Series.LabelValues(label, selection, cancellationToken);
 
     // A read of raw samples has an info if only their rollups remain.
     private Omission Rollups() => new("rollupSelectors", "Selectors whose expired samples remain only as rollups, which are omitted", "use tsdb backup")

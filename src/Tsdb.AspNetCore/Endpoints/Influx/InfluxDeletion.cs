@@ -29,7 +29,7 @@ internal sealed record InfluxDeletion(IReadOnlyList<IReadOnlyList<LabelMatcher>>
         DatabaseNames names = database.Data.Databases;
         (string name, string? policy) =
             await InfluxBucket.ResolveAsync(bucket, database.Data, database.Options.AddDatabaseLabel ?? names.AreLabels, cancellationToken);
-        if (name.Split('/', 2) is [var first, var second] && !names.Contains(name) && names.Contains(first))
+        if (name.Split('/', 2) is [var first, var second] && !names.Contains(name) && (names.Contains(first) || !database.DatabasesAreLabels))
         {
             (name, policy) = (first, second); // a write would create this bucket, but a deletion can only mean an undeclared policy
         }
