@@ -70,7 +70,7 @@ public sealed class FailingDiskTests
         async Task<Ingest.WriteReport> WriteOwnerAsync() => isStream ? await db.WriteLineProtocolAsync(new MemoryStream(line)) : db.WriteLineProtocol(line);
 
         files.IsFull = true;
-        await Assert.ThatAsync(WriteOwnerAsync, Throws.InstanceOf<UnavailableException>().With.Message.Contains("schema catalog"));
+        await Assert.ThatAsync(WriteOwnerAsync, Throws.InstanceOf<UnavailableException>().With.Message.Contains("is full"));
         files.IsFull = false;
         await Eventually.HoldsAsync(
             () => WriteOwnerAsync().ContinueWith(write => write.Exception is null, TaskScheduler.Default), Eventually.MaxWait, () => "Every retry fails.");

@@ -30,13 +30,13 @@ public sealed class StandbyDivergenceTests : StandbyFixture
     }
 
     [Test]
-    public async Task FormerPrimary_UnreplicatedFieldsAndPolicy_MergesTheFieldsAndLogsThePolicy()
+    public async Task FormerPrimary_UnreplicatedFieldsAndPolicy_MergesThem()
     {
         await First.Database.WriteLinesAsync("m copied=\"a\" 1");
         TestServer second = await PromoteAfterAsync(async () =>
         {
             await First.Database.WriteLinesAsync("m tail=\"b\",both=\"old\" 2");
-            await TypedData.SchemaOf(First.Database).ChangeAsync([TypedData.Policy("autogen")], CancellationToken.None);
+            await TypedData.SchemaOf(First.Database).ChangeAsync([new("db", Model.Schema.PolicyEntry.Undeclared("", "p"))], CancellationToken.None);
         });
         await second.Database.WriteLinesAsync("m both=\"c\" 2");
 
@@ -45,10 +45,9 @@ public sealed class StandbyDivergenceTests : StandbyFixture
         await AssertConvergedAsync(second, returned, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9);
         foreach (TestServer server in (TestServer[])[second, returned])
         {
-            Assert.That((server.Database.DescribeCatalog(), server.Database.DescribeValues()), Is.EqualTo(("m.both:Text m.copied:Text m.tail:Text", "a b c")));
+            Assert.That(server.Database.DescribeCatalog(), Is.EqualTo("m.both:Text m.copied:Text m.tail:Text p"));
+            Assert.That(server.Database.DescribeValues(), Is.EqualTo("a b c"));
         }
-
-        Assert.That(Logged("does not have this node's retention policy \"autogen\""), Has.Length.EqualTo(1));
     }
 
     [Test]

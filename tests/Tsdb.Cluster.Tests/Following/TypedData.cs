@@ -24,13 +24,14 @@ internal static class TypedData
         Assert.That(report.Errors, Is.Empty);
     }
 
-    /// <summary>The fields, such as <c>m.f:Float64*</c> for the owner of a metric name, and then the policies and the database names.</summary>
+    /// <summary>The fields, such as <c>m.f:Float64*</c> for the owner of a metric name, and then the added policies and the database names.</summary>
     public static string DescribeCatalog(this TimeSeriesDatabase database)
     {
         DatabaseSchema schema = SchemaOf(database).Read("db");
         IEnumerable<string> fields = schema.Entries.OfType<FieldEntry>()
             .Select(field => $"{field.Measurement}.{field.Name}:{string.Join(',', field.Types)}{(field.OwnsMetricName ? "*" : "")}");
-        return string.Join(' ', [.. fields.Order(StringComparer.Ordinal), .. schema.DeclaredPolicies.Keys.Order(), .. database.Databases.All.Order()]);
+        IEnumerable<string> policies = schema.DeclaredPolicies.Values.Except([PolicyEntry.Autogen]).Select(policy => policy.Name);
+        return string.Join(' ', [.. fields.Order(StringComparer.Ordinal), .. policies.Order(), .. database.Databases.All.Order()]);
     }
 
     /// <summary>The typed values, ordered as text.</summary>

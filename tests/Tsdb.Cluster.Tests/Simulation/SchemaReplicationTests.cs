@@ -67,6 +67,7 @@ public sealed class SchemaReplicationTests
     public void CatalogOfThePrimaryIsCorrupt_AReplicaTakesOverAndRestoresIt()
     {
         const string path = $"{SimulatedServer.DataPath}/SCHEMA";
+        Change(database => database.CompactAsync());
         _cluster.Servers.ToList().ForEach(server => server.Crash(CrashSurvivors.Everything, seed: 1));
         byte[] bytes = First.Disk.ReadAllBytes(path);
         bytes[30] ^= 1;

@@ -119,6 +119,7 @@ public sealed class LostPagesTests
                 await harness.Engine.Metadata.SaveAsync(CancellationToken.None);
             }
 
+            await harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None); // writes the file
             disk.Lose("/data/METADATA", BadSectorFileSystem.PageBytes);
             snapshot = await harness.Engine.SnapshotAsync(withMemory: true, CancellationToken.None);
         }
@@ -126,7 +127,7 @@ public sealed class LostPagesTests
         using var logging = new ListLoggerFactory();
         await using EngineHarness copy = await EngineHarness.OpenAsync(disk, shards: 1, folder: snapshot, logging: logging);
         Assert.That(PopulatedDirectory.ReadAll(copy), Has.Count.EqualTo(_expected.Count));
-        Assert.That(logging.Logger.Messages.Select(entry => entry.Message), Has.One.StartsWith("The metric metadata"));
+        Assert.That(logging.Logger.Messages.Select(entry => entry.Message), Has.One.Contains("Metric metadata is missing"));
     }
 
     private static BadSectorFileSystem Disk() => new(_written.Crash(CrashSurvivors.Everything));
