@@ -11,9 +11,9 @@ namespace Tsdb.Cluster.Tests.Simulation;
 
 /// <summary>
 /// Writes and deletes samples of its own series sequentially, and reads them back from a random server. Failed requests are usually retried and sometimes
-/// abandoned.
+/// abandoned. It also changes its own keys of each kind of state.
 /// </summary>
-internal sealed class Client(SimulatedCluster cluster, Ledger ledger, EpochLedger epochs, int number)
+internal sealed class Client(SimulatedCluster cluster, Ledger ledger, Ledger stateLedger, EpochLedger epochs, int number)
 {
     private const int TimeCount = 40; // few, so that samples are often overwritten and deleted
 
@@ -31,7 +31,7 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, EpochLedge
     {
         while (!stopping.IsCancellationRequested)
         {
-            await (_random.Next(10) == 0 ? DeleteAsync() : WriteAsync());
+            await (_random.Next(13) switch { 0 => DeleteAsync(), < 4 => ChangeStateAsync(), _ => WriteAsync() });
             await (_random.Next(3) == 0 ? CheckAsync() : Task.CompletedTask);
             await Task.Delay(TimeSpan.FromMilliseconds(_random.Next(1, 60)), cluster.Time, CancellationToken.None);
         }
@@ -79,7 +79,7 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, EpochLedge
             batch.Add(change.Series, change.TimestampNs, change.Value!.Value);
         }
 
-        return ChangeAsync(changes.Values, database => database.WriteAsync(batch).AsTask());
+        return ChangeAsync(ledger, changes.Values, database => database.WriteAsync(batch).AsTask());
     }
 
     private Task DeleteAsync()
@@ -90,12 +90,20 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, EpochLedge
         LabelMatcher[] matchers = [.. series.Select(label => new LabelMatcher(MatchType.Equal, label.Name, label.Value))];
         var range = new TimeRange(first * 1_000_000_000L, (first + count - 1) * 1_000_000_000L);
         Ledger.Change[] changes = [.. Enumerable.Range(first, count).Select(second => new Ledger.Change(series, second * 1_000_000_000L, null))];
-        return ChangeAsync(changes, database => database.DeleteAsync([matchers], range));
+        return ChangeAsync(ledger, changes, database => database.DeleteAsync([matchers], range));
     }
 
-    private async Task ChangeAsync(IReadOnlyCollection<Ledger.Change> changes, Func<TimeSeriesDatabase, Task> change)
+    private Task ChangeStateAsync()
     {
-        ledger.Begin(changes);
+        SimulatedState kind = _random.GetItems(SimulatedState.Of(cluster), 1)[0];
+        int key = (100 * number) + _random.Next(6);
+        int? value = kind.HasRemovals && _random.Next(3) == 0 ? null : kind.HasValues ? ++_writeCount : 1;
+        return ChangeAsync(stateLedger, [new(kind.Series, key * Timestamps.NsPerSecond, value)], database => kind.ChangeAsync(database, key, value));
+    }
+
+    private async Task ChangeAsync(Ledger oracle, IReadOnlyCollection<Ledger.Change> changes, Func<TimeSeriesDatabase, Task> change)
+    {
+        oracle.Begin(changes);
         string? acknowledgedBy;
         while ((acknowledgedBy = await TryChangeAsync(change)) is null)
         {
@@ -106,7 +114,7 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, EpochLedge
             }
         }
 
-        ledger.Acknowledge(changes, $"by {acknowledgedBy} after {cluster.Elapsed.TotalSeconds:f2} s");
+        oracle.Acknowledge(changes, $"by {acknowledgedBy} after {cluster.Elapsed.TotalSeconds:f2} s");
     }
 
     // Sends the request to a random server, which forwards or routes it. Returns the address that acknowledged it, or null.

@@ -19,9 +19,10 @@ internal sealed class SimulatedCluster : IDisposable
     /// <param name="seed">The seed.</param>
     /// <param name="isSharded">True to form shard groups of three; otherwise the servers after the third are gateways.</param>
     /// <param name="storage">The storage settings, apart from the sizes.</param>
-    public SimulatedCluster(int count, int seed, bool isSharded = false, StorageOptions? storage = null)
+    /// <param name="hasSkewedClocks">True to set each server's clock wrong by up to 2 h.</param>
+    public SimulatedCluster(int count, int seed, bool isSharded = false, StorageOptions? storage = null, bool hasSkewedClocks = false)
     {
-        (Seed, IsSharded, Storage) = (seed, isSharded, storage ?? new StorageOptions());
+        (Seed, IsSharded, Storage, HasSkewedClocks) = (seed, isSharded, storage ?? new StorageOptions(), hasSkewedClocks);
         Log = new SimulationLog(_clock);
         Network = new SimulatedNetwork(Time, seed);
         Raft = new SimulatedRaft(Network, seed);
@@ -39,6 +40,8 @@ internal sealed class SimulatedCluster : IDisposable
     public int Seed { get; }
 
     public bool IsSharded { get; }
+
+    public bool HasSkewedClocks { get; }
 
     /// <summary>The storage settings of the servers that start from now on.</summary>
     public StorageOptions Storage { get; set; }

@@ -72,6 +72,9 @@ internal sealed class SimulatedServer
     /// <summary>Completes when all processes started on this machine have released their resources.</summary>
     public Task Ended { get; private set; } = Task.CompletedTask;
 
+    private TimeProvider Time =>
+        field ??= new SkewedTime(_cluster.Time, TimeSpan.FromSeconds(_cluster.HasSkewedClocks ? new Random(_cluster.Seed * _number).Next(-7200, 7200) : 0));
+
     /// <summary>Starts the server unless it is running.</summary>
     public void Start()
     {
@@ -79,6 +82,7 @@ internal sealed class SimulatedServer
         {
             _isOff = false;
             Port port = _port = _cluster.Network.Open(Address);
+            port.Time = Time;
             InMemoryFileSystem disk = Disk;
             _isOn = 1;
             Ended = Task.WhenAll(Ended, Task.Run(() => RunAsync(port, disk)));
@@ -134,7 +138,7 @@ internal sealed class SimulatedServer
         Uri? join = _number == 1 ? null : new Uri($"https://{_cluster.Servers[0].Address}");
         var endpoint = new IPEndPoint(IPAddress.Loopback, 0);
         var options = new ClusterOptions { DataDirectory = DataPath, Listen = endpoint, Follow = join, Version = "1.2.3", Network = port };
-        ClusterNode node = await ClusterNode.OpenAsync(options, disk, _cluster.Time, Log);
+        ClusterNode node = await ClusterNode.OpenAsync(options, disk, Time, Log);
         var member = new ClusterMember(
             node,
             new MemberOptions
@@ -147,7 +151,7 @@ internal sealed class SimulatedServer
                 StartVoter = (options, latest, files, _) => Task.FromResult(_cluster.Raft.Start(options, latest, files)),
             },
             disk,
-            _cluster.Time,
+            Time,
             Log);
         RunningServer? running = null;
         try
@@ -181,7 +185,7 @@ internal sealed class SimulatedServer
     private Task<TimeSeriesDatabase> OpenAsync(InMemoryFileSystem disk) => TimeSeriesDatabase.OpenAsync(DataPath, new TimeSeriesDatabaseOptions
     {
         FileSystem = disk,
-        TimeProvider = _cluster.Time,
+        TimeProvider = Time,
         RandomSeed = _cluster.Seed,
         LoggerFactory = Log,
         Storage = _cluster.Storage with { ShardCount = 1 + (_number % 3), MemtableBytes = 1 << 20, WalSegmentBytes = 1 << 20 },

@@ -49,11 +49,11 @@ public sealed class SimulationTests
         SimulatedCluster? cluster = null;
         try
         {
-            cluster = new SimulatedCluster(servers, seed, isSharded);
-            var ledger = new Ledger();
+            cluster = new SimulatedCluster(servers, seed, isSharded, hasSkewedClocks: true);
+            (Ledger ledger, Ledger stateLedger) = (new(), new());
             var epochs = new EpochLedger();
             using var stopping = new CancellationTokenSource();
-            Client[] all = [.. Enumerable.Range(1, ClientCount).Select(number => new Client(cluster, ledger, epochs, number))];
+            Client[] all = [.. Enumerable.Range(1, ClientCount).Select(number => new Client(cluster, ledger, stateLedger, epochs, number))];
             MoveOperator? moves = isSharded ? new MoveOperator(cluster) : null;
             Task moving = Task.Run(() => moves?.RunAsync(stopping.Token) ?? Task.CompletedTask);
             Task[] clients = [moving, .. all.Select(client => Task.Run(() => client.RunAsync(stopping.Token)))];
@@ -69,7 +69,9 @@ public sealed class SimulationTests
             cluster.RunUntil(() => clients.All(client => client.IsCompleted), "a write is still not acknowledged");
             Task.WaitAll(clients);
             Check(cluster, ledger, epochs);
-            TestContext.Out.WriteLine($"{servers} servers, seed {seed}: {faultCount} faults, {ledger.Acknowledged} changes acknowledged" + (moves is null
+            CheckState(cluster, stateLedger);
+            string changes = $"{ledger.Acknowledged} changes of samples and {stateLedger.Acknowledged} of state";
+            TestContext.Out.WriteLine($"{servers} servers, seed {seed}: {faultCount} faults, {changes} acknowledged" + (moves is null
                 ? ""
                 : $", {cluster.Map.LastMove} moves, faults by phase: {string.Join(", ", moves.Hits.Select(phase => $"{phase.Key} {phase.Value}"))}"));
         }
@@ -99,6 +101,24 @@ public sealed class SimulationTests
             Task<string?> results = cluster.IsSharded ? running.TryRouteAsync(QueryAsync) : QueryAsync(running.Database!);
             Assert.That(cluster.RunUntil(results, "a server does not respond"), Is.EqualTo(expected), server.Address);
         }
+    }
+
+    private static void CheckState(SimulatedCluster cluster, Ledger ledger)
+    {
+        foreach (SimulatedServer server in cluster.DataNodes)
+        {
+            Task<IReadOnlyList<string>?> wrong = cluster.IsSharded ? server.Running!.TryRouteAsync(CheckAsync) : CheckAsync(server.Running!.Database!);
+            Assert.That(cluster.RunUntil(wrong, "a server does not respond"), Is.Empty, server.Address);
+        }
+
+        foreach (GroupView group in cluster.Map.Views)
+        {
+            var hashes = group.Members.Select(member => cluster.ServerOf(member).Running!.Database!.Storage.Stored.State.Hashes()).ToArray();
+            Assert.That(hashes, Has.All.EquivalentTo(hashes[0]));
+        }
+
+        Task<IReadOnlyList<string>?> CheckAsync(TimeSeriesDatabase database) =>
+            Task.FromResult<IReadOnlyList<string>?>(ledger.Check(SimulatedState.ReadAll(cluster, database)));
     }
 
     // Every member must store the same samples, and only of the group's shards.

@@ -53,8 +53,11 @@ internal sealed class StorageFaults(SimulatedCluster cluster, MoveOperator? move
     // Returns the action to apply to the disk after the node crashes; null for faults that affect a running node.
     private Action<SimulatedServer>? Prepare(SimulatedServer victim)
     {
-        switch (random.Next(8))
+        switch (random.Next(11))
         {
+            case 8 or 9 or 10:
+                cluster.RunUntil(CompactAsync(victim), "a compaction does not finish"); // which writes the files
+                return DamageStateFile;
             case 0 or 1:
                 return node => Flip(node, "wal", path => !path.Contains("spare", StringComparison.Ordinal));
             case 2:
@@ -108,6 +111,28 @@ internal sealed class StorageFaults(SimulatedCluster cluster, MoveOperator? move
             bytes[offset] ^= (byte)(1 << random.Next(8));
             node.Disk.WriteAllBytes(path, bytes);
             cluster.Log.Add($"{node.Address}: a bit flips in byte {offset} of {length} of {path}");
+        }
+    }
+
+    // Any file beside the directories, such as a checkpoint of the state, its check file, the MANIFEST or the tombstones.
+    private void DamageStateFile(SimulatedServer node)
+    {
+        string[] paths = [.. FilesIn(node.Disk, Data).Where(path => Path.GetDirectoryName(path) == Data && node.Disk.ReadAllBytes(path).Length > 0)];
+        string chosen = paths[random.Next(paths.Length)];
+        byte[] bytes = node.Disk.ReadAllBytes(chosen);
+        switch (random.Next(3))
+        {
+            case 0:
+                Flip(node, "", path => path == chosen);
+                break;
+            case 1:
+                node.Disk.WriteAllBytes(chosen, bytes[..random.Next(bytes.Length)]);
+                cluster.Log.Add($"{node.Address}: {chosen} is truncated");
+                break;
+            default:
+                node.Disk.DeleteFile(chosen);
+                cluster.Log.Add($"{node.Address}: {chosen} is deleted");
+                break;
         }
     }
 

@@ -19,6 +19,9 @@ internal sealed class Port(SimulatedNetwork network, string address) : INodeNetw
 
     public SimulatedNetwork Network => network;
 
+    /// <summary>The process's clock, to which the deadlines of its calls refer.</summary>
+    public TimeProvider Time { get; set; } = network.Time;
+
     public string Address => address;
 
     /// <summary>True once the process is killed.</summary>

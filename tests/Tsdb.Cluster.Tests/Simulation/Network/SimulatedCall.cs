@@ -28,7 +28,7 @@ internal sealed class SimulatedCall<TRequest, TResponse> : IDisposable
         SimulatedNetwork network = caller.Network;
         if (options.Deadline is { } deadline)
         {
-            TimeSpan timeout = deadline - network.Time.GetUtcNow().UtcDateTime;
+            TimeSpan timeout = deadline - caller.Time.GetUtcNow().UtcDateTime;
             _deadline = network.After(timeout > TimeSpan.Zero ? timeout : TimeSpan.Zero, () => End(StatusCode.DeadlineExceeded, "", null));
         }
 
