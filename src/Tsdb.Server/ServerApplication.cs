@@ -47,7 +47,9 @@ using Tsdb.Server.Ruler;
 using Tsdb.Server.Telemetry;
 using Tsdb.Server.Tenants;
 using Tsdb.Server.Transport;
+using Tsdb.Server.Upgrade;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Groups;
 
 namespace Tsdb.Server;
 
@@ -266,6 +268,9 @@ internal static class ServerApplication
         services.AddCluster(options); // registered later, so stopped earlier: other nodes read the database
         services.AddMonitoring(options);
         services.AddSingleton<NodeFanOut>();
+        services.AddSingleton<HomeState>().AddSingleton<GroupUpgradeService>();
+        services.AddSingleton<IHomeState>(provider => provider.GetRequiredService<GroupUpgradeService>());
+        services.AddHostedService(provider => provider.GetRequiredService<GroupUpgradeService>());
         services.AddSingleton<PushGateway>();
         services.AddSingleton<RuleStore>();
         services.AddHostedService<PushRepeater>();

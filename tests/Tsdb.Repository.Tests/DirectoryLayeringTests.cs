@@ -31,7 +31,7 @@ public sealed class DirectoryLayeringTests
             "Tiering/Reading",
             "Blocks/Writing", "Blocks/Rewriting", "Blocks/Repair", "Blocks", "Wal/Format", "Wal/Replay", "Wal/Writing", "Head/Series",
             "Head/Memtable", "Head/Shards", "Head/Checkpoints", "Masking", "Rollups", "Manifests", "Retention", "Selecting", "Deletion", "Flushing",
-            "Compaction", "Repair", "StateFiles/Formats", "StateFiles",
+            "Compaction", "Repair", "StateFiles/Formats", "StateFiles", "Groups",
             "Snapshots", "Tiering", "Replication", "Recovery", "Statistics", "Tenants", TypeUse.Root,
         ],
         ["Tsdb.Query"] =
@@ -68,7 +68,7 @@ public sealed class DirectoryLayeringTests
         ["Tsdb.Server"] =
         [
             "Configuration", "Transport", "Access/Registering", "Tenants",
-            "Clustering/Forwarding", "Clustering", "Hosting", "ContinuousQueries", "Push", "Ruler", "Monitoring", "Access/Guarding",
+            "Clustering/Forwarding", "Clustering", "Hosting", "Upgrade", "ContinuousQueries", "Push", "Ruler", "Monitoring", "Access/Guarding",
             "Endpoints/Documentation", "Endpoints/Otlp", "Endpoints/Influx", "Endpoints/Status", "Endpoints/Admin",
             "Endpoints/Operations", "Endpoints/Import", "Endpoints/Monitoring",
             "Telemetry", TypeUse.Root,

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Google.Protobuf;
 using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Placement;
@@ -24,18 +25,19 @@ internal sealed class CatalogAuthority(GroupContext context)
     /// <summary>Serves a request. A failure is its only reply.</summary>
     public async IAsyncEnumerable<CatalogReply> ExchangeAsync(CatalogRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        (Replicated? current, ShardFailure? failure) = (null, null);
+        (Replicated? current, HashedRecords? state, ShardFailure? failure) = (null, null, null);
         try
         {
             await context.Storage.RunAsync(
-                async (storage, stop) => current = await TryApplyAsync(storage, request, stop).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+                async (storage, stop) => (current, state) = await TryApplyAsync(storage, request, stop).ConfigureAwait(false),
+                cancellationToken).ConfigureAwait(false);
         }
         catch (TsdbException error)
         {
             failure = ShardFailures.Of(error);
         }
 
-        if (current is null)
+        if (current is null || state is null)
         {
             yield return new CatalogReply { Failure = failure ?? ShardFailures.Misrouted(context, request.MapVersion, "It is not serving the schema now.") };
             yield break;
@@ -46,7 +48,12 @@ internal sealed class CatalogAuthority(GroupContext context)
             yield return new CatalogReply { Part = part };
         }
 
-        yield return new CatalogReply { Version = current.Version };
+        foreach (byte[] batch in StateCodec.Encode(state.Hash == request.KnownState ? [] : state.Records))
+        {
+            yield return new CatalogReply { State = UnsafeByteOperations.UnsafeWrap(batch) };
+        }
+
+        yield return new CatalogReply { Version = current.Version, StateHash = state.Hash };
     }
 
     // The version is a hash, so that the callers' copies stay valid after a failover.
@@ -59,16 +66,17 @@ internal sealed class CatalogAuthority(GroupContext context)
         }
     }
 
-    // Returns null unless this node is the authority.
-    private async Task<Replicated?> TryApplyAsync(StorageEngine storage, CatalogRequest request, CancellationToken cancellationToken)
+    // Returns nulls unless this node is the authority.
+    private async Task<(Replicated?, HashedRecords?)> TryApplyAsync(StorageEngine storage, CatalogRequest request, CancellationToken cancellationToken)
     {
         Replicated current;
+        HashedRecords state;
         using (context.Gate.Enter())
         {
             GroupView group = context.Group;
             if (context.TermIn(group) is not { } term || !group.Served.Contains(default))
             {
-                return null;
+                return default;
             }
 
             if (request.Change is not null || !request.Registrations.IsEmpty)
@@ -80,6 +88,9 @@ internal sealed class CatalogAuthority(GroupContext context)
             }
 
             current = Read(storage.Stored, term);
+            state = request.StateKind == 0
+                ? HashedRecords.None
+                : storage.Stored.State.Read((StateKind)request.StateKind, table => new HashedRecords((ulong)table.Hash, [.. table.Records]));
         }
 
         // A writer does not register a field that it finds here, so it must not find one that a failover can lose. Without a lease, only the replicas'
@@ -91,7 +102,7 @@ internal sealed class CatalogAuthority(GroupContext context)
             _replicated = current;
         }
 
-        return current;
+        return (current, state);
     }
 
     // Returns the catalog that the caller has, if it is known.

@@ -1,9 +1,11 @@
+using System.Collections.Concurrent;
 using Grpc.Core;
 using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Transport;
 using Tsdb.Model.Placement;
+using Tsdb.Storage.State;
 
 namespace Tsdb.Cluster.Catalogs;
 
@@ -15,15 +17,28 @@ internal sealed class CatalogClient(GroupContext context, CatalogAuthority local
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
     private static readonly ShardSet Home = ShardSet.Of([default]);
 
-    private volatile Copy _known = new(0, Catalog.Empty);
+    private readonly ConcurrentDictionary<StateKind, HashedRecords> _state = [];
+    private volatile Copy _known = new(0, Catalog.Empty, HashedRecords.None);
 
     /// <summary>Sends a request, and returns the catalog after it.</summary>
     /// <exception cref="Model.Errors.UnavailableException">The group is unavailable. The request may have been applied.</exception>
-    public async Task<Catalog> ExchangeAsync(CatalogRequest request, CancellationToken cancellationToken)
+    public async Task<Catalog> ExchangeAsync(CatalogRequest request, CancellationToken cancellationToken) =>
+        (await SendAsync(request, cancellationToken).ConfigureAwait(false)).Catalog;
+
+    /// <summary>Returns the authority's state records of any kind. They are streamed only if they have changed.</summary>
+    /// <exception cref="Model.Errors.UnavailableException">The group is unavailable.</exception>
+    public async Task<StateRecord[]> ReadStateAsync(StateKind kind, CancellationToken cancellationToken)
+    {
+        HashedRecords known = _state.GetValueOrDefault(kind, HashedRecords.None);
+        Copy received = await SendAsync(new CatalogRequest { StateKind = (uint)kind, KnownState = known.Hash }, cancellationToken).ConfigureAwait(false);
+        return (received.State.Hash == known.Hash ? known : _state[kind] = received.State).Records;
+    }
+
+    private async Task<Copy> SendAsync(CatalogRequest request, CancellationToken cancellationToken)
     {
         Copy? received = null;
         await new ShardFanOut(context, AttemptAsync, cancellationToken).RunAsync(Home).ConfigureAwait(false);
-        return (_known = received!).Catalog;
+        return _known = received!;
 
         async Task AttemptAsync(GroupView group, ShardSet shards)
         {
@@ -62,15 +77,18 @@ internal sealed class CatalogClient(GroupContext context, CatalogAuthority local
 
     private async Task<Copy> ReadAsync(IAsyncEnumerable<CatalogReply> replies, Catalog catalog, GroupView group)
     {
-        ulong version = 0;
+        (CatalogReply last, List<StateRecord> records) = (new(), []);
         await foreach (CatalogReply reply in replies.ConfigureAwait(false))
         {
             catalog = reply.Failure is { } failure ? throw failure.ToException(context, group.Name) : reply.Part is { } part ? catalog.With(part) : catalog;
-            version = reply.Version;
+            records.AddRange(StateCodec.Decode(reply.State.Span));
+            last = reply;
         }
 
-        return version != 0 ? new Copy(version, catalog) : throw new GroupDownException("Its response was incomplete.", isTransient: true);
+        return last.Version != 0
+            ? new Copy(last.Version, catalog, new HashedRecords(last.StateHash, [.. records]))
+            : throw new GroupDownException("Its response was incomplete.", isTransient: true);
     }
 
-    private sealed record Copy(ulong Version, Catalog Catalog);
+    private sealed record Copy(ulong Version, Catalog Catalog, HashedRecords State);
 }

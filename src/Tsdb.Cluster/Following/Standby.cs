@@ -89,6 +89,9 @@ public sealed partial class Standby : IClusterRole
         _ => null,
     };
 
+    /// <inheritdoc cref="NodeRole.Followers"/>
+    internal IReadOnlyList<string> Followers => _replica.Role.Followers;
+
     // A later term of this node supersedes it.
     private Successor? Successor =>
         _replica.Roles.Current is { Follows: null } role && (_foundSuccessor ?? role.Successor) is { } known && known.Term > role.Term ? known : null;

@@ -79,6 +79,8 @@ internal sealed partial class ShardRouter : IAsyncDisposable
 
     public ShardSnapshots Snapshots { get; }
 
+    public CatalogClient Catalog => _catalog;
+
     /// <inheritdoc cref="MoveDriver.Progress"/>
     public MoveProgress? MoveProgress => _driver.Progress;
 

@@ -3,6 +3,7 @@ using Tsdb.Embedded;
 using Tsdb.Model.Placement;
 using Tsdb.Server.Configuration;
 using Tsdb.Storage;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Server.Clustering;
@@ -85,6 +86,10 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
 
     /// <inheritdoc/>
     public TimeSeriesDatabase Route(TenantStore tenant, bool allowsPartial) => runtime.Member.Router.DatabaseOf(tenant, allowsPartial);
+
+    /// <inheritdoc/>
+    public Task<StateRecord[]> ReadHomeStateAsync(StateKind kind, CancellationToken cancellationToken) =>
+        runtime.Member.Router.Catalog.ReadStateAsync(kind, cancellationToken);
 
     /// <inheritdoc/>
     public Task ServeAtPrimaryAsync(HttpContext context, RequestDelegate local) => proxy.ServeAsync(context, local);

@@ -6,6 +6,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Server.Configuration;
 using Tsdb.Storage;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Server.Clustering;
@@ -85,6 +86,9 @@ internal interface IClusterHost : IClusterView, IHostedService
     /// <param name="allowsPartial">True to omit an unavailable group with a warning, from reads that take warnings.</param>
     /// <exception cref="UnavailableException">The database is not open.</exception>
     TimeSeriesDatabase Route(TenantStore tenant, bool allowsPartial);
+
+    /// <summary>Reads state records from the home primary of a sharded cluster.</summary>
+    Task<StateRecord[]> ReadHomeStateAsync(StateKind kind, CancellationToken cancellationToken);
 
     /// <summary>Rejects a change on a standby, which receives all changes from its primary.</summary>
     /// <exception cref="UnavailableException">This server is a standby.</exception>

@@ -3,6 +3,7 @@ using Tsdb.Embedded;
 using Tsdb.Model.Placement;
 using Tsdb.Server.Configuration;
 using Tsdb.Storage;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Server.Clustering;
@@ -81,6 +82,9 @@ internal sealed class SingleNodeHost(ServerOptions options) : IClusterHost
 
     /// <inheritdoc/>
     public TimeSeriesDatabase Route(TenantStore tenant, bool allowsPartial) => throw NoCluster();
+
+    /// <inheritdoc/>
+    public Task<StateRecord[]> ReadHomeStateAsync(StateKind kind, CancellationToken cancellationToken) => throw NoCluster();
 
     /// <inheritdoc/>
     public Task ServeAtPrimaryAsync(HttpContext context, RequestDelegate local) => local(context);

@@ -58,7 +58,7 @@ internal sealed partial class RuleService(
                 return;
             }
 
-            var stored = (options.Monitoring.HasRulesApi ? store.Current : null) ?? [];
+            var stored = store.Current;
             foreach (string name in stored.Keys.Union(_tenants.Keys).Union(config.RuleGroups.Count > 0 ? [options.Monitoring.Tenant] : []))
             {
                 TenantRules rules = _tenants.GetOrAdd(name, Create);

@@ -1,6 +1,7 @@
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Labels;
 using Tsdb.Server.Configuration;
+using Tsdb.Storage.Groups;
 
 namespace Tsdb.Server.Push;
 

@@ -7,6 +7,7 @@ using Tsdb.Model.Samples;
 using Tsdb.Model.Writing;
 using Tsdb.Server.Configuration;
 using Tsdb.Storage;
+using Tsdb.Storage.Groups;
 
 namespace Tsdb.Server.Push;
 

@@ -2,31 +2,31 @@ using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
-using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
-using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Tenants;
 using Tsdb.Storage;
-using Tsdb.Storage.StateFiles.Formats;
+using Tsdb.Storage.Groups;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Threads;
 
 namespace Tsdb.Server.Push;
 
 /// <summary>Applies pushes and deletions to the groups, and appends their series to the tenants. Safe for concurrent use.</summary>
-/// <remarks>It runs on the primary; in a sharded cluster on the home primary, which routes the series and the stored groups to their owners.</remarks>
+/// <remarks>It runs on the primary; in a sharded cluster on the home primary, which routes the series to their owners.</remarks>
 internal sealed partial class PushGateway(
-    DatabaseHost host, IClusterHost cluster, TenantTable tenants, ServerOptions options, TimeProvider time, ILogger<PushGateway> log) : IDisposable
+    DatabaseHost host, IHomeState state, TenantTable tenants, ServerOptions options, TimeProvider time, ILogger<PushGateway> log) : IDisposable
 {
     private const int GroupsPerLock = 100; // a routed round waits for one fsync per lock
 
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
-    private readonly SemaphoreSlim _gate = new(1); // guards the state and orders the appends; released before waiting for a local fsync
-    private State? _state;
+    private readonly SemaphoreSlim _gate = new(1); // guards the fields below and orders the appends; released before waiting for a local fsync
+    private GroupTable _table = new(options.Push);
+    private object? _generation; // of the records in the table; null if they must be read
 
     private StorageEngine Engine => host.Database.Storage;
 
@@ -67,39 +67,28 @@ internal sealed partial class PushGateway(
     public Task DeleteAsync(GroupId id, Durability durability, CancellationToken cancellationToken) =>
         ChangeAsync(id, (_, _, _, _) => PushedGroup.Absent(id), durability, cancellationToken);
 
-    /// <summary>Deletes the groups of a tenant that no longer accepts requests.</summary>
-    public Task DeleteTenantAsync(string tenant, CancellationToken cancellationToken) => LockedAsync(
-        async state =>
-        {
-            await state.Store.DeleteTenantAsync(tenant, cancellationToken);
-            foreach (PushedGroup group in state.Table.All.Where(group => group.Id.Tenant == tenant).ToArray())
-            {
-                state.Table.Set(PushedGroup.Absent(group.Id));
-            }
-        },
-        cancellationToken);
-
     /// <summary>Appends the current value of every pushed series, as a scrape of a Pushgateway would.</summary>
     public async Task RepeatAsync(CancellationToken cancellationToken)
     {
-        (State first, PushedGroup[] groups, long nowNs, long? checkpointNs) = await LockedAsync(
-            state => (state, state.Table.All.ToArray(), NowNs, state.Store.BeginCheckpoint(NowNs, state.Table.All.Any())), cancellationToken);
-        var batch = new WriteBatch(first.Appender.ShardCount);
+        (PushedGroup[] groups, long nowNs) = ([], 0);
+        await LockedAsync(() => Task.FromResult((groups, nowNs) = (_table.All.ToArray(), NowNs)), cancellationToken);
+        IAppender sender = host.DataOf(Engine.Tenant(TenantId.Default)).Appender;
+        var batch = new WriteBatch(sender.ShardCount);
         long skipped = 0;
         UnavailableException? failure = null;
         foreach (PushedGroup[] chunk in groups.Chunk(GroupsPerLock))
         {
             await LockedAsync(
-                state =>
+                () =>
                 {
-                    // A later change has appended and saved its group.
-                    skipped += chunk.Where(group => state.Table.Find(group.Id) == group).Sum(Repeat);
-                    return SendAsync(first.Appender, batch, cancellationToken);
+                    // A later change has appended its group.
+                    skipped += chunk.Where(group => _table.Find(group.Id) == group).Sum(Repeat);
+                    return SendAsync(sender, batch, cancellationToken);
                 },
                 cancellationToken);
         }
 
-        await first.Appender.WaitAsync(batch, Durability.Always, cancellationToken); // replicas receive only what is on disk
+        await sender.WaitAsync(batch, Durability.Always, cancellationToken); // replicas receive only what is on disk
         skipped += batch.Routed?.RejectedSeries ?? 0;
         if (skipped > 0)
         {
@@ -111,40 +100,20 @@ internal sealed partial class PushGateway(
             throw failure;
         }
 
-        if (checkpointNs is { } timestampNs)
-        {
-            await SyncAsync(cancellationToken); // includes the versions of concurrent pushes, which the checkpoint also covers
-            await LockedAsync(state => EndCheckpointAsync(state, timestampNs), cancellationToken);
-        }
-
         int Repeat(PushedGroup group)
         {
             try
             {
-                int rejected = tenants.Find(group.Id.Tenant) is { IsFull: false, Database: { } database }
-                    ? Append(AppenderOf(database.Tenant, first), group, group, nowNs, batch)
+                // An appender of the sender's kind, although the cluster may have become sharded meanwhile.
+                return tenants.Find(group.Id.Tenant) is { IsFull: false, Database.Tenant: { } tenant }
+                    ? Append(sender is IRoutingAppender ? host.DataOf(tenant).Appender : tenant.Appender, group, group, nowNs, batch)
                     : group.Series.Count;
-                if (checkpointNs is not null)
-                {
-                    first.Store.Save(group, nowNs, batch);
-                }
-
-                return rejected;
             }
             catch (UnavailableException error)
             {
                 failure = error; // memory may be short only for this group's series
                 batch.ClearSamples();
                 return 0;
-            }
-        }
-
-        async Task EndCheckpointAsync(State state, long timestampNs)
-        {
-            if (state == first) // otherwise the groups were reloaded, and some were not saved
-            {
-                state.Store.EndCheckpoint(timestampNs, nowNs, batch);
-                await SendAsync(state.Appender, batch, cancellationToken);
             }
         }
     }
@@ -181,22 +150,19 @@ internal sealed partial class PushGateway(
     private static Task SendAsync(IAppender appender, WriteBatch batch, CancellationToken cancellationToken) =>
         appender is IRoutingAppender ? appender.WaitAsync(batch, Durability.Always, cancellationToken).AsTask() : Task.CompletedTask;
 
-    // Of the same kind as the state's, although the cluster may have become sharded meanwhile.
-    private IAppender AppenderOf(TenantStore tenant, State state) => state.Appender is IRoutingAppender ? host.DataOf(tenant).Appender : tenant.Appender;
-
     private async Task ChangeAsync(
         GroupId id, Func<GroupTable, IAppender, WriteBatch, long, PushedGroup> change, Durability durability, CancellationToken cancellationToken)
     {
         (IAppender Appender, WriteBatch Batch)? written = null;
         await LockedAsync(
-            async state =>
+            async () =>
             {
-                IAppender appender = AppenderOf(
-                    tenants.Find(id.Tenant)?.Database?.Tenant ?? throw new UnavailableException("The tenant was deleted.", RetryAfter), state);
+                TenantStore tenant = tenants.Find(id.Tenant)?.Database?.Tenant ?? throw new UnavailableException("The tenant was deleted.", RetryAfter);
+                IAppender appender = host.DataOf(tenant).Appender;
                 var batch = new WriteBatch(appender.ShardCount);
                 long nowNs = NowNs;
-                PushedGroup previous = state.Table.Find(id);
-                PushedGroup group = change(state.Table, appender, batch, nowNs);
+                PushedGroup previous = _table.Find(id);
+                PushedGroup group = change(_table, appender, batch, nowNs);
                 if (!previous.Exists && !group.Exists)
                 {
                     return;
@@ -210,52 +176,34 @@ internal sealed partial class PushGateway(
                     throw new RequestException(StatusCodes.Status400BadRequest, $"The series {series} is rejected: {reason}.");
                 }
 
-                state.Store.Save(group, nowNs, batch);
-                await SendAsync(state.Appender, batch, cancellationToken);
-                state.Table.Set(group);
+                StateRecord[] records = PushedRecords.Encode(tenant.Id, id, group.Series);
+                StateRecord[] obsolete = Engine.Stored.State.Read(StateKind.PushedGroup, present => PushedRecords.Obsolete(present, records[^1]));
+                await state.WriteAsync(id.Tenant, StateKind.PushedGroup, [.. records, .. obsolete], cancellationToken);
+                _table.Set(group);
                 written = (appender, batch);
             },
             cancellationToken);
 
-        // The group may be absent because of an earlier attempt of this deletion, which is not durable yet.
-        await (written is var (target, samples) ? target.WaitAsync(samples, durability, cancellationToken).AsTask() : SyncAsync(cancellationToken));
-        if (cluster is { IsSharded: true, AcceptsWrites: false })
-        {
-            throw new UnavailableException("Another node has taken over the pushed groups, and may have missed this change.", RetryAfter) { IsFailover = true };
-        }
+        // Also without a change: the group may be absent because of an earlier attempt of this deletion, which is not durable yet.
+        await Task.WhenAll(
+            state.SaveAsync(StateKind.PushedGroup, cancellationToken),
+            written is var (target, samples) ? target.WaitAsync(samples, durability, cancellationToken).AsTask() : Task.CompletedTask);
     }
 
-    private async Task SyncAsync(CancellationToken cancellationToken)
-    {
-        await Engine.SyncAsync(cancellationToken);
-        await (Engine.Replicas?.WaitAsync(cancellationToken) ?? Task.CompletedTask);
-    }
-
-    private async Task<T> LockedAsync<T>(Func<State, T> work, CancellationToken cancellationToken)
-    {
-        T result = default!;
-        await LockedAsync(
-            state =>
-            {
-                result = work(state);
-                return Task.CompletedTask;
-            },
-            cancellationToken);
-        return result;
-    }
-
-    private async Task LockedAsync(Func<State, Task> work, CancellationToken cancellationToken)
+    private async Task LockedAsync(Func<Task> work, CancellationToken cancellationToken)
     {
         await _gate.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.ForceYielding); // a long round must not hold a pool thread
         try
         {
-            if (_state is null || _state.Term != Engine.Replicas || _state.RoutingVersion != cluster.RoutingVersion)
+            if (state.GenerationOf(StateKind.PushedGroup) is var generation && !generation.Equals(_generation))
             {
-                _state = null; // frees the outdated groups first
-                _state = await DedicatedThread.RunAsync(() => Load(cancellationToken));
+                (_table, _generation) = (new GroupTable(options.Push), null); // frees the outdated groups first
+                StateRecord[] records = await state.ReadAsync(StateKind.PushedGroup, cancellationToken);
+                await DedicatedThread.RunAsync(() => Load(records));
+                _generation = generation;
             }
 
-            await work(_state);
+            await work();
         }
         finally
         {
@@ -263,31 +211,17 @@ internal sealed partial class PushGateway(
         }
     }
 
-    private State Load(CancellationToken cancellationToken)
+    private void Load(StateRecord[] records)
     {
-        long version = cluster.RoutingVersion;
-        ITenantData stored = host.DataOf(Engine.Tenant(TenantEntry.ReservedId));
-        var state = new State(Engine.Replicas, version, stored.Appender, new GroupStore(stored), new GroupTable(options.Push));
-        var notes = new ReadingNotes();
-        state.Store.Load(notes, cancellationToken).ForEach(state.Table.Set);
-        foreach (string warning in notes.Warnings)
+        foreach ((TenantId owner, GroupId id, Dictionary<LabelSet, PushedValue> series) in PushedRecords.Decode(records))
         {
-            LogGroupsIncomplete(log, warning);
+            if ((tenants.Find(id.Tenant)?.Id ?? owner) == owner) // this node may learn of a tenant after its records
+            {
+                _table.Set(new PushedGroup(id, series));
+            }
         }
-
-        return state;
     }
 
     [LoggerMessage(1, LogLevel.Warning, "{Count} pushed series were not appended again: their tenant is unknown or has reached its series or bytes limit")]
     private static partial void LogSeriesSkipped(ILogger logger, long count);
-
-    [LoggerMessage(2, LogLevel.Warning, "Pushed groups may be missing or outdated until they are pushed again: {Reason}")]
-    private static partial void LogGroupsIncomplete(ILogger logger, string reason);
-
-    /// <param name="Term">The engine's replica set, which is new each time this node becomes the primary: another may have changed the groups.</param>
-    /// <param name="RoutingVersion">Likewise, another group may have been the home group under another shard map.</param>
-    /// <param name="Appender">The appender of the store.</param>
-    /// <param name="Store">The groups on disk.</param>
-    /// <param name="Table">The groups in memory.</param>
-    private sealed record State(object? Term, long RoutingVersion, IAppender Appender, GroupStore Store, GroupTable Table);
 }

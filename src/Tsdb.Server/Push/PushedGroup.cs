@@ -1,5 +1,6 @@
 using Tsdb.Model.Labels;
 using Tsdb.Model.Time;
+using Tsdb.Storage.Groups;
 
 namespace Tsdb.Server.Push;
 

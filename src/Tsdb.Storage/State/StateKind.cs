@@ -18,4 +18,10 @@ internal enum StateKind : byte
 
     /// <summary>A completed step of an upgrade.</summary>
     Upgrade = 5,
+
+    /// <summary>A group of the ruler API.</summary>
+    RuleGroup = 6,
+
+    /// <summary>A group of the Pushgateway API, or a part of one.</summary>
+    PushedGroup = 7,
 }

@@ -85,6 +85,19 @@ public sealed class PushGatewayTests
     }
 
     [Test]
+    public async Task Group_LargerThanAWalRecordAndOlderThanTheRetention_SurvivesARestart()
+    {
+        await using PushHarness harness = await PushHarness.StartAsync(("Storage:Retention", "1h"));
+        await harness.SucceedAsync($"PUT {Job}", Series(1_200).Replace("{", $"{{long=\"{new string('x', 16_000)}\",", StringComparison.Ordinal));
+        harness.Advance(TimeSpan.FromDays(30));
+
+        await harness.RestartAsync();
+        await harness.RepeatLaterAsync();
+
+        Assert.That(await harness.ValuesAsync("count(many)"), Is.EqualTo("1200"));
+    }
+
+    [Test]
     public async Task Repeater_EachInterval_AppendsTheGroups()
     {
         await using PushHarness harness = await PushHarness.StartAsync(("Push:Interval", "100ms"));

@@ -1,11 +1,11 @@
 using System.Text.Json;
-using Microsoft.Extensions.DependencyInjection;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Errors;
-using Tsdb.Model.Time;
-using Tsdb.Server.Hosting;
 using Tsdb.Server.Tests.Tenants;
+using Tsdb.Storage.Groups;
+using Tsdb.Storage.State;
 using Tsdb.Storage.StateFiles.Formats;
+using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Ruler;
@@ -83,21 +83,12 @@ public sealed class RulerApiTests
     }
 
     [Test]
-    public async Task Groups_SamplesOrFileLost_AreRestoredFromTheOther()
+    public void Record_DocumentedExample_IsWrittenAndRead()
     {
-        await using TenantHarness harness = await TenantHarness.StartAsync(Api);
-        string editor = await harness.TokenAsync("editor", "read,rules");
-        await PostAsync(harness, editor, "a", Group);
-        Embedded.TimeSeriesDatabase database = harness.Server.Services.GetRequiredService<DatabaseHost>().Database;
-        Assert.That(Path.Combine(await database.SnapshotAsync(), RulesFile.Name), Does.Exist);
+        (StoredGroup group, byte[] example) = (new("default", "team", "g", "name: g"), FormatDocument.Bytes("hex rule-group"));
 
-        // As retention does, the first time; the second restart needs the samples that the first has written again.
-        await database.ForTenant(TenantEntry.ReservedId).DeleteAsync([[]], TimeRange.All);
-        await harness.RestartAsync(Api);
-        Assert.That((await harness.SendAsync(editor, $"GET {Rules}")).Text, Does.Contain("High"));
-        File.Delete(Path.Combine(harness.Server.DataDirectory, RulesFile.Name));
-        await harness.RestartAsync(Api);
-        Assert.That((await harness.SendAsync(editor, $"GET {Rules}")).Text, Does.Contain("High"));
+        Assert.That(StateCodec.Encode([RuleRecords.Encode(default, group)]).Single(), Is.EqualTo(example));
+        Assert.That(RuleRecords.Decode(StateCodec.Decode(example).Single()), Is.EqualTo(group));
     }
 
     [Test]

@@ -40,7 +40,7 @@ public sealed partial class EveryFileTests
         await node.CreateAsync();
 
         string[] rows = [.. StateFileTable.All.Where(file => file is { IsInCluster: false, OnLoss: not LossPolicy.Ignore }).Select(file => file.Name)];
-        Assert.That(rows.Except(node.Files), Is.EquivalentTo((string[])["DATABASES-UNLABELLED", "SHARDS"]), "the node must use every feature");
+        Assert.That(rows.Except(node.Files), Is.EquivalentTo((string[])["DATABASES-UNLABELLED", "RULES", "SHARDS"]), "the node must use every feature");
         await DamageEachAsync(node, _ => true, ("TOKENS", Damage.Deleted), ("SCHEMA", Damage.CutAtRecordBoundary));
     }
 
@@ -144,7 +144,7 @@ public sealed partial class EveryFileTests
         byte[] bytes = File.Exists(path) ? File.ReadAllBytes(path) : []; // a copy omits the empty lock files
         int used = bytes.AsSpan().LastIndexOfAnyExcept((byte)0) + 1; // the rest may be preallocated
         int? last = Matches("wal/*.log", name) ? LastRecordOf(bytes, used, WalFormat.SegmentHeaderBytes, WalFormat.RecordHeaderBytes)
-            : name is "RULES" or "TENANTS" || StateFileTable.Find(name) is { IsLog: true }
+            : name is "TENANTS" || StateFileTable.Find(name) is { IsLog: true }
                 ? LastRecordOf(bytes, used, RecordFormat.HeaderBytes, RecordFormat.RecordHeaderBytes)
                 : null;
         if (used == 0 || (damage == Damage.CutAtRecordBoundary && last is null))

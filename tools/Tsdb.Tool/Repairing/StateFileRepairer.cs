@@ -2,8 +2,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Groups;
 using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Records;
+using Tsdb.Storage.State;
 using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Telemetry;
@@ -157,8 +159,16 @@ internal sealed class StateFileRepairer(IFileSystem files, DataDirectory directo
     private byte[] RecreateTenants() => TenantFile.Encode(TryList(UsageFile.Name, (bytes, path) => UsageFile.Decode(bytes, path).Keys)
         .Union(TryList(TokenFile.Name, (bytes, path) => TokenFile.Decode(bytes, path).Tokens.SelectMany(token => token.TenantNames)))
         .Union(TryList(RulesFile.Name, (bytes, path) => RulesFile.Decode(bytes, path).Groups.Select(group => group.Tenant)))
+        .Union(TryList(StateFormat.General.Name, TenantsWithRules))
         .Union([TenantScope.Any])
         .Select(name => new TenantEntry(name)));
+
+    private static IEnumerable<string> TenantsWithRules(byte[] state, string path)
+    {
+        var records = new List<StateRecord>();
+        StateFormat.General.Decode(state, path, records.AddRange);
+        return records.Where(record => record.Kind == StateKind.RuleGroup).Select(record => RuleRecords.Decode(record).Tenant);
+    }
 
     private IEnumerable<T> TryList<T>(string name, Func<byte[], string, IEnumerable<T>> decode)
     {

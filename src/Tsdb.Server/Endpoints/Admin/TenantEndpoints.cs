@@ -14,9 +14,8 @@ using Tsdb.Model.Time;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Hosting;
-using Tsdb.Server.Push;
-using Tsdb.Server.Ruler;
 using Tsdb.Server.Tenants;
+using Tsdb.Server.Upgrade;
 using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Statistics;
 
@@ -24,7 +23,7 @@ namespace Tsdb.Server.Endpoints.Admin;
 
 /// <summary><c>/api/v1/admin/tenants</c>: manages tenants and reports their limits and usage. Also serves the status of the caller's own tenant.</summary>
 internal sealed class TenantEndpoints(
-    RegistryChanges changes, TenantTable tenants, DatabaseHost host, IClusterHost cluster, PushGateway pushes, RuleStore rules) : IEndpoint
+    RegistryChanges changes, TenantTable tenants, DatabaseHost host, IClusterHost cluster, GroupUpgradeService upgrade) : IEndpoint
 {
     private const string Path = "/api/v1/admin/tenants";
 
@@ -121,8 +120,7 @@ internal sealed class TenantEndpoints(
         string name = (await RequestParameters.ReadAsync(context)).Text("name");
         TimeSeriesDatabase database = host.Database;
         await changes.ApplyAsync(present => present.BeginDeleting(name), context.RequestAborted);
-        await pushes.DeleteTenantAsync(name, context.RequestAborted); // all its series in the reserved tenant, which include those of its rules
-        await rules.DeleteTenantAsync(name, context.RequestAborted);
+        await upgrade.DeleteTenantAsync(name, context.RequestAborted);
         var id = TenantId.OfName(name);
         await (cluster.IsSharded
             ? host.DataOf(database.Storage.Tenant(id)).DeleteAsync([[]], TimeRange.All, context.RequestAborted) // each node removes the rest with the name

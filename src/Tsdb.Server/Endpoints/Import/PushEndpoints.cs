@@ -16,6 +16,7 @@ using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Push;
+using Tsdb.Storage.Groups;
 
 namespace Tsdb.Server.Endpoints.Import;
 

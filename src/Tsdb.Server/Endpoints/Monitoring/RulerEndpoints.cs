@@ -20,7 +20,7 @@ namespace Tsdb.Server.Endpoints.Monitoring;
 internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerOptions options) : IEndpoint
 {
     private const int MaxGroupBytes = 1 << 20;
-    private const int MaxTenantBytes = 16 << 20; // each change writes all groups of the tenant
+    private const int MaxTenantBytes = 16 << 20;
     private const int MaxNameLength = 1024; // namespace and name become a label value
     private const string NoGroup = "group does not exist"; // Grafana looks for this text
 
@@ -84,7 +84,7 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
     private async Task GetAsync(HttpContext context)
     {
         await store.RefreshAsync(context.RequestAborted);
-        StoredGroup[] groups = [.. store.Current!.GetValueOrDefault(context.Tenant().Name, []).Where(Selection(context))];
+        StoredGroup[] groups = [.. store.Current.GetValueOrDefault(context.Tenant().Name, []).Where(Selection(context))];
         string yaml = RouteValue(context, "group") is not null
             ? groups.FirstOrDefault()?.Yaml ?? throw new RequestException(StatusCodes.Status404NotFound, NoGroup)
             : string.Concat(groups.GroupBy(group => group.Namespace).Select(space => $"{YamlWriter.Quote(space.Key)}:\n" + string.Concat(
@@ -145,8 +145,7 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
     private async Task ChangeAsync(HttpContext context, Func<StoredGroup[], IEnumerable<StoredGroup>> change)
     {
         Tenant tenant = context.Tenant();
-        await store.ChangeAsync(
-            tenant.Name, present => tenant.IsBeingDeleted ? throw Invalid("The tenant was deleted.") : change(present), context.RequestAborted);
+        await store.ChangeAsync(tenant, present => tenant.IsBeingDeleted ? throw Invalid("The tenant was deleted.") : change(present), context.RequestAborted);
         rules.Update();
         context.Response.StatusCode = StatusCodes.Status202Accepted;
         context.Response.ContentType = "application/json";

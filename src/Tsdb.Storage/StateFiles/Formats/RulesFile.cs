@@ -5,7 +5,7 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Storage.StateFiles.Formats;
 
-/// <summary>Encodes the RULES file: a header and one JSON record per group. Part of the file formats: docs/formats.md#rules.</summary>
+/// <summary>Encodes the RULES file of release 0.3.0: docs/formats.md#rules. Goes in release 0.5.0, with its row in the table of state files.</summary>
 internal static class RulesFile
 {
     public const string Name = "RULES";

@@ -10,7 +10,7 @@ internal sealed record TenantEntry(string Name)
     /// <summary>Disables a limit, regardless of its default.</summary>
     public const long Unlimited = -1;
 
-    /// <summary>The tenant ID under which the server stores pushed groups. No named tenant may have it.</summary>
+    /// <summary>The tenant ID under which release 0.3.0 stores rule groups and pushed groups. No named tenant may have it.</summary>
     public static TenantId ReservedId { get; } = new(uint.MaxValue);
 
     /// <summary>The explicitly set limits, keyed by name.</summary>

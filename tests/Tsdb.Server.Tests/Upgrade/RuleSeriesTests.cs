@@ -1,13 +1,13 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
+using Tsdb.Cluster.Upgrade;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Writing;
-using Tsdb.Server.Ruler;
 using Tsdb.Storage;
 using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Testing.Files;
 
-namespace Tsdb.Server.Tests.Ruler;
+namespace Tsdb.Server.Tests.Upgrade;
 
 public sealed class RuleSeriesTests
 {
@@ -19,7 +19,7 @@ public sealed class RuleSeriesTests
         await using StorageEngine storage = await StorageEngine.OpenAsync("/data", new StorageOptions(), services, CancellationToken.None);
         TenantStore reserved = storage.Tenant(TenantEntry.ReservedId);
         var batch = new WriteBatch(reserved.Appender.ShardCount);
-        foreach (string line in await File.ReadAllLinesAsync(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Server.Tests", "Ruler", "rule-series-1.txt")))
+        foreach (string line in await File.ReadAllLinesAsync(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Server.Tests", "Upgrade/rule-series-1.txt")))
         {
             string[] fields = line.Split(' ');
             batch.Add(reserved.Appender.Resolve(LabelSet.OfMetric(fields[0], ("tenant", "default")).Canonical), Number(fields[1]), Number(fields[2]));

@@ -1,15 +1,16 @@
+using Tsdb.Cluster.Upgrade;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
-using Tsdb.Server.Push;
+using Tsdb.Storage.Groups;
 using Tsdb.Testing.Files;
 
-namespace Tsdb.Server.Tests.Push;
+namespace Tsdb.Server.Tests.Upgrade;
 
 /// <summary>Golden test for the storage format in docs/formats.md, which later versions must be able to read.</summary>
-public sealed class GroupStoreTests
+public sealed class PushedSeriesTests
 {
     private const string JobA = "am9i/2H/"; // {job="a"}
     private const string JobB = "am9i/2L/";
@@ -33,13 +34,14 @@ public sealed class GroupStoreTests
         reserved.Write(LabelSet.OfMetric("checkpoint"), 10, 1);
         reserved.Write(LabelSet.OfMetric("checkpoint"), 40, 1); // ahead of the groups, as on a standby
 
-        PushedGroup group = Load().Single();
+        var group = Load().Single();
 
         Assert.That(group.Id, Is.EqualTo(new GroupId("shop", LabelSet.Of(("job", "a")))));
         Assert.That(group.Series.Single(), Is.EqualTo(KeyValuePair.Create(LabelSet.OfMetric("h_sum", ("job", "a")), new PushedValue("h", 2.5))));
         reserved.Write(LabelSet.OfMetric("checkpoint"), 60, 2);
         Assert.That(Load, Throws.TypeOf<UnavailableException>().With.Message.Contains("newer version"));
 
-        List<PushedGroup> Load() => new GroupStore(reserved.Tenant).Load(new ReadingNotes(), CancellationToken.None);
+        List<(GroupId Id, Dictionary<LabelSet, PushedValue> Series)> Load() =>
+            new PushedSeries(() => reserved.Tenant).Load(new ReadingNotes(), CancellationToken.None);
     }
 }

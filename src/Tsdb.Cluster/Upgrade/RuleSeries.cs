@@ -10,12 +10,12 @@ using Tsdb.Storage;
 using Tsdb.Storage.StateFiles.Formats;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
-namespace Tsdb.Server.Ruler;
+namespace Tsdb.Cluster.Upgrade;
 
-/// <summary>Stores versions of each tenant's rule groups as samples of the reserved tenant, which the WAL carries to all nodes. Reads block.</summary>
+/// <summary>Stores versions of each tenant's rule groups as samples, as release 0.3.0 does. Reads block. Goes in release 0.5.0.</summary>
 /// <remarks>
 /// A version is a compressed <see cref="RulesFile"/> in samples at consecutive nanoseconds, and then a header sample that commits it. Format:
-/// docs/formats.md#rules; rationale: docs/decisions/0061.
+/// docs/formats.md#rules.
 /// </remarks>
 /// <param name="store">The data of the reserved tenant.</param>
 internal sealed class RuleSeries(ITenantData store)
@@ -67,26 +67,26 @@ internal sealed class RuleSeries(ITenantData store)
         return RulesFile.Decode(file.ToArray(), $"the rules of tenant {tenant}") is (var groups, true) ? groups : null;
     }
 
-    /// <summary>Writes a version, and returns its header once it is durable and replicated.</summary>
+    /// <summary>Writes a version, and completes once it is durable and replicated.</summary>
     /// <param name="tenant">The tenant.</param>
     /// <param name="groups">All its groups.</param>
     /// <param name="afterNs">A time that is not before its previous version.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    public async Task<Sample> WriteAsync(string tenant, IEnumerable<StoredGroup> groups, long afterNs, CancellationToken cancellationToken)
+    public async Task WriteAsync(string tenant, IEnumerable<StoredGroup> groups, long afterNs, CancellationToken cancellationToken)
     {
         using var compressed = new MemoryStream();
-        await using (var encoder = new BrotliStream(compressed, CompressionLevel.Optimal, leaveOpen: true))
+        using (var encoder = new BrotliStream(compressed, CompressionLevel.Optimal, leaveOpen: true))
         {
-            await encoder.WriteAsync(RulesFile.Encode(groups), cancellationToken);
+            await encoder.WriteAsync(RulesFile.Encode(groups), cancellationToken).ConfigureAwait(false);
         }
 
         byte[] packed = [.. compressed.ToArray(), .. new byte[sizeof(long)]];
         int count = CountOf((int)compressed.Length);
         var header = new Sample(afterNs + count + 1, compressed.Length);
         await AppendAsync(Body, Enumerable.Range(0, count).Select(index => new Sample(
-            afterNs + 1 + index, BinaryPrimitives.ReadInt64LittleEndian(packed.AsSpan(index * BytesPerSample)) & ((1L << (8 * BytesPerSample)) - 1))));
-        await AppendAsync(Header, [header]);
-        return header;
+            afterNs + 1 + index, BinaryPrimitives.ReadInt64LittleEndian(packed.AsSpan(index * BytesPerSample)) & ((1L << (8 * BytesPerSample)) - 1))))
+            .ConfigureAwait(false);
+        await AppendAsync(Header, [header]).ConfigureAwait(false);
 
         async Task AppendAsync(string name, IEnumerable<Sample> samples)
         {
@@ -98,7 +98,7 @@ internal sealed class RuleSeries(ITenantData store)
             }
 
             store.Appender.Append(batch);
-            await store.Appender.WaitAsync(batch, Durability.Always, cancellationToken);
+            await store.Appender.WaitAsync(batch, Durability.Always, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -1,4 +1,4 @@
-namespace Tsdb.Server.Push;
+namespace Tsdb.Storage.Groups;
 
 /// <summary>The current value of a pushed series.</summary>
 /// <param name="Family">Its metric family, the unit that a POST replaces: the metric name, without the suffix of a histogram's or summary's series.</param>

@@ -1,6 +1,6 @@
 using Tsdb.Model.Labels;
 
-namespace Tsdb.Server.Push;
+namespace Tsdb.Storage.Groups;
 
 /// <summary>Identifies a pushed group.</summary>
 /// <param name="Tenant">The name of its tenant.</param>

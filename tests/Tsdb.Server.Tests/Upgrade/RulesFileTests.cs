@@ -1,7 +1,7 @@
 using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Testing.Files;
 
-namespace Tsdb.Server.Tests.Ruler;
+namespace Tsdb.Server.Tests.Upgrade;
 
 public sealed class RulesFileTests
 {

@@ -6,19 +6,18 @@ using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage;
+using Tsdb.Storage.Groups;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
-namespace Tsdb.Server.Push;
+namespace Tsdb.Cluster.Upgrade;
 
-/// <summary>
-/// Stores pushed groups as series of a reserved tenant, so that the WAL, replication, snapshots and backups carry them. Not thread-safe.
-/// </summary>
+/// <summary>Stores pushed groups as samples, as release 0.3.0 does. Not thread-safe. Goes in release 0.5.0.</summary>
 /// <remarks>
 /// Each version of a group is one sample per member and then one of its header, all at one timestamp. They differ only in the metric name, so they share a
-/// shard, and a header that survives a crash commits the whole version. Format: docs/formats.md#pushed-groups; rationale: docs/decisions/0055.
+/// shard, and a header that survives a crash commits the whole version. Format: docs/formats.md#pushed-groups-of-030.
 /// </remarks>
-/// <param name="store">The data of the reserved tenant.</param>
-internal sealed class GroupStore(ITenantData store)
+/// <param name="store">Returns the data of the reserved tenant.</param>
+internal sealed class PushedSeries(Func<ITenantData> store)
 {
     private const int FormatVersion = 1;
     private const string Header = "group";
@@ -31,13 +30,12 @@ internal sealed class GroupStore(ITenantData store)
 
     private long _lastNs;
     private long? _checkpointNs;
-    private bool _hasSaved; // since the last checkpoint started
 
-    /// <summary>Reads the groups that exist. To be called once, before anything is saved.</summary>
+    /// <summary>Reads the groups that exist. To be called in each term, before anything is appended.</summary>
     /// <param name="notes">Receives warnings about corrupt data.</param>
     /// <param name="cancellationToken">Cancels reading.</param>
     /// <exception cref="UnavailableException">The groups are stored in a newer format.</exception>
-    public List<PushedGroup> Load(ReadingNotes notes, CancellationToken cancellationToken)
+    public List<(GroupId Id, Dictionary<LabelSet, PushedValue> Series)> Load(ReadingNotes notes, CancellationToken cancellationToken)
     {
         // A standby or a snapshot can have one shard ahead of the others, so the newest checkpoint may be incomplete.
         Sample[] checkpoints = CheckpointBefore(long.MaxValue) is [var newest] ? [.. CheckpointBefore(newest.TimestampNs), newest] : [];
@@ -47,7 +45,7 @@ internal sealed class GroupStore(ITenantData store)
         }
 
         long fromNs = checkpoints is [var older, _] ? older.TimestampNs : long.MinValue;
-        _lastNs = checkpoints.LastOrDefault().TimestampNs;
+        _lastNs = Math.Max(_lastNs, checkpoints.LastOrDefault().TimestampNs);
         var found = new Dictionary<GroupId, (long TimestampNs, Dictionary<LabelSet, PushedValue> Series)>();
         foreach ((LabelSet labels, IEnumerable<Sample> samples) in Read(MatchType.Equal, Header, new TimeRange(fromNs, long.MaxValue)))
         {
@@ -74,7 +72,7 @@ internal sealed class GroupStore(ITenantData store)
             }
         }
 
-        return [.. found.Select(group => new PushedGroup(group.Key, group.Value.Series))];
+        return [.. found.Select(group => (group.Key, group.Value.Series))];
 
         // The older ones are not read: they may be in a storage tier.
         Sample[] CheckpointBefore(long endNs) =>
@@ -83,7 +81,7 @@ internal sealed class GroupStore(ITenantData store)
         IEnumerable<(LabelSet Labels, IEnumerable<Sample> Samples)> Read(MatchType match, string name, TimeRange range, bool latestOnly = false)
         {
             var selection = new SeriesSelection([new LabelMatcher(match, LabelNames.MetricName, name)], range) { LatestOnly = latestOnly };
-            using ISeriesCursor cursor = store.Series.Select(selection with { AsWritten = true, Notes = notes }, cancellationToken);
+            using ISeriesCursor cursor = store().Series.Select(selection with { AsWritten = true, Notes = notes }, cancellationToken);
             while (cursor.MoveNext())
             {
                 yield return (LabelSet.FromTrusted(cursor.Labels), cursor.Columns.ReadSamples());
@@ -91,46 +89,49 @@ internal sealed class GroupStore(ITenantData store)
         }
     }
 
-    /// <summary>Appends a new version of a group, or its deletion. It is durable when the batch is.</summary>
-    public void Save(PushedGroup group, long nowNs, WriteBatch batch)
+    /// <summary>Returns true if the reserved tenant has any series, also of rules.</summary>
+    public bool HasAnySeries(CancellationToken cancellationToken)
     {
-        long timestampNs = NextTimestamp(nowNs);
-        (string, string)[] labels = [(KeyLabel, Encode(group.Id.Key)), (TenantLabel, group.Id.Tenant)];
-        foreach ((LabelSet series, PushedValue value) in group.Series)
-        {
-            Add(LabelSet.OfMetric($"{Encode(series)} {value.Family}", labels), timestampNs, value.Value, batch);
-        }
-
-        Add(LabelSet.OfMetric(Header, labels), timestampNs, group.Exists ? 1 : 0, batch);
-        _hasSaved = true;
-        store.Appender.Append(batch);
+        var all = new SeriesSelection([], TimeRange.All) { AsWritten = true, LatestOnly = true, Notes = new ReadingNotes() };
+        using ISeriesCursor cursor = store().Series.Select(all, cancellationToken);
+        return cursor.MoveNext();
     }
 
-    /// <summary>Starts a checkpoint if one is due: the caller saves every group, waits until that is durable, and calls <see cref="EndCheckpoint"/>.</summary>
-    /// <returns>The checkpoint's timestamp; null if none is due.</returns>
-    public long? BeginCheckpoint(long nowNs, bool hasGroups)
+    /// <summary>Appends a new version of each group; one without series is deleted. They are durable when the local WAL is.</summary>
+    public Task AppendAsync(IEnumerable<(GroupId Id, Dictionary<LabelSet, PushedValue> Series)> groups, long nowNs, CancellationToken cancellationToken) =>
+        AppendSamplesAsync(groups.SelectMany(group => SamplesOf(group.Id, group.Series)), NextTimestamp(nowNs), cancellationToken);
+
+    public bool IsCheckpointDue(long nowNs) => nowNs - _checkpointNs is not (>= 0 and < CheckpointIntervalNs);
+
+    /// <summary>Appends all groups again, and records this once <paramref name="sync"/> has made them durable.</summary>
+    public async Task CheckpointAsync(
+        List<(GroupId, Dictionary<LabelSet, PushedValue>)> groups, long nowNs, Func<Task> sync, CancellationToken cancellationToken)
     {
-        bool isRecent = nowNs - _checkpointNs is >= 0 and < CheckpointIntervalNs;
-        if (isRecent || !(_hasSaved || hasGroups))
+        if (groups.Count > 0)
         {
-            return null;
+            long timestampNs = NextTimestamp(nowNs);
+            foreach (var some in groups.Chunk(100))
+            {
+                await AppendAsync(some, nowNs, cancellationToken).ConfigureAwait(false);
+            }
+
+            await sync().ConfigureAwait(false);
+            await AppendSamplesAsync([(LabelSet.OfMetric(Checkpoint), FormatVersion)], timestampNs, cancellationToken).ConfigureAwait(false);
         }
 
-        _hasSaved = false;
-        return NextTimestamp(nowNs);
-    }
-
-    /// <summary>Records that every group has a version after <paramref name="timestampNs"/>.</summary>
-    public void EndCheckpoint(long timestampNs, long nowNs, WriteBatch batch)
-    {
-        Add(LabelSet.OfMetric(Checkpoint), timestampNs, FormatVersion, batch);
-        store.Appender.Append(batch);
         _checkpointNs = nowNs;
     }
 
     /// <summary>Deletes every version of a tenant's groups, durably.</summary>
     public Task DeleteTenantAsync(string tenant, CancellationToken cancellationToken) =>
-        store.DeleteAsync([[new LabelMatcher(MatchType.Equal, TenantLabel, tenant)]], TimeRange.All, cancellationToken);
+        store().DeleteAsync([[new LabelMatcher(MatchType.Equal, TenantLabel, tenant)]], TimeRange.All, cancellationToken);
+
+    private static IEnumerable<(LabelSet, double)> SamplesOf(GroupId id, Dictionary<LabelSet, PushedValue> series)
+    {
+        (string, string)[] labels = [(KeyLabel, Encode(id.Key)), (TenantLabel, id.Tenant)];
+        return series.Select(one => (LabelSet.OfMetric($"{Encode(one.Key)} {one.Value.Family}", labels), one.Value.Value))
+            .Append((LabelSet.OfMetric(Header, labels), series.Count > 0 ? 1 : 0));
+    }
 
     private static GroupId IdOf(LabelSet labels) => new(labels[TenantLabel], Decode(labels[KeyLabel]));
 
@@ -142,6 +143,16 @@ internal sealed class GroupStore(ITenantData store)
     // Versions are ordered by their timestamps, even if the clock steps back or the new primary's clock is behind.
     private long NextTimestamp(long nowNs) => _lastNs = Math.Max(nowNs, _lastNs + 1);
 
-    private void Add(LabelSet labels, long timestampNs, double value, WriteBatch batch) =>
-        batch.Add(store.Appender.Resolve(labels.Canonical), timestampNs, value);
+    private Task AppendSamplesAsync(IEnumerable<(LabelSet, double)> samples, long timestampNs, CancellationToken cancellationToken)
+    {
+        IAppender appender = store().Appender;
+        var batch = new WriteBatch(appender.ShardCount);
+        foreach ((LabelSet labels, double value) in samples)
+        {
+            batch.Add(appender.Resolve(labels.Canonical), timestampNs, value);
+        }
+
+        appender.Append(batch);
+        return appender is IRoutingAppender ? appender.WaitAsync(batch, Durability.Always, cancellationToken).AsTask() : Task.CompletedTask;
+    }
 }

@@ -1,0 +1,243 @@
+using Microsoft.Extensions.Logging;
+using Tsdb.Model.Errors;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Placement;
+using Tsdb.Model.Reading;
+using Tsdb.Model.Time;
+using Tsdb.Storage.Groups;
+using Tsdb.Storage.State;
+using Tsdb.Storage.StateFiles.Formats;
+using Tsdb.Storage.Threads;
+
+namespace Tsdb.Cluster.Upgrade;
+
+/// <summary>
+/// Keeps rule groups and pushed groups in the samples of release 0.3.0 while a node may need them, and then copies them to state records, once. Thread-safe.
+/// Goes in release 0.5.0.
+/// </summary>
+/// <param name="state">The records.</param>
+/// <param name="host">The server.</param>
+#pragma warning disable CA1001 // the semaphore has no wait handle
+internal sealed partial class GroupUpgrade(IHomeState state, GroupUpgradeHost host) : IHomeState
+#pragma warning restore CA1001
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly StateKind[] Kinds = [StateKind.RuleGroup, StateKind.PushedGroup];
+    private static readonly StateRecord Marker = new(StateKind.Upgrade, TenantId.Default, [.. "groups"u8], null);
+
+    private readonly SemaphoreSlim _gate = new(1); // guards the stage, the samples and the fields below
+    private readonly LegacyRules _rules = new(host);
+    private readonly PushedSeries _pushed = new(host.Reserved);
+    private volatile int _generation;
+    private volatile bool _isFinished;
+
+    /// <inheritdoc/>
+    public object GenerationOf(StateKind kind) => (state.GenerationOf(kind), _generation, _isFinished ? default : host.Term);
+
+    /// <inheritdoc/>
+    public async Task<StateRecord[]> ReadAsync(StateKind kind, CancellationToken cancellationToken)
+    {
+        StateRecord[]? old = null;
+        await TryOnSamplesAsync(async () => old = await ReadSamplesAsync(kind, cancellationToken).ConfigureAwait(false), cancellationToken)
+            .ConfigureAwait(false);
+        return old ?? await state.ReadAsync(kind, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc/>
+    public async Task WriteAsync(string tenant, StateKind kind, StateRecord[] records, CancellationToken cancellationToken)
+    {
+        if (!await TryOnSamplesAsync(WriteSamplesAsync, cancellationToken).ConfigureAwait(false))
+        {
+            await state.WriteAsync(tenant, kind, records, cancellationToken).ConfigureAwait(false);
+        }
+
+        async Task WriteSamplesAsync()
+        {
+            await state.WriteAsync(tenant, kind, [], cancellationToken).ConfigureAwait(false); // checks the tenant and this node's role
+            if (kind == StateKind.RuleGroup)
+            {
+                await _rules.WriteAsync(tenant, records, cancellationToken).ConfigureAwait(false);
+                return;
+            }
+
+            (_, GroupId id, Dictionary<LabelSet, PushedValue> series) = PushedRecords.Decode(records).ToArray() is [var pushed]
+                ? pushed
+                : (default, new GroupId(tenant, LabelSet.FromCanonical(records[0].Key)), new Dictionary<LabelSet, PushedValue>());
+            await _pushed.AppendAsync([(id, series)], host.NowNs, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <inheritdoc/>
+    public async Task SaveAsync(StateKind kind, CancellationToken cancellationToken)
+    {
+        await (_isFinished ? Task.CompletedTask : SyncAsync(cancellationToken)).ConfigureAwait(false);
+        await state.SaveAsync(kind, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Deletes the samples of a tenant that no longer accepts requests.</summary>
+    public Task DeleteTenantAsync(string tenant, CancellationToken cancellationToken) => TryOnSamplesAsync(
+        async () =>
+        {
+            _generation++;
+            await _pushed.DeleteTenantAsync(tenant, cancellationToken).ConfigureAwait(false);
+            await _rules.WriteAsync(tenant, [], cancellationToken).ConfigureAwait(false);
+        },
+        cancellationToken);
+
+    /// <summary>Repeats <see cref="StepAsync"/> until the upgrade is finished.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        for (string? logged = null; !_isFinished; await Task.Delay(Interval, host.Time, stop).ConfigureAwait(false))
+        {
+            string? obstacle;
+            try
+            {
+                obstacle = await StepAsync(stop).ConfigureAwait(false);
+            }
+            catch (Exception failure) when (!stop.IsCancellationRequested)
+            {
+                obstacle = failure.Message;
+            }
+
+            if (obstacle is not null && obstacle != logged && host.IsHomePrimary())
+            {
+                LogWaiting(host.Log, obstacle);
+                logged = obstacle;
+            }
+        }
+    }
+
+    /// <summary>Advances as far as possible, and returns what it waits for. It may be interrupted anywhere.</summary>
+    public async Task<string?> StepAsync(CancellationToken cancellationToken)
+    {
+        string? obstacle = null;
+        if (host.IsHomePrimary() && await ReadStageAsync(cancellationToken).ConfigureAwait(false) == GroupStage.Samples)
+        {
+            obstacle = host.Files.FileExists(Path.Combine(host.DataDirectory, ShardsFile.Name)) ? "This directory holds only one restored shard group."
+                : await host.FindOldNodeAsync().ConfigureAwait(false) is { } node ? $"{node} is not known to be upgraded and caught up."
+                : null;
+            await TryOnSamplesAsync(() => obstacle is null ? CopyAsync(cancellationToken) : RenewAsync(cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
+        }
+
+        if (host.IsHomePrimary() && await ReadStageAsync(cancellationToken).ConfigureAwait(false) == GroupStage.Copied)
+        {
+            // Otherwise a lost marker would bring deleted groups back.
+            await state.SaveAsync(StateKind.Upgrade, cancellationToken).ConfigureAwait(false);
+            if (await DedicatedThread.RunAsync(() => _pushed.HasAnySeries(cancellationToken)).ConfigureAwait(false))
+            {
+                await host.Reserved().DeleteAsync([[]], TimeRange.All, cancellationToken).ConfigureAwait(false);
+                LogConverted(host.Log);
+            }
+
+            await MarkAsync(GroupStage.Finished, cancellationToken).ConfigureAwait(false);
+        }
+
+        await LockedAsync(GroupStage.Finished, () => DedicatedThread.RunAsync(Finish), cancellationToken).ConfigureAwait(false);
+        return obstacle;
+
+        void Finish()
+        {
+            _rules.Clear();
+            _isFinished = true;
+        }
+    }
+
+    private Task<bool> TryOnSamplesAsync(Func<Task> work, CancellationToken cancellationToken) =>
+        _isFinished ? Task.FromResult(false) : LockedAsync(GroupStage.Samples, work, cancellationToken);
+
+    // Returns false, without doing the work, at any other stage.
+    private async Task<bool> LockedAsync(GroupStage stage, Func<Task> work, CancellationToken cancellationToken)
+    {
+        await _gate.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            bool isDue = await ReadStageAsync(cancellationToken).ConfigureAwait(false) == stage;
+            await (isDue ? work() : Task.CompletedTask).ConfigureAwait(false);
+            return isDue;
+        }
+        finally
+        {
+            _gate.Release();
+        }
+    }
+
+    // A single server that never had the samples writes records without a marker.
+    private async Task<GroupStage> ReadStageAsync(CancellationToken cancellationToken) =>
+        (await state.ReadAsync(Marker.Kind, cancellationToken).ConfigureAwait(false)).Intersect([Marker], StateRecord.ByKey).SingleOrDefault() switch
+        {
+            { Value: [var stage] } => (GroupStage)stage,
+            _ => Kinds.Any(kind => host.Engine.Stored.State.Read(kind, table => table.Records.Count > 0)) ? GroupStage.Copied : GroupStage.Samples,
+        };
+
+    private Task MarkAsync(GroupStage stage, CancellationToken cancellationToken) =>
+        state.WriteAsync(TenantId.DefaultName, Marker.Kind, [Marker with { Value = [(byte)stage] }], cancellationToken);
+
+    private async Task CopyAsync(CancellationToken cancellationToken)
+    {
+        (object?, long) term = host.Term;
+        _generation++;
+        await MarkAsync(GroupStage.Samples, cancellationToken).ConfigureAwait(false);
+        foreach (StateKind kind in Kinds)
+        {
+            StateRecord[] records = await ReadSamplesAsync(kind, cancellationToken).ConfigureAwait(false);
+            ThrowIfEnded(term);
+            IEnumerable<StateRecord> interrupted = host.Engine.Stored.State.List(kind).Select(record => record.AsRemoval());
+            await state.WriteAsync(TenantId.DefaultName, kind, [.. interrupted, .. records], cancellationToken).ConfigureAwait(false);
+        }
+
+        await MarkAsync(GroupStage.Copied, cancellationToken).ConfigureAwait(false);
+    }
+
+    // Keeps the pushed groups ahead of retention.
+    private async Task RenewAsync(CancellationToken cancellationToken)
+    {
+        if (_pushed.IsCheckpointDue(host.NowNs))
+        {
+            (object?, long) term = host.Term;
+            var groups = await DedicatedThread.RunAsync(() => LoadPushed(cancellationToken)).ConfigureAwait(false);
+            ThrowIfEnded(term);
+            await _pushed.CheckpointAsync(groups, host.NowNs, () => SyncAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private void ThrowIfEnded((object?, long) term)
+    {
+        if (host.Term != term || !host.IsHomePrimary())
+        {
+            throw new UnavailableException("The cluster changed while they were read.", Interval);
+        }
+    }
+
+    private Task<StateRecord[]> ReadSamplesAsync(StateKind kind, CancellationToken cancellationToken) => kind == StateKind.RuleGroup
+        ? _rules.ReadAsync(cancellationToken)
+        : DedicatedThread.RunAsync(() => LoadPushed(cancellationToken)
+            .SelectMany(group => PushedRecords.Encode(host.IdOf(group.Id.Tenant), group.Id, group.Series)).ToArray());
+
+    private List<(GroupId Id, Dictionary<LabelSet, PushedValue> Series)> LoadPushed(CancellationToken cancellationToken)
+    {
+        var notes = new ReadingNotes();
+        var groups = _pushed.Load(notes, cancellationToken);
+        foreach (string warning in notes.Warnings)
+        {
+            LogIncomplete(host.Log, warning);
+        }
+
+        return groups;
+    }
+
+    private async Task SyncAsync(CancellationToken cancellationToken)
+    {
+        await host.Engine.SyncAsync(cancellationToken).ConfigureAwait(false);
+        await (host.Engine.Replicas?.WaitAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
+    }
+
+    [LoggerMessage(1, LogLevel.Information, "Rule groups and pushed groups keep the format of release 0.3.0 for now: {Reason}")]
+    private static partial void LogWaiting(ILogger logger, string reason);
+
+    [LoggerMessage(2, LogLevel.Information, "Converted the rule groups and pushed groups of release 0.3.0")]
+    private static partial void LogConverted(ILogger logger);
+
+    [LoggerMessage(3, LogLevel.Warning, "Pushed groups may be missing or outdated until they are pushed again: {Reason}")]
+    private static partial void LogIncomplete(ILogger logger, string reason);
+}

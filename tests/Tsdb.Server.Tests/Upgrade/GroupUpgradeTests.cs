@@ -1,0 +1,154 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Tsdb.Cluster.Upgrade;
+using Tsdb.Model.Files;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Placement;
+using Tsdb.Model.Time;
+using Tsdb.Server.Tests.Push;
+using Tsdb.Storage;
+using Tsdb.Storage.Files;
+using Tsdb.Storage.Groups;
+using Tsdb.Storage.State;
+using Tsdb.Storage.StateFiles.Formats;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.Server.Tests.Upgrade;
+
+public sealed class GroupUpgradeTests
+{
+    [Test]
+    public async Task Step_InterruptedAfterAnyRecord_LosesAndRevivesNothing([Range(0, 7)] int records)
+    {
+        await using Node node = await Node.OpenAsync(new InMemoryFileSystem(), "/data");
+        await node.SetAsync("a");
+        await node.SetAsync("b");
+        await node.Upgrade.StepAsync(default);
+        Assert.That(node.State.List(), Is.Empty, "a node still needs the samples");
+
+        (node.OldNode, node.RecordsLeft) = (null, records);
+        Assert.That(() => node.Upgrade.StepAsync(default), records < 7 ? Throws.TypeOf<IOException>() : Throws.Nothing);
+        node.Restart();
+        await node.SetAsync("a", exists: false);
+        await node.SetAsync("c");
+        await node.Upgrade.StepAsync(default);
+        Assert.That((await NamesAsync(node), await NamesAsync(node.Upgrade)), Is.EqualTo(("b c b c", "b c b c")));
+
+        foreach ((string deleted, string left) in ((string, string)[])[("b", "c c"), ("c", "")])
+        {
+            await node.SetAsync(deleted, exists: false);
+            node.State.Remove(record => record.Kind == StateKind.Upgrade); // as corruption could
+            node.Restart();
+            await node.Upgrade.StepAsync(default);
+            Assert.That(await NamesAsync(node), Is.EqualTo(left));
+        }
+    }
+
+    [Test]
+    public async Task Step_SamplesExpiredOrTenantDeleted_KeepsOnlyTheRulesOfTheFile()
+    {
+        await using Node node = await Node.OpenAsync(new InMemoryFileSystem(), "/data");
+        await node.SetAsync("a");
+        await node.Reserved.DeleteAsync([[]], TimeRange.All, default);
+        await node.SetAsync("b", tenant: "shop");
+        node.Deleted = "shop";
+        await node.Upgrade.DeleteTenantAsync("shop", default);
+
+        (node.Deleted, node.OldNode) = (null, null);
+        node.Restart();
+        await node.Upgrade.StepAsync(default);
+
+        Assert.That(await NamesAsync(node), Is.EqualTo("a"));
+    }
+
+    [Test]
+    public async Task SingleServer_WithSamples_ConvertsThem()
+    {
+        using var directory = new TemporaryDirectory();
+        await using (Node node = await Node.OpenAsync(PhysicalFileSystem.Instance, directory["old"]))
+        {
+            await node.SetAsync("a");
+            await node.SetAsync("b");
+        }
+
+        await using PushHarness harness = await PushHarness.StartAsync(("Rules:Api", "true"));
+        await harness.RestartAsync(directory["old"]);
+        await Eventually.HoldsAsync(
+            () => Task.FromResult(new FileInfo(Path.Combine(directory["old"], RulesFile.Name)).Length == RulesFile.Encode([]).Length),
+            Eventually.MaxWait,
+            () => "The upgrade has not finished.");
+        await harness.SucceedAsync("DELETE /metrics/job/a");
+        await harness.SucceedAsync("DELETE /config/v1/rules/team/a");
+        await harness.RestartAsync(directory["old"]);
+        await harness.RepeatLaterAsync();
+
+        Assert.That((await harness.ValuesAsync("up"), (await harness.SendAsync("GET /config/v1/rules")).Text), Is.EqualTo(("1", "\"team\":\n- name: b\n")));
+    }
+
+    private static async Task<string> NamesAsync(IHomeState state) => string.Join(' ', Enumerable.Concat(
+        (await state.ReadAsync(StateKind.RuleGroup, default)).Select(record => RuleRecords.Decode(record).Name).Order(),
+        PushedRecords.Decode(await state.ReadAsync(StateKind.PushedGroup, default)).Select(group => group.Id.Key["job"]).Order()));
+
+    // A primary whose state records fail on demand.
+    private sealed class Node(StorageEngine engine, IFileSystem files, string directory) : IHomeState, IAsyncDisposable
+    {
+        public GroupUpgrade Upgrade { get; private set; } = null!;
+
+        public string? OldNode { get; set; } = "old:9202";
+
+        public string? Deleted { get; set; }
+
+        public int RecordsLeft { get; set; }
+
+        public StateLog State => engine.Stored.State;
+
+        public ITenantData Reserved => engine.Tenant(TenantEntry.ReservedId);
+
+        public static async Task<Node> OpenAsync(IFileSystem files, string directory)
+        {
+            var services = new StorageServices(files, TimeProvider.System, new Random(1), NullLoggerFactory.Instance);
+            var node = new Node(await StorageEngine.OpenAsync(directory, new StorageOptions(), services, CancellationToken.None), files, directory);
+            node.Restart();
+            return node;
+        }
+
+        public void Restart()
+        {
+            RecordsLeft = int.MaxValue;
+            Upgrade = new GroupUpgrade(this, new GroupUpgradeHost(engine, directory, files, TimeProvider.System, NullLogger.Instance)
+            {
+                Reserved = () => Reserved,
+                FindTenant = name => name == Deleted ? null : TenantId.OfName(name),
+                IsHomePrimary = () => true,
+                RoutingVersion = () => 0,
+                FindOldNodeAsync = () => Task.FromResult<string?>(OldNode),
+            });
+        }
+
+        /// <summary>Stores or deletes a rule group and a pushed group.</summary>
+        public async Task SetAsync(string name, bool exists = true, string tenant = TenantId.DefaultName)
+        {
+            StateRecord rule = RuleRecords.Encode(TenantId.OfName(tenant), new StoredGroup(tenant, "team", name, $"name: {name}"));
+            var series = new Dictionary<LabelSet, PushedValue> { [LabelSet.OfMetric("up", ("job", name))] = new("up", 1) };
+            foreach (StateRecord record in PushedRecords.Encode(rule.Tenant, new GroupId(tenant, LabelSet.Of(("job", name))), series).Append(rule))
+            {
+                await Upgrade.WriteAsync(tenant, record.Kind, [exists ? record : record.AsRemoval()], default);
+                await Upgrade.SaveAsync(record.Kind, default);
+            }
+        }
+
+        public object GenerationOf(StateKind kind) => this;
+
+        public Task<StateRecord[]> ReadAsync(StateKind kind, CancellationToken cancellationToken) => Task.FromResult(State.List(kind));
+
+        public Task WriteAsync(string tenant, StateKind kind, StateRecord[] records, CancellationToken cancellationToken)
+        {
+            State.Write(records.Take(RecordsLeft));
+            return (RecordsLeft -= records.Length) < 0 ? throw new IOException("Interrupted.") : Task.CompletedTask;
+        }
+
+        public Task SaveAsync(StateKind kind, CancellationToken cancellationToken) => State.SaveAsync(kind, cancellationToken).AsTask();
+
+        public ValueTask DisposeAsync() => engine.DisposeAsync();
+    }
+}
