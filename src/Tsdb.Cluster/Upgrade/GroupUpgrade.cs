@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
@@ -28,6 +29,8 @@ internal sealed partial class GroupUpgrade(IHomeState state, GroupUpgradeHost ho
     private readonly SemaphoreSlim _gate = new(1); // guards the stage, the samples and the fields below
     private readonly LegacyRules _rules = new(host);
     private readonly PushedSeries _pushed = new(host.Reserved);
+    private readonly byte[] _nonce = RandomNumberGenerator.GetBytes(8); // so that a promoted standby's marker supersedes one in a returning WAL tail
+    private readonly Dictionary<GroupStage, DateTimeOffset> _savedAt = []; // used only by the steps
     private volatile int _generation;
     private volatile bool _isFinished;
 
@@ -114,16 +117,17 @@ internal sealed partial class GroupUpgrade(IHomeState state, GroupUpgradeHost ho
         if (host.IsHomePrimary() && await ReadStageAsync(cancellationToken).ConfigureAwait(false) == GroupStage.Samples)
         {
             obstacle = host.Files.FileExists(Path.Combine(host.DataDirectory, ShardsFile.Name)) ? "This directory holds only one restored shard group."
-                : await host.FindOldNodeAsync().ConfigureAwait(false) is { } node ? $"{node} is not known to be upgraded and caught up."
+                : await FindLaggingNodeAsync(GroupStage.Samples, cancellationToken).ConfigureAwait(false) is { } node
+                    ? $"{node} is not known to be upgraded and caught up."
                 : null;
             await TryOnSamplesAsync(() => obstacle is null ? CopyAsync(cancellationToken) : RenewAsync(cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
         }
 
-        if (host.IsHomePrimary() && await ReadStageAsync(cancellationToken).ConfigureAwait(false) == GroupStage.Copied)
+        if (host.IsHomePrimary() && await ReadStageAsync(cancellationToken).ConfigureAwait(false) == GroupStage.Copied
+            && await FindLaggingNodeAsync(GroupStage.Copied, cancellationToken).ConfigureAwait(false) is null)
         {
             // Otherwise a lost marker would bring deleted groups back.
-            await state.SaveAsync(StateKind.Upgrade, cancellationToken).ConfigureAwait(false);
             if (await DedicatedThread.RunAsync(() => _pushed.HasAnySeries(cancellationToken)).ConfigureAwait(false))
             {
                 await host.Reserved().DeleteAsync([[]], TimeRange.All, cancellationToken).ConfigureAwait(false);
@@ -166,18 +170,35 @@ internal sealed partial class GroupUpgrade(IHomeState state, GroupUpgradeHost ho
     private async Task<GroupStage> ReadStageAsync(CancellationToken cancellationToken) =>
         (await state.ReadAsync(Marker.Kind, cancellationToken).ConfigureAwait(false)).Intersect([Marker], StateRecord.ByKey).SingleOrDefault() switch
         {
-            { Value: [var stage] } => (GroupStage)stage,
+            { Value: [var stage, ..] } => (GroupStage)stage,
             _ => Kinds.Any(kind => host.Engine.Stored.State.Read(kind, table => table.Records.Count > 0)) ? GroupStage.Copied : GroupStage.Samples,
         };
 
-    private Task MarkAsync(GroupStage stage, CancellationToken cancellationToken) =>
-        state.WriteAsync(TenantId.DefaultName, Marker.Kind, [Marker with { Value = [(byte)stage] }], cancellationToken);
+    // Never goes back: another primary may have advanced since the stage was read.
+    private Task MarkAsync(GroupStage stage, CancellationToken cancellationToken)
+    {
+        StateLog local = host.Engine.Stored.State;
+        lock (local.Gate)
+        {
+            return local.Find(Marker.Kind, Marker.Tenant, Marker.Key)?[0] > (byte)stage
+                ? Task.CompletedTask
+                : state.WriteAsync(TenantId.DefaultName, Marker.Kind, [Marker with { Value = [(byte)stage, .. _nonce] }], cancellationToken);
+        }
+    }
+
+    // Saves the present stage, and returns a node that is old or lacks it.
+    private async Task<string?> FindLaggingNodeAsync(GroupStage stage, CancellationToken cancellationToken)
+    {
+        await MarkAsync(stage, cancellationToken).ConfigureAwait(false);
+        await state.SaveAsync(Marker.Kind, cancellationToken).ConfigureAwait(false);
+        _savedAt.TryAdd(stage, host.Time.GetUtcNow());
+        return await host.FindOldNodeAsync(_savedAt[stage]).ConfigureAwait(false);
+    }
 
     private async Task CopyAsync(CancellationToken cancellationToken)
     {
         (object?, long) term = host.Term;
         _generation++;
-        await MarkAsync(GroupStage.Samples, cancellationToken).ConfigureAwait(false);
         foreach (StateKind kind in Kinds)
         {
             StateRecord[] records = await ReadSamplesAsync(kind, cancellationToken).ConfigureAwait(false);

@@ -20,8 +20,8 @@ internal sealed record GroupUpgradeHost(StorageEngine Engine, string DataDirecto
     /// <summary>Returns the version of the shard map of a sharded cluster; otherwise 0.</summary>
     public required Func<long> RoutingVersion { get; init; }
 
-    /// <summary>Returns the address of a node that may still need the samples; null if there is none.</summary>
-    public required Func<Task<string?>> FindOldNodeAsync { get; init; }
+    /// <summary>Returns the address of an old node, or of a standby that lacks the writes before a time; null if there is none.</summary>
+    public required Func<DateTimeOffset, Task<string?>> FindOldNodeAsync { get; init; }
 
     /// <summary>Changes when another node may have been the home primary.</summary>
     public (object?, long) Term => (Engine.Replicas, RoutingVersion());

@@ -8,13 +8,13 @@ internal static class OldNodes
 {
     public static string? Find(ShardMap map) => map.Members.FirstOrDefault(member => IsOld(member.Version))?.Address;
 
-    /// <summary>Probes the standbys. A former primary counts as old until it has caught up, because it first returns its last samples.</summary>
-    public static async Task<string?> FindAsync(IEnumerable<string> standbys, PeerMonitor peers)
+    /// <summary>Probes the standbys. Each must also have caught up since a time, because a former primary first returns its last samples.</summary>
+    public static async Task<string?> FindAsync(IEnumerable<string> standbys, DateTimeOffset since, PeerMonitor peers)
     {
         foreach (Uri standby in standbys.Select(address => new Uri(address)))
         {
-            if ((await peers.ProbeAsync(standby, PeerMonitor.Timeout).ConfigureAwait(false)).Reply is { CompleteThroughMs: 0 }
-                || IsOld(peers.Find(standby)?.Last?.Version))
+            if ((await peers.ProbeAsync(standby, PeerMonitor.Timeout).ConfigureAwait(false)).Reply is not { } reply
+                || IsOld(reply.Version) || reply.CompleteThroughMs <= since.ToUnixTimeMilliseconds())
             {
                 return standby.Authority;
             }
@@ -23,5 +23,5 @@ internal static class OldNodes
         return null;
     }
 
-    private static bool IsOld(string? version) => version is null or "" or ['0', '.', < '4', '.', ..];
+    private static bool IsOld(string version) => version is "" or ['0', '.', < '4', '.', ..];
 }

@@ -70,7 +70,7 @@ internal sealed class GroupUpgradeService(
         return files.TryReadWhole(Path.Combine(options.DataDirectory, RulesFile.Name))?.Length > RulesFile.Encode([]).Length
             || engine.Stored.State.Find(StateKind.Upgrade, TenantId.Default, [.. "groups"u8]) switch
             {
-                [var stage] => stage != (byte)GroupStage.Finished,
+                [var stage, ..] => stage != (byte)GroupStage.Finished,
                 _ => HasSeries(engine.Tenant(TenantEntry.ReservedId)),
             };
 
@@ -91,10 +91,10 @@ internal sealed class GroupUpgradeService(
         FindTenant = name => tenants.Find(name)?.Id,
         IsHomePrimary = () => cluster.AcceptsWrites,
         RoutingVersion = () => cluster.RoutingVersion,
-        FindOldNodeAsync = () => services.GetService<NodeRuntime>() switch
+        FindOldNodeAsync = since => services.GetService<NodeRuntime>() switch
         {
             null => Task.FromResult<string?>(null),
-            { Role: Standby pair } runtime => OldNodes.FindAsync(pair.Followers, runtime.Node.Peers),
+            { Role: Standby pair } runtime => OldNodes.FindAsync(pair.Followers, since, runtime.Node.Peers),
             var runtime => Task.FromResult(OldNodes.Find(runtime.Member.Map)),
         },
     });

@@ -18,16 +18,16 @@ namespace Tsdb.Server.Tests.Upgrade;
 public sealed class GroupUpgradeTests
 {
     [Test]
-    public async Task Step_InterruptedAfterAnyRecord_LosesAndRevivesNothing([Range(0, 7)] int records)
+    public async Task Step_InterruptedAfterAnyRecord_LosesAndRevivesNothing([Range(0, 8)] int records)
     {
         await using Node node = await Node.OpenAsync(new InMemoryFileSystem(), "/data");
         await node.SetAsync("a");
         await node.SetAsync("b");
         await node.Upgrade.StepAsync(default);
-        Assert.That(node.State.List(), Is.Empty, "a node still needs the samples");
+        Assert.That(await NamesAsync(node), Is.Empty, "a node still needs the samples");
 
         (node.OldNode, node.RecordsLeft) = (null, records);
-        Assert.That(() => node.Upgrade.StepAsync(default), records < 7 ? Throws.TypeOf<IOException>() : Throws.Nothing);
+        Assert.That(() => node.Upgrade.StepAsync(default), records < 8 ? Throws.TypeOf<IOException>() : Throws.Nothing);
         node.Restart();
         await node.SetAsync("a", exists: false);
         await node.SetAsync("c");
@@ -121,7 +121,7 @@ public sealed class GroupUpgradeTests
                 FindTenant = name => name == Deleted ? null : TenantId.OfName(name),
                 IsHomePrimary = () => true,
                 RoutingVersion = () => 0,
-                FindOldNodeAsync = () => Task.FromResult<string?>(OldNode),
+                FindOldNodeAsync = _ => Task.FromResult<string?>(OldNode),
             });
         }
 
