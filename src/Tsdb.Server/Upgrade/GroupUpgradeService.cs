@@ -51,8 +51,7 @@ internal sealed class GroupUpgradeService(
         await host.WhenReady.WaitAsync(stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         if (host.IsReady && cluster.HasSamples)
         {
-            // A failure of the choice is reported by the requests, which repeat it.
-            await BackgroundLoop.RunAsync(RunAsync, _ => { }, TimeSpan.FromSeconds(1), time, stoppingToken);
+            await new BackgroundLoop("group_upgrade", TimeSpan.FromSeconds(1), time).RunAsync(RunAsync, log, stoppingToken);
         }
 
         async Task RunAsync()
