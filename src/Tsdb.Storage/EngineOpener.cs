@@ -89,17 +89,20 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         bool areLabels = Initialize(files, manifest);
         losses.Open();
         var deleted = new DeletedSamples(tombstones);
-        var retention = new RetentionPolicy(options.Retention, options.RetentionRules, new RetentionClock(services.Time, files, directory.Path, _log));
-        var history = new RetentionHistory(files, directory.Path, new GracePeriods(options.RetentionGrace, options.Tier), retention.Clock, services.Time, _log);
+        var clock = new RetentionClock(services.Time, files, directory.Path, _log);
+        var retention = new RetentionPolicy(options.Retention, options.RetentionRules, clock);
+        var periods = new GracePeriods(options.RetentionGrace, options.Tier?.Grace, options.Tier?.After);
+        var history = new RetentionHistory(files, directory.Path, periods, clock, services.Time, _log);
+        var sequence = new SequenceCounter();
+        var logged = new LoggedRetention(_state, sequence, history);
         var tenantRetention = new TenantRetention(history, _changes);
         var policies = new PolicyRetention(options.EnforceRetentionPolicies, history, _changes, _log);
         PublishedBlocks published = Own(
-            OpenBlocks(files, manifest, new SampleMasks([deleted, tenantRetention, policies]), new SampleMasks([deleted, history.WithRollups])));
+            OpenBlocks(files, manifest, new SampleMasks([deleted, tenantRetention, policies]), new SampleMasks([deleted, logged.WithRollups])));
         RequireTierFor(published.Samples);
         SnapshotNames.DeleteUnfinished(files, directory, _log);
         var masks = new SampleMasks([deleted, tenantRetention, policies, new RetentionOrigin(retention)]);
-        var removable = new SampleMasks([deleted, history]);
-        var sequence = new SequenceCounter();
+        var removable = new SampleMasks([deleted, logged]);
         sequence.Observe(manifest.State.LastSequence);
         sequence.Observe(tombstones.Last);
         sequence.Observe(options.Tier is null ? default : TierRecovery.FirstSequenceAt(services.Time.GetUtcNow()));
@@ -122,11 +125,12 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             RecoverShards(published, losses, stateFiles, tombstones, sequence, work, walMetrics, started, cancellationToken);
         stateFiles.TryWrite();
         SchemaStore schema = OpenSchema(policies, losses);
-        retention.Clock.Initialize(NewestSampleNs(published.Samples, shards));
+        clock.Initialize(NewestSampleNs(published.Samples, shards));
         StartRetention(history, published, shards);
+        logged.Start();
 
-        var changes = new EngineChanges(_changes, retention, tenantRetention, policies, published.Rollups);
-        var unlimited = new RetentionPolicy(null, [], retention.Clock);
+        var changes = new EngineChanges(_changes, retention, clock, tenantRetention, policies, published.Rollups);
+        var unlimited = new RetentionPolicy(null, [], clock);
         var stored = new EngineSeriesSource(shards, published.Samples, new SampleMasks([deleted]), unlimited, published.Rollups);
         var retained = new EngineSeriesSource(shards, published.Samples, removable, unlimited, published.Rollups);
         var series = new EngineSeriesSource(shards, published.Samples, masks, retention, published.Rollups) { Changes = changes, Retained = retained };
@@ -157,8 +161,13 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             () => shards.Select(shard => shard.WalOutage?.Cause).Append(flushing.Failure), services.Time, _log);
         grace.Save();
         metrics.ObserveRetentionGrace(() => grace.Last.Samples, () => grace.Last.Deadline);
+        var decider = new RetentionDecider(logged, grace, options.RetentionSettings, published, appender, sequence, services.Time, _log)
+        {
+            ReadCommitted = options.ReadCommittedRetention,
+        };
         var compaction = new CompactionWorker(
-            published, shards, removable, deleted, tombstones, obsolete, retention, grace, options.RetentionBytes, sequence, services.Time, metrics, _log);
+            published, shards, removable, deleted, tombstones, obsolete, retention, grace, decider, options.RetentionBytes, sequence,
+            services.Time, metrics, _log);
         var digester = new ContentDigester(
             series, published.Samples, shards, masks, retention, tenantRetention, policies, hasSizeLimit: options.RetentionBytes is not null);
         var deleter = new SampleDeleter(shards, stored, deletedSeries, tombstones, sequence, _changes);
@@ -230,10 +239,10 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
 
     private void StartRetention(RetentionHistory history, PublishedBlocks published, Shard[] shards)
     {
-        history.Set(new SamplesScope(), new RetentionLimit(options.Retention, options.RetentionRules));
-        foreach (long resolutionNs in published.Rollups.Periods.Keys.Union(published.Rollups.Blocks.All.Select(block => block.Meta.RollupNs)))
+        history.Set(options.RetentionSettings);
+        foreach (long resolutionNs in published.Rollups.Blocks.All.Select(block => block.Meta.RollupNs).Except(published.Rollups.Periods.Keys))
         {
-            history.Set(new RollupScope(resolutionNs), new RetentionLimit(published.Rollups.Periods.GetValueOrDefault(resolutionNs)));
+            history.Set(new RollupScope(resolutionNs), RetentionLimit.Unlimited);
         }
 
         history.Start(new ScopeData(published, shards).Exists);

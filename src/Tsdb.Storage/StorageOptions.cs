@@ -1,6 +1,7 @@
 using Tsdb.Storage.Head.Memtable;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Retention;
+using Tsdb.Storage.Rollups;
 using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Storage;
@@ -135,6 +136,15 @@ public sealed record StorageOptions
 
     /// <summary>The storage tier for old blocks; null for none.</summary>
     internal TierOptions? Tier { get; init; }
+
+    /// <inheritdoc cref="Compaction.RetentionDecider.ReadCommitted"/>
+    internal Func<CancellationToken, Task<RetentionSettings?>>? ReadCommittedRetention { get; init; }
+
+    internal RetentionSettings RetentionSettings => new(
+        RollupSet.PeriodsOf(RollupRules).Select(kept => ((RetentionScope)new RollupScope(kept.Key), new RetentionLimit(kept.Value)))
+            .Prepend((new SamplesScope(), new RetentionLimit(Retention, RetentionRules))).ToDictionary(),
+        RetentionBytes ?? long.MaxValue,
+        EnforceRetentionPolicies);
 
     /// <summary>The resources that determine the defaults of <see cref="ShardCount"/> and <see cref="MemtableBytes"/>.</summary>
     internal MemtableBudget Budget { get; init; } = MemtableBudget.OfProcess;

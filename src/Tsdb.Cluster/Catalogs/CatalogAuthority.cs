@@ -7,6 +7,7 @@ using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Transport;
 using Tsdb.Model.Errors;
 using Tsdb.Storage;
+using Tsdb.Storage.Retention;
 using Tsdb.Storage.State;
 using Tsdb.Storage.Tenants;
 
@@ -53,16 +54,17 @@ internal sealed class CatalogAuthority(GroupContext context)
             yield return new CatalogReply { State = UnsafeByteOperations.UnsafeWrap(batch) };
         }
 
-        yield return new CatalogReply { Version = current.Version, StateHash = state.Hash };
+        yield return new CatalogReply { Version = current.Version, StateHash = state.Hash, Revision = current.Revision };
     }
 
     // The version is a hash, so that the callers' copies stay valid after a failover.
-    private static Replicated Read(StoredData stored, InSyncReplicas term)
+    private static Replicated Read(StoredData stored, InSyncReplicas term, bool wantsRevision)
     {
         lock (stored.State.Gate)
         {
             ulong hash = (ulong)(stored.State.TableOf(StateKind.Schema).Hash + stored.State.TableOf(StateKind.Database).Hash);
-            return new Replicated(term, Catalog.Of(stored), hash | 1);
+            byte[] revision = wantsRevision ? PolicyRevisions.Advance(stored.State, stored.Schema.State) : PolicyRevisions.Of(stored.State);
+            return new Replicated(term, Catalog.Of(stored), hash | 1, ByteString.CopyFrom(revision));
         }
     }
 
@@ -87,7 +89,7 @@ internal sealed class CatalogAuthority(GroupContext context)
                 storage.Stored.State.Write(Catalog.RecordsOf(request.Change ?? new CatalogPart(), storage.Stored));
             }
 
-            current = Read(storage.Stored, term);
+            current = Read(storage.Stored, term, request.WantsRevision);
             state = request.StateKind == 0
                 ? HashedRecords.None
                 : storage.Stored.State.Read((StateKind)request.StateKind, table => new HashedRecords((ulong)table.Hash, [.. table.Records]));
@@ -120,5 +122,5 @@ internal sealed class CatalogAuthority(GroupContext context)
         }
     }
 
-    private sealed record Replicated(InSyncReplicas Term, Catalog Catalog, ulong Version);
+    private sealed record Replicated(InSyncReplicas Term, Catalog Catalog, ulong Version, ByteString Revision);
 }

@@ -5,6 +5,7 @@ using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Transport;
 using Tsdb.Model.Placement;
+using Tsdb.Storage.Schema;
 using Tsdb.Storage.State;
 
 namespace Tsdb.Cluster.Catalogs;
@@ -18,7 +19,7 @@ internal sealed class CatalogClient(GroupContext context, CatalogAuthority local
     private static readonly ShardSet Home = ShardSet.Of([default]);
 
     private readonly ConcurrentDictionary<StateKind, HashedRecords> _state = [];
-    private volatile Copy _known = new(0, Catalog.Empty, HashedRecords.None);
+    private volatile Copy _known = new(0, Catalog.Empty, HashedRecords.None, []);
 
     /// <summary>Sends a request, and returns the catalog after it.</summary>
     /// <exception cref="Model.Errors.UnavailableException">The group is unavailable. The request may have been applied.</exception>
@@ -32,6 +33,14 @@ internal sealed class CatalogClient(GroupContext context, CatalogAuthority local
         HashedRecords known = _state.GetValueOrDefault(kind, HashedRecords.None);
         Copy received = await SendAsync(new CatalogRequest { StateKind = (uint)kind, KnownState = known.Hash }, cancellationToken).ConfigureAwait(false);
         return (received.State.Hash == known.Hash ? known : _state[kind] = received.State).Records;
+    }
+
+    /// <summary>Returns the schema, and a revision of its retention policies that no failover can lose.</summary>
+    /// <exception cref="Model.Errors.UnavailableException">The group is unavailable.</exception>
+    public async Task<(SchemaState Schema, byte[] Revision)> ReadPoliciesAsync(CancellationToken cancellationToken)
+    {
+        Copy copy = await SendAsync(new CatalogRequest { IsForWriters = true, WantsRevision = true }, cancellationToken).ConfigureAwait(false);
+        return (copy.Catalog.Schema, copy.Revision);
     }
 
     private async Task<Copy> SendAsync(CatalogRequest request, CancellationToken cancellationToken)
@@ -86,9 +95,9 @@ internal sealed class CatalogClient(GroupContext context, CatalogAuthority local
         }
 
         return last.Version != 0
-            ? new Copy(last.Version, catalog, new HashedRecords(last.StateHash, [.. records]))
+            ? new Copy(last.Version, catalog, new HashedRecords(last.StateHash, [.. records]), last.Revision.ToByteArray())
             : throw new GroupDownException("Its response was incomplete.", isTransient: true);
     }
 
-    private sealed record Copy(ulong Version, Catalog Catalog, HashedRecords State);
+    private sealed record Copy(ulong Version, Catalog Catalog, HashedRecords State, byte[] Revision);
 }

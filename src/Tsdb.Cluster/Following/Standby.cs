@@ -211,6 +211,8 @@ public sealed partial class Standby : IClusterRole
         {
             NodeRole promoted = promote(role) with { Term = Math.Max(role.Term, otherTerm) + 1, DirectoryId = role.DirectoryId };
             _replica.Deletions.StartTerm(promoted, _replica.Source.Database.Storage.Log.Ends, isFirst: true);
+            _replica.Source.Database.Storage.Compaction.Grace.History.Restart(); // the former primary's retention may have been longer
+            _replica.Source.Database.Storage.Compaction.Grace.Save();
             return promoted;
         },
         inSync: null);

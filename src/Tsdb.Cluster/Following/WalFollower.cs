@@ -198,6 +198,7 @@ internal sealed partial class WalFollower(
         };
         if (step.CompleteThroughNs != 0)
         {
+            database.Storage.Compaction.Decider.Logged.MarkCaughtUp();
             CaughtUp();
         }
 

@@ -34,7 +34,7 @@ internal sealed class WalSender(
     {
         using WalFeed feed = database.Storage.Log.Read(from);
         _sent = [.. from];
-        long lastHeartbeat = 0;
+        (long lastHeartbeat, long heartbeats) = (0, 0);
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -48,6 +48,10 @@ internal sealed class WalSender(
             {
                 await SendAsync(CreateHeartbeat(heartbeat.Time, feed.Positions), cancellationToken).ConfigureAwait(false);
                 _heartbeat = null;
+                if (++heartbeats == 2)
+                {
+                    database.Storage.Compaction.Decider.Request(); // the first retention decision that covers what this replica had missed
+                }
             }
 
             if (feed.TryRead() is { } part)

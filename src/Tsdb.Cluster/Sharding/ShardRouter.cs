@@ -171,6 +171,8 @@ internal sealed partial class ShardRouter : IAsyncDisposable
     private Task StartLoops(StorageEngine storage, RoutedTenant.Shared shared)
     {
         var usage = new UsageReporter(_context, _board);
+        var policies = new PolicyFollower(_catalog, storage.Stored, _context.Log);
+        storage.Compaction.Decider.RefreshPolicies = storage.Stored.Policies.IsEnforced ? policies.RefreshAsync : null;
         ShardPurge reclaimed = storage.LastPurge;
         using (ExecutionContext.SuppressFlow()) // the caller may be a request
         {
@@ -178,7 +180,7 @@ internal sealed partial class ShardRouter : IAsyncDisposable
                 Repeat("shard_moves", MoveAsync, TimeSpan.Zero),
                 Repeat("shard_usage", stop => usage.ExchangeAsync(storage, stop), UsageInterval),
                 Repeat("shard_reclaim", ReclaimAsync, UsageInterval),
-                storage.Stored.Policies.IsEnforced ? Repeat("shard_policies", AdoptPoliciesAsync, UsageInterval) : Task.CompletedTask,
+                storage.Stored.Policies.IsEnforced ? Repeat("shard_policies", policies.RefreshAsync, UsageInterval) : Task.CompletedTask,
                 Repeat("shard_routes", ExpireAsync, ExpiryInterval));
         }
 
@@ -196,18 +198,6 @@ internal sealed partial class ShardRouter : IAsyncDisposable
             {
                 await storage.ReclaimLocalAsync(stop).ConfigureAwait(false);
                 reclaimed = last;
-            }
-        }
-
-        async Task AdoptPoliciesAsync(CancellationToken stop)
-        {
-            try
-            {
-                storage.Stored.Policies.Set((await _catalog.ExchangeAsync(new CatalogRequest(), stop).ConfigureAwait(false)).Schema, isLocal: false);
-            }
-            catch (UnavailableException)
-            {
-                // The last known durations stay in effect.
             }
         }
 

@@ -86,6 +86,11 @@ internal sealed class SchemaReader(StatementContext context)
             return Listed(scope, TimeRange.All, source.Pattern!.IsMatch);
         }
 
+        if (scope.Schema.FieldsOf(name).IsEmpty) // a restored catalog lacks what other shard groups have stored since its backup
+        {
+            scope = WithUnlisted(scope, new LabelMatcher(MatchType.Matches, LabelNames.MetricName, $"{RegexText.Quote(name)}(_.+)?"));
+        }
+
         ImmutableSortedDictionary<string, FieldEntry> known = scope.Schema.FieldsOf(name);
         IEnumerable<string> strings = scope.MayHoldEarlierLines ? known.Values.Where(field => field.Types is [FieldType.Text]).Select(field => field.Name) : [];
         string[] candidates = [.. fields.Union(strings).Where(field => MayBeUnowned(scope, name, field))];
@@ -114,13 +119,13 @@ internal sealed class SchemaReader(StatementContext context)
     }
 
     /// <summary>Adds the fields that only labels show, because the catalog was full or has lost entries.</summary>
-    public Scope WithUnlisted(Scope scope)
+    public Scope WithUnlisted(Scope scope, params LabelMatcher[] matchers)
     {
         DatabaseSchema schema = scope.Schema;
         foreach (FieldType type in (FieldType[])[FieldType.Float64, FieldType.Text])
         {
             ISeriesSource source = type == FieldType.Text ? Store.TypedSeries : Store.Series;
-            LabelMatcher[] labeled = [new(MatchType.NotEqual, SchemaNames.FieldLabel, ""), .. scope.Matchers()];
+            LabelMatcher[] labeled = [new(MatchType.NotEqual, SchemaNames.FieldLabel, ""), .. matchers, .. scope.Matchers()];
             IEnumerable<FieldEntry> fields = LabelSets(source, Selection(labeled, TimeRange.All))
                 .Select(labels => (Metric: labels[LabelNames.MetricName], Field: labels[SchemaNames.FieldLabel])).Distinct()
                 .Select(found => new FieldEntry(SchemaNames.MeasurementOf(found.Metric, found.Field), found.Field, [type], OwnsMetricName: false));

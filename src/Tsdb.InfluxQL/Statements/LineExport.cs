@@ -27,7 +27,7 @@ internal sealed class LineExport(StatementContext context)
     public IEnumerable<ReadOnlyMemory<byte>> Export(string? database, TimeRange range)
     {
         string[] databases = [.. (database is null ? _schema.StoredDatabases() : [database]).Where(LineSyntax.IsContextName)];
-        Scope[][] scopes = [.. databases.Select(name => _schema.ExistingScopes(name).Select(_schema.WithUnlisted).ToArray())];
+        Scope[][] scopes = [.. databases.Select(name => _schema.ExistingScopes(name).Select(scope => _schema.WithUnlisted(scope)).ToArray())];
         IEnumerable<string> definitions = databases.Zip(scopes, (name, own) => name == SchemaNames.DefaultDatabase ? "" : Define(name, PoliciesOf(own[^1])));
         yield return Text($"# INFLUXDB EXPORT: precision=ns\n# DDL\n{string.Concat(definitions)}# DML\n");
 

@@ -82,7 +82,11 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
     }
 
     /// <inheritdoc/>
-    public void Start(TimeSeriesDatabase database) => runtime.Role.Start(database);
+    public void Start(TimeSeriesDatabase database)
+    {
+        runtime.Role.Start(database);
+        settings.Start();
+    }
 
     /// <inheritdoc/>
     public TimeSeriesDatabase Route(TenantStore tenant, bool allowsPartial) => runtime.Member.Router.DatabaseOf(tenant, allowsPartial);

@@ -1,7 +1,9 @@
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Membership;
+using Tsdb.Cluster.Placement;
 using Tsdb.Server.Configuration;
+using Tsdb.Storage.Retention;
 
 namespace Tsdb.Server.Clustering;
 
@@ -9,6 +11,7 @@ namespace Tsdb.Server.Clustering;
 internal sealed partial class ClusterWideSettings(ServerOptions options, NodeRuntime runtime, ILogger<ClusterWideSettings> logger)
 {
     private volatile ServerOptions? _adopted;
+    private volatile bool _hasRole;
 
     /// <inheritdoc cref="IClusterHost.Options"/>
     public ServerOptions Options => _adopted ?? options;
@@ -19,17 +22,11 @@ internal sealed partial class ClusterWideSettings(ServerOptions options, NodeRun
     {
         if (runtime.Role is not ClusterMember member)
         {
+            _adopted = WithRetentionSource(options);
             return;
         }
 
-        try
-        {
-            _adopted = SharedSettings.Adopt(options, SettingPairs.Of(member.Settings));
-        }
-        catch (SettingException error)
-        {
-            throw new ClusterException($"The cluster-wide settings are invalid on this server. {error.Message}", error);
-        }
+        _adopted = WithRetentionSource(With(member.Settings));
 
         foreach ((Setting setting, string local, string effective) in SharedSettings.FindDifferences(options, Options))
         {
@@ -43,6 +40,28 @@ internal sealed partial class ClusterWideSettings(ServerOptions options, NodeRun
         IEnumerable<(string Key, IReadOnlyList<string> Values)> expected,
         CancellationToken cancellationToken) => SettingPairs.Of(await ClusterAdmin.RunAsync(
             () => runtime.Member.Commands.SetAsync(SettingPairs.ToSettings(changed), SettingPairs.ToSettings(expected), cancellationToken)));
+
+    /// <summary>Allows retention decisions, now that the database knows whether it is a replica.</summary>
+    public void Start() => _hasRole = true;
+
+    private ServerOptions With(IEnumerable<ClusterSetting> committed)
+    {
+        try
+        {
+            return SharedSettings.Adopt(options, SettingPairs.Of(committed));
+        }
+        catch (SettingException error)
+        {
+            throw new ClusterException($"The cluster-wide settings are invalid on this server. {error.Message}", error);
+        }
+    }
+
+    private ServerOptions WithRetentionSource(ServerOptions own) => own with { Storage = own.Storage with { ReadCommittedRetention = ReadRetentionAsync } };
+
+    // An empty change asks the Raft leader, and also brings the limits of tenants up to date.
+    private async Task<RetentionSettings?> ReadRetentionAsync(CancellationToken cancellationToken) => !_hasRole ? null
+        : runtime.Role is not ClusterMember member ? options.Storage.RetentionSettings
+        : With(await member.Commands.SetAsync([], [], cancellationToken)).Storage.RetentionSettings;
 
     [LoggerMessage(1, LogLevel.Warning,
         "{Setting} ({Option}) is {Own} on this server, but the cluster-wide value {Holds} takes precedence. Change it with tsdb cluster set")]

@@ -25,7 +25,7 @@ namespace Tsdb.Storage.Compaction;
 /// <param name="time">The clock.</param>
 /// <param name="log">Logs blocks that are excluded from compaction.</param>
 internal sealed class CompactionPlanner(
-    PublishedBlocks published, Shard[] shards, SampleMasks masks, HiddenBlocks hidden, RetentionHistory retention, CompactionPicker picker,
+    PublishedBlocks published, Shard[] shards, SampleMasks masks, HiddenBlocks hidden, LoggedRetention retention, CompactionPicker picker,
     TierWindows? tierWindows, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan RetryTierAfter = TimeSpan.FromMinutes(1);
@@ -54,7 +54,9 @@ internal sealed class CompactionPlanner(
 
         IReadOnlyList<Block> eligible = CompactionHorizon.Compactable(published.Samples, shards);
         TimeRange[] corrupt = [.. eligible.Where(IsUnreadable).Select(block => block.Meta.Range), .. published.Samples.Excluded.Select(block => block.Range)];
-        long nowNs = Timestamps.FromDateTimeOffset(time.GetUtcNow());
+
+        // A replica whose clock is behind must roll up what the primary expires.
+        long nowNs = Math.Max(Timestamps.FromDateTimeOffset(time.GetUtcNow()), Timestamps.FromDateTimeOffset(retention.Last.Policy.Time));
         return _rollups.Next([.. eligible.Select(block => block.Meta)], corrupt, nowNs) is { } job
             ? new PlannedCompaction(job, InputsOf(job, eligible), published.Rollups.Removable, [], published.Rollups.Blocks)
             : null;
@@ -130,7 +132,7 @@ internal sealed class CompactionPlanner(
     }
 
     private PlannedCompaction? NextToCompact(Picker pick) =>
-        Pick(pick, CompactionHorizon.Compactable(published.Samples, shards), published.Samples, retention.OldestKeptNs) is { } compaction
+        Pick(pick, CompactionHorizon.Compactable(published.Samples, shards), published.Samples) is { } compaction
             ? compaction with { Job = compaction.Job with { RolledUp = _rollups.RolledUpIn(compaction.Job.Inputs) }, Masks = masks }
             : null;
 
@@ -138,7 +140,7 @@ internal sealed class CompactionPlanner(
     {
         foreach (IGrouping<long, Block> resolution in published.Rollups.Blocks.All.GroupBy(block => block.Meta.RollupNs))
         {
-            if (Pick(pick, [.. resolution], published.Rollups.Blocks, long.MinValue) is { } compaction)
+            if (Pick(pick, [.. resolution], published.Rollups.Blocks) is { } compaction)
             {
                 return compaction;
             }
@@ -147,13 +149,14 @@ internal sealed class CompactionPlanner(
         return null;
     }
 
-    private PlannedCompaction? Pick(Picker pick, IReadOnlyList<Block> blocks, BlockSet set, long keptFromNs)
+    private PlannedCompaction? Pick(Picker pick, IReadOnlyList<Block> blocks, BlockSet set)
     {
         _excluded.RemoveWhere(block => !published.Samples.All.Contains(block) && !published.Rollups.Blocks.All.Contains(block));
 
         // Rollups expire by whole blocks, so hidden ones would reappear in a block with later ones.
         foreach (IReadOnlyList<Block> run in CompactableRuns.Of(blocks, block => IsCorrupt(block) || published.Rollups.IsHidden(block), set.Excluded))
         {
+            long keptFromNs = run.Min(block => set == published.Samples ? retention.Of(block.Meta).OldestKeptNs : (long?)null) ?? long.MinValue;
             if (pick([.. run.Select(block => block.Meta)], keptFromNs) is { } job)
             {
                 IReadOnlyList<Block> inputs = InputsOf(job, run);

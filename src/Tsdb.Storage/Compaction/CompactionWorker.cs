@@ -50,7 +50,8 @@ internal sealed class CompactionWorker : IAsyncDisposable
     /// <param name="tombstones">The tombstones, one of the sources of the masks.</param>
     /// <param name="obsolete">Drops tombstones that have been fully applied.</param>
     /// <param name="retention">The retention policy.</param>
-    /// <param name="grace">Decides when expired data is removed.</param>
+    /// <param name="grace">The grace periods.</param>
+    /// <param name="decider">Decides when expired data is removed.</param>
     /// <param name="maxBytes">The maximum total size of all blocks; null for unlimited.</param>
     /// <param name="sequence">Used to detect ongoing writes.</param>
     /// <param name="time">The clock.</param>
@@ -65,6 +66,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
         ObsoleteTombstones obsolete,
         RetentionPolicy retention,
         RetentionGrace grace,
+        RetentionDecider decider,
         long? maxBytes,
         SequenceCounter sequence,
         TimeProvider time,
@@ -78,8 +80,8 @@ internal sealed class CompactionWorker : IAsyncDisposable
         _time = time;
         _metrics = metrics;
         _log = log;
-        Grace = grace;
-        _hidden = new HiddenBlocks(published, masks, deleted, tombstones, grace.History, time);
+        (Grace, Decider) = (grace, decider);
+        _hidden = new HiddenBlocks(published, masks, deleted, tombstones, decider.Logged);
         var picker = new CompactionPicker(retention.Longest, maxBytes);
         if (published.Files.Tier is { } tier)
         {
@@ -87,8 +89,8 @@ internal sealed class CompactionWorker : IAsyncDisposable
             picker.IsLeftOut = TierWindows.Includes;
         }
 
-        _planner = new CompactionPlanner(published, shards, masks, _hidden, grace.History, picker, TierWindows, time, log);
-        _expiry = new BlockExpiry(published, grace.History, maxBytes, log);
+        _planner = new CompactionPlanner(published, shards, masks, _hidden, decider.Logged, picker, TierWindows, time, log);
+        _expiry = new BlockExpiry(published, decider.Logged, grace.History.Clock, log);
         _throttle = new CompactionThrottle(sequence, time);
         _idleDecoders = new IdleDecoders(published.Samples, time);
     }
@@ -98,6 +100,9 @@ internal sealed class CompactionWorker : IAsyncDisposable
 
     /// <summary>The grace periods of shortened retentions.</summary>
     public RetentionGrace Grace { get; }
+
+    /// <summary>Decides what retention removes.</summary>
+    public RetentionDecider Decider { get; }
 
     /// <summary>Starts the loop.</summary>
     public void Start() => _loop = Task.Run(RunAsync);
@@ -129,11 +134,11 @@ internal sealed class CompactionWorker : IAsyncDisposable
     public Task EndGraceAsync(CancellationToken cancellationToken) => RunUnthrottledAsync(
         stop =>
         {
-            Grace.End();
             Drop(stop);
             Reclaim(_planner.NextToReclaim, stop);
         },
-        cancellationToken);
+        cancellationToken,
+        endsGrace: true);
 
     /// <summary>Runs work while no block is compacted or removed and no tombstone is dropped. A compaction in flight finishes first, unthrottled.</summary>
     /// <param name="work">Receives an action that commits a replacement, and a token that is also canceled when the engine closes.</param>
@@ -168,7 +173,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
         return () => _planner.NextWithDeleted(last, includesTiered);
     }
 
-    private async Task RunUnthrottledAsync(Action<CancellationToken> work, CancellationToken cancellationToken)
+    private async Task RunUnthrottledAsync(Action<CancellationToken> work, CancellationToken cancellationToken, bool endsGrace = false)
     {
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
         _throttle.BeginUnthrottled(); // also unthrottles a compaction in flight
@@ -178,6 +183,9 @@ internal sealed class CompactionWorker : IAsyncDisposable
             try
             {
                 _planner.AvoidsTier = false;
+                await (endsGrace ? DedicatedThread.RunAsync(Grace.End) : Task.CompletedTask).ConfigureAwait(false);
+                Decider.Request();
+                await Decider.DecideAsync(isOrdered: endsGrace, linked.Token).ConfigureAwait(false);
                 await DedicatedThread.RunAsync(() => work(linked.Token)).ConfigureAwait(false);
             }
             finally
@@ -229,6 +237,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
         try
         {
             _idleDecoders.Release();
+            await Decider.DecideAsync(isOrdered: false, _stop.Token).ConfigureAwait(false);
             await DedicatedThread.RunAsync(() => Compact(_planner.Next, _planner.NextToReclaim, _stop.Token)).ConfigureAwait(false);
         }
         catch (UnavailableException outage) when (_planner.AvoidsTier)
@@ -251,7 +260,6 @@ internal sealed class CompactionWorker : IAsyncDisposable
     // Free disk space before using more: the disk may be full.
     private void Drop(CancellationToken cancellationToken)
     {
-        Grace.Review();
         _tombstones.Record(); // retries an earlier failed write
         CommitPending();
         CompactAll(_planner.NextToRollUp, cancellationToken); // before the samples expire

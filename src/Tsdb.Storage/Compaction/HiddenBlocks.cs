@@ -13,20 +13,16 @@ using Tsdb.Storage.Tombstones;
 namespace Tsdb.Storage.Compaction;
 
 /// <summary>Finds blocks with enough masked samples to be worth rewriting or deleting. Not thread-safe.</summary>
-/// <remarks>Scanning a block's rows is expensive, so results are cached until the next deletion or change of retention, and for at most 1 h.</remarks>
+/// <remarks>Scanning a block's rows is expensive, so results are cached until the next deletion or retention decision.</remarks>
 /// <param name="published">The blocks.</param>
 /// <param name="masks">The sample masks.</param>
 /// <param name="deleted">The subset of masked samples that was deleted.</param>
 /// <param name="tombstones">The tombstones, one of the sources of the masks.</param>
 /// <param name="retention">The other source.</param>
-/// <param name="time">The clock.</param>
-internal sealed class HiddenBlocks(
-    PublishedBlocks published, SampleMasks masks, DeletedSamples deleted, TombstoneStore tombstones, RetentionHistory retention, TimeProvider time)
+internal sealed class HiddenBlocks(PublishedBlocks published, SampleMasks masks, DeletedSamples deleted, TombstoneStore tombstones, LoggedRetention retention)
 {
     /// <summary>The masked fraction at which a block is rewritten. At most 3 samples are then rewritten for each one reclaimed.</summary>
     private const double WorthwhileShare = 0.25;
-
-    private static readonly TimeSpan CacheDuration = TimeSpan.FromHours(1);
 
     private readonly ConditionalWeakTable<Block, Finding> _found = [];
 
@@ -59,12 +55,11 @@ internal sealed class HiddenBlocks(
             return null;
         }
 
-        if (!_found.TryGetValue(block, out Finding? known) || known.Deletions != tombstones.Last || known.Horizons != horizons
-            || time.GetElapsedTime(known.Since) > CacheDuration)
+        if (!_found.TryGetValue(block, out Finding? known) || known.Deletions != tombstones.Last || known.Horizons != horizons)
         {
             // The rows of virtual shards that have moved stay in the tier anyway, for the shard group that has them now.
             long moved = block.IsTiered && deleted.In(block) is { Shards.IsEmpty: false } deletions ? Count(block, deletions.Shards) : 0;
-            known = new Finding(Count(block, mask), moved, tombstones.Last, horizons, time.GetTimestamp());
+            known = new Finding(Count(block, mask), moved, tombstones.Last, horizons);
             _found.AddOrUpdate(block, known);
         }
 
@@ -111,5 +106,5 @@ internal sealed class HiddenBlocks(
         return hidden.Overlaps(entry.Range) ? Math.Clamp((long)(entry.Column.Count * share), 1, Math.Max(1, entry.Column.Count - 1)) : 0;
     }
 
-    private sealed record Finding(long HiddenCount, long MovedCount, SequenceNumber Deletions, ExpiryHorizons Horizons, long Since);
+    private sealed record Finding(long HiddenCount, long MovedCount, SequenceNumber Deletions, ExpiryHorizons Horizons);
 }

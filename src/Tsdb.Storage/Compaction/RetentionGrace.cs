@@ -29,6 +29,9 @@ internal sealed class RetentionGrace(
 
     public RetentionHistory History => history;
 
+    /// <summary>True while a full disk keeps the WAL or flushes from writing.</summary>
+    public bool IsOutOfSpace => writeFailures().Any(IsDiskFull);
+
     /// <summary>The result of the last survey.</summary>
     public RetentionGraceStatus Last => _last;
 

@@ -10,31 +10,31 @@ namespace Tsdb.Storage.Retention;
 /// <summary>Deletes blocks according to retention. Used only by the thread that removes blocks.</summary>
 /// <param name="published">The blocks.</param>
 /// <param name="retention">Decides what has expired.</param>
-/// <param name="maxBytes">The maximum total size of all blocks; null for unlimited.</param>
+/// <param name="clock">The retention clock.</param>
 /// <param name="log">Logs the deletions.</param>
-internal sealed class BlockExpiry(PublishedBlocks published, RetentionHistory retention, long? maxBytes, ILogger log)
+internal sealed class BlockExpiry(PublishedBlocks published, LoggedRetention retention, RetentionClock clock, ILogger log)
 {
-    private readonly BlockSet _samples = published.Samples;
-    private readonly BlockSet _rollups = published.Rollups.Blocks;
+    /// <summary>Returns all blocks of samples and rollups, including the excluded ones.</summary>
+    public static IEnumerable<BlockMeta> MetasOf(PublishedBlocks published) =>
+        published.Sets.SelectMany(set => set.All.Select(block => block.Meta).Concat(set.Excluded.Select(block => block.Meta).OfType<BlockMeta>()));
 
     /// <summary>Retries failed deletions, deletes expired blocks, and then deletes the oldest blocks while the size limit is exceeded.</summary>
     /// <param name="keepsTiered">True to keep the tiered blocks that have expired.</param>
     public void DropExpired(bool keepsTiered)
     {
-        retention.Clock.Save();
+        clock.Save();
         published.Files.Obsolete.Retry();
-        published.Rollups.HideExpired(retention.Clock);
-        BlockMeta[] old =
-        [
-            .. MetasOf(_samples).Concat(MetasOf(_rollups)).Where(block => (block.Tier is null || !keepsTiered) && retention.Of(block).IsExpired(block)),
-        ];
+        published.Rollups.HideExpired(clock);
+        BlockMeta[] old = [.. MetasOf(published).Where(block => (block.Tier is null || !keepsTiered) && retention.Of(block).IsExpired(block))];
         if (old.Length > 0)
         {
             Drop(old);
             StorageLog.Expired(log, old.Length);
         }
 
-        if (maxBytes is { } limit && ExpiredBlocks.Beyond(limit, [.. MetasOf(_samples), .. MetasOf(_rollups)]) is { Count: > 0 } beyond)
+        long limit = retention.Last.MaxBytes;
+        if (ExpiredBlocks.Beyond(limit, MetasOf(published))
+            .TakeWhile(block => block.Range.MaxTimeNs <= retention.Covering(block.MaxSequence).OversizeThroughNs).ToList() is { Count: > 0 } beyond)
         {
             Drop(beyond);
             StorageLog.SizeLimitExceeded(log, beyond.Count, beyond.Sum(block => block.SizeBytes), limit);
@@ -51,13 +51,10 @@ internal sealed class BlockExpiry(PublishedBlocks published, RetentionHistory re
         }
     }
 
-    private static IEnumerable<BlockMeta> MetasOf(BlockSet set) =>
-        set.All.Select(block => block.Meta).Concat(set.Excluded.Select(block => block.Meta).OfType<BlockMeta>());
-
     private void Drop(IReadOnlyList<BlockMeta> expired)
     {
         published.Manifest.CommitReplacement(new BlockReplacement([.. expired.Select(block => block.Id)], [], Released: expired));
-        foreach (BlockSet set in (BlockSet[])[_samples, _rollups])
+        foreach (BlockSet set in published.Sets)
         {
             set.Replace([.. set.All.Where(block => expired.Contains(block.Meta))], []);
             ExcludedBlock[] excluded = [.. set.Excluded.Where(block => block.Meta is { } meta && expired.Contains(meta))];

@@ -4,7 +4,6 @@ using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Chunks;
-using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Masking;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Rollups;
@@ -12,9 +11,9 @@ using Tsdb.Storage.Rollups;
 namespace Tsdb.Storage.Retention;
 
 /// <summary>What has expired under several limits per scope: the data that all limits of any one scope expire. Safe for concurrent use.</summary>
-internal sealed class ExpiryHorizons : IMaskOrigin
+internal sealed class ExpiryHorizons
 {
-    private readonly RetentionClock _clock;
+    private readonly TimeProvider _clock;
     private readonly RetentionPolicy[] _samples; // empty if any is unlimited
     private readonly RetentionOrigin[] _sampleMasks;
     private readonly Dictionary<RetentionScope, TimeSpan> _periods; // the longest of each scope, if finite
@@ -22,7 +21,7 @@ internal sealed class ExpiryHorizons : IMaskOrigin
     private readonly RetentionPolicy[] _policies;
 
     /// <summary>Combines the finite limits in force with former ones.</summary>
-    public ExpiryHorizons(IReadOnlyDictionary<RetentionScope, RetentionLimit> current, IEnumerable<FormerLimit> former, RetentionClock clock)
+    public ExpiryHorizons(IReadOnlyDictionary<RetentionScope, RetentionLimit> current, IEnumerable<FormerLimit> former, TimeProvider clock)
     {
         _clock = clock;
         ILookup<RetentionScope, RetentionLimit> earlier = former.ToLookup(entry => entry.Scope, entry => entry.Limit);
@@ -71,13 +70,9 @@ internal sealed class ExpiryHorizons : IMaskOrigin
         : _periods.TryGetValue(new RollupScope(block.RollupNs), out TimeSpan kept)
             && RollupSet.IsExpired(block, kept, Timestamps.FromDateTimeOffset(_clock.GetUtcNow()));
 
-    /// <inheritdoc/>
+    /// <summary>Masks the expired data of a block.</summary>
     public ISeriesMask? MaskOf(Block block) =>
         SampleMasks.Join(WithRollups.Of(block), block.Meta.RollupNs > 0 ? null : Intersect(Array.ConvertAll(_sampleMasks, origin => origin.MaskOf(block))));
-
-    /// <inheritdoc/>
-    public ISeriesMask? MaskOf(SeriesTable series, TimeRange held) =>
-        SampleMasks.Join(WithRollups.Of(series, held), Intersect(Array.ConvertAll(_sampleMasks, origin => origin.MaskOf(series, held))));
 
     private static ISeriesMask? Intersect(ISeriesMask?[] masks) =>
         masks.Length == 0 ? null : masks.Aggregate((left, right) => left is null || right is null ? null : new EarlierMask(left, right));

@@ -28,19 +28,20 @@ internal sealed class PolicyRetention(bool isEnforced, RetentionHistory history,
 
     public bool IsEnforced => isEnforced;
 
+    /// <summary>Returns the policies that have a duration.</summary>
+    public static IEnumerable<Limit> FiniteIn(SchemaState state) =>
+        from table in state.Tables
+        from database in table.Value.Databases
+        from policy in database.Value.DeclaredPolicies.Values
+        where policy.DurationNs > 0
+        select new Limit(table.Key, database.Key, policy);
+
     /// <summary>Adopts the policies of this engine's catalog, or of a sharded cluster's.</summary>
     public void Set(SchemaState state, bool isLocal)
     {
         lock (_gate)
         {
-            Limit[] finite =
-            [
-                .. from table in state.Tables
-                   from database in table.Value.Databases
-                   from policy in database.Value.DeclaredPolicies.Values
-                   where policy.DurationNs > 0
-                   select new Limit(table.Key, database.Key, policy),
-            ];
+            Limit[] finite = [.. FiniteIn(state)];
             if (!_hasWarned && Array.Find(finite, limit => !Applies(limit)) is { } ignored)
             {
                 _hasWarned = true;
@@ -105,7 +106,7 @@ internal sealed class PolicyRetention(bool isEnforced, RetentionHistory history,
 
     private long OldestKeptNs(PolicyEntry policy) => Timestamps.AddSaturating(Timestamps.FromDateTimeOffset(history.Clock.GetUtcNow()), -policy.DurationNs);
 
-    private sealed record Limit(TenantId Tenant, string Database, PolicyEntry Policy)
+    internal sealed record Limit(TenantId Tenant, string Database, PolicyEntry Policy)
     {
         public PolicyScope Scope => new(Tenant, Database, Policy.Label);
 

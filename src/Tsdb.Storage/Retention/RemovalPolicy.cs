@@ -8,16 +8,23 @@ namespace Tsdb.Storage.Retention;
 /// <param name="limits">The finite limits in force.</param>
 /// <param name="former">The limits in their grace period, oldest first.</param>
 /// <param name="clock">The retention clock.</param>
-internal sealed class RemovalPolicy(ImmutableDictionary<RetentionScope, RetentionLimit> limits, ImmutableArray<FormerLimit> former, RetentionClock clock)
+internal sealed class RemovalPolicy(ImmutableDictionary<RetentionScope, RetentionLimit> limits, ImmutableArray<FormerLimit> former, TimeProvider clock)
 {
     public ImmutableDictionary<RetentionScope, RetentionLimit> Limits => limits;
 
     public ImmutableArray<FormerLimit> Former => former;
 
+    /// <summary>The time that the horizons are measured from.</summary>
+    public DateTimeOffset Time => clock.GetUtcNow();
+
     /// <summary>What the limits in force hide.</summary>
     public ExpiryHorizons Hidden => After(former.Length);
 
     private ConcurrentDictionary<int, ExpiryHorizons> Horizons { get; init; } = [];
+
+    /// <summary>Creates a policy whose horizons do not move.</summary>
+    public static RemovalPolicy At(DateTimeOffset time, ImmutableDictionary<RetentionScope, RetentionLimit> limits, ImmutableArray<FormerLimit> former) =>
+        new(limits, former, new StoppedClock(time));
 
     /// <summary>Moves the deadlines. The horizons stay the same objects, so that what is cached for them remains valid.</summary>
     public RemovalPolicy Shift(TimeSpan by) => new(limits, [.. former.Select(limit => limit.Shift(by))], clock) { Horizons = Horizons };
@@ -30,4 +37,9 @@ internal sealed class RemovalPolicy(ImmutableDictionary<RetentionScope, Retentio
         former.TakeWhile(limit => grace.EndOf(limit, block, now) is var end && (end <= now || end == limit.Since)).Count();
 
     private ExpiryHorizons Combine(int ended) => new(limits, former.Skip(ended), clock);
+
+    private sealed class StoppedClock(DateTimeOffset time) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => time;
+    }
 }

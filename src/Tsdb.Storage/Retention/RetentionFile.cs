@@ -31,6 +31,9 @@ internal sealed record RetentionFile(DateTimeOffset Written, ImmutableDictionary
                 root.GetProperty("limits").EnumerateArray().ToImmutableDictionary(ReadScope, ReadLimit),
                 [.. root.GetProperty("former").EnumerateArray().Select(ReadFormer)]));
 
+    /// <summary>Returns bytes that identify a scope.</summary>
+    public static byte[] KeyOf(RetentionScope scope) => ChecksummedJson.Encode(json => Write(json, scope, RetentionLimit.Unlimited));
+
     public byte[] Encode() => ChecksummedJson.Encode(json =>
     {
         json.WriteNumber("version", Version);
@@ -91,11 +94,11 @@ internal sealed record RetentionFile(DateTimeOffset Written, ImmutableDictionary
         Write(json, rule.Retention);
     }
 
-    private static void Write(Utf8JsonWriter json, TimeSpan? period)
+    public static void Write(Utf8JsonWriter json, TimeSpan? period, string name = "periodNs")
     {
         if (period is { } finite)
         {
-            json.WriteNumber("periodNs", finite.Ticks * TimeSpan.NanosecondsPerTick);
+            json.WriteNumber(name, finite.Ticks * TimeSpan.NanosecondsPerTick);
         }
     }
 
@@ -135,8 +138,8 @@ internal sealed record RetentionFile(DateTimeOffset Written, ImmutableDictionary
     private static LabelMatcher ReadMatcher(JsonElement matcher) =>
         new(Operators.First(known => known.Symbol == Text(matcher, "operator")).Type, Text(matcher, "name"), Text(matcher, "value"));
 
-    private static TimeSpan? ReadPeriod(JsonElement entry) =>
-        entry.TryGetProperty("periodNs", out JsonElement period) ? TimeSpan.FromTicks(period.GetInt64() / TimeSpan.NanosecondsPerTick) : null;
+    public static TimeSpan? ReadPeriod(JsonElement entry, string name = "periodNs") =>
+        entry.TryGetProperty(name, out JsonElement period) ? TimeSpan.FromTicks(period.GetInt64() / TimeSpan.NanosecondsPerTick) : null;
 
     private static TenantId ReadTenant(JsonElement entry) => new(entry.GetProperty("tenant").GetUInt32());
 

@@ -4,23 +4,14 @@ using Microsoft.Extensions.Logging;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Placement;
-using Tsdb.Model.Time;
-using Tsdb.Storage.Blocks.Format;
-using Tsdb.Storage.Blocks.Reading;
-using Tsdb.Storage.Chunks;
-using Tsdb.Storage.Head.Series;
-using Tsdb.Storage.Masking;
 using Tsdb.Storage.Records;
 using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Storage.Retention;
 
-/// <summary>
-/// The only place that decides what retention may remove: the data that every limit of a scope during the last grace period expires. As a mask origin, it
-/// masks that data. Safe for concurrent use.
-/// </summary>
+/// <summary>This node's limits during the last grace period. A primary decides to remove what all limits of a scope expire. Safe for concurrent use.</summary>
 /// <remarks>Changes are saved later, by <see cref="Save"/>: a shortening that a crash keeps out of the file is found again at the next startup.</remarks>
-internal sealed class RetentionHistory : IMaskOrigin
+internal sealed class RetentionHistory
 {
     private static readonly TimeSpan LoadTimeout = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan SaveInterval = TimeSpan.FromHours(1);
@@ -42,6 +33,7 @@ internal sealed class RetentionHistory : IMaskOrigin
     private long _advancedAt;
     private long _startedAt;
     private bool _isUnsaved;
+    private volatile int _extensions; // raised after _policy is replaced
 
     /// <summary>Reads the history of a data directory.</summary>
     /// <exception cref="DataFolderException">The file has a newer format version.</exception>
@@ -50,7 +42,6 @@ internal sealed class RetentionHistory : IMaskOrigin
         (_files, _path, _time, Grace, Clock) = (files, Path.Combine(directory, RetentionFile.Name), time, grace, clock);
         (_now, _advancedAt) = (time.GetUtcNow(), time.GetTimestamp());
         _policy = new RemovalPolicy([], [], clock);
-        WithRollups = new RollupOrigin(this);
         try
         {
             if (files.FileExists(_path))
@@ -76,8 +67,8 @@ internal sealed class RetentionHistory : IMaskOrigin
     /// <summary>The current state. Each change replaces it.</summary>
     public RemovalPolicy Policy => _policy;
 
-    /// <summary>Masks only what may be removed together with its rollups.</summary>
-    public IMaskOrigin WithRollups { get; }
+    /// <summary>Counts the changes that may keep more than before.</summary>
+    public int Extensions => _extensions;
 
     /// <summary>Older raw samples may be removed from every series, wherever they are stored.</summary>
     public long OldestKeptNs => _policy.After(0).OldestKeptNs;
@@ -130,18 +121,21 @@ internal sealed class RetentionHistory : IMaskOrigin
             _isUnsaved |= isChanged;
             _recorded = limit.IsUnlimited ? _recorded.Remove(scope) : _recorded.SetItem(scope, limit);
             SetFormer(_policy.Former.Concat(added), limit.IsUnlimited ? _policy.Limits.Remove(scope) : _policy.Limits.SetItem(scope, limit));
+            _extensions += previous.Covers(limit) ? 0 : 1;
         }
     }
 
-    /// <summary>Durably counts every limit as new, because data arrives whose former limits are unknown.</summary>
-    /// <exception cref="IOException">The file could not be written.</exception>
+    /// <summary>Puts the limits of samples and rollups in force.</summary>
+    public void Set(RetentionSettings settings) => settings.Limits.ToList().ForEach(limit => Set(limit.Key, limit.Value));
+
+    /// <summary>Counts every limit as new, because the former limits of some data are unknown.</summary>
     public void Restart()
     {
         lock (_gate)
         {
             FollowClock();
             SetFormer(_recorded.Keys.Select(scope => new FormerLimit(scope, RetentionLimit.Unlimited, _now)));
-            Save();
+            _extensions++;
         }
     }
 
@@ -193,6 +187,7 @@ internal sealed class RetentionHistory : IMaskOrigin
             FollowClock();
             SetFormer(_policy.Former.Concat(source.Former.Select(added => added.Shift(_now - source.Written)).Where(added => !_policy.Former.Any(own =>
                 own.Scope == added.Scope && own.Limit.Covers(added.Limit) && own.Since + MinClockStep >= added.Since && !own.IsTieredOnly))));
+            _extensions++;
             Save();
         }
     }
@@ -210,21 +205,6 @@ internal sealed class RetentionHistory : IMaskOrigin
             }
         }
     }
-
-    /// <summary>Returns what may be removed from a block, or from the memtables if it is null. Other limits give another object.</summary>
-    public ExpiryHorizons Of(BlockMeta? block)
-    {
-        lock (_gate)
-        {
-            return _policy.After(_policy.CountEnded(block, Grace, _now));
-        }
-    }
-
-    /// <inheritdoc/>
-    public ISeriesMask? MaskOf(Block block) => _policy.Limits.IsEmpty ? null : Of(block.Meta).MaskOf(block);
-
-    /// <inheritdoc/>
-    public ISeriesMask? MaskOf(SeriesTable series, TimeRange held) => _policy.Limits.IsEmpty ? null : _policy.After(0).MaskOf(series, held);
 
     // A step of the system clock moves the deadlines with it. So does the time during which retention ignores a jump: it hides more once it accepts it.
     private void FollowClock()
@@ -256,12 +236,5 @@ internal sealed class RetentionHistory : IMaskOrigin
             _isUnsaved |= isChanged;
             _policy = new RemovalPolicy(inForce ?? _policy.Limits, running, Clock);
         }
-    }
-
-    private sealed class RollupOrigin(RetentionHistory history) : IMaskOrigin
-    {
-        public ISeriesMask? MaskOf(Block block) => history.Of(block.Meta).WithRollups.Of(block);
-
-        public ISeriesMask? MaskOf(SeriesTable series, TimeRange held) => null;
     }
 }

@@ -20,6 +20,11 @@ internal sealed class RetentionLimit(TimeSpan? period, params IReadOnlyList<Rete
     /// <summary>Returns true if this keeps everything that another limit keeps. False if that depends on which series exist.</summary>
     public bool Covers(RetentionLimit other) => Periods.Min() >= other.Periods.Max()
         || (Selectors.SequenceEqual(other.Selectors) && Periods.Zip(other.Periods).All(pair => pair.First >= pair.Second));
+
+    /// <summary>Returns a limit that covers this one and another.</summary>
+    public RetentionLimit Union(RetentionLimit other) => Covers(other) ? this
+        : other.Covers(this) ? other
+        : new RetentionLimit(Periods.Concat(other.Periods).Max() is var longest && longest < TimeSpan.MaxValue ? longest : null);
 }
 
 /// <summary>A limit that was shortened, and still protects data during the grace period.</summary>

@@ -7,11 +7,11 @@ namespace Tsdb.Storage.Retention;
 /// <param name="retention">The default retention period; null for unlimited.</param>
 /// <param name="rules">Per-series overrides. The first matching rule applies.</param>
 /// <param name="time">The retention clock.</param>
-internal sealed class RetentionPolicy(TimeSpan? retention, IReadOnlyList<RetentionRule> rules, RetentionClock time)
+internal sealed class RetentionPolicy(TimeSpan? retention, IReadOnlyList<RetentionRule> rules, TimeProvider time)
 {
     private const int MaxRules = 250; // a block's rows refer to their rules by one byte
 
-    public RetentionClock Clock => time;
+    public TimeProvider Clock => time;
 
     /// <summary>Per-series overrides. The first matching rule applies.</summary>
     public IReadOnlyList<RetentionRule> Rules => rules;
@@ -34,7 +34,7 @@ internal sealed class RetentionPolicy(TimeSpan? retention, IReadOnlyList<Retenti
     public long LatestExpiredNs => NeverExpires ? long.MinValue : OldestKeptByRule().Max() - 1;
 
     /// <summary>Expresses the durations of InfluxQL's retention policies as rules.</summary>
-    public static RetentionPolicy[] Of(IEnumerable<(PolicyScope Scope, TimeSpan Duration)> policies, RetentionClock clock) =>
+    public static RetentionPolicy[] Of(IEnumerable<(PolicyScope Scope, TimeSpan Duration)> policies, TimeProvider clock) =>
     [
         .. policies.Select(policy => new RetentionRule(policy.Scope.Matchers(), policy.Duration) { Tenant = policy.Scope.Tenant })
             .Chunk(MaxRules)

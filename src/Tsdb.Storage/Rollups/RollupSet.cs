@@ -33,11 +33,14 @@ internal sealed class RollupSet(IReadOnlyList<RollupRule> rules, BlockSet blocks
     public SampleMasks Removable { get; init; } = deletions;
 
     /// <summary>The longest retention among the rules of each resolution; null for unlimited. A resolution without a rule is kept forever.</summary>
-    public IReadOnlyDictionary<long, TimeSpan?> Periods { get; } = rules.GroupBy(rule => rule.ResolutionNs, rule => rule.Retention)
-        .ToDictionary(periods => periods.Key, periods => periods.Contains(null) ? null : periods.Max());
+    public IReadOnlyDictionary<long, TimeSpan?> Periods { get; } = PeriodsOf(rules);
 
     /// <summary>Called when the hidden blocks have changed.</summary>
     public Action? OnHidden { private get; init; }
+
+    /// <inheritdoc cref="Periods"/>
+    public static Dictionary<long, TimeSpan?> PeriodsOf(IEnumerable<RollupRule> rules) => rules.GroupBy(rule => rule.ResolutionNs, rule => rule.Retention)
+        .ToDictionary(periods => periods.Key, periods => periods.Contains(null) ? null : periods.Max());
 
     /// <summary>Returns a rule's watermark for a day: the last rolled-up write, or 0.</summary>
     /// <param name="rollups">The blocks of the rule's resolution, those with later writes last; held by the caller.</param>

@@ -8,7 +8,8 @@ using Tsdb.Storage.Rollups;
 namespace Tsdb.Storage.Selecting;
 
 /// <summary>The engine's <see cref="ISourceChanges"/>: the journal, and how far retention has advanced.</summary>
-internal sealed class EngineChanges(ChangeJournal journal, RetentionPolicy retention, TenantRetention tenants, PolicyRetention policies, RollupSet rollups)
+internal sealed class EngineChanges(
+    ChangeJournal journal, RetentionPolicy retention, RetentionClock clock, TenantRetention tenants, PolicyRetention policies, RollupSet rollups)
     : ISourceChanges
 {
     private readonly TimeSpan? _shortest = retention.Shortest;
@@ -29,7 +30,7 @@ internal sealed class EngineChanges(ChangeJournal journal, RetentionPolicy reten
 
         // Rollups replace whole days, and a window may read the last rollup of the day before it.
         long marginNs = rollups.Blocks.All.IsEmpty ? 0 : 2 * Days.LengthNs;
-        return Timestamps.AddSaturating(Timestamps.FromDateTimeOffset(retention.Clock.ReadLatest()), marginNs - (kept.Ticks * TimeSpan.NanosecondsPerTick));
+        return Timestamps.AddSaturating(Timestamps.FromDateTimeOffset(clock.ReadLatest()), marginNs - (kept.Ticks * TimeSpan.NanosecondsPerTick));
     }
 
     private static TimeSpan? Shorter(TimeSpan? left, TimeSpan? right) => right is null || left < right ? left : right;

@@ -24,4 +24,10 @@ internal enum StateKind : byte
 
     /// <summary>A group of the Pushgateway API, or a part of one.</summary>
     PushedGroup = 7,
+
+    /// <summary>A part of the last retention decision.</summary>
+    Retention = 8,
+
+    /// <summary>A revision of the retention policies of a sharded cluster.</summary>
+    PolicyRevision = 12,
 }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Tsdb.Storage.Telemetry;
 
-/// <summary>The log messages of the grace period of a shortened retention.</summary>
+/// <summary>The log messages of retention.</summary>
 internal static partial class RetentionLog
 {
     [LoggerMessage(140, LogLevel.Warning,
@@ -21,4 +21,7 @@ internal static partial class RetentionLog
 
     [LoggerMessage(144, LogLevel.Warning, "The retention settings could not be recorded, so a restart may start their grace period again: {Reason}")]
     public static partial void NotSaved(ILogger log, string reason);
+
+    [LoggerMessage(145, LogLevel.Warning, "Expired data is kept until the cluster's settings can be read and a decision can be logged: {Reason}")]
+    public static partial void Paused(ILogger log, string reason);
 }

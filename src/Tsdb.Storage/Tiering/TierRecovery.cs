@@ -103,6 +103,7 @@ internal sealed class TierRecovery(
                 {
                     sequence.Observe(meta.DeletionsThrough);
                     compaction.Grace.History.Restart();
+                    compaction.Grace.History.Save();
                     IReadOnlyList<Block> added = await WithRewriteAsync(index.Publish(meta), replaced, stop).ConfigureAwait(false);
                     commit(new PendingReplacement(published.Samples, [.. replaced.Intersect(published.Samples.All)], added)
                     {

@@ -91,7 +91,7 @@ public sealed class RetentionGraceModelTests
             foreach (LabelSet series in Series)
             {
                 int hours = Enumerable.Range(0, 3).Min(scope => limits[series].Max(one => one[scope]));
-                long keptNs = Engine.Compaction.Grace.History.Of(block: null).OldestKeptNsOf(series.Canonical);
+                long keptNs = Engine.Compaction.Grace.History.Policy.After(0).OldestKeptNsOf(series.Canonical);
                 Assert.That(keptNs, Is.AtLeast(hours == Forever ? long.MinValue : (Now - hours) * HourNs), "kept for too long");
             }
         }

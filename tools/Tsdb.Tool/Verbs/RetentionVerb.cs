@@ -9,6 +9,7 @@ namespace Tsdb.Tool.Verbs;
 internal static class RetentionVerb
 {
     private const string StatusPath = "api/v1/status/retention";
+    private const string Unconfirmed = "\nThe restored retention policies expire nothing in this shard group until `tsdb retention apply` confirms them.";
 
     public static Command Create() => new("retention", "Show or delete what a shortened retention hides.") { Status(), Apply() };
 
@@ -20,7 +21,7 @@ internal static class RetentionVerb
         command.SetAction(async (parsed, cancellationToken) =>
         {
             JsonElement status = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, StatusPath, cancellationToken);
-            Console.WriteLine(parsed.GetValue(json) ? $"{status}" : Summarize(status));
+            Console.WriteLine(parsed.GetValue(json) ? $"{status}" : Summarize(status) + (IsUnconfirmed(status) ? Unconfirmed : ""));
         });
         return command;
     }
@@ -28,13 +29,13 @@ internal static class RetentionVerb
     private static Command Apply()
     {
         Option<Uri?> server = ServerOption.CreateForAdmin();
-        var command = new Command("apply", "End the grace period now.\nDeletes the hidden data on one node. This cannot be undone.") { server };
+        var command = new Command("apply", "End the grace period now.\nOn a primary, deletes the hidden data. This cannot be undone.") { server };
         command.SetAction(async (parsed, cancellationToken) =>
         {
             JsonElement status = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, StatusPath, cancellationToken);
             await ServerConnection.SendAsync(
                 parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/retention/apply", Timeout.InfiniteTimeSpan, cancellationToken);
-            Console.WriteLine($"Ended the grace period of {AmountOf(status)}.");
+            Console.WriteLine($"Ended the grace period of {AmountOf(status)}.{(IsUnconfirmed(status) ? " Confirmed the retention policies." : "")}");
         });
         return command;
     }
@@ -43,6 +44,8 @@ internal static class RetentionVerb
         ? $"A shortened retention hides {AmountOf(status)}, which will be deleted from {deadline} on.\n"
             + $"To keep them, restore {string.Join(", ", status.GetProperty("settings").EnumerateArray())}."
         : "No data is in a grace period.";
+
+    private static bool IsUnconfirmed(JsonElement status) => status.GetProperty("unconfirmedPolicies").GetBoolean();
 
     private static string AmountOf(JsonElement status) => string.Create(
         CultureInfo.InvariantCulture, $"about {status.GetProperty("samples").GetInt64():N0} samples ({status.GetProperty("bytes").GetInt64() / 1e6:N1} MB)");
