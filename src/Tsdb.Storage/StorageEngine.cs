@@ -17,6 +17,7 @@ using Tsdb.Storage.Postings;
 using Tsdb.Storage.Repair;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Snapshots;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Statistics;
 using Tsdb.Storage.Tenants;
 using Tsdb.Storage.Tiering;
@@ -145,16 +146,24 @@ public sealed class StorageEngine : IAsyncDisposable
     public async Task DeleteTenantAsync(TenantId tenant, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfEqual(tenant, TenantId.Default);
-        LabelMatcher[][] owners = [.. SeriesNamespace.BothOf(tenant).Select(space => new[] { space.Owner })];
-        await Task.Run(() => RemoveTenantState(tenant), cancellationToken).ConfigureAwait(false);
-        await DeleteStoredAsync(owners, TimeRange.All, shards: null, cancellationToken).ConfigureAwait(false);
+        await Task.Run(() => CloseTenant(tenant), cancellationToken).ConfigureAwait(false);
+        await PurgeTenantAsync(tenant, cancellationToken).ConfigureAwait(false);
         await FlushAndTrimWalAsync(cancellationToken).ConfigureAwait(false);
         await ReclaimAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Removes a tenant's state other than its series.</summary>
-    /// <exception cref="UnavailableException">The tenant has state records, and this node accepts no writes. Its primary removes them.</exception>
-    internal void RemoveTenantState(TenantId tenant)
+    /// <summary>On the primary: deletes the state and the samples of a tenant. Its incarnation goes last, because it says whose the rest is.</summary>
+    internal async Task PurgeTenantAsync(TenantId tenant, CancellationToken cancellationToken)
+    {
+        Stored.State.Remove(record => record.Tenant == tenant && record.Kind != StateKind.Incarnation);
+        LabelMatcher[][] owners = [.. SeriesNamespace.BothOf(tenant).Select(space => new[] { space.Owner })];
+        await DeleteStoredAsync(owners, TimeRange.All, shards: null, cancellationToken).ConfigureAwait(false);
+        Stored.State.Remove(record => record.Tenant == tenant);
+        await Stored.State.SaveAsync(StateKind.Incarnation, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Discards the view of a deleted tenant.</summary>
+    internal void CloseTenant(TenantId tenant)
     {
         if (_tenants.TryRemove(tenant, out TenantStore? store))
         {
@@ -162,7 +171,6 @@ public sealed class StorageEngine : IAsyncDisposable
         }
 
         Stored.Retention.Set(tenant, null);
-        Stored.State.Remove(record => record.Tenant == tenant);
     }
 
     /// <summary>Opens or creates a data directory and replays its WAL.</summary>

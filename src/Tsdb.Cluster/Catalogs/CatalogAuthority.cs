@@ -6,6 +6,7 @@ using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Transport;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Placement;
 using Tsdb.Storage;
 using Tsdb.Storage.Retention;
 using Tsdb.Storage.State;
@@ -76,9 +77,14 @@ internal sealed class CatalogAuthority(GroupContext context)
         using (context.Gate.Enter())
         {
             GroupView group = context.Group;
-            if (context.TermIn(group) is not { } term || !group.Served.Contains(default))
+            if (context.TermIn(group) is not { } term || !group.Served.Contains(default) || storage.Stored.Incarnations.Deleted.Count > 0)
             {
                 return default;
+            }
+
+            if (context.FindLack(group, ShardSet.Of([default])) is { } lack)
+            {
+                throw new UnavailableException(lack, TimeSpan.FromSeconds(1));
             }
 
             if (request.Change is not null || !request.Registrations.IsEmpty)

@@ -5,6 +5,9 @@ using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Repair;
 using Tsdb.Model.Files;
+using Tsdb.Model.Placement;
+using Tsdb.Storage;
+using Tsdb.Storage.State;
 
 namespace Tsdb.Cluster.Groups;
 
@@ -22,6 +25,8 @@ internal sealed record GroupContext(ClusterNode Node, LatestMap Latest, Replica 
 
     public required IFileSystem Files { get; init; }
 
+    public required string DataDirectory { get; init; }
+
     /// <summary>The rate at which this node sends stored samples for a move.</summary>
     public required long MoveBytesPerSecond { get; init; }
 
@@ -37,6 +42,9 @@ internal sealed record GroupContext(ClusterNode Node, LatestMap Latest, Replica 
     /// <summary>Orders the routed writes against fences.</summary>
     public OwnershipGate Gate { get; } = new();
 
+    /// <summary>What this node's data has; null until its primary has recorded that.</summary>
+    public HeldShards? Held { get; private set; }
+
     /// <summary>The newest shard map.</summary>
     public ShardMap Map => Latest.Value;
 
@@ -48,6 +56,28 @@ internal sealed record GroupContext(ClusterNode Node, LatestMap Latest, Replica 
 
     /// <summary>The replicas of the current term; null unless this node is the serving primary of a group.</summary>
     public InSyncReplicas? TermIn(GroupView group) => IsSelf(group.Primary) ? Replica.InSync : null;
+
+    /// <summary>Attaches the open engine.</summary>
+    public void Open(StorageEngine storage)
+    {
+        storage.Stored.State.Observe(StateKind.HeldShards, records => Held = records.LastOrDefault()?.Value is { } value ? HeldShards.Decode(value) : null);
+        if (Group.Members.Count() == 1)
+        {
+            storage.Stored.Incarnations.TrustStartupRegistry();
+        }
+
+        Storage.Open(storage);
+    }
+
+    /// <summary>On the primary, one call at a time: durably changes <see cref="Held"/>.</summary>
+    public ValueTask RecordAsync(StorageEngine storage, HeldShards held, CancellationToken cancellationToken)
+    {
+        storage.Stored.State.Write((held with { Stored = held.Stored.Union(Group.Owned), MapVersion = Map.Version }).Encode());
+        return storage.Stored.State.SaveAsync(StateKind.HeldShards, cancellationToken);
+    }
+
+    /// <summary>Returns why this node cannot serve some virtual shards although its group owns them; null if it can.</summary>
+    public string? FindLack(GroupView group, ShardSet shards) => Held is { } held && held.LackedBy(group).Overlaps(shards) ? held.FindMismatch(group) : null;
 
     public bool IsSelf(Member? member) => member?.Id == Node.Identity.Id.Value;
 

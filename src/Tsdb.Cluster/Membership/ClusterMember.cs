@@ -66,6 +66,7 @@ public sealed partial class ClusterMember : IClusterRole
         Router = new ShardRouter(new GroupContext(node, latest, _replica, () => StaleReason, time, logging.CreateLogger<ShardRouter>())
         {
             Files = files,
+            DataDirectory = options.DataDirectory,
             MoveBytesPerSecond = options.MoveBytesPerSecond,
             RunRead = options.RunRead,
             ReportMoveAsync = (report, ended) => Commands.ProposeAsync((leader, call) => leader.ReportMoveAsync(report, call), ended),
@@ -217,7 +218,8 @@ public sealed partial class ClusterMember : IClusterRole
     private Protocol.MemberState Describe()
     {
         Protocol.MemberState state = _data.Describe();
-        (state.LacksQuorum, state.MinInSync, state.Move) = (_readiness.LacksQuorum, (uint)_member.MinInSync(Group), Router.MoveProgress);
+        (state.LacksQuorum, state.MinInSync) = (_readiness.LacksQuorum, (uint)_member.MinInSync(Group));
+        Router.Describe(state);
         if (_hasStarted && _replica.Wal is not null)
         {
             state.LabelsDatabases = _replica.Source.Database.Storage.Databases.AreLabels;

@@ -145,7 +145,6 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
             if (self.Number.Value != number)
             {
                 _folder.Write(NumberFile, $"{self.Number.Value}\n");
-                ShardsFile.Delete(files, member.Options.DataDirectory); // the map names its shards from now on
             }
 
             await (self.IsVoter ? VoteAsync(self, stopping) : Task.CompletedTask).ConfigureAwait(false);

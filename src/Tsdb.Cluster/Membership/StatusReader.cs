@@ -216,6 +216,11 @@ internal sealed class StatusReader(MemberContext context)
             yield return $"{name} has corruption that no other node can repair: {state.FaultReason.TrimEnd('.')}.";
         }
 
+        if (member.IsPrimary && state is { ShardMismatch.Length: > 0 })
+        {
+            yield return $"Shard group {member.Group} does not match the shard map. {state.ShardMismatch}";
+        }
+
         if (member.Node.ClockAhead.Duration() > ClockTolerance)
         {
             string direction = member.Node.ClockAhead > TimeSpan.Zero ? "ahead" : "behind";

@@ -4,6 +4,7 @@ using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Storage;
 using Tsdb.Storage.Threads;
@@ -42,9 +43,20 @@ internal sealed partial class MoveDriver(GroupContext context)
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, term.Ended);
         try
         {
+            if (context.Held is null) // a new group, the first one until now, or one of release 0.3.0
+            {
+                var others = new SeriesSelection([], TimeRange.All) { Shards = ShardSet.All.Except(group.Expected) };
+                ShardSet stored = others.Shards.Count > 0 && storage.Stored.Series.HasSamples(others, ended.Token) ? ShardSet.All : group.Owned;
+                stored = stored.Union(group.Map.ShardsOf(move => move.Driver == group.Number));
+                await context.RecordAsync(storage, new HeldShards(group.Owned, stored, group.Map.Version), ended.Token).ConfigureAwait(false);
+            }
+
             if (Array.Find(moves, move => !move.IsActive && context.Time.GetElapsedTime(_endedAt[move.Id]) >= DelayOf(move, group.Map)) is { } over)
             {
-                await PurgeAsync(storage, over.Shards.Except(group.Owned), ended.Token).ConfigureAwait(false);
+                (ShardSet given, ShardSet accepted) = (over.Shards.Except(group.Owned), over.From == default ? over.Shards : ShardSet.Empty);
+                HeldShards held = await PurgeAsync(storage, given, ended.Token).ConfigureAwait(false);
+                held = held with { Complete = held.Complete.Union(accepted).Except(given), Stored = held.Stored.Except(given) };
+                await context.RecordAsync(storage, held, ended.Token).ConfigureAwait(false);
                 await context.ReportMoveAsync(new MoveReport { Move = over.Id }, ended.Token).ConfigureAwait(false);
             }
             else if (Array.Find(moves, move => move.IsActive) is { } active)
@@ -58,10 +70,14 @@ internal sealed partial class MoveDriver(GroupContext context)
         }
     }
 
-    private static Task PurgeAsync(StorageEngine storage, ShardSet shards, CancellationToken cancellationToken)
+    // The shards are recorded as partial first, which is true throughout the deletion and a following copy.
+    private async Task<HeldShards> PurgeAsync(StorageEngine storage, ShardSet shards, CancellationToken cancellationToken)
     {
+        HeldShards held = context.Held! with { Complete = context.Held.Complete.Except(shards), Stored = context.Held.Stored.Union(shards) };
+        await context.RecordAsync(storage, held, cancellationToken).ConfigureAwait(false);
         storage.Stored.State.Remove(record => record.IsIn(shards));
-        return storage.DeleteStoredAsync([[]], TimeRange.All, shards, cancellationToken);
+        await storage.DeleteStoredAsync([[]], TimeRange.All, shards, cancellationToken).ConfigureAwait(false);
+        return held;
     }
 
     // An aborted move stays in the map for the backoff, which keeps the plan from retrying it.
@@ -107,6 +123,7 @@ internal sealed partial class MoveDriver(GroupContext context)
                 _progress = new MoveProgress { Move = move.Id };
                 if (move.Phase == MovePhase.Copying) // otherwise its progress was lost with an earlier term
                 {
+                    storage.Stored.Incarnations.ThrowIfForeign(); // their purge would take the copies with it
                     await PurgeAsync(storage, move.Shards, stop.Token).ConfigureAwait(false);
                     await new MoveReceiver(context, storage, term, move, progress => _progress = progress).RunAsync(stop.Token).ConfigureAwait(false);
                 }

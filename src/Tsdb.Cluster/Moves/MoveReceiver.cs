@@ -31,7 +31,7 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan FlushPollInterval = TimeSpan.FromMilliseconds(50);
 
-    private readonly SampleDecoder _decoder = new(storage.Stored.Appender.ShardCount);
+    private readonly SampleDecoder _decoder = new(storage.Stored.Appender.ShardCount) { Batch = { IsMoved = true } };
     private readonly Member _source = context.Map.ViewOf(move.From).Primary ?? throw new PlacementException("The source was removed.");
     private TransferRequest _resume = new() { Move = move.Id, Tier = storage.Tiering?.Tier.Store.Address ?? "" };
     private Task? _fencing;
@@ -51,6 +51,7 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
         }
 
         await context.Replica.ReplicateAsync(term, cancellationToken).ConfigureAwait(false);
+        await context.RecordAsync(storage, context.Held! with { Complete = context.Held.Complete.Union(move.Shards) }, cancellationToken).ConfigureAwait(false);
         await _fencing!.ConfigureAwait(false);
         await AdvanceAsync(MovePhase.Committed, cancellationToken).ConfigureAwait(false);
     }

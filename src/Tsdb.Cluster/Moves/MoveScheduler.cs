@@ -26,5 +26,7 @@ internal sealed class MoveScheduler(PeerMonitor peers, TimeProvider time)
             .StartMoves(IsReady);
     }
 
-    private bool IsReady(GroupView group) => group.Primary is { } primary && peers.StateOf(primary.Url) is { Phase: Phase.Primary, Fault: Fault.None };
+    // A move begins with a purge of its destination, which may have the only copy of what the source lacks.
+    private bool IsReady(GroupView group) =>
+        group.Primary is { } primary && peers.StateOf(primary.Url) is { Phase: Phase.Primary, Fault: Fault.None, LacksShards: false };
 }

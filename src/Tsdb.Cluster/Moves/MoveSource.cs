@@ -31,11 +31,13 @@ internal sealed class MoveSource(GroupContext context) : IDisposable
                 throw new UnavailableException("This node is not serving as the primary of the move's source.", TimeSpan.FromSeconds(1));
             }
 
+            storage.Stored.Incarnations.ThrowIfForeign();
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop, term.Ended);
             try
             {
                 string log = context.Replica.Role.OwnWalId(context.Node.Identity.Id);
                 TransferRequest from = !request.LogsState ? throw new PlacementException("Upgrade the destination first.")
+                    : context.FindLack(group, move.Shards) is { } lack ? throw new PlacementException(lack)
                     : request.Log.Length == 0 ? await BeginAsync(storage, move, log, request.Tier, ended.Token).ConfigureAwait(false)
                     : request.Log == log ? request
                     : throw new PlacementException("The primary of the source has started a new term.");

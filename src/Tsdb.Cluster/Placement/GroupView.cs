@@ -30,6 +30,9 @@ internal sealed record GroupView(ShardMap Map, ShardGroup Group)
     public ShardSet Served =>
         Map.Moves.Where(move => move.From == Number && move.Phase == MovePhase.Fenced).Aggregate(Owned, (served, move) => served.Except(move.Shards));
 
+    /// <summary>The virtual shards of which it should have samples: those that it owns, and those of its moves.</summary>
+    public ShardSet Expected => Owned.Union(Map.ShardsOf(move => move.From == Number || move.To == Number));
+
     /// <summary>Returns true if a member holds every write that the group has acknowledged.</summary>
     public bool IsInSync(Member member) => Group.ReplicaSet.IsInSync(member.Number);
 }

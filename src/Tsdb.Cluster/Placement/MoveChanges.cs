@@ -54,6 +54,11 @@ internal static class MoveChanges
             ? map.AbortMovesOf(group).Add(from: default, group, others, MovePhase.Aborted)
             : map;
 
+    /// <summary>Makes every group of a sharded cluster adjust its data to the map, in the virtual shards that are not being moved.</summary>
+    public static ShardMap AcceptLoss(this ShardMap map) => map.IsSharded && ShardSet.All.Except(map.ShardsOf(_ => true)) is { Count: > 0 } idle
+        ? map.Groups.Aggregate(map, (rest, group) => rest.Add(from: default, group.Number, idle, MovePhase.Aborted))
+        : map;
+
     private static ShardMap Add(this ShardMap map, GroupNumber from, GroupNumber to, ShardSet shards, MovePhase phase) =>
         map with { Moves = map.Moves.Add(new ShardMove(map.LastMove + 1, from, to, shards, phase)), LastMove = map.LastMove + 1 };
 }

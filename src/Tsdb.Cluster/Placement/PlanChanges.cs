@@ -15,7 +15,7 @@ internal static class PlanChanges
 
     /// <summary>Replaces the plan by one that gives all groups equal shares, with the fewest moves.</summary>
     /// <param name="map">The map.</param>
-    /// <param name="acceptsLoss">True to give the virtual shards without an owner to groups, which have none of their samples.</param>
+    /// <param name="acceptsLoss">True to continue without the samples of the virtual shards that have no owner, or that their owner lacks.</param>
     /// <exception cref="PlacementException">Some virtual shards have no owner.</exception>
     public static ShardMap Rebalance(this ShardMap map, bool acceptsLoss)
     {
@@ -29,6 +29,7 @@ internal static class PlanChanges
 
         ShardAssignment current = map.Moves.Where(move => move.IsActive).Aggregate(map.Owners, (owners, move) => owners.With(move.Shards, move.To));
         ShardAssignment targets = Balancer.Equalize(current, EligibleGroups(map));
+        map = acceptsLoss ? map.AcceptLoss() : map;
         return (unowned.Count == 0 ? map : map with { Owners = map.Owners.Select((shard, owner) => owner == default ? targets[shard] : owner) })
             .WithPlan(targets);
     }
@@ -66,7 +67,7 @@ internal static class PlanChanges
     /// <summary>Sets the plan, without the virtual shards that have reached their target or cannot reach it.</summary>
     public static ShardMap WithPlan(this ShardMap map, ShardAssignment targets)
     {
-        ShardSet moving = map.Moves.Where(move => move.IsActive).Aggregate(ShardSet.Empty, (all, move) => all.Union(move.Shards));
+        ShardSet moving = map.ShardsOf(move => move.IsActive);
         HashSet<GroupNumber> groups = [.. map.Groups.Select(group => group.Number)];
         ShardAssignment plan = map.Plan.Select((shard, _) =>
             groups.Contains(targets[shard]) && map.Owners[shard] != default && (targets[shard] != map.Owners[shard] || moving.Contains(shard))

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Tsdb.Model.Placement;
 
 namespace Tsdb.Cluster.Placement;
 
@@ -75,6 +76,9 @@ internal sealed record ShardMap
 
     /// <summary>Finds a move by id, or returns null.</summary>
     public ShardMove? FindMove(uint id) => Moves.FirstOrDefault(move => move.Id == id);
+
+    /// <summary>Returns the virtual shards of some moves.</summary>
+    public ShardSet ShardsOf(Func<ShardMove, bool> isIncluded) => Moves.Where(isIncluded).Aggregate(ShardSet.Empty, (all, move) => all.Union(move.Shards));
 
     /// <summary>Returns the view of a group, which is empty if there is no such group.</summary>
     public GroupView ViewOf(GroupNumber number) => new(this, Groups.FirstOrDefault(group => group.Number == number) ?? ShardGroup.None);

@@ -4,7 +4,7 @@ namespace Tsdb.Cluster.Placement;
 
 /// <summary>A move of virtual shards between two groups. A group stores samples of shards that it does not own only while a move names it.</summary>
 /// <param name="Id">Its id, which is never reused.</param>
-/// <param name="From">The source; none for the cleanup of a group that was restored or recovered.</param>
+/// <param name="From">The source; none for a cleanup, in which a group deletes the shards that it does not own, and accepts the others as they are.</param>
 /// <param name="To">The destination.</param>
 /// <param name="Shards">The virtual shards.</param>
 /// <param name="Phase">Its phase.</param>

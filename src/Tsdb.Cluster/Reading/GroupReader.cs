@@ -57,8 +57,9 @@ internal sealed class GroupReader(GroupContext context)
         ShardPurge lastPurge = storage.LastPurge; // before the map, which a purge follows
         GroupView group = context.Group;
         var shards = ShardSet.FromBitmap(request.Shards.Span);
-        string? stale = context.StaleReason();
-        if (shards.Except(group.Served).Count > 0 || (stale is not null && !request.AcceptsStale))
+        string? lack = context.FindLack(group, shards);
+        string? stale = lack ?? context.StaleReason();
+        if (shards.Except(group.Served).Count > 0 || lack is not null || (stale is not null && !request.AcceptsStale))
         {
             await send(new ShardReadPart
             {
@@ -71,7 +72,8 @@ internal sealed class GroupReader(GroupContext context)
 
         // A filter hashes the labels of every matching series, so it is skipped when the node is known to store exactly these shards. A stream of series
         // could not be retried if that changed.
-        bool storesOthers = stale is not null || !group.Map.IsSettled || !shards.Equals(group.Owned) || request.Series is not null;
+        bool storesOthers = stale is not null || !group.Map.IsSettled || !shards.Equals(group.Owned) || request.Series is not null
+            || !shards.Equals(context.Held?.Stored);
         var scope = new Scope(storesOthers ? shards : null, request.TakesNotes ? new ReadingNotes { AllowsPartial = request.AllowsPartial } : null);
         if (stale is not null)
         {
@@ -87,6 +89,7 @@ internal sealed class GroupReader(GroupContext context)
         }
 
         TenantStore tenant = storage.Tenant(new TenantId(request.Tenant));
+        storage.Stored.Incarnations.ThrowIfForeign(tenant.Id);
         await (request.Series is { } series
             ? StreamAsync(tenant, request, scope.Of(series), SendIfValid, cancellationToken)
             : EvaluateAsync(tenant, request, scope, SendIfValid, send, cancellationToken)).ConfigureAwait(false);

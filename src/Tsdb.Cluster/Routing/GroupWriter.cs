@@ -8,6 +8,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Metadata;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage;
 using Tsdb.Storage.Head.Shards;
@@ -69,6 +70,12 @@ internal sealed class GroupWriter(GroupContext context)
         var shards = ShardSet.FromBitmap(request.Shards.Span);
         if (request.Deletions.Count > 0)
         {
+            if (context.Node.Settings.Version < request.MapVersion)
+            {
+                reply.Failure = ShardFailures.Misrouted(context, request.MapVersion, "It does not know yet which tenants are being deleted.");
+                return;
+            }
+
             await context.Gate.DrainAsync().WaitAsync(cancellationToken).ConfigureAwait(false); // the writes that passed the check of a deleted tenant
         }
 
@@ -89,6 +96,7 @@ internal sealed class GroupWriter(GroupContext context)
             foreach (uint tenant in request.Tenants)
             {
                 storage.Tenant(new TenantId(tenant)).Writer.ThrowIfClosed();
+                storage.Stored.Incarnations.ThrowIfForeign(new TenantId(tenant));
             }
 
             reply.Writers = (uint)storage.Stored.Appender.ShardCount;
@@ -136,6 +144,9 @@ internal sealed class GroupWriter(GroupContext context)
         }
     }
 
+    private static bool IsAllOf(TenantId tenant, Deletion deletion) =>
+        Messages.ToMessage(SeriesNamespace.Of(tenant).Stored([]), TimeRange.All).Equals(deletion);
+
     private static byte[] Utf8(string text) => System.Text.Encoding.UTF8.GetBytes(text);
 
     private async Task ApplyOtherAsync(StorageEngine storage, ShardWrite request, ShardSet shards, ShardWriteReply reply, CancellationToken cancellationToken)
@@ -159,6 +170,10 @@ internal sealed class GroupWriter(GroupContext context)
         {
             await storage.DeleteStoredAsync([.. request.Deletions.Select(Messages.ToMatchers)], Messages.ToRange(first), shards, cancellationToken)
                 .ConfigureAwait(false);
+            foreach (TenantId tenant in storage.Stored.Incarnations.Deleting.Where(tenant => IsAllOf(tenant, first)))
+            {
+                await storage.PurgeTenantAsync(tenant, cancellationToken).ConfigureAwait(false);
+            }
         }
     }
 

@@ -81,8 +81,13 @@ internal sealed partial class ShardRouter : IAsyncDisposable
 
     public CatalogClient Catalog => _catalog;
 
-    /// <inheritdoc cref="MoveDriver.Progress"/>
-    public MoveProgress? MoveProgress => _driver.Progress;
+    /// <summary>Adds the state of this node's virtual shards to its response to a probe.</summary>
+    public void Describe(MemberState state)
+    {
+        GroupView group = _context.Group;
+        (state.Move, state.ShardMismatch) = (_driver.Progress, group.Map.IsSharded ? _context.Held?.FindMismatch(group) ?? "" : "");
+        state.LacksShards = _context.FindLack(group, ShardSet.All) is not null;
+    }
 
     /// <summary>Attaches the open database.</summary>
     public void Start(TimeSeriesDatabase database)
@@ -90,7 +95,7 @@ internal sealed partial class ShardRouter : IAsyncDisposable
         lock (_gate)
         {
             _database = database;
-            _context.Storage.Open(database.Storage);
+            _context.Open(database.Storage);
         }
 
         Activate();
@@ -144,7 +149,7 @@ internal sealed partial class ShardRouter : IAsyncDisposable
     }
 
     private ShardSet? FindSettledShards() =>
-        _context.Group is { Map.IsSharded: true } group ? group.Map.Moves.Aggregate(group.Owned, (rest, move) => rest.Except(move.Shards)) : null;
+        _context.Group is { Map.IsSharded: true } group ? group.Owned.Except(group.Map.ShardsOf(move => move.From != default)) : null;
 
     private void Activate()
     {
@@ -178,6 +183,7 @@ internal sealed partial class ShardRouter : IAsyncDisposable
         {
             return Task.WhenAll(
                 Repeat("shard_moves", MoveAsync, TimeSpan.Zero),
+                Repeat("shard_file", _ => Snapshots.DescribeDirectoryAsync(), MoveInterval),
                 Repeat("shard_usage", stop => usage.ExchangeAsync(storage, stop), UsageInterval),
                 Repeat("shard_reclaim", ReclaimAsync, UsageInterval),
                 storage.Stored.Policies.IsEnforced ? Repeat("shard_policies", policies.RefreshAsync, UsageInterval) : Task.CompletedTask,

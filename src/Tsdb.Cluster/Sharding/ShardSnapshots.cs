@@ -19,6 +19,20 @@ internal sealed class ShardSnapshots(GroupContext context)
     private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
+    private ShardsFile? _described;
+
+    /// <summary>Keeps the file SHARDS of the data directory current, for a backup of the stopped node. Call periodically, one call at a time.</summary>
+    public Task DescribeDirectoryAsync()
+    {
+        if (context.Group is { Number.Value: > 0 } group && Describe(group) is var file && file != _described)
+        {
+            file.Write(context.Files, context.DataDirectory);
+            _described = file;
+        }
+
+        return Task.CompletedTask;
+    }
+
     /// <summary>Snapshots this node. In a sharded cluster the snapshot names the virtual shards that the node owned throughout.</summary>
     /// <exception cref="UnavailableException">The snapshot failed, or some of the shards were moved meanwhile.</exception>
     public async Task<SnapshotReply> CreateLocalAsync(bool withMemory, CancellationToken cancellationToken)
@@ -29,6 +43,7 @@ internal sealed class ShardSnapshots(GroupContext context)
             {
                 ShardPurge lastPurge = storage.LastPurge;
                 GroupView group = context.Group;
+                ShardsFile? file = group.Map.IsSharded ? Describe(group) : null;
                 reply.Path = Path.GetFullPath(await storage.SnapshotAsync(withMemory, stop).ConfigureAwait(false));
                 reply.Shards = ByteString.CopyFrom(group.Owned.Bitmap);
                 try
@@ -38,7 +53,7 @@ internal sealed class ShardSnapshots(GroupContext context)
                         throw new IOException("Virtual shards were moved away meanwhile.");
                     }
 
-                    (group.Map.IsSharded ? new ShardsFile(group.Name, group.Owned, group.Map.LabelsDatabases) : null)?.Write(context.Files, reply.Path);
+                    file?.Write(context.Files, reply.Path);
                 }
                 catch (IOException failure)
                 {
@@ -52,7 +67,9 @@ internal sealed class ShardSnapshots(GroupContext context)
 
     /// <summary>Like <see cref="CreateLocalAsync"/>, if this node holds every acknowledged write of its group.</summary>
     public Task<SnapshotReply> CreateCurrentAsync(CancellationToken cancellationToken) =>
-        context.StaleReason() is { } reason ? throw new UnavailableException(reason, RetryAfter) : CreateLocalAsync(withMemory: true, cancellationToken);
+        (context.StaleReason() ?? context.FindLack(context.Group, ShardSet.All)) is { } reason
+            ? throw new UnavailableException(reason, RetryAfter)
+            : CreateLocalAsync(withMemory: true, cancellationToken);
 
     /// <summary>Snapshots one in-sync member of each group that owns virtual shards. Together they hold every write that was acknowledged before.</summary>
     /// <exception cref="ClusterException">Shards are being moved or have no owner, or a group is unavailable. The message lists leftover snapshots.</exception>
@@ -72,6 +89,8 @@ internal sealed class ShardSnapshots(GroupContext context)
         return error is null ? created : throw new ClusterException(
             $"The cluster snapshot is incomplete. {error}{string.Concat(created.Select(snapshot => $" Delete {snapshot.Path} on {snapshot.Address}."))}");
     }
+
+    private ShardsFile Describe(GroupView group) => new(group.Name, group.Owned.Intersect(context.Held?.Complete ?? ShardSet.All), group.Map.LabelsDatabases);
 
     // The primary first, so that successive backups share their blocks.
     private async Task<(GroupSnapshot? Snapshot, string? Error)> CreateAsync(GroupView group, CancellationToken cancellationToken)

@@ -29,7 +29,8 @@ internal static class StateLineage
     {
         if (!logsState)
         {
-            state.Apply(None);
+            // That primary moves shards and deletes tenants without updating their records.
+            state.Apply([None, .. state.List(StateKind.HeldShards).Concat(state.List(StateKind.Incarnation)).Select(record => record.AsRemoval())]);
             return;
         }
 

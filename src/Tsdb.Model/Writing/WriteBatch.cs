@@ -29,6 +29,9 @@ public sealed class WriteBatch
     /// <summary>The state of the request at an <see cref="IRoutingAppender"/>; null for any other appender.</summary>
     internal RoutedWrite? Routed { get; set; }
 
+    /// <summary>True if the samples are copies from another shard group, which has received them from clients.</summary>
+    internal bool IsMoved { get; set; }
+
     /// <summary>Adds one float sample.</summary>
     /// <param name="series">A handle from <see cref="IAppender.Resolve"/> of the appender this batch goes to.</param>
     /// <param name="timestampNs">Nanoseconds since the Unix epoch.</param>

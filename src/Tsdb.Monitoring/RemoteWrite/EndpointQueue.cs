@@ -76,7 +76,6 @@ internal sealed class EndpointQueue : IAsyncDisposable
         {
             while (!sending.IsCompleted && _context.IsPrimary())
             {
-                Progress.Observe(_context.OwnedShards(), _context.NowNs);
                 await sending.WaitAsync(RoleInterval, _context.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }

@@ -1,6 +1,5 @@
 using System.IO.Hashing;
 using Tsdb.Model.Labels;
-using Tsdb.Model.Placement;
 using Tsdb.Storage.Postings;
 
 namespace Tsdb.Monitoring.RemoteWrite;
@@ -17,7 +16,6 @@ internal sealed class OutgoingSeries
         Labels = relabel(Written) is { IsEmpty: false } labels ? labels : null;
         Id = XxHash3.HashToUInt64(stored);
         LabelsHash = Labels is null ? 0 : XxHash3.HashToUInt64(Labels.Canonical);
-        Shard = SeriesPlacement.VirtualShardOf(stored);
     }
 
     /// <summary>The labels as they were written.</summary>
@@ -31,6 +29,4 @@ internal sealed class OutgoingSeries
 
     /// <summary>A hash of the labels to send, which chooses the connection.</summary>
     public ulong LabelsHash { get; }
-
-    public VirtualShard Shard { get; }
 }

@@ -22,7 +22,7 @@ internal static class PositionFile
             json.WriteString("name", name);
             json.WriteNumber("timeNs", position.TimeNs);
             json.WriteString("shards", position.Shards?.ToString());
-            json.WriteNumber("shardsSeenNs", position.ShardsSeenNs);
+            json.WriteNumber("shardsSeenNs", position.TimeNs); // release 0.3.0 requires it
             json.WriteStartArray("wal");
             foreach (WalPosition shard in position.Wal ?? [])
             {
@@ -52,7 +52,6 @@ internal static class PositionFile
         ShardSet? shards = endpoint.GetProperty("shards").GetString() is { } text
             ? text.Length == 0 ? ShardSet.Empty : ShardSet.TryParse(text) ?? throw new FormatException("the shards are invalid")
             : null;
-        return new SendPosition(
-            wal.Length > 0 ? wal : null, endpoint.GetProperty("timeNs").GetInt64(), shards, endpoint.GetProperty("shardsSeenNs").GetInt64());
+        return new SendPosition(wal.Length > 0 ? wal : null, endpoint.GetProperty("timeNs").GetInt64(), shards);
     }
 }

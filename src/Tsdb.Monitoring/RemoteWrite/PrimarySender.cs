@@ -15,6 +15,7 @@ internal sealed class PrimarySender
 
     private static readonly TimeSpan MaxLag = TimeSpan.FromHours(1); // bounds the WAL that is retained, as for a replica
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan HandoverDelay = TimeSpan.FromSeconds(2);
 
     private readonly RemoteWriteContext _context;
     private readonly EndpointStatistics _statistics;
@@ -63,7 +64,7 @@ internal sealed class PrimarySender
             long endNs = position.TimeNs + windowNs;
             if (endNs < nowNs - SendPosition.OverlapNs)
             {
-                if (await _stored.TrySendAsync(new TimeRange(position.TimeNs, endNs - 1), position.Shards, cancellationToken).ConfigureAwait(false))
+                if (await TrySendStoredAsync(new TimeRange(position.TimeNs, endNs - 1), cancellationToken).ConfigureAwait(false))
                 {
                     _progress.Update(current => current with { TimeNs = endNs });
                 }
@@ -75,7 +76,7 @@ internal sealed class PrimarySender
             try
             {
                 WalPosition[] cut = await _context.Storage.Log.CutAsync(cancellationToken).ConfigureAwait(false);
-                if (await _stored.TrySendAsync(new TimeRange(position.TimeNs, long.MaxValue), position.Shards, cancellationToken).ConfigureAwait(false))
+                if (await TrySendStoredAsync(new TimeRange(position.TimeNs, long.MaxValue), cancellationToken).ConfigureAwait(false))
                 {
                     _progress.Update(current => current with { Wal = cut, TimeNs = nowNs });
                 }
@@ -87,11 +88,26 @@ internal sealed class PrimarySender
         }
     }
 
+    private Task<bool> TrySendStoredAsync(TimeRange range, CancellationToken cancellationToken)
+    {
+        ShardSet? owned = _context.OwnedShards();
+        if (Exceeds(_progress.Position.Shards, owned))
+        {
+            _statistics.Gap(range.MinTimeNs, "virtual shards were moved away before their stored samples were sent");
+        }
+
+        _progress.Update(current => current with { Shards = owned });
+        return _stored.TrySendAsync(range, owned, cancellationToken);
+    }
+
+    private static bool Exceeds(ShardSet? shards, ShardSet? others) => (shards ?? ShardSet.All).Except(others ?? ShardSet.All).Count > 0;
+
     // Returns true once it is drained, and false to be called again.
     private async Task<bool> TailAsync(CancellationTokenSource lag, CancellationToken draining, CancellationToken cancellationToken)
     {
         QueueConfig queue = _statistics.Config.Queue;
         using var wal = new WalSamples(_context, _progress.Position.Wal!, _round, _stored);
+        ShardSet? owned = _progress.Position.Shards;
         for (long emptyAt = _context.Time.GetTimestamp(), syncedAt = emptyAt; ;)
         {
             bool isDraining = draining.IsCancellationRequested;
@@ -102,9 +118,13 @@ internal sealed class PrimarySender
             }
 
             long readNs = _context.NowNs;
-            bool isAtEnd = wal.Read(ShardsToSend(readNs), cancellationToken);
+            bool isAtEnd = wal.Read(cancellationToken);
+
+            // A receiver may reject samples out of order. So after a move, the former owner sends its last ones at once, and the new one waits.
+            (ShardSet? before, owned) = (owned, _context.OwnedShards());
+            await _context.PauseAsync(Exceeds(owned, before) ? HandoverDelay : TimeSpan.Zero, draining).ConfigureAwait(false);
             bool isDue = _round.Count == 0 || _round.Count >= queue.MaxSamplesPerSend || _context.Time.GetElapsedTime(emptyAt) >= queue.BatchSendDeadline;
-            if (isDue || isDraining || !isAtEnd)
+            if (isDue || isDraining || !isAtEnd || Exceeds(_progress.Position.Shards, before))
             {
                 await SendRoundAsync(wal.Positions, isAtEnd ? readNs : null, cancellationToken).ConfigureAwait(false);
                 emptyAt = _context.Time.GetTimestamp();
@@ -115,7 +135,7 @@ internal sealed class PrimarySender
 
                 lag.CancelAfter(MaxLag);
                 _stored.Forget();
-                await AdoptShardsAsync(cancellationToken).ConfigureAwait(false);
+                _progress.Update(current => current with { Shards = before });
                 if (isDraining || wal.IsBloated)
                 {
                     return isDraining;
@@ -130,35 +150,5 @@ internal sealed class PrimarySender
     {
         await _sender.SendAsync(_round.Take(), cancellationToken).ConfigureAwait(false);
         _progress.Update(current => current with { Wal = positions, TimeNs = completeAtNs ?? current.TimeNs });
-    }
-
-    // The new owner of a shard sends its last 2 minutes, so only an older backlog is still this node's to send.
-    private ShardSet? ShardsToSend(long nowNs)
-    {
-        SendPosition position = _progress.Position;
-        return _context.OwnedShards() is { } owned && nowNs - position.TimeNs < SendPosition.OverlapNs / 2
-            ? position.Shards?.Intersect(owned) ?? owned
-            : position.Shards;
-    }
-
-    // Runs at the end of the WAL, when the history that a move copied into it has been skipped. The former owner may not have sent the latest samples.
-    private async Task AdoptShardsAsync(CancellationToken cancellationToken)
-    {
-        SendPosition position = _progress.Position;
-        long nowNs = _context.NowNs;
-        ShardSet? owned = _context.OwnedShards();
-        if (Equals(owned, position.Shards))
-        {
-            return;
-        }
-
-        ShardSet gained = (owned ?? ShardSet.All).Except(position.Shards ?? ShardSet.All);
-        var recent = new TimeRange(position.ShardsSeenNs - SendPosition.OverlapNs, long.MaxValue);
-        for (bool isSent = gained.Count == 0; !isSent;)
-        {
-            isSent = await _stored.TrySendAsync(recent, gained, cancellationToken).ConfigureAwait(false);
-        }
-
-        _progress.Update(current => current with { Shards = owned, ShardsSeenNs = nowNs });
     }
 }

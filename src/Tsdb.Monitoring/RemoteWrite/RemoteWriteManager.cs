@@ -102,7 +102,7 @@ internal sealed class RemoteWriteManager : IAsyncDisposable
         // A position beyond the end belongs to a WAL that has lost records, or has been replaced.
         WalPosition[] ends = _context.Storage.Log.Ends;
         bool isForeign = saved?.Wal is { } wal && (wal.Count != ends.Length || _context.Storage.Log.Lacks(wal));
-        SendPosition position = isForeign ? saved!.ByTime() : saved ?? new SendPosition(null, _context.NowNs, _context.OwnedShards(), _context.NowNs);
+        SendPosition position = isForeign ? saved!.ByTime() : saved ?? new SendPosition(null, _context.NowNs, _context.OwnedShards());
         var queue = new EndpointQueue(_context, config, externalLabels, new SendProgress(_context.Storage.Log, position), Task.CompletedTask);
         if (isForeign)
         {

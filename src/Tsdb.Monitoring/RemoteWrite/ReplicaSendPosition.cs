@@ -24,7 +24,7 @@ internal sealed class ReplicaSendPosition(RemoteWriteContext context, SendProgre
             return;
         }
 
-        _newest = new SendPosition(await context.Storage.Log.CutAsync(cancellationToken).ConfigureAwait(false), nowNs, context.OwnedShards(), nowNs);
+        _newest = new SendPosition(await context.Storage.Log.CutAsync(cancellationToken).ConfigureAwait(false), nowNs, context.OwnedShards());
         _pending.Enqueue(_newest);
         while (_pending.Peek().TimeNs <= nowNs - SendPosition.OverlapNs)
         {

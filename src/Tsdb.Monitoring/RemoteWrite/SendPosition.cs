@@ -6,9 +6,8 @@ namespace Tsdb.Monitoring.RemoteWrite;
 /// <summary>Where sending to an endpoint resumes.</summary>
 /// <param name="Wal">The next record in each shard's WAL; null while the stored samples are sent by time.</param>
 /// <param name="TimeNs">With WAL positions, a time before which every write has been sent. Without, the first timestamp that is left to send.</param>
-/// <param name="Shards">The virtual shards that it covers; null for all.</param>
-/// <param name="ShardsSeenNs">The last time at which this node was known to own exactly these.</param>
-internal sealed record SendPosition(IReadOnlyList<WalPosition>? Wal, long TimeNs, ShardSet? Shards, long ShardsSeenNs)
+/// <param name="Shards">The virtual shards that the group owned there; null for all.</param>
+internal sealed record SendPosition(IReadOnlyList<WalPosition>? Wal, long TimeNs, ShardSet? Shards)
 {
     /// <summary>
     /// How far sending goes back where the exact position is unknown. It covers the normal lag of another node, and the time from a sample's timestamp to its

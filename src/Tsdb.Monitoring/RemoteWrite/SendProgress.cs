@@ -1,4 +1,3 @@
-using Tsdb.Model.Placement;
 using Tsdb.Storage.Replication;
 
 namespace Tsdb.Monitoring.RemoteWrite;
@@ -37,9 +36,6 @@ internal sealed class SendProgress : IDisposable
 
     /// <summary>Releases the WAL, and continues with the stored samples by time.</summary>
     public void LeaveWal() => Update(position => position.Wal is null ? position : position.ByTime());
-
-    /// <summary>Records which virtual shards this node owns, so that a later gain can be dated.</summary>
-    public void Observe(ShardSet? owned, long nowNs) => Update(position => Equals(position.Shards, owned) ? position with { ShardsSeenNs = nowNs } : position);
 
     public void Dispose()
     {

@@ -11,6 +11,7 @@ using Tsdb.Storage.Wal.Replay;
 namespace Tsdb.Monitoring.RemoteWrite;
 
 /// <summary>Reads the tenant's samples from the WAL into a round. Deletions are skipped: the protocol has none. Not thread-safe.</summary>
+/// <remarks>The group that took a sample from a client sends it, even if it has given the series away since. So the copies of a move are skipped.</remarks>
 internal sealed class WalSamples : IDisposable
 {
     private const int SpareSeries = 100_000;
@@ -20,7 +21,6 @@ internal sealed class WalSamples : IDisposable
     private readonly StoredSamples _stored;
     private readonly WalFeed _feed;
     private readonly WalDecoder _decoder;
-    private ShardSet? _shards;
     private long _seriesCount;
     private long? _initialSeriesCount;
 
@@ -38,12 +38,9 @@ internal sealed class WalSamples : IDisposable
     public bool IsBloated => _seriesCount > (2 * _initialSeriesCount) + SpareSeries;
 
     /// <summary>Reads until the round is full. Returns true if it reached the end of the WAL.</summary>
-    /// <param name="shards">The virtual shards whose samples are read; null for all.</param>
-    /// <param name="cancellationToken">Cancels the read.</param>
     /// <exception cref="WalGoneException">The WAL no longer has the next records.</exception>
-    public bool Read(ShardSet? shards, CancellationToken cancellationToken)
+    public bool Read(CancellationToken cancellationToken)
     {
-        _shards = shards;
         while (!_round.IsFull)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -70,7 +67,7 @@ internal sealed class WalSamples : IDisposable
 
         public bool NeedsRepeatedSeries => false;
 
-        public void OnState(IReadOnlyList<StateRecord> records) => owner._stored.AddExemplars(records, TimeRange.All, owner._shards);
+        public void OnState(IReadOnlyList<StateRecord> records) => owner._stored.AddExemplars(records, TimeRange.All, shards: null);
 
         public void OnSeries(TenantId tenant, SequenceNumber sequence, uint slot, ReadOnlySpan<byte> canonicalLabels)
         {
@@ -85,7 +82,7 @@ internal sealed class WalSamples : IDisposable
         {
             for (int i = 0; i < slots.Length; i++)
             {
-                if (Find(slots[i], timestampsNs[i]) is { } series)
+                if (Find(tenant, slots[i], timestampsNs[i]) is { } series)
                 {
                     owner._round.Add(series, timestampsNs[i], values[i]);
                 }
@@ -96,7 +93,7 @@ internal sealed class WalSamples : IDisposable
         {
             for (int i = 0; i < histograms.Count; i++)
             {
-                if (Find(histograms.Series[i], histograms.TimestampsNs[i]) is { } series)
+                if (Find(tenant, histograms.Series[i], histograms.TimestampsNs[i]) is { } series)
                 {
                     owner._round.Add(series, histograms.TimestampsNs[i], 0, HistogramCodec.TryRead(histograms.EncodedAt(i), out NativeHistogram? histogram)
                         ? histogram
@@ -105,8 +102,8 @@ internal sealed class WalSamples : IDisposable
             }
         }
 
-        private OutgoingSeries? Find(uint slot, long timestampNs) =>
-            _series.TryGetValue(slot, out OutgoingSeries? series) && owner._shards?.Contains(series.Shard) != false
+        private OutgoingSeries? Find(TenantId tenant, uint slot, long timestampNs) =>
+            tenant.Value != WalFormat.MovedTenant && _series.TryGetValue(slot, out OutgoingSeries? series)
             && !owner._stored.HasSent(series, timestampNs) ? series : null;
     }
 }

@@ -1,3 +1,4 @@
+using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Nodes;
 using Tsdb.Embedded;
 using Tsdb.Model.Placement;
@@ -46,6 +47,9 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
 
     /// <inheritdoc/>
     public ShardSet? OwnedShards => runtime.Router?.OwnedShards;
+
+    /// <inheritdoc/>
+    public bool DecidesOnTenants => runtime.IsPrimary && (runtime.Role is not ClusterMember member || runtime.Node.Settings.Version >= member.Map.Version);
 
     /// <inheritdoc/>
     public ShardSet? WritableShards => runtime.IsPrimary ? OwnedShards ?? ShardSet.All : null;

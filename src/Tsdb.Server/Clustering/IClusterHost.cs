@@ -45,6 +45,9 @@ internal interface IClusterHost : IClusterView, IHostedService
     /// <summary>The virtual shards of this node's group; null unless the cluster is sharded.</summary>
     ShardSet? OwnedShards { get; }
 
+    /// <summary>True on a single server, and on a primary whose registry is as new as its shard map.</summary>
+    bool DecidesOnTenants { get; }
+
     /// <summary>The virtual shards for which this node accepts writes; null unless it is a single server or a serving primary.</summary>
     ShardSet? WritableShards { get; }
 

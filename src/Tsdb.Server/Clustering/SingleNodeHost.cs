@@ -48,6 +48,9 @@ internal sealed class SingleNodeHost(ServerOptions options) : IClusterHost
     public ShardSet? OwnedShards => null;
 
     /// <inheritdoc/>
+    public bool DecidesOnTenants => true;
+
+    /// <inheritdoc/>
     public ShardSet? WritableShards => ShardSet.All;
 
     /// <inheritdoc/>

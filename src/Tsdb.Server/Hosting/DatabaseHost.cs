@@ -10,6 +10,7 @@ using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Tenants;
 using Tsdb.Storage;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Hosting;
 
@@ -153,6 +154,11 @@ internal sealed partial class DatabaseHost(
             double seconds = time.GetElapsedTime(start).TotalSeconds;
             long series = database.Statistics.HeadSeries;
             LogOpened(logger, directory, seconds, series);
+            if (!cluster.IsSharded && files.FileExists(Path.Combine(directory, ShardsFile.Name)))
+            {
+                LogOneGroup(logger);
+            }
+
             _opened.SetResult();
             await AwaitWarmUpAsync(warmUp.OptimizeAsync(_stopping.Token));
         }
@@ -225,6 +231,9 @@ internal sealed partial class DatabaseHost(
 
     [LoggerMessage(5, LogLevel.Warning, "Query warm-up failed; the first queries may be slower")]
     private static partial void LogWarmUpFailed(ILogger logger, Exception error);
+
+    [LoggerMessage(10, LogLevel.Warning, "This data directory is that of one shard group: results lack the series of any other group")]
+    private static partial void LogOneGroup(ILogger logger);
 
     [LoggerMessage(9, LogLevel.Information, "Ready: this node stores no samples, and forwards requests")]
     private static partial void LogForwarding(ILogger logger);

@@ -11,7 +11,7 @@ using Tsdb.Storage.Threads;
 
 namespace Tsdb.Server.Hosting;
 
-/// <summary>Measures tenant storage, persists usage in the file USAGE, and reclaims the disk space of deleted tenants.</summary>
+/// <summary>Measures tenant storage, persists usage in the file USAGE, and removes what is left of deleted tenants.</summary>
 /// <remarks>It writes no file until a tenant is created or a limit is set. Until then it measures only for other shard groups.</remarks>
 internal sealed partial class TenantAccounting(
     RegistryStore registry, TenantTable tenants, DatabaseHost host, IClusterHost cluster, ServerOptions options, IFileSystem files, TimeProvider time,
@@ -20,6 +20,7 @@ internal sealed partial class TenantAccounting(
     private const int IdleToWorkRatio = 100; // limits measuring to 1% of a core, but it runs at least once a minute
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ReconcileInterval = TimeSpan.FromMilliseconds(250); // a recreated tenant may be waiting
 
     private readonly string _path = Path.Combine(options.DataDirectory, UsageFile.Name);
     private readonly Lazy<TenantMetrics> _metrics = new(() => new TenantMetrics(tenants)); // lazy, because their series take several megabytes
@@ -58,12 +59,23 @@ internal sealed partial class TenantAccounting(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         await host.WhenReady.WaitAsync(stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
-        await Task.WhenAll(RepeatAsync(() => AccountAsync(stoppingToken), stoppingToken), RepeatAsync(() => ReclaimAsync(stoppingToken), stoppingToken));
+        await Task.WhenAll(
+            RepeatAsync(AccountAsync, Interval, stoppingToken), RepeatAsync(ReclaimAsync, Interval, stoppingToken),
+            RepeatAsync(ReconcileAsync, ReconcileInterval, stoppingToken));
     }
 
-    private Task RepeatAsync(Func<Task> work, CancellationToken stop) =>
-        new BackgroundLoop("tenant_accounting", Interval, time, new Backoff(TimeSpan.FromMinutes(1)))
-            .RunAsync(() => host.IsReady ? work() : Task.CompletedTask, failure => LogFailed(log, failure.Message), stop);
+    private Task RepeatAsync(Func<CancellationToken, Task> work, TimeSpan interval, CancellationToken stop) =>
+        new BackgroundLoop("tenant_accounting", interval, time, new Backoff(12 * interval))
+            .RunAsync(() => host.IsReady ? work(stop) : Task.CompletedTask, failure => LogFailed(log, failure.Message), stop);
+
+    private async Task ReconcileAsync(CancellationToken stop)
+    {
+        if (cluster.DecidesOnTenants)
+        {
+            host.Database.Storage.Stored.Incarnations.Record(adoptsNewer: !options.Cluster.IsMember);
+            await tenants.PurgeDeletedAsync(host.Database.Storage, stop);
+        }
+    }
 
     private Task ReclaimAsync(CancellationToken stop) => tenants.TakeDeleted() ? host.Database.ReclaimAsync(stop) : Task.CompletedTask;
 
@@ -125,6 +137,6 @@ internal sealed partial class TenantAccounting(
     [LoggerMessage(1, LogLevel.Error, "Cannot read tenant usage; counting restarts from 0: {Damage}")]
     private static partial void LogUsageCorrupt(ILogger logger, string damage);
 
-    [LoggerMessage(2, LogLevel.Warning, "Cannot measure or save tenant usage; will retry: {Reason}")]
+    [LoggerMessage(2, LogLevel.Warning, "Cannot update the usage or the data of tenants; will retry: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);
 }

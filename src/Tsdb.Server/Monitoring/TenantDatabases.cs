@@ -13,7 +13,7 @@ internal sealed class TenantDatabases(TenantTable tenants, IClusterHost cluster)
 
     /// <exception cref="UnavailableException">The tenant does not exist.</exception>
     public Tenant Find(string name) =>
-        tenants.Find(name) ?? throw new UnavailableException($"Tenant {name} does not exist. Create it with tsdb tenant create.", RetryAfter);
+        tenants.FindUsable(name) ?? throw new UnavailableException($"Tenant {name} does not exist. Create it with tsdb tenant create.", RetryAfter);
 
     /// <summary>Returns the database, which covers all shard groups and never omits one.</summary>
     /// <exception cref="UnavailableException">It is not open, or the tenant does not exist.</exception>

@@ -105,7 +105,7 @@ internal sealed partial class PushGateway(
             try
             {
                 // An appender of the sender's kind, although the cluster may have become sharded meanwhile.
-                return tenants.Find(group.Id.Tenant) is { IsFull: false, Database.Tenant: { } tenant }
+                return tenants.FindUsable(group.Id.Tenant) is { IsFull: false, Database.Tenant: { } tenant }
                     ? Append(sender is IRoutingAppender ? host.DataOf(tenant).Appender : tenant.Appender, group, group, nowNs, batch)
                     : group.Series.Count;
             }

@@ -6,27 +6,29 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Query;
 using Tsdb.Server.Access.Registering;
+using Tsdb.Server.Configuration;
+using Tsdb.Storage;
 using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Tenants;
 
 /// <summary>The tenants of the running server, kept in sync with the registry. Safe for concurrent use.</summary>
-internal sealed partial class TenantTable
+internal sealed class TenantTable
 {
     private readonly Lock _gate = new(); // guards changes; acquired inside the registry's lock
     private readonly QueryOptions _queries;
     private readonly Func<string, Tenant> _create;
-    private readonly ILogger _log;
-    private readonly Queue<Tenant> _deleted = []; // deleted tenants to remove from the database once it is open
+    private readonly Registry _atStartup;
+    private readonly bool _isMember;
     private volatile ImmutableDictionary<string, Tenant> _byName;
     private Registry _registry;
     private TimeSeriesDatabase? _database;
     private bool _hasDeleted;
 
     /// <summary>Creates the tenants in the registry.</summary>
-    public TenantTable(RegistryStore store, QueryOptions queries, QueryMemory memory, TimeProvider time, ILogger<TenantTable> log)
+    public TenantTable(RegistryStore store, QueryOptions queries, QueryMemory memory, TimeProvider time, ServerOptions options)
     {
-        (_queries, _log, _registry) = (queries, log, store.Current);
+        (_queries, _atStartup, _registry, _isMember) = (queries, store.Current, store.Current, options.Cluster.IsMember);
         _create = name => new Tenant(name, queries.QueueLength, memory, time);
         Default = _create(TenantId.DefaultName);
         _byName = ImmutableDictionary.Create<string, Tenant>().Add(Default.Name, Default);
@@ -49,12 +51,22 @@ internal sealed partial class TenantTable
     /// <summary>Returns a tenant; null if it is unknown.</summary>
     public Tenant? Find(TenantId id) => _byName.Values.FirstOrDefault(tenant => tenant.Id == id);
 
+    /// <summary>Like <see cref="Find(string)"/>, to access its data.</summary>
+    /// <exception cref="UnavailableException">This node has the data of another tenant with that name.</exception>
+    public Tenant? FindUsable(string name)
+    {
+        Tenant? tenant = Find(name);
+        _database?.Storage.Stored.Incarnations.ThrowIfForeign(tenant?.Id ?? TenantId.Default);
+        return tenant;
+    }
+
     /// <summary>Attaches all tenants to the database.</summary>
     public void Open(TimeSeriesDatabase database)
     {
         lock (_gate)
         {
             _database = database;
+            database.Storage.Stored.Incarnations.Register(_atStartup.Tenants.Values);
             Apply(_registry);
         }
     }
@@ -65,6 +77,16 @@ internal sealed partial class TenantTable
         lock (_gate)
         {
             _database = null;
+        }
+    }
+
+    /// <summary>On the primary: deletes what the data has of deleted tenants, as after a restore.</summary>
+    public async Task PurgeDeletedAsync(StorageEngine storage, CancellationToken cancellationToken)
+    {
+        while (storage.Stored.Incarnations.Deleted is [var tenant, ..])
+        {
+            await storage.PurgeTenantAsync(tenant, cancellationToken);
+            _hasDeleted = true;
         }
     }
 
@@ -99,28 +121,26 @@ internal sealed partial class TenantTable
         : limit == TenantLimit.RuleInterval ? 10
         : TenantEntry.Unlimited;
 
-    // A node that missed a change may find a new tenant under the name of one that was being deleted.
-    private static bool IsGone(Tenant tenant, Registry registry) =>
-        !registry.Tenants.TryGetValue(tenant.Name, out TenantEntry? entry) || (tenant.IsBeingDeleted && !entry.IsBeingDeleted);
+    // A node that missed a change may find a new tenant under the name of a deleted one.
+    private bool IsGone(Tenant tenant, Registry registry) =>
+        !registry.Tenants.TryGetValue(tenant.Name, out TenantEntry? entry) || (tenant.IsBeingDeleted && !entry.IsBeingDeleted)
+        || entry.Incarnation != _registry.Find(tenant.Name).Incarnation;
 
     private void Apply(Registry registry)
     {
         lock (_gate)
         {
-            _registry = registry;
+            _database?.Storage.Stored.Incarnations.Register(registry.Tenants.Values, _isMember ? registry.Find(TenantScope.Any).Incarnation : 0);
             AreInUse = registry.Tenants.Keys.Any(name => name != Default.Name);
             foreach (Tenant deleted in _byName.Values.Where(tenant => !tenant.IsDefault && IsGone(tenant, registry)))
             {
                 _byName = _byName.Remove(deleted.Name);
                 deleted.IsBeingDeleted = true;
-                _deleted.Enqueue(deleted);
+                _database?.Storage.CloseTenant(deleted.Id);
+                _hasDeleted = true;
             }
 
-            while (_database is not null && _deleted.TryDequeue(out Tenant? deleted))
-            {
-                RemoveMetadata(deleted, _database);
-            }
-
+            _registry = registry;
             foreach (TenantEntry entry in registry.Tenants.Values.Where(entry => !entry.IsBuiltIn).Append(registry.Find(Default.Name)))
             {
                 Tenant tenant = _byName.GetValueOrDefault(entry.Name) ?? _create(entry.Name);
@@ -140,25 +160,4 @@ internal sealed partial class TenantTable
             }
         }
     }
-
-    // The node that deleted the tenant may have done this already. The others received only the deletion of the samples.
-    private void RemoveMetadata(Tenant deleted, TimeSeriesDatabase database)
-    {
-        _hasDeleted = true;
-        try
-        {
-            database.Storage.RemoveTenantState(deleted.Id);
-        }
-        catch (UnavailableException error) when (error.IsFailover)
-        {
-            // The primary logs the removal.
-        }
-        catch (UnavailableException error)
-        {
-            LogMetadataNotRemoved(_log, deleted.Name, error.Message);
-        }
-    }
-
-    [LoggerMessage(1, LogLevel.Warning, "Cannot remove the metadata of deleted tenant {Tenant}; it stays on disk until the next metadata write: {Reason}")]
-    private static partial void LogMetadataNotRemoved(ILogger logger, string tenant, string reason);
 }

@@ -4,6 +4,7 @@ using Tsdb.Model.Samples;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.State;
+using Tsdb.Storage.Wal.Format;
 using Tsdb.Storage.Wal.Replay;
 
 namespace Tsdb.Storage.Replication;
@@ -49,6 +50,15 @@ internal sealed class WalApplier
         Flush();
     }
 
+    private void BeginRecord(TenantId tenant)
+    {
+        if (_batch.IsMoved != (tenant.Value == WalFormat.MovedTenant))
+        {
+            Flush();
+            _batch.IsMoved = !_batch.IsMoved;
+        }
+    }
+
     private void FlushFull()
     {
         if (_batch.Count >= BatchSamples)
@@ -88,6 +98,7 @@ internal sealed class WalApplier
         public void OnSamples(
             TenantId tenant, SequenceNumber sequence, ReadOnlySpan<uint> slots, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values)
         {
+            applier.BeginRecord(tenant);
             for (int i = 0; i < slots.Length; i++)
             {
                 applier._batch.Add(_series[slots[i]], timestampsNs[i], values[i]);
@@ -98,6 +109,7 @@ internal sealed class WalApplier
 
         public void OnOpaque(TenantId tenant, SequenceNumber sequence, HistogramColumns opaque)
         {
+            applier.BeginRecord(tenant);
             for (int i = 0; i < opaque.Count; i++)
             {
                 applier._batch.AddOpaque(_series[opaque.Series[i]], opaque.TimestampsNs[i], opaque.EncodedAt(i));

@@ -30,4 +30,10 @@ internal enum StateKind : byte
 
     /// <summary>A revision of the retention policies of a sharded cluster.</summary>
     PolicyRevision = 12,
+
+    /// <summary>The virtual shards that the data of a shard group has.</summary>
+    HeldShards = 9,
+
+    /// <summary>Which of the tenants that have had one name the data belongs to.</summary>
+    Incarnation = 10,
 }

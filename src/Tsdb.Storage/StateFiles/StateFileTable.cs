@@ -81,7 +81,11 @@ internal static class StateFileTable
             Empty = () => RulesFile.Encode([]),
             Advice = "Rule groups that have not changed within the retention period may be missing",
         },
-        new(ShardsFile.Name, LossPolicy.Refuse, (bytes, path) => ShardsFile.Decode(bytes, path)) { IsCopied = true, Advice = "Restore the backup again" },
+        new(ShardsFile.Name, LossPolicy.Refuse, (bytes, path) => ShardsFile.Decode(bytes, path))
+        {
+            IsCopied = true,
+            Advice = "A cluster member writes it again when it starts; otherwise restore the backup again",
+        },
         new(UsageFile.Name, LossPolicy.Report, (bytes, path) => UsageFile.Decode(bytes, path)) { IsNodeLocal = true, Advice = "Usage counts from 0 again" },
         new(RetentionFile.Name, LossPolicy.Rebuild, (bytes, path) => RetentionFile.Decode(bytes, path))
         {

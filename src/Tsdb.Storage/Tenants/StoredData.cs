@@ -25,4 +25,7 @@ internal sealed record StoredData(
 {
     /// <summary>Whether the tenant views accept writes and deletions.</summary>
     public DirectWrites Direct { get; } = new();
+
+    /// <summary>Whose data each tenant id has.</summary>
+    public TenantIncarnations Incarnations { get; } = new(State);
 }

@@ -1,3 +1,4 @@
+using static Tsdb.Monitoring.Tests.RemoteWrite.SendingNode;
 using Tsdb.Embedded;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Model.Labels;
@@ -5,9 +6,9 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Metadata;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
+using Tsdb.Model.Writing;
 using Tsdb.Monitoring.Tests.Sending;
 using Tsdb.Testing.RemoteWrite.V1;
-using static Tsdb.Monitoring.Tests.RemoteWrite.SendingNode;
 
 namespace Tsdb.Monitoring.Tests.RemoteWrite;
 
@@ -183,22 +184,36 @@ public sealed class RemoteWriteManagerTests
     }
 
     [Test]
-    public async Task Send_ShardsMoveHere_SkipsTheirHistoryAndRepeatsTheirLastSamples()
+    public async Task Send_ShardsMoveHere_SkipsTheCopiesButNoLateWrite()
     {
         _node.Owned = ShardSet.Of([]);
         await _node.StartAsync(Config);
-        await _node.WriteAsync("moved", -1000, Ahead);
         await _node.StopAsync();
-        Assert.That(_receiver.Requests, Is.Empty);
-        await _node.WriteAsync("moved", -999, Ahead + 1);
+        IAppender appender = _node.Database.Tenant.Appender;
+        var copies = new WriteBatch(appender.ShardCount) { IsMoved = true };
+        copies.Add(appender.Resolve(LabelSet.OfMetric("moved").Canonical), Timestamps.FromDateTimeOffset(Host.Time.Start), 0);
+        appender.Append(copies);
 
         _node.Owned = ShardSet.All;
+        await _node.WriteAsync("moved", -1000);
         _node.Apply(Config);
-        await Host.UntilAsync(() => Received.Length >= 2);
-        await _node.WriteAsync("moved", Ahead + 2);
         await _node.StopAsync();
 
-        Assert.That(Received, Is.EqualTo([$"moved={Ahead}", $"moved={Ahead + 1}", $"moved={Ahead + 2}"]));
+        Assert.That(Received, Is.EqualTo(["moved=-1000"]));
+    }
+
+    [Test]
+    public async Task Send_ShardsMoveAway_StillSendsTheirBacklog()
+    {
+        await _node.StartAsync(Config);
+        await _node.StopAsync();
+        await _node.WriteAsync("moved", -1000);
+
+        _node.Owned = ShardSet.Of([]);
+        _node.Apply(Config);
+        await _node.StopAsync();
+
+        Assert.That(Received, Is.EqualTo(["moved=-1000"]));
     }
 
     [Test]

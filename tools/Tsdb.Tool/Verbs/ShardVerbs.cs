@@ -15,7 +15,7 @@ internal static class ShardVerbs
     public static Command Rebalance()
     {
         var dryRun = new Option<bool>("--dry-run") { Description = "Only show the moves" };
-        var acceptLoss = new Option<bool>("--accept-loss") { Description = "Assign the virtual shards that have no owner, without their samples" };
+        var acceptLoss = new Option<bool>("--accept-loss") { Description = "Continue without missing virtual shards, and delete stray copies" };
         var command = new Command("rebalance", "Give all shard groups equal shares, with the fewest moves.\nReplaces the current plan.") { dryRun, acceptLoss };
         return Plans(command, parsed => $"rebalance?dry_run={Flag(parsed, dryRun)}&accept_loss={Flag(parsed, acceptLoss)}", dryRun);
     }

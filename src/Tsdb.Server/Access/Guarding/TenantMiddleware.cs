@@ -43,7 +43,7 @@ internal sealed class TenantMiddleware(RequestDelegate next, AccessPolicy access
 
         // The 403 does not reveal whether the tenant exists.
         return scope.Includes(name)
-            ? tenants.Find(name) ?? throw TenantRequests.Unknown(name)
+            ? tenants.FindUsable(name) ?? throw TenantRequests.Unknown(name)
             : throw new RequestException(StatusCodes.Status403Forbidden, $"Access is limited to tenant {string.Join(" or ", scope.Names)}.");
     }
 }

@@ -17,7 +17,7 @@ internal static class TenantChanges
     /// <exception cref="RequestException">The name cannot be used, or there are too many tenants.</exception>
     public static Registry AddTenant(this Registry registry, string name)
     {
-        var tenant = new TenantEntry(name);
+        var tenant = new TenantEntry(name) { Incarnation = registry.Find(TenantScope.Any).Incarnation };
         if (tenant.IsBuiltIn || registry.Tenants.ContainsKey(name))
         {
             return registry.Find(name).IsBeingDeleted ? throw Conflict($"Tenant {name} is being deleted: run tsdb tenant delete to finish.") : registry;
@@ -60,10 +60,10 @@ internal static class TenantChanges
             : registry.Set(tenant with { IsBeingDeleted = true }).With(tokens);
     }
 
-    /// <summary>Removes a tenant whose data has been deleted. The default-limits entry is kept to record that multi-tenancy is still in use.</summary>
+    /// <summary>Removes a tenant whose data has been deleted. The default-limits entry counts it, and records that multi-tenancy is still in use.</summary>
     public static Registry EndDeleting(this Registry registry, string name) =>
-        registry.Tenants.GetValueOrDefault(name) is { IsBeingDeleted: true }
-            ? (registry with { Tenants = registry.Tenants.Remove(name) }).Set(registry.Find(TenantScope.Any))
+        registry.Tenants.GetValueOrDefault(name) is { IsBeingDeleted: true } && registry.Find(TenantScope.Any) is var defaults
+            ? (registry with { Tenants = registry.Tenants.Remove(name) }).Set(defaults with { Incarnation = defaults.Incarnation + 1 })
             : registry;
 
     /// <summary>Returns the entry of a tenant.</summary>

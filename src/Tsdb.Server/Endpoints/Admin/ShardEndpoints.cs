@@ -24,7 +24,7 @@ internal sealed class ShardEndpoints(IClusterHost cluster) : IEndpoint
             "Gives all shard groups equal shares",
             $"Replaces the plan by the one with the fewest moves. {Progress}",
             new DocumentedParameter("dry_run", "true only returns the plan."),
-            new DocumentedParameter("accept_loss", "true assigns the virtual shards that have no owner, without their samples."));
+            new DocumentedParameter("accept_loss", "true continues without missing virtual shards, and deletes stray copies."));
         routes.MapAdmin("/api/v1/admin/cluster/move", MoveAsync).Documented(
             "Administration",
             "Moves virtual shards to a shard group",

@@ -123,7 +123,7 @@ internal sealed class TenantEndpoints(
         await upgrade.DeleteTenantAsync(name, context.RequestAborted);
         var id = TenantId.OfName(name);
         await (cluster.IsSharded
-            ? host.DataOf(database.Storage.Tenant(id)).DeleteAsync([[]], TimeRange.All, context.RequestAborted) // each node removes the rest with the name
+            ? host.DataOf(database.Storage.Tenant(id)).DeleteAsync([[]], TimeRange.All, context.RequestAborted) // each primary removes the rest with it
             : database.DeleteTenantAsync(id, context.RequestAborted));
         await changes.ApplyAsync(present => present.EndDeleting(name), context.RequestAborted);
     }

@@ -4,6 +4,7 @@ using Tsdb.Storage.Changes;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.State;
 using Tsdb.Storage.Telemetry;
+using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Head.Shards;
 
@@ -137,7 +138,7 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
                 ShardColumns columns = batch.Shards[i];
                 if (!columns.IsEmpty)
                 {
-                    shards[i].Append(Tenant, columns);
+                    shards[i].Append(batch.IsMoved ? new TenantId(WalFormat.MovedTenant) : Tenant, columns);
                 }
             }
         }

@@ -5,10 +5,10 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.StateFiles.Formats;
 
-/// <summary>The file SHARDS in the snapshot of a sharded node. A node that is restored from it claims these virtual shards.</summary>
+/// <summary>The file SHARDS of a sharded node. A node that is restored from it claims these virtual shards, before it opens the database.</summary>
 /// <remarks>Authoritative: docs/formats.md#shards.</remarks>
 /// <param name="Group">The name of its shard group.</param>
-/// <param name="Shards">The virtual shards that the snapshot has completely. It may have parts of others.</param>
+/// <param name="Shards">The virtual shards that the directory has completely. It may have parts of others.</param>
 /// <param name="LabelsDatabases">Whether the cluster adds the db label by default.</param>
 internal sealed record ShardsFile(string Group, ShardSet Shards, bool LabelsDatabases)
 {
@@ -31,16 +31,6 @@ internal sealed record ShardsFile(string Group, ShardSet Shards, bool LabelsData
                 root.GetProperty("group").GetString()!,
                 ShardSet.TryParse(root.GetProperty("shards").GetString()!) ?? ShardSet.Empty,
                 root.GetProperty("labelsDatabases").GetBoolean()));
-
-    /// <summary>Deletes the file of a data directory, if it has one.</summary>
-    public static void Delete(IFileSystem files, string directory)
-    {
-        if (files.FileExists(PathIn(directory)))
-        {
-            InventoryFiles.Change(files, directory, inventory => inventory.Only(name => name != Name));
-            files.DeleteFile(PathIn(directory));
-        }
-    }
 
     /// <summary>Writes the file durably.</summary>
     public void Write(IFileSystem files, string directory) => files.ReplaceListed(PathIn(directory), ChecksummedJson.Encode(json =>

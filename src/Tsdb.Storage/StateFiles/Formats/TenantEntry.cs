@@ -16,6 +16,9 @@ internal sealed record TenantEntry(string Name)
     /// <summary>The explicitly set limits, keyed by name.</summary>
     public ImmutableSortedDictionary<string, long> Limits { get; init; } = ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal);
 
+    /// <summary>The number of tenants that were deleted before this one was created. In the entry of the default limits: deleted so far.</summary>
+    public long Incarnation { get; init; }
+
     /// <summary>True while the tenant's data is being deleted. Its requests are rejected.</summary>
     public bool IsBeingDeleted { get; init; }
 

@@ -12,6 +12,7 @@ internal static class TenantFile
 
     private const ulong Magic = 0x544E4554_42445354; // "TSDBTENT"
     private const uint Version = 1;
+    private const string Incarnation = "incarnation"; // release 0.3.0 keeps it, like a limit that it does not know
 
     public static byte[] Encode(IEnumerable<TenantEntry> tenants) =>
     [
@@ -32,7 +33,7 @@ internal static class TenantFile
     {
         json.WriteStartObject();
         json.WriteString("name", tenant.Name);
-        foreach ((string limit, long value) in tenant.Limits)
+        foreach ((string limit, long value) in tenant.Incarnation > 0 ? tenant.Limits.Add(Incarnation, tenant.Incarnation) : tenant.Limits)
         {
             json.WriteNumber(limit, value);
         }
@@ -50,7 +51,8 @@ internal static class TenantFile
     public static TenantEntry FromText(string text) => JsonLine.Read(text, json =>
     {
         var tenant = new TenantEntry(json.GetProperty("name").GetString()!) { IsBeingDeleted = json.TryGetProperty("deleting", out _) };
-        IEnumerable<JsonProperty> limits = json.EnumerateObject().Where(member => member.Value.ValueKind == JsonValueKind.Number);
-        return tenant with { Limits = tenant.Limits.AddRange(limits.Select(limit => KeyValuePair.Create(limit.Name, limit.Value.GetInt64()))) };
+        Dictionary<string, long> numbers = json.EnumerateObject().Where(member => member.Value.ValueKind == JsonValueKind.Number)
+            .ToDictionary(member => member.Name, member => member.Value.GetInt64());
+        return tenant with { Incarnation = numbers.GetValueOrDefault(Incarnation), Limits = tenant.Limits.AddRange(numbers).Remove(Incarnation) };
     });
 }

@@ -39,7 +39,7 @@ internal readonly record struct WalRecordHeader
     /// <summary>The payload flags; not validated.</summary>
     public WalRecordFlags Flags { get; init; }
 
-    /// <summary>The tenant id.</summary>
+    /// <summary>0, or <see cref="WalFormat.MovedTenant"/>. The tenant of a series is in its labels.</summary>
     public uint Tenant { get; init; }
 
     /// <summary>The batch's sequence number.</summary>
