@@ -1,3 +1,4 @@
+using Tsdb.EndToEnd.Tests.Sharding;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
@@ -8,21 +9,34 @@ public sealed class ClusterUpgradeTests
 {
     private static readonly TimeSpan MixedVersionTime = TimeSpan.FromSeconds(3);
 
+    private static readonly string[] StatePaths =
+    [
+        "/query?q=SHOW DATABASES", "/query?q=SHOW RETENTION POLICIES ON d", "/query?q=SHOW FIELD KEYS ON d", "/api/v1/metadata",
+        "/api/v1/query_exemplars?query={l='a'}",
+    ];
+
     private static string OldServer => Environment.GetEnvironmentVariable("TSDB_OLD_SERVER_DIR") is { Length: > 0 } directory
         ? directory
         : throw new IgnoreException("TSDB_OLD_SERVER_DIR does not name the directory of an earlier release's server.");
 
-    [TestCase(true)]
-    [TestCase(false)]
-    public async Task RollingUpgrade_UnderLoad_FailsNoWriteAndLosesNothing(bool primaryFirst)
+    [Test]
+    public async Task RollingUpgrade_UnderLoad_FailsNoWriteAndLosesNothing([Values] bool primaryFirst, [Values(1, 2)] int groups)
     {
         await using var cluster = new ClusterHarness { ProgramDirectory = OldServer };
         List<int> remaining = [1, 2, 3];
         await cluster.StartAsync(remaining);
         await cluster.WaitUntilInSyncAsync();
+        if (groups == 2)
+        {
+            remaining.AddRange(4, 5, 6);
+            await cluster.StartAsync(remaining[3..], "--cluster-group", "b");
+            await cluster.WaitUntilInSyncAsync();
+            await cluster.MoveAsync(1, "rebalance");
+        }
+
         cluster.ProgramDirectory = null;
-        var ledger = new ClusterLedger();
-        var clients = new ClusterClients(cluster, ledger);
+        var ledger = new ClusterLedger(seriesCount: 64);
+        var clients = new ClusterClients(cluster, ledger, remaining.Count);
         using var stop = new CancellationTokenSource();
         Task writing = clients.RunAsync(stop.Token);
         try
@@ -33,6 +47,7 @@ public sealed class ClusterUpgradeTests
                 int primary = await cluster.FindPrimaryAsync();
                 int next = remaining.OrderBy(server => (server == primary) != primaryFirst).First();
                 remaining.Remove(next);
+                await ChangeStateAsync(cluster.Servers[next], $"state{next}");
                 await UpgradeAsync(cluster, clients, next);
                 TestContext.Out.WriteLine($"Upgraded server {next} while {primary} was the primary: writes paused {clients.LongestPause.TotalSeconds:0.0} s");
             }
@@ -51,6 +66,11 @@ public sealed class ClusterUpgradeTests
         foreach ((int number, ServerProcess server) in cluster.Servers)
         {
             Assert.That(await ledger.CompareAsync(server, isFinal: true), Is.Empty, () => $"Server {number}\n{cluster.Describe()}");
+            foreach (string path in StatePaths)
+            {
+                string state = await server.SendAsync($"GET {path}");
+                Assert.That(cluster.Servers.Keys.Where(step => !state.Contains($"state{step}", StringComparison.Ordinal)), Is.Empty, $"{number}: {path}");
+            }
         }
 
         Assert.That(await cluster.AdminAsync(1, "cluster/verify"), Does.Contain("\"isConsistent\":true"), cluster.Describe);
@@ -80,6 +100,14 @@ public sealed class ClusterUpgradeTests
         }
 
         Assert.That((await cluster.StatusAsync(3)).GetProperty("group").GetString(), Is.EqualTo("b"));
+    }
+
+    private static async Task ChangeStateAsync(ServerProcess server, string name)
+    {
+        string family = $"# TYPE {name} counter\n{name}_total{{l=\"a\"}} 1 # {{trace=\"1\"}} 1\n# EOF";
+        await server.SendAsync("POST /write?db=d", ShardedCluster.Lines(1, _ => $"typed {name}=\"text\""));
+        await server.SendAsync($"POST /query?q=CREATE DATABASE {name}; CREATE RETENTION POLICY {name} ON d DURATION INF REPLICATION 1");
+        await server.SendAsync("POST /api/v1/import/prometheus", ShardedCluster.Lines(1, _ => family, "application/openmetrics-text"));
     }
 
     // A node's errors are ignored from SIGTERM until it is ready again; a drained node must still forward writes.

@@ -48,9 +48,9 @@ public sealed class RawHttpServer : IDisposable
                 _connections[connection] = Task.Run(() => ServeAsync(connection));
             }
         }
-        catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
+        catch (Exception closed) when (closed is SocketException or InvalidOperationException)
         {
-            // The server is stopping.
+            // The listener was stopped, during an accept or between two.
         }
     }
 
