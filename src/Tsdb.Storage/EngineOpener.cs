@@ -179,7 +179,8 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             Recovery = new TierRecovery(published, flushing, compaction, deleter, deleted, retention, sequence, holder, _log),
         };
         return new StorageEngine(
-            new StoredData(appender, series, _state, new MetadataStore(_state), exemplars, new DatabaseList(_state, areLabels), schema, tenantRetention, policies),
+            new StoredData(
+                appender, series, _state, new MetadataStore(_state), exemplars, new DatabaseList(_state, areLabels), schema, tenantRetention, policies),
             shards,
             flushing,
             compaction,

@@ -67,7 +67,11 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         await source.Database.Storage.FlushAsync(ended.Token).ConfigureAwait(false);
         last.IsCorrupt = await replica.ScrubAsync(ended.Token).ConfigureAwait(false) || replica.Role.IsForced;
         source.Retention.Retain(replicaId, places: null);
-        var sender = new SnapshotSender(source.Database, files, responseStream, time) { Progress = () => source.Retention.Touch(replicaId) };
+        var sender = new SnapshotSender(source.Database, files, responseStream, time)
+        {
+            Progress = () => source.Retention.Touch(replicaId),
+            LogsState = request.LogsState,
+        };
         await sender.RunAsync(last, ended.Token).ConfigureAwait(false);
     });
 
@@ -191,7 +195,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
             var sender = new WalSender(
                 source.Database, responseStream, role.Term, () => source.InSync?.IsAwaited(replicaId) ?? false, () => source.InSync?.Committed, time)
             {
-                Legacy = first.LogsState ? null : new LegacyStateSender(source.Database.Storage.Stored),
+                Legacy = first.LogsState ? null : LegacyStateSender.Start(source.Database.Storage.Stored),
             };
             await sender.RunAsync(Messages.ToPositions(first.Places), ended.Token).ConfigureAwait(false);
         }

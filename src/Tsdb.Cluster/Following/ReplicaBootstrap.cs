@@ -84,7 +84,7 @@ internal sealed partial class ReplicaBootstrap(
         var client = new Protocol.Following.FollowingClient(channels.To(primary));
         RoleReply source = await client.ShowRoleAsync(new ShowRoleRequest(), cancellationToken: cancellationToken).ConfigureAwait(false);
         LogStarted(log, primary.Authority);
-        using AsyncServerStreamingCall<CopyPart> call = client.Copy(new CopyRequest(), cancellationToken: cancellationToken);
+        using AsyncServerStreamingCall<CopyPart> call = client.Copy(new CopyRequest { LogsState = true }, cancellationToken: cancellationToken);
         using var receiver = new SnapshotReceiver(files, installer.Incoming);
         CopyPart copy = await receiver.RunAsync(call.ResponseStream, cancellationToken).ConfigureAwait(false);
         NodeRole former = roles.Value;

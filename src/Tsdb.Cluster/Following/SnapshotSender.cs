@@ -3,6 +3,7 @@ using Grpc.Core;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Embedded;
 using Tsdb.Model.Files;
+using Tsdb.Storage.State;
 using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.Wal.Format;
 
@@ -20,6 +21,9 @@ internal sealed class SnapshotSender(TimeSeriesDatabase database, IFileSystem fi
     /// <summary>Called after each part is sent.</summary>
     public required Action Progress { private get; init; }
 
+    /// <summary>False for a replica of release 0.3.0, whose copy of STATE would become outdated.</summary>
+    public required bool LogsState { private get; init; }
+
     /// <summary>Creates the snapshot, sends it, and deletes it.</summary>
     /// <param name="last">The last message; the snapshot's WAL positions and time are added to it.</param>
     /// <param name="cancellationToken">Cancels the transfer.</param>
@@ -29,7 +33,7 @@ internal sealed class SnapshotSender(TimeSeriesDatabase database, IFileSystem fi
         (string snapshot, WalPosition[] ends) = await database.Storage.Log.SnapshotAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            foreach (string path in List(snapshot, "").Where(IsSent))
+            foreach (string path in List(snapshot, "").Where(path => IsSent(path) && (LogsState || path != StateFormat.General.Name)))
             {
                 await SendAsync(snapshot, path, cancellationToken).ConfigureAwait(false);
             }

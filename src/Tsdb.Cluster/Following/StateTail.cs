@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Tsdb.Cluster.Protocol;
+using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
 using Tsdb.Storage.Schema;
 using Tsdb.Storage.State;
@@ -32,7 +33,16 @@ internal static class StateTail
     /// <param name="own">This node's changes since the WALs diverged; null if they are unknown, so that only missing records are added.</param>
     public static void Merge(StoredData stored, IEnumerable<StateRecord> tail, HashSet<StateRecord>? own)
     {
-        foreach (StateRecord record in tail)
+        HashSet<TenantId> deleted =
+        [
+            .. from record in own ?? []
+               where record.Kind == StateKind.Incarnation
+                   && !tail.Intersect([record], StateRecord.ByKey).Any(same => same.Value.SequenceEqual(record.Value))
+               select record.Tenant,
+        ];
+
+        // Records without a virtual shard, such as retention decisions, describe the other node's data.
+        foreach (StateRecord record in tail.Where(record => record.Shard is not null && !deleted.Contains(record.Tenant)))
         {
             lock (stored.State.Gate)
             {

@@ -16,6 +16,12 @@ internal sealed class LegacyStateSender(StoredData stored)
     private readonly Dictionary<StateKind, long> _versions = [];
     private Catalog? _catalog;
 
+    public static LegacyStateSender Start(StoredData stored)
+    {
+        StateLineage.Renew(stored.State);
+        return new LegacyStateSender(stored);
+    }
+
     /// <summary>Returns steps, without positions, with the changes since the last call.</summary>
     public IEnumerable<Step> Changes()
     {

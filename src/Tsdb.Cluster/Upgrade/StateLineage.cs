@@ -24,6 +24,9 @@ internal static class StateLineage
         }
     }
 
+    /// <summary>On the primary: replaces the lineage, so that a node that skips the next records no longer has it.</summary>
+    public static void Renew(StateLog state) => state.Apply(None with { Value = RandomNumberGenerator.GetBytes(16) });
+
     /// <summary>On a replica, before each stream.</summary>
     public static async Task AdoptAsync(StateLog state, Protocol.Following.FollowingClient primary, bool logsState, CancellationToken cancellationToken)
     {

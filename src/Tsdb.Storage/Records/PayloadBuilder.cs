@@ -57,9 +57,6 @@ internal sealed class PayloadBuilder
     /// <summary>Appends bytes.</summary>
     public void Write(ReadOnlySpan<byte> bytes) => bytes.CopyTo(Reserve(bytes.Length));
 
-    /// <summary>Overwrites 4 bytes written before.</summary>
-    public void PatchUInt32(int offset, uint value) => BinaryPrimitives.WriteUInt32LittleEndian(_bytes.AsSpan(offset, sizeof(uint)), value);
-
     private Span<byte> Reserve(int count)
     {
         Span<byte> span = GetSpan(count);

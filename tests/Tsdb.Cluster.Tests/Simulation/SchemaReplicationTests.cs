@@ -34,7 +34,8 @@ public sealed class SchemaReplicationTests
     public void PowerLossOnAllNodes_WithoutThePrimary_KeepsEveryAcknowledgedChange()
     {
         Change(database => SchemaOf(database).ChangeAsync(
-            [Policy("day"), new SchemaChange("db", new FieldEntry("m", "dropped", [], false), IsRemoval: true)], None).AsTask());
+            [Policy("autogen") with { IsRemoval = true }, Policy("day"), new SchemaChange("db", new FieldEntry("m", "dropped", [], false), IsRemoval: true)],
+            None).AsTask());
         Change(database => database.Databases.RemoveAsync("dropped").AsTask());
         Change(database => database.WriteLinesAsync("m late=\"second\" 2"));
 

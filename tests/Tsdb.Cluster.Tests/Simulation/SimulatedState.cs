@@ -41,7 +41,7 @@ internal sealed record SimulatedState(
     ];
 
     // The server decides where these are written, and it is not part of a simulation.
-    private static readonly SimulatedState[] OnThePrimary = [Raw((StateKind)6), Raw((StateKind)7)];
+    private static readonly SimulatedState[] OnThePrimary = [Raw(StateKind.RuleGroup), Raw(StateKind.PushedGroup)];
 
     /// <summary>False if a key only exists or not; its value is then 1.</summary>
     public bool HasValues { get; init; } = true;
