@@ -41,7 +41,7 @@ public sealed class ShardedSchemaTests
     {
         const string catalog = "m.n:Signed64* m.s:Text autogen db";
         Route(Other, database => database.Databases.AddAsync("db").AsTask());
-        Route(Other, database => SchemaOf(database).ChangeAsync([Policy("autogen")], None).AsTask());
+        Route(Other, database => SchemaOf(database).ChangeAsync([Policy("autogen", long.MaxValue)], None).AsTask());
         Home.Crash(CrashSurvivors.SyncedOnly, seed: 1);
         AssertAllSee(catalog, Hosts);
 

@@ -24,7 +24,8 @@ public sealed class InfluxSchemaTests
     [TestCase("c", "SHOW SERIES FROM disk", """[["disk,dev=sda"]]""")]
     [TestCase("tsdb", "SELECT * FROM up", """[[1,"node",1]]""")]
     [TestCase("", "SHOW MEASUREMENTS ON b LIMIT 1", """[["cpu"]]""")]
-    [TestCase("", "SHOW MEASUREMENTS", """[["up"]]""")]
+    [TestCase("tsdb", "SHOW MEASUREMENTS", """[["up"]]""")]
+    [TestCase("", "SHOW MEASUREMENTS", """[["cpu"],["disk"],["up"]]""")]
     public async Task Query_ReturnsStoredSchema(string database, string statement, string rows) =>
         Assert.That(await _server.RowsAsync(statement, database), Is.EqualTo(rows));
 

@@ -13,9 +13,9 @@ public sealed class LineProtocolWriteTests
     [OneTimeTearDown]
     public async Task StopAsync() => await _server.DisposeAsync();
 
-    [TestCase("/write?db=x&rp=y&consistency=all&u=a&p=b", "\"db\":\"x\",")]
+    [TestCase("/write?db=x&rp=autogen&consistency=all&u=a&p=b", "\"db\":\"x\",")]
     [TestCase("/api/v2/write?org=o&bucket=b", "\"db\":\"b\",")]
-    [TestCase("/write?rp=y", "")]
+    [TestCase("/write?rp=y", "\"__rp__\":\"y\",")]
     [TestCase("/api/v2/write", "")]
     public async Task Post_ValidLines_Returns204AndStoresThem(string path, string database)
     {
