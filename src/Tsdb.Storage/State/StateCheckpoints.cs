@@ -39,6 +39,10 @@ internal sealed class StateCheckpoints(StateLog state, StateFormat[] formats, IF
             {
                 StorageLog.StateFileTorn(log, path, unreadBytes);
             }
+            else if (bytes is not null && CheckFile.TryRead(files, path) is null)
+            {
+                Try(() => AddCheck(format)); // it came from a resync or an earlier release
+            }
         }
     }
 
@@ -71,11 +75,20 @@ internal sealed class StateCheckpoints(StateLog state, StateFormat[] formats, IF
     {
         using var file = new RecordLog(files, directory, format.Name, minRewriteBytes: 0);
         file.Rewrite(format.Encode(records));
+        file.SyncCheck();
     }
 
     private IEnumerable<StateKind> KindsOf(StateFormat format) => state.Kinds.Where(kind => formats.First(other => (other.Kind ?? kind) == kind) == format);
 
     private long VersionOf(StateFormat format) => KindsOf(format).Sum(kind => state.Read(kind, table => table.Version));
+
+    private void AddCheck(StateFormat format)
+    {
+        using var file = new RecordLog(files, directory.Path, format.Name, minRewriteBytes: 0);
+        int lengthBytes = RecordFormat.ValidLength(file.TryReadAll());
+        file.OpenForAppend(lengthBytes, lengthBytes);
+        file.SyncCheck();
+    }
 
     private void Try(Action write)
     {

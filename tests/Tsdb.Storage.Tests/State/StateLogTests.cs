@@ -102,6 +102,28 @@ public sealed partial class StateLogTests
     }
 
     [Test]
+    public async Task Open_FileTruncatedAfterAPowerLoss_IsALoss([Values] bool cameWithoutCheck)
+    {
+        var disk = new InMemoryFileSystem();
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(disk, options: Options))
+        {
+            await Task.WhenAll(Enumerable.Range(0, 5).Select(step => ChangeAsync(harness.Engine, step)));
+        }
+
+        if (cameWithoutCheck)
+        {
+            disk.DeleteFile("/data/METADATA.check");
+            await (await EngineHarness.OpenAsync(disk, options: Options)).DisposeAsync();
+        }
+
+        disk = disk.Crash();
+        disk.WriteAllBytes("/data/METADATA", disk.ReadAllBytes("/data/METADATA")[..^1]);
+
+        await using EngineHarness again = await EngineHarness.OpenAsync(disk, options: Options);
+        Assert.That(again.Engine.Log.Recovered.StateLoss, Does.Contain("METADATA"));
+    }
+
+    [Test]
     public async Task Open_DamagedOrMissingFile_IsALoss([Values("SCHEMA", "DATABASES", "METADATA", "EXEMPLARS", "STATE")] string name, [Values] bool isMissing)
     {
         var disk = new InMemoryFileSystem();
