@@ -45,7 +45,7 @@ public sealed class ClusterManualTests
         ReadCommands();
         await CreateAsync();
         await SetAndRestartAsync();
-        Assert.That(await TypeAsync("Comparing the replicas"), Does.Contain("No differences.").And.Contain("rollups, exemplars and metadata"));
+        Assert.That(await TypeAsync("Comparing the replicas"), Does.Contain("No differences.").And.Contain("Never compared: rollups"));
         await ReplaceAsync();
         await RecoverAsync();
         await RestoreAsync();

@@ -43,11 +43,11 @@ public sealed class ClusterUpgradeTests
         {
             while (remaining.Count > 0)
             {
-                await Task.Delay(MixedVersionTime);
                 int primary = await cluster.FindPrimaryAsync();
                 int next = remaining.OrderBy(server => (server == primary) != primaryFirst).First();
                 remaining.Remove(next);
                 await ChangeStateAsync(cluster.Servers[next], $"state{next}");
+                await Task.Delay(MixedVersionTime); // in which a primary of 0.3.0 also sends its metadata, with a heartbeat
                 await UpgradeAsync(cluster, clients, next);
                 TestContext.Out.WriteLine($"Upgraded server {next} while {primary} was the primary: writes paused {clients.LongestPause.TotalSeconds:0.0} s");
             }

@@ -143,13 +143,6 @@ internal sealed class RecordLog(IFileSystem files, string directory, string name
         InventoryFiles.Add(files, FilePath);
     }
 
-    /// <summary>Makes the check file durable, so that truncation is noticed even after a power loss.</summary>
-    public void SyncCheck()
-    {
-        _check.Sync();
-        files.SyncDirectory(directory);
-    }
-
     /// <summary>Reserves space for a file that does not exist yet or is about to be rewritten.</summary>
     /// <param name="contentBytes">The length of its content.</param>
     public void Reserve(long contentBytes) => _reserved.Ensure(contentBytes);

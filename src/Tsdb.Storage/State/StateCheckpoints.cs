@@ -29,7 +29,7 @@ internal sealed class StateCheckpoints(StateLog state, StateFormat[] formats, IF
             byte[]? bytes = files.TryReadWhole(path);
             var records = new List<StateRecord>();
             int unreadBytes = bytes is null ? 0 : format.Decode(bytes, path, records.AddRange);
-            state.Apply(records);
+            state.Apply(isDamaged(format.Name) ? records.Where(StateFormat.IsSalvageable) : records);
             _written[format] = unreadBytes > 0 || (bytes is not null && isDamaged(format.Name)) ? -1 : VersionOf(format);
             if (bytes is not null && isDamaged(format.Name))
             {
@@ -41,7 +41,7 @@ internal sealed class StateCheckpoints(StateLog state, StateFormat[] formats, IF
             }
             else if (bytes is not null && CheckFile.TryRead(files, path) is null)
             {
-                Try(() => AddCheck(format)); // it came from a resync or an earlier release
+                Try(() => WriteCheck(files, path, bytes)); // it came from a resync or an earlier release
             }
         }
     }
@@ -73,22 +73,27 @@ internal sealed class StateCheckpoints(StateLog state, StateFormat[] formats, IF
     /// <summary>Atomically replaces one file.</summary>
     public static void Replace(IFileSystem files, string directory, StateFormat format, IEnumerable<StateRecord> records)
     {
-        using var file = new RecordLog(files, directory, format.Name, minRewriteBytes: 0);
-        file.Rewrite(format.Encode(records));
-        file.SyncCheck();
+        byte[] bytes = format.Encode(records);
+        using (var file = new RecordLog(files, directory, format.Name, minRewriteBytes: 0))
+        {
+            file.Rewrite(bytes);
+        }
+
+        WriteCheck(files, Path.Combine(directory, format.Name), bytes);
+    }
+
+    // Durably, so that a truncated or older file is noticed even after a power loss.
+    private static void WriteCheck(IFileSystem files, string path, byte[] bytes)
+    {
+        using var check = new CheckFile(files, path);
+        check.Write(FileCheck.OfContent(bytes.AsSpan(0, RecordFormat.ValidLength(bytes))));
+        check.Sync();
+        files.SyncDirectory(Path.GetDirectoryName(path)!);
     }
 
     private IEnumerable<StateKind> KindsOf(StateFormat format) => state.Kinds.Where(kind => formats.First(other => (other.Kind ?? kind) == kind) == format);
 
     private long VersionOf(StateFormat format) => KindsOf(format).Sum(kind => state.Read(kind, table => table.Version));
-
-    private void AddCheck(StateFormat format)
-    {
-        using var file = new RecordLog(files, directory.Path, format.Name, minRewriteBytes: 0);
-        int lengthBytes = RecordFormat.ValidLength(file.TryReadAll());
-        file.OpenForAppend(lengthBytes, lengthBytes);
-        file.SyncCheck();
-    }
 
     private void Try(Action write)
     {

@@ -14,6 +14,9 @@ internal sealed record StateFormat(string Name, ulong Magic, StateKind? Kind, Fu
 
     public static StateFormat General { get; } = new("STATE", 0x54415453_42445354, null, StateCodec.TryDecode); // "TSDBSTAT"
 
+    /// <summary>Returns false for a record that a damaged or outdated file must not supply: an old incarnation would purge its tenant.</summary>
+    public static bool IsSalvageable(StateRecord record) => record.Kind != StateKind.Incarnation;
+
     public byte[] Encode(IEnumerable<StateRecord> records)
     {
         byte[][] payloads = [.. records.Select(record => Kind is null ? StateCodec.Encode([record]).Single() : record.Value!)];

@@ -100,7 +100,11 @@ internal sealed class StateFileVerifier(IFileSystem files, string directory)
             CompareTombstones(bytes, path, Path.Combine(directory, file.Name == TombstoneFile.Name ? TombstoneFile.CopyName : TombstoneFile.Name));
         }
 
-        if (file.IsLog)
+        if (file.IsReplicated)
+        {
+            check?.RequireInCheckpoint(bytes, path);
+        }
+        else if (file.IsLog)
         {
             check?.RequireInLog(bytes, path);
         }

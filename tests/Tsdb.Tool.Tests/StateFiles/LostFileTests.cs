@@ -8,6 +8,7 @@ using Tsdb.Model.Files;
 using Tsdb.Storage;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Records;
+using Tsdb.Storage.State;
 using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Testing.Files;
@@ -53,7 +54,7 @@ public sealed class LostFileTests
             },
             FullWhile(() => isFull));
 
-        await RunAsync(async database => Assert.That(await WarningsAsync(database), Has.One.Contains("tsdb repair")), crashed);
+        await RunAsync(async database => Assert.That(await WarningsAsync(database), Is.Not.Empty.And.All.Contains("tsdb repair")), crashed);
         Assert.That(Verify(crashed), Has.One.Contains(name));
         Assert.That(Repair(crashed), Does.Contain(name));
         Assert.That(crashed.List($"{Data}/quarantine"), Does.Contain("LOSSES-1"), "a new entry keeps tsdb backup --keep from the earlier backups");
@@ -106,6 +107,25 @@ public sealed class LostFileTests
         await RunAsync(database => database.CompactAsync());
 
         await RunAsync(async database => Assert.That(await database.LabelValuesAsync("__name__", "{db='d'}"), Does.Contain("m_v")));
+    }
+
+    [Test]
+    public async Task State_OlderFilePutBack_IsReportedAndSuppliesNoIncarnation([Values] bool repairs)
+    {
+        await RecordAsync(1);
+        byte[] older = _disk.ReadAllBytes($"{Data}/STATE");
+        await RecordAsync(2);
+        _disk.WriteAllBytes($"{Data}/STATE", older);
+
+        Assert.That(repairs ? Repair(_disk) : string.Concat(Verify(_disk)), Does.Contain("STATE"));
+        await RunAsync(database => Task.Run(() => Assert.That(database.Storage.Stored.State.List(StateKind.Incarnation), Is.Empty)));
+
+        Task RecordAsync(long incarnation) => RunAsync(async database =>
+        {
+            database.Storage.Stored.State.Write(new StateRecord(StateKind.Incarnation, default, [], BitConverter.GetBytes(incarnation)));
+            await WriteAsync(database);
+            await database.CompactAsync();
+        });
     }
 
     [Test]

@@ -16,7 +16,7 @@ internal static class VerifyReportText
         yield return days.Length == 0
             ? $"Found no samples to compare up to {through}."
             : $"Compared the samples of {days.Length} day(s), {days[0]} to {days[^1]}, up to {through}.";
-        yield return "Never compared: rollups, exemplars and metadata.";
+        yield return "Never compared: rollups, and state that changes during the run.";
         if (Texts(report, "retentionDays") is { Length: > 0 } cut)
         {
             yield return $"Skipped at the retention boundary: {List(cut)}.";
