@@ -6,7 +6,6 @@ using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Repair;
 using Tsdb.Cluster.Security;
 using Tsdb.Embedded;
-using Tsdb.Model.Errors;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Membership;

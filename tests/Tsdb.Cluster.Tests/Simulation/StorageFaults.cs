@@ -126,7 +126,7 @@ internal sealed class StorageFaults(SimulatedCluster cluster, MoveOperator? move
                 Flip(node, "", path => path == chosen);
                 break;
             case 1:
-                node.Disk.WriteAllBytes(chosen, bytes[..random.Next(bytes.Length)]);
+                node.Disk.WriteAllBytes(chosen, bytes.AsSpan(0, random.Next(bytes.Length)));
                 cluster.Log.Add($"{node.Address}: {chosen} is truncated");
                 break;
             default:

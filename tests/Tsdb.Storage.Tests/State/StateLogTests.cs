@@ -117,7 +117,7 @@ public sealed partial class StateLogTests
         }
 
         disk = disk.Crash();
-        disk.WriteAllBytes("/data/METADATA", disk.ReadAllBytes("/data/METADATA")[..^1]);
+        disk.WriteAllBytes("/data/METADATA", disk.ReadAllBytes("/data/METADATA").AsSpan()[..^1]);
 
         await using EngineHarness again = await EngineHarness.OpenAsync(disk, options: Options);
         Assert.That(again.Engine.Log.Recovered.StateLoss, Does.Contain("METADATA"));

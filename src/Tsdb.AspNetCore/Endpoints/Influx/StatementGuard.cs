@@ -1,5 +1,4 @@
 using Tsdb.AspNetCore.Access.Guarding;
-using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
