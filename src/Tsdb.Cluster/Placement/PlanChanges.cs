@@ -56,6 +56,7 @@ internal static class PlanChanges
 
     /// <summary>Drops the plan, and aborts the active moves. A group that keeps virtual shards is no longer decommissioned.</summary>
     public static ShardMap Cancel(this ShardMap map) => map.ListPlanned().Any() || map.Moves.Any(move => move.IsActive)
+        || map.Views.Any(view => view.Group.IsDecommissioned && view.Owned.Count > 0) // its plan is gone if the target group has left
         ? map.Moves.Aggregate(map, (rest, move) => rest.Advance(move.Id, MovePhase.Aborted)) with
         {
             Plan = ShardAssignment.Empty,

@@ -51,6 +51,13 @@ public sealed class ShardMapPropertyTests
         Assert.That(shares.Max() - shares.Min(), Is.AtMost(1));
     }
 
+    [Test]
+    public void Cancel_DecommissionWithoutAPlan_EndsIt() => AnyMap_Rebalanced_HasEqualShares(
+    [
+        1, 0, 1, 0, 1, 0, 1, 0, 127, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 3, 10, 5, 221, 23, 106, 81, 55, 71, 36, 230, 18, 17, 149, 108, 3, 149, 226, 77, 219,
+        20, 78, 209, 73, 161, 57,
+    ]);
+
     [FsCheck.NUnit.Property(MaxTest = 100, EndSize = 400)]
     public void AnyMap_WriteAndRead_RoundTrips(byte[] steps, long version)
     {
