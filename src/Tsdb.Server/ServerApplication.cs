@@ -20,9 +20,7 @@ using Tsdb.AspNetCore.Endpoints.Setup;
 using Tsdb.AspNetCore.Endpoints.Status;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
-using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Transport;
-using Tsdb.Cluster.Groups;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
@@ -285,8 +283,6 @@ internal static class ServerApplication
         }
 
         services.AddSingleton(new QueryMemory(options.Query.MaxTotalBytes));
-        services.AddSingleton<RunQueryPart>(provider => (tenant, text, work, stop) => provider.GetRequiredService<QueryGate>().RunPartAsync(
-            new QueryDescription(text) { Tenant = provider.GetRequiredService<TenantTable>().Find(tenant), Client = "coordinator" }, work, stop));
         services.AddSingleton<IDatabaseHost>(provider => provider.GetRequiredService<DatabaseHost>());
         services.AddSingleton<IClusterView>(provider => provider.GetRequiredService<IClusterHost>());
         services.AddSingleton<IContinuousQueryRunner>(provider => provider.GetRequiredService<ContinuousQueryService>());

@@ -1,6 +1,9 @@
 using Microsoft.AspNetCore.Hosting.Server;
+using Tsdb.AspNetCore.Queries;
+using Tsdb.Cluster.Groups;
 using Tsdb.Server.Clustering.Forwarding;
 using Tsdb.Server.Configuration;
+using Tsdb.Server.Tenants;
 
 namespace Tsdb.Server.Clustering;
 
@@ -26,6 +29,8 @@ internal static class ClusterSetup
         services.AddSingleton(kestrel);
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<RequestDispatcher>(provider, provider.GetRequiredService(kestrel)));
         services.AddSingleton<IServer>(provider => provider.GetRequiredService<RequestDispatcher>());
+        services.AddSingleton<RunQueryPart>(provider => (tenant, text, work, stop) => provider.GetRequiredService<QueryGate>().RunPartAsync(
+            new QueryDescription(text) { Tenant = provider.GetRequiredService<TenantTable>().Find(tenant), Client = "coordinator" }, work, stop));
         services.AddSingleton<NodeRuntime>();
         services.AddSingleton<ClusterWideSettings>();
         services.AddSingleton<RequestProxy>();
