@@ -85,6 +85,8 @@ internal sealed class SourceSchema(
                 : new Variable(name, VariableRole.Field, known.FirstOrDefault());
         }
 
+        // Between measurements whose fields never changed their type, InfluxDB's precedence applies.
+        suits = columns is [] && EntriesOf(name).All(entry => entry.Types.Length == 1) ? null : suits;
         FieldType[] held = [.. columns.Union(isTag ? [] : HeldTypes(name)).Except([FieldType.None]).Order()];
         IEnumerable<FieldType> compared = _compared.Where(other => other.Name == name).Select(other => other.Type);
         IEnumerable<FieldType>[] choices =

@@ -114,6 +114,7 @@ public sealed class LostFileTests
     {
         await RecordAsync(1);
         byte[] older = _disk.ReadAllBytes($"{Data}/STATE");
+        _time.Advance(TimeSpan.FromSeconds(5)); // block ids derive from the clock
         await RecordAsync(2);
         _disk.WriteAllBytes($"{Data}/STATE", older);
 
