@@ -79,6 +79,15 @@ internal static class InventoryFiles
         string[] paths = PathsIn(directory);
         Array.ForEach(paths, path => files.WriteSynced(path + ".tmp", content));
         files.SyncDirectory(directory);
+
+        // A crash in a rename may leave neither name, so a new file must be durable before that sign goes.
+        foreach (string path in paths.Where(path => !files.FileExists(path)))
+        {
+            files.WriteSynced(path + ".new.tmp", content);
+            files.Rename(path + ".new.tmp", path);
+            files.SyncDirectory(directory);
+        }
+
         Array.ForEach(paths, path => files.Rename(path + ".tmp", path));
         files.SyncDirectory(directory);
     }
