@@ -93,7 +93,7 @@ internal sealed class ContinuousQueries(StatementContext context)
         static Binary Bound(BinaryOperator op, long timeNs) => new(op, new Variable("time"), new Literal(FieldValue.From(timeNs)));
     }
 
-    // Leaves out the windows that have expired since the run was due. Their rows would be rejected, which would stop the query for good.
+    // Omits the windows that have expired since the run was due. Their rows would be rejected, which would block the query permanently.
     private TimeRange RetainedRange(ContinuousQuery query, long firstNs, long lastNs)
     {
         (TimeRange range, MeasurementSource target) = (query.RangeOf(firstNs, lastNs), query.Statement.Query.Target!);

@@ -40,7 +40,7 @@ internal sealed class LoggedRetention(StateLog state, SequenceCounter sequence, 
         }
     });
 
-    /// <summary>On a replica: it has everything that the primary had logged at a heartbeat.</summary>
+    /// <summary>On a replica: records that it has applied the primary's WAL up to a heartbeat.</summary>
     /// <remarks>WAL shards have no common order. Only what arrived before the previous heartbeat is surely older than the next decision.</remarks>
     public void MarkCaughtUp()
     {

@@ -117,7 +117,7 @@ internal sealed class StateLog
         foreach (IGrouping<StateKind, StateRecord> alike in changes.GroupBy(record => record.Kind))
         {
             Tracked tracked = Track(alike.Key);
-            Volatile.Write(ref tracked.Position, _position); // first: whoever sees a change must find it unsaved
+            Volatile.Write(ref tracked.Position, _position); // set first, so that a reader of the change waits for its durability
             foreach (StateRecord record in alike)
             {
                 tracked.Table.Apply(record);
