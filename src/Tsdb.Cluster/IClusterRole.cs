@@ -13,6 +13,22 @@ public interface IClusterRole : IAsyncDisposable
     /// <exception cref="UnavailableException">This node can neither accept nor forward writes. The message gives the reason, or names the primary.</exception>
     Uri? Primary { get; }
 
+    /// <summary>True if this node is the only primary, or that of the home group.</summary>
+    bool IsHomePrimary
+    {
+        get
+        {
+            try
+            {
+                return Primary is null;
+            }
+            catch (UnavailableException)
+            {
+                return false;
+            }
+        }
+    }
+
     /// <summary>Why this node is not ready, in a sentence; null if it is ready.</summary>
     string? NotReadyReason { get; }
 

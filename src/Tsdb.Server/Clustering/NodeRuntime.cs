@@ -53,26 +53,10 @@ internal sealed partial class NodeRuntime(
     public string? StaleReason => _role is { } role ? role.StaleReason : Joining;
 
     /// <inheritdoc cref="IClusterHost.AcceptsWrites"/>
-    public bool AcceptsWrites => IsHomePrimary && Router is not { IsHomeMoving: true };
+    public bool AcceptsWrites => Role.IsHomePrimary && Router is not { IsHomeMoving: true };
 
     /// <summary>True if this node is the serving primary of any shard group, or of a standby.</summary>
-    public bool IsPrimary => Router?.IsPrimary ?? IsHomePrimary;
-
-    /// <summary>True if this node is the only primary, or that of the home group.</summary>
-    private bool IsHomePrimary
-    {
-        get
-        {
-            try
-            {
-                return Role.Primary is null;
-            }
-            catch (UnavailableException)
-            {
-                return false;
-            }
-        }
-    }
+    public bool IsPrimary => Router?.IsPrimary ?? Role.IsHomePrimary;
 
     /// <inheritdoc cref="IClusterHost.MustRestart"/>
     public bool MustRestart { get; private set; }

@@ -193,7 +193,8 @@ public sealed class StandbyDivergenceTests : StandbyFixture
         await UntilAsync(() => second.Standby.StaleReason is null);
         await StopAsync(second);
         TemporaryDirectory.Copy(Root["first"], Root["snapshot"]); // a crash image, without a checkpoint
-        (string path, byte[] wal) = Directory.GetFiles(Root["snapshot/wal"], "*.log", SearchOption.AllDirectories)
+        (string path, byte[] wal) = Directory.GetDirectories(Root["snapshot/wal"])
+            .SelectMany(shard => Directory.GetFiles(shard, "*.log").Order(StringComparer.Ordinal).TakeLast(1)) // a flushed segment may remain before it
             .Select(file => (Path: file, Bytes: File.ReadAllBytes(file))).MaxBy(file => file.Bytes.AsSpan().LastIndexOfAnyExcept((byte)0));
         wal[wal.AsSpan().LastIndexOfAnyExcept((byte)0) / (isLastRecord ? 1 : 2)] ^= 1;
         await File.WriteAllBytesAsync(path, wal);

@@ -13,7 +13,7 @@ internal sealed class ScriptedRole(bool hasSamples) : IClusterRole
     /// <summary>Returns the primary, null for this node, or throws.</summary>
     public Func<Uri?> FindPrimary { get; set; } = () => null;
 
-    /// <summary>The number of primary lookups.</summary>
+    /// <summary>The number of primary lookups for requests.</summary>
     public int Lookups => Volatile.Read(ref _lookups);
 
     public Task WhenRestartNeeded { get; } = new TaskCompletionSource().Task;
@@ -24,6 +24,22 @@ internal sealed class ScriptedRole(bool hasSamples) : IClusterRole
         {
             Interlocked.Increment(ref _lookups);
             return FindPrimary();
+        }
+    }
+
+    // Background loops poll this at any time, so it is not counted.
+    public bool IsHomePrimary
+    {
+        get
+        {
+            try
+            {
+                return FindPrimary() is null;
+            }
+            catch (UnavailableException)
+            {
+                return false;
+            }
         }
     }
 

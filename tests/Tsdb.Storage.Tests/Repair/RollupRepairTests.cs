@@ -44,6 +44,7 @@ public sealed class RollupRepairTests
         BlockMeta before = OldestBlock(ofRollups: false);
         await _pair.CorruptAsync($"/data/blocks/{before.Id}", wholeBlock: true);
         _time.Advance(TimeSpan.FromHours(2));
+        await _pair.Peer.Engine.ReclaimAsync(CancellationToken.None); // the peer omits only what a logged decision has expired
 
         await _pair.HealAsync();
 
