@@ -146,7 +146,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         metrics.TombstonesRepaired(tombstones.Corruptions.Count);
         var checkpointer = new Checkpointer(directory, files, tombstones, stateFiles, services.Time, walMetrics, _log);
         var flusher = new ShardFlusher(published, tombstones, checkpointer, services.Time, metrics, _log);
-        var obsolete = new ObsoleteTombstones(tombstones, deleted, shards, [.. published.Sets]);
+        var obsolete = new ObsoleteTombstones(tombstones, deleted, shards, published, directory);
         var snapshots = new SnapshotWriter(directory, published, shards, stateFiles, sequence, services.Time, _log);
         SeriesAdmission? admission = options.NewSeriesHeapLimit is { } limit ? new SeriesAdmission(limit, services.Time, _log) : null;
         var appender = new EngineAppender(shards, () => retention.OldestKeptTimestampNs, manifest.Admit, _changes) { Admission = admission };
@@ -157,7 +157,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             Admission = admission,
         };
         var grace = new RetentionGrace(
-            history, new GraceSurvey(history, published, deleted, stored), files,
+            history, new GraceSurvey(history, published, shards, deleted, stored), files,
             () => shards.Select(shard => shard.WalOutage?.Cause).Append(flushing.Failure), services.Time, _log);
         grace.Save();
         metrics.ObserveRetentionGrace(() => grace.Last.Samples, () => grace.Last.Deadline);

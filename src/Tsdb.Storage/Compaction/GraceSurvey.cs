@@ -5,6 +5,7 @@ using Tsdb.Storage.Blocks;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Deletion;
+using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Masking;
 using Tsdb.Storage.Retention;
@@ -15,9 +16,10 @@ namespace Tsdb.Storage.Compaction;
 /// <summary>Measures the data that only a grace period keeps. It reads the indexes of blocks, and no chunks. Safe for concurrent use.</summary>
 /// <param name="history">The limits.</param>
 /// <param name="published">The blocks.</param>
+/// <param name="shards">The memtables.</param>
 /// <param name="deleted">The deleted samples, which are not counted.</param>
 /// <param name="stored">Reads the samples regardless of retention.</param>
-internal sealed class GraceSurvey(RetentionHistory history, PublishedBlocks published, DeletedSamples deleted, EngineSeriesSource stored)
+internal sealed class GraceSurvey(RetentionHistory history, PublishedBlocks published, Shard[] shards, DeletedSamples deleted, EngineSeriesSource stored)
 {
     public RetentionGraceStatus Run()
     {
@@ -35,11 +37,12 @@ internal sealed class GraceSurvey(RetentionHistory history, PublishedBlocks publ
             set.Hold(TimeRange.All, held);
             try
             {
-                held.ForEach(block => Add(block.Meta, horizons => CountExpired(block, horizons)));
+                List<Block> flushed = held.FindAll(block => !HasMemtable(block));
+                flushed.ForEach(block => Add(block.Meta, horizons => CountExpired(block, horizons)));
                 if (set == published.Samples)
                 {
                     // A block that was flushed meanwhile is counted with the memtables.
-                    Add(block: null, horizons => CountExpired(stored.Without([.. held, .. set.All.Where(added => added.Meta.Level > 0)]), horizons));
+                    Add(block: null, horizons => CountExpired(stored.Without([.. flushed, .. set.All.Where(added => added.Meta.Level > 0)]), horizons));
                 }
             }
             finally
@@ -99,6 +102,10 @@ internal sealed class GraceSurvey(RetentionHistory history, PublishedBlocks publ
 
         return count;
     }
+
+    // A flush publishes its blocks before it releases the memtable.
+    private bool HasMemtable(Block block) =>
+        block.Meta.Level == 0 && shards.Any(shard => shard.Memtables.Frozen.Any(frozen => frozen.MaxSequence == block.Meta.MaxSequence));
 
     // Includes the deleted samples, which cancel out in a difference.
     private long CountExpired(Block block, ExpiryHorizons horizons)

@@ -97,7 +97,8 @@ internal sealed class ManifestRebuild(IFileSystem files, DataDirectory directory
 
     private BlockMeta? TryReadMeta(BlockId id) => BlockMetaFile.TryRead(files, Path.Combine(directory.Blocks, id.ToString(), BlockNames.Meta));
 
-    private static IEnumerable<BlockId> BlocksOf(IFileSystem files, DataDirectory directory)
+    /// <summary>Returns the blocks that a rebuild would find.</summary>
+    public static IEnumerable<BlockId> BlocksOf(IFileSystem files, DataDirectory directory)
     {
         foreach (string name in files.DirectoryExists(directory.Blocks) ? files.List(directory.Blocks) : [])
         {

@@ -156,6 +156,24 @@ public sealed class ManifestRecoveryTests
         }
     }
 
+    [Test]
+    public async Task Open_ManifestMissingAndObsoleteFilesRemain_ResurrectsNothing([Values("unsynced", "query", "replica")] string cause)
+    {
+        await using EngineHarness harness = await EngineHarness.OpenAsync(_files, shards: 1);
+        IReadOnlyList<IDisposable> holds = cause == "replica" ? harness.Engine.Log.Hold(from: null) : [];
+        await harness.WriteAsync((Series[0], 1, 1), (Series[0], 2, 2));
+        await harness.Engine.CompactAsync(CancellationToken.None);
+        holds.ToList().ForEach(hold => hold.Dispose());
+        using ISeriesCursor? query = cause == "query" ? harness.Engine.Series.Select(new SeriesSelection([], TimeRange.All), CancellationToken.None) : null;
+        await harness.Engine.DeleteAsync([[]], new TimeRange(1, 1), CancellationToken.None);
+        await harness.Engine.ReclaimAsync(CancellationToken.None);
+
+        InMemoryFileSystem disk = _files.Crash(CrashSurvivors.SyncedOnly);
+        disk.DeleteFile(ManifestPath);
+
+        Assert.That((await ReadAsync(disk))[Series[0]], Is.EqualTo([new Sample(2, 2)]));
+    }
+
     private static (LabelSet Labels, long TimestampNs, double Value)[] Days(LabelSet labels, int i, int first) =>
         [.. Enumerable.Range(0, 4).Select(day => (labels, (day * 30 * DayNs) + first, (day * 10.0) + i + first))];
 

@@ -39,8 +39,17 @@ internal sealed class WalReaders(WalPosition durable)
         {
             lock (_gate)
             {
-                return _holds.Count == 0 ? null : _baseSequences.GetValueOrDefault(_holds.Min(hold => hold.Segment));
+                return _holds.Count == 0 ? null : LastBefore(_holds.Min(hold => hold.Segment));
             }
+        }
+    }
+
+    /// <summary>Returns the last write before a segment; 0 if unknown.</summary>
+    public SequenceNumber LastBefore(long segment)
+    {
+        lock (_gate)
+        {
+            return _baseSequences.GetValueOrDefault(segment);
         }
     }
 
