@@ -150,7 +150,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var snapshots = new SnapshotWriter(directory, published, shards, stateFiles, sequence, services.Time, _log);
         SeriesAdmission? admission = options.NewSeriesHeapLimit is { } limit ? new SeriesAdmission(limit, services.Time, _log) : null;
         var appender = new EngineAppender(shards, () => retention.OldestKeptTimestampNs, manifest.Admit, _changes) { Admission = admission };
-        _state.Start(appender);
+        _state.Start(appender, new StateOverflow(files, directory.Path));
         metrics.ObserveRejectedWrites(() => admission?.Rejections ?? 0);
         var flushing = new FlushWorker(shards, work, flusher, checkpointer, options.MemtableAge, options.CollectGarbage, services.Time, metrics, _log)
         {

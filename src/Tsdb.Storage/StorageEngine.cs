@@ -155,11 +155,12 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <summary>On the primary: deletes the state and the samples of a tenant. Its incarnation goes last, because it says whose the rest is.</summary>
     internal async Task PurgeTenantAsync(TenantId tenant, CancellationToken cancellationToken)
     {
-        Stored.State.Remove(record => record.Tenant == tenant && record.Kind != StateKind.Incarnation);
+        StateLog state = Stored.State;
+        StateRecord[] removals = state.Removals(record => record.Tenant == tenant && record.Kind != StateKind.Incarnation);
+        await state.CommitAsync(removals, cancellationToken).ConfigureAwait(false);
         LabelMatcher[][] owners = [.. SeriesNamespace.BothOf(tenant).Select(space => new[] { space.Owner })];
         await DeleteStoredAsync(owners, TimeRange.All, shards: null, cancellationToken).ConfigureAwait(false);
-        Stored.State.Remove(record => record.Tenant == tenant);
-        await Stored.State.SaveAsync(StateKind.Incarnation, cancellationToken).ConfigureAwait(false);
+        await state.CommitAsync(state.Removals(record => record.Tenant == tenant), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Discards the view of a deleted tenant.</summary>
@@ -233,8 +234,7 @@ public sealed class StorageEngine : IAsyncDisposable
 
         if (Stored.Exemplars.Removals(selectors, range, shards).ToArray() is [_, ..] exemplars)
         {
-            Stored.State.Write(exemplars);
-            await Stored.State.SyncAsync(CancellationToken.None).ConfigureAwait(false);
+            await Stored.State.CommitAsync(exemplars, CancellationToken.None).ConfigureAwait(false);
         }
 
         if (replicas is not null)

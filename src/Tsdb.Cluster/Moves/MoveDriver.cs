@@ -75,7 +75,7 @@ internal sealed partial class MoveDriver(GroupContext context)
     {
         HeldShards held = context.Held! with { Complete = context.Held.Complete.Except(shards), Stored = context.Held.Stored.Union(shards) };
         await context.RecordAsync(storage, held, cancellationToken).ConfigureAwait(false);
-        storage.Stored.State.Remove(record => record.IsIn(shards));
+        storage.Stored.State.Write(storage.Stored.State.Removals(record => record.IsIn(shards)));
         await storage.DeleteStoredAsync([[]], TimeRange.All, shards, cancellationToken).ConfigureAwait(false);
         return held;
     }

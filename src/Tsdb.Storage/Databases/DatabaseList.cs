@@ -50,11 +50,7 @@ internal sealed class DatabaseList : IDatabaseList
     }
 
     /// <inheritdoc/>
-    public ValueTask RemoveAsync(string name)
-    {
-        _state.Write(DatabaseFile.RecordOf(name).AsRemoval());
-        return _state.SaveAsync(StateKind.Database, CancellationToken.None);
-    }
+    public ValueTask RemoveAsync(string name) => _state.CommitAsync([DatabaseFile.RecordOf(name).AsRemoval()], CancellationToken.None);
 
     private static string NameOf(StateRecord record) => System.Text.Encoding.UTF8.GetString(record.Key);
 }

@@ -10,6 +10,7 @@ internal sealed class StateLog
 {
     private readonly ConcurrentDictionary<StateKind, Tracked> _kinds = [];
     private IStateWal? _wal;
+    private StateOverflow? _overflow;
     private long _position;
 
     /// <summary>Guards the tables. A caller holds it to decide on a change and write it in one step. Taken before the shards' locks.</summary>
@@ -19,7 +20,12 @@ internal sealed class StateLog
     public IEnumerable<StateKind> Kinds => _kinds.Keys.Order();
 
     /// <summary>Ends recovery: further changes are logged.</summary>
-    public void Start(IStateWal wal) => _wal = wal;
+    public void Start(IStateWal wal, StateOverflow overflow)
+    {
+        (_wal, _overflow) = (wal, overflow);
+        Change(overflow.Records, StateOrigin.Overflow);
+        Reserve();
+    }
 
     /// <summary>Returns a table, to be read while <see cref="Gate"/> is held.</summary>
     public StateTable TableOf(StateKind kind) => Track(kind).Table;
@@ -56,14 +62,34 @@ internal sealed class StateLog
 
     /// <summary>Makes a change as the primary. Up to 1 MiB is atomic. It is durable after <see cref="SaveAsync"/>.</summary>
     /// <exception cref="UnavailableException">This node accepts no writes now.</exception>
-    public void Write(params IEnumerable<StateRecord> records) => Change(records, isReplicated: false);
+    public void Write(params IEnumerable<StateRecord> records) => Change(records, StateOrigin.Client);
 
     /// <summary>Applies the records of another node, or those that recovery has read.</summary>
     /// <exception cref="UnavailableException">The WAL is not writable.</exception>
-    public void Apply(params IEnumerable<StateRecord> records) => Change(records, isReplicated: true);
+    public void Apply(params IEnumerable<StateRecord> records) => Change(records, StateOrigin.Primary);
 
-    /// <summary>Like <see cref="Write"/> with the removals of the matching records of all kinds.</summary>
-    public void Remove(Func<StateRecord, bool> isRemoved) => Write(List().Where(isRemoved).Select(record => record.AsRemoval()));
+    /// <summary>Writes and saves a change that helps to free space, and so also works on the full disk of a node that awaits no replicas.</summary>
+    /// <param name="records">Enumerated under <see cref="Gate"/>, possibly twice.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="UnavailableException">This node accepts no writes now, or the disk or the replicas failed.</exception>
+    public async ValueTask CommitAsync(IEnumerable<StateRecord> records, CancellationToken cancellationToken)
+    {
+        try
+        {
+            Write(records);
+            await _wal!.WaitForStateAsync(Volatile.Read(ref _position), onReplicas: true, cancellationToken).ConfigureAwait(false);
+        }
+        catch (UnavailableException failure) when (_wal!.Term is null && _overflow!.IsDiskFull(failure))
+        {
+            if (!TryOverflow(records))
+            {
+                throw;
+            }
+        }
+    }
+
+    /// <summary>Returns the removals of the matching records of all kinds.</summary>
+    public StateRecord[] Removals(Func<StateRecord, bool> isRemoved) => [.. List().Where(isRemoved).Select(record => record.AsRemoval())];
 
     /// <summary>Completes when the present records of a kind are durable, also on the in-sync replicas; at once if they are known to be.</summary>
     /// <exception cref="UnavailableException">The disk or the replicas failed. The changes stay visible.</exception>
@@ -88,7 +114,7 @@ internal sealed class StateLog
         tracked.Saved = wanted;
     }
 
-    private void Change(IEnumerable<StateRecord> records, bool isReplicated)
+    private void Change(IEnumerable<StateRecord> records, StateOrigin origin)
     {
         lock (Gate)
         {
@@ -104,10 +130,52 @@ internal sealed class StateLog
                 return;
             }
 
+            if (changes.Length > 0 && origin != StateOrigin.Overflow)
+            {
+                EndOverflow();
+                Reserve();
+            }
+
             foreach (byte[] batch in StateCodec.Encode(changes))
             {
-                Volatile.Write(ref _position, _wal.AppendState(batch, isReplicated));
+                Volatile.Write(ref _position, _wal.AppendState(batch, origin));
                 Publish(StateCodec.Decode(batch)); // exactly what was logged, since the next batch may fail
+            }
+        }
+    }
+
+    // Before any other change, which the next start would otherwise undo.
+    private void EndOverflow()
+    {
+        if (_overflow!.Exists)
+        {
+            SyncAsync(CancellationToken.None).GetAwaiter().GetResult();
+            _overflow.Delete();
+        }
+    }
+
+    private void Reserve()
+    {
+        if (_wal!.Term is null)
+        {
+            _overflow!.Reserve(_kinds.Sum(kind => (long)kind.Value.Table.Records.Count));
+        }
+    }
+
+    private bool TryOverflow(IEnumerable<StateRecord> records)
+    {
+        lock (Gate)
+        {
+            try
+            {
+                StateRecord[] changes = [.. records];
+                bool isKept = _overflow!.TryAdd(changes);
+                Change(isKept ? changes : [], StateOrigin.Overflow);
+                return isKept;
+            }
+            catch (IOException)
+            {
+                return false; // a copy-on-write file system may need space for an overwrite
             }
         }
     }

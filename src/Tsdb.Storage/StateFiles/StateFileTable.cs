@@ -86,6 +86,7 @@ internal static class StateFileTable
             IsCopied = true,
             Advice = "A cluster member writes it again when it starts; otherwise restore the backup again",
         },
+        Log(StateOverflow.Name, LossPolicy.Ignore, StateFormat.General.Check),
         new(UsageFile.Name, LossPolicy.Report, (bytes, path) => UsageFile.Decode(bytes, path)) { IsNodeLocal = true, Advice = "Usage counts from 0 again" },
         new(RetentionFile.Name, LossPolicy.Rebuild, (bytes, path) => RetentionFile.Decode(bytes, path))
         {

@@ -1,4 +1,5 @@
 using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
 using Tsdb.Storage.Schema;
 using Tsdb.Storage.State;
 
@@ -28,25 +29,31 @@ internal sealed class TenantSchema(StoredData stored, TenantAppender writer, ISe
     /// <inheritdoc/>
     protected override SchemaState Register(SchemaEdit wanted)
     {
-        Write(stored.Schema.Registrations(wanted));
+        stored.State.Write(IfOpen(stored.Schema.Registrations(wanted)));
         return Cached;
     }
 
     /// <inheritdoc/>
     protected override ValueTask ApplyAsync(SchemaEdit[] edits, CancellationToken cancellationToken)
     {
-        Write(edits.Select(SchemaFile.RecordOf));
+        IEnumerable<StateRecord> records = IfOpen(edits.Select(SchemaFile.RecordOf));
+        if (Array.Exists(edits, edit => edit.Change is { IsRemoval: true } or { Entry: PolicyEntry or FieldEntry }))
+        {
+            return stored.State.CommitAsync(records, cancellationToken); // a deletion or a retention
+        }
+
+        stored.State.Write(records);
         return SaveAsync(cancellationToken);
     }
 
-    // Under the lock, so that the deletion of the tenant or the fence of a move covers every change that passes the checks.
-    private void Write(IEnumerable<StateRecord> records)
+    // Enumerated under the state's lock, so that the deletion of the tenant or the fence of a move covers every change that passes the checks.
+    private IEnumerable<StateRecord> IfOpen(IEnumerable<StateRecord> records)
     {
-        lock (stored.State.Gate)
+        writer.ThrowIfClosed();
+        stored.Direct.ThrowIfClosed();
+        foreach (StateRecord record in records)
         {
-            writer.ThrowIfClosed();
-            stored.Direct.ThrowIfClosed();
-            stored.State.Write(records);
+            yield return record;
         }
     }
 }

@@ -37,7 +37,7 @@ public sealed class GroupUpgradeTests
         foreach ((string deleted, string left) in ((string, string)[])[("b", "c c"), ("c", "")])
         {
             await node.SetAsync(deleted, exists: false);
-            node.State.Remove(record => record.Kind == StateKind.Upgrade); // as corruption could
+            node.State.Write(node.State.Removals(record => record.Kind == StateKind.Upgrade)); // as corruption could
             node.Restart();
             await node.Upgrade.StepAsync(default);
             Assert.That(await NamesAsync(node), Is.EqualTo(left));

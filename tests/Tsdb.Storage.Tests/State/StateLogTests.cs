@@ -158,6 +158,31 @@ public sealed partial class StateLogTests
         await Assert.ThatAsync(() => harness.Engine.Stored.State.SaveAsync(Future, None).AsTask(), Throws.TypeOf<UnavailableException>());
     }
 
+    [Test]
+    public async Task Removals_OnAFullDisk_AreDurableAndUndoNoLaterChange()
+    {
+        var disk = new InMemoryFileSystem();
+        var files = new FaultyFileSystem(disk) { AllowsOverwritesWhenFull = true };
+        await using EngineHarness harness = await EngineHarness.OpenAsync(files, options: Options);
+        await ChangeAsync(harness.Engine, 0);
+        await ChangeAsync(harness.Engine, 1);
+        await ChangeAsync(harness.Engine, 3);
+        await harness.Engine.CompactAsync(None); // so that the WAL has no preallocated space
+        files.IsFull = true;
+
+        await harness.Engine.Databases.RemoveAsync("db1");
+        await harness.Engine.DeleteAsync([[]], TimeRange.All, None);
+        var schema = harness.Engine.Tenant(TenantId.Default).Schema;
+        await schema.ChangeAsync([.. schema.Read("db").Entries.Select(entry => new SchemaChange("db", entry, IsRemoval: true))], None);
+
+        disk = disk.Crash();
+        await using EngineHarness crashed = await EngineHarness.OpenAsync(disk, options: Options);
+        Assert.That((Describe(harness), Describe(crashed)), Is.EqualTo(("", "")));
+        await ChangeAsync(crashed.Engine, 1);
+        await using EngineHarness later = await EngineHarness.OpenAsync(disk.Crash(), options: Options);
+        Assert.That(Describe(later), Is.EqualTo(Describe(crashed)).And.Not.Empty);
+    }
+
     private static string Describe(EngineHarness harness) =>
         string.Join(' ', harness.Engine.Stored.State.Hashes().Where(kind => kind.Key is < StateKind.Upgrade or Future));
 
@@ -171,7 +196,7 @@ public sealed partial class StateLogTests
             2 => () => engine.Metadata.Set("up"u8, MetricType.Gauge, [(byte)('a' + step)], []),
             3 => () => engine.Exemplars.Add(LabelSet.OfMetric("up").Canonical, LabelSet.Of(("id", "a")).Canonical, step, 1),
             4 => () => state.Write(new StateRecord(Future, new TenantId(7), [(byte)step], []) { Shard = null }),
-            _ => () => state.Remove(record => record.Kind == StateKind.Database || (record.Kind == Future && step < 12)),
+            _ => () => state.Write(state.Removals(record => record.Kind == StateKind.Database || (record.Kind == Future && step < 12))),
         };
         change();
         await Task.WhenAll(state.Kinds.Select(kind => state.SaveAsync(kind, None).AsTask()));

@@ -175,17 +175,17 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
     }
 
     /// <inheritdoc/>
-    public long AppendState(byte[] batch, bool isReplicated)
+    public long AppendState(byte[] batch, StateOrigin origin)
     {
-        if (isReplicated)
+        if (origin != StateOrigin.Client)
         {
-            return shards[0].AppendState(batch);
+            return shards[0].AppendState(batch, needsRoom: origin != StateOrigin.Overflow);
         }
 
         BeginWrite();
         try
         {
-            return shards[0].AppendState(batch);
+            return shards[0].AppendState(batch, needsRoom: true);
         }
         finally
         {

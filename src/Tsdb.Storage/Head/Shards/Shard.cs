@@ -171,11 +171,15 @@ internal sealed class Shard : IAsyncDisposable
 
     /// <summary>Logs a batch of state records, and returns the WAL position to wait for. It counts as a write, so that a flush releases its WAL.</summary>
     /// <exception cref="UnavailableException">As for <see cref="Append"/>.</exception>
-    public long AppendState(ReadOnlySpan<byte> batch)
+    public long AppendState(ReadOnlySpan<byte> batch, bool needsRoom)
     {
         lock (_gate)
         {
-            MakeRoom();
+            if (needsRoom)
+            {
+                MakeRoom();
+            }
+
             _wal.AppendState(batch);
             if (_activeMin.Value == 0)
             {
