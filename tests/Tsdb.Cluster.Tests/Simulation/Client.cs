@@ -95,17 +95,18 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, Ledger sta
 
     private Task ChangeStateAsync()
     {
-        SimulatedState kind = _random.GetItems(SimulatedState.Of(cluster), 1)[0];
+        SimulatedState kind = _random.GetItems(SimulatedState.All, 1)[0];
         int key = (100 * number) + _random.Next(6);
         int? value = kind.HasRemovals && _random.Next(3) == 0 ? null : kind.HasValues ? ++_writeCount : 1;
-        return ChangeAsync(stateLedger, [new(kind.Series, key * Timestamps.NsPerSecond, value)], database => kind.ChangeAsync(database, key, value));
+        Ledger.Change change = new(kind.Series, key * Timestamps.NsPerSecond, value);
+        return ChangeAsync(stateLedger, [change], database => kind.ChangeAsync(database, key, value), kind.IsRouted);
     }
 
-    private async Task ChangeAsync(Ledger oracle, IReadOnlyCollection<Ledger.Change> changes, Func<TimeSeriesDatabase, Task> change)
+    private async Task ChangeAsync(Ledger oracle, IReadOnlyCollection<Ledger.Change> changes, Func<TimeSeriesDatabase, Task> change, bool isRouted = true)
     {
         oracle.Begin(changes);
         string? acknowledgedBy;
-        while ((acknowledgedBy = await TryChangeAsync(change)) is null)
+        while ((acknowledgedBy = await TryChangeAsync(change, isRouted)) is null)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(_random.Next(50, 300)), cluster.Time, CancellationToken.None);
             if (_random.Next(5) == 0)
@@ -117,8 +118,30 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, Ledger sta
         oracle.Acknowledge(changes, $"by {acknowledgedBy} after {cluster.Elapsed.TotalSeconds:f2} s");
     }
 
+    // The checks of the server's endpoints, which are not part of a simulation.
+    private static async Task AtHomeAsync(RunningServer server, TimeSeriesDatabase database, Func<TimeSeriesDatabase, Task> change)
+    {
+        Task saved;
+        lock (database.Storage.Stored.State.Gate)
+        {
+            RequireHome();
+            saved = change(database);
+        }
+
+        await saved;
+        RequireHome();
+
+        void RequireHome()
+        {
+            if (server.Member is { Primary: not null } or { Router.IsHomeMoving: true })
+            {
+                throw new UnavailableException("This node is not the home primary.", TimeSpan.Zero);
+            }
+        }
+    }
+
     // Sends the request to a random server, which forwards or routes it. Returns the address that acknowledged it, or null.
-    private async Task<string?> TryChangeAsync(Func<TimeSeriesDatabase, Task> change)
+    private async Task<string?> TryChangeAsync(Func<TimeSeriesDatabase, Task> change, bool isRouted)
     {
         SimulatedServer entry = cluster.Servers[_random.Next(cluster.Servers.Count)];
         try
@@ -128,7 +151,7 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, Ledger sta
                 return null;
             }
 
-            if (cluster.IsSharded)
+            if (cluster.IsSharded && isRouted)
             {
                 return await running.TryRouteAsync<string>(async database =>
                 {
@@ -139,12 +162,12 @@ internal sealed class Client(SimulatedCluster cluster, Ledger ledger, Ledger sta
 
             SimulatedServer writer = running.Member.Primary is { } other ? cluster.Servers.Single(server => server.Address == other.Authority) : entry;
             if (!cluster.Network.IsConnected(entry.Address, writer.Address) || writer.Running is not { } writing
-                || await writing.TryChangeAsync(change) is not { } epoch)
+                || await writing.TryChangeAsync(cluster.IsSharded ? database => AtHomeAsync(writing, database, change) : change) is not { } epoch)
             {
                 return null;
             }
 
-            epochs.Record(epoch, writer.Address);
+            epochs.Record(cluster.IsSharded ? 0 : epoch, writer.Address);
             return writer.Address;
         }
         catch (UnavailableException)

@@ -22,7 +22,7 @@ internal sealed record SimulatedState(
 {
     private static readonly CancellationToken None = CancellationToken.None;
 
-    private static readonly SimulatedState[] Routed =
+    public static SimulatedState[] All { get; } =
     [
         InSchema<FieldEntry>((key, _) => new("t", key, [FieldType.Text], false), entry => (entry.Name, "1")) with { HasValues = false },
         InSchema<PolicyEntry>(
@@ -38,10 +38,12 @@ internal sealed record SimulatedState(
         {
             HasValues = false,
         },
+        Raw(StateKind.RuleGroup),
+        Raw(StateKind.PushedGroup),
     ];
 
-    // The server decides where these are written, and it is not part of a simulation.
-    private static readonly SimulatedState[] OnThePrimary = [Raw(StateKind.RuleGroup), Raw(StateKind.PushedGroup)];
+    /// <summary>False if the request goes to the primary of the home group.</summary>
+    public bool IsRouted { get; init; } = true;
 
     /// <summary>False if a key only exists or not; its value is then 1.</summary>
     public bool HasValues { get; init; } = true;
@@ -50,12 +52,10 @@ internal sealed record SimulatedState(
 
     public LabelSet Series { get; } = LabelSet.OfMetric(Name);
 
-    public static SimulatedState[] Of(SimulatedCluster cluster) => cluster.IsSharded ? Routed : [.. Routed, .. OnThePrimary];
-
     /// <summary>Reads all kinds, with each key as a second.</summary>
     public static Dictionary<(LabelSet Series, long TimestampNs), double> ReadAll(SimulatedCluster cluster, TimeSeriesDatabase database) => (
-        from kind in Of(cluster)
-        from entry in kind.Read(database)
+        from kind in All
+        from entry in kind.Read(kind.IsRouted || !cluster.IsSharded ? database : cluster.Primary.Running!.Database!)
         let second = long.Parse(entry.Key, CultureInfo.InvariantCulture)
         select ((kind.Series, second * Timestamps.NsPerSecond), double.Parse(entry.Value, CultureInfo.InvariantCulture))).ToDictionary();
 
@@ -73,7 +73,10 @@ internal sealed record SimulatedState(
             state.Write(new StateRecord(kind, TenantId.Default, Text.UTF8.GetBytes($"{key}"), value is null ? null : Text.UTF8.GetBytes($"{value}")));
             return state.SaveAsync(kind, None).AsTask();
         },
-        database => database.Storage.Stored.State.List(kind).Select(record => (Text.UTF8.GetString(record.Key), Text.UTF8.GetString(record.Value!))));
+        database => database.Storage.Stored.State.List(kind).Select(record => (Text.UTF8.GetString(record.Key), Text.UTF8.GetString(record.Value!))))
+    {
+        IsRouted = false,
+    };
 
     private static Task DescribeAsync(TimeSeriesDatabase database, int key, int? value)
     {

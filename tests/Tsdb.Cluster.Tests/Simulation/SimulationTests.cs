@@ -4,7 +4,9 @@ using Tsdb.Cluster.Repair;
 using Tsdb.Embedded;
 using Tsdb.Model.Labels;
 using Tsdb.Query.Results;
+using Tsdb.Storage;
 using Tsdb.Storage.Postings;
+using Tsdb.Storage.State;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.Cluster.Tests.Simulation;
@@ -16,6 +18,9 @@ public sealed class SimulationTests
 
     private static readonly string[] Queries =
         ["m", "sum by (client) (m)", "count_over_time(m[10s])", "rate(m[20s])", "topk(3, m)", "m{i=\"1\"} - on (client) m{i=\"2\"}"];
+
+    // So that the primaries log retention decisions, none of which may remove a sample.
+    private static readonly StorageOptions Storage = new() { Retention = TimeSpan.FromDays(100 * 365), RetentionGrace = TimeSpan.Zero };
 
     private static int FaultsPerRun => Setting("TSDB_FAULTS_PER_SEED", 20);
 
@@ -49,7 +54,7 @@ public sealed class SimulationTests
         SimulatedCluster? cluster = null;
         try
         {
-            cluster = new SimulatedCluster(servers, seed, isSharded, hasSkewedClocks: true);
+            cluster = new SimulatedCluster(servers, seed, isSharded, Storage, hasSkewedClocks: true);
             (Ledger ledger, Ledger stateLedger) = (new(), new());
             var epochs = new EpochLedger();
             using var stopping = new CancellationTokenSource();
@@ -113,8 +118,9 @@ public sealed class SimulationTests
 
         foreach (GroupView group in cluster.Map.Views)
         {
-            var hashes = group.Members.Select(member => cluster.ServerOf(member).Running!.Database!.Storage.Stored.State.Hashes()).ToArray();
-            Assert.That(hashes, Has.All.EquivalentTo(hashes[0]));
+            StateLog[] states = [.. group.Members.Select(member => cluster.ServerOf(member).Running!.Database!.Storage.Stored.State)];
+            cluster.RunUntil( // a decision may be on its way
+                () => states.All(state => state.Hashes().ToHashSet().SetEquals(states[0].Hashes())), "the members of a group have different states");
         }
 
         Task<IReadOnlyList<string>?> CheckAsync(TimeSeriesDatabase database) =>
