@@ -9,53 +9,22 @@ using Tsdb.Query.Results;
 namespace Tsdb.Query.Aggregations;
 
 /// <summary><c>count_values</c>: how many series of a group have each value, which becomes a label.</summary>
-internal sealed class CountValuesOperator : VectorOperator, IMergeableAggregate
+internal sealed class CountValuesOperator(QueryContext context, VectorOperator input, LabelProjection grouping, string valueLabel)
+    : CollectingOperator(context, input), IMergeableAggregate
 {
-    private readonly VectorOperator _input;
-    private readonly LabelProjection _grouping;
-    private readonly byte[] _valueLabel;
-    private readonly LabelTable<EvaluatedSeries> _counts;
+    private readonly byte[] _valueLabel = Encoding.UTF8.GetBytes(valueLabel);
     private readonly LabelSetBuilder _builder = new();
     private readonly LabelBuffer _key = new();
-    private int _next = -1;
-
-    /// <summary>Creates the operator over an input it owns.</summary>
-    public CountValuesOperator(QueryContext context, VectorOperator input, LabelProjection grouping, string valueLabel)
-        : base(context, input.Grid)
-    {
-        _input = input;
-        _grouping = grouping;
-        _valueLabel = Encoding.UTF8.GetBytes(valueLabel);
-        _counts = new LabelTable<EvaluatedSeries>(context.Budget, bytesPerValue: 0);
-    }
-
-    /// <inheritdoc/>
-    public override bool MoveNext(EvaluatedSeries series)
-    {
-        if (_next < 0)
-        {
-            CountAll(series);
-            _next = 0;
-        }
-
-        if (_next == _counts.Count)
-        {
-            return false;
-        }
-
-        series.CopyFrom(_counts.ValueAt(_next++));
-        return true;
-    }
 
     /// <inheritdoc/>
     public int Accumulate(EvaluatedSeries scratch)
     {
-        CountAll(scratch);
-        return _counts.Count;
+        Collect(scratch);
+        return Collected.Count;
     }
 
     /// <inheritdoc/>
-    public void WriteState(int index, BinaryWriter writer) => writer.WriteSeries(_counts.ValueAt(index));
+    public void WriteState(int index, BinaryWriter writer) => writer.WriteSeries(Collected.ValueAt(index));
 
     /// <inheritdoc/>
     public void MergeState(BinaryReader reader, EvaluatedSeries scratch)
@@ -71,37 +40,28 @@ internal sealed class CountValuesOperator : VectorOperator, IMergeableAggregate
     }
 
     /// <inheritdoc/>
-    public override void Dispose()
-    {
-        _input.Dispose();
-        for (int i = 0; i < _counts.Count; i++)
-        {
-            _counts.ValueAt(i).Return(Context.Columns);
-        }
-    }
-
-    private void CountAll(EvaluatedSeries series)
+    protected override void Collect(EvaluatedSeries scratch)
     {
         Span<byte> text = stackalloc byte[PrometheusNumber.MaxLength];
-        while (_input.MoveNext(series))
+        while (Input.MoveNext(scratch))
         {
-            _grouping.Project(series.Labels.Span, _key);
-            PresenceBitmap presence = series.Column.Presence;
-            if (series.Column.Histograms is { } histograms)
+            grouping.Project(scratch.Labels.Span, _key);
+            PresenceBitmap presence = scratch.Column.Presence;
+            if (scratch.Column.Histograms is { } histograms)
             {
-                CountHistograms(series, histograms);
-                series.Column.RemoveHistograms();
+                CountHistograms(scratch, histograms);
+                scratch.Column.RemoveHistograms();
             }
 
             EvaluatedSeries? counts = null;
             long countedBits = 0;
             for (int step = presence.NextSet(0); step >= 0; step = presence.NextSet(step + 1))
             {
-                long bits = BitConverter.DoubleToInt64Bits(series.Column.Values[step]);
+                long bits = BitConverter.DoubleToInt64Bits(scratch.Column.Values[step]);
                 if (counts is null || bits != countedBits)
                 {
-                    PrometheusNumber.TryFormat(series.Column.Values[step], text, out int length);
-                    counts = CountsOf(text[..length], series.DropsName);
+                    PrometheusNumber.TryFormat(scratch.Column.Values[step], text, out int length);
+                    counts = CountsOf(text[..length], scratch.DropsName);
                     countedBits = bits;
                 }
 
@@ -152,12 +112,12 @@ internal sealed class CountValuesOperator : VectorOperator, IMergeableAggregate
 
     private EvaluatedSeries SeriesOf(ReadOnlySpan<byte> canonical)
     {
-        if (!_counts.TryGet(canonical, out EvaluatedSeries? counts))
+        if (!Collected.TryGet(canonical, out EvaluatedSeries? counts))
         {
             counts = EvaluatedSeries.Rent(Context.Columns, Grid.Count);
             counts.Labels.Set(canonical);
             counts.Column.Values.Clear();
-            _counts.Add(canonical, counts);
+            Collected.Add(canonical, counts);
         }
 
         return counts;

@@ -6,36 +6,23 @@ using Tsdb.Query.Results;
 namespace Tsdb.Query.Aggregations;
 
 /// <summary><c>limit_ratio</c>: a fraction of the series, chosen by label hash. A negative ratio chooses the complement.</summary>
-internal sealed class LimitRatioOperator : VectorOperator
+/// <remarks>The position is used in warnings.</remarks>
+internal sealed class LimitRatioOperator(QueryContext context, VectorOperator input, ScalarValues parameter, string position)
+    : SingleInputOperator(context, input)
 {
-    private readonly VectorOperator _input;
-    private readonly ScalarValues _ratio;
-    private readonly string _position;
     private bool _isChecked;
-
-    /// <summary>Takes ownership of the input and parameter. The position is used in warnings.</summary>
-    public LimitRatioOperator(QueryContext context, VectorOperator input, ScalarValues ratio, string position)
-        : base(context, input.Grid)
-    {
-        _input = input;
-        _ratio = ratio;
-        _position = position;
-    }
-
-    /// <inheritdoc/>
-    public override bool MayRepeatLabels => _input.MayRepeatLabels;
 
     /// <inheritdoc/>
     public override bool MoveNext(EvaluatedSeries series)
     {
         CheckRatios();
-        if (!_input.MoveNext(series))
+        if (!Input.MoveNext(series))
         {
             return false;
         }
 
         double fraction = LabelHash.UnitOf(series.Labels.Span);
-        ReadOnlySpan<double> ratios = _ratio.Values;
+        ReadOnlySpan<double> ratios = parameter.Values;
         PresenceBitmap presence = series.Column.Presence;
         for (int step = presence.NextSet(0); step >= 0; step = presence.NextSet(step + 1))
         {
@@ -53,8 +40,8 @@ internal sealed class LimitRatioOperator : VectorOperator
     /// <inheritdoc/>
     public override void Dispose()
     {
-        _input.Dispose();
-        _ratio.Dispose();
+        base.Dispose();
+        parameter.Dispose();
     }
 
     private void CheckRatios()
@@ -65,7 +52,7 @@ internal sealed class LimitRatioOperator : VectorOperator
         }
 
         _isChecked = true;
-        foreach (double ratio in _ratio.Values)
+        foreach (double ratio in parameter.Values)
         {
             if (double.IsNaN(ratio))
             {
@@ -75,7 +62,7 @@ internal sealed class LimitRatioOperator : VectorOperator
             if (Math.Abs(ratio) > 1)
             {
                 string text = $"ratio value should be between -1 and 1, got {PrometheusNumber.ToText(ratio)}, capping to {Math.Sign(ratio)}";
-                Context.Annotations.Warn(text, _position);
+                Context.Annotations.Warn(text, position);
             }
         }
     }

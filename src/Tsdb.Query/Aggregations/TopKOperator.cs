@@ -5,32 +5,15 @@ using Tsdb.Query.Operators;
 namespace Tsdb.Query.Aggregations;
 
 /// <summary><c>topk</c> and <c>bottomk</c>: at each step the k series of a group with the largest or smallest values, under their own labels.</summary>
-internal sealed class TopKOperator : VectorOperator
+internal sealed class TopKOperator(QueryContext context, VectorOperator input, LabelProjection grouping, ScalarValues k, bool keepsLargest)
+    : SingleInputOperator(context, input)
 {
     private const int BytesPerCandidate = 96; // with its array's header and its entry in the list
-    private readonly VectorOperator _input;
-    private readonly LabelProjection _grouping;
-    private readonly ScalarValues _k;
-    private readonly bool _keepsLargest;
-    private readonly LabelTable<TopHeaps> _groups;
+    private readonly LabelTable<TopHeaps> _groups = new(context.Budget, bytesPerValue: 0);
     private readonly List<Candidate> _candidates = []; // series that entered a heap when they were read
     private readonly LabelBuffer _key = new();
     private TopSamples? _kept;
     private int _next;
-
-    /// <summary>Creates the operator; it owns its input and its parameter.</summary>
-    public TopKOperator(QueryContext context, VectorOperator input, LabelProjection grouping, ScalarValues k, bool keepsLargest)
-        : base(context, input.Grid)
-    {
-        _input = input;
-        _grouping = grouping;
-        _k = k;
-        _keepsLargest = keepsLargest;
-        _groups = new LabelTable<TopHeaps>(context.Budget, bytesPerValue: 0);
-    }
-
-    /// <inheritdoc/>
-    public override bool MayRepeatLabels => _input.MayRepeatLabels;
 
     /// <inheritdoc/>
     public override bool IsOrdered => true;
@@ -61,8 +44,8 @@ internal sealed class TopKOperator : VectorOperator
     /// <inheritdoc/>
     public override void Dispose()
     {
-        _input.Dispose();
-        _k.Dispose();
+        base.Dispose();
+        k.Dispose();
         for (int i = 0; i < _groups.Count; i++)
         {
             _groups.ValueAt(i).Return();
@@ -71,17 +54,17 @@ internal sealed class TopKOperator : VectorOperator
 
     private void SelectAll(EvaluatedSeries series)
     {
-        long[] k = SeriesCount.OfEach(_k.Values);
-        while (_input.MoveNext(series))
+        long[] limits = SeriesCount.OfEach(k.Values);
+        while (Input.MoveNext(series))
         {
-            _grouping.Project(series.Labels.Span, _key);
+            grouping.Project(series.Labels.Span, _key);
             if (!_groups.TryGet(_key.Span, out TopHeaps? heaps))
             {
-                heaps = new TopHeaps(Context.Budget, Grid.Count, _keepsLargest);
+                heaps = new TopHeaps(Context.Budget, Grid.Count, keepsLargest);
                 _groups.Add(_key.Span, heaps);
             }
 
-            if (heaps.Offer(series.Column, k, _candidates.Count))
+            if (heaps.Offer(series.Column, limits, _candidates.Count))
             {
                 Context.Budget.Take(0, series.Labels.Span.Length + BytesPerCandidate);
                 _candidates.Add(new Candidate(series.Labels.Span.ToArray(), series.DropsName, _groups.IndexOf(_key.Span), _candidates.Count));
@@ -105,7 +88,7 @@ internal sealed class TopKOperator : VectorOperator
         double l = _kept!.FirstValueOf(left);
         double r = _kept.FirstValueOf(right);
         int order = double.IsNaN(l) || double.IsNaN(r) ? double.IsNaN(l).CompareTo(double.IsNaN(r))
-            : _keepsLargest ? r.CompareTo(l)
+            : keepsLargest ? r.CompareTo(l)
             : l.CompareTo(r);
         return order != 0 ? order : left.Arrival - right.Arrival;
     }

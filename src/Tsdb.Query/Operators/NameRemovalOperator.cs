@@ -5,36 +5,27 @@ using Tsdb.Query.Labels;
 namespace Tsdb.Query.Operators;
 
 /// <summary>Removes the metric name immediately from series that drop it, when delayed name removal is disabled.</summary>
-internal sealed class NameRemovalOperator : VectorOperator
+/// <param name="context">The query.</param>
+/// <param name="input">The series.</param>
+/// <param name="mayCollide">True when series may differ in their names alone.</param>
+internal sealed class NameRemovalOperator(QueryContext context, VectorOperator input, bool mayCollide) : SingleInputOperator(context, input)
 {
-    private readonly VectorOperator _input;
     private readonly LabelBuffer _labels = new();
-    private readonly LabelPresence? _seen; // detects duplicate series
+    private readonly LabelPresence? _seen = mayCollide ? new LabelPresence(context.Budget, input.Grid.Count) : null; // detects duplicate series
     private bool _isNameIgnored; // by the consumer, except in the annotations of histograms
 
-    /// <summary>Creates the operator over an input it owns.</summary>
-    /// <param name="context">The query.</param>
-    /// <param name="input">The series.</param>
-    /// <param name="mayCollide">True when series may differ in their names alone.</param>
-    public NameRemovalOperator(QueryContext context, VectorOperator input, bool mayCollide)
-        : base(context, input.Grid)
-    {
-        _input = input;
-        _seen = mayCollide ? new LabelPresence(context.Budget, Grid.Count) : null;
-    }
+    /// <inheritdoc/>
+    public override bool MayRepeatLabels => _seen is not null || Input.MayRepeatLabels;
 
     /// <inheritdoc/>
-    public override bool MayRepeatLabels => _seen is not null || _input.MayRepeatLabels;
-
-    /// <inheritdoc/>
-    public override bool IsOrdered => _input.IsOrdered;
+    public override bool IsOrdered => Input.IsOrdered;
 
     /// <inheritdoc/>
     public override void NarrowLabels(LabelProjection wanted)
     {
         if (_seen is null)
         {
-            _input.NarrowLabels(wanted);
+            Input.NarrowLabels(wanted);
             _isNameIgnored = wanted.KeptNames is { } names && !Array.Exists(names, static name => MetricName.IsRemoved(name));
         }
     }
@@ -42,7 +33,7 @@ internal sealed class NameRemovalOperator : VectorOperator
     /// <inheritdoc/>
     public override bool MoveNext(EvaluatedSeries series)
     {
-        if (!_input.MoveNext(series))
+        if (!Input.MoveNext(series))
         {
             return false;
         }
@@ -62,7 +53,4 @@ internal sealed class NameRemovalOperator : VectorOperator
         series.DropsName = false;
         return true;
     }
-
-    /// <inheritdoc/>
-    public override void Dispose() => _input.Dispose();
 }

@@ -1,31 +1,15 @@
 using Tsdb.Query.Evaluation;
 using Tsdb.Query.Histograms;
-using Tsdb.Query.Labels;
 
 namespace Tsdb.Query.Operators;
 
 /// <summary>Unary minus of a vector. Operates in place on the consumer's column.</summary>
-internal sealed class NegationOperator : VectorOperator
+internal sealed class NegationOperator(QueryContext context, VectorOperator input) : InPlaceOperator(context, input)
 {
-    private readonly VectorOperator _input;
-
-    /// <summary>Creates the operator over an input it owns.</summary>
-    public NegationOperator(QueryContext context, VectorOperator input)
-        : base(context, input.Grid) => _input = input;
-
-    /// <inheritdoc/>
-    public override bool MayRepeatLabels => _input.MayRepeatLabels;
-
-    /// <inheritdoc/>
-    public override bool IsOrdered => _input.IsOrdered;
-
-    /// <inheritdoc/>
-    public override void NarrowLabels(LabelProjection wanted) => _input.NarrowLabels(wanted);
-
     /// <inheritdoc/>
     public override bool MoveNext(EvaluatedSeries series)
     {
-        if (!_input.MoveNext(series))
+        if (!Input.MoveNext(series))
         {
             return false;
         }
@@ -44,7 +28,4 @@ internal sealed class NegationOperator : VectorOperator
 
         return true;
     }
-
-    /// <inheritdoc/>
-    public override void Dispose() => _input.Dispose();
 }

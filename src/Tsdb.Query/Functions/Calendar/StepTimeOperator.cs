@@ -4,21 +4,12 @@ using Tsdb.Query.Operators;
 namespace Tsdb.Query.Functions.Calendar;
 
 /// <summary><c>timestamp</c> of an expression other than a selector: the step time in seconds, at each step that has a value.</summary>
-internal sealed class StepTimeOperator : VectorOperator
+internal sealed class StepTimeOperator(QueryContext context, VectorOperator input) : SingleInputOperator(context, input)
 {
-    private readonly VectorOperator _input;
-
-    /// <summary>Creates the operator over an input it owns.</summary>
-    public StepTimeOperator(QueryContext context, VectorOperator input)
-        : base(context, input.Grid) => _input = input;
-
-    /// <inheritdoc/>
-    public override bool MayRepeatLabels => _input.MayRepeatLabels;
-
     /// <inheritdoc/>
     public override bool MoveNext(EvaluatedSeries series)
     {
-        if (!_input.MoveNext(series))
+        if (!Input.MoveNext(series))
         {
             return false;
         }
@@ -32,7 +23,4 @@ internal sealed class StepTimeOperator : VectorOperator
 
         return true;
     }
-
-    /// <inheritdoc/>
-    public override void Dispose() => _input.Dispose();
 }

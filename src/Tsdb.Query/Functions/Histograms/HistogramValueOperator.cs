@@ -6,29 +6,15 @@ using Tsdb.Query.Operators;
 namespace Tsdb.Query.Functions.Histograms;
 
 /// <summary>A function of each native histogram, such as <c>histogram_count</c>. Floats are ignored.</summary>
-internal sealed class HistogramValueOperator : VectorOperator
+internal sealed class HistogramValueOperator(QueryContext context, VectorOperator input, Func<Histogram, double> read) : SingleInputOperator(context, input)
 {
-    private readonly VectorOperator _input;
-    private readonly Func<Histogram, double> _read;
-
-    /// <summary>Creates the operator over an input it owns.</summary>
-    public HistogramValueOperator(QueryContext context, VectorOperator input, Func<Histogram, double> read)
-        : base(context, input.Grid)
-    {
-        _input = input;
-        _read = read;
-    }
-
     /// <inheritdoc/>
-    public override bool MayRepeatLabels => _input.MayRepeatLabels;
-
-    /// <inheritdoc/>
-    public override void NarrowLabels(LabelProjection wanted) => _input.NarrowLabels(wanted);
+    public override void NarrowLabels(LabelProjection wanted) => Input.NarrowLabels(wanted);
 
     /// <inheritdoc/>
     public override bool MoveNext(EvaluatedSeries series)
     {
-        if (!_input.MoveNext(series))
+        if (!Input.MoveNext(series))
         {
             return false;
         }
@@ -41,7 +27,7 @@ internal sealed class HistogramValueOperator : VectorOperator
         {
             if (histograms?[step] is { } histogram)
             {
-                series.Column.Values[step] = _read(histogram);
+                series.Column.Values[step] = read(histogram);
             }
             else
             {
@@ -51,7 +37,4 @@ internal sealed class HistogramValueOperator : VectorOperator
 
         return true;
     }
-
-    /// <inheritdoc/>
-    public override void Dispose() => _input.Dispose();
 }

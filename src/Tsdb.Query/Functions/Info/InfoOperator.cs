@@ -9,68 +9,27 @@ namespace Tsdb.Query.Functions.Info;
 /// The current info series may change between steps, so one input series may produce several output series, one per label set. Series of an info metric pass
 /// through unchanged.
 /// </remarks>
-internal sealed class InfoOperator : VectorOperator
+internal sealed class InfoOperator(QueryContext context, VectorOperator input, InfoSource source) : CollectingOperator(context, input)
 {
-    private readonly VectorOperator _input;
-    private readonly InfoSource _source;
-    private readonly LabelTable<EvaluatedSeries> _results;
-    private int _next = -1;
-
-    /// <summary>Creates the operator; it owns its input.</summary>
-    public InfoOperator(QueryContext context, VectorOperator input, InfoSource source)
-        : base(context, input.Grid)
-    {
-        _input = input;
-        _source = source;
-        _results = new LabelTable<EvaluatedSeries>(context.Budget, bytesPerValue: 0);
-    }
-
     /// <inheritdoc/>
-    public override bool MoveNext(EvaluatedSeries series)
-    {
-        if (_next < 0)
-        {
-            _next = 0;
-            EnrichAll(series);
-        }
-
-        if (_next == _results.Count)
-        {
-            return false;
-        }
-
-        series.CopyFrom(_results.ValueAt(_next++));
-        return true;
-    }
-
-    /// <inheritdoc/>
-    public override void Dispose()
-    {
-        _input.Dispose();
-        for (int i = 0; i < _results.Count; i++)
-        {
-            _results.ValueAt(i).Return(Context.Columns);
-        }
-    }
-
-    private void EnrichAll(EvaluatedSeries scratch)
+    protected override void Collect(EvaluatedSeries scratch)
     {
         var pending = new List<EvaluatedSeries>();
-        while (_input.MoveNext(scratch))
+        while (Input.MoveNext(scratch))
         {
-            if (_source.IsInfoSeries(scratch.Labels.Span))
+            if (source.IsInfoSeries(scratch.Labels.Span))
             {
                 AddSteps(scratch.Labels.Span, scratch, 0, Grid.Count);
             }
             else if (!scratch.Column.Presence.IsEmpty)
             {
                 pending.Add(scratch.Clone(Context.Columns));
-                _source.Want(scratch.Labels.Span);
+                source.Want(scratch.Labels.Span);
             }
         }
 
         var info = new InfoTable(Context.Budget, Grid.Count);
-        using (VectorOperator infoSeries = _source.Open())
+        using (VectorOperator infoSeries = source.Open())
         {
             while (infoSeries.MoveNext(scratch))
             {
@@ -88,7 +47,7 @@ internal sealed class InfoOperator : VectorOperator
     // Consecutive steps usually share the same info series, so process them as runs.
     private void Enrich(EvaluatedSeries series, InfoTable info)
     {
-        var labels = new InfoLabels(_source, info, series.Labels.Span);
+        var labels = new InfoLabels(source, info, series.Labels.Span);
         PresenceBitmap presence = series.Column.Presence;
         int from = presence.NextSet(0);
         while (from >= 0)
@@ -110,11 +69,11 @@ internal sealed class InfoOperator : VectorOperator
 
     private void AddSteps(ReadOnlySpan<byte> labels, EvaluatedSeries series, int from, int to)
     {
-        if (!_results.TryGet(labels, out EvaluatedSeries? result))
+        if (!Collected.TryGet(labels, out EvaluatedSeries? result))
         {
             result = EvaluatedSeries.Rent(Context.Columns, Grid.Count);
             result.Labels.Set(labels);
-            _results.Add(labels, result);
+            Collected.Add(labels, result);
         }
 
         result.DropsName = series.DropsName;

@@ -1,38 +1,16 @@
 using Tsdb.Query.Evaluation;
-using Tsdb.Query.Labels;
 using Tsdb.Query.Operators;
 
 namespace Tsdb.Query.Functions.Mathematics;
 
 /// <summary><c>clamp</c>, <c>clamp_min</c> and <c>clamp_max</c>. Produces no value at steps where the minimum exceeds the maximum.</summary>
-internal sealed class ClampOperator : VectorOperator
+/// <remarks>A null bound is not applied.</remarks>
+internal sealed class ClampOperator(QueryContext context, VectorOperator input, ScalarValues? min, ScalarValues? max) : InPlaceOperator(context, input)
 {
-    private readonly VectorOperator _input;
-    private readonly ScalarValues? _min;
-    private readonly ScalarValues? _max;
-
-    /// <summary>Takes ownership of the input and bounds. A null bound is not applied.</summary>
-    public ClampOperator(QueryContext context, VectorOperator input, ScalarValues? min, ScalarValues? max)
-        : base(context, input.Grid)
-    {
-        _input = input;
-        _min = min;
-        _max = max;
-    }
-
-    /// <inheritdoc/>
-    public override bool MayRepeatLabels => _input.MayRepeatLabels;
-
-    /// <inheritdoc/>
-    public override bool IsOrdered => _input.IsOrdered;
-
-    /// <inheritdoc/>
-    public override void NarrowLabels(LabelProjection wanted) => _input.NarrowLabels(wanted);
-
     /// <inheritdoc/>
     public override bool MoveNext(EvaluatedSeries series)
     {
-        if (!_input.MoveNext(series))
+        if (!Input.MoveNext(series))
         {
             return false;
         }
@@ -40,27 +18,27 @@ internal sealed class ClampOperator : VectorOperator
         series.DropsName = true;
         series.Column.RemoveHistograms();
         Span<double> values = series.Column.Values;
-        if (_max is not null)
+        if (max is not null)
         {
-            ReadOnlySpan<double> max = _max.Values;
+            ReadOnlySpan<double> highest = max.Values;
             for (int step = 0; step < values.Length; step++)
             {
-                values[step] = GoMin(max[step], values[step]);
+                values[step] = GoMin(highest[step], values[step]);
             }
         }
 
-        if (_min is not null)
+        if (min is not null)
         {
-            ReadOnlySpan<double> min = _min.Values;
+            ReadOnlySpan<double> lowest = min.Values;
             for (int step = 0; step < values.Length; step++)
             {
-                values[step] = GoMax(min[step], values[step]);
+                values[step] = GoMax(lowest[step], values[step]);
             }
         }
 
-        if (_min is not null && _max is not null)
+        if (min is not null && max is not null)
         {
-            RemoveCrossed(_min.Values, _max.Values, series.Column.Presence);
+            RemoveCrossed(min.Values, max.Values, series.Column.Presence);
         }
 
         return true;
@@ -69,9 +47,9 @@ internal sealed class ClampOperator : VectorOperator
     /// <inheritdoc/>
     public override void Dispose()
     {
-        _input.Dispose();
-        _min?.Dispose();
-        _max?.Dispose();
+        base.Dispose();
+        min?.Dispose();
+        max?.Dispose();
     }
 
     // As in Go, a dominating infinity takes precedence over NaN.

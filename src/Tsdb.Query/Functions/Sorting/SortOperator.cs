@@ -4,23 +4,10 @@ using Tsdb.Query.Operators;
 namespace Tsdb.Query.Functions.Sorting;
 
 /// <summary><c>sort</c> and its variants. No effect in a range query, which is always ordered by labels.</summary>
-internal sealed class SortOperator : VectorOperator
+internal sealed class SortOperator(QueryContext context, VectorOperator input, Comparison<EvaluatedSeries> order) : SingleInputOperator(context, input)
 {
-    private readonly VectorOperator _input;
-    private readonly Comparison<EvaluatedSeries> _order;
     private List<EvaluatedSeries>? _sorted;
     private int _next;
-
-    /// <summary>Creates the operator over an input it owns.</summary>
-    public SortOperator(QueryContext context, VectorOperator input, Comparison<EvaluatedSeries> order)
-        : base(context, input.Grid)
-    {
-        _input = input;
-        _order = order;
-    }
-
-    /// <inheritdoc/>
-    public override bool MayRepeatLabels => _input.MayRepeatLabels;
 
     /// <inheritdoc/>
     public override bool IsOrdered => true;
@@ -30,13 +17,13 @@ internal sealed class SortOperator : VectorOperator
     {
         if (Context.IsRangeQuery)
         {
-            return _input.MoveNext(series);
+            return Input.MoveNext(series);
         }
 
         if (_sorted is null)
         {
             _sorted = [];
-            while (_input.MoveNext(series))
+            while (Input.MoveNext(series))
             {
                 if (series.Column.Presence[0])
                 {
@@ -44,7 +31,7 @@ internal sealed class SortOperator : VectorOperator
                 }
             }
 
-            InterruptibleSort.Sort(_sorted, _order, Context.Budget);
+            InterruptibleSort.Sort(_sorted, order, Context.Budget);
         }
 
         if (_next == _sorted.Count)
@@ -59,7 +46,7 @@ internal sealed class SortOperator : VectorOperator
     /// <inheritdoc/>
     public override void Dispose()
     {
-        _input.Dispose();
+        base.Dispose();
         _sorted?.ForEach(series => series.Return(Context.Columns));
     }
 }
