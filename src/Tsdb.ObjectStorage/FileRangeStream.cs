@@ -6,23 +6,9 @@ namespace Tsdb.ObjectStorage;
 /// <param name="file">The file, owned from now on.</param>
 /// <param name="offsetBytes">The start of the range.</param>
 /// <param name="lengthBytes">Its length.</param>
-internal sealed class FileRangeStream(IReadableFile file, long offsetBytes, int lengthBytes) : Stream
+internal sealed class FileRangeStream(IReadableFile file, long offsetBytes, int lengthBytes) : SequentialStream
 {
     private int _readBytes;
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
 
@@ -37,12 +23,6 @@ internal sealed class FileRangeStream(IReadableFile file, long offsetBytes, int 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) => new(Read(buffer.Span));
 
     public override void Flush() => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

@@ -1,23 +1,14 @@
 using Google.Protobuf;
+using Tsdb.Model.Files;
 
 namespace Tsdb.Cluster.Reading;
 
 /// <summary>The result of a query part as a stream that blocks for its next bytes. Not thread-safe.</summary>
 /// <param name="response">The response. Owned.</param>
-internal sealed class PartStream(GroupResponse response) : Stream
+internal sealed class PartStream(GroupResponse response) : SequentialStream
 {
     private readonly IEnumerator<ByteString> _chunks = response.ReadAll().SelectMany(part => part.Content).GetEnumerator();
     private ReadOnlyMemory<byte> _rest;
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     public override int Read(Span<byte> buffer)
     {
@@ -39,16 +30,6 @@ internal sealed class PartStream(GroupResponse response) : Stream
         byte value = 0;
         return Read(new Span<byte>(ref value)) == 0 ? -1 : value;
     }
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

@@ -1,25 +1,12 @@
+using Tsdb.Model.Files;
+
 namespace Tsdb.Ingest.Importing.Lines;
 
 /// <summary>Reads UTF-8 text and replaces each CR or CRLF with LF. Not thread-safe.</summary>
 /// <param name="text">The text; owned by this stream.</param>
-internal sealed class CarriageReturnStream(Stream text) : Stream
+internal sealed class CarriageReturnStream(Stream text) : SequentialStream
 {
     private bool _followsCarriageReturn;
-
-    /// <inheritdoc/>
-    public override bool CanRead => true;
-
-    /// <inheritdoc/>
-    public override bool CanSeek => false;
-
-    /// <inheritdoc/>
-    public override bool CanWrite => false;
-
-    /// <inheritdoc/>
-    public override long Length => throw new NotSupportedException();
-
-    /// <inheritdoc/>
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     /// <summary>Returns true if a CR alone ends a line of the sample. Between double quotes it is data.</summary>
     public static bool IsNeededFor(ReadOnlySpan<byte> sample)
@@ -52,23 +39,6 @@ internal sealed class CarriageReturnStream(Stream text) : Stream
             }
         }
     }
-
-    /// <inheritdoc/>
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    /// <inheritdoc/>
-    public override void Flush()
-    {
-    }
-
-    /// <inheritdoc/>
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    /// <inheritdoc/>
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    /// <inheritdoc/>
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     /// <inheritdoc/>
     protected override void Dispose(bool disposing)

@@ -1,10 +1,11 @@
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http.Features;
+using Tsdb.Model.Files;
 
 namespace Tsdb.Server.Clustering.Forwarding;
 
 /// <summary>A request body that does not come from Kestrel, with the size limit that Kestrel would enforce. Not thread-safe.</summary>
-internal sealed class SuppliedBody : Stream, IRequestBodyPipeFeature, IHttpMaxRequestBodySizeFeature
+internal sealed class SuppliedBody : SequentialStream, IRequestBodyPipeFeature, IHttpMaxRequestBodySizeFeature
 {
     private const int BufferBytes = 128 << 10;
     private const int MinBufferBytes = 4 << 10;
@@ -34,25 +35,6 @@ internal sealed class SuppliedBody : Stream, IRequestBodyPipeFeature, IHttpMaxRe
 
     /// <inheritdoc/>
     public bool IsReadOnly => false;
-
-    /// <inheritdoc/>
-    public override bool CanRead => true;
-
-    /// <inheritdoc/>
-    public override bool CanSeek => false;
-
-    /// <inheritdoc/>
-    public override bool CanWrite => false;
-
-    /// <inheritdoc/>
-    public override long Length => throw new NotSupportedException();
-
-    /// <inheritdoc/>
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     /// <summary>Releases the buffers. Separate from Dispose, because a decompressor disposes the stream that it reads.</summary>
     public async ValueTask ReleaseAsync()
@@ -85,21 +67,4 @@ internal sealed class SuppliedBody : Stream, IRequestBodyPipeFeature, IHttpMaxRe
     /// <inheritdoc/>
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    /// <inheritdoc/>
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    /// <inheritdoc/>
-    public override void Flush()
-    {
-    }
-
-    /// <inheritdoc/>
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    /// <inheritdoc/>
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    /// <inheritdoc/>
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 }
