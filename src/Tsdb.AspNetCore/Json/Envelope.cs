@@ -30,13 +30,13 @@ internal static class Envelope
         await output.EndAsync(cancellationToken);
     }
 
-    /// <summary>Responds with at most <paramref name="limit"/> strings.</summary>
-    public static async Task WriteStringsAsync(
-        HttpContext context, IReadOnlyList<string> strings, int limit, ReadingNotes notes, CancellationToken cancellationToken)
+    /// <summary>Responds with at most <paramref name="limit"/> items.</summary>
+    public static async Task WriteItemsAsync<T>(
+        HttpContext context, IReadOnlyList<T> items, Action<JsonOutput, T> write, int limit, ReadingNotes notes, CancellationToken cancellationToken)
     {
         JsonOutput output = Begin(context);
         output.Raw("["u8);
-        int count = Math.Min(strings.Count, limit);
+        int count = Math.Min(items.Count, limit);
         for (int i = 0; i < count; i++)
         {
             if (i > 0)
@@ -44,12 +44,12 @@ internal static class Envelope
                 output.Raw(","u8);
             }
 
-            output.Text(strings[i]);
+            write(output, items[i]);
             await output.FlushIfLargeAsync(cancellationToken);
         }
 
         output.Raw("]"u8);
-        await EndAsync(output, notes, isTruncated: count < strings.Count, cancellationToken);
+        await EndAsync(output, notes, isTruncated: count < items.Count, cancellationToken);
     }
 
     /// <summary>Completes and sends a response with the database's warnings and infos, and a warning if it was truncated.</summary>
@@ -61,19 +61,11 @@ internal static class Envelope
 
     private static void WriteList(JsonOutput output, ReadOnlySpan<byte> name, IReadOnlyList<string> texts)
     {
-        if (texts.Count == 0)
+        if (texts.Count > 0)
         {
-            return;
+            output.Raw(name);
+            output.Texts(texts);
         }
-
-        output.Raw(name);
-        for (int i = 0; i < texts.Count; i++)
-        {
-            output.Raw(i == 0 ? "["u8 : ","u8);
-            output.Text(texts[i]);
-        }
-
-        output.Raw("]"u8);
     }
 
     /// <summary>Responds with a record as the data.</summary>

@@ -51,6 +51,22 @@ internal sealed class JsonOutput : JsonText
         return output.EndAsync(stop ?? context.RequestAborted).AsTask();
     }
 
+    /// <summary>Writes an array.</summary>
+    public void Items<T>(IReadOnlyList<T> items, Action<JsonOutput, T> write)
+    {
+        Raw("["u8);
+        for (int i = 0; i < items.Count; i++)
+        {
+            Raw(i == 0 ? ""u8 : ","u8);
+            write(this, items[i]);
+        }
+
+        Raw("]"u8);
+    }
+
+    /// <summary>Writes an array of strings.</summary>
+    public void Texts(IReadOnlyList<string> texts) => Items(texts, static (output, text) => output.Text(text));
+
     /// <summary>Writes a value with System.Text.Json.</summary>
     public void Serialize<T>(T value, JsonTypeInfo<T> type)
     {

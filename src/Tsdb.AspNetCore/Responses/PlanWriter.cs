@@ -34,18 +34,9 @@ internal static class PlanWriter
             WriteMeasured(output, measured);
         }
 
-        output.Raw(",\"children\":["u8);
-        for (int i = 0; i < node.Children.Count; i++)
-        {
-            if (i > 0)
-            {
-                output.Raw(","u8);
-            }
-
-            Write(output, node.Children[i]);
-        }
-
-        output.Raw("]}"u8);
+        output.Raw(",\"children\":"u8);
+        output.Items(node.Children, Write);
+        output.Raw("}"u8);
     }
 
     private static void WriteMeasured(JsonOutput output, PlanMeasurement measured)

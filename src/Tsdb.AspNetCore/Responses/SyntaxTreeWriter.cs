@@ -150,10 +150,10 @@ internal static class SyntaxTreeWriter
             MatchCardinality.OneToMany => "{\"card\":\"one-to-many\",\"labels\":"u8,
             _ => "{\"card\":\"many-to-many\",\"labels\":"u8,
         });
-        WriteTexts(output, matching.Labels);
+        output.Texts(matching.Labels);
         WriteFlag(output, ",\"on\":"u8, matching.On);
         output.Raw(",\"include\":"u8);
-        WriteTexts(output, matching.Include);
+        output.Texts(matching.Include);
         output.Raw(",\"fillValues\":{\"lhs\":"u8);
         WriteNumber(output, matching.FillLeft);
         output.Raw(",\"rhs\":"u8);
@@ -167,25 +167,15 @@ internal static class SyntaxTreeWriter
         output.Raw("{\"type\":\"call\",\"func\":{\"name\":"u8);
         output.Text(function.Name);
         output.Raw(",\"argTypes\":"u8);
-        WriteTexts(output, [.. function.Arguments.Select(KindName)]);
+        output.Texts([.. function.Arguments.Select(KindName)]);
 
         // As in Prometheus: the number of optional arguments, or -1 for any number.
         output.Raw(",\"variadic\":"u8);
         output.Integer(function.MaxArguments == FunctionSignature.Unlimited ? -1 : function.MaxArguments - function.MinArguments);
         output.Raw(",\"returnType\":"u8);
         output.Text(KindName(function.Returns));
-        output.Raw("},\"args\":["u8);
-        for (int i = 0; i < call.Arguments.Length; i++)
-        {
-            if (i > 0)
-            {
-                output.Raw(","u8);
-            }
-
-            Write(output, call.Arguments[i]);
-        }
-
-        output.Raw("]"u8);
+        output.Raw("},\"args\":"u8);
+        output.Items(call.Arguments, Write);
     }
 
     private static void WriteAggregate(JsonOutput output, Aggregate aggregate)
@@ -197,24 +187,8 @@ internal static class SyntaxTreeWriter
         output.Raw(",\"param\":"u8);
         Write(output, aggregate.Parameter);
         output.Raw(",\"grouping\":"u8);
-        WriteTexts(output, aggregate.Grouping);
+        output.Texts(aggregate.Grouping);
         WriteFlag(output, ",\"without\":"u8, aggregate.Without);
-    }
-
-    private static void WriteTexts(JsonOutput output, IReadOnlyList<string> texts)
-    {
-        output.Raw("["u8);
-        for (int i = 0; i < texts.Count; i++)
-        {
-            if (i > 0)
-            {
-                output.Raw(","u8);
-            }
-
-            output.Text(texts[i]);
-        }
-
-        output.Raw("]"u8);
     }
 
     private static void WriteFlag(JsonOutput output, ReadOnlySpan<byte> name, bool value)

@@ -7,10 +7,8 @@ using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Responses;
 using Tsdb.AspNetCore.Transport.Requests;
-using Tsdb.Embedded;
 using Tsdb.Query;
 using Tsdb.Query.Results;
-using Tsdb.Query.Syntax;
 
 namespace Tsdb.AspNetCore.Endpoints.Read;
 
@@ -45,32 +43,13 @@ internal sealed class ExplainEndpoint(IDatabaseHost host, QueryGate gate, IClust
         };
         bool isInstant = parameters.Find("start") is null;
         long timestampMs = isInstant ? parameters.Time("time", time.GetUtcNow().ToUnixTimeMilliseconds()) : 0;
-        (long startMs, long endMs, long stepMs) = isInstant
+        var grid = isInstant
             ? (timestampMs, timestampMs, 0)
             : QueryRequest.Grid(parameters, options.Query.MaxPointsPerSeries);
         string query = parameters.Find("query") ?? "";
-        TimeSeriesDatabase database = host.ReadableFor(context);
-        try
-        {
-            await gate.RunAsync(
-                QueryDescription.Of(context, query, startMs, endMs, stepMs),
-                running => isInstant
-                    ? database.Query(query, timestampMs, running.Adapt(queryParameters), running.Stop)
-                    : database.QueryRange(query, startMs, endMs, stepMs, running.Adapt(queryParameters), running.Stop),
-                async (result, running) =>
-                {
-                    using (result)
-                    {
-                        await WriteAsync(context, query, result, running.Stop);
-                    }
-                },
-                queryParameters.Timeout,
-                context.RequestAborted);
-        }
-        catch (QuerySyntaxException error)
-        {
-            throw RequestException.InvalidParameter("query", error.Message);
-        }
+        await gate.RunPromQlAsync(
+            context, host.ReadableFor(context), query, grid, queryParameters,
+            (result, running) => WriteAsync(context, query, result, running.Stop));
     }
 
     private async Task WriteAsync(HttpContext context, string query, QueryResult result, CancellationToken stop)

@@ -5,9 +5,7 @@ using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Responses;
 using Tsdb.AspNetCore.Transport.Requests;
-using Tsdb.Embedded;
 using Tsdb.Query;
-using Tsdb.Query.Syntax;
 
 namespace Tsdb.AspNetCore.Endpoints.Read;
 
@@ -41,25 +39,8 @@ internal sealed class InstantQueryEndpoint(IDatabaseHost host, QueryGate gate, T
         };
         long timestampMs = parameters.Time("time", time.GetUtcNow().ToUnixTimeMilliseconds());
         string query = parameters.Find("query") ?? "";
-        TimeSeriesDatabase database = host.ReadableFor(context);
-        try
-        {
-            await gate.RunAsync(
-                QueryDescription.Of(context, query, timestampMs, timestampMs, stepMs: 0),
-                running => database.Query(query, timestampMs, running.Adapt(queryParameters), running.Stop),
-                async (result, running) =>
-                {
-                    using (result)
-                    {
-                        await QueryResultWriter.WriteAsync(context, result, QueryRequest.WantsStatistics(parameters), running);
-                    }
-                },
-                queryParameters.Timeout,
-                context.RequestAborted);
-        }
-        catch (QuerySyntaxException error)
-        {
-            throw RequestException.InvalidParameter("query", error.Message);
-        }
+        await gate.RunPromQlAsync(
+            context, host.ReadableFor(context), query, (timestampMs, timestampMs, 0), queryParameters,
+            (result, running) => QueryResultWriter.WriteAsync(context, result, QueryRequest.WantsStatistics(parameters), running));
     }
 }

@@ -75,7 +75,7 @@ internal sealed class LabelLookup
         return gate.RunAsync(
             Description,
             running => MetadataRange.Union(Selections(running, requiresSelector: false), selection => list(source, selection, running.Stop)),
-            (strings, running) => Envelope.WriteStringsAsync(_context, strings, Limit, Notes, running.Stop),
+            (strings, running) => Envelope.WriteItemsAsync(_context, strings, static (output, text) => output.Text(text), Limit, Notes, running.Stop),
             timeout: null,
             _context.RequestAborted);
     }

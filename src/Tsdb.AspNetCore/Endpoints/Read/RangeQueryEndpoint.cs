@@ -6,9 +6,7 @@ using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Responses;
 using Tsdb.AspNetCore.Transport.Requests;
-using Tsdb.Embedded;
 using Tsdb.Query;
-using Tsdb.Query.Syntax;
 
 namespace Tsdb.AspNetCore.Endpoints.Read;
 
@@ -44,27 +42,10 @@ internal sealed class RangeQueryEndpoint(IDatabaseHost host, QueryGate gate, End
             BypassCache = QueryRequest.BypassesCache(parameters, context.Request),
             AllowsPartial = host.AllowsPartial(context),
         };
-        (long startMs, long endMs, long stepMs) = QueryRequest.Grid(parameters, options.Query.MaxPointsPerSeries);
+        var grid = QueryRequest.Grid(parameters, options.Query.MaxPointsPerSeries);
         string query = parameters.Find("query") ?? "";
-        TimeSeriesDatabase database = host.ReadableFor(context);
-        try
-        {
-            await gate.RunAsync(
-                QueryDescription.Of(context, query, startMs, endMs, stepMs),
-                running => database.QueryRange(query, startMs, endMs, stepMs, running.Adapt(queryParameters), running.Stop),
-                async (result, running) =>
-                {
-                    using (result)
-                    {
-                        await QueryResultWriter.WriteAsync(context, result, QueryRequest.WantsStatistics(parameters), running, _fragments);
-                    }
-                },
-                queryParameters.Timeout,
-                context.RequestAborted);
-        }
-        catch (QuerySyntaxException error)
-        {
-            throw RequestException.InvalidParameter("query", error.Message);
-        }
+        await gate.RunPromQlAsync(
+            context, host.ReadableFor(context), query, grid, queryParameters,
+            (result, running) => QueryResultWriter.WriteAsync(context, result, QueryRequest.WantsStatistics(parameters), running, _fragments));
     }
 }

@@ -36,29 +36,10 @@ internal sealed class SeriesEndpoint(IDatabaseHost host, QueryGate gate) : IEndp
         await gate.RunAsync(
             lookup.Description,
             running => Collect(source, lookup.Selections(running, requiresSelector: true), running),
-            (series, running) => RespondAsync(context, series, lookup.Limit, lookup.Notes, running.Stop),
+            (series, running) => Envelope.WriteItemsAsync(
+                context, series, static (output, labels) => LabelsWriter.Write(output, labels.Canonical), lookup.Limit, lookup.Notes, running.Stop),
             timeout: null,
             context.RequestAborted);
-    }
-
-    private static async Task RespondAsync(HttpContext context, List<LabelSet> series, int limit, ReadingNotes notes, CancellationToken stop)
-    {
-        JsonOutput output = Envelope.Begin(context);
-        output.Raw("["u8);
-        int count = Math.Min(series.Count, limit);
-        for (int i = 0; i < count; i++)
-        {
-            if (i > 0)
-            {
-                output.Raw(","u8);
-            }
-
-            LabelsWriter.Write(output, series[i].Canonical);
-            await output.FlushIfLargeAsync(stop);
-        }
-
-        output.Raw("]"u8);
-        await Envelope.EndAsync(output, notes, isTruncated: count < series.Count, stop);
     }
 
     private static List<LabelSet> Collect(ISeriesSource source, IReadOnlyList<SeriesSelection> selections, RunningQuery running)
