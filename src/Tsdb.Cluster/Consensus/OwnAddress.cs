@@ -21,7 +21,7 @@ internal sealed class OwnAddress(string folder, IFileSystem files)
     /// <param name="cancellationToken">Cancels the I/O.</param>
     public async Task ChangeAsync(string memberAddress, IClusterConfigurationStorage<EndPoint> voters, CancellationToken cancellationToken)
     {
-        string? former = Read();
+        string? former = files.TryReadText(_path);
         if (former == memberAddress)
         {
             return;
@@ -37,17 +37,5 @@ internal sealed class OwnAddress(string folder, IFileSystem files)
         }
 
         files.Replace(_path, Text.UTF8.GetBytes(memberAddress));
-    }
-
-    private string? Read()
-    {
-        if (!files.FileExists(_path))
-        {
-            return null;
-        }
-
-        using IReadableFile file = files.OpenForReading(_path);
-        byte[] bytes = new byte[file.LengthBytes];
-        return Text.UTF8.GetString(bytes, 0, file.Read(0, bytes));
     }
 }

@@ -1,4 +1,5 @@
 using Tsdb.Model.Files;
+using Tsdb.Storage.Files;
 using Tsdb.Storage.StateFiles;
 using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
@@ -28,17 +29,7 @@ internal sealed class ClusterDirectory(IFileSystem files, string dataDirectory)
     }
 
     /// <summary>Reads a file; null if it does not exist.</summary>
-    public string? TryRead(string name)
-    {
-        if (!files.FileExists(PathOf(name)))
-        {
-            return null;
-        }
-
-        using IReadableFile file = files.OpenForReading(PathOf(name));
-        byte[] bytes = new byte[file.LengthBytes];
-        return Text.UTF8.GetString(bytes, 0, file.Read(0, bytes));
-    }
+    public string? TryRead(string name) => files.TryReadText(PathOf(name));
 
     /// <summary>Returns false if a file does not match its check file.</summary>
     public bool IsIntact(StateFile file) => new StateFileVerifier(files, dataDirectory).FindDamage(file.Equals).Count == 0;

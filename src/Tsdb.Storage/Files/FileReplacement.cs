@@ -23,6 +23,19 @@ internal static class FileReplacement
         file.Sync();
     }
 
+    /// <summary>Reads a UTF-8 file; null if it does not exist.</summary>
+    public static string? TryReadText(this IFileSystem files, string path)
+    {
+        if (!files.FileExists(path))
+        {
+            return null;
+        }
+
+        using IReadableFile file = files.OpenForReading(path);
+        byte[] bytes = new byte[file.LengthBytes];
+        return System.Text.Encoding.UTF8.GetString(bytes, 0, file.Read(0, bytes));
+    }
+
     /// <summary>Reads a file that another thread or process may replace or delete; null if it does not exist.</summary>
     public static byte[]? TryReadWhole(this IFileSystem files, string path)
     {

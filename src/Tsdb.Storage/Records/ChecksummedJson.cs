@@ -55,6 +55,19 @@ internal static class ChecksummedJson
         CorruptionException Mismatch() => new(path, membersLength, "the checksum does not match");
     }
 
+    /// <summary>Writes a member that is an array of the items' texts.</summary>
+    public static void WriteStrings<T>(this Utf8JsonWriter json, string name, IEnumerable<T> items)
+        where T : notnull
+    {
+        json.WriteStartArray(name);
+        foreach (T item in items)
+        {
+            json.WriteStringValue(item.ToString());
+        }
+
+        json.WriteEndArray();
+    }
+
     private static byte[] Ending(ReadOnlySpan<byte> members) =>
         System.Text.Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $",\n  \"checksum\": \"{Crc32C.Compute(members):x8}\"\n}}\n"));
 }

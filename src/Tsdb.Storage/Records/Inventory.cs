@@ -52,7 +52,7 @@ internal sealed record Inventory
     public byte[] Encode() => ChecksummedJson.Encode(json =>
     {
         json.WriteNumber("version", Version);
-        WriteNames(json, "files", Files);
+        json.WriteStrings("files", Files);
         json.WriteStartObject("losses");
         foreach ((string name, string detail) in Losses)
         {
@@ -60,20 +60,9 @@ internal sealed record Inventory
         }
 
         json.WriteEndObject();
-        WriteNames(json, "acknowledged", Acknowledged);
+        json.WriteStrings("acknowledged", Acknowledged);
     });
 
     private static IEnumerable<string> ReadNames(JsonElement root, string member) =>
         root.GetProperty(member).EnumerateArray().Select(name => name.GetString()!);
-
-    private static void WriteNames(Utf8JsonWriter json, string member, IEnumerable<string> names)
-    {
-        json.WriteStartArray(member);
-        foreach (string name in names)
-        {
-            json.WriteStringValue(name);
-        }
-
-        json.WriteEndArray();
-    }
 }

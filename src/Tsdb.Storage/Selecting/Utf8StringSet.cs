@@ -1,5 +1,5 @@
-using System.IO.Hashing;
 using Tsdb.Model.Reading;
+using Tsdb.Storage.Records;
 using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Storage.Selecting;
@@ -9,7 +9,7 @@ internal sealed class Utf8StringSet
 {
     private const int BytesPerItem = 144; // object headers, the set entry and the sorted list's references
     private readonly IMemoryAccount? _memory;
-    private readonly HashSet<byte[]> _items = new(Utf8Comparer.Instance);
+    private readonly HashSet<byte[]> _items = new(BytesComparer.Instance);
     private readonly HashSet<byte[]>.AlternateLookup<ReadOnlySpan<byte>> _lookup;
     private byte[]? _last; // the greatest string that can be within the limit; null until the limit is reached
 
@@ -73,22 +73,5 @@ internal sealed class Utf8StringSet
         }
 
         return sorted;
-    }
-
-    private sealed class Utf8Comparer : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>
-    {
-        private static readonly int Seed = HashCode.Combine(0); // random per process, so that a writer cannot craft collisions
-
-        public static Utf8Comparer Instance { get; } = new();
-
-        public bool Equals(byte[]? x, byte[]? y) => x.AsSpan().SequenceEqual(y);
-
-        public int GetHashCode(byte[] obj) => GetHashCode(obj.AsSpan());
-
-        public bool Equals(ReadOnlySpan<byte> alternate, byte[] other) => alternate.SequenceEqual(other);
-
-        public int GetHashCode(ReadOnlySpan<byte> alternate) => (int)XxHash3.HashToUInt64(alternate, Seed);
-
-        public byte[] Create(ReadOnlySpan<byte> alternate) => alternate.ToArray();
     }
 }

@@ -95,13 +95,7 @@ internal static class BlockMetaFile
 
         if (meta.Replaces.Count > 0)
         {
-            json.WriteStartArray("replaces"u8);
-            foreach (BlockId replaced in meta.Replaces)
-            {
-                json.WriteStringValue(replaced.ToString());
-            }
-
-            json.WriteEndArray();
+            json.WriteStrings("replaces", meta.Replaces);
         }
 
         json.WriteNumber("series"u8, meta.SeriesCount);
@@ -114,19 +108,8 @@ internal static class BlockMetaFile
 
         if (meta.RolledUp.Count > 0)
         {
-            WriteRules(json, meta.RolledUp);
+            json.WriteStrings("rolledUp", meta.RolledUp);
         }
-    }
-
-    private static void WriteRules(Utf8JsonWriter json, IReadOnlyList<string> rules)
-    {
-        json.WriteStartArray("rolledUp"u8);
-        foreach (string rule in rules)
-        {
-            json.WriteStringValue(rule);
-        }
-
-        json.WriteEndArray();
     }
 
     private static void WriteDigest(Utf8JsonWriter json, string name, FileDigest digest)

@@ -1,5 +1,5 @@
-using System.Globalization;
 using Tsdb.Model.Files;
+using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Head.Checkpoints;
 
@@ -12,10 +12,8 @@ internal static class CheckpointName
     private const string Extension = ".checkpoint";
     private const string TemporaryExtension = ".tmp";
     private const string CorruptExtension = ".damaged";
-    private const int Digits = 10;
 
-    public static string PathOf(string directory, long tailSegment) =>
-        Path.Combine(directory, tailSegment.ToString("D10", CultureInfo.InvariantCulture) + Extension);
+    public static string PathOf(string directory, long tailSegment) => WalSegmentName.PathOf(directory, tailSegment, Extension);
 
     /// <summary>The path of a checkpoint while it is being written.</summary>
     public static string TemporaryOf(string path) => path + TemporaryExtension;
@@ -24,17 +22,17 @@ internal static class CheckpointName
     public static string QuarantinePathOf(string path) => path + CorruptExtension;
 
     /// <summary>The tail segments of the checkpoints in a directory, ascending; none when there is no directory.</summary>
-    public static List<long> List(IFileSystem files, string directory) => List(files, directory, Extension);
+    public static List<long> List(IFileSystem files, string directory) => WalSegmentName.List(files, directory, Extension);
 
     /// <summary>Deletes unfinished checkpoints, and all checkpoints, including corrupt ones, up to and including the given tail segment.</summary>
     public static void DeleteUpTo(IFileSystem files, string directory, long tailSegment)
     {
-        foreach (long number in List(files, directory, Extension + TemporaryExtension))
+        foreach (long number in WalSegmentName.List(files, directory, Extension + TemporaryExtension))
         {
             files.DeleteFile(TemporaryOf(PathOf(directory, number)));
         }
 
-        foreach (long number in List(files, directory, Extension + CorruptExtension).Where(number => number <= tailSegment))
+        foreach (long number in WalSegmentName.List(files, directory, Extension + CorruptExtension).Where(number => number <= tailSegment))
         {
             files.DeleteFile(QuarantinePathOf(PathOf(directory, number)));
         }
@@ -43,27 +41,5 @@ internal static class CheckpointName
         {
             files.DeleteFile(PathOf(directory, number));
         }
-    }
-
-    private static List<long> List(IFileSystem files, string directory, string extension)
-    {
-        var numbers = new List<long>();
-        if (!files.DirectoryExists(directory))
-        {
-            return numbers;
-        }
-
-        foreach (string name in files.List(directory))
-        {
-            if (name.Length == Digits + extension.Length
-                && name.EndsWith(extension, StringComparison.Ordinal)
-                && long.TryParse(name.AsSpan(0, Digits), NumberStyles.None, CultureInfo.InvariantCulture, out long number))
-            {
-                numbers.Add(number);
-            }
-        }
-
-        numbers.Sort();
-        return numbers;
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Tsdb.Storage.Blocks.Format;
+using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Tiering.Store;
 
@@ -30,7 +31,7 @@ internal sealed record BlockRelease
     public void Write(Utf8JsonWriter json, string name)
     {
         json.WriteStartObject(name);
-        TierFile.WriteIds(json, "successors", Successors);
+        json.WriteStrings("successors", Successors);
         json.WriteNumber("stage"u8, (int)Stage);
         if (Since is { } since)
         {

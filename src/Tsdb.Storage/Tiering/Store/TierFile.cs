@@ -107,7 +107,7 @@ internal sealed record TierFile(TierAddress Address)
         Address.Write(json);
         json.WriteString("holder"u8, Holder?.ToString());
         json.WriteNumber("revision"u8, Revision);
-        WriteIds(json, "writers", Writers);
+        json.WriteStrings("writers", Writers);
         json.WriteString("published"u8, TierMembers.Format(Published));
         json.WriteNumber("collectedMs"u8, CollectedMs);
         json.WriteString("uploadOf"u8, Upload?.Block.ToString());
@@ -121,7 +121,7 @@ internal sealed record TierFile(TierAddress Address)
         json.WriteNumber("graceMs"u8, (long)Grace.TotalMilliseconds);
         json.WriteString("mount"u8, Mount);
         json.WriteNumber("renewedMs"u8, RenewedMs);
-        WriteIds(json, "former", Former);
+        json.WriteStrings("former", Former);
         json.WriteStartObject("released"u8);
         foreach ((BlockId id, BlockRelease release) in Released)
         {
@@ -132,15 +132,4 @@ internal sealed record TierFile(TierAddress Address)
     });
 
     public static BlockId[] ReadIds(JsonElement json, string name) => [.. json.GetProperty(name).EnumerateArray().Select(id => BlockId.Parse(id.GetString()))];
-
-    public static void WriteIds(Utf8JsonWriter json, string name, IEnumerable<BlockId> ids)
-    {
-        json.WriteStartArray(name);
-        foreach (BlockId id in ids)
-        {
-            json.WriteStringValue(id.ToString());
-        }
-
-        json.WriteEndArray();
-    }
 }

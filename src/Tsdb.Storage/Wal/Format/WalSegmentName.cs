@@ -24,10 +24,12 @@ internal static class WalSegmentName
     /// <summary>The former numbers of the spare files in a directory, ascending.</summary>
     public static List<long> ListSpares(IFileSystem files, string directory) => List(files, directory, SpareExtension);
 
-    private static string PathOf(string directory, long number, string extension) =>
+    /// <summary>The path of any numbered file in a WAL directory.</summary>
+    public static string PathOf(string directory, long number, string extension) =>
         Path.Combine(directory, number.ToString("D10", CultureInfo.InvariantCulture) + extension);
 
-    private static List<long> List(IFileSystem files, string directory, string extension)
+    /// <summary>The numbers of the files with an extension, ascending.</summary>
+    public static List<long> List(IFileSystem files, string directory, string extension)
     {
         var numbers = new List<long>();
         if (!files.DirectoryExists(directory))
