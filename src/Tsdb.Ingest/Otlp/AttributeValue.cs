@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Text;
 using Tsdb.Ingest.Protobuf;
+using Tsdb.Model.Text;
 
 namespace Tsdb.Ingest.Otlp;
 

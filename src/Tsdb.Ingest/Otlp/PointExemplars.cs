@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using Tsdb.Ingest.Protobuf;
 using Tsdb.Ingest.Writing;
+using Tsdb.Model.Text;
 
 namespace Tsdb.Ingest.Otlp;
 

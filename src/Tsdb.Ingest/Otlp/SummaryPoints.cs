@@ -2,6 +2,7 @@ using Tsdb.Ingest.Protobuf;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
+using Tsdb.Model.Text;
 
 namespace Tsdb.Ingest.Otlp;
 

@@ -38,7 +38,8 @@ internal static class HistogramFields
         WriteDoubles(message, 16, histogram.CustomBounds.Span, scratch);
     }
 
-    private static void WriteSpans(ProtobufWriter message, uint field, ReadOnlySpan<HistogramSpan> spans, ProtobufWriter scratch)
+    /// <summary>Adds one BucketSpan message per span.</summary>
+    public static void WriteSpans(ProtobufWriter message, uint field, ReadOnlySpan<HistogramSpan> spans, ProtobufWriter scratch)
     {
         foreach (HistogramSpan span in spans)
         {

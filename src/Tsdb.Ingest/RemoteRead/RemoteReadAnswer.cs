@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.Numerics;
 using Tsdb.Ingest.Protobuf;
 using Tsdb.Ingest.RemoteWrite;
+using Tsdb.Model.Files;
 using Tsdb.Model.Labels;
 
 namespace Tsdb.Ingest.RemoteRead;
@@ -90,25 +90,9 @@ public sealed class RemoteReadAnswer
         }
 
         head[position++] = (byte)length;
-        BinaryPrimitives.WriteUInt32BigEndian(head[position..], Crc32C(message));
+        BinaryPrimitives.WriteUInt32BigEndian(head[position..], Castagnoli.Compute(message));
         output.Advance(position + sizeof(uint));
         output.Write(message);
-    }
-
-    private static uint Crc32C(ReadOnlySpan<byte> message)
-    {
-        uint crc = uint.MaxValue;
-        for (; message.Length >= sizeof(ulong); message = message[sizeof(ulong)..])
-        {
-            crc = BitOperations.Crc32C(crc, BinaryPrimitives.ReadUInt64LittleEndian(message));
-        }
-
-        foreach (byte b in message)
-        {
-            crc = BitOperations.Crc32C(crc, b);
-        }
-
-        return ~crc;
     }
 
     private void WriteLabels(LabelSet labels)

@@ -132,14 +132,7 @@ internal sealed class MetricFamilies
 
     private void WriteBuckets(uint spansField, ReadOnlySpan<HistogramSpan> spans, uint countsField, ReadOnlySpan<double> counts)
     {
-        foreach (HistogramSpan span in spans)
-        {
-            _inner.Clear();
-            _inner.Signed(1, span.Offset);
-            _inner.Integer(2, span.Length);
-            _part.Bytes(spansField, _inner.Written);
-        }
-
+        HistogramFields.WriteSpans(_part, spansField, spans, _inner);
         foreach (double count in counts)
         {
             _part.Double(countsField, count);

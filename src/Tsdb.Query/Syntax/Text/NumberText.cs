@@ -1,4 +1,5 @@
 using System.Globalization;
+using Tsdb.Model.Text;
 
 namespace Tsdb.Query.Syntax.Text;
 
@@ -6,27 +7,7 @@ namespace Tsdb.Query.Syntax.Text;
 internal static class NumberText
 {
     /// <summary>The shortest decimal that round-trips, without an exponent.</summary>
-    public static string Format(double value)
-    {
-        if (double.IsNaN(value))
-            return "NaN";
-        if (double.IsInfinity(value))
-            return value > 0 ? "+Inf" : "-Inf";
-        string shortest = value.ToString("R", CultureInfo.InvariantCulture);
-        int exponentAt = shortest.IndexOf('E', StringComparison.Ordinal);
-        if (exponentAt < 0)
-            return shortest;
-
-        int exponent = int.Parse(shortest.AsSpan(exponentAt + 1), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
-        string sign = value < 0 ? "-" : "";
-        string digits = shortest[sign.Length..exponentAt].Replace(".", "", StringComparison.Ordinal);
-        int point = exponent + 1; // one digit precedes the decimal point
-        if (point <= 0)
-            return $"{sign}0.{new string('0', -point)}{digits}";
-        return point >= digits.Length
-            ? sign + digits + new string('0', point - digits.Length)
-            : $"{sign}{digits[..point]}.{digits[point..]}";
-    }
+    public static string Format(double value) => DoubleText.Plain(value);
 
     /// <summary>Like <see cref="Format"/>, but with an exponent for very small and very large numbers.</summary>
     public static string FormatCompact(double value)

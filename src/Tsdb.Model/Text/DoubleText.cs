@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Tsdb.Ingest.Otlp;
+namespace Tsdb.Model.Text;
 
 /// <summary>Formats doubles as Go does, with the shortest digits that round-trip.</summary>
 internal static class DoubleText
