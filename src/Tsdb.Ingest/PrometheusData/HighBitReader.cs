@@ -11,9 +11,6 @@ internal ref struct HighBitReader(ReadOnlySpan<byte> source)
     /// <summary>True if a read passed the end.</summary>
     public bool IsBad { get; private set; }
 
-    /// <summary>Bits not read yet.</summary>
-    public readonly long Left => _count + (8L * (_source.Length - _next));
-
     /// <summary>Reads up to 64 bits.</summary>
     public ulong Bits(int count)
     {

@@ -31,9 +31,6 @@ internal sealed record HttpClientConfig
 
     public bool AllowsHttp2 { get; init; } = true;
 
-    /// <summary>True if it sets the Authorization header.</summary>
-    public bool HasAuthorization => BasicAuth is not null || Authorization is not null || OAuth2 is not null;
-
     /// <summary>The absolute paths of the files that it names.</summary>
     public IEnumerable<string> Files => Credential.FilesOf(
         [BasicAuth?.User, BasicAuth?.Password, Authorization?.Credentials, OAuth2?.Secret, Tls.Ca, Tls.Certificate, Tls.Key, .. Headers.Select(h => h.Value)])

@@ -52,9 +52,6 @@ internal sealed class WindowBounds
     /// <summary>The inclusive end of each step's window.</summary>
     public ReadOnlySpan<long> EndsNs => _endsNs;
 
-    /// <summary>The length of every window.</summary>
-    public long LengthNs => _windows.LengthNs;
-
     /// <summary>The sum of the sample counts of all windows.</summary>
     public long SampleCount { get; private set; }
 

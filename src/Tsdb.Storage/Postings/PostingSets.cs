@@ -55,13 +55,6 @@ internal static class PostingSets
         target.Truncate(kept);
     }
 
-    /// <summary>Merges the numbers of <paramref name="other"/> into <paramref name="target"/>.</summary>
-    public static void Union(PostingBuffer target, ReadOnlySpan<uint> other)
-    {
-        target.AddRange(other);
-        target.SortDistinct();
-    }
-
     /// <summary>Returns the first index from <paramref name="from"/> whose item is at least <paramref name="wanted"/>, or the length.</summary>
     public static int FindFrom(ReadOnlySpan<uint> items, int from, uint wanted)
     {

@@ -29,18 +29,6 @@ public sealed class PostingSetsTests
         return target.Items.SequenceEqual(l.Except(r).Order().ToArray());
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 500)]
-    public bool Union_AnyLists_HoldsBoth(ushort[] left, ushort[] right)
-    {
-        uint[] l = Spread(left, 1);
-        uint[] r = Spread(right, 1);
-        PostingBuffer target = BufferOf(l);
-
-        PostingSets.Union(target, r);
-
-        return target.Items.SequenceEqual(l.Union(r).Order().ToArray());
-    }
-
     [TestCase(10, 1u, TestName = "SortDistinct_FewNumbers_SortsAndDropsRepeats")]
     [TestCase(3000, 1u, TestName = "SortDistinct_ManyDenseNumbers_SortsAndDropsRepeats")]
     [TestCase(3000, 1000u, TestName = "SortDistinct_ManySparseNumbers_SortsAndDropsRepeats")]

@@ -67,9 +67,6 @@ internal sealed class PooledBytes : IBufferWriter<byte>, IDisposable
         }
     }
 
-    /// <summary>A stream that reads the bytes; valid until dispose.</summary>
-    public Stream AsStream() => new MemoryStream(_array, 0, Length, writable: false);
-
     /// <summary>Sets the length and returns the bytes for writing. Their content is undefined.</summary>
     public Span<byte> SetLength(int length)
     {

@@ -15,9 +15,6 @@ internal sealed class CsvFields(byte delimiter)
     private readonly ArrayBufferWriter<byte> _text = new(256);
     private readonly List<Range> _cells = [];
 
-    /// <summary>The character between cells.</summary>
-    public byte Delimiter => delimiter;
-
     /// <summary>Whether blanks at the end of an unquoted cell are data. InfluxDB quotes a cell only for those at its start.</summary>
     public bool KeepsTrailingBlanks { get; init; }
 
