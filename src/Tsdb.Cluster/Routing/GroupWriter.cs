@@ -91,6 +91,12 @@ internal sealed class GroupWriter(GroupContext context)
                 return;
             }
 
+            if (context.FindLack(group, shards) is { } lack) // putting the newer data back would undo the write
+            {
+                reply.Failure = new ShardFailure { Kind = ShardFailure.Types.Kind.Stale, Message = lack };
+                return;
+            }
+
             cancellationToken.ThrowIfCancellationRequested(); // the caller may have sent a retry, and later writes
             term.ThrowIfTooFew();
             foreach (uint tenant in request.Tenants)

@@ -22,7 +22,7 @@ public sealed class RevertedGroupTests
     private const string Half = "512-1023";
 
     private static readonly LabelSet[] Series = [.. Enumerable.Range(0, 40).Select(i => LabelSet.OfMetric("m", ("i", $"{i}")))];
-    private static readonly int InHalf = Series.Count(series => A.Shards(Half).Contains(SeriesPlacement.VirtualShardOf(series.Canonical)));
+    private static readonly int InHalf = Series.Count(IsInHalf);
 
     private SimulatedCluster _cluster;
     private DateTimeOffset _time;
@@ -61,7 +61,7 @@ public sealed class RevertedGroupTests
     }
 
     [Test]
-    public void Revert_ToBeforeShardsArrived_FailsQueriesUntilTheLossIsAccepted()
+    public void Revert_ToBeforeShardsArrived_FailsQueriesAndWritesUntilTheLossIsAccepted()
     {
         InMemoryFileSystem image = Single.Disk.Crash(CrashSurvivors.Everything);
         Move("2");
@@ -69,10 +69,14 @@ public sealed class RevertedGroupTests
         Revert(image);
 
         Assert.That(Sum(), Is.Null);
+        Assert.That(TryWrite(Series), Is.False);
+        Assert.That(TryWrite(Series.Where(series => !IsInHalf(series))));
+        Assert.That(TryRoute(database => database.DeleteAsync("other")), Is.False);
         Assert.That(Problems(), Does.Contain($"lacks the virtual shards {Half}"));
         Assert.That(ShardsFile.TryRead(Single.Disk, SimulatedServer.DataPath)?.Shards.Count, Is.Zero);
         AcceptLoss();
         Assert.That(Sum(), Is.EqualTo($"{Series.Length - InHalf}"));
+        Write();
     }
 
     [Test]
@@ -99,13 +103,19 @@ public sealed class RevertedGroupTests
         }
     }
 
-    private void Write()
+    private static bool IsInHalf(LabelSet series) => A.Shards(Half).Contains(SeriesPlacement.VirtualShardOf(series.Canonical));
+
+    private void Write() => Assert.That(TryWrite(Series));
+
+    private bool TryWrite(IEnumerable<LabelSet> written)
     {
         var samples = new SampleBatch();
-        Array.ForEach(Series, series => samples.Add(series, _time, 1));
-        Task<string?> writing = First.TryRouteAsync<string>(async database => { await database.WriteAsync(samples); return ""; });
-        Assert.That(_cluster.RunUntil(writing, "a write hangs"), Is.Not.Null);
+        written.ToList().ForEach(series => samples.Add(series, _time, 1));
+        return TryRoute(async database => await database.WriteAsync(samples));
     }
+
+    private bool TryRoute(Func<TimeSeriesDatabase, Task> change) =>
+        _cluster.RunUntil(First.TryRouteAsync<string>(async database => { await change(database); return ""; }), "a change hangs") is not null;
 
     private void Move(string group, string shards = Half) => Settle(First.Member.Commands.MoveAsync(A.Shards(shards), group, CancellationToken.None));
 
