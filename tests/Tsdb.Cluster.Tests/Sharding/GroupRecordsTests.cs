@@ -6,6 +6,7 @@ using Tsdb.Embedded;
 using Tsdb.Model.Placement;
 using Tsdb.Storage.Retention;
 using Tsdb.Storage.State;
+using Tsdb.Storage.Tenants;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.Cluster.Tests.Sharding;
@@ -30,6 +31,31 @@ public sealed class GroupRecordsTests
         Assert.That(Encode(HeldShards.Decode(read[0].Value), RetentionDecision.Read(read[^1].Value!, read)), Is.EqualTo(golden));
 
         static byte[] Encode(HeldShards held, RetentionDecision decision) => StateFormat.General.Encode([held.Encode(), .. decision.ToRecords(null)]);
+    }
+
+    [Test]
+    public async Task GoldenBytes_OfIncarnationsAndPolicyRevisions_AreWrittenAndRead()
+    {
+        const string Golden = "0ad383c0ec080000090201000000000000"
+            + "0c0001071163757272656e7400000000000000010c73a1e8a2cb4ce5"
+            + "0c000004117365656e00000000000000010c73a1e8a2cb4ce5";
+        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync("/data", new() { FileSystem = new InMemoryFileSystem() });
+        await database.QueryInfluxQLAsync("CREATE DATABASE d WITH DURATION 1h NAME p");
+        (StateLog written, StateLog read) = (new(), new());
+        Register(written, 258).Record(adoptsNewer: false);
+        PolicyRevisions.Record(written, PolicyRevisions.Advance(written, database.Storage.Stored.Schema.State));
+
+        Assert.That(Convert.ToHexStringLower(StateCodec.Encode([.. written.List()]).Single()), Is.EqualTo(Golden));
+        read.Apply(StateCodec.Decode(Convert.FromHexString(Golden)));
+        Assert.That((Register(read, 258).Deleted.Count, Register(read, 259).Deleted.Count), Is.EqualTo((0, 1)));
+        Assert.That(PolicyRevisions.Advance(read, database.Storage.Stored.Schema.State), Is.EqualTo(PolicyRevisions.LastSeen(read)));
+
+        static TenantIncarnations Register(StateLog state, long incarnation)
+        {
+            var incarnations = new TenantIncarnations(state);
+            incarnations.Register([new("shop") { Incarnation = incarnation }]);
+            return incarnations;
+        }
     }
 
     [Test]
