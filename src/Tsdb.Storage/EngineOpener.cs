@@ -114,7 +114,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         WalMetrics walMetrics = Own(new WalMetrics());
         StateFormat[] formats = [SchemaFile.Format, DatabaseFile.FormatOf(areLabels), MetadataFile.Format, ExemplarFile.Format, StateFormat.General];
         var stateFiles = new StateCheckpoints(_state, formats, files, directory, _log);
-        stateFiles.Load(losses.IsDamaged);
+        stateFiles.Load(losses.Salvage);
         var exemplars = new ExemplarStore(_state, options.MaxExemplars, () => retention.OldestKeptTimestampNs, () => history.OldestKeptNs);
 
         using ITimer progressTimer = services.Time.CreateTimer(_ => LogProgress(started), null, ProgressInterval, ProgressInterval);
@@ -180,7 +180,8 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         };
         return new StorageEngine(
             new StoredData(
-                appender, series, _state, new MetadataStore(_state), exemplars, new DatabaseList(_state, areLabels), schema, tenantRetention, policies),
+                appender, series, _state, new MetadataStore(_state), exemplars, new DatabaseList(_state, areLabels), schema, tenantRetention, policies,
+                losses),
             shards,
             flushing,
             compaction,

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Connections.Features;
 using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Transport;
 using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.AspNetCore.Errors;
@@ -52,6 +53,11 @@ internal sealed partial class ErrorMiddleware(RequestDelegate next, ILogger<Erro
         }
 
         context.Response.Clear();
+        if (failure.Status == StatusCodes.Status404NotFound) // it may be among what is missing
+        {
+            Array.ForEach(StaleData.WarningsOf(context), warning => WarningHeader.Add(context.Response, warning));
+        }
+
         await ErrorForm.Of(context).WriteAsync(context, failure);
     }
 

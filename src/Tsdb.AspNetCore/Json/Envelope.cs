@@ -24,7 +24,7 @@ internal static class Envelope
     public static async Task EndAsync(
         JsonOutput output, IReadOnlyList<string> warnings, IReadOnlyList<string> infos, CancellationToken cancellationToken)
     {
-        WriteList(output, ",\"warnings\":"u8, StaleData.WarningOf(output.Context) is { } stale ? [stale, .. warnings] : warnings);
+        WriteList(output, ",\"warnings\":"u8, StaleData.WarningsOf(output.Context) is [_, ..] stale ? [.. stale, .. warnings] : warnings);
         WriteList(output, ",\"infos\":"u8, infos);
         output.Raw("}"u8);
         await output.EndAsync(cancellationToken);

@@ -1,6 +1,7 @@
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Tenants;
+using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
@@ -10,6 +11,7 @@ using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Tenants;
 using Tsdb.Storage;
+using Tsdb.Storage.State;
 using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Hosting;
@@ -66,8 +68,11 @@ internal sealed partial class DatabaseHost(
     }
 
     /// <inheritdoc/>
-    public TimeSeriesDatabase ReadableFor(HttpContext context) =>
-        context.Tenant().IsDefault && _opening is { } opening && !cluster.IsSharded ? opening : For(context);
+    public TimeSeriesDatabase ReadableFor(HttpContext context)
+    {
+        StaleData.MarkLoss(context, _database, StateKind.PushedGroup); // a lost group's series end, and only queries show them
+        return context.Tenant().IsDefault && _opening is { } opening && !cluster.IsSharded ? opening : For(context);
+    }
 
     /// <summary>Returns a tenant's data in all shard groups.</summary>
     /// <param name="tenant">The tenant in the local engine.</param>

@@ -73,7 +73,7 @@ internal sealed partial class TenantAccounting(
         if (cluster.DecidesOnTenants)
         {
             host.Database.Storage.Stored.Incarnations.Record(adoptsNewer: !options.Cluster.IsMember);
-            await tenants.PurgeDeletedAsync(host.Database.Storage, stop);
+            await tenants.PurgeDeletedAsync(host.Database.Storage, tenant => LogPurging(log, tenant), stop);
         }
     }
 
@@ -139,4 +139,7 @@ internal sealed partial class TenantAccounting(
 
     [LoggerMessage(2, LogLevel.Warning, "Cannot update the usage or the data of tenants; will retry: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);
+
+    [LoggerMessage(3, LogLevel.Warning, "Deleting the data of an earlier tenant {Tenant}, whose deletion this data has missed.")]
+    private static partial void LogPurging(ILogger logger, string tenant);
 }

@@ -81,10 +81,11 @@ internal sealed class TenantTable
     }
 
     /// <summary>On the primary: deletes what the data has of deleted tenants, as after a restore.</summary>
-    public async Task PurgeDeletedAsync(StorageEngine storage, CancellationToken cancellationToken)
+    public async Task PurgeDeletedAsync(StorageEngine storage, Action<string> onPurge, CancellationToken cancellationToken)
     {
         while (storage.Stored.Incarnations.Deleted is [var tenant, ..])
         {
+            onPurge(Find(tenant)?.Name ?? $"with the id {tenant.Value}");
             await storage.PurgeTenantAsync(tenant, cancellationToken);
             _hasDeleted = true;
         }

@@ -15,17 +15,6 @@ internal readonly record struct FileCheck(long Id, long LengthBytes)
     public static long IdOfLog(ReadOnlySpan<byte> bytes) =>
         RecordFormat.TryGetPayload(bytes, RecordFormat.HeaderBytes, out ReadOnlySpan<byte> first) ? Crc32C.Compute(first) : 0;
 
-    /// <summary>Checks that a checkpoint has exactly the records that were last written. It briefly has the check of a log.</summary>
-    /// <exception cref="CorruptionException">It has others.</exception>
-    public void RequireInCheckpoint(ReadOnlySpan<byte> bytes, string path)
-    {
-        ReadOnlySpan<byte> valid = bytes[..RecordFormat.ValidLength(bytes)];
-        if (this != OfContent(valid) && this != new FileCheck(IdOfLog(valid), valid.Length))
-        {
-            throw new CorruptionException(path, valid.Length, $"the file is truncated or is not the last one written, which had {LengthBytes} bytes");
-        }
-    }
-
     /// <summary>Checks that a record log has all its durable records. Another first record means that an earlier release rewrote the log.</summary>
     /// <exception cref="CorruptionException">Records are missing.</exception>
     public void RequireInLog(ReadOnlySpan<byte> bytes, string path)

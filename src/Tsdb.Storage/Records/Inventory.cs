@@ -19,6 +19,9 @@ internal sealed record Inventory
     /// <summary>The WAL segments whose corruption is acknowledged. Replay finds it again until they are flushed.</summary>
     public ImmutableArray<string> Acknowledged { get; init; } = [];
 
+    /// <summary>The checksum of each state checkpoint, and that of its successor while it is being replaced.</summary>
+    public ImmutableSortedDictionary<string, uint[]> Checkpoints { get; init; } = ImmutableSortedDictionary.Create<string, uint[]>(StringComparer.Ordinal);
+
     /// <exception cref="CorruptionException">The file is corrupt.</exception>
     /// <exception cref="DataFolderException">It has a newer version.</exception>
     public static Inventory Decode(ReadOnlySpan<byte> bytes, string path) => ChecksummedJson.Decode(bytes, path, root =>
@@ -30,6 +33,9 @@ internal sealed record Inventory
                 Losses = root.GetProperty("losses").EnumerateObject()
                     .ToImmutableSortedDictionary(loss => loss.Name, loss => loss.Value.GetString()!, StringComparer.Ordinal),
                 Acknowledged = [.. ReadNames(root, "acknowledged")],
+                Checkpoints = (root.TryGetProperty("checkpoints", out JsonElement listed) ? listed.EnumerateObject().ToArray() : [])
+                    .ToImmutableSortedDictionary(
+                        file => file.Name, file => file.Value.EnumerateArray().Select(checksum => checksum.GetUInt32()).ToArray(), StringComparer.Ordinal),
             });
 
     /// <summary>Returns the name of a file in the inventory of a directory.</summary>
@@ -47,6 +53,17 @@ internal sealed record Inventory
         Files = Files.Intersect(Files.Where(isKept)),
         Losses = Losses.RemoveRange(Losses.Keys.Where(name => !isKept(name))),
         Acknowledged = [.. Acknowledged.Where(isKept)],
+        Checkpoints = Checkpoints.RemoveRange(Checkpoints.Keys.Where(name => !isKept(name))),
+    };
+
+    /// <summary>Returns a copy that lists a checkpoint, which must have one of these checksums.</summary>
+    public Inventory WithCheckpoint(string name, params uint[] checksums) => With(name) with { Checkpoints = Checkpoints.SetItem(name, checksums) };
+
+    /// <summary>Returns a copy that holds for the checkpoints that were read between this inventory and a later one.</summary>
+    public Inventory Until(Inventory? later) => this with
+    {
+        Checkpoints = Checkpoints.RemoveRange(
+            Checkpoints.Keys.Where(name => !Checkpoints[name].SequenceEqual(later?.Checkpoints.GetValueOrDefault(name) ?? []))),
     };
 
     public byte[] Encode() => ChecksummedJson.Encode(json =>
@@ -61,6 +78,15 @@ internal sealed record Inventory
 
         json.WriteEndObject();
         json.WriteStrings("acknowledged", Acknowledged);
+        json.WriteStartObject("checkpoints");
+        foreach ((string name, uint[] checksums) in Checkpoints)
+        {
+            json.WriteStartArray(name);
+            Array.ForEach(checksums, json.WriteNumberValue);
+            json.WriteEndArray();
+        }
+
+        json.WriteEndObject();
     });
 
     private static IEnumerable<string> ReadNames(JsonElement root, string member) =>

@@ -19,6 +19,8 @@ internal static class InventoryFiles
     // The engine, the server and the cluster node write to one directory, and share only the file system.
     private static readonly ConditionalWeakTable<IFileSystem, Lock> Gates = [];
 
+    public static bool ExistIn(IFileSystem files, string directory) => PathsIn(directory).Any(files.FileExists);
+
     /// <summary>Reads the inventory; null in a new directory, or one of an earlier release.</summary>
     /// <exception cref="DataFolderException">It has a newer version.</exception>
     public static Inventory? TryRead(IFileSystem files, string directory)
@@ -96,7 +98,7 @@ internal static class InventoryFiles
     public static void Add(IFileSystem files, string path)
     {
         string directory = Path.GetDirectoryName(path)!;
-        if (PathsIn(directory).Any(files.FileExists))
+        if (ExistIn(files, directory))
         {
             TryChange(files, directory, inventory => inventory.With(Path.GetFileName(path)));
         }

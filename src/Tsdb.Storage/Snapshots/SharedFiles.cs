@@ -44,6 +44,7 @@ internal sealed class SharedFiles(IFileSystem files, CancellationToken cancellat
 
         if (inventory is not null)
         {
+            inventory = inventory.Until(InventoryFiles.TryRead(files, directory.Path));
             InventoryFiles.Write(files, snapshot.Path, StateFileTable.ForCopy(inventory).Only(name => name != ShardsFile.Name).Encode());
         }
     }

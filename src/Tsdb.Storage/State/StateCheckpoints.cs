@@ -20,28 +20,36 @@ internal sealed class StateCheckpoints(StateLog state, StateFormat[] formats, IF
     private readonly Dictionary<StateFormat, long> _written = []; // the versions in the files
 
     /// <summary>Reads the files. A damaged one is copied to the quarantine, and replaced by the next checkpoint.</summary>
+    /// <param name="salvage">Returns the usable records of a damaged file; null for an intact one.</param>
     /// <exception cref="DataFolderException">A file has a newer format version.</exception>
-    public void Load(Func<string, bool> isDamaged)
+    public void Load(Func<StateFormat, StateRecord[]?> salvage)
     {
         foreach (StateFormat format in formats)
         {
             string path = Path.Combine(directory.Path, format.Name);
-            byte[]? bytes = files.TryReadWhole(path);
-            var records = new List<StateRecord>();
-            int unreadBytes = bytes is null ? 0 : format.Decode(bytes, path, records.AddRange);
-            state.Apply(isDamaged(format.Name) ? records.Where(StateFormat.IsSalvageable) : records);
-            _written[format] = unreadBytes > 0 || (bytes is not null && isDamaged(format.Name)) ? -1 : VersionOf(format);
-            if (bytes is not null && isDamaged(format.Name))
+            if (files.TryReadWhole(path) is not { } bytes)
             {
+                _written[format] = 0;
+            }
+            else if (salvage(format) is { } salvaged)
+            {
+                state.Apply(salvaged);
+                _written[format] = -1;
                 Try(() => QuarantinedCopy.Save(files, directory, format.Name, bytes));
             }
-            else if (unreadBytes > 0)
+            else
             {
-                StorageLog.StateFileTorn(log, path, unreadBytes);
-            }
-            else if (bytes is not null && CheckFile.TryRead(files, path) is null)
-            {
-                Try(() => WriteCheck(files, path, bytes)); // it came from a resync or an earlier release
+                var records = new List<StateRecord>();
+                int unreadBytes = format.Decode(bytes, path, records.AddRange);
+                state.Apply(records);
+                _written[format] = unreadBytes > 0 ? -1 : VersionOf(format);
+                if (unreadBytes > 0)
+                {
+                    StorageLog.StateFileTorn(log, path, unreadBytes);
+                }
+
+                // Changes nothing, except after a crash, a resync or an upgrade.
+                Try(() => ChangeInventory(files, directory.Path, inventory => inventory.WithCheckpoint(format.Name, StateFormat.ChecksumOf(bytes))));
             }
         }
     }
@@ -70,25 +78,26 @@ internal sealed class StateCheckpoints(StateLog state, StateFormat[] formats, IF
     /// <summary>Like <see cref="Write"/> where the WAL is kept anyway, so that a failure is only logged.</summary>
     public void TryWrite() => Try(() => Write());
 
-    /// <summary>Atomically replaces one file.</summary>
+    /// <summary>Atomically replaces one file. The inventory accepts both versions meanwhile, so that no crash looks like a loss.</summary>
     public static void Replace(IFileSystem files, string directory, StateFormat format, IEnumerable<StateRecord> records)
     {
         byte[] bytes = format.Encode(records);
-        using (var file = new RecordLog(files, directory, format.Name, minRewriteBytes: 0))
-        {
-            file.Rewrite(bytes);
-        }
-
-        WriteCheck(files, Path.Combine(directory, format.Name), bytes);
+        (string path, uint checksum) = (Path.Combine(directory, format.Name), StateFormat.ChecksumOf(bytes));
+        files.WriteSynced(path + ".tmp", bytes);
+        ChangeInventory(files, directory, inventory =>
+            inventory.Checkpoints.TryGetValue(format.Name, out uint[]? old) ? inventory.WithCheckpoint(format.Name, [.. old.Union([checksum])]) : inventory);
+        files.Rename(path + ".tmp", path);
+        files.SyncDirectory(directory);
+        ChangeInventory(files, directory, inventory => inventory.WithCheckpoint(format.Name, checksum));
     }
 
-    // Durably, so that a truncated or older file is noticed even after a power loss.
-    private static void WriteCheck(IFileSystem files, string path, byte[] bytes)
+    // The first inventory must list all files, so it is not created here.
+    private static void ChangeInventory(IFileSystem files, string directory, Func<Inventory, Inventory> change)
     {
-        using var check = new CheckFile(files, path);
-        check.Write(FileCheck.OfContent(bytes.AsSpan(0, RecordFormat.ValidLength(bytes))));
-        check.Sync();
-        files.SyncDirectory(Path.GetDirectoryName(path)!);
+        if (InventoryFiles.ExistIn(files, directory))
+        {
+            InventoryFiles.Change(files, directory, change);
+        }
     }
 
     private IEnumerable<StateKind> KindsOf(StateFormat format) => state.Kinds.Where(kind => formats.First(other => (other.Kind ?? kind) == kind) == format);

@@ -1,3 +1,4 @@
+using Tsdb.Encoding.Checksums;
 using Tsdb.Model.Errors;
 using Tsdb.Storage.Records;
 
@@ -14,8 +15,8 @@ internal sealed record StateFormat(string Name, ulong Magic, StateKind? Kind, Fu
 
     public static StateFormat General { get; } = new("STATE", 0x54415453_42445354, null, StateCodec.TryDecode); // "TSDBSTAT"
 
-    /// <summary>Returns false for a record that a damaged or outdated file must not supply: an old incarnation would purge its tenant.</summary>
-    public static bool IsSalvageable(StateRecord record) => record.Kind != StateKind.Incarnation;
+    /// <summary>Identifies the content of a file in the inventory. A torn write of an earlier release is not part of it.</summary>
+    public static uint ChecksumOf(ReadOnlySpan<byte> bytes) => Crc32C.Compute(bytes[..RecordFormat.ValidLength(bytes)]);
 
     public byte[] Encode(IEnumerable<StateRecord> records)
     {
@@ -36,7 +37,7 @@ internal sealed record StateFormat(string Name, ulong Magic, StateKind? Kind, Fu
         return records is not null;
     });
 
-    /// <summary>Verifies a file. Earlier releases appended to it, so only its check file shows whether an incomplete last payload is corruption.</summary>
+    /// <summary>Verifies a file. Earlier releases appended to it, so only the inventory shows whether an incomplete last payload is corruption.</summary>
     /// <exception cref="CorruptionException">The file is corrupt.</exception>
     /// <exception cref="DataFolderException">The file has a newer format version.</exception>
     public void Check(byte[] bytes, string path)

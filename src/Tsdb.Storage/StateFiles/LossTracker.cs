@@ -5,6 +5,8 @@ using Tsdb.Storage.Databases;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Records;
 using Tsdb.Storage.Schema;
+using Tsdb.Storage.State;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Tombstones;
 using Tsdb.Storage.Wal.Replay;
@@ -57,11 +59,10 @@ internal sealed class LossTracker : IDisposable
     public bool HasInventory => _files.FileExists(Path.Combine(_directory.Path, InventoryFiles.Name));
 
     /// <summary>Describes the damage to the state log's checkpoints that this start has found; null if there was none.</summary>
-    public string? StateDamage => _damage.FirstOrDefault(found => found.Key.IsReplicated).Value?.Message;
+    public string? StateDamage => _damage.FirstOrDefault(found => found.Key.Checkpoint is not null).Value?.Message;
 
     /// <summary>True if schema entries may be missing, from their checkpoint or from the WAL that holds the state records.</summary>
-    public bool IsSchemaLost => IsLost(SchemaFile.Name)
-        || _found.Losses.Keys.Any(name => name.StartsWith(Inventory.NameOf(_directory.Path, _directory.WalOf(0)), StringComparison.Ordinal));
+    public bool IsSchemaLost => IsLost(SchemaFile.Name) || IsStateWalLost;
 
     /// <summary>The warning for InfluxQL statements; null if they need none.</summary>
     public string? CatalogWarning =>
@@ -75,11 +76,29 @@ internal sealed class LossTracker : IDisposable
         : _found.Losses.Keys.Any(name => StateFileTable.Find(name) is null) ? $"samples may be missing: a WAL segment was corrupt or missing; {Remedy}"
         : null;
 
+    private bool IsStateWalLost =>
+        _found.Losses.Keys.Any(name => name.StartsWith(Inventory.NameOf(_directory.Path, _directory.WalOf(0)), StringComparison.Ordinal));
+
+    /// <summary>Returns the warning for reads of one kind of state; null if they need none.</summary>
+    public string? WarningOf(StateKind kind)
+    {
+        if (Count == 0)
+        {
+            return null;
+        }
+
+        string[] own = [.. from file in StateFileTable.All where file.Checkpoint?.Kind == kind select file.Name];
+        string[] sources = own.Length > 0 ? own : [StateFormat.General.Name, RulesFile.Name];
+        string? lost = IsStateWalLost ? "a WAL segment" : sources.Append(InventoryFiles.Name).FirstOrDefault(IsLost);
+        return lost is null ? null : $"the result may be incomplete or outdated: {lost} was corrupt or missing; {Remedy}";
+    }
+
     /// <summary>Returns true if the loss of a file is not acknowledged yet.</summary>
     public bool IsLost(string name) => _found.Losses.ContainsKey(name);
 
-    /// <summary>Returns true if this start has found a file damaged or missing.</summary>
-    public bool IsDamaged(string name) => _damage.Keys.Any(file => file.Name == name);
+    /// <summary>Returns the usable records of a checkpoint that this start has found damaged; null for an intact one.</summary>
+    public StateRecord[]? Salvage(StateFormat format) =>
+        _damage.Keys.Any(file => file.Name == format.Name) ? CheckpointSalvage.Read(_files, _directory.Path, format) : null;
 
     /// <summary>Starts writing the inventory. Until its MANIFEST is open, a directory without one may belong to another program.</summary>
     public void Open()

@@ -3,6 +3,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Records;
+using Tsdb.Storage.State;
 
 namespace Tsdb.Storage.StateFiles;
 
@@ -18,8 +19,8 @@ internal sealed record StateFile(string Name, LossPolicy OnLoss, Action<byte[], 
     /// <summary>True for a record log, which grows while the directory is open. Any other file is replaced as a whole.</summary>
     public bool IsLog { get; init; }
 
-    /// <summary>True for a checkpoint of the state log. A node that has lost it must be repaired from another.</summary>
-    public bool IsReplicated { get; init; }
+    /// <summary>The format, for a checkpoint of the state log. A node that has lost it must be repaired from another.</summary>
+    public StateFormat? Checkpoint { get; init; }
 
     /// <summary>For a file whose records are independent: its content without any records, to which a repair adds the intact ones.</summary>
     public Func<byte[]>? Empty { get; init; }

@@ -154,7 +154,7 @@ internal static class StateFileTable
         new(StateFile.ClusterPrefix + name, LossPolicy.Refuse, check) { Advice = ReplaceNode };
 
     private static StateFile Checkpoint(StateFormat format, string advice) =>
-        Log(format.Name, LossPolicy.Report, format.Check) with { IsReplicated = true, Empty = () => format.Encode([]), Advice = advice };
+        Log(format.Name, LossPolicy.Report, format.Check) with { Checkpoint = format, Advice = advice };
 
     private static StateFile DatabasesRow(bool areLabels) =>
         Checkpoint(DatabaseFile.FormatOf(areLabels), "Databases may be unlisted until they are created or written to again");

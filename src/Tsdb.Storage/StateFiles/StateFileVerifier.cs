@@ -3,6 +3,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Records;
+using Tsdb.Storage.State;
 using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Tombstones;
 
@@ -78,6 +79,10 @@ internal sealed class StateFileVerifier(IFileSystem files, string directory)
             {
                 return IsExpected(file) ? new CorruptionException(path, 0, Missing) : null;
             }
+            else if (file.Checkpoint is { } format)
+            {
+                CheckCheckpoint(format, path, onRead);
+            }
             else if ((file.Check is not null || HasContentCheck(file)) && file.Read(files, directory) is ({ } bytes, var check))
             {
                 onRead?.Invoke(bytes.Length);
@@ -92,6 +97,19 @@ internal sealed class StateFileVerifier(IFileSystem files, string directory)
         }
     }
 
+    private void CheckCheckpoint(StateFormat format, string path, Action<long>? onRead)
+    {
+        Inventory? before = InventoryFiles.TryRead(files, directory);
+        byte[] bytes = files.TryReadWhole(path) ?? throw new CorruptionException(path, 0, Missing);
+        uint[]? expected = before?.Until(InventoryFiles.TryRead(files, directory)).Checkpoints.GetValueOrDefault(format.Name);
+        onRead?.Invoke(bytes.Length);
+        format.Check(bytes, path);
+        if (expected is not null && !expected.Contains(StateFormat.ChecksumOf(bytes)))
+        {
+            throw new CorruptionException(path, RecordFormat.ValidLength(bytes), "the file is truncated or is not the last one written");
+        }
+    }
+
     private void CheckContent(StateFile file, byte[] bytes, FileCheck? check, string path)
     {
         file.Check?.Invoke(bytes, path);
@@ -100,11 +118,7 @@ internal sealed class StateFileVerifier(IFileSystem files, string directory)
             CompareTombstones(bytes, path, Path.Combine(directory, file.Name == TombstoneFile.Name ? TombstoneFile.CopyName : TombstoneFile.Name));
         }
 
-        if (file.IsReplicated)
-        {
-            check?.RequireInCheckpoint(bytes, path);
-        }
-        else if (file.IsLog)
+        if (file.IsLog)
         {
             check?.RequireInLog(bytes, path);
         }

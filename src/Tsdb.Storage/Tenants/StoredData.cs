@@ -6,6 +6,7 @@ using Tsdb.Storage.Retention;
 using Tsdb.Storage.Schema;
 using Tsdb.Storage.Selecting;
 using Tsdb.Storage.State;
+using Tsdb.Storage.StateFiles;
 
 namespace Tsdb.Storage.Tenants;
 
@@ -19,9 +20,10 @@ namespace Tsdb.Storage.Tenants;
 /// <param name="Schema">The schema catalogs.</param>
 /// <param name="Retention">The per-tenant retention limits.</param>
 /// <param name="Policies">The durations of retention policies.</param>
+/// <param name="Losses">What is known to be missing.</param>
 internal sealed record StoredData(
     EngineAppender Appender, EngineSeriesSource Series, StateLog State, MetadataStore Metadata, ExemplarStore Exemplars, DatabaseList Databases,
-    SchemaStore Schema, TenantRetention Retention, PolicyRetention Policies)
+    SchemaStore Schema, TenantRetention Retention, PolicyRetention Policies, LossTracker Losses)
 {
     /// <summary>Whether the tenant views accept writes and deletions.</summary>
     public DirectWrites Direct { get; } = new();

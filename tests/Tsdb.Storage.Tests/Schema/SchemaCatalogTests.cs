@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
+using Tsdb.Storage.Records;
 using Tsdb.Storage.Schema;
 using Tsdb.Storage.Tests.Engine;
 using Tsdb.Testing.Files;
@@ -177,7 +178,7 @@ public sealed class SchemaCatalogTests
     {
         InMemoryFileSystem disk = await WriteTwoFieldsAsync();
         disk.WriteAllBytes(FilePath, disk.ReadAllBytes(FilePath).AsSpan(..^12));
-        disk.DeleteFile($"{FilePath}.check"); // it never covers a torn write
+        InventoryFiles.Change(disk, "/data", inventory => inventory with { Checkpoints = inventory.Checkpoints.Clear() }); // as after release 0.3.0
         using var log = new ListLoggerFactory();
 
         await using EngineHarness harness = await EngineHarness.OpenAsync(disk, logging: log);

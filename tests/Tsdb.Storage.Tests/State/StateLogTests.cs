@@ -112,7 +112,7 @@ public sealed partial class StateLogTests
 
         if (cameWithoutCheck)
         {
-            disk.DeleteFile("/data/METADATA.check");
+            InventoryFiles.Change(disk, "/data", inventory => inventory with { Checkpoints = inventory.Checkpoints.Clear() });
             await (await EngineHarness.OpenAsync(disk, options: Options)).DisposeAsync();
         }
 

@@ -5,9 +5,14 @@ using Tsdb.Embedded;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Metadata;
+using Tsdb.Model.Placement;
+using Tsdb.Model.Schema;
 using Tsdb.Storage;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Records;
+using Tsdb.Storage.Snapshots;
 using Tsdb.Storage.State;
 using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.StateFiles.Formats;
@@ -110,23 +115,68 @@ public sealed class LostFileTests
     }
 
     [Test]
-    public async Task State_OlderFilePutBack_IsReportedAndSuppliesNoIncarnation([Values] bool repairs)
+    public async Task Checkpoint_OlderOnePutBack_IsReportedAndSuppliesNothingOfADeletedTenant(
+        [Values("STATE", "SCHEMA", "METADATA", "DATABASES")] string name, [Values] bool repairs)
     {
-        await RecordAsync(1);
-        byte[] older = _disk.ReadAllBytes($"{Data}/STATE");
+        TenantEntry[] tenants = [new("first"), new("later") { Incarnation = 1 }, new("recreated"), new("deleted")];
+        await FillAsync("old");
+        Dictionary<string, byte[]> older = _disk.List(Data).Where(file => file.StartsWith(name, StringComparison.Ordinal))
+            .ToDictionary(file => $"{Data}/{file}", file => _disk.ReadAllBytes($"{Data}/{file}"));
         _time.Advance(TimeSpan.FromSeconds(5)); // block ids derive from the clock
-        await RecordAsync(2);
-        _disk.WriteAllBytes($"{Data}/STATE", older);
+        tenants = [.. tenants[..2], new("recreated") { Incarnation = 3 }];
+        await FillAsync("new");
+        older.ToList().ForEach(file => _disk.WriteAllBytes(file.Key, file.Value));
 
-        Assert.That(repairs ? Repair(_disk) : string.Concat(Verify(_disk)), Does.Contain("STATE"));
-        await RunAsync(database => Task.Run(() => Assert.That(database.Storage.Stored.State.List(StateKind.Incarnation), Is.Empty)));
-
-        Task RecordAsync(long incarnation) => RunAsync(async database =>
+        Assert.That(repairs ? Repair(_disk) : string.Concat(Verify(_disk)), Does.Contain(name).And.Contain("not the last one written"));
+        await RunAsync(database =>
         {
-            database.Storage.Stored.State.Write(new StateRecord(StateKind.Incarnation, default, [], BitConverter.GetBytes(incarnation)));
-            await WriteAsync(database);
+            database.Storage.Stored.Incarnations.Register(tenants);
+            Assert.That(database.Storage.Stored.Incarnations.Deleted, Is.Empty);
+            Assert.That(
+                database.Storage.Stored.State.List(StateFileTable.Find(name)!.Checkpoint!.Kind ?? StateKind.PushedGroup).Select(record => record.Tenant),
+                Is.EquivalentTo(tenants[..(name == "STATE" ? 2 : 1)].Select(tenant => TenantId.OfName(tenant.Name))));
+            return Task.CompletedTask;
+        });
+        Assert.That(Verify(_disk), repairs ? Is.Empty : Has.One.Contains(name));
+
+        Task FillAsync(string text) => RunAsync(async database =>
+        {
+            _disk.ReplaceListed($"{Data}/TENANTS", TenantFile.Encode(tenants));
+            foreach (TenantEntry entry in tenants)
+            {
+                TenantStore tenant = database.Storage.Tenant(TenantId.OfName(entry.Name));
+                tenant.Schema.Register("d", "m", text, FieldType.Text);
+                tenant.Metadata.Set(System.Text.Encoding.UTF8.GetBytes(text), MetricType.Gauge, [], []);
+                await tenant.Databases.AddAsync(text);
+                database.Storage.Stored.State.Write(
+                    new StateRecord(StateKind.Incarnation, tenant.Id, [], BitConverter.GetBytes(entry.Incarnation)),
+                    new StateRecord(StateKind.PushedGroup, tenant.Id, [], []));
+            }
+
+            database.Write(LabelSet.OfMetric("up"), 1, 1);
             await database.CompactAsync();
         });
+    }
+
+    [Test]
+    public async Task Snapshot_CheckpointReplacedMeanwhile_HasNoLoss()
+    {
+        await RunAsync(WriteAsync);
+        _disk.CreateDirectory("/copy");
+        var racing = new FaultyFileSystem(_disk) { BeforeCall = (_, path) => ReplaceIf(path == "/copy/SCHEMA") };
+
+        new SharedFiles(racing, CancellationToken.None).CopyStateFiles(new DataDirectory(Data), new DataDirectory("/copy"));
+
+        Assert.That(_disk.ReadAllBytes("/copy/DATABASES"), Has.Length.EqualTo(RecordFormat.HeaderBytes));
+        Assert.That(Verify(_disk, "/copy"), Has.None.Contains("DATABASES"));
+
+        void ReplaceIf(bool isDue)
+        {
+            if (isDue)
+            {
+                StateCheckpoints.Replace(_disk, Data, StateFileTable.Find("DATABASES")!.Checkpoint!, []);
+            }
+        }
     }
 
     [Test]

@@ -42,7 +42,7 @@ internal sealed class StateFileRepairer(IFileSystem files, DataDirectory directo
             report("Both copies of the tombstones were damaged, so deleted samples may reappear. Repeat the recent deletions.");
         }
 
-        if (lostDeletions || damage.Keys.Any(file => file.IsReplicated))
+        if (lostDeletions || damage.Keys.Any(file => file.Checkpoint is not null))
         {
             RequireResync();
         }
@@ -133,6 +133,11 @@ internal sealed class StateFileRepairer(IFileSystem files, DataDirectory directo
         {
             InventoryFiles.Change(files, file.IsInCluster ? directory.Cluster : directory.Path, inventory => inventory);
         }
+        else if (file.Checkpoint is { } format)
+        {
+            Quarantine(file);
+            StateCheckpoints.Replace(files, directory.Path, format, CheckpointSalvage.Read(files, directory.Path, format));
+        }
         else if (Salvage(file) is { } content)
         {
             Quarantine(file);
@@ -144,17 +149,9 @@ internal sealed class StateFileRepairer(IFileSystem files, DataDirectory directo
         }
     }
 
-    private byte[] SalvageState(string path)
-    {
-        var records = new List<StateRecord>();
-        _ = StateFormat.General.Decode(WithIntactRecords(StateFormat.General.Encode([]), files.TryReadWhole(path) ?? []), path, records.AddRange);
-        return StateFormat.General.Encode(records.Where(StateFormat.IsSalvageable));
-    }
-
     private byte[]? Salvage(StateFile file) =>
         IsTombstones(file) ? MergeTombstones()
         : file == StateFileTable.Tenants ? RecreateTenants()
-        : file.Name == StateFormat.General.Name ? SalvageState(file.PathIn(directory.Path))
         : file.Empty is { } empty ? WithIntactRecords(empty(), files.TryReadWhole(file.PathIn(directory.Path)) ?? [])
         : null;
 

@@ -9,6 +9,7 @@ using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Schema;
+using Tsdb.Storage.State;
 
 namespace Tsdb.AspNetCore.Endpoints.Dashboards;
 
@@ -77,6 +78,7 @@ internal sealed class DashboardEndpoints(IDatabaseHost host, DashboardStore stor
 
     private Task ListAsync(HttpContext context)
     {
+        StaleData.MarkLoss(context, host.For(context.Tenant()), StateKind.Schema);
         List<DashboardSummary> summaries =
         [
             .. DashboardStore.Read(CatalogOf(context)).Values.Select(entry => DashboardSummary.Of(entry.Id, DashboardDocument.OfStored(entry.Json).Dashboard)),
@@ -109,9 +111,14 @@ internal sealed class DashboardEndpoints(IDatabaseHost host, DashboardStore stor
     private Task GetAsync(HttpContext context)
     {
         string id = IdOf(context);
-        return FindReadOnly(id) is { } document ? RespondAsync(context, id, version: null, document)
-            : DashboardStore.Read(CatalogOf(context)).GetValueOrDefault(id) is { } entry
-                ? RespondAsync(context, id, DashboardStore.VersionOf(entry), DashboardDocument.OfStored(entry.Json))
+        if (FindReadOnly(id) is { } document)
+        {
+            return RespondAsync(context, id, version: null, document);
+        }
+
+        StaleData.MarkLoss(context, host.For(context.Tenant()), StateKind.Schema);
+        return DashboardStore.Read(CatalogOf(context)).GetValueOrDefault(id) is { } entry
+            ? RespondAsync(context, id, DashboardStore.VersionOf(entry), DashboardDocument.OfStored(entry.Json))
             : throw new RequestException(StatusCodes.Status404NotFound, $"The dashboard {id} does not exist.");
     }
 

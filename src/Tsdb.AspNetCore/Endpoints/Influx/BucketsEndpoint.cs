@@ -9,6 +9,7 @@ using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Storage.Databases;
+using Tsdb.Storage.State;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx;
 
@@ -39,6 +40,7 @@ internal sealed class BucketsEndpoint(IDatabaseHost host) : IEndpoint
 
     private Task ListAsync(HttpContext context)
     {
+        StaleData.MarkLoss(context, host.For(context), StateKind.Database);
         DatabaseNames databases = host.For(context).Databases;
         string? name = context.Request.Query["name"];
         string[] names = string.IsNullOrEmpty(name) ? [.. databases.All.Order(StringComparer.Ordinal)] : [name];

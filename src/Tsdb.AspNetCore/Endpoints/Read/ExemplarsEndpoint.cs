@@ -4,6 +4,7 @@ using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Tenants;
+using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Exemplars;
 using Tsdb.Model.Matching;
@@ -12,6 +13,7 @@ using Tsdb.Query.Analysis;
 using Tsdb.Query.Results;
 using Tsdb.Query.Syntax;
 using Tsdb.Query.Syntax.Tree;
+using Tsdb.Storage.State;
 
 namespace Tsdb.AspNetCore.Endpoints.Read;
 
@@ -35,6 +37,7 @@ internal sealed class ExemplarsEndpoint(ParsedQueries queries, IDatabaseHost hos
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
         TimeRange range = MetadataRange.Read(parameters);
         IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors = SelectorsOf(parameters.Find("query") ?? "", context.Tenant());
+        StaleData.MarkLoss(context, host.For(context), StateKind.Exemplar);
         JsonOutput output = Envelope.Begin(context);
         output.Raw("["u8);
         bool isFirst = true;

@@ -4,8 +4,10 @@ using Tsdb.AspNetCore.Endpoints.Documentation;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Json;
+using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Metadata;
+using Tsdb.Storage.State;
 
 namespace Tsdb.AspNetCore.Endpoints.Read;
 
@@ -34,6 +36,7 @@ internal sealed class MetricMetadataEndpoint(IDatabaseHost host) : IEndpoint
         Number(parameters, "limit_per_metric"); // checked as Prometheus does; a metric has one entry
         string? metric = parameters.Find("metric");
         IReadOnlyList<MetricMetadata> all = host.For(context).Metadata.List();
+        StaleData.MarkLoss(context, host.For(context), StateKind.Metadata);
         JsonOutput output = Envelope.Begin(context);
         output.Raw("{"u8);
         int count = 0;

@@ -6,8 +6,10 @@ using Tsdb.AspNetCore.Endpoints.Documentation;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Tenants;
+using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Server.Monitoring;
+using Tsdb.Storage.State;
 
 namespace Tsdb.Server.Endpoints.Monitoring;
 
@@ -76,6 +78,7 @@ internal sealed class RuleEndpoints(NodeFanOut nodes, RuleService? rules = null)
                 .Where(group => string.CompareOrdinal(KeyOf(group), firstKey) >= 0).OrderBy(KeyOf, StringComparer.Ordinal),
         ];
         RuleList page = groups.Length > limit ? new(groups[..limit], TokenOf(groups[limit])) : new(groups, null);
+        StaleData.MarkLoss(context, context.Tenant().Database, StateKind.RuleGroup);
         await Envelope.WriteAsync(context, page, MonitoringJson.Default.Rules, warnings);
     }
 
@@ -84,6 +87,7 @@ internal sealed class RuleEndpoints(NodeFanOut nodes, RuleService? rules = null)
         await RequestParameters.ReadAsync(context);
         (AlertList[] others, string[] warnings) = await nodes.CollectAsync(context, MonitoringJson.Default.Alerts);
         var alerts = new AlertList([.. rules is null ? [] : OwnAlerts(context.Tenant()), .. others.SelectMany(other => other.Alerts)]);
+        StaleData.MarkLoss(context, context.Tenant().Database, StateKind.RuleGroup);
         await Envelope.WriteAsync(context, alerts, MonitoringJson.Default.Alerts, warnings);
     }
 

@@ -12,6 +12,7 @@ using Tsdb.Rules.Yaml;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Monitoring;
 using Tsdb.Server.Ruler;
+using Tsdb.Storage.State;
 using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Endpoints.Monitoring;
@@ -84,6 +85,7 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
     private async Task GetAsync(HttpContext context)
     {
         await store.RefreshAsync(context.RequestAborted);
+        StaleData.MarkLoss(context, context.Tenant().Database, StateKind.RuleGroup);
         StoredGroup[] groups = [.. store.Current.GetValueOrDefault(context.Tenant().Name, []).Where(Selection(context))];
         string yaml = RouteValue(context, "group") is not null
             ? groups.FirstOrDefault()?.Yaml ?? throw new RequestException(StatusCodes.Status404NotFound, NoGroup)

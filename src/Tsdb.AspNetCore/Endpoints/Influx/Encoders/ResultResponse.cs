@@ -113,7 +113,7 @@ internal sealed class ResultResponse
     private StatementPart Whole(int id, InfluxStatementResult statement) => new(
         id,
         statement.Error is { } error ? Failure.Translated(error) : null,
-        StaleData.WarningOf(_output.Context) is { } stale ? [stale, .. statement.Warnings] : statement.Warnings,
+        [.. StaleData.WarningsOf(_output.Context), .. statement.Warnings],
         statement.Series.Count,
         IsPartial: false);
 }
