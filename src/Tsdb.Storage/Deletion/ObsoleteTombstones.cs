@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using Tsdb.Model.Files;
 using Tsdb.Model.Samples;
+using Tsdb.Storage.Blocks;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Manifests;
-using Tsdb.Storage.Recovery;
 using Tsdb.Storage.Tombstones;
 using Tsdb.Storage.Wal.Format;
 
@@ -37,7 +37,7 @@ internal sealed class ObsoleteTombstones(TombstoneStore tombstones, DeletedSampl
         Block[] live = [.. published.Sets.SelectMany(set => set.All)];
         HashSet<SequenceNumber> needed = [.. live.SelectMany(deleted.TombstonesOf).Select(tombstone => tombstone.Sequence)];
         Tombstone[] obsolete = [.. all.Where(tombstone => !needed.Contains(tombstone.Sequence) && !(oldest < tombstone.Sequence))];
-        if (obsolete.Length > 0 && !ManifestRebuild.BlocksOf(_files, directory).Except(live.Select(block => block.Meta.Id)).Any())
+        if (obsolete.Length > 0 && !BlockDirectories.List(_files, directory).Except(live.Select(block => block.Meta.Id)).Any())
         {
             Array.ForEach([directory.Blocks, .. shards.Select(shard => directory.WalOf(shard.Index))], _files.SyncDirectory);
             tombstones.Remove(obsolete);

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Tsdb.Model.Files;
+using Tsdb.Storage.Blocks;
 using Tsdb.Storage.Blocks.Format;
-using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Postings;
@@ -32,7 +32,7 @@ internal sealed class ManifestRebuild(IFileSystem files, DataDirectory directory
     private ManifestState _state = ManifestState.Empty; // without blocks
 
     /// <summary>Returns true if a directory contains blocks or WAL segments, or a WAL directory with an inventory.</summary>
-    public static bool HasData(IFileSystem files, DataDirectory directory) => BlocksOf(files, directory).Any() || LogsOf(files, directory).Any()
+    public static bool HasData(IFileSystem files, DataDirectory directory) => BlockDirectories.List(files, directory).Any() || LogsOf(files, directory).Any()
         || (files.DirectoryExists(directory.WalOf(0)) && files.FileExists(Path.Combine(directory.Path, InventoryFiles.Name)));
 
     /// <summary>Blocks that an edit added but that do not exist, most likely because a lost edit removed them.</summary>
@@ -45,7 +45,8 @@ internal sealed class ManifestRebuild(IFileSystem files, DataDirectory directory
     {
         ReadEdits(bytes);
         AddLogs();
-        Dictionary<BlockId, BlockMeta?> blocks = BlocksOf(files, directory).Where(id => !_removed.Contains(id)).ToDictionary(id => id, TryReadMeta);
+        Dictionary<BlockId, BlockMeta?> blocks =
+            BlockDirectories.List(files, directory).Where(id => !_removed.Contains(id)).ToDictionary(id => id, TryReadMeta);
         BlockMeta[] known = [.. blocks.Values.OfType<BlockMeta>()];
         BlockMeta[] unfinished = [.. known.Where(block => !IsComplete(block))];
         BlockId[] replaced = [.. known.Except(unfinished).SelectMany(block => block.Replaces)];
@@ -93,28 +94,9 @@ internal sealed class ManifestRebuild(IFileSystem files, DataDirectory directory
     }
 
     private bool IsComplete(BlockMeta block) =>
-        block.Replaces.Count == 0 || _added.Contains(block.Id) || block.Replaces.Any(input => !Exists(files, directory, input));
+        block.Replaces.Count == 0 || _added.Contains(block.Id) || block.Replaces.Any(input => !BlockDirectories.Exists(files, directory, input));
 
     private BlockMeta? TryReadMeta(BlockId id) => BlockMetaFile.TryRead(files, Path.Combine(directory.Blocks, id.ToString(), BlockNames.Meta));
-
-    /// <summary>Returns the blocks that a rebuild would find.</summary>
-    public static IEnumerable<BlockId> BlocksOf(IFileSystem files, DataDirectory directory)
-    {
-        foreach (string name in files.DirectoryExists(directory.Blocks) ? files.List(directory.Blocks) : [])
-        {
-            if (BlockId.TryParse(name, out BlockId id) && Exists(files, directory, id))
-            {
-                yield return id;
-            }
-        }
-    }
-
-    // A block pending deletion counts as absent, because some of its files may be gone.
-    private static bool Exists(IFileSystem files, DataDirectory directory, BlockId id)
-    {
-        string path = Path.Combine(directory.Blocks, id.ToString());
-        return files.DirectoryExists(path) && !files.DirectoryExists(ObsoleteBlocks.TemporaryOf(path));
-    }
 
     private static IEnumerable<int> LogsOf(IFileSystem files, DataDirectory directory)
     {
