@@ -2,6 +2,7 @@ using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Security;
+using Tsdb.Cluster.Tests.Simulation.Network;
 using Tsdb.Embedded;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
@@ -39,6 +40,22 @@ public sealed class ScenarioTests
         }
 
         _cluster.Dispose();
+    }
+
+    [Test]
+    public void PrimaryLosesPower_WithAnUnsentWrite_ReplicasGetItWithoutAnotherWrite()
+    {
+        Array.ForEach([Second, Third], replica => _cluster.Network.Cut(First.Address, replica.Address));
+        _ = First.Running!.TryChangeAsync(database => WriteAsync(database, 2));
+        _cluster.Run(TimeSpan.FromSeconds(0.1));
+        First.Crash(CrashSurvivors.SyncedOnly, seed: 1);
+        _cluster.Run(TimeSpan.FromSeconds(0.1));
+        _cluster.Network.Heal();
+        _cluster.Run(TimeSpan.FromSeconds(1.2));
+        _cluster.Heal();
+        _cluster.Run(SimulatedNetwork.ConnectionTimeout);
+
+        AssertAllHave(1, 2);
     }
 
     [Test]

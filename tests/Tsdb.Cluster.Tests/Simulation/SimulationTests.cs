@@ -1,6 +1,7 @@
 using System.Globalization;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Repair;
+using Tsdb.Cluster.Tests.Simulation.Network;
 using Tsdb.Embedded;
 using Tsdb.Model.Labels;
 using Tsdb.Query.Results;
@@ -94,7 +95,7 @@ public sealed class SimulationTests
     private static void Check(SimulatedCluster cluster, Ledger ledger, EpochLedger epochs)
     {
         Assert.That(epochs.SplitBrainEpochs, Is.Empty, "Two servers accepted writes in the same epoch.");
-        cluster.Run(TimeSpan.FromSeconds(3)); // abandoned writes reach the replicas too
+        cluster.Run(SimulatedNetwork.ConnectionTimeout); // abandoned writes reach even a replica that is calling a machine without power
         cluster.RunUntil(() => cluster.Map.IsSettled, "the moves have not ended");
         cluster.Heal();
         var all = cluster.Map.Views.SelectMany(group => ReadGroup(cluster, group)).ToDictionary();
