@@ -71,6 +71,10 @@ internal sealed record NodeRole
     /// <summary>Why this node lacks data that it acknowledged; null if it does not. Only a full resync or a forced recovery clears it.</summary>
     public string? DataLoss { get; init; }
 
+    /// <summary>The lost WAL segments and state checkpoints at the last completed start. Any more were found by a start that then crashed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int LostFiles { get; init; }
+
     /// <summary>The next start runs a full resync, if another node is the primary.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NeedsResync { get; init; }

@@ -209,7 +209,7 @@ public sealed partial class Standby : IClusterRole
     private Task StartTermAsync(Func<NodeRole, NodeRole> promote, ulong otherTerm = 0) => _replica.BecomePrimaryAsync(
         role =>
         {
-            NodeRole promoted = promote(role) with { Term = Math.Max(role.Term, otherTerm) + 1, DirectoryId = role.DirectoryId };
+            NodeRole promoted = promote(role) with { Term = Math.Max(role.Term, otherTerm) + 1, DirectoryId = role.DirectoryId, LostFiles = role.LostFiles };
             _replica.Deletions.StartTerm(promoted, _replica.Source.Database.Storage.Log.Ends, isFirst: true);
             _replica.Source.Database.Storage.Compaction.Grace.History.Restart(); // the former primary's retention may have been longer
             _replica.Source.Database.Storage.Compaction.Grace.Save();

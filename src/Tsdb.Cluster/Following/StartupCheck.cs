@@ -31,7 +31,13 @@ internal sealed class StartupCheck(IFileSystem files, DataDirectory directory, N
     private NodeRole Compare(NodeRole role, bool mayLackEnd)
     {
         WalPosition[] ends = wal.Recovered.Ends;
-        role = role with { DataLoss = role.DataLoss ?? FindLoss(role, ends, mayLackEnd), DirectoryId = WriteId(role.DirectoryId), Synced = null };
+        role = role with
+        {
+            DataLoss = role.DataLoss ?? FindLoss(role, ends, mayLackEnd),
+            LostFiles = wal.Recovered.LostFiles.Now,
+            DirectoryId = WriteId(role.DirectoryId),
+            Synced = null,
+        };
         role = role.OwnsSource(node) ? role.EndTerm(node, ends) : WithMarkedPosition(role);
         if (role.Trail.Count == 0)
         {
@@ -47,6 +53,7 @@ internal sealed class StartupCheck(IFileSystem files, DataDirectory directory, N
 
     private string? FindLoss(NodeRole role, WalPosition[] ends, bool mayLackEnd) =>
         role.DirectoryId is { } id && ReadId() != id ? $"the data in {directory.Path} was deleted or replaced"
+        : role.DirectoryId is not null && wal.Recovered.LostFiles.Earlier > role.LostFiles ? "an interrupted start found a corrupt WAL segment or state file"
         : (mayLackEnd ? wal.Recovered.LossBeforeEnd : wal.Recovered.Loss)
             ?? (WalMapping.IsBeyond(role.Synced ?? [], ends) ? "the WAL is shorter than what was written to it" : null);
 

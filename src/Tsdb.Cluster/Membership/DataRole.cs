@@ -209,6 +209,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
         Log = NodeId.Create().ToString(),
         Trail = role.Trail,
         DirectoryId = role.DirectoryId,
+        LostFiles = role.LostFiles,
         IsForced = role.IsForced,
         TookOver = member.Time.GetUtcNow(),
     };

@@ -14,6 +14,9 @@ internal sealed record RecoveredWal(IReadOnlyList<WalReplayResult> Shards, int M
     /// <inheritdoc cref="StateFiles.LossTracker.StateDamage"/>
     public string? StateLoss { get; init; }
 
+    /// <inheritdoc cref="StateFiles.LossTracker.Replicated"/>
+    public (int Earlier, int Now) LostFiles { get; init; }
+
     /// <summary>Describes the data that recovery had to skip; null if there was none.</summary>
     public string? Loss => Shards.SelectMany(shard => shard.Quarantined).FirstOrDefault() is { } range
         ? $"the WAL segment {range.Path} is corrupt at byte {range.OffsetBytes}: {range.Reason}"

@@ -23,6 +23,7 @@ internal sealed class LossTracker : IDisposable
     private readonly DataDirectory _directory;
     private readonly TimeProvider _time;
     private readonly Dictionary<StateFile, CorruptionException> _damage;
+    private readonly int _earlierReplicated;
     private readonly Lock _gate = new(); // guards saving
     private Inventory _found;
     private ITimer? _retry;
@@ -43,6 +44,7 @@ internal sealed class LossTracker : IDisposable
         }
 
         Inventory? stored = InventoryFiles.TryRead(files, directory.Path);
+        _earlierReplicated = CountReplicated(stored);
         _found = _damage.Where(found => found.Key.OnLoss == LossPolicy.Report)
             .Aggregate(stored ?? new Inventory(), (inventory, found) => inventory.WithLoss(found.Key.Name, found.Value.Detail));
         _found = HasEarlierSchemaLoss() ? _found.WithLoss(SchemaFile.Name, "a corrupt copy is in the quarantine directory") : _found;
@@ -54,6 +56,9 @@ internal sealed class LossTracker : IDisposable
 
     /// <summary>The number of files whose loss no operator has acknowledged.</summary>
     public int Count => _found.Losses.Count;
+
+    /// <summary>How many of those are WAL segments or state checkpoints: as earlier starts have recorded them, and now.</summary>
+    public (int Earlier, int Now) Replicated => (_earlierReplicated, CountReplicated(_found));
 
     /// <summary>False only while a full disk keeps a directory from getting its first inventory.</summary>
     public bool HasInventory => _files.FileExists(Path.Combine(_directory.Path, InventoryFiles.Name));
@@ -129,6 +134,9 @@ internal sealed class LossTracker : IDisposable
             _retry?.Dispose();
         }
     }
+
+    private static int CountReplicated(Inventory? inventory) =>
+        inventory?.Losses.Keys.Count(name => StateFileTable.Find(name) is null or { Checkpoint: not null }) ?? 0;
 
     private void Save()
     {

@@ -43,6 +43,28 @@ public sealed class ScenarioTests
     }
 
     [Test]
+    public void ReplicaCrashes_AfterItsStartFoundACorruptStateFile_IsStillRepaired()
+    {
+        _cluster.RunUntil(Second.Running!.Database!.CompactAsync().ContinueWith(_ => true, TaskScheduler.Default), "a compaction hangs");
+        Second.Crash(CrashSurvivors.Everything, seed: 1);
+        Second.Disk.WriteAllBytes("/data/STATE", [1]);
+        InMemoryFileSystem disk = Second.Disk;
+        int opened = CountLines("Opened /data");
+        disk.BeforeCall = (_, path) =>
+        {
+            if (path.Contains("role.json", StringComparison.Ordinal) && CountLines("Opened /data") > opened)
+            {
+                Second.Crash(CrashSurvivors.Everything, seed: 1);
+            }
+        };
+        Second.Start();
+        _cluster.RunUntil(() => Second.Disk != disk, "the start is not interrupted");
+
+        AssertAllHave(1);
+        Assert.That(CountLines("Starting a full resync: an interrupted start"), Is.EqualTo(1));
+    }
+
+    [Test]
     public void PrimaryLosesPower_WithAnUnsentWrite_ReplicasGetItWithoutAnotherWrite()
     {
         Array.ForEach([Second, Third], replica => _cluster.Network.Cut(First.Address, replica.Address));

@@ -112,8 +112,10 @@ internal sealed class SimulatedCluster : IDisposable
             server.Start();
         }
 
+        TimeSpan deadline = Elapsed + WaitTimeout;
         do
         {
+            Assert.That(Elapsed, Is.LessThan(deadline), "A server still returns warnings.");
             RunUntil(IsHealthy, "the cluster has not recovered");
         }
         while (!RunUntil(AreReadableAsync(), "a server cannot be read") || !IsHealthy());
