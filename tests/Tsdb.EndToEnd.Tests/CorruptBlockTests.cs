@@ -36,6 +36,21 @@ public sealed class CorruptBlockTests
         Assert.That(body.GetProperty("data").GetArrayLength(), Is.EqualTo(4), "the index is intact");
     }
 
+    // Linux reports a page beyond the end of a mapped file like a bad sector, with SIGBUS.
+    [Test]
+    [Platform("Linux")]
+    public async Task Query_UnreadablePage_WarnsAndTheProcessSurvives()
+    {
+        string block = await WriteBlockAsync();
+        await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"]);
+        await new FileStream(Path.Combine(block, "chunks.dat"), FileMode.Truncate, FileAccess.Write, FileShare.ReadWrite).DisposeAsync();
+
+        JsonElement body = await GetAsync(server, "/api/v1/query?query=kept[1m]&time=10");
+
+        Assert.That(body.GetProperty("warnings")[0].GetString(), Does.StartWith("samples are missing"));
+        Assert.That(await server.WriteAsync("later value=1"), Is.EqualTo(204));
+    }
+
     [Test]
     public async Task Start_CorruptTombstones_KeepsDeletionsAndLogsCorruption()
     {

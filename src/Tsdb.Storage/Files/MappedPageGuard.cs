@@ -31,6 +31,7 @@ internal static unsafe partial class MappedPageGuard
     private const int ActionFlagsOffset = 136;
     private const int WithInformation = 4; // SA_SIGINFO
     private const int BusError = 7;        // SIGBUS
+    private const int Ignore = 1;          // SIG_IGN; SIG_DFL is 0
 
     private const int Read = 1;    // PROT_READ
     private const int Write = 2;   // PROT_WRITE
@@ -104,9 +105,9 @@ internal static unsafe partial class MappedPageGuard
         try
         {
             byte* action = stackalloc byte[ActionBytes];
-            if (ChangeAction(BusError, null, action) != 0 || (*(int*)(action + ActionFlagsOffset) & WithInformation) == 0)
+            if (ChangeAction(BusError, null, action) != 0)
             {
-                return "the runtime does not handle SIGBUS as expected";
+                return $"the SIGBUS handler cannot be read ({Marshal.GetLastPInvokeErrorMessage()})";
             }
 
             byte* handler = Allocate(null, (nuint)Environment.SystemPageSize, Read | Write, PrivateAnonymous, -1, 0);
@@ -118,7 +119,7 @@ internal static unsafe partial class MappedPageGuard
             code.CopyTo(new Span<byte>(handler, code.Length));
             *(long**)(handler + code.Length - sizeof(long)) = Table;
             Table[PageSizeWord] = Environment.SystemPageSize;
-            Table[PreviousHandlerWord] = *(long*)action;
+            Table[PreviousHandlerWord] = *(ulong*)action > Ignore ? *(long*)action : FindAbort(); // Native AOT installs no handler
             Table[LostPagesWord] = (long)LostPages.Counter;
             if (Protect(handler, (nuint)Environment.SystemPageSize, Read | Execute) != 0)
             {
@@ -126,6 +127,7 @@ internal static unsafe partial class MappedPageGuard
             }
 
             *(byte**)action = handler;
+            *(int*)(action + ActionFlagsOffset) |= WithInformation;
             return ChangeAction(BusError, action, null) == 0 ? null : $"the SIGBUS handler cannot be installed ({Marshal.GetLastPInvokeErrorMessage()})";
         }
         catch (Exception missing) when (missing is DllNotFoundException or EntryPointNotFoundException)
@@ -133,6 +135,8 @@ internal static unsafe partial class MappedPageGuard
             return "the C library lacks a required function";
         }
     }
+
+    private static nint FindAbort() => NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), "abort");
 
     [LibraryImport(CLibrary, EntryPoint = "sigaction", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
