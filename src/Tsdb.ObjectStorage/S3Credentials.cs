@@ -1,6 +1,8 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using Amazon.Runtime;
 using Amazon.Runtime.Credentials;
+using Amazon.SecurityToken;
 
 namespace Tsdb.ObjectStorage;
 
@@ -67,6 +69,9 @@ internal sealed class S3Credentials(IClientConfig config, AWSCredentials? given)
         return ReadKeys(given ?? chain.ResolveIdentity(config));
     }
 
+    // The SDK creates these by reflection to assume a role. Its registry for Native AOT does not pass on the source credentials.
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(AmazonSecurityTokenServiceClient))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(AmazonSecurityTokenServiceConfig))]
     private AWSCredentials ReadKeys(AWSCredentials source)
     {
         _keys = source.GetCredentials() ?? throw new AmazonClientException("No credentials were found");

@@ -2,9 +2,9 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.IO.Compression;
 using System.Net.Sockets;
-using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.ResponseCompression;
+using Microsoft.Extensions.Configuration.Memory;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using Scalar.AspNetCore;
@@ -54,15 +54,6 @@ namespace Tsdb.Server;
 /// <summary>Builds the server from its settings and runs it.</summary>
 internal static class ServerApplication
 {
-    // In addition to those of EndpointServices.
-    private static readonly Type[] Endpoints =
-    [
-        typeof(SettingsEndpoints), typeof(RuntimeInfoEndpoint), typeof(ClusterStatusEndpoint), typeof(ClusterEndpoints), typeof(ClusterVerifyEndpoint),
-        typeof(RetentionEndpoints),
-        typeof(TokenEndpoints), typeof(PushEndpoints), typeof(TierEndpoints), typeof(TenantEndpoints), typeof(AccessStatusEndpoint), typeof(SignInEndpoints),
-        typeof(ShardEndpoints), typeof(TargetEndpoints), typeof(AlertmanagersEndpoint), typeof(ReloadEndpoint), typeof(RuleEndpoints),
-    ];
-
     /// <summary>Runs the server until shutdown.</summary>
     /// <param name="options">The settings.</param>
     /// <param name="configFile">A configuration file whose Logging section also applies; null for none.</param>
@@ -171,11 +162,9 @@ internal static class ServerApplication
     /// <param name="adjust">Modifies the services before they are built.</param>
     public static WebApplication Create(ServerOptions options, SettingFile? configFile = null, Action<IServiceCollection>? adjust = null)
     {
-        // The warm-up is the slowest part of startup and depends on nothing else, so it starts first.
-        var warmUp = new QueryWarmUp(options.Query, PhysicalFileSystem.Instance, TimeProvider.System);
-
         // appsettings.json is next to the executable, not in the working directory.
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
+        builder.Configuration.Sources.Insert(0, new MemoryConfigurationSource { InitialData = [new("Logging:LogLevel:Microsoft", "Warning")] });
         if (configFile is not null)
         {
             builder.Configuration.AddConfiguration(configFile.ToConfiguration());
@@ -197,7 +186,6 @@ internal static class ServerApplication
         builder.Services.PostConfigure<LoggerFilterOptions>(UnloggedRequests.DisableHostDiagnostics);
         builder.AddTransport(options);
         AddServices(builder.Services, options);
-        builder.Services.AddSingleton(_ => warmUp); // registered by factory, so the container disposes it
         adjust?.Invoke(builder.Services);
         return builder.Build();
     }
@@ -288,9 +276,14 @@ internal static class ServerApplication
         services.AddSingleton<IContinuousQueryRunner>(provider => provider.GetRequiredService<ContinuousQueryService>());
         services.AddEndpoints(options);
         services.AddAccess(options);
-        foreach (Type endpoint in options.Monitoring.HasRulesApi ? [.. Endpoints, typeof(RulerEndpoints)] : Endpoints)
+        services.AddEndpoint<SettingsEndpoints>().AddEndpoint<RuntimeInfoEndpoint>().AddEndpoint<ClusterStatusEndpoint>().AddEndpoint<ClusterEndpoints>()
+            .AddEndpoint<ClusterVerifyEndpoint>().AddEndpoint<RetentionEndpoints>().AddEndpoint<TokenEndpoints>().AddEndpoint<PushEndpoints>()
+            .AddEndpoint<TierEndpoints>().AddEndpoint<TenantEndpoints>().AddEndpoint<AccessStatusEndpoint>().AddEndpoint<SignInEndpoints>()
+            .AddEndpoint<ShardEndpoints>().AddEndpoint<TargetEndpoints>().AddEndpoint<AlertmanagersEndpoint>().AddEndpoint<ReloadEndpoint>()
+            .AddEndpoint<RuleEndpoints>();
+        if (options.Monitoring.HasRulesApi)
         {
-            services.AddSingleton(typeof(IEndpoint), endpoint);
+            services.AddEndpoint<RulerEndpoints>();
         }
 
         services.AddSingleton<IResponseCompressionProvider, CompressionPolicy>();
@@ -305,7 +298,6 @@ internal static class ServerApplication
         services.AddApiDocument(
             ErrorJson.Default, OtlpResponseJson.Default, InfluxJson.Default, DatabaseStatusJson.Default, StatusJson.Default, SnapshotJson.Default,
             AdminJson.Default, MonitoringJson.Default, DashboardJson.Default);
-        services.ConfigureHttpJsonOptions(json => json.SerializerOptions.NumberHandling = JsonNumberHandling.Strict);
         services.AddOpenTelemetry()
             .ConfigureResource(resource => resource.AddService("tsdb", serviceVersion: ProductVersion.Text, autoGenerateServiceInstanceId: false))
             .WithMetrics(metrics => metrics

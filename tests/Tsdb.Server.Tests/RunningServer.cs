@@ -117,7 +117,7 @@ internal sealed class RunningServer : IAsyncDisposable
         // Tests use small timestamps, a few seconds after the epoch, which precision detection would read as recent dates.
         (string Key, string Value)[] defaults =
             [("DataDirectory", directory["data"]), ("Listen", "http://127.0.0.1:0"), ("Storage:MemtableBytes", "4MiB"), ("Write:DetectPrecision", "false"),
-            ("Otlp:Listen", "none"), ("Query:WarmUp", "false")];
+            ("Otlp:Listen", "none")];
         ServerOptions options = SettingTests.Read([.. defaults.ExceptBy(settings.Select(setting => setting.Key), setting => setting.Key), .. settings]);
         WebApplication application = ServerApplication.Create(options, adjust: services =>
         {

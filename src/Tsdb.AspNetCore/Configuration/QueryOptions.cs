@@ -31,9 +31,6 @@ internal sealed record QueryOptions(
     QueryFeatures Features,
     SyntaxLimits Syntax)
 {
-    /// <summary>Whether startup runs sample queries.</summary>
-    public bool WarmUp { get; init; }
-
     /// <summary>The memory limit of the result cache; 0 disables it.</summary>
     public long CacheBytes { get; init; }
 
@@ -69,7 +66,6 @@ internal sealed record QueryOptions(
             MaxOperators = (int)reader.Get(QuerySettings.MaxOperators),
         })
     {
-        WarmUp = reader.Get(QuerySettings.WarmUp),
         CacheBytes = reader.Get(QuerySettings.CacheBytes),
         InfluxQL = new InfluxQLOptions
         {

@@ -47,7 +47,7 @@ internal static class QuerySettings
         "Log slower queries as warnings. The time includes queuing and sending the response.");
 
     public static Setting<bool> WarmUp { get; } = SettingTypes.Flag(
-        "Query:WarmUp", true, "Run sample queries at startup. The first real queries then do not wait for the JIT, but startup takes more CPU time.");
+        "Query:WarmUp", true, "Has no effect. It is accepted for compatibility.");
 
     public static Setting<string> LogFile { get; } = new(
         "Query:LogFile", "PATH", "a file path, or none", "none",

@@ -20,10 +20,9 @@ internal sealed class QueryMetrics : IDisposable
 
     /// <summary>Creates the instruments.</summary>
     /// <param name="memory">The memory budget of all queries.</param>
-    /// <param name="meterName">Overridden for warm-up queries, which are not exported.</param>
-    public QueryMetrics(QueryMemory memory, string meterName = MeterName)
+    public QueryMetrics(QueryMemory memory)
     {
-        _meter = new Meter(meterName);
+        _meter = new Meter(MeterName);
         _waiting = _meter.CreateUpDownCounter<int>("query_waiting", "{query}", "Queries waiting for a concurrency slot.");
         _running = _meter.CreateUpDownCounter<int>("query_running", "{query}", "Queries being evaluated.");
         _responding = _meter.CreateUpDownCounter<int>("query_answering", "{query}", "Queries whose response is being sent.");

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net;
 using Grpc.Core;
@@ -21,6 +22,10 @@ namespace Tsdb.Cluster.Transport;
 /// <param name="logging">The logger factory.</param>
 public sealed class ClusterListener(NodeIdentity identity, ILoggerFactory logging) : IAsyncDisposable
 {
+    // What gRPC finds by reflection.
+    private const DynamicallyAccessedMemberTypes ServiceMembers =
+        DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.PublicMethods | DynamicallyAccessedMemberTypes.NonPublicMethods;
+
     private readonly List<object> _all = []; // the services
     private readonly List<Action<IServiceCollection>> _services = [];
     private readonly List<Action<IEndpointRouteBuilder>> _routes = [];
@@ -35,11 +40,11 @@ public sealed class ClusterListener(NodeIdentity identity, ILoggerFactory loggin
 
     /// <summary>Adds a gRPC service.</summary>
     /// <param name="service">The singleton that handles all calls, concurrently.</param>
-    public void Add<TService>(TService service)
+    public void Add<[DynamicallyAccessedMembers(ServiceMembers)] TService>(TService service)
         where TService : class => Add(service, allowAnonymous: false);
 
     /// <summary>Adds a gRPC service that needs no client certificate.</summary>
-    internal void AddAnonymous<TService>(TService service)
+    internal void AddAnonymous<[DynamicallyAccessedMembers(ServiceMembers)] TService>(TService service)
         where TService : class => Add(service, allowAnonymous: true);
 
     /// <summary>Starts listening.</summary>
@@ -114,7 +119,7 @@ public sealed class ClusterListener(NodeIdentity identity, ILoggerFactory loggin
         https.ClientCertificateValidation = (certificate, _, _) => identity.IsSigned(certificate); // AdmitAsync rejects removed nodes with a reason
     }
 
-    private void Add<TService>(TService service, bool allowAnonymous)
+    private void Add<[DynamicallyAccessedMembers(ServiceMembers)] TService>(TService service, bool allowAnonymous)
         where TService : class
     {
         _all.Add(service);

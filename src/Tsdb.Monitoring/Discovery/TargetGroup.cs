@@ -10,10 +10,15 @@ internal sealed record TargetGroup(LabelSet Labels, IReadOnlyList<LabelSet> Targ
     public const string Address = "__address__";
 
     /// <summary>Compares groups by their labels and targets.</summary>
-    public static IEqualityComparer<TargetGroup> ByContent { get; } = EqualityComparer<TargetGroup>.Create(
-        (left, right) => left!.Labels == right!.Labels && left.Targets.SequenceEqual(right.Targets),
-        group => HashCode.Combine(group.Labels, group.Targets.Count > 0 ? group.Targets[0] : null));
+    public static IEqualityComparer<TargetGroup> ByContent { get; } = new ContentComparer();
 
     /// <summary>Returns <c>host:port</c>, with an IPv6 address in brackets.</summary>
     public static string JoinAddress(string host, long port) => host.Contains(':', StringComparison.Ordinal) ? $"[{host}]:{port}" : $"{host}:{port}";
+
+    private sealed class ContentComparer : IEqualityComparer<TargetGroup>
+    {
+        public bool Equals(TargetGroup? x, TargetGroup? y) => x!.Labels == y!.Labels && x.Targets.SequenceEqual(y.Targets);
+
+        public int GetHashCode(TargetGroup obj) => HashCode.Combine(obj.Labels, obj.Targets.Count > 0 ? obj.Targets[0] : null);
+    }
 }

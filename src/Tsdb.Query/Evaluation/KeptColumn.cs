@@ -19,7 +19,8 @@ internal readonly record struct KeptColumn(double[] Memory, int Start, int Steps
     public Span<double> Values => Memory.AsSpan(ValuesStart, Steps);
 
     /// <summary>The steps that have a value.</summary>
-    public PresenceBitmap Presence => new(MemoryMarshal.Cast<double, ulong>(Memory.AsSpan(Start, PresenceBitmap.WordCount(Steps))), Steps);
+    /// <remarks>Not public, because the generated <c>ToString</c> would box it, which is invalid code.</remarks>
+    internal PresenceBitmap Presence => new(MemoryMarshal.Cast<double, ulong>(Memory.AsSpan(Start, PresenceBitmap.WordCount(Steps))), Steps);
 
     /// <summary>Overwrites a column that has the same step count.</summary>
     public void CopyTo(SeriesColumn column)

@@ -24,7 +24,6 @@ internal sealed partial class DatabaseHost(
     IFileSystem files,
     QueryMemory queryMemory,
     ActiveQueries activeQueries,
-    QueryWarmUp warmUp,
     TimeProvider time,
     ILoggerFactory logging,
     IHostApplicationLifetime lifetime,
@@ -44,7 +43,7 @@ internal sealed partial class DatabaseHost(
     /// <inheritdoc/>
     public bool IsReady => _database is not null;
 
-    /// <summary>Completes when the database is open; fails when it could not be opened.</summary>
+    /// <summary>Completes when the database is open and all ports listen; fails when it could not be opened.</summary>
     public Task WhenReady => _opened.Task;
 
     /// <summary>Why the database could not be opened; null otherwise.</summary>
@@ -141,6 +140,7 @@ internal sealed partial class DatabaseHost(
             await cluster.PrepareAsync(_stopping.Token);
             if (!cluster.HasSamples)
             {
+                await WaitForListenersAsync();
                 _opened.SetResult();
                 LogForwarding(logger);
                 return;
@@ -150,7 +150,7 @@ internal sealed partial class DatabaseHost(
             var database = new TimeSeriesDatabase(DatabaseOptions());
             _opening = database;
             await database.StartAsync(_stopping.Token);
-            await AwaitWarmUpAsync(warmUp.WhenDone); // otherwise the first query would wait for the remaining JIT compilation
+            await WaitForListenersAsync();
             activeQueries.OpenJournal(options.DataDirectory);
             tenants.Open(database);
             cluster.Start(database);
@@ -165,7 +165,6 @@ internal sealed partial class DatabaseHost(
             }
 
             _opened.SetResult();
-            await AwaitWarmUpAsync(warmUp.OptimizeAsync(_stopping.Token));
         }
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
         {
@@ -184,20 +183,11 @@ internal sealed partial class DatabaseHost(
         }
     }
 
-    private async Task AwaitWarmUpAsync(Task queries)
+    // A small database opens before the last port does. If the server stops meanwhile, the database must still be published, to be closed.
+    private async Task WaitForListenersAsync()
     {
-        try
-        {
-            await queries.WaitAsync(_stopping.Token);
-        }
-        catch (Exception error) when (!_stopping.IsCancellationRequested)
-        {
-            LogWarmUpFailed(logger, error);
-        }
-        catch (OperationCanceledException)
-        {
-            // The server is stopping.
-        }
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(lifetime.ApplicationStarted, _stopping.Token);
+        await Task.Delay(Timeout.Infinite, ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
     }
 
     // Waits until the server listens: stopping a host that is still starting ends it with an exception instead of an error message.
@@ -233,9 +223,6 @@ internal sealed partial class DatabaseHost(
     [LoggerMessage(4, LogLevel.Warning,
         "Skipping string field {Field} of {Measurement}: Write:StoreStrings is off (logged once per field)")]
     private static partial void LogStringFieldSkipped(ILogger logger, string field, string measurement);
-
-    [LoggerMessage(5, LogLevel.Warning, "Query warm-up failed; the first queries may be slower")]
-    private static partial void LogWarmUpFailed(ILogger logger, Exception error);
 
     [LoggerMessage(10, LogLevel.Warning, "This data directory is that of one shard group: results lack the series of any other group")]
     private static partial void LogOneGroup(ILogger logger);

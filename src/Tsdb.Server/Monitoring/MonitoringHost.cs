@@ -13,7 +13,7 @@ namespace Tsdb.Server.Monitoring;
 /// <summary>Loads and reloads the Prometheus configuration, and starts and stops the components that run it. Safe for concurrent use.</summary>
 internal sealed partial class MonitoringHost(
     MonitoringServices services, ServerOptions options, IEnumerable<IMonitoringPart> parts, DatabaseHost host, IClusterHost cluster,
-    IHostApplicationLifetime lifetime, ILogger<MonitoringHost> logger) : BackgroundService
+    ILogger<MonitoringHost> logger) : BackgroundService
 {
     private readonly Lock _gate = new(); // guards the loader and the fields below, and orders the calls of the parts
     private readonly ConfigLoader _loader = PrometheusFile.LoaderOf(options, services.Files);
@@ -93,9 +93,7 @@ internal sealed partial class MonitoringHost(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         // The server may be one of its own targets.
-        var listening = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        using CancellationTokenRegistration onStarted = lifetime.ApplicationStarted.Register(listening.SetResult);
-        Task ready = Task.WhenAll(listening.Task, host.WhenReady).WaitAsync(stoppingToken);
+        Task ready = host.WhenReady.WaitAsync(stoppingToken);
         await ready.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // the exit code reports a failed startup
         if (!ready.IsCompletedSuccessfully)
         {

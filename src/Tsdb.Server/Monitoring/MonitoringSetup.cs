@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.Model.Files;
@@ -42,6 +43,6 @@ internal static class MonitoringSetup
         services.AddHostedService(provider => provider.GetRequiredService<MonitoringHost>());
     }
 
-    private static void AddPart<T>(IServiceCollection services)
+    private static void AddPart<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(IServiceCollection services)
         where T : class, IMonitoringPart => services.AddSingleton<T>().AddSingleton<IMonitoringPart>(provider => provider.GetRequiredService<T>());
 }

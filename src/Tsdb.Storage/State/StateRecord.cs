@@ -11,9 +11,7 @@ namespace Tsdb.Storage.State;
 internal sealed record StateRecord(StateKind Kind, TenantId Tenant, byte[] Key, byte[]? Value)
 {
     /// <summary>Compares kind, tenant and key.</summary>
-    public static IEqualityComparer<StateRecord> ByKey { get; } = EqualityComparer<StateRecord>.Create(
-        (one, other) => (one!.Kind, one.Tenant) == (other!.Kind, other.Tenant) && BytesComparer.Instance.Equals(one.Key, other.Key),
-        record => HashCode.Combine(record.Tenant, BytesComparer.Instance.GetHashCode(record.Key)));
+    public static IEqualityComparer<StateRecord> ByKey { get; } = new KeyComparer();
 
     /// <summary>The virtual shard with which it moves, the same in every record of its key; null if it stays in its shard group.</summary>
     public VirtualShard? Shard { get; init; } = default(VirtualShard);
@@ -22,4 +20,12 @@ internal sealed record StateRecord(StateKind Kind, TenantId Tenant, byte[] Key, 
 
     /// <summary>Returns true if it moves with one of some virtual shards.</summary>
     public bool IsIn(ShardSet shards) => Shard is { } shard && shards.Contains(shard);
+
+    // EqualityComparer.Create would be compiled into the native executable for each of 2,000 reference types.
+    private sealed class KeyComparer : IEqualityComparer<StateRecord>
+    {
+        public bool Equals(StateRecord? x, StateRecord? y) => (x!.Kind, x.Tenant) == (y!.Kind, y.Tenant) && BytesComparer.Instance.Equals(x.Key, y.Key);
+
+        public int GetHashCode(StateRecord obj) => HashCode.Combine(obj.Tenant, BytesComparer.Instance.GetHashCode(obj.Key));
+    }
 }

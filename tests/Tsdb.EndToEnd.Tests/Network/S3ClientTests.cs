@@ -89,6 +89,10 @@ public sealed class S3ClientTests
             await SyncAsync(request => request.Method == "POST" || _s3.Sts.Actions.Count > sessions);
         }
 
+        Publish(config: $"[default]\nrole_arn = {SecurityTokenService.Role}\nsource_profile = source\n"
+            + $"[profile source]\naws_access_key_id = {SecurityTokenService.SourceAccessKey}\naws_secret_access_key = x\n");
+        await SyncAsync(request => request.Method == "POST" || _s3.Sts.Actions.Contains("AssumeRole"));
+
         async Task SyncAsync(Predicate<HttpExchange> isCurrent)
         {
             _s3.Requests.Clear();

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Tsdb.AspNetCore.Access.Guarding;
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Dashboards;
@@ -26,17 +27,6 @@ namespace Tsdb.AspNetCore.Endpoints.Setup;
 /// <summary>Registers the endpoints that a server and an application share.</summary>
 internal static class EndpointServices
 {
-    private static readonly Type[] Endpoints =
-    [
-        typeof(InfluxWriteEndpoint), typeof(RemoteWriteEndpoint), typeof(OtlpMetricsEndpoint), typeof(InfluxQueryEndpoint), typeof(PingEndpoint),
-        typeof(HealthEndpoint), typeof(InstantQueryEndpoint), typeof(RangeQueryEndpoint), typeof(ExplainEndpoint), typeof(SeriesEndpoint),
-        typeof(LabelNamesEndpoint), typeof(LabelValuesEndpoint), typeof(MetricMetadataEndpoint), typeof(ActiveQueriesEndpoint), typeof(StreamEndpoints),
-        typeof(BuildInfoEndpoint), typeof(NotificationsEndpoint), typeof(ExemplarsEndpoint), typeof(QueryTextEndpoints), typeof(RemoteReadEndpoint),
-        typeof(FederateEndpoint), typeof(CardinalityEndpoint), typeof(DatabaseEndpoints), typeof(ProbeEndpoints), typeof(WebPageEndpoints),
-        typeof(InfluxDeleteEndpoint), typeof(BucketsEndpoint), typeof(OrganizationsEndpoint), typeof(ReadyEndpoint), typeof(ImportEndpoints),
-        typeof(NativeFormatEndpoints), typeof(ExportEndpoints), typeof(StorageStatusEndpoint), typeof(CancelQueryEndpoint), typeof(DashboardEndpoints),
-    ];
-
     /// <summary>Adds each shared <see cref="IEndpoint"/> and its services.</summary>
     /// <remarks>
     /// The host adds logging, the clock, the file system, <see cref="QueryMemory"/>, <see cref="IDatabaseHost"/>, <see cref="IClusterView"/> and
@@ -64,11 +54,20 @@ internal static class EndpointServices
         services.AddSingleton<AuditLog>();
         services.AddSingleton<DashboardStore>();
         services.AddSingleton<DashboardFiles>();
-        foreach (Type endpoint in Endpoints)
-        {
-            services.AddSingleton(typeof(IEndpoint), endpoint);
-        }
+        services.AddEndpoint<InfluxWriteEndpoint>().AddEndpoint<RemoteWriteEndpoint>().AddEndpoint<OtlpMetricsEndpoint>().AddEndpoint<InfluxQueryEndpoint>()
+            .AddEndpoint<PingEndpoint>().AddEndpoint<HealthEndpoint>().AddEndpoint<InstantQueryEndpoint>().AddEndpoint<RangeQueryEndpoint>()
+            .AddEndpoint<ExplainEndpoint>().AddEndpoint<SeriesEndpoint>().AddEndpoint<LabelNamesEndpoint>().AddEndpoint<LabelValuesEndpoint>()
+            .AddEndpoint<MetricMetadataEndpoint>().AddEndpoint<ActiveQueriesEndpoint>().AddEndpoint<StreamEndpoints>().AddEndpoint<BuildInfoEndpoint>()
+            .AddEndpoint<NotificationsEndpoint>().AddEndpoint<ExemplarsEndpoint>().AddEndpoint<QueryTextEndpoints>().AddEndpoint<RemoteReadEndpoint>()
+            .AddEndpoint<FederateEndpoint>().AddEndpoint<CardinalityEndpoint>().AddEndpoint<DatabaseEndpoints>().AddEndpoint<ProbeEndpoints>()
+            .AddEndpoint<WebPageEndpoints>().AddEndpoint<InfluxDeleteEndpoint>().AddEndpoint<BucketsEndpoint>().AddEndpoint<OrganizationsEndpoint>()
+            .AddEndpoint<ReadyEndpoint>().AddEndpoint<ImportEndpoints>().AddEndpoint<NativeFormatEndpoints>().AddEndpoint<ExportEndpoints>()
+            .AddEndpoint<StorageStatusEndpoint>().AddEndpoint<CancelQueryEndpoint>().AddEndpoint<DashboardEndpoints>();
     }
+
+    public static IServiceCollection AddEndpoint<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(
+        this IServiceCollection services)
+        where T : class, IEndpoint => services.AddSingleton<IEndpoint, T>();
 
     private static QueryLog OpenQueryLog(string path, IServiceProvider provider)
     {

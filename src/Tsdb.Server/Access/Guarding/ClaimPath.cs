@@ -12,7 +12,7 @@ internal static class ClaimPath
     /// <summary>The values in the claims of a token.</summary>
     public static IEnumerable<string> ValuesOf(ClaimsPrincipal user, string path) => SplitScopes(path, user.Claims.SelectMany(claim =>
         claim.Type.Equals(path, StringComparison.OrdinalIgnoreCase) ? [claim.Value]
-        : claim.ValueType == JsonValueType && RemainderAfter(path, claim.Type) is { } rest ? Find(JsonSerializer.Deserialize<JsonElement>(claim.Value), rest)
+        : claim.ValueType == JsonValueType && RemainderAfter(path, claim.Type) is { } rest ? Find(JsonElement.Parse(claim.Value), rest)
         : []));
 
     /// <summary>The values in a JSON object, such as the UserInfo response.</summary>

@@ -1,16 +1,18 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Tsdb.Server.Endpoints.Documentation;
 
 /// <summary>Adds the schemas and examples from this directory's JSON files to the OpenAPI document. Single use.</summary>
-internal sealed class ApiDetails
+internal sealed partial class ApiDetails
 {
     private const string JsonType = "application/json";
 
-    private readonly JsonObject _schemas = Read<JsonObject>("schemas.json");
-    private readonly Dictionary<string, string> _examples = Read<Dictionary<string, string>>("examples.json");
-    private readonly Dictionary<string, OperationNotes> _operations = Read<Dictionary<string, OperationNotes>>("operations.json");
+    private readonly JsonObject _schemas = Read("schemas.json", Files.Default.JsonObject);
+    private readonly Dictionary<string, string> _examples = Read("examples.json", Files.Default.DictionaryStringString);
+    private readonly Dictionary<string, OperationNotes> _operations = Read("operations.json", Files.Default.DictionaryStringOperationNotes);
 
     /// <summary>Completes a document.</summary>
     public void AddTo(JsonNode document)
@@ -39,15 +41,15 @@ internal sealed class ApiDetails
             }
         }
 
-        document["components"] = Read<JsonObject>("components.json");
+        document["components"] = Read("components.json", Files.Default.JsonObject);
         document["components"]!["schemas"] = _schemas;
         document["security"] = JsonNode.Parse("""[{}, {"Bearer": []}, {"Basic": []}, {"Token": []}]""");
     }
 
-    private static T Read<T>(string file)
+    private static T Read<T>(string file, JsonTypeInfo<T> type)
     {
         using Stream json = typeof(ApiDetails).Assembly.GetManifestResourceStream(typeof(ApiDetails), file)!;
-        return JsonSerializer.Deserialize<T>(json, JsonSerializerOptions.Web)!;
+        return JsonSerializer.Deserialize(json, type)!;
     }
 
     private static JsonObject Reference(string kind, string name) => new() { ["$ref"] = $"#/components/{kind}/{name}" };
@@ -74,7 +76,7 @@ internal sealed class ApiDetails
 
         foreach (string name in notes.Parameters ?? [])
         {
-            parameters.Add(Reference("parameters", name));
+            parameters.Add((JsonNode)Reference("parameters", name));
         }
     }
 
@@ -131,4 +133,9 @@ internal sealed class ApiDetails
     }
 
     private JsonNode ExampleOf(string schema) => _schemas[schema]!["examples"]![0]!.DeepClone();
+
+    [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+    [JsonSerializable(typeof(JsonObject))]
+    [JsonSerializable(typeof(Dictionary<string, OperationNotes>))]
+    private sealed partial class Files : JsonSerializerContext;
 }

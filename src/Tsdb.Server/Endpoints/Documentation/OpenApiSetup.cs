@@ -28,7 +28,26 @@ internal static class OpenApiSetup
     };
 
     /// <summary>Adds the document's services. Response schemas are derived from the types of <paramref name="serializers"/>.</summary>
-    public static void AddApiDocument(this IServiceCollection services, params JsonSerializerContext[] serializers) => services.AddOpenApi(Name, options =>
+    public static void AddApiDocument(this IServiceCollection services, params JsonSerializerContext[] serializers) => services
+        .AddOpenApi(Name, options => Configure(options, serializers))
+        .ConfigureHttpJsonOptions(json =>
+        {
+            json.SerializerOptions.NumberHandling = JsonNumberHandling.Strict;
+            Array.ForEach(serializers, json.SerializerOptions.TypeInfoResolverChain.Add);
+        });
+
+    /// <summary>Serves the document, which is generated on the first request.</summary>
+    public static void MapApiDocument(this IEndpointRouteBuilder routes)
+    {
+        var document = new Lazy<Task<string>>(() => WriteAsync(routes.ServiceProvider));
+        routes.MapGet($"/openapi/{Name}.json", async context =>
+        {
+            context.Response.ContentType = "application/json;charset=utf-8";
+            await context.Response.WriteAsync(await document.Value, context.RequestAborted);
+        }).WithMetadata(RoutePolicy.AnyReader);
+    }
+
+    private static void Configure(OpenApiOptions options, JsonSerializerContext[] serializers)
     {
         options.CreateSchemaReferenceId = _ => null; // RecordSchemas assigns the names
         options.AddDocumentTransformer(new RecordSchemas(serializers));
@@ -46,17 +65,6 @@ internal static class OpenApiSetup
             return Task.CompletedTask;
         });
         options.AddOperationTransformer(Describe);
-    });
-
-    /// <summary>Serves the document, which is generated on the first request.</summary>
-    public static void MapApiDocument(this IEndpointRouteBuilder routes)
-    {
-        var document = new Lazy<Task<string>>(() => WriteAsync(routes.ServiceProvider));
-        routes.MapGet($"/openapi/{Name}.json", async context =>
-        {
-            context.Response.ContentType = "application/json;charset=utf-8";
-            await context.Response.WriteAsync(await document.Value, context.RequestAborted);
-        }).WithMetadata(RoutePolicy.AnyReader);
     }
 
     private static async Task<string> WriteAsync(IServiceProvider services)

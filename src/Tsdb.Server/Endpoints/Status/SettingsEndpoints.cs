@@ -16,8 +16,6 @@ namespace Tsdb.Server.Endpoints.Status;
 /// <summary><c>/api/v1/status/config</c>, <c>flags</c> and <c>settings</c>: the effective settings as YAML, by flag, and with descriptions.</summary>
 internal sealed class SettingsEndpoints(IClusterHost cluster, MonitoringHost? monitoring = null) : IEndpoint
 {
-    private static readonly JsonSerializerOptions Quoted = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
     private IEnumerable<(Setting Setting, IReadOnlyList<string> Values)> Shown =>
         cluster.Options.InEffect.Select(entry => entry.Setting.IsSecret ? (entry.Setting, ["<secret>"]) : entry);
 
@@ -45,6 +43,8 @@ internal sealed class SettingsEndpoints(IClusterHost cluster, MonitoringHost? mo
     private Dictionary<string, string> Flags() => Shown.ToDictionary(entry => entry.Setting.Option.TrimStart('-'), entry => string.Join(',', entry.Values));
 
     // Any JSON string is a valid YAML string.
+    private static string Quote(string text) => $"\"{JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
+
     private string Yaml()
     {
         var yaml = new StringBuilder(monitoring?.Text ?? "global: {}\n").Append(Setting.Section).Append(":\n");
@@ -60,7 +60,7 @@ internal sealed class SettingsEndpoints(IClusterHost cluster, MonitoringHost? mo
             foreach ((Setting setting, IReadOnlyList<string> values) in section)
             {
                 yaml.Append(indent).Append(setting.Key[(setting.Key.IndexOf(':', StringComparison.Ordinal) + 1)..]).Append(": ");
-                yaml.Append(setting.IsRepeatable ? JsonSerializer.Serialize(values, Quoted) : JsonSerializer.Serialize(values[0], Quoted)).Append('\n');
+                yaml.Append(setting.IsRepeatable ? $"[{string.Join(',', values.Select(Quote))}]" : Quote(values[0])).Append('\n');
             }
         }
 
