@@ -2,7 +2,7 @@
 # Builds with assertions, runs tests and prints a one-line summary. Requires only the .NET SDK.
 #   tests/run.sh          the linters and all tests in their short form, which includes quick
 #   tests/run.sh quick    the unit tests of the libraries (quick.slnf)
-#   tests/run.sh long     also the gated tests, and a rolling upgrade from the previous release; takes hours
+#   tests/run.sh long     also the gated tests, the native executable, and a rolling upgrade from the previous release; takes hours
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 1
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
@@ -11,10 +11,10 @@ export DOTNET_EnableWriteXorExecute=0 # speeds up JIT compilation, which dominat
 export DOTNET_TC_CallCountThreshold=0x800 # by default, methods are optimized after 30 calls, which for most of them costs more than it saves
 
 previous_release=ef5e1cae # 0.3.0
-form=${1:-default} solution=TsdbServer.sln parallel=4 hang_timeout=8min
+form=${1:-default} solution=TsdbServer.sln analyze=true parallel=4 hang_timeout=8min
 case $form in
     default) ;;
-    quick) solution=tests/quick.slnf ;;
+    quick) solution=tests/quick.slnf analyze=false ;;
     long) parallel=1 hang_timeout=3h ;; # some tests measure time
     *) echo "Usage: $0 [quick|long]" >&2; exit 2 ;;
 esac
@@ -79,7 +79,8 @@ check_page() {
     run env NO_COLOR=1 npm test --prefix "$page"
 }
 
-dotnet restore "$solution" --verbosity quiet &
+# The first restore checks the lock files, which lack the AOT analyzers.
+{ dotnet restore "$solution" --verbosity quiet && dotnet restore "$solution" --verbosity quiet -p:Analyze="$analyze"; } &
 restore=$!
 if [ "$form" != quick ]; then
     in_background get_clients
@@ -96,14 +97,18 @@ fi
 wait "$restore" || status=1
 # The compiler allocates heavily, and its default background collector competes with the build for CPUs.
 run env DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 dotnet build "$solution" --configuration Release --no-restore \
-    -p:Assertions=true
+    -p:Assertions=true -p:Analyze="$analyze"
 finish_background
 
 if [ "$form" = long ]; then
-    mkdir "$logs/previous"
+    # From a copy, so that the tested build keeps its assertions.
+    mkdir "$logs/current" "$logs/previous"
+    git ls-files -z | tar -c --null -T - | tar -x -C "$logs/current" || status=1
+    run dotnet publish "$logs/current/src/Tsdb.Server" --runtime "$(dotnet msbuild src/Tsdb.Model -getProperty:NETCoreSdkPortableRuntimeIdentifier)" \
+        --output "$logs/server" -p:PublishAot=true
     git archive "$previous_release" | tar -x -C "$logs/previous" || status=1
     run dotnet build "$logs/previous/src/Tsdb.Server" --configuration Release -p:WebPage=plain -p:RunAnalyzers=false -p:NuGetAudit=false
-    export TSDB_LONG=1 TSDB_OLD_SERVER_DIR=$logs/previous/src/Tsdb.Server/bin/Release/net10.0
+    export TSDB_LONG=1 TSDB_SERVER_DIR=$logs/server TSDB_OLD_SERVER_DIR=$logs/previous/src/Tsdb.Server/bin/Release/net10.0
     export TSDB_MOVE_FAULTS=${TSDB_MOVE_FAULTS:-20} TSDB_CLUSTER_FAULTS=${TSDB_CLUSTER_FAULTS:-40}
 fi
 

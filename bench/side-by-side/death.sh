@@ -27,7 +27,7 @@ measure_death() {
     # All clients run in one process, started early: process startup uses more CPU than rejecting a query.
     loadgen repeat --queries "$here/death.txt" --to "$url" --end "$data_end" --delay 39 --seconds $death_seconds --answers "$out/death-answers.txt" --watch query_memory_bytes >"$data.held" &
     clients+=($!)
-    sleep 15 # warm-up: series creation and JIT compilation
+    sleep 15 # until the series are created
     before=$(written_rate 24)
     during=$(written_rate $((death_seconds - 3)))
     sleep 5

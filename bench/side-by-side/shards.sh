@@ -85,20 +85,6 @@ send_load() {
     sleep "$settle_seconds"
 }
 
-# Deletes everything and sends it again. Each node has then compiled its hot code, which otherwise costs it as much as it costs the single server.
-measure_warm_load() {
-    local cpu
-    if [[ $scenario == shards ]]; then # its few large requests leave the code that runs once per request cold
-        send_spread "/write?precision=ns" "$(scenario=small && make_data line-protocol && echo "$body_file")" --connections "$groups" --seconds 10
-    fi
-    curl -sf -X POST "$(node_url 0)/api/v1/admin/tsdb/delete_series" --data-urlencode 'match[]={__name__=~".+"}' || log "$scenario $server run $run: no deletion"
-    each_node ours_block_bytes >/dev/null
-    each_node settle_cpu >/dev/null
-    cpu=$(each_node cpu_seconds)
-    send_load
-    record warm_cpu_seconds "$(most_growth "$cpu" "$(each_node cpu_seconds)")"
-}
-
 measure_nodes() {
     local cpu memory url
     url=$(node_url 0) cpu=$(each_node cpu_seconds) memory=$(each_node peak_rss_mib)
@@ -111,7 +97,6 @@ measure_nodes() {
     [[ $scenario == shards-fleet ]] || record samples_uncounted $(($(field_of samples) - $(server=ours promql_count)))
     record block_bytes "$(each_node ours_block_bytes | cut -f1 | sort -n | tail -1)"
     [[ $scenario != shards ]] || scenario=queries ask_queries compacted
-    [[ $scenario == shards-series ]] || measure_warm_load
 }
 
 measure_shards() {

@@ -93,6 +93,11 @@ public sealed class ClusterTests
     [Test]
     public async Task Start_StandaloneServer_LoadsNoClusterOrMonitoringAssemblies()
     {
+        if (ServerProcess.IsNative)
+        {
+            throw new IgnoreException("The native executable loads no assemblies.");
+        }
+
         await using ServerProcess standalone = await ServerProcess.StartAsync(_directory["alone"]);
         await standalone.WriteAsync("m value=1 1700000000000000000");
         Assert.That(await standalone.QueryNumberAsync("m", 1_700_000_000), Is.EqualTo(1));

@@ -24,7 +24,10 @@ public sealed class TelemetryTests
                 && sender.Output.Contains("Telemetry export failed", StringComparison.Ordinal), // the receiver accepts neither traces nor logs
             Eventually.MaxWait,
             () => sender.Output);
-        Assert.That(HostOs.LoadedFiles(sender.Id), Is.SupersetOf(Exporting)); // proves that the check below can detect them
-        Assert.That(HostOs.LoadedFiles(receiver.Id).Intersect(Exporting), Is.Empty);
+        if (!ServerProcess.IsNative)
+        {
+            Assert.That(HostOs.LoadedFiles(sender.Id), Is.SupersetOf(Exporting)); // proves that the check below can detect them
+            Assert.That(HostOs.LoadedFiles(receiver.Id).Intersect(Exporting), Is.Empty);
+        }
     }
 }

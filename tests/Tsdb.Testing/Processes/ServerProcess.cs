@@ -18,18 +18,12 @@ public sealed partial class ServerProcess : IAsyncDisposable
 
     private ServerProcess(IEnumerable<string> arguments, ServerEnvironment? environment = null)
     {
-        string program = environment?.ProgramDirectory is { } directory ? Path.Combine(directory, "Tsdb.Server.dll") : ServerPath;
-        string[] command = [.. environment?.Command ?? [], "dotnet", program, .. arguments];
+        string directory = environment?.ProgramDirectory ?? ServerDirectory;
+        string[] program = IsNativeIn(directory) ? [Path.Combine(directory, "Tsdb.Server")] : ["dotnet", Path.Combine(directory, "Tsdb.Server.dll")];
+        string[] command = [.. environment?.Command ?? [], .. program, .. arguments];
         var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment.TryAdd("TSDB__Otlp__Listen", "none"); // the default OTLP ports cannot be shared by concurrent test servers
-
-        // An unpublished server is not ReadyToRun, so the runtime's default tiering halves the CPU time of its startup.
-        start.Environment.TryAdd("DOTNET_TC_QuickJit", "1");
-        if (environment?.ProgramDirectory is null && Environment.GetEnvironmentVariable("TSDB_SERVER_DIR") is not { Length: > 0 })
-        {
-            start.Environment.TryAdd("TSDB__Query__WarmUp", "false"); // the warm-up compiles the whole query engine, and a test needs little of it
-        }
-
+        start.Environment.TryAdd("DOTNET_TC_QuickJit", "1"); // halves the CPU time of a start, unless the server is native
         _process = new Process { StartInfo = HostOs.AllowTermination(start), EnableRaisingEvents = true };
         _process.OutputDataReceived += (_, line) => Observe(line.Data, _outputEnded);
         _process.ErrorDataReceived += (_, line) => Observe(line.Data, _errorsEnded);
@@ -57,19 +51,13 @@ public sealed partial class ServerProcess : IAsyncDisposable
         }
     }
 
-    // The server built with the tests, unless TSDB_SERVER_DIR names a published one.
-    private static string ServerPath
-    {
-        get
-        {
-            if (Environment.GetEnvironmentVariable("TSDB_SERVER_DIR") is { Length: > 0 } published)
-            {
-                return Path.Combine(published, "Tsdb.Server.dll");
-            }
+    /// <summary>True if the tests run against the native executable.</summary>
+    public static bool IsNative => IsNativeIn(ServerDirectory);
 
-            return RepositoryPaths.ProgramOf("src/Tsdb.Server", "Tsdb.Server.dll");
-        }
-    }
+    // The server built with the tests, unless TSDB_SERVER_DIR names a published one.
+    private static string ServerDirectory => Environment.GetEnvironmentVariable("TSDB_SERVER_DIR") is { Length: > 0 } published
+        ? published
+        : Path.GetDirectoryName(RepositoryPaths.ProgramOf("src/Tsdb.Server", "Tsdb.Server.dll"))!;
 
     /// <summary>Starts a server and waits until it is ready.</summary>
     public static Task<ServerProcess> StartAsync(string dataDirectory, params string[] arguments) => StartAsync(null, dataDirectory, arguments);
@@ -200,6 +188,8 @@ public sealed partial class ServerProcess : IAsyncDisposable
         await WaitForExitAsync();
         _process.Dispose();
     }
+
+    private static bool IsNativeIn(string directory) => !File.Exists(Path.Combine(directory, "Tsdb.Server.dll"));
 
     private static string[] ArgumentsOf(string dataDirectory) => ["--data-dir", dataDirectory, "--listen", "http://127.0.0.1:0"];
 
