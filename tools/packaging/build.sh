@@ -8,6 +8,7 @@ export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 
 usage="Usage: $0 [--output DIR] [--programs DIR] [PLATFORM...]
   PLATFORM    linux-x64, linux-arm64, osx-arm64, win-x64 (default: these four), linux-musl-x64, win-arm64
+              The platform of a Linux build machine gets the native server, and also packages named portable.
   --output    output directory (default: artifacts/)
   --programs  prebuilt server and tool for one PLATFORM; skips compilation and the NuGet packages"
 
@@ -41,14 +42,16 @@ output=$(cd "$output" && pwd)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-# The server and the tool share one directory and one .NET runtime: the server's ReadyToRun copy.
+# The portable server and the tool share one .NET runtime.
 publish() {
     local platform=$1 directory=$2
     dotnet publish "$root/tools/Tsdb.Tool" -c Release -r "$platform" --self-contained -o "$directory" -v quiet
-    dotnet publish "$root/src/Tsdb.Server" -c Release -r "$platform" -o "$work/server" -v quiet -p:WebPage=required
+    dotnet publish "$root/src/Tsdb.Server" -c Release -r "$platform" -o "$work/server" -p:WebPage=required "${@:3}"
     cp -R "$work/server/." "$directory"
     rm -r "$work/server"
 }
+
+is_native() { [ ! -f "$1/Tsdb.Server.dll" ]; }
 
 archive() {
     local name=$1
@@ -62,7 +65,7 @@ archive() {
 }
 
 debian() {
-    local directory=$1 architecture=$2 tree=$work/debian
+    local directory=$1 architecture=$2 suffix=$3 tree=$work/debian glibc=2.27
     command -v dpkg-deb > /dev/null || { echo "Skipping the Debian package: dpkg-deb is not installed." >&2; return; }
     mkdir -p "$tree"/{DEBIAN,etc/tsdb,usr/bin,usr/lib/systemd/system,usr/share/doc/tsdb}
     cp -R "$directory" "$tree/usr/lib/tsdb"
@@ -74,8 +77,13 @@ debian() {
     install -m 644 "$here/debian/tsdb.json" "$tree/etc/tsdb"
     install -m 755 "$here"/debian/{postinst,prerm,postrm} "$tree/DEBIAN"
     echo /etc/tsdb/tsdb.json > "$tree/DEBIAN/conffiles"
-    sed "s/@VERSION@/$version/; s/@ARCHITECTURE@/$architecture/; s/@SIZE@/$(du -sk "$tree" | cut -f 1)/" "$here/debian/control" > "$tree/DEBIAN/control"
-    dpkg-deb --root-owner-group -Zgzip -z6 --build "$tree" "$output/tsdb_${version}_$architecture.deb" > /dev/null
+    if is_native "$directory"; then
+        glibc=$(objdump -p "$directory/Tsdb.Server" | sed -n 's/.*GLIBC_\([0-9]\)/\1/p' | sort -V | tail -n 1)
+        [ "$architecture" != amd64 ] || install -m 755 "$here/debian/preinst" "$tree/DEBIAN"
+    fi
+    sed "s/@VERSION@/$version/; s/@ARCHITECTURE@/$architecture/; s/@GLIBC@/$glibc/; s/@SIZE@/$(du -sk "$tree" | cut -f 1)/" \
+        "$here/debian/control" > "$tree/DEBIAN/control"
+    dpkg-deb --root-owner-group -Zgzip -z6 --build "$tree" "$output/tsdb_${version}_$architecture$suffix.deb" > /dev/null
     rm -r "$tree"
 }
 
@@ -85,6 +93,23 @@ container() {
     mkdir -p "$output/container/volume/data"
     cp -R "$directory" "$output/container/$architecture"
     cp "$here/Containerfile" "$output/container"
+}
+
+# Wraps the programs in $work/programs.
+package() {
+    local platform=$1 suffix=$2
+    local name=tsdb-$version-$platform$suffix
+    mv "$work/programs" "$work/$name"
+    rm -f "$work/$name"/*.xml # XML documentation files
+    cp -R "$root/LICENSE" "$here/THIRD-PARTY-NOTICES.txt" "$root/tools/monitoring" "$work/$name"
+    cp "$dotnet_notices" "$work/$name/THIRD-PARTY-NOTICES.dotnet.txt"
+    chmod -R u+w,go-w,a+rX "$work/$name"
+    archive "$name"
+    case $platform in
+        linux-x64) debian "$work/$name" amd64 "$suffix"; container "$work/$name" "amd64$suffix" ;;
+        linux-arm64) debian "$work/$name" arm64 "$suffix"; container "$work/$name" "arm64$suffix" ;;
+    esac
+    rm -r "${work:?}/$name"
 }
 
 if [ -z "$programs" ]; then
@@ -97,18 +122,14 @@ fi
 
 for platform in "${platforms[@]}"; do
     step "$platform"
-    name=tsdb-$version-$platform
-    if [ -z "$programs" ]; then publish "$platform" "$work/$name"; else cp -R "$programs" "$work/$name"; fi
-    rm -f "$work/$name"/*.xml # XML documentation files
-    cp -R "$root/LICENSE" "$here/THIRD-PARTY-NOTICES.txt" "$root/tools/monitoring" "$work/$name"
-    cp "$dotnet_notices" "$work/$name/THIRD-PARTY-NOTICES.dotnet.txt"
-    chmod -R u+w,go-w,a+rX "$work/$name"
-    archive "$name"
-    case $platform in
-        linux-x64) debian "$work/$name" amd64; container "$work/$name" amd64 ;;
-        linux-arm64) debian "$work/$name" arm64; container "$work/$name" arm64 ;;
-    esac
-    rm -r "${work:?}/$name"
+    if [ -z "$programs" ]; then publish "$platform" "$work/programs"; else cp -R "$programs" "$work/programs"; fi
+    if [ -z "$programs" ] && is_native "$work/programs"; then
+        package "$platform" ""
+        publish "$platform" "$work/programs" -p:PublishAot=false
+        package "$platform" -portable
+    else
+        package "$platform" ""
+    fi
 done
 
 cd "$output"
