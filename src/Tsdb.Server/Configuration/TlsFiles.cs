@@ -1,3 +1,5 @@
+using Microsoft.Win32.SafeHandles;
+
 namespace Tsdb.Server.Configuration;
 
 /// <summary>The PEM files of HTTPS listeners. An unset path is empty.</summary>
@@ -7,5 +9,12 @@ namespace Tsdb.Server.Configuration;
 internal readonly record struct TlsFiles(string Certificate, string Key, string ClientAuthority)
 {
     /// <summary>Returns the latest modification time of the files.</summary>
-    public DateTime LastWrittenUtc() => new[] { Certificate, Key, ClientAuthority }.Where(path => path.Length > 0).Max(File.GetLastWriteTimeUtc);
+    public DateTime LastWrittenUtc() => new[] { Certificate, Key, ClientAuthority }.Where(path => path.Length > 0).Max(LastWrittenUtc);
+
+    // By path, a symbolic link reports its own time, which does not change when Kubernetes updates a mounted Secret.
+    private static DateTime LastWrittenUtc(string path)
+    {
+        using SafeFileHandle file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
+        return File.GetLastWriteTimeUtc(file);
+    }
 }

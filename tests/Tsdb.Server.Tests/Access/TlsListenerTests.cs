@@ -46,14 +46,16 @@ public sealed class TlsListenerTests
         Assert.That(await message.ReadToEndAsync(), Does.EndWith("\"42\"]}}"));
     }
 
-    [Test]
-    public async Task Listen_CertificateFileChanges_ReloadsCertificate()
+    [TestCase(false)]
+    [TestCase(true, ExcludePlatform = "Win")]
+    public async Task Listen_CertificateFileChanges_ReloadsCertificate(bool isLinked)
     {
         using var directory = new TemporaryDirectory();
         using X509Certificate2 old = Write(directory["server.pem"]);
+        string path = isLinked ? File.CreateSymbolicLink(directory["link.pem"], "server.pem").FullName : directory["server.pem"];
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
         await using RunningServer server = await RunningServer.StartAsync(
-            services => services.AddSingleton<TimeProvider>(time), ("Listen", "https://127.0.0.1:0"), ("Tls:Certificate", directory["server.pem"]));
+            services => services.AddSingleton<TimeProvider>(time), ("Listen", "https://127.0.0.1:0"), ("Tls:Certificate", path));
 
         using X509Certificate2 renewed = Write(directory["server.pem"]);
         time.Advance(TimeSpan.FromSeconds(11));
