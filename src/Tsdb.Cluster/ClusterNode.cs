@@ -30,7 +30,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
         Channels = new ClusterChannels(identity, time, options.Network);
         Local = new LocalNode(identity.Id, options.Version, time) { Follows = options.Follow };
         Known = new KnownNodes(Local, time);
-        Listener.AddAnonymous(new JoiningService(identity, tokens, time, logging.CreateLogger<JoiningService>()));
+        Listener.AddAnonymous(new JoiningService(identity, tokens, SecretOf(options), time, logging.CreateLogger<JoiningService>()));
         Peers = new PeerMonitor(Channels, Local, Known, time);
         Settings = new SettingsSync(options.Host, Channels, time);
         Listener.Add(new NodesService(Local, Peers, Settings));
@@ -80,7 +80,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
         var folder = new ClusterDirectory(files, options.DataDirectory);
         ILogger log = logging.CreateLogger<NodeIdentity>();
         (ClusterAuthority Authority, X509Certificate2 Certificate)? joined = !NodeIdentity.ExistsIn(folder) && (options.Join ?? options.Follow) is { } node
-            ? await JoinAsync(node, options.Token, time, cancellationToken).ConfigureAwait(false)
+            ? await JoinAsync(node, options.Token, SecretOf(options), time, cancellationToken).ConfigureAwait(false)
             : null;
 
         // Without the lock, two servers started concurrently on a new directory would each found a cluster. It is taken after joining so that a rejected node
@@ -125,6 +125,8 @@ public sealed partial class ClusterNode : IAsyncDisposable
         _lock.Dispose();
     }
 
+    private static JoinSecret? SecretOf(ClusterOptions options) => options.JoinSecret is { } text ? new JoinSecret(text) : null;
+
     private static NodeIdentity Check(NodeIdentity known, string? tokenText, ClusterDirectory folder)
     {
         if (!JoinToken.TryParse(tokenText ?? "", out JoinToken? token) || token.IsFor(known.Authority.Certificate))
@@ -137,11 +139,13 @@ public sealed partial class ClusterNode : IAsyncDisposable
     }
 
     private static Task<(ClusterAuthority Authority, X509Certificate2 Certificate)> JoinAsync(
-        Uri node, string? tokenText, TimeProvider time, CancellationToken cancellationToken)
+        Uri node, string? tokenText, JoinSecret? secret, TimeProvider time, CancellationToken cancellationToken)
     {
         if (tokenText is null)
         {
-            throw new ClusterException($"A join token (--cluster-token) is required to join {node.Authority}. {JoinToken.Remedy}");
+            return secret is not null
+                ? new Joiner(node, token: null, secret, time).JoinAsync(cancellationToken)
+                : throw new ClusterException($"A join token (--cluster-token) is required to join {node.Authority}. {JoinToken.Remedy}");
         }
 
         if (!JoinToken.TryParse(tokenText, out JoinToken? token))
@@ -150,7 +154,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
                 $"--cluster-token is not a valid join token: expected {4 * JoinToken.PartBytes} hexadecimal digits. {JoinToken.Remedy}");
         }
 
-        return new Joiner(node, token, time).JoinAsync(cancellationToken);
+        return new Joiner(node, token, secret: null, time).JoinAsync(cancellationToken);
     }
 
     [LoggerMessage(1, LogLevel.Information, "Cluster node {Id} is listening on {Address}")]

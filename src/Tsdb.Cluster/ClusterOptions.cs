@@ -23,6 +23,9 @@ public sealed record ClusterOptions
     /// <summary>The join token for <see cref="Follow"/> or <see cref="Join"/>. Used only at the first start.</summary>
     public string? Token { get; init; }
 
+    /// <summary>The secret with which this node joins if it has no <see cref="Token"/>, and admits other nodes; null for none.</summary>
+    public string? JoinSecret { get; init; }
+
     /// <summary>The program version that is reported to other nodes.</summary>
     public required string Version { get; init; }
 

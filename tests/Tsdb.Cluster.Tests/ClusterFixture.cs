@@ -15,7 +15,7 @@ internal sealed class ClusterFixture : IAsyncDisposable
     public string DirectoryOf(string name) => _directory[name];
 
     /// <summary>Starts a node, on a free port by default.</summary>
-    public async Task<ClusterNode> StartAsync(string name, Uri? follow = null, string? token = null, int port = 0)
+    public async Task<ClusterNode> StartAsync(string name, Uri? follow = null, string? token = null, int port = 0, string? secret = null)
     {
         var options = new ClusterOptions
         {
@@ -23,6 +23,7 @@ internal sealed class ClusterFixture : IAsyncDisposable
             Listen = new IPEndPoint(IPAddress.Loopback, port),
             Follow = follow,
             Token = token,
+            JoinSecret = secret,
             Version = "1.2.3",
         };
         ClusterNode node = await ClusterNode.OpenAsync(options, PhysicalFileSystem.Instance, TimeProvider.System, NullLoggerFactory.Instance);

@@ -9,11 +9,12 @@ using Tsdb.Cluster.Transport;
 
 namespace Tsdb.Cluster.Joining;
 
-/// <summary>Obtains a node certificate from an existing cluster in exchange for a join token.</summary>
-/// <param name="node">The node that issued the token.</param>
-/// <param name="token">The join token.</param>
+/// <summary>Obtains a node certificate from an existing cluster in exchange for a join token, or for proof of the join secret.</summary>
+/// <param name="node">The node that issued the token, or has the secret.</param>
+/// <param name="token">The join token; null to use the secret.</param>
+/// <param name="secret">The join secret; required without a token.</param>
 /// <param name="time">The clock.</param>
-internal sealed class Joiner(Uri node, JoinToken token, TimeProvider time)
+internal sealed class Joiner(Uri node, JoinToken? token, JoinSecret? secret, TimeProvider time)
 {
     private const int MaxConnectAttempts = 4;
 
@@ -30,7 +31,7 @@ internal sealed class Joiner(Uri node, JoinToken token, TimeProvider time)
             using ECDsa key = Certificates.CreateKey();
             var request = new JoinRequest
             {
-                Secret = UnsafeByteOperations.UnsafeWrap(token.Secret),
+                Secret = UnsafeByteOperations.UnsafeWrap(token?.Secret ?? secret!.ProveNode(authority)),
                 SigningRequest = Certificates.Request(NodeId.Create().ToString(), key).CreateSigningRequestPem(),
             };
             JoinReply reply = await CallAsync(
@@ -54,12 +55,18 @@ internal sealed class Joiner(Uri node, JoinToken token, TimeProvider time)
         }
     }
 
-    // The token's secret is sent only after the peer has presented the CA that the token names, and a certificate signed by it.
+    // The credential is sent only after the peer has presented the CA that it vouches for, and a certificate signed by it.
     private async Task<X509Certificate2> FindAuthorityAsync(CancellationToken cancellationToken)
     {
         ShowAuthorityReply reply = await CallAsync(
             _ => true, (client, options) => client.ShowAuthorityAsync(new ShowAuthorityRequest(), options), cancellationToken).ConfigureAwait(false);
         var authority = X509Certificate2.CreateFromPem(reply.Certificate);
+        if (token is null)
+        {
+            return CryptographicOperations.FixedTimeEquals(reply.Proof.Span, secret!.ProveCluster(authority)) ? authority : throw new ClusterException(
+                $"{node.Authority} has {(reply.Proof.IsEmpty ? "no" : "a different")} join secret. Start both nodes with the same --cluster-join-secret.");
+        }
+
         return token.IsFor(authority) ? authority : throw new ClusterException(
             $"The join token is for a different cluster than that of {node.Authority}. {JoinToken.Remedy}");
     }

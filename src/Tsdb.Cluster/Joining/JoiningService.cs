@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Protocol;
@@ -8,17 +9,22 @@ using Tsdb.Cluster.Security;
 namespace Tsdb.Cluster.Joining;
 
 /// <summary>Issues certificates to joining nodes.</summary>
-internal sealed partial class JoiningService(NodeIdentity identity, IssuedTokens tokens, TimeProvider time, ILogger log) : Protocol.Joining.JoiningBase
+internal sealed partial class JoiningService(NodeIdentity identity, IssuedTokens tokens, JoinSecret? secret, TimeProvider time, ILogger log)
+    : Protocol.Joining.JoiningBase
 {
     /// <inheritdoc/>
-    public override Task<ShowAuthorityReply> ShowAuthority(ShowAuthorityRequest request, ServerCallContext context) =>
-        Task.FromResult(new ShowAuthorityReply { Certificate = identity.Authority.Certificate.ExportCertificatePem() });
+    public override Task<ShowAuthorityReply> ShowAuthority(ShowAuthorityRequest request, ServerCallContext context) => Task.FromResult(new ShowAuthorityReply
+    {
+        Certificate = identity.Authority.Certificate.ExportCertificatePem(),
+        Proof = ByteString.CopyFrom(secret?.ProveCluster(identity.Authority.Certificate) ?? []),
+    });
 
     /// <inheritdoc/>
     public override Task<JoinReply> Join(JoinRequest request, ServerCallContext context)
     {
         CertificateRequest signingRequest = Read(request.SigningRequest, out string id);
-        if (tokens.Redeem(request.Secret.ToByteArray()) is { } refusal)
+        bool knowsSecret = secret is not null && CryptographicOperations.FixedTimeEquals(request.Secret.Span, secret.ProveNode(identity.Authority.Certificate));
+        if (!knowsSecret && tokens.Redeem(request.Secret.ToByteArray()) is { } refusal)
         {
             LogRejected(log, context.Peer, refusal);
             throw new RpcException(new Status(StatusCode.PermissionDenied, refusal));

@@ -43,6 +43,13 @@ public sealed class ClusterCommands
         return CommandAsync((leader, options) => leader.ChangeAsync(change, options), cancellationToken);
     }
 
+    /// <summary>Drains a member (null for this one), unless the quorum or its shard group needs it.</summary>
+    internal Task DrainIfSafeAsync(string? address, CancellationToken cancellationToken)
+    {
+        var change = new MemberChange { Address = address ?? _node.Local.ClusterAddress!.Authority };
+        return CommandAsync((leader, options) => leader.DrainIfSafeAsync(change, options), cancellationToken);
+    }
+
     /// <summary>Plans the moves that give all shard groups equal shares.</summary>
     /// <param name="isDryRun">True to only return the plan.</param>
     /// <param name="acceptsLoss">True to assign the virtual shards that have no owner, without their samples.</param>

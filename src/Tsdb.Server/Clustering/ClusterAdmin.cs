@@ -43,6 +43,13 @@ internal sealed class ClusterAdmin(NodeRuntime runtime)
         return true;
     });
 
+    /// <inheritdoc cref="ClusterCommands.DrainIfSafeAsync"/>
+    public Task DrainIfSafeAsync(string? address, CancellationToken cancellationToken) => RunAsync(async () =>
+    {
+        await runtime.Member.Commands.DrainIfSafeAsync(address, cancellationToken);
+        return true;
+    });
+
     /// <summary>Changes the plan of shard moves.</summary>
     public Task<MovePlan> PlanAsync(Func<ClusterCommands, Task<MovePlan>> command) => RunAsync(() => command(runtime.Member.Commands));
 

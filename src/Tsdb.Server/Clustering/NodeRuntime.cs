@@ -134,6 +134,7 @@ internal sealed partial class NodeRuntime(
                     Follow = options.Cluster.Follow,
                     Join = options.Cluster.Join,
                     Token = options.Cluster.Token,
+                    JoinSecret = options.Cluster.JoinSecret,
                     Host = new RegistrySettingsHost(registry, tenants),
                     Dispatcher = dispatcher,
                     Version = ProductVersion.Text,

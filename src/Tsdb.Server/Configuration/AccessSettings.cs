@@ -6,6 +6,8 @@ namespace Tsdb.Server.Configuration;
 /// <summary>The authentication and TLS <see cref="Settings"/>.</summary>
 internal static class AccessSettings
 {
+    private const int MinSecretLength = 32; // any caller gets a proof of the secret, against which it could test guesses
+
     public static Setting<AccessRights?> Anonymous { get; } = new(
         nameof(Anonymous), "NAME", "none, read, write or auto", "auto",
         "Permissions without a token: `none`, `read`, `write` or `auto`. `write` includes `read`. `auto` allows everything until a token exists or OIDC is " +
@@ -22,6 +24,36 @@ internal static class AccessSettings
                 _ => null,
             };
             return value is not null || text.Trim().Equals("auto", StringComparison.OrdinalIgnoreCase);
+        },
+    };
+
+    public static Setting<AccessToken?> StaticTokens { get; } = new(
+        nameof(StaticTokens), "TOKEN", "NAME:PERMISSIONS:SHA256 with the hash of the secret in hexadecimal, or none", "none",
+        "Access token that is configured instead of stored. It is valid on this node, for all tenants. At least one must have the permission `admin`.")
+    {
+        Default = null,
+        IsRepeatable = true,
+        IsSecret = true,
+        Parse = (string text, out AccessToken? value) =>
+        {
+            value = text.Trim().Split(':') is [[_, ..] name, var allow, { Length: 64 } hash] && hash.All(char.IsAsciiHexDigit)
+                && AccessRightsText.TryParse(allow, out AccessRights rights)
+                ? new AccessToken(name, hash.ToLowerInvariant(), rights, DateTimeOffset.UnixEpoch, Expires: null) { Tenants = TenantScope.Any }
+                : null;
+            return value is not null || text == "none";
+        },
+    };
+
+    public static Setting<string?> JoinSecret { get; } = new(
+        "Cluster:JoinSecret", "SECRET", $"at least {MinSecretLength} random characters, or none", "none",
+        "Secret that replaces join tokens. A node with it can join through any member that has the same.")
+    {
+        Default = null,
+        IsSecret = true,
+        Parse = (string text, out string? value) =>
+        {
+            value = text == "none" ? null : text.Trim();
+            return value is null or { Length: >= MinSecretLength };
         },
     };
 
@@ -47,6 +79,20 @@ internal static class AccessSettings
         Default = "",
         Parse = TryParsePath,
     };
+
+    /// <summary>Reads the static tokens.</summary>
+    /// <exception cref="SettingException">They are ambiguous, or none of them could create other tokens.</exception>
+    public static AccessToken[] ReadStaticTokens(SettingReader reader)
+    {
+        AccessToken[] tokens = [.. reader.GetAll(StaticTokens).OfType<AccessToken>()];
+        if (tokens.DistinctBy(token => token.Name).DistinctBy(token => token.Hash).Count() < tokens.Length)
+        {
+            throw new SettingException($"{StaticTokens.Option} has two tokens with the same name or hash.");
+        }
+
+        return tokens is [] || tokens.Any(token => token.IsPermanentAdmin) ? tokens : throw new SettingException(
+            $"{StaticTokens.Option} needs a token with the permission admin, which can create other tokens.");
+    }
 
     private static bool TryParsePath(string text, out string value)
     {

@@ -21,6 +21,9 @@ internal sealed record ClusterOptions(IPEndPoint? Listen, Uri? Follow, string? T
     /// <summary>A member of an existing cluster to join; null for none.</summary>
     public Uri? Join { get; private init; }
 
+    /// <summary>The secret that replaces join tokens; null for none.</summary>
+    public string? JoinSecret { get; private init; }
+
     /// <summary>True for a witness, which votes but stores no samples.</summary>
     public bool IsWitness { get; init; }
 
@@ -51,6 +54,7 @@ internal sealed record ClusterOptions(IPEndPoint? Listen, Uri? Follow, string? T
             IsMember = isFirst || join is not null,
             IsFirst = isFirst,
             Join = join,
+            JoinSecret = reader.Get(AccessSettings.JoinSecret),
             IsWitness = reader.Get(Settings.ClusterWitness),
             Group = reader.Get(ShardingSettings.Group),
             MoveBytesPerSecond = reader.Get(ShardingSettings.MoveRate),

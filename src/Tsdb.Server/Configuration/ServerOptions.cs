@@ -21,6 +21,9 @@ internal sealed record ServerOptions : EndpointOptions
     /// <summary>The permissions of anonymous requests; null if not configured.</summary>
     public AccessRights? Anonymous { get; init; }
 
+    /// <summary>The access tokens that are configured instead of stored. If there are any, one is a permanent admin token.</summary>
+    public IReadOnlyList<AccessToken> StaticTokens { get; init; } = [];
+
     /// <summary>The identity provider; null for none.</summary>
     public ProviderOptions? Provider { get; init; }
 
@@ -57,9 +60,10 @@ internal sealed record ServerOptions : EndpointOptions
     {
         var reader = new SettingReader(layers);
         IReadOnlyList<ListenAddress> listen = reader.GetAll(Settings.Listen);
+        AccessToken[] staticTokens = AccessSettings.ReadStaticTokens(reader);
         bool allowsNonLoopback = reader.Get(Settings.AllowAnonymous) || reader.Get(AccessSettings.Anonymous) is not null
             || reader.Get(ProviderSettings.Authority) is not null
-            || HasTokens(reader.Get(Settings.DataDirectory));
+            || staticTokens.Length > 0 || HasTokens(reader.Get(Settings.DataDirectory));
         if (!allowsNonLoopback && listen.FirstOrDefault(address => !address.IsLoopback) is { } open)
         {
             throw new SettingException(
@@ -75,6 +79,7 @@ internal sealed record ServerOptions : EndpointOptions
             AllowAnonymous = reader.Get(Settings.AllowAnonymous),
             AllowsNonLoopback = allowsNonLoopback,
             Anonymous = reader.Get(AccessSettings.Anonymous),
+            StaticTokens = staticTokens,
             Provider = ProviderOptions.Read(reader),
             Tls = new TlsFiles(reader.Get(AccessSettings.TlsCertificate), reader.Get(AccessSettings.TlsKey), reader.Get(AccessSettings.TlsClientAuthority)),
             Cluster = ClusterOptions.Read(reader),

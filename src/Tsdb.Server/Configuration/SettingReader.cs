@@ -69,7 +69,8 @@ internal sealed class SettingReader : ISettingReader
             detail = $" ({error.Message})";
         }
 
-        throw new SettingException($"{setting.Key} ({setting.Option}) is \"{text}\" ({layer.Origin(setting.Key)}), but must be {setting.Range}{detail}.");
+        string shown = setting.IsSecret ? "<secret>" : text;
+        throw new SettingException($"{setting.Key} ({setting.Option}) is \"{shown}\" ({layer.Origin(setting.Key)}), but must be {setting.Range}{detail}.");
     }
 
     private (IReadOnlyList<string> Values, SettingLayer? Layer) Find(Setting setting)

@@ -67,7 +67,7 @@ internal static class Settings
 
     public static Setting<string?> ClusterToken { get; } = new(
         "Cluster:Token", "TOKEN", "a join token, or none", "none",
-        "Join token from `tsdb cluster token`. Required at the first start, and ignored afterward.")
+        "Join token from `tsdb cluster token`. Required at the first start unless there is a join secret, and ignored afterward.")
     {
         Default = null,
         IsSecret = true,
@@ -169,9 +169,10 @@ internal static class Settings
     [
         ("Server", [DataDirectory, Listen]),
         ("Authentication and TLS", [
-            AllowAnonymous, AccessSettings.Anonymous, AccessSettings.TlsCertificate, AccessSettings.TlsKey, AccessSettings.TlsClientAuthority,
+            AllowAnonymous, AccessSettings.Anonymous, AccessSettings.StaticTokens,
+            AccessSettings.TlsCertificate, AccessSettings.TlsKey, AccessSettings.TlsClientAuthority,
             .. ProviderSettings.All]),
-        ("Cluster", [Follow, ClusterInit, ClusterJoin, ClusterListen, ClusterToken, ClusterWitness, ClusterZone, ClusterMinCopies]),
+        ("Cluster", [Follow, ClusterInit, ClusterJoin, ClusterListen, ClusterToken, AccessSettings.JoinSecret, ClusterWitness, ClusterZone, ClusterMinCopies]),
         ("Sharding", [ShardingSettings.Group, ShardingSettings.MoveRate, ShardingSettings.PartialResults]),
         ("Writes", [
             WriteSettings.Durability, WriteSettings.AllowWeakerDurability, WriteSettings.MaxLineProtocolBytes, WriteSettings.MaxRemoteWriteBytes,

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using Tsdb.Cluster.Joining;
+using Tsdb.Cluster.Security;
 
 namespace Tsdb.Cluster.Tests.Joining;
 
@@ -27,6 +29,34 @@ public sealed class JoiningTests
 
         Assert.That(_first.Identity.Authenticate(second.Identity.Certificate), Is.EqualTo(second.Identity.Id));
         Assert.That(await RejectionAsync(_first.Listener.Address, token), Does.Contain("rejected the join token: The token was already used"));
+    }
+
+    [Test]
+    public async Task Secret_AdmitsNodes_ThroughAnyNodeThatHasIt()
+    {
+        ClusterNode second = await _fixture.StartAsync("second", _first.Listener.Address, _first.CreateToken(), secret: "shared");
+        ClusterNode third = await _fixture.StartAsync("third", second.Listener.Address, secret: "shared");
+        ClusterNode fourth = await _fixture.StartAsync("fourth", third.Listener.Address, secret: "shared");
+
+        Assert.That(_first.Identity.Authenticate(fourth.Identity.Certificate), Is.EqualTo(fourth.Identity.Id));
+        Assert.That(await RejectionAsync(second.Listener.Address, token: null, "other"), Does.Contain("has a different join secret"));
+        Assert.That(await RejectionAsync(_first.Listener.Address, token: null, "shared"), Does.Contain("has no join secret"));
+    }
+
+    [Test]
+    public async Task Secret_ProofOfAnotherSideClusterOrSecret_IsRejected()
+    {
+        ClusterNode node = await _fixture.StartAsync("other", secret: "shared");
+        X509Certificate2 authority = node.Identity.Authority.Certificate;
+        var secret = new JoinSecret("shared");
+        byte[][] proofs =
+            [[], secret.ProveCluster(authority), secret.ProveNode(_first.Identity.Authority.Certificate), new JoinSecret("x").ProveNode(authority)];
+
+        foreach (byte[] proof in proofs)
+        {
+            var joiner = new Joiner(node.Listener.Address, new JoinToken(JoinToken.FingerprintOf(authority), proof), secret: null, TimeProvider.System);
+            Assert.That((await Assert.ThrowsAsync<ClusterException>(() => joiner.JoinAsync(CancellationToken.None)))!.Message, Does.Contain("rejected"));
+        }
     }
 
     [Test]
@@ -144,6 +174,6 @@ public sealed class JoiningTests
 
     private static Uri AddressOf(TcpListener listener) => new($"https://{listener.LocalEndpoint}");
 
-    private async Task<string> RejectionAsync(Uri follow, string? token) =>
-        (await Assert.ThrowsAsync<ClusterException>(() => _fixture.StartAsync("refused", follow, token)))!.Message;
+    private async Task<string> RejectionAsync(Uri follow, string? token, string? secret = null) =>
+        (await Assert.ThrowsAsync<ClusterException>(() => _fixture.StartAsync("refused", follow, token, secret: secret)))!.Message;
 }

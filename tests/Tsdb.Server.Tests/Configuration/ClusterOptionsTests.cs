@@ -37,6 +37,7 @@ public sealed class ClusterOptionsTests
         Throws.TypeOf<SettingException>().With.Message.Contains($"\"{text}\"").And.Message.Contains("must be"));
 
     [TestCase("Follow", "first:9202", "--follow requires --cluster-listen")]
+    [TestCase("Cluster:JoinSecret", "short", "Cluster:JoinSecret (--cluster-join-secret) is \"<secret>\"")]
     [TestCase("Cluster:Token", "0123", "--cluster-token requires the node that issued the token")]
     public void Setting_WithoutItsPrerequisite_IsRejected(string key, string text, string expected) =>
         Assert.That(() => SettingTests.Read((key, text)), Throws.TypeOf<SettingException>().With.Message.Contains(expected));

@@ -33,6 +33,8 @@ public sealed partial class EverySettingTests
         ["Follow"] = "first:9202",
         ["Cluster:Listen"] = "127.0.0.1:9202",
         ["Cluster:Token"] = "0123456789abcdef",
+        ["Cluster:JoinSecret"] = new string('s', 32),
+        ["StaticTokens"] = $"boss:read,admin:{new string('a', 64)}",
         ["Cluster:Join"] = "first:9202",
         ["Cluster:Zone"] = "cellar",
         ["Http:AllowedOrigin"] = "https://grafana.example",

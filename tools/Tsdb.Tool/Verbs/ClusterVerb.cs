@@ -97,12 +97,13 @@ internal static class ClusterVerb
     private static Command Drain()
     {
         Option<Uri?> server = ServerOption.CreateForCluster();
+        var ifSafe = new Option<bool>("--if-safe") { Description = "Fail while the quorum or the minimum of in-sync nodes needs this node" };
         var command = new Command("drain", "Move the primary role off a node before stopping it.\nThe node can become the primary again after a restart.")
         {
-            server,
+            ifSafe, server,
         };
-        command.SetAction((parsed, cancellationToken) =>
-            ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, "api/v1/admin/cluster/drain", cancellationToken));
+        command.SetAction((parsed, cancellationToken) => ServerConnection.SendAsync(
+            parsed.GetValue(server)!, HttpMethod.Post, $"api/v1/admin/cluster/drain{(parsed.GetValue(ifSafe) ? "?if_safe=true" : "")}", cancellationToken));
         return command;
     }
 

@@ -20,7 +20,10 @@ internal sealed class AccessPolicy(ServerOptions options, RegistryStore registry
     /// <summary>True if the settings allow all requests even after tokens have been created.</summary>
     public bool IgnoreTokens => options.AllowAnonymous && options.Anonymous is null;
 
-    public bool HasTokens => !registry.Current.Tokens.IsEmpty;
+    public bool HasTokens => !registry.Current.Tokens.IsEmpty || StaticTokens.Count > 0;
+
+    /// <inheritdoc cref="ServerOptions.StaticTokens"/>
+    public IReadOnlyList<AccessToken> StaticTokens => options.StaticTokens;
 
     /// <summary>The permissions of a request without credentials.</summary>
     public AccessRights AnonymousRights => options.Anonymous ?? AccessRights.None;
@@ -65,8 +68,11 @@ internal sealed class AccessPolicy(ServerOptions options, RegistryStore registry
         context.User.Identity is KnownIdentity known ? $"{(known.Token is null ? "User" : "Token")} {known.Name}" : null;
 
     /// <summary>Returns the token for a secret, even if it has expired; null if the secret is unknown.</summary>
-    public AccessToken? FindToken(string secret) => HasTokens ? registry.Current.Tokens.GetValueOrDefault(TokenSecret.HashOf(secret)) : null;
+    public AccessToken? FindToken(string secret) => HasTokens ? FindByHash(TokenSecret.HashOf(secret)) : null;
+
+    private AccessToken? FindByHash(string hash) =>
+        registry.Current.Tokens.GetValueOrDefault(hash) ?? StaticTokens.FirstOrDefault(token => token.Hash == hash);
 
     private bool IsStillValid(KnownIdentity known) =>
-        !(time.GetUtcNow() >= known.Expires) && (known.Token is null || registry.Current.Tokens.ContainsKey(known.Token.Hash));
+        !(time.GetUtcNow() >= known.Expires) && (known.Token is null || FindByHash(known.Token.Hash) is not null);
 }

@@ -62,7 +62,7 @@ internal sealed partial class FirstTokenGuard(ServerOptions options, RegistrySto
     {
         try
         {
-            if (!current.Tokens.IsEmpty)
+            if (!current.Tokens.IsEmpty || options.StaticTokens.Count > 0)
             {
                 File.Delete(_path);
             }

@@ -11,7 +11,7 @@ internal static class TokenChanges
 
     /// <summary>Adds a token and creates any of its tenants that do not exist.</summary>
     /// <exception cref="RequestException">A name cannot be used, or the first token could not create other tokens.</exception>
-    public static Registry Add(this Registry registry, AccessToken token)
+    public static Registry Add(this Registry registry, AccessToken token, params IReadOnlyList<AccessToken> staticTokens)
     {
         if (token.Name.Length is 0 or > MaxNameLength || token.Name.Any(char.IsControl))
         {
@@ -23,12 +23,12 @@ internal static class TokenChanges
             throw RequestException.InvalidParameter("tenant", $"a token may list at most {MaxTenants} tenants, or {TenantScope.Any} for all");
         }
 
-        if (registry.Tokens.Values.Any(other => other.Name == token.Name && other.Hash != token.Hash))
+        if (registry.Tokens.Values.Concat(staticTokens).Any(other => other.Name == token.Name && other.Hash != token.Hash))
         {
             throw new RequestException(StatusCodes.Status409Conflict, $"Token {token.Name} already exists: revoke it, or choose another name.");
         }
 
-        if (registry.Tokens.IsEmpty && !token.IsPermanentAdmin)
+        if (registry.Tokens.IsEmpty && staticTokens.Count == 0 && !token.IsPermanentAdmin)
         {
             throw new RequestException(
                 StatusCodes.Status400BadRequest,
@@ -39,11 +39,16 @@ internal static class TokenChanges
     }
 
     /// <summary>Revokes a token.</summary>
-    /// <exception cref="RequestException">It is the last token that can always create others.</exception>
-    public static Registry Revoke(this Registry registry, AccessToken token)
+    /// <exception cref="RequestException">It is the last stored token, or the last that can always create others.</exception>
+    public static Registry Revoke(this Registry registry, AccessToken token, IReadOnlyList<AccessToken> staticTokens)
     {
         Registry rest = registry with { Tokens = registry.Tokens.Remove(token.Hash) };
-        return rest.Tokens.Values.Any(other => other.IsPermanentAdmin) ? rest : throw new RequestException(
+        if (rest.Tokens.IsEmpty && staticTokens.Count > 0) // other nodes would ignore an empty list, and keep the token
+        {
+            throw new RequestException(StatusCodes.Status409Conflict, $"{token.Name} is the last stored token: create another before revoking it.");
+        }
+
+        return rest.Tokens.Values.Concat(staticTokens).Any(other => other.IsPermanentAdmin) ? rest : throw new RequestException(
             StatusCodes.Status409Conflict, $"{token.Name} is the last non-expiring admin token for all tenants: create another before revoking it.");
     }
 }

@@ -17,6 +17,7 @@ namespace Tsdb.Server.Endpoints.Admin;
 internal sealed class ClusterEndpoints(IClusterHost cluster, DatabaseHost host) : IEndpoint
 {
     private const string AcceptLoss = "accept_loss";
+    private const string IfSafe = "if_safe";
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
@@ -29,7 +30,11 @@ internal sealed class ClusterEndpoints(IClusterHost cluster, DatabaseHost host) 
             "Promotes a standby",
             "Use it after the primary has failed; rejected while the primary responds. Writes to the primary between completeThrough and at may be lost.");
         routes.MapCommand("/api/v1/admin/cluster/drain", context => ChangeAsync(context, leaves: false)).Documented(
-            "Administration", "Drains a member", "Use it before a planned stop: the member (default: this node) is not the primary until it restarts.", member);
+            "Administration",
+            "Drains a member",
+            "Use it before a planned stop: the member (default: this node) is not the primary until it restarts.",
+            member,
+            new DocumentedParameter(IfSafe, "true responds with 409 while the quorum or the minimum of in-sync nodes needs the member."));
         routes.MapCommand("/api/v1/admin/cluster/remove", context => ChangeAsync(context, leaves: true)).Documented(
             "Administration",
             "Removes a member",
@@ -73,7 +78,9 @@ internal sealed class ClusterEndpoints(IClusterHost cluster, DatabaseHost host) 
             throw new RequestException(StatusCodes.Status400BadRequest, "missing required parameter \"member\"");
         }
 
-        await cluster.Admin.ChangeAsync(member, leaves, parameters.Flag(AcceptLoss), context.RequestAborted);
+        await (!leaves && parameters.Flag(IfSafe)
+            ? cluster.Admin.DrainIfSafeAsync(member, context.RequestAborted)
+            : cluster.Admin.ChangeAsync(member, leaves, parameters.Flag(AcceptLoss), context.RequestAborted));
     }
 
     private async Task RecoverAsync(HttpContext context)

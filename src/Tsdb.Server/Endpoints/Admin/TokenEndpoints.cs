@@ -40,7 +40,8 @@ internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges cha
         routes.MapCommand(Path, RevokeAsync, [HttpMethods.Delete]).Documented("Administration", "Revokes a token", "Takes effect immediately.", name);
     }
 
-    private Task ListAsync(HttpContext context) => Envelope.WriteAsync(context, [.. registry.Current.ListTokens().Select(Describe)], AdminJson.Default.Tokens);
+    private Task ListAsync(HttpContext context) =>
+        Envelope.WriteAsync(context, [.. registry.Current.ListTokens().Concat(access.StaticTokens).Select(Describe)], AdminJson.Default.Tokens);
 
     private TokenInfo Describe(AccessToken token) => new(
         token.Name, AccessRightsText.Of(token.Rights), new Rfc3339Time(token.Created), token.Expires is { } expires ? new Rfc3339Time(expires) : null,
@@ -70,7 +71,7 @@ internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges cha
         await changes.ApplyAsync(
             present => mustBeFirst && !present.Tokens.IsEmpty && !present.Tokens.ContainsKey(token.Hash)
                 ? throw new RequestException(StatusCodes.Status401Unauthorized, "The first token already exists; authenticate with it to create another.")
-                : present.Add(token),
+                : present.Add(token, access.StaticTokens),
             context.RequestAborted);
         await Envelope.WriteAsync(context, new NewToken(secret, isFirst ? [.. anonymousClients.All] : []), AdminJson.Default.NewToken);
     }
@@ -79,8 +80,10 @@ internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges cha
     {
         string name = (await RequestParameters.ReadAsync(context)).Find("name") ?? "";
         AccessToken token = registry.Current.Tokens.Values.FirstOrDefault(token => token.Name == name)
-            ?? throw new RequestException(StatusCodes.Status404NotFound, $"Token {name} not found.");
-        await changes.ApplyAsync(present => present.Revoke(token), context.RequestAborted);
+            ?? throw (access.StaticTokens.Any(token => token.Name == name)
+                ? new RequestException(StatusCodes.Status409Conflict, $"Token {name} is static: remove it from --static-tokens, and restart each node.")
+                : new RequestException(StatusCodes.Status404NotFound, $"Token {name} not found."));
+        await changes.ApplyAsync(present => present.Revoke(token, access.StaticTokens), context.RequestAborted);
     }
 }
 
