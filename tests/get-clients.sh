@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Downloads missing third-party programs that the tests run, and unpacks the current Debian releases under the home directory, where tests look
-# for them. Installs nothing and does not need root. Requires apt, and micromamba for SeaweedFS, DuckDB and actionlint; without them, the affected checks are skipped.
+# for them. Installs nothing and does not need root. Requires apt, and micromamba for SeaweedFS, DuckDB, actionlint and Helm; without them, the affected checks are skipped.
 set -euo pipefail
 target=$HOME/.cache/tsdb-peers
 
-for entry in weed:seaweedfs duckdb:duckdb-cli actionlint:actionlint; do
+for entry in weed:seaweedfs duckdb:duckdb-cli actionlint:actionlint helm:kubernetes-helm; do
     program=${entry%:*} package=${entry#*:}
     if ! command -v "$program" > /dev/null && [ ! -x "$target/usr/bin/$program" ] && command -v micromamba > /dev/null; then
         mkdir -p "$target/usr/bin"

@@ -48,6 +48,15 @@ finish_background() {
 get_clients() {
     [ -z "${CI:-}" ] || tests/get-clients.sh || echo "Some third-party programs are missing; tests that need them are skipped."
     check_workflows
+    check_chart
+}
+
+check_chart() {
+    local PATH=$PATH:$HOME/.cache/tsdb-peers/usr/bin values
+    command -v helm > /dev/null || { echo "Skipping the Helm chart lint: helm is not installed."; return; }
+    for values in cluster.groups=0 cluster.groups=2,cluster.spread=zone,tls.secretName=a,tier.url=s3://a,tier.secretName=a,serviceMonitor.enabled=true; do
+        run helm lint --strict --quiet tools/packaging/helm --set "image.repository=tsdb,$values"
+    done
 }
 
 check_workflows() {
@@ -68,7 +77,7 @@ check_scripts() {
 
     # Excluded: the scripts share variables with the files they source, and those have no shebang.
     run shellcheck --severity warning --exclude SC2034,SC2148,SC2154 .ci/run bench/side-by-side/{,servers/}*.sh tests/{,install/}*.sh \
-        tools/packaging/*.sh tools/packaging/debian/p*
+        tools/packaging/{,helm/}*.sh tools/packaging/debian/p*
 }
 
 page=src/Tsdb.AspNetCore/Ui

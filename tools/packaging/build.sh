@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Builds all release artifacts: NuGet packages of the libraries and the tool, an archive per platform, Debian packages and a container build context.
+# Builds all release artifacts: NuGet packages of the libraries and the tool, an archive per platform, Debian packages, a container build context
+# and the Helm chart.
 set -euo pipefail
 umask 022
 here=$(cd "$(dirname "$0")" && pwd)
@@ -132,9 +133,13 @@ for platform in "${platforms[@]}"; do
     fi
 done
 
+# A packaged Helm chart is an archive of a directory with the chart's name.
+cp -R "$here/helm" "$work/tsdb"
+tar -czf "$output/tsdb-$version.tgz" --owner=0 --group=0 -C "$work" tsdb
+
 cd "$output"
 shopt -s nullglob
 if command -v sha256sum > /dev/null; then checksum=(sha256sum); else checksum=(shasum -a 256); fi
-"${checksum[@]}" -- *.nupkg *.tar.gz *.zip *.deb > SHA256SUMS
+"${checksum[@]}" -- *.nupkg *.tar.gz *.tgz *.zip *.deb > SHA256SUMS
 step "Artifacts in $output:"
 ls

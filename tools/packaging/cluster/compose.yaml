@@ -2,15 +2,15 @@
 name: tsdb
 
 x-environment: &environment
-  SEEDS: tsdb-1-0 tsdb-1-1 tsdb-1-2
-  ADMIN_TOKEN: ${ADMIN_TOKEN:-}
+  NODES: tsdb-1-0 tsdb-1-1 tsdb-1-2 tsdb-2-0 tsdb-2-1 tsdb-2-2
+  FOUNDER: tsdb-1-0
+  TSDB__Cluster__JoinSecret: ${JOIN_SECRET:?set it to at least 32 random characters}
 
 x-node: &node
   image: tsdb
   pull_policy: never
-  entrypoint: [/bin/sh, /etc/tsdb/start.sh]
-  command: [--anonymous, none]
-  configs: [{ source: start, target: /etc/tsdb/start.sh }]
+  entrypoint: [bash, /etc/tsdb/node.sh, start]
+  configs: [{ source: node, target: /etc/tsdb/node.sh }]
   restart: unless-stopped # also retries a join that failed
   stop_grace_period: 60s
 
@@ -54,7 +54,7 @@ services:
     volumes: ["tsdb-2-2:/data"]
 
 configs:
-  start: { file: start.sh }
+  node: { file: ../helm/node.sh }
 
 volumes:
   tsdb-1-0:
