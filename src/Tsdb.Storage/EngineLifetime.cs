@@ -3,6 +3,7 @@ using Tsdb.Storage.Compaction;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Flushing;
 using Tsdb.Storage.Head.Shards;
+using Tsdb.Storage.Repair;
 using Tsdb.Storage.Tiering;
 using Tsdb.Storage.Wal.Writing;
 
@@ -11,8 +12,8 @@ namespace Tsdb.Storage;
 /// <summary>Starts an engine's background loops, reports the failures that stop its writes, and shuts it down.</summary>
 /// <remarks>The <paramref name="opened"/> components are disposed after the shards, in order.</remarks>
 internal sealed class EngineLifetime(
-    Shard[] shards, FlushWorker flushing, CompactionWorker compaction, TierWorker? tiering, LockedDirectory directory, IReadOnlyList<IDisposable> opened)
-    : IAsyncDisposable
+    Shard[] shards, FlushWorker flushing, CompactionWorker compaction, TierWorker? tiering, BackgroundScrub? scrub, LockedDirectory directory,
+    IReadOnlyList<IDisposable> opened) : IAsyncDisposable
 {
     private UnavailableException? _finalOutage; // set when the directory is released
 
@@ -21,13 +22,14 @@ internal sealed class EngineLifetime(
     public UnavailableException? Outage => IsDisposed ? _finalOutage : FindOutage();
 
     public string? WriteFailure => Outage?.Message ?? shards.Select(shard => shard.WalOutage?.Message).FirstOrDefault(message => message is not null)
-        ?? (flushing.IsFailing ? "Memtables cannot be flushed to disk." : null);
+        ?? (flushing.IsFailing && !compaction.Grace.IsOutOfSpace ? "Memtables cannot be flushed to disk." : null);
 
     public void Start()
     {
         flushing.Start();
         compaction.Start();
         tiering?.Start();
+        scrub?.Start();
     }
 
     public async ValueTask DisposeAsync()
@@ -40,6 +42,7 @@ internal sealed class EngineLifetime(
         IsDisposed = true;
         try
         {
+            await (scrub?.DisposeAsync().AsTask() ?? Task.CompletedTask).ConfigureAwait(false);
             await (tiering?.DisposeAsync().AsTask() ?? Task.CompletedTask).ConfigureAwait(false);
             await compaction.DisposeAsync().ConfigureAwait(false);
             await flushing.DrainAsync().ConfigureAwait(false);

@@ -189,7 +189,9 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             deleter,
             snapshots,
             new WalSource(files, directory, shards, tombstones, deleter, snapshots, stateFiles) { Recovered = recovered },
-            new RepairTools(published, shards, removable, flushing, compaction, digester, tombstones),
+            new RepairTools(published, shards, removable, flushing, compaction, digester, tombstones, detector => options.ScrubBytesPerSecond > 0
+                ? new BackgroundScrub(published, compaction, detector, options.ScrubBytesPerSecond, options.ScrubInterval, services.Time, metrics, _log)
+                : null),
             statistics,
             files,
             _opened);

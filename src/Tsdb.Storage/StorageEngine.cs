@@ -66,7 +66,7 @@ public sealed class StorageEngine : IAsyncDisposable
         Log = log;
         Repair = repair;
         _statistics = statistics;
-        _lifetime = new EngineLifetime(shards, flushing, compaction, tiering, directory, opened);
+        _lifetime = new EngineLifetime(shards, flushing, compaction, tiering, repair.Scrub, directory, opened);
         _default = Tenant(TenantId.Default);
         _lifetime.Start();
     }
@@ -126,8 +126,11 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <summary>The storage tier; null if there is none.</summary>
     internal TierWorker? Tiering { get; }
 
-    /// <summary>Why writes are rejected or soon will be: an <see cref="Outage"/>, a full disk, or failing flushes. Null otherwise.</summary>
+    /// <summary>Why writes are rejected or soon will be: an <see cref="Outage"/>, a full WAL, or flushes that fail despite free space.</summary>
     internal string? WriteFailure => _lifetime.WriteFailure;
+
+    /// <summary>The size of the samples outside the storage tier.</summary>
+    internal long LocalBytes => _statistics.LocalBytes;
 
     /// <summary>The current statistics. Cheap enough to poll every second.</summary>
     public StorageStatistics Statistics => _statistics.Read();

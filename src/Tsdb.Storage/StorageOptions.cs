@@ -69,6 +69,12 @@ public sealed record StorageOptions
     /// <remarks>Covers rules, rollups, tenants and policies, but not the size limit. May change between runs, and applies to running periods.</remarks>
     public TimeSpan RetentionGrace { get; init; } = TimeSpan.FromHours(24);
 
+    /// <summary>The rate at which blocks are read in the background, to find and repair corruption. 0 (the default) turns that off.</summary>
+    public long ScrubBytesPerSecond { get; init; }
+
+    /// <summary>The minimum time between two scrubs of a block. 1 s to 1 year. Default 24 h.</summary>
+    public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromHours(24);
+
     /// <summary>Per-series overrides of <see cref="Retention"/>; the first matching rule applies. At most 100. Default none.</summary>
     /// <remarks>
     /// May change between runs; shortening a retention deletes data. A sample older than the longest retention is rejected. One that is only older than its own
@@ -174,6 +180,8 @@ public sealed record StorageOptions
         Check(MaxFields is >= 0 and <= 100_000_000, nameof(MaxFields), MaxFields, "0 to 100,000,000");
         CheckRetention(Retention);
         Check(RetentionGrace >= TimeSpan.Zero && RetentionGrace <= TimeSpan.FromDays(3650), nameof(RetentionGrace), RetentionGrace, "0 to 10 years");
+        Check(ScrubBytesPerSecond >= 0, nameof(ScrubBytesPerSecond), ScrubBytesPerSecond, "at least 0");
+        Check(ScrubInterval >= TimeSpan.FromSeconds(1) && ScrubInterval <= TimeSpan.FromDays(365), nameof(ScrubInterval), ScrubInterval, "1 s to 1 year");
         Check(RollupRules.Count <= 20, nameof(RollupRules), RollupRules.Count, "at most 20 rules");
         foreach (RollupRule rule in RollupRules)
         {

@@ -114,6 +114,8 @@ internal sealed record ServerOptions : EndpointOptions
         WalSyncInterval = reader.Get(Settings.StorageWalSyncInterval),
         Retention = reader.Get(Settings.StorageRetention),
         RetentionGrace = reader.Get(Settings.StorageRetentionGrace),
+        ScrubBytesPerSecond = reader.Get(Settings.StorageScrubRate),
+        ScrubInterval = reader.Get(Settings.StorageScrubInterval),
         RetentionRules = [.. reader.GetAll(Settings.StorageRetentionRules).Select(rule => rule!)],
         RollupRules = [.. reader.GetAll(Settings.StorageRollupRules).Select(rule => rule!)],
         RetentionBytes = reader.Get(Settings.StorageRetentionBytes),

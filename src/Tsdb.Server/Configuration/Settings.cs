@@ -128,6 +128,12 @@ internal static class Settings
         "Storage:RetentionGrace", StorageDefaults.RetentionGrace, TimeSpan.Zero, TimeSpan.FromDays(3650),
         "How long a shortened retention can be undone. Until then, the data that it expires is only hidden.");
 
+    public static Setting<long> StorageScrubRate { get; } = SettingTypes.Size(
+        "Storage:ScrubRate", 4L << 20, 0, 1L << 40, "Bytes per second at which blocks are read to find and repair corruption. 0 turns the scrub off.");
+
+    public static Setting<TimeSpan> StorageScrubInterval { get; } = SettingTypes.Duration(
+        "Storage:ScrubInterval", StorageDefaults.ScrubInterval, TimeSpan.FromSeconds(1), TimeSpan.FromDays(365), "Minimum time between two scrubs of a block.");
+
     public static Setting<Storage.RetentionRule?> StorageRetentionRules { get; } = new(
         "Storage:RetentionRules", "RULE", "a series selector and a retention, such as {env=\"dev\"} 7d, or none", "none",
         "Retention for matching series, such as `{env=\"dev\"} 7d`. The first matching rule overrides `Storage:Retention`.")
@@ -185,7 +191,7 @@ internal static class Settings
         ("InfluxQL", InfluxSettings.All),
         ("Storage", [
             StorageRetention, StorageRetentionRules, StorageRollupRules, StorageRetentionBytes, StorageRetentionGrace, StorageEnforceRetentionPolicies,
-            StorageShardCount, StorageMemtableBytes, StorageMemtableAge,
+            StorageShardCount, StorageMemtableBytes, StorageMemtableAge, StorageScrubRate, StorageScrubInterval,
             StorageWalSegmentBytes, StorageMaxReplayBytes, StorageWalSyncInterval, StorageMaxExemplars, StorageAllowUnlockedFolder,
             MemorySettings.NewSeriesHeapLimit]),
         ("Storage tier", TierSettings.All),

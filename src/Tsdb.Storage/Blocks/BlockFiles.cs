@@ -116,7 +116,7 @@ internal sealed class BlockFiles(DataDirectory dataDirectory, IFileSystem files,
     /// <param name="onCorrupt">Called for each corrupt section.</param>
     public Block OpenCorrupt(BlockId id, Action<CorruptionException> onCorrupt) => Block.Open(files, PathOf(id), onDispensable: onCorrupt, tier: Tier);
 
-    /// <summary>Repairs a corrupt block from its parity file. The block must not be open.</summary>
+    /// <summary>Repairs a corrupt block from its parity file. An open instance keeps treating it as corrupt.</summary>
     /// <param name="id">The block.</param>
     /// <param name="onRepaired">Called for each repaired part.</param>
     /// <returns>False if nothing was repaired.</returns>

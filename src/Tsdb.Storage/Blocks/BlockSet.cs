@@ -114,6 +114,21 @@ internal sealed class BlockSet(params IEnumerable<ExcludedBlock> excluded) : IDi
         }
     }
 
+    /// <summary>Puts a newly opened instance in the place of a repaired block, excluded or not. The set takes over the caller's reference.</summary>
+    public void Reopen(Block repaired)
+    {
+        lock (_gate)
+        {
+            Block[] former = [.. _blocks.Items.Concat(_lost).Where(block => block.Meta.Id == repaired.Meta.Id)];
+            _blocks = new ImmutableBlocks([.. _blocks.Items.Except(former).Append(repaired).OrderBy(block => block.Meta.MaxSequence)]);
+            _excluded = [.. _excluded.Where(excluded => excluded.Id != repaired.Meta.Id)];
+            _lost = _lost.RemoveRange(former);
+            Array.ForEach(former, block => block.Release());
+        }
+
+        OnChanged?.Invoke(repaired.Meta.Range);
+    }
+
     /// <summary>Acquires the blocks that overlap a range; the caller releases each. Blocks whose index has become unreadable are excluded first.</summary>
     public void Hold(TimeRange range, List<Block> held)
     {

@@ -32,6 +32,9 @@ internal sealed class RetentionDecider(
     /// <summary>Adopts the present policies of a sharded cluster, and returns false if they are unavailable.</summary>
     public Func<CancellationToken, Task<bool>>? RefreshPolicies { private get; set; }
 
+    /// <summary>Returns true if a cluster member counts its disk as full, which it does before writes fail.</summary>
+    public Func<bool> IsDiskFull { private get; set; } = () => false;
+
     private RetentionHistory History => grace.History;
 
     /// <summary>Makes the next decision due. Safe for concurrent use.</summary>
@@ -61,7 +64,7 @@ internal sealed class RetentionDecider(
         }
         catch (Exception failure) when (failure is TsdbException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            if (grace.IsOutOfSpace && (isOrdered || appender.Replicas is null))
+            if ((grace.IsOutOfSpace || IsDiskFull()) && (isOrdered || appender.Replicas is null))
             {
                 int extensions = History.Extensions; // retention must be able to free a disk that has no room for its record
                 logged.Adopt(Draft(History.Policy, hasPolicies: true), through, extensions);

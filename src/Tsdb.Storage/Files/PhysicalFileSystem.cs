@@ -77,6 +77,20 @@ public sealed class PhysicalFileSystem : IFileSystem
     string IFileSystem.MountOf(string directory) => FileIdentity.MountOf(directory);
 
     /// <inheritdoc/>
+    (long FreeBytes, long TotalBytes)? IFileSystem.SpaceOf(string directory)
+    {
+        try
+        {
+            var drive = new DriveInfo(Path.GetFullPath(directory));
+            return (drive.AvailableFreeSpace, drive.TotalSize);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return null; // a network share is not a drive
+        }
+    }
+
+    /// <inheritdoc/>
     public bool TryLink(string path, string newPath) => HardLink.TryCreate(path, newPath);
 
     /// <inheritdoc/>

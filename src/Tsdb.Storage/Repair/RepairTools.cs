@@ -13,10 +13,11 @@ internal sealed class RepairTools
     /// <summary>Creates the tools from the parts of an open engine.</summary>
     public RepairTools(
         PublishedBlocks published, Shard[] shards, SampleMasks masks, FlushWorker flushing, CompactionWorker compaction, ContentDigester digester,
-        TombstoneStore tombstones)
+        TombstoneStore tombstones, Func<CorruptionDetector, BackgroundScrub?> createScrub)
     {
         Digester = digester;
         Detector = new CorruptionDetector(published);
+        Scrub = createScrub(Detector);
         Extractor = new BlockExtractor(published, shards, flushing, masks, Detector);
         Healer = new BlockHealer(published, compaction, Detector);
         Rollups = new RollupTransfer(published, compaction, tombstones);
@@ -24,6 +25,9 @@ internal sealed class RepairTools
 
     /// <summary>Finds corrupt blocks.</summary>
     public CorruptionDetector Detector { get; }
+
+    /// <summary>Verifies and repairs blocks in the background; null if that is off.</summary>
+    public BackgroundScrub? Scrub { get; }
 
     /// <summary>Extracts data for a peer.</summary>
     public BlockExtractor Extractor { get; }

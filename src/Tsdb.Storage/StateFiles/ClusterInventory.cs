@@ -42,11 +42,18 @@ internal sealed class ClusterInventory(IFileSystem files, string directory)
         .With(inventory.Files.Remove(InventoryFiles.TokensName))
         .With(StateFileTable.Existing(files, directory, inCluster: true)));
 
-    /// <summary>Deletes the Raft directory on purpose.</summary>
+    /// <summary>Deletes the Raft directory on purpose. It is renamed first, so that a crash leaves all of it or none.</summary>
     public void DeleteRaft()
     {
         InventoryFiles.Change(files, _cluster, inventory => inventory.Only(name => name.Split('/')[0] != StateFileTable.Raft.ListedName));
-        files.DeleteDirectory(_raft);
+        string discarded = _raft + ".tmp";
+        files.DeleteDirectory(discarded);
+        if (files.DirectoryExists(_raft))
+        {
+            files.Rename(_raft, discarded);
+            files.SyncDirectory(_cluster);
+            files.DeleteDirectory(discarded);
+        }
     }
 
     /// <summary>Records the content of the Raft directory, once Raft has stopped.</summary>

@@ -19,6 +19,10 @@ namespace Tsdb.Storage.Statistics;
 /// <param name="shares">Apportions block bytes among tenants.</param>
 internal sealed class StatisticsReader(Shard[] shards, PublishedBlocks published, TombstoneStore tombstones, DeletedSeries deleted, BlockShares shares)
 {
+    /// <inheritdoc cref="StorageEngine.LocalBytes"/>
+    public long LocalBytes => published.Sets.SelectMany(set => set.All).Sum(block => block.Meta.LocalBytes)
+        + shards.SelectMany(shard => shard.Memtables.OldestFirst).Sum(memtable => (long)memtable.ArenaBytes);
+
     /// <summary>Computes a tenant's head cardinality, with lists of a limited length.</summary>
     public SeriesCardinality ReadCardinality(SeriesNamespace tenant, int limit, CancellationToken cancellationToken) =>
         CardinalityReader.Read(shards, tenant, deleted.Find(cancellationToken), limit, cancellationToken);

@@ -21,6 +21,8 @@ internal sealed class StorageMetrics : IDisposable
     private readonly Histogram<double> _mergeSeconds;
     private readonly Counter<long> _manifestRebuilds;
     private readonly Counter<long> _tombstoneRepairs;
+    private readonly Counter<long> _scrubbedBytes;
+    private readonly Counter<long> _scrubRepairs;
 
     /// <summary>Creates the instruments. Gauges are evaluated on collection.</summary>
     /// <param name="statistics">Returns the current statistics.</param>
@@ -48,6 +50,8 @@ internal sealed class StorageMetrics : IDisposable
         Gauge("storage_block_memory_bytes", "Bytes of memory used by open blocks, excluding mapped files.", static s => s.BlockMemoryBytes);
         _manifestRebuilds = _meter.CreateCounter<long>(
             "storage_manifest_rebuilds", description: "Rebuilds of a corrupt or incomplete MANIFEST from blocks and the WAL at startup.");
+        _scrubbedBytes = _meter.CreateCounter<long>("storage_scrubbed_bytes", description: "Bytes of blocks that the background scrub has verified.");
+        _scrubRepairs = _meter.CreateCounter<long>("storage_scrub_repairs", description: "Corrupt blocks that the background scrub repaired from parity.");
         _tombstoneRepairs = _meter.CreateCounter<long>(
             "storage_tombstone_repairs", description: "Corrupt or missing tombstone files restored from their copy at startup.");
         _meter.CreateObservableGauge("storage_damaged_samples", corruptSamples, description: "Corrupt samples excluded from reads, by block.");
@@ -99,6 +103,13 @@ internal sealed class StorageMetrics : IDisposable
 
     /// <summary>Counts tombstone files repaired at startup.</summary>
     public void TombstonesRepaired(int files) => _tombstoneRepairs.Add(files);
+
+    /// <summary>The background scrub has verified a block.</summary>
+    public void Scrubbed(long bytes, bool isRepaired)
+    {
+        _scrubbedBytes.Add(bytes);
+        _scrubRepairs.Add(isRepaired ? 1 : 0);
+    }
 
     /// <summary>Counts a failed compaction.</summary>
     public void CompactionFailed() => _mergeFailures.Add(1);

@@ -36,9 +36,14 @@ public sealed class InMemoryFileSystem : IFileSystem
     /// </summary>
     public Action<FileCall, string>? BeforeCall { get; set; }
 
+    /// <summary>The disk space that it reports, whatever its content. Null by default, and after a crash.</summary>
+    public (long FreeBytes, long TotalBytes)? Space { get; set; }
+
     internal Lock Gate { get; } = new();
 
     internal WindowsRules Rules { get; }
+
+    (long FreeBytes, long TotalBytes)? IFileSystem.SpaceOf(string directory) => Space;
 
     /// <summary>Returns the state that a crash would leave now, without file locks or hooks. This instance is not affected.</summary>
     /// <param name="survivors">Which unsynced changes survive.</param>

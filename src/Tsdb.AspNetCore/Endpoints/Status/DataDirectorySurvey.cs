@@ -30,7 +30,7 @@ internal sealed record DataDirectorySurvey(IReadOnlyList<BlockMeta> Blocks, int 
             current.Length + Math.Max(0, ids.Length - MaxBlocks),
             names.Count(name => name.StartsWith(BlockNames.TemporaryPrefix, StringComparison.Ordinal)),
             Directory.Exists(directory.Wal) ? BytesBelow(directory.Wal) : 0,
-            FreeBytesAt(directory.Path));
+            files.SpaceOf(directory.Path)?.FreeBytes);
     }
 
     private static BlockMeta? TryRead(IFileSystem files, string path)
@@ -48,16 +48,4 @@ internal sealed record DataDirectorySurvey(IReadOnlyList<BlockMeta> Blocks, int 
     // Unlike a FileInfo, an entry deleted concurrently reports length 0.
     private static long BytesBelow(string directory) => new FileSystemEnumerable<long>(
         directory, (ref entry) => entry.IsDirectory ? 0 : entry.Length, new EnumerationOptions { RecurseSubdirectories = true }).Sum();
-
-    private static long? FreeBytesAt(string path)
-    {
-        try
-        {
-            return new DriveInfo(Path.GetFullPath(path)).AvailableFreeSpace;
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            return null; // a network share is not a drive
-        }
-    }
 }

@@ -93,6 +93,9 @@ internal sealed record BlockMeta
     /// <summary>Bytes of both data files.</summary>
     public long SizeBytes => Chunks.LengthBytes + Index.LengthBytes;
 
+    /// <summary>The part of <see cref="SizeBytes"/> that is on the local disk.</summary>
+    public long LocalBytes => Tier is null ? SizeBytes : Index.LengthBytes;
+
     /// <summary>Returns the metadata of a new block that shares this block's data files and replaces it.</summary>
     public BlockMeta Successor(BlockId id) => this with { Id = id, FilesId = FilesId, FormatVersion = CurrentFormatVersion, Replaces = [Id] };
 }

@@ -130,6 +130,7 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
     /// <inheritdoc/>
     public void Append(WriteBatch batch)
     {
+        Replicas?.ThrowIfFull();
         BeginWrite();
         try
         {

@@ -9,6 +9,12 @@ internal interface IWriteQuorum
     /// <exception cref="UnavailableException">Too few replicas are in sync.</exception>
     void ThrowIfTooFew();
 
+    /// <summary>Throws if too few replicas have disk space for samples.</summary>
+    /// <exception cref="UnavailableException">Too many disks are full.</exception>
+    void ThrowIfFull()
+    {
+    }
+
     /// <summary>Completes when the replicas have persisted all writes that are now durable locally.</summary>
     /// <exception cref="UnavailableException">Too few replicas are in sync.</exception>
     Task WaitAsync(CancellationToken cancellationToken);
