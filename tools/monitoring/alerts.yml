@@ -103,6 +103,20 @@ groups:
         annotations:
           summary: "The cluster has no Raft leader because it has lost its quorum. tsdb cluster status shows the unreachable nodes."
 
+      - alert: TsdbSinglePointOfFailure
+        expr: max by (kind, name, cost) (cluster_single_points_of_failure{job="tsdb"}) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The loss of {{ $labels.kind }} {{ $labels.name }} would cost {{ $labels.cost }}. Spread each group over three zones, or add a witness."
+
+      - alert: TsdbClusterDiskFull
+        expr: cluster_disk_full{job="tsdb"} > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has no room for samples. Enlarge its disk, delete series, or shorten the retention."
+
       - alert: TsdbCopyBehind
         expr: cluster_copies{job="tsdb", state="behind"} > 0
         for: 15m

@@ -23,11 +23,11 @@ internal interface IVoter : IShardMapLog, IAsyncDisposable
     /// <exception cref="NotRaftLeaderException">This member is not the Raft leader.</exception>
     Task<bool> RemoveAsync(string memberAddress, CancellationToken cancellationToken);
 
-    /// <summary>Removes the voters whose address belongs to no member, because the member has moved.</summary>
-    /// <param name="memberAddresses">The addresses of all members.</param>
+    /// <summary>Removes, one at a time, the voters that have moved or are no longer wanted, except this one.</summary>
+    /// <param name="kept">The addresses of the members that should vote.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="NotRaftLeaderException">This member is not the Raft leader.</exception>
-    Task RemoveMovedAsync(IEnumerable<string> memberAddresses, CancellationToken cancellationToken);
+    Task RemoveOthersAsync(IEnumerable<string> kept, CancellationToken cancellationToken);
 
     /// <summary>Gives up Raft leadership, if this member has it, and completes when a new leader is known.</summary>
     Task ResignAsync(CancellationToken cancellationToken);

@@ -52,7 +52,7 @@ internal sealed class MapStateMachine : IStateMachine
         else if (bytes.Length > 0)
         {
             ShardMap map = ShardMapFormat.Read(bytes, "the Raft log");
-            bool isNext = entry.IsSnapshot || map.Version == _map.Version + 1;
+            bool isNext = entry.IsSnapshot || map.Version == _map.VersionOfSuccessor(map);
             if (isNext)
             {
                 Apply(map);

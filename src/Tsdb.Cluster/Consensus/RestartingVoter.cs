@@ -57,9 +57,9 @@ internal sealed partial class RestartingVoter : IVoter
         CallAsync(voter => voter.AddAsync(memberAddress, cancellationToken));
 
     /// <inheritdoc/>
-    public Task RemoveMovedAsync(IEnumerable<string> memberAddresses, CancellationToken cancellationToken) => CallAsync(async voter =>
+    public Task RemoveOthersAsync(IEnumerable<string> kept, CancellationToken cancellationToken) => CallAsync(async voter =>
     {
-        await voter.RemoveMovedAsync(memberAddresses, cancellationToken).ConfigureAwait(false);
+        await voter.RemoveOthersAsync(kept, cancellationToken).ConfigureAwait(false);
         return true;
     });
 

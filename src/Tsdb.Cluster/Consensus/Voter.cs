@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using DotNext.IO.Log;
 using DotNext.Net.Cluster;
@@ -22,16 +23,20 @@ internal sealed class Voter : IVoter
 
     private readonly LatestMap _latest;
     private readonly VoterStorage _voters;
+    private readonly JoinerConfiguration _configuration;
     private readonly MapStateMachine _state;
     private readonly SyncedLog _log;
     private readonly RaftCluster _cluster;
     private readonly SemaphoreSlim _proposing = new(1); // serializes proposals, since each map derives from the previous one
+    private readonly SemaphoreSlim _changing = new(1); // DotNext rejects a change of voters during another
 
     private Voter(VoterOptions options, LatestMap latest, IFileSystem files)
     {
         _latest = latest;
         files.CreateDirectory(options.DirectoryPath);
         _voters = new VoterStorage(Path.Combine(options.DirectoryPath, "voters"));
+        _configuration = new JoinerConfiguration(
+            _voters, VoterAddress.Of(options.MemberAddress), () => options.IsFounder ? [] : latest.Value.Members.Select(member => member.Address));
         _state = new MapStateMachine(new MapSnapshotFile(options.DirectoryPath, files), _voters, latest);
         _log = new SyncedLog(
             new()
@@ -49,7 +54,7 @@ internal sealed class Voter : IVoter
         {
             PublicEndPoint = VoterAddress.Of(options.MemberAddress),
             ColdStart = options.IsFounder,
-            ConfigurationStorage = _voters,
+            ConfigurationStorage = _configuration,
             LowerElectionTimeout = MinElectionTimeoutMs,
             UpperElectionTimeout = MaxElectionTimeoutMs,
             RequestTimeout = RequestTimeout,
@@ -67,7 +72,7 @@ internal sealed class Voter : IVoter
         _cluster.Leader?.EndPoint is { } leader ? _latest.Value.Members.FirstOrDefault(member => VoterAddress.Of(member.Address).Equals(leader))?.Number : null;
 
     /// <inheritdoc/>
-    public CancellationToken LeadershipToken => _cluster.LeadershipToken;
+    public CancellationToken LeadershipToken => _cluster.Leader is null ? new(canceled: true) : _cluster.LeadershipToken; // a failed voter throws
 
     /// <inheritdoc/>
     public ShardMap Committed => _state.Map;
@@ -88,6 +93,11 @@ internal sealed class Voter : IVoter
         {
             voter = new Voter(options, latest, files);
             await voter._log.InitializeAsync(cancellationToken).ConfigureAwait(false); // first, since replay may change the Raft configuration
+            if (voter._cluster.AuditTrail.Term < options.MinTerm)
+            {
+                await voter._cluster.AuditTrail.UpdateTermAsync(options.MinTerm, resetLastVote: true, cancellationToken).ConfigureAwait(false);
+            }
+
             await new OwnAddress(options.DirectoryPath, files).ChangeAsync(options.MemberAddress, voter._voters, cancellationToken).ConfigureAwait(false);
             await voter._cluster.StartAsync(cancellationToken).ConfigureAwait(false);
             return voter;
@@ -109,11 +119,12 @@ internal sealed class Voter : IVoter
         }
     }
 
-    /// <summary>Returns the failure that has made the Raft log unusable, or null.</summary>
+    /// <summary>Returns the failure that has made the voter unusable, or null.</summary>
     public async Task<Exception?> FindFailureAsync(CancellationToken cancellationToken)
     {
         try
         {
+            _ = _cluster.ConsensusToken; // throws after a term or a vote could not be written
             if (_log.LastEntryIndex is > 0 and var last)
             {
                 using WriteAheadLog.LogEntryReader entry = await _log.ReadAsync(last, last, cancellationToken).ConfigureAwait(false);
@@ -121,7 +132,7 @@ internal sealed class Voter : IVoter
 
             return null;
         }
-        catch (WriteAheadLog.InternalException failure)
+        catch (Exception failure) when (failure is WriteAheadLog.InternalException or UnreachableException)
         {
             return failure;
         }
@@ -164,7 +175,7 @@ internal sealed class Voter : IVoter
                     return map;
                 }
 
-                next = next with { Version = map.Version + 1 };
+                next = next with { Version = map.VersionOfSuccessor(next) };
                 if (await TryCommitAsync(next, cancellationToken).ConfigureAwait(false))
                 {
                     return next;
@@ -181,26 +192,21 @@ internal sealed class Voter : IVoter
     public bool IsVoter(string memberAddress) => Voters.Contains(VoterAddress.Of(memberAddress));
 
     /// <inheritdoc/>
-    public async Task<bool> AddAsync(string memberAddress, CancellationToken cancellationToken)
-    {
-        EndPoint added = VoterAddress.Of(memberAddress);
-        return Voters.Contains(added)
-            || (await AsLeaderAsync(() => _cluster.AddMemberAsync(added, cancellationToken)).ConfigureAwait(false)
-                && await AwaitConfigurationAsync(added, isVoter: true, cancellationToken).ConfigureAwait(false));
-    }
+    public Task<bool> AddAsync(string memberAddress, CancellationToken cancellationToken) =>
+        ChangeAsync(VoterAddress.Of(memberAddress), isVoter: true, cancellationToken);
 
     /// <inheritdoc/>
-    public async Task RemoveMovedAsync(IEnumerable<string> memberAddresses, CancellationToken cancellationToken)
+    public async Task RemoveOthersAsync(IEnumerable<string> kept, CancellationToken cancellationToken)
     {
-        foreach (EndPoint moved in Voters.Except(memberAddresses.Select(VoterAddress.Of)).ToArray())
+        foreach (EndPoint other in Voters.Except(kept.Select(VoterAddress.Of).Append(_cluster.LocalMemberAddress)).ToArray())
         {
-            await RemoveAsync(moved, cancellationToken).ConfigureAwait(false);
+            await ChangeAsync(other, isVoter: false, cancellationToken).ConfigureAwait(false);
         }
     }
 
     /// <inheritdoc/>
     public Task<bool> RemoveAsync(string memberAddress, CancellationToken cancellationToken) =>
-        RemoveAsync(VoterAddress.Of(memberAddress), cancellationToken);
+        IsVoter(memberAddress) ? ChangeAsync(VoterAddress.Of(memberAddress), isVoter: false, cancellationToken) : Task.FromResult(false);
 
     /// <inheritdoc/>
     public async Task ResignAsync(CancellationToken cancellationToken)
@@ -232,24 +238,33 @@ internal sealed class Voter : IVoter
         await _cluster.StopAsync(CancellationToken.None).ConfigureAwait(false);
         await _cluster.DisposeAsync().ConfigureAwait(false);
         await _log.DisposeAsync().ConfigureAwait(false);
+        _configuration.Dispose();
         _voters.Dispose();
         _proposing.Dispose();
+        _changing.Dispose();
     }
 
-    // After a request to remove a non-voter, DotNext rejects all later configuration changes.
-    private async Task<bool> RemoveAsync(EndPoint voter, CancellationToken cancellationToken) => Voters.Contains(voter)
-        && await AsLeaderAsync(() => _cluster.RemoveMemberAsync(voter, cancellationToken)).ConfigureAwait(false)
-        && await AwaitConfigurationAsync(voter, isVoter: false, cancellationToken).ConfigureAwait(false);
-
-    // DotNext applies a configuration change shortly after committing it. Wait for that, so that the next change sees it.
-    private async Task<bool> AwaitConfigurationAsync(EndPoint voter, bool isVoter, CancellationToken cancellationToken)
+    // Returns false if a new voter is unreachable.
+    private async Task<bool> ChangeAsync(EndPoint voter, bool isVoter, CancellationToken cancellationToken)
     {
-        while (Voters.Contains(voter) != isVoter)
+        await _changing.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
         {
-            await Task.Delay(5, cancellationToken).ConfigureAwait(false);
-        }
+            bool isDone = Voters.Contains(voter) == isVoter || await AsLeaderAsync(
+                () => isVoter ? _cluster.AddMemberAsync(voter, cancellationToken) : _cluster.RemoveMemberAsync(voter, cancellationToken)).ConfigureAwait(false);
 
-        return true;
+            // DotNext applies a configuration change shortly after committing it. Wait for that, so that the next change sees it.
+            while (isDone && Voters.Contains(voter) != isVoter)
+            {
+                await Task.Delay(5, cancellationToken).ConfigureAwait(false);
+            }
+
+            return isDone;
+        }
+        finally
+        {
+            _changing.Release();
+        }
     }
 
     private async Task<bool> TryCommitAsync(ShardMap map, CancellationToken cancellationToken)

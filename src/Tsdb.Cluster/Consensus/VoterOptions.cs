@@ -20,6 +20,9 @@ internal sealed record VoterOptions
     /// <summary>True for the founding member, which starts as the only voter; others wait for the leader to add them. Ignored once a Raft log exists.</summary>
     public bool IsFounder { get; init; }
 
+    /// <summary>A lower bound of the Raft term, so that no log of an earlier generation can win an election.</summary>
+    public long MinTerm { get; init; }
+
     /// <summary>The TLS options for incoming Raft connections.</summary>
     public required SslServerAuthenticationOptions ServerTls { get; init; }
 

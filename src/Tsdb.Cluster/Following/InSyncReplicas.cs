@@ -32,6 +32,9 @@ internal sealed class InSyncReplicas(WalSource wal, TimeProvider time) : IWriteQ
     /// <summary>The high watermark: the WAL positions of the last acknowledged write; null before the first of this term.</summary>
     public IReadOnlyList<WalPosition>? Committed => _committed;
 
+    /// <summary>Why samples are rejected although deletions are accepted; null if they are not.</summary>
+    public Shortage? NoRoom { private get; set; }
+
     /// <summary>Sets which replicas writes wait for.</summary>
     /// <param name="awaited">The replicas.</param>
     /// <param name="canCommit">False if there are too few to acknowledge a write. Writes in flight keep waiting, since another replica may join.</param>
@@ -93,6 +96,15 @@ internal sealed class InSyncReplicas(WalSource wal, TimeProvider time) : IWriteQ
     }
 
     /// <inheritdoc/>
+    public void ThrowIfFull()
+    {
+        if (NoRoom is { } shortage)
+        {
+            throw new UnavailableException(shortage.Reason, RetryDelay) { IsFailover = shortage.EndsWithFailover };
+        }
+    }
+
+    /// <inheritdoc/>
     public async Task WaitAsync(CancellationToken cancellationToken)
     {
         Waiter waiter;
@@ -137,6 +149,9 @@ internal sealed class InSyncReplicas(WalSource wal, TimeProvider time) : IWriteQ
             _waiters.Dequeue().Done.SetResult();
         }
     }
+
+    /// <summary>A lack of disk space.</summary>
+    internal sealed record Shortage(string Reason, bool EndsWithFailover);
 
     private sealed record Waiter(IReadOnlyList<WalPosition> Ends, long Started)
     {

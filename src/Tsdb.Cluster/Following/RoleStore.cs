@@ -15,6 +15,9 @@ internal sealed class RoleStore(ClusterDirectory directory, IFileSystem files)
     /// <summary>Raised after each change.</summary>
     public event Action<NodeRole>? Changed;
 
+    /// <summary>Frees some disk space, and returns false if it cannot.</summary>
+    public Func<bool> TryMakeRoom { private get; set; } = () => false;
+
     /// <summary>The role; null until it is set.</summary>
     public NodeRole? Current => _role;
 
@@ -47,9 +50,21 @@ internal sealed class RoleStore(ClusterDirectory directory, IFileSystem files)
                 throw new IOException($"{directory.Path} no longer exists.");
             }
 
-            role.Write(directory);
+            Write(role);
             _role = role;
             Changed?.Invoke(role);
+        }
+    }
+
+    private void Write(NodeRole role)
+    {
+        try
+        {
+            role.Write(directory);
+        }
+        catch (IOException failure) when (files.IsDiskFull(failure) && TryMakeRoom())
+        {
+            Write(role);
         }
     }
 }

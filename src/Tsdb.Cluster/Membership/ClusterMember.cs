@@ -28,7 +28,7 @@ public sealed partial class ClusterMember : IClusterRole
     private readonly DataRole _data;
     private readonly Registration _registration;
     private readonly Readiness _readiness;
-    private readonly StoredMaps _maps;
+    private readonly DiskReserve _reserve;
     private readonly StatusReader _status;
     private readonly ClusterMetrics _metrics;
     private readonly IFileSystem _files;
@@ -51,18 +51,21 @@ public sealed partial class ClusterMember : IClusterRole
         ArgumentNullException.ThrowIfNull(options);
         var folder = new ClusterDirectory(files, options.DataDirectory);
         var latest = new LatestMap(ShardMap.Empty);
-        (_files, _maps) = (files, new StoredMaps(folder, files));
-        Uri[] peers = [.. _maps.ReadPeers().Select(peer => peer.Url)];
+        var maps = new StoredMaps(folder, files);
+        (_files, _reserve) = (files, new DiskReserve(folder, files, time));
+        Uri[] peers = [.. maps.Last.Members.Select(peer => peer.Url)];
         var leader = new RaftLeaderClient(latest, () => [.. peers, options.Join ?? node.Local.ClusterAddress!], node.Channels, time);
         _member = new MemberContext(node, options, latest, leader, time, logging.CreateLogger<ClusterMember>());
         Commands = new ClusterCommands(node, latest, leader, folder);
         _replica = new Replica(node, options.DataDirectory, files, time, logging) { IsMember = true };
         _repair = new ReplicaRepair(node, () => ListInSyncPeers(Group), FindCurrentWal, AwaitReplicasAsync, _replica.ReportDataLoss, time, logging);
+        _replica.Roles.TryMakeRoom = _reserve.TryRelease;
         _replica.ScrubAsync = ScrubAsync;
         _replica.HasOutOfSyncPeer = () => Group is var group && group.Replicas.Any(peer => !group.IsInSync(peer) && peer != _member.SelfIn(group.Map));
-        _data = new DataRole(_member, _replica, _repair, Wake);
-        _registration = new Registration(_member, Commands, _maps, files, logging);
+        _data = new DataRole(_member, _replica, _repair, _reserve, Wake);
+        _registration = new Registration(_member, Commands, maps, files, logging);
         _readiness = new Readiness(_member, _registration, _replica, _data);
+        Recovery = new ForcedRecovery(this, _member, _replica, _data, _registration.Voter);
         Router = new ShardRouter(new GroupContext(node, latest, _replica, () => StaleReason, time, logging.CreateLogger<ShardRouter>())
         {
             Files = files,
@@ -73,6 +76,7 @@ public sealed partial class ClusterMember : IClusterRole
         });
         _status = new StatusReader(_member);
         _metrics = new ClusterMetrics(node.Local, latest, () => Voter is { LeadershipToken.IsCancellationRequested: false }, time);
+        _metrics.ObserveRisks(() => SinglePoint.In(Map, _member.MinInSync), () => _data.IsFull);
         node.Identity.IsRemoved = id => Map.Removed.Contains(id.Value);
         node.Local.ContactAges = _status.ListContactAges;
         node.Local.MemberState = Describe;
@@ -131,7 +135,12 @@ public sealed partial class ClusterMember : IClusterRole
     internal ShardRouter Router { get; }
 
     /// <summary>The Raft voter; null for a member that does not vote.</summary>
-    internal IVoter? Voter => _registration.Voter;
+    internal IVoter? Voter => _registration.Voter.Current;
+
+    internal ForcedRecovery Recovery { get; }
+
+    /// <summary>True once the database is attached.</summary>
+    internal bool HasStarted => _hasStarted;
 
     /// <inheritdoc/>
     public async Task<bool> PrepareAsync(CancellationToken cancellationToken)
@@ -182,12 +191,11 @@ public sealed partial class ClusterMember : IClusterRole
         ? throw new ClusterException($"This node cannot leave until it is known to be in sync. {reason}")
         : Commands.LeaveAsync(cancellationToken);
 
-    /// <summary>Forced recovery: makes this node the primary although it may lack acknowledged writes.</summary>
+    /// <summary>Forced recovery: continues without the lost members, although they may hold acknowledged writes.</summary>
     /// <param name="acceptsLoss">False only describes what would happen.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="ClusterException">The cluster does not need it, or this node has no data.</exception>
-    public Task<RecoveryPlan> RecoverAsync(bool acceptsLoss, CancellationToken cancellationToken) =>
-        new ForcedRecovery(this, _member, _replica, _data, _maps).RunAsync(acceptsLoss, cancellationToken);
+    public Task<RecoveryPlan> RecoverAsync(bool acceptsLoss, CancellationToken cancellationToken) => Recovery.RunAsync(acceptsLoss, cancellationToken);
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -203,6 +211,7 @@ public sealed partial class ClusterMember : IClusterRole
         _metrics.Dispose();
         await _replica.DisposeAsync().ConfigureAwait(false);
         await _registration.DisposeAsync().ConfigureAwait(false);
+        await _reserve.DisposeAsync().ConfigureAwait(false);
     }
 
     /// <summary>Receives a gossip message.</summary>
@@ -223,6 +232,7 @@ public sealed partial class ClusterMember : IClusterRole
         if (_hasStarted && _replica.Wal is not null)
         {
             state.LabelsDatabases = _replica.Source.Database.Storage.Databases.AreLabels;
+            state.StoredBytes = _replica.Source.Database.Storage.LocalBytes;
         }
 
         return state;
@@ -319,9 +329,8 @@ public sealed partial class ClusterMember : IClusterRole
             _member.Node.Settings.StartRefresh(stopping);
         }
 
-        _registration.VoteIfPromoted(map, stopping);
         await (_hasStarted ? _data.StepAsync(_member.GroupIn(map)) : Task.CompletedTask).ConfigureAwait(false);
-        _maps.SavePeers(map);
+        _registration.FollowMap(stopping);
     }
 
     [LoggerMessage(3, LogLevel.Error, "This node cannot assume its role yet, and keeps trying: {Reason}")]

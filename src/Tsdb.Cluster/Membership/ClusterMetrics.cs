@@ -27,6 +27,17 @@ internal sealed class ClusterMetrics : IDisposable
         _meter.CreateObservableGauge("cluster_follow", () => MeasureLag(local, time), "s", "Replication lag of this node behind the primary.");
     }
 
+    /// <summary>Adds the gauges of what may stop writes.</summary>
+    public void ObserveRisks(Func<IEnumerable<SinglePoint>> points, Func<bool> isFull)
+    {
+        _meter.CreateObservableGauge("cluster_disk_full", () => isFull() ? 1 : 0, "{member}", "1 if this node's disk has no room for samples, otherwise 0.");
+        _meter.CreateObservableGauge(
+            "cluster_single_points_of_failure",
+            () => points().Select(point => new Measurement<int>(1, new("kind", point.Kind), new("name", point.Name), new("cost", point.Cost))),
+            "{point}",
+            "1 for each zone or shard group whose loss would cost the quorum or a shard.");
+    }
+
     /// <inheritdoc/>
     public void Dispose() => _meter.Dispose();
 

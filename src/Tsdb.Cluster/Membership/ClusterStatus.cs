@@ -14,6 +14,9 @@ public sealed record ClusterStatus(long MapVersion, bool HasMajority, IReadOnlyL
     /// <summary>The shard map, with its groups and moves.</summary>
     internal ShardMap Map { get; init; } = ShardMap.Empty;
 
+    /// <summary>The single points of failure.</summary>
+    internal IReadOnlyList<SinglePoint> Risks { get; init; } = [];
+
     /// <summary>The progress of the moves that their destinations reported, by move id.</summary>
     internal IReadOnlyDictionary<uint, MoveProgress> Progress { get; init; } = new Dictionary<uint, MoveProgress>();
 }

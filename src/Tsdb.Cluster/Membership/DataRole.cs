@@ -16,8 +16,9 @@ namespace Tsdb.Cluster.Membership;
 /// <param name="member">This member.</param>
 /// <param name="replica">The local replica.</param>
 /// <param name="repair">Repairs corrupt blocks.</param>
+/// <param name="reserve">Watches the disk space.</param>
 /// <param name="wake">Requests a step.</param>
-internal sealed partial class DataRole(MemberContext member, Replica replica, ReplicaRepair repair, Action wake)
+internal sealed partial class DataRole(MemberContext member, Replica replica, ReplicaRepair repair, DiskReserve reserve, Action wake)
 {
     private const int TermsPerEpochBits = 16;
 
@@ -47,6 +48,9 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
     public string? Outage => _storage?.Outage ?? _leadFailure
         ?? (_stepStarted is { } started && member.Time.GetElapsedTime(started.Value) > StorageWatch.StallTimeout ? "The disk has stalled." : null);
 
+    /// <summary>True if the disk has no room for samples. Without an <see cref="Outage"/>, it has room for deletions.</summary>
+    public bool IsFull => reserve.Last.IsFull || _storage is { IsOutOfSpace: true };
+
     /// <summary>Completes when no save of the role file is in flight.</summary>
     public Task Saving => _saving;
 
@@ -57,6 +61,8 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
         replica.Roles.Change(role => role.Term >> TermsPerEpochBits == 0 ? role with { Term = role.Term << TermsPerEpochBits } : role);
         replica.Start(database);
         _storage = new StorageWatch(database.Storage, member.Time);
+        reserve.IsWalBlocked = () => _storage.IsOutOfSpace && database.Storage.WriteFailure is not null;
+        database.Storage.Compaction.Decider.IsDiskFull = () => IsFull;
     }
 
     /// <summary>Describes this node for a status probe.</summary>
@@ -64,7 +70,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
     {
         NodeRole? role = replica.Roles.Current;
         (string? corruption, string? outage) = (Corruption, Outage);
-        return new MemberState
+        var state = new MemberState
         {
             Epoch = member.Group.Epoch,
             MapVersion = member.Map.Version,
@@ -76,7 +82,14 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
             IsCurrent = replica.IsVerified,
             Successor = _candidacy?.Successor?.Number.Value ?? 0,
             SupportsGroups = true,
+            IsFull = IsFull,
         };
+        if (reserve.Last.SpareBytes is { } spareBytes)
+        {
+            state.SpareBytes = spareBytes;
+        }
+
+        return state;
     }
 
     /// <summary>Moves this node toward the role that a map assigns to it.</summary>
@@ -146,6 +159,10 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
         {
             await LeadAsync(group).ConfigureAwait(false);
         }
+        else if (reserve.Last.IsHalfSpent && !group.IsInSync(member.SelfIn(group.Map)!) && member.Peers.StateOf(group.Primary!.Url) is { IsFull: false })
+        {
+            await replica.SuspendAsync().ConfigureAwait(false); // the samples that the others accept would take the rest, which a restart needs
+        }
         else if (group.Primary is { } primary && Outage is null)
         {
             await replica.FollowAsync(primary.Url).ConfigureAwait(false);
@@ -169,7 +186,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
 
         if (_term is { } current)
         {
-            current.Maintain(group);
+            current.Maintain(group, IsFull);
             SaveProgress(current);
         }
     }

@@ -1,60 +1,112 @@
+using System.Collections.Concurrent;
+using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Joining;
+using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>Makes this node the primary on an operator's command, when all eligible nodes are lost. Single use.</summary>
-/// <remarks>With a quorum this is an unclean election. Without one, the node restarts with a new Raft log in which it is the only member.</remarks>
-internal sealed partial class ForcedRecovery(ClusterMember cluster, MemberContext member, Replica replica, DataRole data, StoredMaps maps)
+/// <summary>Ends an outage on an operator's command, when the nodes that could end it are lost or have moved. Safe for concurrent use.</summary>
+/// <remarks>With a quorum this is an unclean election of this node. Without one, this node starts a new Raft log, which the other survivors join.</remarks>
+internal sealed partial class ForcedRecovery(ClusterMember cluster, MemberContext member, Replica replica, DataRole data, LocalVoter voter)
 {
+    private static readonly TimeSpan ElectionWait = TimeSpan.FromSeconds(10);
+
+    private readonly ConcurrentDictionary<Guid, string> _callers = [];
+    private int _isRunning;
+
+    /// <summary>Records the address of a member that tries to register. Without a quorum, nothing else tells that it has moved.</summary>
+    public void NoteCaller(Member caller) => _callers[caller.Id] = caller.Address;
+
+    /// <summary>Describes this member to the one that runs a recovery.</summary>
+    public Surveyed Describe()
+    {
+        (ShardMap map, ShardMap known) = (member.Map, voter.Known);
+        Member? self = member.SelfIn(map) is { Role: MemberRole.Data } node ? node : null;
+        return new Surveyed
+        {
+            Id = member.Node.Identity.Id.ToString(),
+            Map = ByteString.CopyFrom(ShardMapFormat.Write(map)),
+            SettingsMap = ByteString.CopyFrom(ShardMapFormat.Write(known)),
+            IsRaftLeader = voter.Current is { LeadershipToken.IsCancellationRequested: false },
+            IsOpening = self is not null && !known.Settings.IsEmpty && !replica.IsResyncing && !cluster.HasStarted,
+            LacksData = replica.Roles.Current is { Source: null, Follows: not null },
+            Held = ByteString.CopyFrom(cluster.Router.Held?.Encode().Value ?? []),
+            MayLose = self is null ? "" : DescribeLoss(member.GroupIn(map), self),
+        };
+    }
+
     /// <summary>Plans the recovery, and runs it if the loss is accepted.</summary>
     /// <exception cref="ClusterException">The cluster does not need it, or this node has no data.</exception>
     public async Task<RecoveryPlan> RunAsync(bool acceptsLoss, CancellationToken cancellationToken)
     {
-        ShardMap map = member.Map;
-        if (member.SelfIn(map) is not { Role: MemberRole.Data } self || replica.Roles.Current is null or { Source: null, Follows: not null })
+        if (member.SelfIn(member.Map) is not { Role: MemberRole.Data } self || replica.Roles.Current is null or { Source: null, Follows: not null })
         {
-            throw new ClusterException("This node holds no data: run the command on a surviving data node.");
+            throw new ClusterException("This node holds no data, or is still starting: run the command on a surviving data node.");
         }
 
-        GroupView group = member.GroupIn(map);
-        ClusterStatus status = await cluster.ReadStatusAsync(cancellationToken).ConfigureAwait(false);
-        if (status.HasMajority && member.Peers.Find(group.Primary!.Url)?.Last is { Member: null or { Phase: Phase.Primary } }
-            && !member.Peers.IsDown(group.Primary.Url))
+        if (Interlocked.Exchange(ref _isRunning, 1) == 1)
+        {
+            throw new ClusterException("A recovery is already running on this node.");
+        }
+
+        try
+        {
+            bool hasMajority = (await cluster.ReadStatusAsync(cancellationToken).ConfigureAwait(false)).HasMajority;
+            ClusterSurvey survey = await ClusterSurvey.TakeAsync(member, _callers.Values, cancellationToken).ConfigureAwait(false);
+            if (survey.HasLeader != hasMajority) // a leader may be about to be elected, or to step down
+            {
+                await Task.Delay(hasMajority ? ElectionWait : PeerMonitor.Timeout, member.Time, cancellationToken).ConfigureAwait(false);
+                survey = await ClusterSurvey.TakeAsync(member, _callers.Values, cancellationToken).ConfigureAwait(false);
+            }
+
+            return await (survey.HasLeader || (hasMajority && survey.Outdated is not null)
+                ? ElectAsync(self, acceptsLoss, cancellationToken)
+                : RefoundAsync(survey, self, acceptsLoss)).ConfigureAwait(false);
+        }
+        finally
+        {
+            Volatile.Write(ref _isRunning, 0);
+        }
+    }
+
+    private async Task<RecoveryPlan> ElectAsync(Member self, bool acceptsLoss, CancellationToken cancellationToken)
+    {
+        GroupView group = member.Group;
+        if (member.Peers.Find(group.Primary!.Url)?.Last is { Member: null or { Phase: Phase.Primary } } && !member.Peers.IsDown(group.Primary.Url))
         {
             throw new ClusterException($"The cluster has a quorum, and {group.Primary.Address} is serving as its primary: there is nothing to recover.");
         }
 
-        if (map.IsSharded && !status.HasMajority)
+        var plan = new RecoveryPlan([], DescribeLoss(group, self));
+        if (acceptsLoss)
         {
-            throw new ClusterException(
-                "A sharded cluster cannot be recovered without a quorum, because this node may not know which virtual shards it owns. Start a majority of " +
-                "the voting members, or restore a cluster snapshot.");
-        }
-
-        Member[] removed = status.HasMajority ? [] : [.. map.Members.Where(other => other != self)];
-        var plan = new RecoveryPlan([.. removed.Select(other => other.Address)], DescribeLoss(group, self));
-        if (!acceptsLoss)
-        {
-            return plan;
-        }
-
-        LogForced(member.Log, plan.MayLose);
-        if (status.HasMajority)
-        {
+            LogForced(member.Log, plan.MayLose);
             var forced = new VoteMember { Member = self.Number.Value };
             await cluster.Commands.CommandAsync((leader, options) => leader.ForcePrimaryAsync(forced, options), cancellationToken).ConfigureAwait(false);
-        }
-        else
-        {
-            ShardMap alone = (map with { Settings = cluster.Voter!.Committed.Settings }).ForcePrimary(self.Number);
-            maps.SetRecovery(removed.Aggregate(alone, (rest, other) => rest.Leave(other.Number)));
+            data.AcceptLoss();
         }
 
-        data.AcceptLoss();
+        return plan;
+    }
+
+    private async Task<RecoveryPlan> RefoundAsync(ClusterSurvey survey, Member self, bool acceptsLoss)
+    {
+        (ShardMap recovered, RecoveryPlan plan) = survey.PlanRecovery(self);
+        if (acceptsLoss)
+        {
+            LogForced(member.Log, plan.MayLose);
+            if (member.Group.Replicas.Any() && !recovered.GroupOf(self.Number).Replicas.Any())
+            {
+                data.AcceptLoss();
+            }
+
+            await voter.RecoverAsync(recovered, CancellationToken.None).ConfigureAwait(false); // a client that disconnects must not leave it half done
+        }
+
         return plan;
     }
 
@@ -72,6 +124,6 @@ internal sealed partial class ForcedRecovery(ClusterMember cluster, MemberContex
         };
     }
 
-    [LoggerMessage(41, LogLevel.Warning, "Forced recovery: this node becomes the primary. {MayLose}")]
+    [LoggerMessage(41, LogLevel.Warning, "Forced recovery. {MayLose}")]
     private static partial void LogForced(ILogger logger, string mayLose);
 }

@@ -15,6 +15,7 @@ namespace Tsdb.Cluster.Membership;
 internal sealed partial class LeaderDuties(MemberContext member, IVoter maps)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan VoterInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly ConcurrentDictionary<GroupNumber, uint> _loggedEpochs = []; // the last epoch in which no successor was found
     private readonly Dictionary<GroupNumber, Task> _checks = []; // concurrent, since the probes of one group can take seconds
@@ -23,10 +24,13 @@ internal sealed partial class LeaderDuties(MemberContext member, IVoter maps)
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var scheduler = new MoveScheduler(member.Peers, member.Time);
+        var spreader = new VoterSpreader(member, maps);
+        Task spreading = new BackgroundLoop("raft_membership", VoterInterval, member.Time)
+            .RunAsync(() => WhileLeaderAsync(spreader.StepAsync(cancellationToken)), error => LogFailed(member.Log, error.Message), cancellationToken);
         await new BackgroundLoop("raft_leader", Interval, member.Time)
             .RunAsync(() => WhileLeaderAsync(RunRoundAsync(scheduler, cancellationToken)), error => LogFailed(member.Log, error.Message), cancellationToken)
             .ConfigureAwait(false);
-        await Task.WhenAll(_checks.Values).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll([spreading, .. _checks.Values]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private static async Task WhileLeaderAsync(Task duty)
@@ -43,7 +47,7 @@ internal sealed partial class LeaderDuties(MemberContext member, IVoter maps)
 
     private async Task RunRoundAsync(MoveScheduler scheduler, CancellationToken cancellationToken)
     {
-        if (maps.LeadershipToken.IsCancellationRequested || member.Map is not { Groups.IsEmpty: false } map)
+        if (maps.LeadershipToken.IsCancellationRequested || member.Map is not { Groups.IsEmpty: false } map || map.Generation > maps.Committed.Generation)
         {
             return;
         }
@@ -109,6 +113,7 @@ internal sealed partial class LeaderDuties(MemberContext member, IVoter maps)
         { Fault: not Fault.None } state => $"has a storage fault ({state.FaultReason.TrimEnd('.')})",
         { Phase: Phase.Opening } => "is restarting",
         { Phase: Phase.Resyncing, Position: null } => "has no data",
+        { IsFull: true } => "has a full disk",
         _ => null,
     };
 
@@ -120,10 +125,13 @@ internal sealed partial class LeaderDuties(MemberContext member, IVoter maps)
         // A node that is resyncing still has its old data, which it opens once it is the primary.
         bool isLost = member.Peers.IsDown(primary.Url)
             || StateOf(primary) is { Fault: Fault.Corruption, Phase: not Phase.Primary } or { Position: null, Phase: Phase.Resyncing };
+        bool isOnlyFull = StateOf(primary) is { IsFull: true, Fault: Fault.None, Phase: Phase.Primary or Phase.Replica };
         return candidates
+            .Where(peer => !isOnlyFull || peer.Reply is not { Member.IsFull: true })
             .Where(peer => peer.Reply is { Member: null or { Fault: Fault.None, Phase: Phase.Replica } }
                 || (isLost && peer.Reply is { Member: { Fault: not Fault.Corruption, Phase: not Phase.Opening, Position: not null } }))
             .OrderBy(peer => peer.Reply!.Member is { Fault: not Fault.None } or { Phase: Phase.Resyncing } or { IsConsistent: false })
+            .ThenBy(peer => peer.Reply!.Member is { IsFull: true })
             .ThenBy(peer => peer.Member.IsDrained)
             .Select(peer => peer.Member)
             .FirstOrDefault();
@@ -145,6 +153,6 @@ internal sealed partial class LeaderDuties(MemberContext member, IVoter maps)
     [LoggerMessage(12, LogLevel.Error, "The primary, member {Number} at {Address}, {Problem}, and no in-sync replica can replace it now")]
     private static partial void LogNoSuccessor(ILogger logger, int number, string address, string problem);
 
-    [LoggerMessage(13, LogLevel.Error, "A failover or a shard move failed and will be retried: {Reason}")]
+    [LoggerMessage(13, LogLevel.Error, "A failover, a shard move or a change of voters failed and will be retried: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);
 }

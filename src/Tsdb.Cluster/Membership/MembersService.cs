@@ -21,6 +21,7 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
 
     private readonly Lock _gate = new(); // guards the addition in flight
     private (string Address, Task<bool> Task) _adding = ("", Task.FromResult(false));
+    private uint _turn;
 
     /// <inheritdoc/>
     public override Task<Nothing> Tell(Message request, ServerCallContext context)
@@ -71,13 +72,18 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
     public override async Task<Decided> Vote(VoteMember request, ServerCallContext context)
     {
         Decided decided = await ProposeAsync(map => map, context.CancellationToken).ConfigureAwait(false);
-        ShardMap map = member.Map;
-        if (decided.Map.IsEmpty || map.Find(new MemberNumber((ushort)request.Member)) is not { } voter)
+        ShardMap map = decided.Map.IsEmpty ? ShardMap.Empty : ShardMapFormat.Read(decided.Map.Span, "the Raft log");
+        if (map.Generation != request.Generation || map.Find(new MemberNumber((ushort)request.Member)) is not { } voter)
         {
             return decided;
         }
 
-        await member.Voter!.RemoveMovedAsync(map.Members.Select(other => other.Address), context.CancellationToken).ConfigureAwait(false);
+        await member.Voter!.RemoveOthersAsync(map.Voters.Select(other => other.Address), context.CancellationToken).ConfigureAwait(false);
+        if (!voter.IsVoter)
+        {
+            return member.Voter.IsVoter(voter.Address) ? RedirectToLeader() : decided; // the leader itself resigns first
+        }
+
         Task<bool> adding = member.Voter.IsVoter(voter.Address) ? Task.FromResult(true) : AddVoterAsync(voter.Address);
         // So that the caller gets the reason before it times out.
         await ((Task)adding).WaitAsync(PeerMonitor.Timeout, memberContext.Time, context.CancellationToken)
@@ -89,6 +95,9 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
     /// <inheritdoc/>
     public override Task<Decided> ForcePrimary(VoteMember request, ServerCallContext context) =>
         ProposeAsync(map => map.ForcePrimary(new MemberNumber((ushort)request.Member)), context.CancellationToken);
+
+    /// <inheritdoc/>
+    public override Task<Surveyed> Survey(Nothing request, ServerCallContext context) => Task.FromResult(member.Recovery.Describe());
 
     /// <inheritdoc/>
     public override Task<Decided> ChangeSettings(SettingsChange request, ServerCallContext context)
@@ -141,6 +150,7 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
     /// <inheritdoc/>
     public override Task<Decided> ReportMove(MoveReport request, ServerCallContext context) => ProposeAsync(
         map => map.FindMove(request.Move) is not { } move || !IsCalledByPrimary(map.ViewOf(move.Driver), context) ? map
+            : request.MapVersion != 0 && request.MapVersion != map.Version ? map
             : request.Phase == 0 ? map.FinishMove(move.Id)
             : map.Advance(move.Id, (MovePhase)request.Phase),
         context.CancellationToken);
@@ -182,6 +192,7 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
             Role = (MemberRole)request.Role,
             Version = request.Version,
         };
+        member.Recovery.NoteCaller(newcomer);
         if (member.Map.Find(newcomer.Id) is { } known && known.Address != newcomer.Address
             && (await memberContext.Peers.ProbeAsync(known.Url, PeerMonitor.Timeout).ConfigureAwait(false)).Reply is { } original
             && original.Id == request.Id && original.ClusterAddress != newcomer.Url.ToString())
@@ -289,10 +300,15 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
         return RedirectToLeader();
     }
 
+    // A member that knows no leader names the voters in turn, because a joiner has no other address.
     private Decided RedirectToLeader()
     {
-        MemberNumber? leader = member.Voter?.Leader;
-        return new Decided { Leader = leader is { } number ? member.Map.Find(number)?.Address ?? "" : "" };
+        ShardMap map = member.Map;
+        Member[] voters = [.. map.Voters];
+        Member? next = member.Voter?.Leader is { } leader ? map.Find(leader)
+            : voters.Length > 0 ? voters[Interlocked.Increment(ref _turn) % voters.Length]
+            : null;
+        return new Decided { Leader = next?.Address ?? "" };
     }
 
     private static RpcException Reject(string reason) => new(new Status(StatusCode.FailedPrecondition, reason));

@@ -31,6 +31,7 @@ internal sealed partial class PrimaryTerm
     private HashSet<MemberNumber> _inSync;
     private WalPosition[] _previousEnds;
     private long? _confirmedAt;
+    private bool _excludesFull;
     private volatile CopyReport? _proposal; // retried until the epoch changes, since a request without a response may still be committed
     private Task _proposing = Task.CompletedTask;
 
@@ -66,16 +67,25 @@ internal sealed partial class PrimaryTerm
     }
 
     /// <summary>Runs one step. This node must be the primary of the group, so that a deposed primary proposes nothing in a later epoch.</summary>
-    public void Maintain(GroupView group)
+    /// <param name="group">The group.</param>
+    /// <param name="isFull">True if this node's disk has no room for samples.</param>
+    public void Maintain(GroupView group, bool isFull)
     {
         Member[] inSync = [.. group.Replicas.Where(group.IsInSync)];
         NodeId[] lagging = Replicas.FindLagging();
         _proposal = _proposal?.Epoch == group.Epoch ? _proposal : null;
         TrackChanges(group, inSync);
+
+        // Replicas with full disks stay only while no samples could be accepted without them either, so that they get the deletions that free them.
+        int required = _member.MinInSync(group);
+        int withRoom = (isFull ? 0 : 1) + inSync.Count(replica => !IsDown(replica) && !IsFull(replica));
+        _excludesFull = !isFull && withRoom >= required;
         Member[] joining = [.. group.Replicas.Where(replica => !group.IsInSync(replica) && IsJoining(replica))];
         Member[] leaving = [.. group.Replicas.Where(replica => HoldsLease(replica))];
         Member[] holders = [.. inSync, .. joining];
-        int required = _member.MinInSync(group);
+        Member? full = isFull ? group.Primary : _excludesFull ? null : Array.Find(inSync, IsFull);
+        Replicas.NoRoom = full is null ? null : new(
+            $"The disk of member {full.Number.Value} at {full.Address} is full: samples are rejected until space is freed.", withRoom >= required);
         int available = 1 + holders.Count(replica => !IsDown(replica));
         Replicas.Update(
             holders.Concat(leaving).Select(IdOf),
@@ -107,6 +117,10 @@ internal sealed partial class PrimaryTerm
 
     private bool IsDown(Member replica) => _member.Peers.IsDown(replica.Url) || StateOf(replica) is { Fault: not Fault.None };
 
+    private bool IsFull(Member replica) => _member.Peers.StateOf(replica.Url) is { IsFull: true };
+
+    private bool IsUnfit(Member replica) => IsDown(replica) || (_excludesFull && IsFull(replica));
+
     private void TrackChanges(GroupView group, Member[] inSync)
     {
         foreach (Member replica in group.Replicas.Where(replica => group.IsInSync(replica) != _inSync.Contains(replica.Number)))
@@ -134,7 +148,7 @@ internal sealed partial class PrimaryTerm
 
         if (!_joining.TryGetValue(replica.Number, out (WalPosition[] Ends, long At) join))
         {
-            return Replicas.HasReached(IdOf(replica), _previousEnds) && !IsDown(replica) && StateOf(replica) is null or { IsCurrent: true };
+            return Replicas.HasReached(IdOf(replica), _previousEnds) && !IsUnfit(replica) && StateOf(replica) is null or { IsCurrent: true };
         }
 
         return _member.Time.GetElapsedTime(join.At) <= JoinTimeout || !_joining.Remove(replica.Number);
@@ -193,7 +207,7 @@ internal sealed partial class PrimaryTerm
     {
         bool canShrink = inSync.Length >= _member.MinInSync(group);
         Member? removed = Array.Find(inSync, replica => StateOf(replica) is { Fault: Fault.Corruption })
-            ?? (canShrink ? Array.Find(inSync, IsDown) ?? Array.Find(inSync, replica => lagging.Contains(IdOf(replica))) : null);
+            ?? (canShrink ? Array.Find(inSync, IsUnfit) ?? Array.Find(inSync, replica => lagging.Contains(IdOf(replica))) : null);
         Member? changed = removed ?? Array.Find(joining, replica => Replicas.HasReached(IdOf(replica), _joining[replica.Number].Ends));
         return changed is null ? null : new CopyReport { Copy = changed.Number.Value, IsInSync = removed is null, Epoch = group.Epoch };
     }

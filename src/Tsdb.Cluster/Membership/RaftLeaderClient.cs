@@ -32,7 +32,8 @@ internal sealed class RaftLeaderClient(LatestMap latest, Func<Uri[]> seeds, Clus
         while (true)
         {
             var failures = new List<string>();
-            foreach (Uri address in Candidates())
+            HashSet<Uri> tried = [];
+            while (Candidates().FirstOrDefault(tried.Add) is { } address) // listed anew, to follow each redirect
             {
                 if (await TryAsync(address, call, failures, cancellationToken).ConfigureAwait(false) is { } map)
                 {
@@ -51,7 +52,7 @@ internal sealed class RaftLeaderClient(LatestMap latest, Func<Uri[]> seeds, Clus
     // Members that failed are tried last. Otherwise a caller whose timeout is shorter than the call timeout would never get past a paused member.
     private IEnumerable<Uri> Candidates()
     {
-        IEnumerable<Uri> members = latest.Value.Members.Where(member => member.IsVoter).Select(member => member.Url);
+        IEnumerable<Uri> members = latest.Value.Voters.Select(member => member.Url);
         Uri?[] known = [_leader, .. members, .. seeds()];
         return known.OfType<Uri>().Distinct().OrderBy(_failedAt.GetValueOrDefault);
     }

@@ -52,7 +52,7 @@ internal sealed partial class Readiness(MemberContext member, Registration regis
     /// <summary>Checks for a quorum; a brief election does not count as its loss. Called periodically by one thread.</summary>
     public void Poll()
     {
-        bool hasLeader = registration.Voter is not { Leader: null };
+        bool hasLeader = registration.Voter.Current is not { Leader: null } || member.SelfIn(member.Map) is { IsVoter: false };
         _leaderSeenAt = hasLeader ? member.Time.GetTimestamp() : _leaderSeenAt;
         bool lacksQuorum = !hasLeader && member.Time.GetElapsedTime(_leaderSeenAt) > PeerMonitor.Timeout;
         if (lacksQuorum != _lacksQuorum)

@@ -14,7 +14,7 @@ using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>Registers a member with the Raft leader at each start, and runs its Raft voter. Safe for concurrent use.</summary>
+/// <summary>Registers a member with the Raft leader at each start, and again when it starts or stops voting. Safe for concurrent use.</summary>
 /// <param name="member">This member.</param>
 /// <param name="commands">Calls the Raft leader.</param>
 /// <param name="maps">The stored maps.</param>
@@ -32,19 +32,17 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 
     private readonly ClusterDirectory _folder = new(files, member.Options.DataDirectory);
-    private readonly ClusterInventory _inventory = new(files, member.Options.DataDirectory);
     private Task _registering = Task.CompletedTask;
-    private Task _promotion = Task.CompletedTask;
-    private Task _duties = Task.CompletedTask;
-    private volatile IVoter? _voter;
+    private Task _following = Task.CompletedTask;
+    private IVoter? _confirmed; // the voter that the Raft leader has in its configuration
     private volatile string? _rejectionReason;
     private volatile bool _isRegistered;
     private volatile StrongBox<long>? _dialedAt;
     private string? _address;
     private bool _isFounder;
 
-    /// <summary>The Raft voter; null for a member that does not vote.</summary>
-    public IVoter? Voter => _voter;
+    /// <summary>Runs the Raft voter.</summary>
+    public LocalVoter Voter => LazyInitializer.EnsureInitialized(ref field, () => new LocalVoter(member, maps, NoteDialed, files, logging));
 
     /// <summary>True once the Raft leader has accepted this process. Until then the node neither accepts nor acknowledges writes.</summary>
     public bool IsRegistered => _isRegistered;
@@ -60,8 +58,6 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
         _ => null,
     };
 
-    private string RaftDirectory => _folder.PathOf("votes");
-
     /// <summary>Registers. A member that finds no quorum continues with its last map, so that it serves reads, and registers in the background.</summary>
     /// <param name="stopping">Cancels the background work.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
@@ -71,15 +67,8 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     {
         string? stored = _folder.TryRead(NumberFile);
         _isFounder = stored is null && member.Options.Join is null;
-        if (maps.Recovery is { } recovery)
-        {
-            await RecoverAsync(recovery, stopping, cancellationToken).ConfigureAwait(false);
-        }
-        else if (_isFounder || files.DirectoryExists(RaftDirectory))
-        {
-            await StartVoterAsync(_isFounder, stopping, cancellationToken).ConfigureAwait(false);
-        }
-
+        member.Latest.TryUpdate(maps.Last);
+        await Voter.OpenAsync(_isFounder, cancellationToken).ConfigureAwait(false);
         Task<ShardMap> registering = RegisterAsync(uint.TryParse(stored, out uint number) ? number : 0, stopping);
         _registering = registering;
         for (TimeSpan wait = QuorumWait; ; wait = LogInterval)
@@ -91,7 +80,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
                 return await registering.ConfigureAwait(false);
             }
 
-            if (stored is not null && _voter?.Committed is { } local && member.SelfIn(local) is not null)
+            if (stored is not null && Voter.Known is var local && (Voter.Current is not null || !local.Settings.IsEmpty) && member.SelfIn(local) is not null)
             {
                 return local;
             }
@@ -100,26 +89,23 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
         }
     }
 
-    /// <summary>Starts voting if a map has made this member a voter in place of a removed one. Called periodically by one thread, once registered.</summary>
-    public void VoteIfPromoted(ShardMap map, CancellationToken stopping)
+    /// <summary>Stores the map, and starts or stops voting as it says, in the background. Called periodically by one thread, once registered.</summary>
+    public void FollowMap(CancellationToken stopping)
     {
-        if (_promotion.IsCompleted && (_voter is null || _promotion.Exception is not null) && member.SelfIn(map) is { IsVoter: true } self)
+        if (_following.IsCompleted)
         {
-            _promotion = VoteAsync(self, stopping);
+            Task last = _following;
+            _following = Task.Run(() => VoteAsync(stopping), CancellationToken.None);
+            last.GetAwaiter().GetResult(); // reports its failure
         }
     }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        await _promotion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _registering.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _duties.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (_voter is { } voter)
-        {
-            await voter.DisposeAsync().ConfigureAwait(false);
-            _inventory.CloseRaft();
-        }
+        await Voter.DisposeAsync().ConfigureAwait(false);
     }
 
     private async Task<ShardMap> RegisterAsync(uint number, CancellationToken stopping)
@@ -147,7 +133,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
                 _folder.Write(NumberFile, $"{self.Number.Value}\n");
             }
 
-            await (self.IsVoter ? VoteAsync(self, stopping) : Task.CompletedTask).ConfigureAwait(false);
+            await VoteAsync(stopping).ConfigureAwait(false);
             _isRegistered = true;
             return map;
         }
@@ -176,12 +162,20 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     }
 
     // Also for an existing voter, which may have moved.
-    private async Task VoteAsync(Member self, CancellationToken stopping)
+    private async Task VoteAsync(CancellationToken stopping)
     {
-        await (_voter is null ? StartVoterAsync(isFounder: false, stopping, stopping) : Task.CompletedTask).ConfigureAwait(false);
-        var vote = new VoteMember { Member = self.Number.Value };
-        await commands.ProposeAsync((leader, options) => leader.VoteAsync(vote, options), stopping).ConfigureAwait(false);
-        _inventory.ListExisting();
+        await Voter.AdoptAsync(stopping).ConfigureAwait(false);
+        ShardMap map = maps.Last;
+
+        // A member that sees no leader may have missed that it was demoted and promoted again.
+        if (Voter.Current is { } voter && member.SelfIn(map) is { } self
+            && (voter != _confirmed || !self.IsVoter || (map.IsSharded && voter.Leader is null && map.Voters.Count() > 2)))
+        {
+            var vote = new VoteMember { Member = self.Number.Value, Generation = map.Generation };
+            ShardMap decided = await commands.ProposeAsync((leader, options) => leader.VoteAsync(vote, options), stopping).ConfigureAwait(false);
+            await Voter.ConfirmAsync(decided).ConfigureAwait(false);
+            _confirmed = voter;
+        }
     }
 
     // The old cluster may have been down while FoundingGuard listened. The caller is not authenticated, so this check ends at the first join or restart.
@@ -196,27 +190,6 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
 
             _dialedAt = new StrongBox<long>(member.Time.GetTimestamp());
         }
-    }
-
-    // The recovery file is kept until the map is committed, so this is repeated after a crash.
-    private async Task RecoverAsync(ShardMap recovery, CancellationToken stopping, CancellationToken cancellationToken)
-    {
-        _inventory.DeleteRaft();
-        await StartVoterAsync(isFounder: true, stopping, cancellationToken).ConfigureAwait(false);
-        while (_voter!.LeadershipToken.IsCancellationRequested)
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(50), member.Time, cancellationToken).ConfigureAwait(false);
-        }
-
-        await _voter.ProposeAsync(_ => recovery, cancellationToken).ConfigureAwait(false);
-        maps.SetRecovery(null);
-    }
-
-    private async Task StartVoterAsync(bool isFounder, CancellationToken stopping, CancellationToken cancellationToken)
-    {
-        IVoter voter = _voter = await member.Options.StartVoter(
-            RaftSetup.CreateOptions(member.Node, RaftDirectory, isFounder, NoteDialed, logging), member.Latest, files, cancellationToken).ConfigureAwait(false);
-        _duties = Task.Run(() => new LeaderDuties(member, voter).RunAsync(stopping), CancellationToken.None);
     }
 
     [LoggerMessage(22, LogLevel.Error, "Writes are rejected. {Reason}")]

@@ -43,7 +43,12 @@ internal sealed class StatusReader(MemberContext context)
             .Concat(FindConfigDifferences(members));
         Dictionary<uint, MoveProgress> progress =
             probed.Select(member => member.State?.Move).OfType<MoveProgress>().DistinctBy(move => move.Move).ToDictionary(move => move.Move);
-        return new ClusterStatus(map.Version, hasMajority, members, [.. missing, .. FindShardProblems(map, progress)]) { Map = map, Progress = progress };
+        return new ClusterStatus(map.Version, hasMajority, members, [.. missing, .. FindShardProblems(map, progress)])
+        {
+            Map = map,
+            Progress = progress,
+            Risks = [.. SinglePoint.In(map, context.MinInSync)],
+        };
     }
 
     private async Task<(MemberStatus Status, MemberState? State)> ProbeAsync(ShardMap map, Member member)
@@ -109,7 +114,8 @@ internal sealed class StatusReader(MemberContext context)
     {
         if (2 * reachable <= voters)
         {
-            yield return $"No quorum: {reachable} of {voters} voting members are reachable, and writes need {(voters / 2) + 1}.";
+            yield return $"No quorum: {reachable} of {voters} voting members are reachable, and writes need {(voters / 2) + 1}. "
+                + "If the others are lost or have new addresses, run tsdb cluster recover.";
         }
         else if (voters < 3)
         {
@@ -142,7 +148,8 @@ internal sealed class StatusReader(MemberContext context)
     {
         foreach ((MemberStatus member, _) in probed.Where(member => member.State is { LacksQuorum: true }))
         {
-            yield return $"{NameOf(member)} has no quorum: it reaches no Raft leader. Check the Raft ports, each of which follows a cluster port.";
+            yield return $"{NameOf(member)} has no quorum: it reaches no Raft leader. Check the Raft ports, each of which follows a cluster port. "
+                + "If no member reaches one, see tsdb cluster recover.";
         }
 
         foreach (GroupView group in map.Views)
@@ -155,7 +162,10 @@ internal sealed class StatusReader(MemberContext context)
             if (inSync < required)
             {
                 string nodes = map.IsSharded ? $"nodes of shard group {group.Name}" : "nodes";
-                yield return $"Too few {nodes} are in sync: {inSync}, and writes need {required} (--cluster-min-copies).";
+                string remedy = inSync > 0 ? "tsdb cluster remove for each"
+                    : probed.Any(member => member.Status.Group == group.Name && member.Status.Node.Trouble is null) ? "tsdb cluster recover on a survivor"
+                    : "tsdb cluster remove --accept-loss for each";
+                yield return $"Too few {nodes} are in sync: {inSync}, and writes need {required} (--cluster-min-copies). If the others are lost, run {remedy}.";
             }
         }
     }
@@ -214,6 +224,11 @@ internal sealed class StatusReader(MemberContext context)
         else if (state is { FaultReason.Length: > 0 })
         {
             yield return $"{name} has corruption that no other node can repair: {state.FaultReason.TrimEnd('.')}.";
+        }
+
+        if (state is { IsFull: true })
+        {
+            yield return $"{name} has a full disk. Enlarge it, delete series, or shorten the retention and run tsdb retention apply.";
         }
 
         if (member.IsPrimary && state is { ShardMismatch.Length: > 0 })

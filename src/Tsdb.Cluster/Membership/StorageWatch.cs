@@ -17,6 +17,9 @@ internal sealed class StorageWatch(StorageEngine storage, TimeProvider time)
     /// <summary>The outage that the last poll found; null if there was none.</summary>
     public string? Outage => _outage;
 
+    /// <summary>True while a full disk keeps the WAL or flushes from writing.</summary>
+    public bool IsOutOfSpace => storage.Compaction.Grace.IsOutOfSpace;
+
     /// <summary>Checks the storage, without waiting for it.</summary>
     public void Poll()
     {

@@ -111,7 +111,7 @@ internal sealed partial class MoveDriver(GroupContext context)
             return;
         }
 
-        error ??= "It was canceled, a primary changed, or the fence timed out.";
+        error ??= "It was canceled, or a primary changed or was unavailable.";
         _aborts++;
         _progress = new MoveProgress { Move = move.Id, Bytes = bytes, Error = error };
         LogAborted(context.Log, move.Shards, source, error);

@@ -34,29 +34,41 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
     private readonly SampleDecoder _decoder = new(storage.Stored.Appender.ShardCount) { Batch = { IsMoved = true } };
     private readonly Member _source = context.Map.ViewOf(move.From).Primary ?? throw new PlacementException("The source was removed.");
     private TransferRequest _resume = new() { Move = move.Id, Tier = storage.Tiering?.Tier.Store.Address ?? "" };
-    private Task? _fencing;
     private bool _hasBlocks;
     private long _bytes;
     private int _unreplicated;
+
+    private MoveFence Fence => field ??= new MoveFence(context, move.Id, _source);
 
     /// <summary>Runs until the move is committed or aborted.</summary>
     /// <exception cref="TsdbException">The move cannot continue, and must be aborted.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        MoveSpace.Require(context, await MoveSpace.EstimateAsync(context, move, _source).ConfigureAwait(false));
+
         // Replicas must filter their reads before they get any sample of the moving shards.
         await context.PushMapToReplicasAsync(term, context.Map.Version, cancellationToken).ConfigureAwait(false);
-        while (!await TryReceiveAsync(cancellationToken).ConfigureAwait(false))
+        while (!await TryReceiveAsync(cancellationToken).ConfigureAwait(false) || !await TryCommitAsync(cancellationToken).ConfigureAwait(false))
         {
             await Task.Delay(RetryDelay, context.Time, cancellationToken).ConfigureAwait(false);
         }
-
-        await context.Replica.ReplicateAsync(term, cancellationToken).ConfigureAwait(false);
-        await context.RecordAsync(storage, context.Held! with { Complete = context.Held.Complete.Union(move.Shards) }, cancellationToken).ConfigureAwait(false);
-        await _fencing!.ConfigureAwait(false);
-        await AdvanceAsync(MovePhase.Committed, cancellationToken).ConfigureAwait(false);
     }
 
-    // Returns false if the connection broke.
+    private async Task<bool> TryCommitAsync(CancellationToken cancellationToken)
+    {
+        await context.Replica.ReplicateAsync(term, cancellationToken).ConfigureAwait(false);
+        await context.RecordAsync(storage, context.Held! with { Complete = context.Held.Complete.Union(move.Shards) }, cancellationToken).ConfigureAwait(false);
+        if (await Fence.TryCommitAsync(cancellationToken).ConfigureAwait(false))
+        {
+            return true;
+        }
+
+        HeldShards partial = context.Held with { Complete = context.Held.Complete.Except(move.Shards) };
+        await context.RecordAsync(storage, partial, cancellationToken).ConfigureAwait(false);
+        return false;
+    }
+
+    // Returns false if the connection broke, or the fence timed out.
     private async Task<bool> TryReceiveAsync(CancellationToken cancellationToken)
     {
         await context.PushMapAsync(_source, context.Map.Version).ConfigureAwait(false);
@@ -70,7 +82,7 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
                 await ApplyAsync(part.LogsState ? part : throw new PlacementException("Upgrade the source first."), cancellationToken).ConfigureAwait(false);
                 if (part.IsLast)
                 {
-                    return true;
+                    return await Fence.StandsAsync(part.FencedVersion).ConfigureAwait(false);
                 }
 
                 if (!_hasBlocks && _resume.Log.Length > 0) // the WAL position is fixed, so a deletion is either in the blocks or replayed over them
@@ -82,10 +94,9 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
                 // The offset between the two clocks includes the delay of the part, so its minimum stands for no delay.
                 long offsetMs = (long)context.Time.GetElapsedTime(started).TotalMilliseconds - part.SentMs;
                 minOffsetMs = Math.Min(minOffsetMs, offsetMs);
-                if (_fencing is null && _resume is { Log.Length: > 0, HasCopyFromNs: false })
+                if (_resume is { Log.Length: > 0, HasCopyFromNs: false })
                 {
-                    await AdvanceAsync(MovePhase.Following, cancellationToken).ConfigureAwait(false);
-                    _fencing = part.IsCaughtUp && offsetMs - minOffsetMs < MaxLagMs ? AdvanceAsync(MovePhase.Fenced, cancellationToken) : null;
+                    await Fence.FollowAsync(part.IsCaughtUp && offsetMs - minOffsetMs < MaxLagMs, cancellationToken).ConfigureAwait(false);
                 }
             }
         }
@@ -101,6 +112,7 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
 
     private async Task ApplyAsync(TransferPart part, CancellationToken cancellationToken)
     {
+        MoveSpace.Require(context, bytes: 0);
         if (!part.Samples.IsEmpty)
         {
             await AppendAsync(Samples.Parser.ParseFrom(LZ4Pickler.Unpickle(part.Samples.Span)), cancellationToken).ConfigureAwait(false);
@@ -120,7 +132,7 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
 
         _resume = part.Resume ?? _resume;
         _bytes += part.CalculateSize();
-        Report(error: "");
+        Report(Fence.HasTimedOut ? "Its fence timed out." : "");
     }
 
     // Clients come first: the copy does not add to a flush that is under way, or to a heap at its limit.
@@ -144,6 +156,7 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
             }
             catch (UnavailableException busy)
             {
+                MoveSpace.Require(context, bytes: 0);
                 Report(busy.Message);
                 await Task.Delay(RetryDelay, context.Time, cancellationToken).ConfigureAwait(false);
             }
@@ -160,15 +173,6 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
         appender.Admission is { } admission && !appender.Contains(labels) && !admission.HasMemoryFor(labels.Length)
             ? throw admission.Reject()
             : appender.Resolve(labels);
-
-    private async Task AdvanceAsync(MovePhase phase, CancellationToken cancellationToken)
-    {
-        if (context.Map.FindMove(move.Id)?.Phase < phase)
-        {
-            ShardMap map = await context.ReportMoveAsync(new MoveReport { Move = move.Id, Phase = (uint)phase }, cancellationToken).ConfigureAwait(false);
-            _ = context.PushMapAsync(_source, map.Version); // gossip would lengthen the fence
-        }
-    }
 
     private void Report(string error) => report(new MoveProgress { Move = move.Id, Bytes = _bytes, Error = error });
 }

@@ -40,7 +40,8 @@ internal sealed class MoveSender(
         }
 
         using WalFeed feed = storage.Log.Read(Messages.ToPositions(from.Places));
-        for (ShardMap map = context.Map; PhaseIn(map) != MovePhase.Fenced; map = context.Map)
+        ShardMap map;
+        for (map = context.Map; PhaseIn(map) != MovePhase.Fenced; map = context.Map)
         {
             if (!await TrySendNextAsync(feed, from).ConfigureAwait(false))
             {
@@ -64,7 +65,7 @@ internal sealed class MoveSender(
         }
 
         cancellationToken.ThrowIfCancellationRequested(); // what was read after the end of the term may have been truncated
-        await SendAsync(new TransferPart { IsLast = true }).ConfigureAwait(false);
+        await SendAsync(new TransferPart { IsLast = true, FencedVersion = map.Version }).ConfigureAwait(false);
     }
 
     private static TransferPart PartOf(Samples samples) => new() { Samples = UnsafeByteOperations.UnsafeWrap(LZ4Pickler.Pickle(samples.ToByteArray())) };

@@ -18,12 +18,15 @@ internal sealed class SettingsSync(ISettingsHost? host, ClusterChannels channels
     private static readonly TimeSpan PullTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new(); // held while settings are applied
-    private long _version;
+    private volatile ShardMap _map = ShardMap.Empty;
     private ByteString _digest = ByteString.Empty; // of the settings that a standby's primary sent last
     private int _isRefreshing;
 
     /// <summary>The version of the map whose settings apply here.</summary>
-    public long Version => Volatile.Read(ref _version);
+    public long Version => _map.Version;
+
+    /// <summary>That map.</summary>
+    public ShardMap Map => _map;
 
     /// <summary>Fetches the settings from their source of truth, and applies them.</summary>
     public Func<CancellationToken, Task> Pull { get; set; } = _ => Task.CompletedTask;
@@ -36,10 +39,10 @@ internal sealed class SettingsSync(ISettingsHost? host, ClusterChannels channels
     {
         lock (_gate)
         {
-            if (map.Version > _version)
+            if (map.Version > Version)
             {
                 host?.Adopt(map.Settings);
-                Volatile.Write(ref _version, map.Version);
+                _map = map;
             }
         }
     }

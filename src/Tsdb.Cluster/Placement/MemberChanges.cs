@@ -8,8 +8,6 @@ internal static class MemberChanges
     /// <summary>The error for a removed node. Nodes compare this text with the Raft leader's response, across releases, so it must not change.</summary>
     public const string RemovedMessage = "This server was taken out of the cluster. It can join again with an empty data folder and a new token.";
 
-    private const int MaxVoters = 5; // more would slow every decision, and tolerate failures that are rare
-
     /// <summary>
     /// Adds a member and assigns its number, or registers the restart of an existing one. A data node creates its group as the primary, or joins it as an
     /// out-of-sync replica.
@@ -31,7 +29,7 @@ internal static class MemberChanges
         Member member = newcomer with { Number = number, Role = newcomer.Role == MemberRole.Data && !hasGroup ? MemberRole.Gateway : newcomer.Role };
         ShardMap joined = map with { Members = map.Members.Add(member), LastNumber = number };
         joined = member.Role == MemberRole.Data ? joined.AddToGroup(number, group ?? new GroupRequest(ShardGroup.FirstName)) : joined;
-        return joined.IsSharded && member.IsVoter && CountVoters(map) >= MaxVoters ? joined.Update(member with { IsNonVoter = true }) : joined;
+        return joined.IsSharded && member.IsVoter && map.Voters.Count() >= VoterChanges.MaxVoters ? joined.Update(member with { IsNonVoter = true }) : joined;
     }
 
     /// <summary>Updates a member's entry, for example its address after a move, or its drained flag.</summary>
@@ -61,10 +59,8 @@ internal static class MemberChanges
             : throw new PlacementException(
                 $"Member {number.Value} cannot leave: it is the only in-sync replica of {group.Owned.Count} virtual shards. Wait until another is in sync. " +
                 "If it is permanently lost, run tsdb cluster recover on a surviving node.");
-        return (without with { Members = map.Members.Remove(member), Removed = map.Removed.Add(member.Id) }).ReplaceVoter();
+        return without with { Members = map.Members.Remove(member), Removed = map.Removed.Add(member.Id) };
     }
-
-    private static int CountVoters(ShardMap map) => map.Members.Count(member => member.IsVoter);
 
     private static void Check(ShardMap map, Member newcomer)
     {
@@ -144,10 +140,4 @@ internal static class MemberChanges
             Moves = map.Moves.RemoveAll(move => move.Driver == group.Number),
         }).WithPlan(map.Plan);
     }
-
-    // A voter of the group with the fewest, so that the loss of one group is less likely to cost the quorum.
-    private static ShardMap ReplaceVoter(this ShardMap map) => CountVoters(map) < MaxVoters
-        && map.Members.Where(member => member.IsNonVoter).MinBy(member => map.GroupOf(member.Number).Members.Count(other => other.IsVoter)) is { } promoted
-        ? map.Update(promoted with { IsNonVoter = false })
-        : map;
 }

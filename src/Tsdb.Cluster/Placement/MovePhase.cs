@@ -1,6 +1,6 @@
 namespace Tsdb.Cluster.Placement;
 
-/// <summary>The phase of a move. The values are part of the shard map format, and only increase during a move.</summary>
+/// <summary>The phase of a move. The values are part of the shard map format, and increase during a move unless a fence times out.</summary>
 internal enum MovePhase : byte
 {
     /// <summary>The destination copies the stored samples.</summary>

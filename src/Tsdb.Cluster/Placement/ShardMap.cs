@@ -11,11 +11,20 @@ namespace Tsdb.Cluster.Placement;
 /// </remarks>
 internal sealed record ShardMap
 {
+    /// <summary>The range of versions that each Raft log has.</summary>
+    public const long VersionsPerGeneration = 1_000_000_000;
+
     /// <summary>The map before the first member joins, with version 0.</summary>
     public static ShardMap Empty { get; } = new();
 
     /// <summary>Increases by 1 with each committed map.</summary>
     public long Version { get; init; }
+
+    /// <summary>The number of forced recoveries that have started a new Raft log.</summary>
+    public long Generation => Version / VersionsPerGeneration;
+
+    /// <summary>The members that should be in the Raft configuration.</summary>
+    public IEnumerable<Member> Voters => Members.Where(member => member.IsVoter);
 
     /// <summary>The members, ordered by number.</summary>
     public ImmutableArray<Member> Members { get; init; } = [];
@@ -64,6 +73,9 @@ internal sealed record ShardMap
 
     /// <summary>The owner of virtual shard 0, or else the first group. Its primary does the work that needs a single place in the cluster.</summary>
     public GroupView Home => ViewOf(Owners[default] is { Value: > 0 } owner ? owner : Groups.FirstOrDefault()?.Number ?? default);
+
+    /// <summary>Returns the version of a map that is committed after this one. The first map of a Raft log sets its generation.</summary>
+    public long VersionOfSuccessor(ShardMap next) => (Version == 0 ? next.Generation * VersionsPerGeneration : Version) + 1;
 
     /// <summary>Finds a member by number, or returns null.</summary>
     public Member? Find(MemberNumber number) => Members.FirstOrDefault(member => member.Number == number);

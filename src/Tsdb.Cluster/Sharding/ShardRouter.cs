@@ -77,6 +77,9 @@ internal sealed partial class ShardRouter : IAsyncDisposable
     /// <summary>True if this node is the serving primary of its group, whichever that is.</summary>
     public bool IsPrimary => _context.TermIn(_context.Group) is not null;
 
+    /// <inheritdoc cref="GroupContext.Held"/>
+    public HeldShards? Held => _context.Held;
+
     public ShardSnapshots Snapshots { get; }
 
     public CatalogClient Catalog => _catalog;

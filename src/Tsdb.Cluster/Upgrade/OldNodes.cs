@@ -6,7 +6,7 @@ namespace Tsdb.Cluster.Upgrade;
 /// <summary>Finds the address of a node that may run a release before 0.4.0. Goes in release 0.5.0.</summary>
 internal static class OldNodes
 {
-    public static string? Find(ShardMap map) => map.Members.FirstOrDefault(member => IsOld(member.Version))?.Address;
+    public static string? Find(ShardMap map) => map.Members.FirstOrDefault(member => member.PredatesRelease040)?.Address;
 
     /// <summary>Probes the standbys. Each must also have caught up since a time, because a former primary first returns its last samples.</summary>
     public static async Task<string?> FindAsync(IEnumerable<string> standbys, DateTimeOffset since, PeerMonitor peers)
@@ -14,7 +14,7 @@ internal static class OldNodes
         foreach (Uri standby in standbys.Select(address => new Uri(address)))
         {
             if ((await peers.ProbeAsync(standby, PeerMonitor.Timeout).ConfigureAwait(false)).Reply is not { } reply
-                || IsOld(reply.Version) || reply.CompleteThroughMs <= since.ToUnixTimeMilliseconds())
+                || Member.IsBeforeRelease040(reply.Version) || reply.CompleteThroughMs <= since.ToUnixTimeMilliseconds())
             {
                 return standby.Authority;
             }
@@ -22,6 +22,4 @@ internal static class OldNodes
 
         return null;
     }
-
-    private static bool IsOld(string version) => version is "" or ['0', '.', < '4', '.', ..];
 }

@@ -70,16 +70,8 @@ internal sealed class ClusterAdmin(NodeRuntime runtime)
     });
 
     /// <summary>Plans a forced recovery, and runs it if the loss is accepted.</summary>
-    public Task<RecoveryPlan> RecoverAsync(bool acceptsLoss, CancellationToken cancellationToken) => RunAsync(async () =>
-    {
-        RecoveryPlan plan = await runtime.Member.RecoverAsync(acceptsLoss, cancellationToken);
-        if (acceptsLoss && plan.Removed.Count > 0)
-        {
-            runtime.Restart();
-        }
-
-        return plan;
-    });
+    public Task<RecoveryPlan> RecoverAsync(bool acceptsLoss, CancellationToken cancellationToken) =>
+        RunAsync(() => runtime.Member.RecoverAsync(acceptsLoss, cancellationToken));
 
     /// <summary>Compares the samples of the data nodes, and optionally requests a full resync of the one in the minority.</summary>
     public Task<VerifyReport> VerifyAsync(bool repair, CancellationToken cancellationToken) => runtime.Member.VerifyAsync(repair, cancellationToken);

@@ -29,11 +29,11 @@ internal sealed class VoterFixture : IAsyncDisposable
     public ShardMap MapOf(int number) => _voters[number].Latest.Value;
 
     /// <summary>Starts or restarts a voter. Voter 1 is the founder.</summary>
-    public async Task<Voter> StartAsync(int number, string? address = null, VoterTls? tls = null, IFileSystem? files = null)
+    public async Task<Voter> StartAsync(int number, string? address = null, VoterTls? tls = null, IFileSystem? files = null, ShardMap? known = null)
     {
         int port = address is null ? PeerProcess.FreePort() : ((IPEndPoint)VoterAddress.Of(address)).Port;
         string memberAddress = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{port - 1}");
-        var latest = new LatestMap(ShardMap.Empty);
+        var latest = new LatestMap(known ?? ShardMap.Empty);
         var options = new VoterOptions
         {
             DirectoryPath = DirectoryOf(number),

@@ -169,6 +169,22 @@ public sealed class VoterTests
     }
 
     [Test]
+    public async Task AddAsync_JoinerMissesItsOwnAddition_StillElectsALeader()
+    {
+        await _fixture.StartAsync(1);
+        ShardMap known = await _fixture.ProposeAsync(map => map.Join(A.Member("founder") with { Address = _fixture.AddressOf(1) }));
+        await _fixture.StartAsync(2);
+        await _fixture.AddAsync(_fixture[1], 2);
+        string[] addresses = [await _fixture.StopAsync(1), await _fixture.StopAsync(2)];
+        Directory.Delete(_fixture.DirectoryOf(2), recursive: true); // like a joiner that was too slow for the entry, it has no configuration
+
+        await _fixture.StartAsync(1, addresses[0]);
+        await _fixture.StartAsync(2, addresses[1], known: known);
+
+        await _fixture.AwaitVersionAsync((await _fixture.ProposeAsync(map => map.Drain(A.Number(1)))).Version);
+    }
+
+    [Test]
     public async Task RemoveAsync_NonVoter_AllowsLaterChanges()
     {
         await _fixture.StartAsync(1);
@@ -189,7 +205,7 @@ public sealed class VoterTests
         await _fixture.StartAsync(3);
         Voter leader = await LeaderAsync();
 
-        await leader.RemoveMovedAsync([_fixture.AddressOf(1), _fixture.AddressOf(2), _fixture.AddressOf(3)], CancellationToken.None);
+        await leader.RemoveOthersAsync([_fixture.AddressOf(1), _fixture.AddressOf(2), _fixture.AddressOf(3)], CancellationToken.None);
         Assert.That(leader.Voters, Does.Not.Contain(VoterAddress.Of(former)));
         await _fixture.AddAsync(leader, 3);
 

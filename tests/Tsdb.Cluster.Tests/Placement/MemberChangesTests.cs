@@ -98,7 +98,7 @@ public sealed class MemberChangesTests
         ShardMap map = A.Sharded("b", "c", "d");
 
         Assert.That(map.Members.Select(member => member.IsVoter), Is.EqualTo((bool[])[true, true, true, true, true, false]));
-        Assert.That(map.Leave(A.Number(2)).Members.Select(member => member.IsVoter), Has.Exactly(5).True);
+        Assert.That(map.Leave(A.Number(2)).SpreadVoters(_ => true).Members.Select(member => member.IsVoter), Has.Exactly(5).True);
     }
 
     [Test]

@@ -20,7 +20,10 @@ internal sealed class SimulatedCluster : IDisposable
     /// <param name="isSharded">True to form shard groups of three; otherwise the servers after the third are gateways.</param>
     /// <param name="storage">The storage settings, apart from the sizes.</param>
     /// <param name="hasSkewedClocks">True to set each server's clock wrong by up to 2 h.</param>
-    public SimulatedCluster(int count, int seed, bool isSharded = false, StorageOptions? storage = null, bool hasSkewedClocks = false)
+    /// <param name="beforeJoin">Called before the first start of each server.</param>
+    public SimulatedCluster(
+        int count, int seed, bool isSharded = false, StorageOptions? storage = null, bool hasSkewedClocks = false,
+        Action<SimulatedCluster, int>? beforeJoin = null)
     {
         (Seed, IsSharded, Storage, HasSkewedClocks) = (seed, isSharded, storage ?? new StorageOptions(), hasSkewedClocks);
         Log = new SimulationLog(_clock);
@@ -28,8 +31,9 @@ internal sealed class SimulatedCluster : IDisposable
         Raft = new SimulatedRaft(Network, seed);
         using var authority = ClusterAuthority.Create(Time.GetUtcNow());
         Servers = [.. Enumerable.Range(1, count).Select(number => new SimulatedServer(this, number, authority))];
-        foreach (SimulatedServer server in Servers)
+        foreach ((int index, SimulatedServer server) in Servers.Index())
         {
+            beforeJoin?.Invoke(this, index);
             server.Start();
             RunUntil(() => server.Running is not null, $"{server.Address} does not start");
         }
@@ -147,6 +151,7 @@ internal sealed class SimulatedCluster : IDisposable
     {
         ShardMap map = Map;
         return map.Views.Sum(group => group.Members.Count(group.IsInSync)) == DataNodes.Count
+            && map.SpreadVoters(_ => true) == map && Raft.ListVoters().ToHashSet().SetEquals(map.Voters.Select(voter => voter.Address))
             && Servers.All(server => server.Running?.Member is { NotReadyReason: null } member && member.Map.Version == map.Version);
     }
 

@@ -35,6 +35,7 @@ internal sealed class SimulatedServer
         _cluster = cluster;
         _number = number;
         Address = $"127.0.0.{number}:1000"; // never used for a real connection
+        Group = cluster.IsSharded && number > ShardGroup.MaxMembers ? $"{1 + ((number - 1) / ShardGroup.MaxMembers)}" : null;
         DateTimeOffset now = cluster.Time.GetUtcNow();
         using ECDsa key = Certificates.CreateKey();
         using X509Certificate2 certificate = authority.Sign(Certificates.Request(NodeId.Create().ToString(), key), now);
@@ -59,7 +60,13 @@ internal sealed class SimulatedServer
         Log = _cluster.Log.CreateFactory(Address);
     }
 
-    public string Address { get; }
+    /// <summary>The address, which may be changed while the server is down.</summary>
+    public string Address { get; set; }
+
+    public string Zone { get; set; } = "";
+
+    /// <summary>The shard group that it joins; null for the first.</summary>
+    public string? Group { get; set; }
 
     /// <summary>The disk, which may be replaced while the server is down.</summary>
     public InMemoryFileSystem Disk { get; set; } = new();
@@ -145,7 +152,9 @@ internal sealed class SimulatedServer
             {
                 DataDirectory = DataPath,
                 Join = join,
-                Group = _cluster.IsSharded && _number > ShardGroup.MaxMembers ? $"{1 + ((_number - 1) / ShardGroup.MaxMembers)}" : null,
+                Group = Group,
+                Zone = Zone,
+                Settings = [new("Simulated", ["true"])],
                 Version = "1.2.3",
                 Random = new Random(_cluster.Seed + _number),
                 StartVoter = (options, latest, files, _) => Task.FromResult(_cluster.Raft.Start(options, latest, files)),

@@ -47,7 +47,7 @@ public sealed class SimulationTests
         }
     }
 
-    private static int Setting(string name, int defaultValue) =>
+    internal static int Setting(string name, int defaultValue) =>
         int.Parse(Environment.GetEnvironmentVariable(name) ?? $"{defaultValue}", CultureInfo.InvariantCulture);
 
     private static void Run(int servers, int seed, int faultCount, bool isSharded)

@@ -63,6 +63,14 @@ tests:
     promql_expr_test:
       - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbNoLeader"}', value: 1 }] }
   - input_series:
+      - { series: 'cluster_single_points_of_failure{job="tsdb", kind="zone", name="a", cost="the quorum"}', values: 1x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbSinglePointOfFailure"}', value: 1 }] }
+  - input_series:
+      - { series: 'cluster_disk_full{job="tsdb"}', values: 1x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbClusterDiskFull"}', value: 1 }] }
+  - input_series:
       - { series: 'cluster_copies{job="tsdb", state="behind"}', values: 1024x20 }
     promql_expr_test:
       - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbCopyBehind"}', value: 1 }] }

@@ -55,7 +55,8 @@ internal static class ClusterVerb
             console.Write(ShardTable.OfMoves(moves));
         }
 
-        foreach (JsonElement problem in missing.EnumerateArray())
+        JsonElement[] risks = status.TryGetProperty("risks", out JsonElement listed) ? [.. listed.EnumerateArray()] : [];
+        foreach (JsonElement problem in missing.EnumerateArray().Concat(risks))
         {
             console.WriteLine(problem.GetString()!);
         }
@@ -140,7 +141,7 @@ internal static class ClusterVerb
         var acceptLoss = new Option<bool>("--accept-loss") { Description = "Run the recovery [default: dry run]" };
         var command = new Command(
             "recover",
-            "Force a surviving node to become the primary.\nUse this after the permanent loss of the quorum or of all in-sync replicas.")
+            "Continue with the surviving nodes.\nUse this after the permanent loss of the quorum or of all in-sync replicas, or if all addresses changed.")
         {
             acceptLoss, server,
         };
@@ -156,7 +157,7 @@ internal static class ClusterVerb
                 console.WriteLine($"There is no quorum, so the recovery removes {removed}. Never start them again with their old data directories.");
             }
 
-            console.WriteLine(runs ? "This node is becoming the primary." : "Nothing was changed. To recover, repeat the command with --accept-loss.");
+            console.WriteLine(runs ? "The recovery has started." : "Nothing was changed. To recover, repeat the command with --accept-loss.");
         });
         return command;
     }

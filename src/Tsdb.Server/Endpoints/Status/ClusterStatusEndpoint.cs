@@ -36,6 +36,8 @@ internal sealed class ClusterStatusEndpoint(IClusterHost cluster) : IEndpoint
             ? new(null, null, null, [.. cluster.Admin.ListKnownNodes().Select(node => Describe(node, null))])
             : new(status.MapVersion, status.HasMajority, status.Missing, [.. status.Members.Select(member => Describe(member.Node, member))])
             {
+                Risks = [.. status.Risks.Select(point => point.ToString())],
+                Voters = [.. status.Map.Voters.Select(voter => voter.Address)],
                 Groups = [.. status.Map.Views.Select(Describe)],
                 Moves = [.. ListMoves(status)],
                 CanceledVersion = status.Map.CanceledVersion > 0 ? status.Map.CanceledVersion : null,
@@ -86,6 +88,12 @@ internal sealed record ClusterStatusResponse(
     [property: Description("The problems of the cluster, as sentences.")] IReadOnlyList<string>? Missing,
     ClusterNodeStatus[] Nodes)
 {
+    [Description("The zones and shard groups whose loss would cost the quorum or a shard, as sentences.")]
+    public string[]? Risks { get; init; }
+
+    [Description("The cluster addresses of the Raft voters.")]
+    public string[]? Voters { get; init; }
+
     public ShardGroupStatus[]? Groups { get; init; }
 
     [Description("The moves that are under way, and then those that are planned. Empty when the cluster has settled.")]

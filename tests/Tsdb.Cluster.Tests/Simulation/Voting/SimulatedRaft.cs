@@ -22,6 +22,8 @@ internal sealed class SimulatedRaft : IDisposable
     private readonly Dictionary<string, ShardMap> _known = []; // each voter's persisted map
     private readonly Dictionary<string, SimulatedVoter> _running = [];
     private readonly List<ShardMap> _history = [ShardMap.Empty];
+    private readonly HashSet<string> _outdated = []; // voters that still have the log from before a forced recovery
+    private ShardMap _committed = ShardMap.Empty; // in the current log
     private SimulatedVoter? _leader;
     private long _electionAt;
 
@@ -61,13 +63,14 @@ internal sealed class SimulatedRaft : IDisposable
     {
         lock (_gate)
         {
-            return _leader is { } leader && _network.IsConnected(leader.Address, voter) ? leader.Address : null;
+            return _leader is { } leader && _voters.Contains(voter) && _network.IsConnected(leader.Address, voter) ? leader.Address : null;
         }
     }
 
     /// <summary>Starts a voter with its persisted map.</summary>
     public IVoter Start(VoterOptions options, LatestMap latest, IFileSystem files)
     {
+        bool isNew = !files.DirectoryExists(options.DirectoryPath);
         files.CreateDirectory(options.DirectoryPath); // marks the member as a voter
         files.SyncDirectory(Path.GetDirectoryName(options.DirectoryPath)!);
         string address = options.MemberAddress;
@@ -75,10 +78,15 @@ internal sealed class SimulatedRaft : IDisposable
         ShardMap known;
         lock (_gate)
         {
-            if (options.IsFounder && _voters.Count == 0)
+            if (options.IsFounder && isNew)
             {
+                _outdated.UnionWith(_running.Keys);
+                _voters.Clear();
                 _voters.Add(address);
+                _committed = ShardMap.Empty;
             }
+
+            _ = isNew && _outdated.Remove(address);
 
             _running[address] = voter;
             known = _known.GetValueOrDefault(address, ShardMap.Empty);
@@ -86,6 +94,24 @@ internal sealed class SimulatedRaft : IDisposable
 
         latest.TryUpdate(known);
         return voter;
+    }
+
+    /// <summary>Returns the addresses in the Raft configuration.</summary>
+    public string[] ListVoters()
+    {
+        lock (_gate)
+        {
+            return [.. _voters];
+        }
+    }
+
+    /// <summary>Returns true if a voter's log is from before a forced recovery.</summary>
+    public bool IsOutdated(string address)
+    {
+        lock (_gate)
+        {
+            return _outdated.Contains(address);
+        }
     }
 
     /// <summary>Adds or removes a voter.</summary>
@@ -107,10 +133,10 @@ internal sealed class SimulatedRaft : IDisposable
                 return null;
             }
 
-            ShardMap next = change(_history[^1]);
-            if (!ReferenceEquals(next, _history[^1]))
+            ShardMap next = change(_committed);
+            if (!ReferenceEquals(next, _committed))
             {
-                _history.Add(next with { Version = _history[^1].Version + 1 });
+                _history.Add(_committed = next with { Version = _committed.VersionOfSuccessor(next) });
                 Replicate();
             }
 
@@ -156,7 +182,7 @@ internal sealed class SimulatedRaft : IDisposable
     private bool HasMajority(string address) =>
         IsRunning(address) && 2 * _voters.Count(other => IsRunning(other) && _network.IsConnected(address, other)) > _voters.Count;
 
-    private bool IsRunning(string address) => _running.GetValueOrDefault(address) is { Port.IsDead: false };
+    private bool IsRunning(string address) => _running.GetValueOrDefault(address) is { Port.IsDead: false, IsStopped: false } && !_outdated.Contains(address);
 
     private void Tick()
     {

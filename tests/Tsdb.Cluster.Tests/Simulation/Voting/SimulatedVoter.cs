@@ -11,6 +11,8 @@ internal sealed class SimulatedVoter(SimulatedRaft raft, Port port, LatestMap la
 
     public Port Port => port;
 
+    public bool IsStopped { get; private set; }
+
     public string Address => port.Address;
 
     /// <summary>The voter's latest term as leader; canceled once it learns that it has lost leadership.</summary>
@@ -24,7 +26,7 @@ internal sealed class SimulatedVoter(SimulatedRaft raft, Port port, LatestMap la
     public LatestMap Latest => latest;
 
     /// <inheritdoc/>
-    public ShardMap Committed => latest.Value;
+    public ShardMap Committed => raft.IsOutdated(Address) ? ShardMap.Empty : latest.Value;
 
     /// <inheritdoc/>
     public MemberNumber? Leader => raft.LeaderSeenBy(Address) is { } leader
@@ -57,7 +59,7 @@ internal sealed class SimulatedVoter(SimulatedRaft raft, Port port, LatestMap la
     }
 
     /// <inheritdoc/>
-    public bool IsVoter(string memberAddress) => false; // adding a voter is idempotent here
+    public bool IsVoter(string memberAddress) => raft.ListVoters().Contains(memberAddress);
 
     /// <inheritdoc/>
     public Task<bool> AddAsync(string memberAddress, CancellationToken cancellationToken) => ChangeAsync(memberAddress, isVoter: true);
@@ -66,8 +68,8 @@ internal sealed class SimulatedVoter(SimulatedRaft raft, Port port, LatestMap la
     public Task<bool> RemoveAsync(string memberAddress, CancellationToken cancellationToken) => ChangeAsync(memberAddress, isVoter: false);
 
     /// <inheritdoc/>
-    // Addresses never change in simulations.
-    public Task RemoveMovedAsync(IEnumerable<string> memberAddresses, CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task RemoveOthersAsync(IEnumerable<string> kept, CancellationToken cancellationToken) =>
+        Task.WhenAll(raft.ListVoters().Except([.. kept, Address]).Select(other => ChangeAsync(other, isVoter: false)));
 
     /// <inheritdoc/>
     public Task ResignAsync(CancellationToken cancellationToken)
@@ -79,6 +81,7 @@ internal sealed class SimulatedVoter(SimulatedRaft raft, Port port, LatestMap la
     /// <inheritdoc/>
     public ValueTask DisposeAsync()
     {
+        IsStopped = true;
         raft.Resign(this); // the server may restart in the same process
         _term.Cancel();
         return ValueTask.CompletedTask;
