@@ -207,9 +207,13 @@ internal sealed partial class PrimaryTerm
     {
         bool canShrink = inSync.Length >= _member.MinInSync(group);
         Member? removed = Array.Find(inSync, replica => StateOf(replica) is { Fault: Fault.Corruption })
-            ?? (canShrink ? Array.Find(inSync, IsUnfit) ?? Array.Find(inSync, replica => lagging.Contains(IdOf(replica))) : null);
+            ?? (canShrink ? Array.Find(inSync, IsUnfit) ?? Array.Find(inSync, IsSlowAndSpare) : null);
         Member? changed = removed ?? Array.Find(joining, replica => Replicas.HasReached(IdOf(replica), _joining[replica.Number].Ends));
         return changed is null ? null : new CopyReport { Copy = changed.Number.Value, IsInSync = removed is null, Epoch = group.Epoch };
+
+        // A drained replica is about to stop, so it cannot stand in for another.
+        bool IsSlowAndSpare(Member replica) =>
+            lagging.Contains(IdOf(replica)) && 1 + inSync.Count(other => other != replica && !other.IsDrained) >= _member.MinInSync(group);
     }
 
     private async Task ProposeAsync(CopyReport proposal)

@@ -37,6 +37,7 @@ internal sealed class VoterSpreader(MemberContext member, IVoter raft)
             (await member.Peers.ProbeAsync(other.Url, PeerMonitor.Timeout).ConfigureAwait(false)).Reply is null ? null : other)).ConfigureAwait(false)];
         if (map.Voters.Where(up.Contains).All(voter => raft.IsVoter(voter.Address)))
         {
+            up.RemoveWhere(other => other is { IsDrained: true }); // it is about to stop
             await raft.ProposeAsync(now => now.Members.SequenceEqual(map.Members) ? now.SpreadVoters(up.Contains) : now, cancellationToken)
                 .ConfigureAwait(false);
         }
