@@ -66,8 +66,8 @@ public sealed partial class EverySettingTests
         ["Storage:TierSseKmsKeyId"] = "alias/tsdb",
     };
 
-    // These settings only relax the validation of another setting, so they do not appear in the options.
-    private static readonly string[] ValidationOverrides = ["AllowAnonymous"];
+    // The first only relaxes the validation of another setting, and the second is accepted for compatibility.
+    private static readonly string[] WithoutOption = ["AllowAnonymous", "Query:WarmUp"];
 
     // The flags that a setting requires.
     private static readonly Dictionary<string, string[]> Prerequisites = new()
@@ -147,7 +147,7 @@ public sealed partial class EverySettingTests
         ServerOptions seen = await ReadAsync([.. arguments, .. prerequisites], variables);
         ServerOptions without = await ReadAsync(prerequisites);
         Assert.That(seen.InEffect.Single(entry => entry.Setting == setting).Values, Is.EqualTo(new[] { example }));
-        Assert.That(ValidationOverrides.Contains(setting.Key) || TextOf(seen) != TextOf(without), $"{setting.Key} is read but has no effect.");
+        Assert.That(WithoutOption.Contains(setting.Key) || TextOf(seen) != TextOf(without), $"{setting.Key} is read but has no effect.");
     }
 
     private static async Task<ServerOptions> ReadAsync(string[] arguments, params (string Name, string Value)[] variables)
