@@ -117,6 +117,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no room for samples. Enlarge its disk, delete series, or shorten the retention."
 
+      # For an evaluator outside the cluster. The cluster's own nodes send this alert without a rule, whose query would need the group.
+      - alert: TsdbShardGroupDown
+        expr: max by (group) (cluster_group_down{job="tsdb"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Shard group {{ $labels.group }} is down, so nearly all writes fail. tsdb cluster status shows the reason."
+
       - alert: TsdbCopyBehind
         expr: cluster_copies{job="tsdb", state="behind"} > 0
         for: 15m

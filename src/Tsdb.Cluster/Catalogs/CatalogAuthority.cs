@@ -90,7 +90,7 @@ internal sealed class CatalogAuthority(GroupContext context)
             if (request.Change is not null || !request.Registrations.IsEmpty)
             {
                 cancellationToken.ThrowIfCancellationRequested(); // the caller may have sent a retry, and later changes
-                term.ThrowIfTooFew();
+                context.ThrowIfObstructed(group, term);
                 storage.Stored.State.Write(storage.Stored.Schema.Registrations(Catalog.Decode(request.Registrations)));
                 storage.Stored.State.Write(Catalog.RecordsOf(request.Change ?? new CatalogPart(), storage.Stored));
             }
@@ -105,7 +105,7 @@ internal sealed class CatalogAuthority(GroupContext context)
         // acknowledgment shows that this node is still the primary.
         if ((request.IsForWriters && current != _replicated) || context.StaleReason() is not null)
         {
-            current.Term.ThrowIfTooFew();
+            context.ThrowIfObstructed(context.Group, current.Term);
             await storage.ReplicateAsync(current.Term, cancellationToken).ConfigureAwait(false);
             _replicated = current;
         }

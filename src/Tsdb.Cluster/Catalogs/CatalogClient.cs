@@ -59,23 +59,16 @@ internal sealed class CatalogClient(GroupContext context, CatalogAuthority local
         }
     }
 
-    // The call is abandoned when the group gets another primary.
     private async Task<Copy> CallAsync(CatalogRequest request, Catalog known, GroupView group, CancellationToken cancellationToken)
     {
+        context.Health.ThrowIfUnreachable(group);
         Member primary = group.Primary!;
         var options = new CallOptions(deadline: (context.Time.GetUtcNow() + Timeout).UtcDateTime, cancellationToken: cancellationToken);
         using AsyncServerStreamingCall<CatalogReply> call = context.ClientOf(primary).ExchangeCatalog(request, options);
         try
         {
             Task<Copy> reading = ReadAsync(call.ResponseStream.ReadAllAsync(cancellationToken), known, group);
-            for (ShardMap map = group.Map; !reading.IsCompleted; map = context.Map)
-            {
-                await (map.ViewOf(group.Number).Primary?.Number == primary.Number
-                    ? Task.WhenAny(reading, context.Latest.WhenNewerThan(map))
-                    : throw new GroupDownException($"{primary.Address} is no longer its primary.", isTransient: true)).ConfigureAwait(false);
-            }
-
-            return await reading.ConfigureAwait(false);
+            return await context.AwaitPrimaryAsync(group, reading, cancellationToken).ConfigureAwait(false);
         }
         catch (RpcException failure)
         {

@@ -35,6 +35,9 @@ internal sealed class InSyncReplicas(WalSource wal, TimeProvider time) : IWriteQ
     /// <summary>Why samples are rejected although deletions are accepted; null if they are not.</summary>
     public Shortage? NoRoom { private get; set; }
 
+    /// <summary>Why new writes are rejected; null if they are accepted.</summary>
+    public string? RejectReason => _rejectReason;
+
     /// <summary>Sets which replicas writes wait for.</summary>
     /// <param name="awaited">The replicas.</param>
     /// <param name="canCommit">False if there are too few to acknowledge a write. Writes in flight keep waiting, since another replica may join.</param>

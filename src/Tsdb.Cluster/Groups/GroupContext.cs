@@ -4,6 +4,7 @@ using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Repair;
+using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Placement;
 using Tsdb.Storage;
@@ -42,6 +43,8 @@ internal sealed record GroupContext(ClusterNode Node, LatestMap Latest, Replica 
     /// <summary>Orders the routed writes against fences.</summary>
     public OwnershipGate Gate { get; } = new();
 
+    public GroupHealth Health { get; } = new(Node.Peers, Latest, Time, Log);
+
     /// <summary>What this node's data has; null until its primary has recorded that.</summary>
     public HeldShards? Held { get; private set; }
 
@@ -79,6 +82,41 @@ internal sealed record GroupContext(ClusterNode Node, LatestMap Latest, Replica 
     /// <summary>Returns why this node cannot serve some virtual shards although its group owns them; null if it can.</summary>
     public string? FindLack(GroupView group, ShardSet shards) => Held is { } held && held.LackedBy(group).Overlaps(shards) ? held.FindMismatch(group) : null;
 
+    /// <summary>Returns why the replicas keep this primary from acknowledging writes; null if they do not.</summary>
+    public string? FindWriteObstacle(GroupView group, InSyncReplicas term) => term.RejectReason
+        ?? (group.Replicas.FirstOrDefault(replica => term.IsAwaited(new(replica.Id)) && Node.Peers.IsDown(replica.Url)) is { } awaited
+            ? $"Its replica {awaited.Address} is unreachable, and cannot leave the in-sync set without the Raft quorum."
+            : null);
+
+    /// <summary>Rejects a write for which there are too few replicas, or which would wait for one although the group is already down.</summary>
+    public void ThrowIfObstructed(GroupView group, InSyncReplicas term)
+    {
+        term.ThrowIfTooFew();
+        if (Health.FindOutage(group) is not null && FindWriteObstacle(group, term) is { } obstacle)
+        {
+            throw new UnavailableException(obstacle, TimeSpan.FromSeconds(1)) { IsFailover = true };
+        }
+    }
+
+    /// <summary>Awaits a call to the primary of a group.</summary>
+    /// <exception cref="GroupDownException">The group has another primary by now, or is down. The caller abandons the call.</exception>
+    public async Task<T> AwaitPrimaryAsync<T>(GroupView group, Task<T> call, CancellationToken cancellationToken)
+    {
+        Member primary = group.Primary!;
+        for (ShardMap map = group.Map; !call.IsCompleted; map = Map)
+        {
+            if (map.ViewOf(group.Number).Primary?.Number != primary.Number)
+            {
+                throw new GroupDownException($"{primary.Address} is no longer its primary.", isTransient: true);
+            }
+
+            Health.ThrowIfUnreachable(group);
+            await Task.WhenAny(call, Latest.WhenNewerThan(map), Health.WhenAnyIsDown).WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        return await call.ConfigureAwait(false);
+    }
+
     public bool IsSelf(Member? member) => member?.Id == Node.Identity.Id.Value;
 
     public Shards.ShardsClient ClientOf(Member member) => new(Node.Channels.To(member.Url));
@@ -105,5 +143,6 @@ internal sealed record GroupContext(ClusterNode Node, LatestMap Latest, Replica 
     {
         await Storage.DisposeAsync().ConfigureAwait(false);
         _sent.Dispose();
+        Health.Dispose();
     }
 }

@@ -14,7 +14,6 @@ namespace Tsdb.Cluster.Groups;
 /// <param name="cancellationToken">Cancels the waits between attempts.</param>
 internal sealed class ShardFanOut(GroupContext context, Func<GroupView, ShardSet, Task> attempt, CancellationToken cancellationToken)
 {
-    private static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(9); // many clients time out after 10 s
     private static readonly Backoff Retry = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(160));
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
@@ -46,7 +45,8 @@ internal sealed class ShardFanOut(GroupContext context, Func<GroupView, ShardSet
         }
         catch (GroupDownException down)
         {
-            if ((!down.IsTransient && context.Map.Version == group.Map.Version) || context.Time.GetElapsedTime(_started) > RetryTimeout)
+            bool isFinal = !down.IsTransient || context.Health.FindOutage(group) is not null;
+            if ((isFinal && context.Map.Version == group.Map.Version) || context.Time.GetElapsedTime(_started) > GroupHealth.FailoverTimeout)
             {
                 string message = group.Number == default
                     ? $"The virtual shards {group.Map.Owners.ShardsOf(default)} have no owner."

@@ -238,11 +238,10 @@ public sealed partial class ClusterMember : IClusterRole
         return state;
     }
 
-    // The Raft leader fails over every group, and a member without data forwards to the data nodes that are up.
+    // A member without data forwards to the data nodes that are up.
     private IEnumerable<Uri> ListWatched() => Map is not { IsSharded: true } map ? []
         : _member.SelfIn(map) is { Role: not MemberRole.Data } ? map.Members.Where(other => other.Role == MemberRole.Data).Select(other => other.Url)
-        : Voter is { LeadershipToken.IsCancellationRequested: false } ? map.Views.Select(group => group.Primary!.Url)
-        : [];
+        : Router.Health.ListWatched(_member.SelfIn(map));
 
     private string? FindCurrentWal() => _replica.IsVerified ? _replica.Role.Source ?? _replica.Role.OwnWalId(_member.Node.Identity.Id) : null;
 

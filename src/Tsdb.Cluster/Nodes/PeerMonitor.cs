@@ -30,10 +30,13 @@ internal sealed class PeerMonitor(ClusterChannels channels, LocalNode local, Kno
     /// <summary>Raised with each reply of the primary, and the timestamp at which its probe was sent.</summary>
     public event Action<Node, long>? PrimaryReplied;
 
+    /// <summary>Raised before each periodic round of probes.</summary>
+    public event Action? Probing;
+
     /// <summary>Returns the address of the primary; null if there is none to probe.</summary>
     public Func<Uri?> Primary { get; set; } = () => local.Follows;
 
-    /// <summary>Returns further nodes to probe periodically, such as the primaries of all shard groups at the Raft leader.</summary>
+    /// <summary>Returns further nodes to probe periodically, such as the primaries of all shard groups.</summary>
     public Func<IEnumerable<Uri>> Others { get; set; } = () => [];
 
     /// <summary>The highest version of the shard map that any node has reported.</summary>
@@ -123,6 +126,7 @@ internal sealed class PeerMonitor(ClusterChannels channels, LocalNode local, Kno
 
     private void ProbeAll()
     {
+        Probing?.Invoke();
         ProbePrimary();
         HashSet<Uri> former = _others;
         HashSet<Uri> others = [.. Others().Where(node => node != _watched)];

@@ -97,6 +97,12 @@ internal sealed class ShardReader(GroupContext context, GroupReader local) : IDi
         Exception? error = null;
         while (attempts.TryDequeue(out (Member Member, ShardRead Request) attempt))
         {
+            if (!context.IsSelf(attempt.Member) && context.Health.IsUnreachable(group, attempt.Member))
+            {
+                error ??= new GroupDownException($"{attempt.Member.Address} is unreachable.", isTransient: false);
+                continue;
+            }
+
             var response = new GroupResponse(context, local, group, attempt.Member, attempt.Request, notes, cancellationToken);
             if (await TryOpenAsync(response, attempt.Member, cancellationToken).ConfigureAwait(false) is not { } failure)
             {

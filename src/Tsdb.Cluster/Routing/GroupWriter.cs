@@ -98,7 +98,7 @@ internal sealed class GroupWriter(GroupContext context)
             }
 
             cancellationToken.ThrowIfCancellationRequested(); // the caller may have sent a retry, and later writes
-            term.ThrowIfTooFew();
+            context.ThrowIfObstructed(group, term);
             foreach (uint tenant in request.Tenants)
             {
                 storage.Tenant(new TenantId(tenant)).Writer.ThrowIfClosed();

@@ -86,6 +86,19 @@ internal sealed class PendingWrite : RoutedWrite
         generation[series] = generation[series].At(owner, slot);
     }
 
+    /// <summary>Counts the pending samples of some virtual shards as rejected.</summary>
+    public void Reject(ShardSet shards)
+    {
+        RejectedHistograms += _histograms.Count(histogram => shards.Contains(histogram.Route.Shard));
+        for (int bucket = 0; bucket < BucketCount; bucket++)
+        {
+            foreach (RoutedSample sample in FloatsIn(bucket))
+            {
+                RejectedFloats += shards.Contains(sample.Route.Shard) ? 1 : 0;
+            }
+        }
+    }
+
     /// <summary>Drops what is pending, and keeps what the owners have reported.</summary>
     public void Clear()
     {

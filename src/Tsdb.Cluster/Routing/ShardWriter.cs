@@ -28,12 +28,18 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
     private readonly BufferPool<WriteSplitter> _splitters = new();
     private uint _lastTag;
 
-    /// <summary>Sends what is pending, and adds the owners' reports to it.</summary>
+    /// <summary>Sends what is pending, and adds the owners' reports to it. After a failure, the unacknowledged samples count as rejected.</summary>
     public async Task SendAsync(PendingWrite pending, Durability durability, CancellationToken cancellationToken)
     {
+        ShardSet unacknowledged = pending.Shards;
         try
         {
-            await new ShardFanOut(context, AttemptAsync, cancellationToken).RunAsync(pending.Shards).ConfigureAwait(false);
+            await new ShardFanOut(context, AttemptAsync, cancellationToken).RunAsync(unacknowledged).ConfigureAwait(false);
+        }
+        catch (TsdbException)
+        {
+            pending.Reject(unacknowledged);
+            throw;
         }
         finally
         {
@@ -42,6 +48,7 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
 
         async Task AttemptAsync(GroupView group, ShardSet shards)
         {
+            context.Health.ThrowIfUnreachable(group);
             RoutedWrite? report = null;
             for (KnownOwner? owner = _owners.GetValueOrDefault(group.Number); report is null; owner = null)
             {
@@ -51,6 +58,7 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
             lock (pending.Errors)
             {
                 pending.Add(report);
+                unacknowledged = unacknowledged.Except(shards);
             }
         }
     }
@@ -66,8 +74,16 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
     /// <param name="shards">The virtual shards.</param>
     /// <param name="build">Returns the message for some of them.</param>
     /// <param name="cancellationToken">Cancels the calls.</param>
-    public Task SendAsync(ShardSet shards, Func<ShardSet, ShardWrite> build, CancellationToken cancellationToken) =>
-        new ShardFanOut(context, (group, part) => CallAsync(group, part, build(part), cancellationToken), cancellationToken).RunAsync(shards);
+    public Task SendAsync(ShardSet shards, Func<ShardSet, ShardWrite> build, CancellationToken cancellationToken)
+    {
+        return new ShardFanOut(context, AttemptAsync, cancellationToken).RunAsync(shards);
+
+        Task AttemptAsync(GroupView group, ShardSet part)
+        {
+            context.Health.ThrowIfUnreachable(group);
+            return CallAsync(group, part, build(part), cancellationToken);
+        }
+    }
 
     private static RoutedWrite ReportOf(ShardWriteReply reply)
     {
@@ -134,7 +150,6 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
         return reply.Failure is { } failure ? throw failure.ToException(context, group.Name) : reply;
     }
 
-    // The write is abandoned when the group gets another primary.
     private async Task<ShardWriteReply> CallPrimaryAsync(GroupView group, ShardWrite message, CancellationToken cancellationToken)
     {
         Member primary = group.Primary!;
@@ -144,14 +159,7 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
         Task<ShardWriteReply> reply = _combiners.GetOrAdd(primary.Url, _ => CombinerFor(primary)).SendAsync(message, bytes, abandoned.Token);
         try
         {
-            for (ShardMap map = group.Map; !reply.IsCompleted; map = context.Map)
-            {
-                await (map.ViewOf(group.Number).Primary?.Number == primary.Number
-                    ? Task.WhenAny(reply, context.Latest.WhenNewerThan(map)).WaitAsync(cancellationToken)
-                    : throw new GroupDownException($"{primary.Address} is no longer its primary.", isTransient: true)).ConfigureAwait(false);
-            }
-
-            return await reply.ConfigureAwait(false);
+            return await context.AwaitPrimaryAsync(group, reply, cancellationToken).ConfigureAwait(false);
         }
         catch (RpcException failure)
         {

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Google.Protobuf;
+using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
+using Tsdb.Model.Placement;
 using Tsdb.Storage;
 using Tsdb.Storage.Postings;
 
@@ -11,7 +13,8 @@ namespace Tsdb.Cluster.Routing;
 /// Safe for concurrent use.
 /// </summary>
 /// <param name="writer">Sends them.</param>
-internal sealed class SideWriter(ShardWriter writer)
+/// <param name="latest">The newest shard map.</param>
+internal sealed class SideWriter(ShardWriter writer, LatestMap latest)
 {
     private const int MaxRemembered = 100_000;
 
@@ -20,7 +23,7 @@ internal sealed class SideWriter(ShardWriter writer)
     // Clients repeat these with every request. A tenant that is deleted and created again has a new store, so its names are sent again.
     private readonly ConcurrentDictionary<(TenantStore Tenant, string Name), Extras> _sent = [];
 
-    public Outbox Exemplars { get; } = new(writer);
+    private readonly ConcurrentDictionary<GroupNumber, Outbox> _exemplars = []; // by owner, so that one that is down holds up no other
 
     /// <summary>The metric metadata.</summary>
     public Outbox Names { get; } = new(writer);
@@ -28,8 +31,13 @@ internal sealed class SideWriter(ShardWriter writer)
     public void AddExemplar(ReadOnlySpan<byte> series, ReadOnlySpan<byte> labels, long timestampNs, double value)
     {
         var exemplar = new Exemplar { Series = ByteString.CopyFrom(series), Labels = ByteString.CopyFrom(labels), TimeNs = timestampNs, Value = value };
-        Exemplars.Add(SeriesPlacement.VirtualShardOf(series), new Extras { Exemplars = { exemplar } });
+        VirtualShard shard = SeriesPlacement.VirtualShardOf(series);
+        _exemplars.GetOrAdd(latest.Value.Owners[shard], _ => new Outbox(writer)).Add(shard, new Extras { Exemplars = { exemplar } });
     }
+
+    /// <inheritdoc cref="Outbox.FlushAsync"/>
+    public Task FlushExemplarsAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(_exemplars.Select(outbox => outbox.Value.FlushAsync(cancellationToken).AsTask()));
 
     /// <summary>Sends the next occurrence of each name again, in case another node has changed it. Call periodically.</summary>
     public void Forget() => _sent.Clear();

@@ -87,7 +87,7 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
         return true;
     }
 
-    ValueTask IExemplarStore.SaveAsync(CancellationToken cancellationToken) => parts.Side.Exemplars.FlushAsync(cancellationToken);
+    ValueTask IExemplarStore.SaveAsync(CancellationToken cancellationToken) => new(parts.Side.FlushExemplarsAsync(cancellationToken));
 
     public IReadOnlyList<SeriesExemplars> Select(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range)
     {

@@ -80,6 +80,14 @@ internal sealed partial class ShardRouter : IAsyncDisposable
     /// <inheritdoc cref="GroupContext.Held"/>
     public HeldShards? Held => _context.Held;
 
+    /// <summary>The virtual shards whose targets this node scrapes if it is a primary.</summary>
+    public ShardSet ScrapedShards => Health.WithOrphans(_context.Group);
+
+    public GroupHealth Health => _context.Health;
+
+    /// <summary>True if the home group is down, so that a request for its primary waits for no failover.</summary>
+    public bool IsHomeDown => Health.FindOutage(_context.Map.Home) is not null;
+
     public ShardSnapshots Snapshots { get; }
 
     public CatalogClient Catalog => _catalog;
@@ -90,6 +98,7 @@ internal sealed partial class ShardRouter : IAsyncDisposable
         GroupView group = _context.Group;
         (state.Move, state.ShardMismatch) = (_driver.Progress, group.Map.IsSharded ? _context.Held?.FindMismatch(group) ?? "" : "");
         state.LacksShards = _context.FindLack(group, ShardSet.All) is not null;
+        state.WriteObstacle = group.Map.IsSharded && _context.TermIn(group) is { } term ? _context.FindWriteObstacle(group, term) ?? "" : "";
     }
 
     /// <summary>Attaches the open database.</summary>
@@ -133,6 +142,12 @@ internal sealed partial class ShardRouter : IAsyncDisposable
     /// <summary>Returns true if a data node that this one watches has stopped responding.</summary>
     public bool IsDown(Uri node) => _context.Node.Peers.IsWatched(node) && _context.Node.Peers.IsDown(node);
 
+    /// <summary>Returns the error for a request to the unreachable primary of a group that is down; null for any other node.</summary>
+    public UnavailableException? FindOutageAt(Uri node) =>
+        _context.Map.Views.FirstOrDefault(view => view.Primary!.Url == node) is { } group && Health.FindOutage(group) is { } reason && IsDown(node)
+            ? new UnavailableException($"Shard group {group.Name} is unavailable: {reason}", TimeSpan.FromSeconds(1))
+            : null;
+
     /// <summary>Stops using the database, which may be closed afterwards.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -169,7 +184,8 @@ internal sealed partial class ShardRouter : IAsyncDisposable
             var writer = new ShardWriter(_context, _localWriter);
             var table = new RouteTable(storage.Stored.Appender.Admission, _context.Time);
             var cache = new CatalogCache(_catalog, storage.Stored.Schema.Registrar, _context.Time);
-            var shared = new RoutedTenant.Shared(_context.Latest, table, writer, new SideWriter(writer), _reader, storage.Stored.Exemplars, _catalog, cache);
+            var side = new SideWriter(writer, _context.Latest);
+            var shared = new RoutedTenant.Shared(_context.Latest, table, writer, side, _reader, storage.Stored.Exemplars, _catalog, cache);
             _routed = new RoutedDatabases(
                 database, partial => new ClusterSeriesSource(_reader, partial), (tenant, partial) => new RoutedTenant(tenant, shared, partial));
             _loops = StartLoops(storage, shared);
@@ -210,11 +226,13 @@ internal sealed partial class ShardRouter : IAsyncDisposable
             }
         }
 
-        Task ExpireAsync(CancellationToken stop)
+        async Task ExpireAsync(CancellationToken stop)
         {
             shared.Table.Expire();
             shared.Side.Forget();
-            return Task.CompletedTask;
+
+            // A scrape does not repeat the metadata that it queued while the home group was down.
+            await shared.Side.Names.FlushAsync(stop).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -49,6 +49,7 @@ internal sealed partial class ScrapeLoop(ScrapeContext context, ScrapeJob job, S
     private async Task RunAsync(long slotMs, Func<bool> tryUnlist, LogThrottle log, CancellationToken stop)
     {
         (long firstMissedMs, int missed) = (0, 0);
+        List<Task> writes = []; // each ends within the timeout of a failover
         for (bool isListed = true; isListed && !stop.IsCancellationRequested;)
         {
             long nowMs = NowMs;
@@ -67,23 +68,53 @@ internal sealed partial class ScrapeLoop(ScrapeContext context, ScrapeJob job, S
                 TargetScraper? scraper = _scraper = !context.Host.IsAssigned(scraped.Hash) ? null
                     : _scraper ?? (isRemoved ? null : new TargetScraper(context, scraped.Labels, new TargetMetadata(current.Families)));
                 isListed = missed < MissedScrapesUntilEnd || !tryUnlist();
-                await (scraper is null ? Task.CompletedTask
-                    : !isRemoved ? scraper.ScrapeAsync(current, scraped, dueMs, stop)
-                    : !isListed && scraper.Last is not null ? scraper.EndAsync(current.Config, firstMissedMs, stop)
-                    : Task.CompletedTask).ConfigureAwait(false);
-            }
-            catch (Exception error) when (!stop.IsCancellationRequested)
-            {
-                context.Metrics.Unstored.Add(1);
-                if (log.IsDue())
+                if (scraper is not null && !isRemoved)
                 {
-                    LogUnstored(context.Log, error is TsdbException ? null : error, scraped.Labels.ToString(), error.Message);
+                    writes.RemoveAll(write => write.IsCompleted);
+                    writes.Add(ObserveAsync(await scraper.ScrapeAsync(current, scraped, dueMs, stop).ConfigureAwait(false)));
                 }
+                else if (scraper is not null && !isListed)
+                {
+                    await Task.WhenAll(writes).ConfigureAwait(false);
+                    await (scraper.Last is null ? Task.CompletedTask : scraper.EndAsync(current.Config, firstMissedMs, stop)).ConfigureAwait(false);
+                }
+            }
+            catch (Exception error)
+            {
+                Report(error);
+            }
+        }
+
+        await Task.WhenAll(writes).ConfigureAwait(false);
+
+        async Task ObserveAsync(Task write)
+        {
+            try
+            {
+                await write.ConfigureAwait(false);
+            }
+            catch (Exception error)
+            {
+                Report(error);
+            }
+        }
+
+        void Report(Exception error)
+        {
+            if (stop.IsCancellationRequested)
+            {
+                return;
+            }
+
+            context.Metrics.Unstored.Add(1);
+            if (log.IsDue())
+            {
+                LogUnstored(context.Log, error is TsdbException ? null : error, Target.Labels.ToString(), error.Message);
             }
         }
     }
 
-    [LoggerMessage(1, LogLevel.Warning, "A scrape of {Target} was not stored: {Reason} Logged at most once per hour")]
+    [LoggerMessage(1, LogLevel.Warning, "A scrape of {Target} was not stored completely: {Reason} Logged at most once per hour")]
     private static partial void LogUnstored(ILogger logger, Exception? bug, string target, string reason);
 
     private sealed record Assignment(ScrapeJob Job, ScrapeTarget Target, bool IsRemoved);

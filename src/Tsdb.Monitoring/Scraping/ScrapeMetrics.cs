@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using Tsdb.Ingest;
 using Tsdb.Ingest.Writing;
-using Tsdb.Model.Writing;
 
 namespace Tsdb.Monitoring.Scraping;
 
@@ -10,6 +9,7 @@ internal sealed class ScrapeMetrics
 {
     private readonly Dictionary<string, Counter<long>> _limits;
     private readonly IngestMetrics _ingest;
+    private readonly Counter<long> _unstoredSamples;
 
     public ScrapeMetrics(Meter meter)
     {
@@ -25,7 +25,8 @@ internal sealed class ScrapeMetrics
         Duplicates = Create("scrapes_sample_duplicate_timestamp", "Samples that were ignored because their scrape already had the series.");
         OutOfBounds = Create("scrapes_sample_out_of_bounds", "Samples that were ignored because they were beyond the retention or in the future.");
         Create("scrapes_sample_out_of_order", "Always 0: samples are accepted in any order.");
-        Unstored = Create("scrapes_unstored", "Scrapes that the database did not accept.");
+        Unstored = Create("scrapes_unstored", "Scrapes that the database did not accept, in whole or in part.");
+        _unstoredSamples = Create("scrapes_sample_unstored", "Scraped samples that the database did not acknowledge, as when their shard group is down.");
         InvalidTargets = meter.CreateCounter<long>("prometheus_target_sync_failed", description: "Discovered targets that are invalid after relabeling.");
 
         // Starts at 0, so that increase() sees the first event.
@@ -48,15 +49,10 @@ internal sealed class ScrapeMetrics
 
     public void Count(ScrapeException failure) => _limits.GetValueOrDefault(failure.Limit ?? "")?.Add(1);
 
-    /// <summary>Counts the content of a batch, before appending it empties it.</summary>
-    public void CountWritten(WriteBatch batch)
+    /// <summary>Counts the samples of a scrape, by whether they were stored.</summary>
+    public void CountSamples(long floats, long histograms, long unstored)
     {
-        int floats = 0;
-        foreach (ShardColumns shard in batch.Shards)
-        {
-            floats += shard.Count;
-        }
-
-        _ingest.Record("scrape", new IngestTally { SamplesWritten = floats, HistogramsWritten = batch.Count - floats });
+        _ingest.Record("scrape", new IngestTally { SamplesWritten = floats, HistogramsWritten = histograms });
+        _unstoredSamples.Add(unstored);
     }
 }

@@ -15,9 +15,15 @@ namespace Tsdb.Monitoring.Scraping;
 /// <param name="metadata">Its metric families.</param>
 internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, TargetMetadata metadata)
 {
+    private static readonly TimeSpan MaxInheritDelay = TimeSpan.FromMilliseconds(500);
+
+    private readonly Lock _gate = new(); // guards changes of the properties, since writes end in any order
     private readonly TargetSeries _series = new(labels, context.Options.Limits);
     private readonly ReportSeries _report = new(labels);
     private volatile ScrapeResult? _last;
+    private Task<List<LabelSet>>? _inheriting; // until its result is used
+    private Task? _written; // the samples of the last scrape
+    private bool _hasStarted;
     private int _bodyBytes;
     private int _reportCount;
 
@@ -30,31 +36,36 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
     public TargetMetadata Metadata => metadata;
 
     /// <summary>Scrapes the target.</summary>
-    /// <exception cref="TsdbException">The database did not accept the scrape.</exception>
-    public async Task ScrapeAsync(ScrapeJob job, ScrapeTarget target, long timestampMs, CancellationToken stop)
+    /// <returns>Its write. One to shard groups may still be waiting for a failover, which must not delay the next scrape.</returns>
+    /// <exception cref="TsdbException">The database did not accept the scrape. The write throws this too.</exception>
+    public async Task<Task> ScrapeAsync(ScrapeJob job, ScrapeTarget target, long timestampMs, CancellationToken stop)
     {
         long started = context.Time.GetTimestamp();
         var result = new ScrapeResult(DateTimeOffset.FromUnixTimeMilliseconds(timestampMs), TimeSpan.Zero, IsUp: false, Error: null);
         try
         {
             TimeSeriesDatabase database = context.Host.Database;
-            long timestampNs = Timestamps.FromMilliseconds(timestampMs);
-            if (_last is null)
+            bool isRouted = database.Appender is IRoutingAppender;
+            if (!_hasStarted)
             {
-                await InheritAsync(database, timestampNs, stop).ConfigureAwait(false);
+                _hasStarted = true;
+                Task inheriting = _inheriting = InheritAsync(database, Timestamps.FromMilliseconds(timestampMs), stop);
+                await (isRouted ? inheriting.WaitAsync(MaxInheritDelay, context.Time, stop) : inheriting)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 started = context.Time.GetTimestamp();
             }
 
             using var body = new ScrapeBody(context.Bodies);
             ScrapeException? failure = await TryFetchAsync(job, target, body, stop).ConfigureAwait(false);
             stop.ThrowIfCancellationRequested();
-            Task<ScrapeResult> Store() => StoreAsync(job.Config, target, database, body, failure, result, started);
-            _last = await (body.Length > ScrapeBody.SmallBytes ? DedicatedThread.RunAsync(Store).Unwrap() : Store()).ConfigureAwait(false);
-            StoredCount++;
+            Task Store() => StoreAsync(job.Config, target, database, body, failure, result, started);
+            Task storing = body.Length > ScrapeBody.SmallBytes ? await DedicatedThread.RunAsync(Store).ConfigureAwait(false) : Store();
+            await (isRouted ? Task.CompletedTask : storing).ConfigureAwait(false);
+            return storing;
         }
         catch (TsdbException error)
         {
-            _last = result with { Duration = context.Time.GetElapsedTime(started), Error = $"the scrape was not stored: {error.Message}" };
+            Publish(result with { Duration = context.Time.GetElapsedTime(started), Error = $"the scrape was not stored: {error.Message}" }, isStored: false);
             throw;
         }
     }
@@ -71,20 +82,42 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
 
         (IAppender appender, long timestampNs) = (database.Appender, Timestamps.FromMilliseconds(timestampMs));
         var batch = new WriteBatch(appender.ShardCount);
-        _series.Begin(job, appender, new ScrapedSamples(), timestampNs);
+        Begin(job, appender, new ScrapedSamples(), timestampNs);
         _series.AddMarkers(timestampNs, batch);
         _report.Add(appender, batch, timestampNs, [.. Enumerable.Repeat(StalenessMarker.Value, _reportCount)]);
         appender.Append(batch);
         await appender.WaitAsync(batch, Durability.Interval, stop).ConfigureAwait(false);
     }
 
-    // After a restart or a failover, the series of the last scrape are known only to the database.
-    private async Task InheritAsync(TimeSeriesDatabase database, long timestampNs, CancellationToken stop)
+    // After a restart or a failover, the series of the last scrape are known only to the database. If it cannot be read, they end with the lookback.
+    private Task<List<LabelSet>> InheritAsync(TimeSeriesDatabase database, long timestampNs, CancellationToken stop)
     {
         var range = new TimeRange(timestampNs - (context.Options.Lookback.Ticks * TimeSpan.NanosecondsPerTick), timestampNs - 1);
-        _series.Inherit(await DedicatedThread.RunAsync(() => _report.FindLastScrape(database.SeriesSource, range, stop) is { } lastNs
+        return DedicatedThread.RunAsync(() => _report.FindLastScrape(database.SeriesSource, range, stop) is { } lastNs
             ? _report.FindScraped(database.SeriesSource, lastNs, stop)
-            : []).ConfigureAwait(false));
+            : []);
+    }
+
+    private void Begin(ScrapeConfig job, IAppender appender, ScrapedSamples samples, long timestampNs)
+    {
+        _series.End(isStored: _written is { IsCompletedSuccessfully: true });
+        _written = null;
+        if (_inheriting is { IsCompletedSuccessfully: true })
+        {
+            _series.Inherit(_inheriting.GetAwaiter().GetResult());
+            _inheriting = null;
+        }
+
+        _series.Begin(job, appender, samples, timestampNs);
+    }
+
+    private void Publish(ScrapeResult result, bool isStored)
+    {
+        lock (_gate)
+        {
+            StoredCount += isStored ? 1 : 0;
+            _last = result.At < _last?.At && _last.At <= context.Time.GetUtcNow() ? _last : result; // the clock may have been set back
+        }
     }
 
     private async Task<ScrapeException?> TryFetchAsync(ScrapeJob job, ScrapeTarget target, ScrapeBody body, CancellationToken stop)
@@ -113,39 +146,68 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
         }
     }
 
-    private async Task<ScrapeResult> StoreAsync(
+    // Uses the body and the series only before its first await.
+    private async Task StoreAsync(
         ScrapeConfig job, ScrapeTarget target, TimeSeriesDatabase database, ScrapeBody body, ScrapeException? failure, ScrapeResult result, long started)
     {
         (IAppender appender, long timestampNs) = (database.Appender, Timestamps.FromDateTimeOffset(result.At));
         ScrapedSamples samples = context.Rent();
         WriteBatch batch = samples.BatchFor(appender);
-        bool isStored = false;
         try
         {
-            _series.Begin(job, appender, samples, timestampNs);
+            Begin(job, appender, samples, timestampNs);
             string? warning = failure is null ? Read(job, body, samples, batch, out failure) : null;
             result = result with { Duration = context.Time.GetElapsedTime(started), IsUp = failure is null, Error = failure?.Message ?? warning };
             _series.AddMarkers(timestampNs, batch);
             string? rejection = AddReport(job, target, result, samples, failure?.Limit == "body_size_limit" ? -1 : body.Length, appender, batch);
-            context.Metrics.CountWritten(batch);
-            appender.Append(batch);
-            bool hasMetadata = failure is null && metadata.Commit(database.Metadata);
-            _series.AddExemplars(samples, database);
-            bool hasExemplars = samples.Exemplars.Count > 0;
             Count(failure, samples);
+            var saving = Task.WhenAll(_written = WriteAsync(appender, batch), failure is null ? SaveExtrasAsync(database, samples) : Task.CompletedTask);
             body.Dispose();
-            await appender.WaitAsync(batch, Durability.Interval, CancellationToken.None).ConfigureAwait(false);
-            isStored = true;
-            await (hasMetadata ? database.Metadata.SaveAsync(CancellationToken.None).AsTask() : Task.CompletedTask).ConfigureAwait(false);
-            await (hasExemplars ? database.Exemplars.SaveAsync(CancellationToken.None).AsTask() : Task.CompletedTask).ConfigureAwait(false);
+            await saving.ConfigureAwait(false);
             rejection ??= batch.Routed?.Errors is [var (series, reason), ..] ? $"the series {series} is rejected: {reason}" : null;
-            return result.Error is null && rejection is not null ? result with { Error = rejection } : result;
+            Publish(result with { Error = result.Error ?? rejection }, isStored: true);
+        }
+        catch (TsdbException error) when (appender is IRoutingAppender)
+        {
+            Publish(result with { Error = result.Error ?? $"the scrape was not stored completely: {error.Message}" }, isStored: false);
+            throw;
         }
         finally
         {
-            _series.End(isStored);
             context.Return(samples);
         }
+    }
+
+    private async Task WriteAsync(IAppender appender, WriteBatch batch)
+    {
+        (long count, long floats, bool isStored) = (batch.Count, 0, false);
+        foreach (ShardColumns shard in batch.Shards)
+        {
+            floats += shard.Count;
+        }
+
+        try
+        {
+            appender.Append(batch);
+            isStored = batch.Routed is not null; // its report has the samples that are not
+            await appender.WaitAsync(batch, Durability.Interval, CancellationToken.None).ConfigureAwait(false);
+            isStored = true;
+        }
+        finally
+        {
+            long storedFloats = isStored ? floats - (batch.Routed?.RejectedFloats ?? 0) : 0;
+            long storedHistograms = isStored ? count - floats - (batch.Routed?.RejectedHistograms ?? 0) : 0;
+            context.Metrics.CountSamples(storedFloats, storedHistograms, unstored: count - storedFloats - storedHistograms);
+        }
+    }
+
+    private async Task SaveExtrasAsync(TimeSeriesDatabase database, ScrapedSamples samples)
+    {
+        bool hasMetadata = metadata.Commit(database.Metadata);
+        _series.AddExemplars(samples, database);
+        await Task.WhenAll(
+            hasMetadata ? database.Metadata.SaveAsync(CancellationToken.None).AsTask() : Task.CompletedTask,
+            samples.Exemplars.Count > 0 ? database.Exemplars.SaveAsync(CancellationToken.None).AsTask() : Task.CompletedTask).ConfigureAwait(false);
     }
 
     // Returns what was ignored; null if nothing.

@@ -55,6 +55,12 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
     public ShardSet? WritableShards => runtime.IsPrimary ? OwnedShards ?? ShardSet.All : null;
 
     /// <inheritdoc/>
+    public ShardSet? ScrapedShards => runtime.IsPrimary ? runtime.Router?.ScrapedShards ?? ShardSet.All : null;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<(string Group, string Reason)> Outages => runtime.Router?.Health.ListOutages() ?? [];
+
+    /// <inheritdoc/>
     public ITierRole TierRole => new NodeTierRole(runtime);
 
     /// <inheritdoc/>

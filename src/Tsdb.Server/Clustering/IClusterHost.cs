@@ -51,6 +51,12 @@ internal interface IClusterHost : IClusterView, IHostedService
     /// <summary>The virtual shards for which this node accepts writes; null unless it is a single server or a serving primary.</summary>
     ShardSet? WritableShards { get; }
 
+    /// <summary>Those, and this node's share of the virtual shards whose primary is not running. It scrapes the targets that hash to them.</summary>
+    ShardSet? ScrapedShards => WritableShards;
+
+    /// <summary>The shard groups that this node finds down beyond a failover.</summary>
+    IReadOnlyList<(string Group, string Reason)> Outages => [];
+
     /// <summary>What the storage tier needs to know about this node; null for a single server.</summary>
     ITierRole? TierRole { get; }
 

@@ -36,6 +36,12 @@ internal sealed class PrimaryRequests(NodeRuntime runtime, ServerOptions options
 
     private async Task<(byte[]? Body, string? Failure)> GetAsync(Uri primary, ForwardedRequest request, CancellationToken cancellationToken)
     {
+        string unreachable = $"the primary {primary.Authority} is unreachable";
+        if (runtime.Router?.FindOutageAt(primary) is not null)
+        {
+            return (null, unreachable);
+        }
+
         using var timeout = new CancellationTokenSource(Timeout, time);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         var response = new BufferedResponse();
@@ -48,7 +54,7 @@ internal sealed class PrimaryRequests(NodeRuntime runtime, ServerOptions options
         }
         catch (Exception error) when (error is UnavailableException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            return (null, $"the primary {primary.Authority} is unreachable");
+            return (null, unreachable);
         }
     }
 

@@ -67,15 +67,15 @@ internal sealed class RequestProxy(NodeRuntime runtime, ServerOptions options, R
         {
             try
             {
-                ShardRouter? router = RouterOf(context);
                 await (TargetOf(context) is { } target
-                    ? request.ForwardAsync(runtime.Node.Forwarder, target, () => router?.IsDown(target) ?? IsReplaced(target))
+                    ? ForwardAsync(request, target, RouterOf(context))
                     : request.ServeAsync(attempt => ServeCountedAsync(attempt, local)));
                 return;
             }
             catch (Exception error) when (IsFailover(error))
             {
-                if (!request.CanRetry()) // not in the exception filter, which may run before the attempt has ended its reads
+                // Not in the exception filter, which may run before the attempt has ended its reads.
+                if (!request.CanRetry() || (RouterOf(context) is null && runtime.Router is { IsHomeDown: true }))
                 {
                     throw;
                 }
@@ -85,6 +85,11 @@ internal sealed class RequestProxy(NodeRuntime runtime, ServerOptions options, R
             await Task.Delay(RetryDelay, time, context.RequestAborted);
         }
     }
+
+    private Task ForwardAsync(ProxiedRequest request, Uri target, ShardRouter? router) => router is null && runtime.Router?.FindOutageAt(target) is { } outage
+        ? throw outage
+        : request.ForwardAsync(
+            runtime.Node.Forwarder, target, () => router?.IsDown(target) ?? (IsReplaced(target) || runtime.Router?.FindOutageAt(target) is not null));
 
     // Samples are added to the tenant's usage when the attempt ends. After a failover, the retry adds them instead.
     private async Task ServeCountedAsync(HttpContext context, RequestDelegate local)

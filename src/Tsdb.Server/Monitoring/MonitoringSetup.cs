@@ -15,14 +15,14 @@ internal static class MonitoringSetup
 
     public static void AddMonitoring(this IServiceCollection services, ServerOptions options)
     {
-        if (options.Monitoring.IsEnabled)
+        if (options.Monitoring.IsEnabled || (options.Cluster.IsMember && options.Monitoring.Alertmanagers.Count > 0))
         {
-            AddParts(services);
+            AddParts(services, options.Cluster.IsMember);
         }
     }
 
     // A separate method, because JIT-compiling it loads Tsdb.Monitoring.
-    private static void AddParts(IServiceCollection services)
+    private static void AddParts(IServiceCollection services, bool isMember)
     {
         services.AddSingleton(provider => new MonitoringServices(
             provider.GetRequiredService<IFileSystem>(), provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILoggerFactory>(),
@@ -41,6 +41,10 @@ internal static class MonitoringSetup
         AddPart<RuleService>(services);
         services.AddSingleton<MonitoringHost>();
         services.AddHostedService(provider => provider.GetRequiredService<MonitoringHost>());
+        if (isMember)
+        {
+            services.AddHostedService<GroupDownAlerts>();
+        }
     }
 
     private static void AddPart<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(IServiceCollection services)

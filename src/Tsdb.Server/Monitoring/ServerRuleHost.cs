@@ -24,7 +24,7 @@ internal sealed class ServerRuleHost(string tenant, TenantDatabases databases, W
     public bool MayResolveRestored => scraping.HasScrapedTwice;
 
     /// <inheritdoc/>
-    public bool IsAssigned(RuleGroup group) => assignment.Has(XxHash64.HashToUInt64(System.Text.Encoding.UTF8.GetBytes($"{tenant};{group.Key}")));
+    public bool IsAssigned(RuleGroup group) => assignment.HasRuleGroup(XxHash64.HashToUInt64(System.Text.Encoding.UTF8.GetBytes($"{tenant};{group.Key}")));
 
     /// <inheritdoc/>
     public async Task<QueryResult> QueryAsync(string query, long timestampMs, bool isBackground, CancellationToken cancellationToken)

@@ -11,7 +11,7 @@ internal sealed class ServerScrapeHost(string tenant, TenantDatabases databases,
     public TimeSeriesDatabase Database => databases.Of(tenant);
 
     /// <inheritdoc/>
-    public bool IsAssigned(ulong hash) => assignment.Has(hash);
+    public bool IsAssigned(ulong hash) => assignment.HasTarget(hash);
 
     /// <inheritdoc/>
     public string? CheckWriteLimits() => databases.Find(tenant).CheckWriteLimits()?.Message;

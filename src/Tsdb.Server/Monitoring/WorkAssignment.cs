@@ -12,20 +12,18 @@ internal sealed class WorkAssignment(IClusterHost cluster, DatabaseHost host, Ti
 
     private volatile Share? _last;
 
-    private ShardSet? WritableShards
-    {
-        get
-        {
-            Share share = _last is { } last && time.GetElapsedTime(last.At) < MaxAge
-                ? last
-                : _last = new Share(host.IsReady ? cluster.WritableShards : null, time.GetTimestamp());
-            return share.Shards;
-        }
-    }
+    private Share Current => _last is { } last && time.GetElapsedTime(last.At) < MaxAge
+        ? last
+        : _last = host.IsReady ? new Share(cluster.WritableShards, cluster.ScrapedShards, time.GetTimestamp()) : new Share(null, null, time.GetTimestamp());
 
-    /// <summary>Returns true if this node runs the work with a hash that is equal on every node.</summary>
-    /// <remarks>Uses the high bits, because the low ones set the schedule.</remarks>
-    public bool Has(ulong hash) => WritableShards?.Contains(new VirtualShard((ushort)((hash >> 32) % VirtualShard.Count))) == true;
+    /// <summary>Returns true if this node evaluates the rule group with a hash that is equal on every node.</summary>
+    public bool HasRuleGroup(ulong hash) => Contains(Current.Rules, hash);
 
-    private sealed record Share(ShardSet? Shards, long At);
+    /// <summary>Likewise for a target. Unlike a rule, it is of use while a shard group is down, so the other primaries stand in.</summary>
+    public bool HasTarget(ulong hash) => Contains(Current.Targets, hash);
+
+    // Uses the high bits, because the low ones set the schedule.
+    private static bool Contains(ShardSet? shards, ulong hash) => shards?.Contains(new VirtualShard((ushort)((hash >> 32) % VirtualShard.Count))) == true;
+
+    private sealed record Share(ShardSet? Rules, ShardSet? Targets, long At);
 }

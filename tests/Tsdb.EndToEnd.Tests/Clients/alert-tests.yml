@@ -71,6 +71,11 @@ tests:
     promql_expr_test:
       - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbClusterDiskFull"}', value: 1 }] }
   - input_series:
+      - { series: 'cluster_group_down{job="tsdb", group="1"}', values: 0x20 }
+      - { series: 'cluster_group_down{job="tsdb", group="2"}', values: 1x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbShardGroupDown"}', value: 1 }] }
+  - input_series:
       - { series: 'cluster_copies{job="tsdb", state="behind"}', values: 1024x20 }
     promql_expr_test:
       - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbCopyBehind"}', value: 1 }] }
