@@ -120,17 +120,15 @@ public sealed class QueryEngine
     }
 
     /// <summary>Evaluates a part of a query for its coordinator, under this engine's limits other than the timeout. The caller disposes the result.</summary>
-    /// <param name="tenant">The tenant.</param>
-    /// <param name="part">A serialized <see cref="PartRequest"/>.</param>
+    /// <param name="request">The part.</param>
     /// <param name="shards">The virtual shards to read; null for all series of the source.</param>
-    /// <param name="allowsPartial">As <see cref="QueryParameters.AllowsPartial"/>.</param>
+    /// <param name="parameters">The tenant, and how this node runs the part. The request sets its memory.</param>
     /// <param name="cancellationToken">Cancels the evaluation.</param>
-    internal PartResult EvaluatePart(TenantId tenant, byte[] part, ShardSet? shards, bool allowsPartial, CancellationToken cancellationToken)
+    internal PartResult EvaluatePart(PartRequest request, ShardSet? shards, QueryParameters parameters, CancellationToken cancellationToken)
     {
-        var request = PartRequest.Read(part);
-        Expression query = (_parsedParts ??= new ParsedQueries(QueryFeatures.Default, _options.Syntax)).Get(request.QueryText, tenant);
-        QueryMemory memory = MemoryOfParts(tenant, request) ?? _options.Memory;
-        var parameters = new QueryParameters { Tenant = tenant, Memory = request.IsEarly ? ShareOfEarlyPart(memory) : memory, AllowsPartial = allowsPartial };
+        Expression query = (_parsedParts ??= new ParsedQueries(QueryFeatures.Default, _options.Syntax)).Get(request.QueryText, parameters.Tenant);
+        QueryMemory memory = MemoryOfParts(parameters.Tenant, request) ?? _options.Memory;
+        parameters = parameters with { Memory = request.IsEarly ? ShareOfEarlyPart(memory) : memory };
         QueryContext context = NewContext(request.QueryText, request.QueryGrid, request.QueryEnd, request.IsRangeQuery, parameters, cancellationToken) with
         {
             Shards = shards,
@@ -138,8 +136,10 @@ public sealed class QueryEngine
             LookbackMs = request.LookbackMs,
             DefaultSubqueryStepMs = request.DefaultSubqueryStepMs,
             DetectsResets = request.DetectsResets,
+            SendsLoneSeries = request.AcceptsLoneSeries,
+            Thresholds = _options.Thresholds.ForPart(),
         };
-        var result = new PartResult(context.Budget);
+        var result = new PartResult(context.Budget) { IsEarly = request.IsEarly };
         try
         {
             PartRun.Execute(context, query, request, result, _timeProvider);

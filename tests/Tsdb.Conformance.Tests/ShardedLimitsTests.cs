@@ -29,16 +29,16 @@ public sealed class ShardedLimitsTests
         const string Large = "max(max_over_time(up[1h:10ms]))";
         const string Query = $"min(up) + {Large} + max(up)";
         var options = new QueryEngineOptions();
-        List<(string, bool)> parts = [];
+        List<string> calls = [];
         var source = new ShardedSource(new InMemorySeriesSource().Add(LabelSet.OfMetric("up"), stepMs: 1000, 7))
         {
-            OnRequest = part => parts.Add((Query[part.Span.Start..part.Span.End], part.IsEarly)),
+            OnCall = parts => calls.Add(string.Join(' ', parts.Select(part => Query[part.Span.Start..part.Span.End]))),
         };
         var parameters = new QueryParameters { Memory = options.Memory.Share(64 << 20, "query_bytes") };
 
         using QueryResult result = new QueryEngine(source, options, TimeProvider.System).Instant(Query, 0, parameters);
 
         Assert.That(result.Series.Single().Column.Values[0], Is.EqualTo(21));
-        Assert.That(parts, Is.EqualTo([("max(up)", false), ("min(up)", true), (Large, true), (Large, false)]));
+        Assert.That(calls, Is.EqualTo([$"max(up) min(up) {Large}", Large]));
     }
 }

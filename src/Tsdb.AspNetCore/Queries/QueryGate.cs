@@ -83,7 +83,7 @@ internal sealed class QueryGate(
 
     /// <summary>Evaluates a part of a sharded query. Parts have their own slots, because coordinators hold theirs while they wait for each other.</summary>
     /// <remarks>The coordinator has admitted the query, which bounds this queue, so a part is never rejected. It also times and records the query.</remarks>
-    public async Task<T> RunPartAsync<T>(QueryDescription description, Func<CancellationToken, T> evaluate, CancellationToken callEnded)
+    public async Task<T> RunPartAsync<T>(QueryDescription description, Func<RunningQuery, T> evaluate, CancellationToken callEnded)
     {
         using RunningQuery part = active.Add(description);
         callEnded.UnsafeRegister(Cancel, part.AdminCancellation); // lasts for the call: the result may be a cursor that keeps the token
@@ -91,7 +91,10 @@ internal sealed class QueryGate(
         try
         {
             using var slot = new Slot(await _partSlots.AcquireAsync(isNeverRejected: true, part.Stop), _longPartSlots);
-            return await _threads.RunAsync(() => active.RunJournaled(part, running => evaluate(running.Stop)), slot.MarkLong);
+            Func<RunningQuery, T> timed = Timed(evaluate);
+            return _quick.Contains(description) && TryInline(part, timed, out T? result)
+                ? result
+                : await _threads.RunAsync(() => active.RunJournaled(part, timed), slot.MarkLong);
         }
         catch (OperationCanceledException) when (part.Stop.IsCancellationRequested && !callEnded.IsCancellationRequested)
         {
@@ -148,18 +151,12 @@ internal sealed class QueryGate(
             query.IsLong = () =>
                 isThrottled || (query.State == QueryState.Responding && time.GetElapsedTime(started) - query.EvaluationTime > QueryThreads.ThrottleAfter);
             query.CallHelper = work => _threads.RunHelper(work, isThrottled: query.IsLong());
-            T Timed(RunningQuery running) // without the handoff to a thread, which would keep a quick query from ever running inline
-            {
-                long begun = time.GetTimestamp();
-                T value = evaluate(running);
-                _quick.Record(running.Description, time.GetElapsedTime(begun));
-                return value;
-            }
+            Func<RunningQuery, T> timed = Timed(evaluate);
 
             // In a sharded cluster a query blocks for responses, and the inline time limit cannot interrupt that.
-            if (isThrottled || cluster is { IsSharded: true } || !_quick.Contains(query.Description) || !TryInline<T>(query, Timed, out T? result))
+            if (isThrottled || cluster is { IsSharded: true } || !_quick.Contains(query.Description) || !TryInline(query, timed, out T? result))
             {
-                result = await _threads.RunAsync(() => active.RunJournaled(query, Timed), () =>
+                result = await _threads.RunAsync(() => active.RunJournaled(query, timed), () =>
                 {
                     isThrottled = true;
                     slot.MarkLong();
@@ -176,6 +173,15 @@ internal sealed class QueryGate(
             query.Description.Tenant?.Count(new Usage(Samples: 0, Queries: 1, time.GetElapsedTime(start) - query.QueueTime));
         }
     }
+
+    // Without the handoff to a thread, which would keep a quick query from ever running inline.
+    private Func<RunningQuery, T> Timed<T>(Func<RunningQuery, T> evaluate) => running =>
+    {
+        long begun = time.GetTimestamp();
+        T value = evaluate(running);
+        _quick.Record(running.Description, time.GetElapsedTime(begun));
+        return value;
+    };
 
     private static bool TryInline<T>(RunningQuery query, Func<RunningQuery, T> evaluate, [MaybeNullWhen(false)] out T result)
     {

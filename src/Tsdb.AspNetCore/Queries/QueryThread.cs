@@ -10,7 +10,7 @@ internal sealed class QueryThread : IDisposable
     private readonly ThreadClock? _clock;
     private readonly long _created;
     private readonly Lock _gate = new();
-    private readonly SemaphoreSlim _wake = new(0);
+    private readonly ManualResetEventSlim _wake = new(initialState: false, spinCount: 0); // spinning would compete with sending the result
     private readonly Func<QueryThread, bool> _tryKeep;
     private readonly ITimer _throttleTimer;
     private readonly Thread _thread;
@@ -61,14 +61,14 @@ internal sealed class QueryThread : IDisposable
     {
         _onLongRunning = onLongRunning;
         _work = work;
-        _wake.Release();
+        _wake.Set();
     }
 
     /// <summary>Stops and joins the thread, which must be idle. A thread that was not kept needs no disposal.</summary>
     public void Dispose()
     {
         _work = null;
-        _wake.Release();
+        _wake.Set();
         _thread.Join();
         _wake.Dispose();
     }
@@ -85,6 +85,7 @@ internal sealed class QueryThread : IDisposable
         do
         {
             _wake.Wait();
+            _wake.Reset();
             if (_work is not { } work)
             {
                 break;

@@ -31,7 +31,7 @@ internal sealed record GroupContext(ClusterNode Node, LatestMap Latest, Replica 
     /// <summary>The rate at which this node sends stored samples for a move.</summary>
     public required long MoveBytesPerSecond { get; init; }
 
-    /// <summary>Runs a read of this node's data outside the thread pool.</summary>
+    /// <summary>Runs a read of this node's data.</summary>
     public required RunQueryPart RunRead { get; init; }
 
     /// <summary>Has the Raft leader decide a step of a move, and returns the map afterwards. Retries until it is canceled.</summary>

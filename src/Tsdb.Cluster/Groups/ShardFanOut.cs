@@ -29,10 +29,12 @@ internal sealed class ShardFanOut(GroupContext context, Func<GroupView, ShardSet
     private Task RunAsync(ShardSet shards, int attempts)
     {
         ShardMap map = context.Map;
+        GroupNumber own = context.GroupIn(map).Number;
         return Task.WhenAll(
             from owner in map.Owners.Parts
             let part = owner.Shards.Intersect(shards)
             where part.Count > 0
+            orderby owner.Group == own // last, because it may be served on this thread
             select RunAsync(map.ViewOf(owner.Group), part, attempts));
     }
 

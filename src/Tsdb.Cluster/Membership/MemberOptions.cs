@@ -40,7 +40,7 @@ public sealed record MemberOptions
     internal Func<VoterOptions, LatestMap, IFileSystem, CancellationToken, Task<IVoter>> StartVoter { get; init; } = RestartingVoter.StartAsync;
 
     /// <summary>Runs a read of this node's shard group outside the thread pool.</summary>
-    internal RunQueryPart RunRead { get; init; } = (_, _, work, stop) => DedicatedThread.RunAsync(() => work(stop));
+    internal RunQueryPart RunRead { get; init; } = (_, _, _, work, stop) => DedicatedThread.RunAsync(() => work(null, stop));
 
     /// <summary>Selects gossip recipients.</summary>
     internal Random Random { get; init; } = new();

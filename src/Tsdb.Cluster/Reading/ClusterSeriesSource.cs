@@ -33,11 +33,20 @@ internal sealed class ClusterSeriesSource(ShardReader reader, bool allowsPartial
         selection, selection.Limit, cancellationToken);
 
     /// <inheritdoc/>
-    public async Task<(string Group, Stream Result)[]> EvaluateAsync(TenantId tenant, byte[] request, ReadingNotes notes, CancellationToken cancellationToken)
+    public (string Group, Stream?[] Results)[] Evaluate(TenantId tenant, PartRequest[] parts, ReadingNotes notes, CancellationToken cancellationToken)
     {
-        var read = new ShardRead { Tenant = (only ?? tenant).Value, Part = UnsafeByteOperations.UnsafeWrap(request) };
-        List<GroupResponse> responses = await reader.OpenAsync(read, ShardSet.All, notes, allowsPartial, cancellationToken).ConfigureAwait(false);
-        return [.. responses.Select(response => (response.Group.Name, new PartStream(response)))];
+        ByteString[] encoded = Array.ConvertAll(parts, part => UnsafeByteOperations.UnsafeWrap(part.ToBytes()));
+        var read = new ShardRead { Tenant = (only ?? tenant).Value, Part = encoded[0], EarlyParts = { encoded[1..] } };
+        List<GroupResponse> responses = reader.Open(read, ShardSet.All, notes, allowsPartial, cancellationToken);
+        try
+        {
+            return [.. responses.Select(response => (response.Group.Name, PartStream.Open(response, read.EarlyParts.Count)))];
+        }
+        catch
+        {
+            responses.ForEach(response => response.Dispose());
+            throw;
+        }
     }
 
     private IReadOnlyList<string> Unite(ShardRead request, SeriesSelection selection, int limit, CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Placement;
@@ -99,16 +100,12 @@ internal sealed class GroupReader(GroupContext context)
     private async Task EvaluateAsync(
         TenantStore tenant, ShardRead request, Scope scope, Func<ShardReadPart, Task> sendFirst, Func<ShardReadPart, Task> send, CancellationToken stop)
     {
-        PartResult? result = null;
+        var results = new PartResult?[1 + request.EarlyParts.Count];
         try
         {
-            QueryEngine queries = context.Replica.Source.Database.Open.Queries;
-            IEnumerable<ShardReadPart> parts = await RunAsync(
-                request,
-                token => request.SubjectCase == ShardRead.SubjectOneofCase.Part
-                    ? ReadMessages.PartsOf(result = queries.EvaluatePart(tenant.Id, request.Part.ToByteArray(), scope.Filter, request.AllowsPartial, token))
-                    : ReadOther(tenant, request, scope, token),
-                stop).ConfigureAwait(false);
+            IEnumerable<ShardReadPart> parts = await (request.SubjectCase == ShardRead.SubjectOneofCase.Part
+                ? EvaluatePartsAsync(request, scope, results, stop)
+                : RunAsync(request, token => ReadOther(tenant, request, scope, token), stop)).ConfigureAwait(false);
             foreach ((int index, ShardReadPart part) in parts.Index())
             {
                 await (index == 0 ? sendFirst : send)(part).ConfigureAwait(false);
@@ -116,7 +113,39 @@ internal sealed class GroupReader(GroupContext context)
         }
         finally
         {
-            result?.Dispose();
+            Array.ForEach(results, result => result?.Dispose());
+        }
+    }
+
+    // Those that are not quick run concurrently. Fills in the results, also if it fails.
+    private async Task<IEnumerable<ShardReadPart>> EvaluatePartsAsync(ShardRead request, Scope scope, PartResult?[] results, CancellationToken stop)
+    {
+        QueryEngine queries = context.Replica.Source.Database.Open.Queries;
+        var parameters = new QueryParameters { Tenant = new TenantId(request.Tenant), AllowsPartial = request.AllowsPartial };
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        Task[] parts = [.. request.EarlyParts.Prepend(request.Part).Select(RunPartAsync)];
+        try
+        {
+            await parts[0].ConfigureAwait(false);
+        }
+        catch
+        {
+            await ended.CancelAsync().ConfigureAwait(false);
+            throw;
+        }
+        finally
+        {
+            await Task.WhenAll(parts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // the coordinator repeats an early part that failed
+        }
+
+        return ReadMessages.PartsOf(results);
+
+        async Task RunPartAsync(ByteString encoded, int index)
+        {
+            var part = PartRequest.Read(encoded.ToByteArray());
+            results[index] = (PartResult)await context.RunRead(
+                parameters.Tenant, part.QueryText, part.Shape,
+                (giveWay, token) => queries.EvaluatePart(part, scope.Filter, parameters with { GiveWay = giveWay }, token), ended.Token).ConfigureAwait(false);
         }
     }
 
@@ -132,8 +161,9 @@ internal sealed class GroupReader(GroupContext context)
     private async Task<T> RunAsync<T>(ShardRead request, Func<CancellationToken, T> work, CancellationToken cancellationToken)
         where T : class
     {
-        string text = request.Part.IsEmpty ? $"{request.SubjectCase} of a shard group" : PartRequest.Read(request.Part.ToByteArray()).QueryText;
-        return (T)await context.RunRead(new TenantId(request.Tenant), text, work, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        string text = $"{request.SubjectCase} of a shard group";
+        return (T)await context.RunRead(new TenantId(request.Tenant), text, shape: null, (_, token) => work(token), cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
     }
 
     private sealed record Scope(ShardSet? Filter, ReadingNotes? Notes)

@@ -1,14 +1,38 @@
 using Google.Protobuf;
+using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Files;
 
 namespace Tsdb.Cluster.Reading;
 
 /// <summary>The result of a query part as a stream that blocks for its next bytes. Not thread-safe.</summary>
-/// <param name="response">The response. Owned.</param>
-internal sealed class PartStream(GroupResponse response) : SequentialStream
+/// <param name="chunks">The bytes.</param>
+/// <param name="response">The response that they come from, which is owned; null if all have arrived.</param>
+internal sealed class PartStream(IEnumerable<ByteString> chunks, GroupResponse? response) : SequentialStream
 {
-    private readonly IEnumerator<ByteString> _chunks = response.ReadAll().SelectMany(part => part.Content).GetEnumerator();
+    private readonly IEnumerator<ByteString> _chunks = chunks.GetEnumerator();
     private ReadOnlyMemory<byte> _rest;
+
+    /// <summary>Blocks for the early results of a response, and returns the result of each of its parts. The first owns the response.</summary>
+    public static Stream?[] Open(GroupResponse response, int earlyCount)
+    {
+        var early = new List<ByteString>?[earlyCount];
+        ShardReadPart part;
+        do
+        {
+            part = response.Next() ?? throw new EndOfStreamException();
+            foreach (EarlyChunk chunk in part.Early)
+            {
+                (early[chunk.Part] ??= []).Add(chunk.Content);
+            }
+        }
+        while (part.Content.Count == 0);
+
+        return
+        [
+            new PartStream(part.Content.Concat(response.ReadAll().SelectMany(next => next.Content)), response),
+            .. early.Select(received => received is null ? null : new PartStream(received, response: null)),
+        ];
+    }
 
     public override int Read(Span<byte> buffer)
     {
@@ -34,7 +58,7 @@ internal sealed class PartStream(GroupResponse response) : SequentialStream
     protected override void Dispose(bool disposing)
     {
         _chunks.Dispose();
-        response.Dispose();
+        response?.Dispose();
         base.Dispose(disposing);
     }
 }

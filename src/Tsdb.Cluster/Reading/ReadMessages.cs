@@ -80,8 +80,22 @@ internal static class ReadMessages
         ];
     }
 
-    public static IEnumerable<ShardReadPart> PartsOf(PartResult result) =>
-        Split(result.Chunks.SelectMany(Slices), (part, bytes) => part.Content.Add(bytes), bytes => bytes.Length);
+    /// <summary>Converts the results of a query's parts: first the early ones, which are null if they failed, and then the one at index 0.</summary>
+    public static IEnumerable<ShardReadPart> PartsOf(PartResult?[] results) => Split(
+        Enumerable.Range(1, results.Length - 1).Append(0)
+            .SelectMany(index => results[index]?.Chunks.SelectMany(Slices) ?? [], (index, bytes) => (index, bytes)),
+        (part, chunk) =>
+        {
+            if (chunk.index == 0)
+            {
+                part.Content.Add(chunk.bytes);
+            }
+            else
+            {
+                part.Early.Add(new EarlyChunk { Part = chunk.index - 1, Content = chunk.bytes });
+            }
+        },
+        chunk => chunk.bytes.Length);
 
     public static IEnumerable<ShardReadPart> PartsOf(IEnumerable<string> texts) =>
         Split(texts.Select(ByteString.CopyFromUtf8), (part, text) => part.Content.Add(text), text => text.Length + 2);

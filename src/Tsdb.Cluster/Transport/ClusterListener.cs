@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
@@ -79,6 +80,9 @@ public sealed class ClusterListener(NodeIdentity identity, ILoggerFactory loggin
                 listen.UseHttps(ConfigureTls);
             });
         });
+        // Only TLS and framing run inline, on a pool thread: HTTP/2 queues each call to the pool by itself.
+        builder.WebHost.UseSockets(sockets => sockets.UnsafePreferInlineScheduling = true);
+        builder.Services.AddSingleton<IMemoryPoolFactory<byte>, LargeBlockPool>();
         _application = builder.Build();
         _application.UseRouting();
         _application.Use(AdmitAsync);

@@ -16,6 +16,8 @@ internal sealed class GroupingOperator : VectorOperator, IMergeableAggregate
 {
     private const int BytesPerGroup = 160; // the group and its accumulator, without columns
     private const int MaxKeptValues = 1 << 20; // caps the memory wasted when groups do get more series
+    private const int DropsNameFlag = 1;
+    private const int LoneFlag = 2; // the state is the only series of the group, which is smaller and needs no accumulator on either side
 
     private readonly VectorOperator _input;
     private readonly LabelProjection _grouping;
@@ -112,8 +114,20 @@ internal sealed class GroupingOperator : VectorOperator, IMergeableAggregate
     {
         Group group = _groups.ValueAt(index);
         writer.WriteArray(_groups.LabelsAt(index));
-        writer.Write(group.DropsName);
-        StateOf(group).WriteState(writer);
+        KeptColumn? lone = Context.SendsLoneSeries ? group.First : null;
+        writer.Write((byte)((group.DropsName ? DropsNameFlag : 0) | (lone is null ? 0 : LoneFlag)));
+        if (lone is { } only)
+        {
+            SeriesColumn column = Context.Columns.Rent(Grid.Count);
+            only.CopyTo(column);
+            writer.WriteColumn(column);
+            Context.Columns.Return(column);
+        }
+        else
+        {
+            StateOf(group).WriteState(writer);
+        }
+
         writer.Write(group.Histograms is not null);
         group.Histograms?.WriteState(writer);
     }
@@ -122,8 +136,18 @@ internal sealed class GroupingOperator : VectorOperator, IMergeableAggregate
     public void MergeState(BinaryReader reader, EvaluatedSeries scratch)
     {
         Group group = GroupOf(reader.ReadArray<byte>());
-        group.DropsName |= reader.ReadBoolean();
-        StateOf(group).MergeState(reader, scratch.Column.Presence);
+        byte flags = reader.ReadByte();
+        group.DropsName |= (flags & DropsNameFlag) != 0;
+        if ((flags & LoneFlag) != 0)
+        {
+            reader.ReadColumn(scratch.Column);
+            Add(scratch.Column, group);
+        }
+        else
+        {
+            StateOf(group).MergeState(reader, scratch.Column.Presence);
+        }
+
         if (reader.ReadBoolean())
         {
             HistogramsOf(group).MergeState(reader, Context.Annotations, InputPosition);

@@ -49,8 +49,14 @@ internal sealed record PartRequest(string QueryText, TextSpan Span, StepGrid Gri
     /// <summary>True if the coordinator does not need the result yet. The part then gets only a fraction of the memory.</summary>
     public bool IsEarly { get; init; }
 
+    /// <summary>False from release 0.3.0, which neither sends nor reads this last field. See <see cref="QueryContext.SendsLoneSeries"/>.</summary>
+    public bool AcceptsLoneSeries { get; init; } = true;
+
     /// <summary>The labels that the coordinator needs; null for all.</summary>
     public IReadOnlyList<string>? KeptLabels { get; init; }
+
+    /// <summary>A hash of what determines the cost of the part, which is equal for each refresh of a dashboard.</summary>
+    public int Shape => HashCode.Combine(QueryText, Span, Grid.Step, Grid.Count, IsExecuted);
 
     /// <summary>Creates the request for a subexpression of a query.</summary>
     public static PartRequest Of(QueryContext context, Expression expression, StepGrid grid) => new(context.QueryText, expression.Span, grid)
@@ -89,6 +95,7 @@ internal sealed record PartRequest(string QueryText, TextSpan Span, StepGrid Gri
             IsEarly = reader.ReadBoolean(),
             KeptLabels = reader.ReadBoolean() ? reader.ReadList(reader.ReadString) : null,
             MemoryShare = reader.ReadBoolean() ? (reader.ReadInt64(), reader.ReadString()) : null,
+            AcceptsLoneSeries = reader.BaseStream.ReadByte() > 0,
         };
 
         QueryTime ReadTime() => new(reader.ReadInt64(), reader.ReadInt32());
@@ -125,6 +132,7 @@ internal sealed record PartRequest(string QueryText, TextSpan Span, StepGrid Gri
             writer.Write(setting);
         }
 
+        writer.Write(AcceptsLoneSeries);
         return bytes.ToArray();
 
         void WriteTime(QueryTime time)

@@ -1,3 +1,4 @@
+using Tsdb.Query.Errors;
 using Tsdb.Query.Evaluation.Memory;
 
 namespace Tsdb.Query.Distributed;
@@ -10,14 +11,19 @@ namespace Tsdb.Query.Distributed;
 internal sealed class PartResult : IDisposable
 {
     private const int ChunkBytes = 64 << 10;
+    private const int MaxEarlyBytes = 4 << 20; // the coordinator buffers an early result, whereas it streams any other
 
     private readonly QueryBudget _budget;
     private readonly MemoryStream _pending = new();
     private readonly BinaryWriter _writer;
     private readonly List<byte[]> _chunks = [];
+    private long _bytes;
 
     /// <summary>Creates an empty result, which owns the budget.</summary>
     public PartResult(QueryBudget budget) => (_budget, _writer) = (budget, new BinaryWriter(_pending));
+
+    /// <inheritdoc cref="PartRequest.IsEarly"/>
+    public bool IsEarly { get; init; }
 
     /// <summary>The bytes, once <see cref="Complete"/> was called.</summary>
     public IReadOnlyList<byte[]> Chunks => _chunks;
@@ -43,7 +49,7 @@ internal sealed class PartResult : IDisposable
     {
         _writer.Write(false);
         Cut();
-        _chunks[0] = [.. header, .. _chunks[0]];
+        _chunks.Insert(0, header);
     }
 
     /// <inheritdoc/>
@@ -56,6 +62,12 @@ internal sealed class PartResult : IDisposable
 
     private void Cut()
     {
+        _bytes += _pending.Length;
+        if (IsEarly && _bytes > MaxEarlyBytes)
+        {
+            throw new QueryExecutionException($"The result of an early part exceeds {MaxEarlyBytes} bytes.");
+        }
+
         _budget.Take(_pending.Length);
         _chunks.Add(_pending.ToArray());
         _pending.SetLength(0);

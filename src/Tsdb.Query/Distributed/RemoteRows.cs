@@ -5,19 +5,20 @@ namespace Tsdb.Query.Distributed;
 
 /// <summary>Runs a part in all shard groups, and reads their rows in group order. Not thread-safe.</summary>
 /// <remarks>
-/// When its first row is needed, the next parts of the query start too, so that a query waits for one round trip instead of one per part. They get little
+/// When its first row is needed, the next parts of the query are sent with it, so that a query makes one call to each group. They get little
 /// memory (<see cref="PartRequest.IsEarly"/>), and one that fails runs again in its turn, so the limits and errors are those of sequential evaluation.
 /// </remarks>
-internal sealed class RemoteRows : IUnreadPart
+internal sealed class RemoteRows : IDisposable
 {
-    /// <summary>The maximum number of parts of a query that have started before they are needed.</summary>
+    /// <summary>The maximum number of parts of a query that have run before they are needed.</summary>
     public const int MaxEarlyParts = 16;
 
     private readonly QueryContext _context;
     private readonly IRemoteParts _remote;
     private readonly PartRequest _request;
     private readonly PlanNode? _node;
-    private PartCall? _call;
+    private (string Group, Stream Result)[]? _results;
+    private bool _wasSentEarly;
     private Queue<BinaryReader>? _groups; // those with unread rows; null until the part has run
 
     /// <summary>Adds a part to the query.</summary>
@@ -37,8 +38,15 @@ internal sealed class RemoteRows : IUnreadPart
     /// <summary>Fetches the plans without running the part.</summary>
     public void Explain()
     {
-        using var call = new PartCall(_context, _remote, _request with { IsExecuted = false });
-        ReadHeaders(call);
+        try
+        {
+            Keep(Evaluate([_request with { IsExecuted = false }]), index: 0);
+            ReadHeaders();
+        }
+        finally
+        {
+            CloseResults();
+        }
     }
 
     /// <summary>Returns a reader at the next row, which the caller reads to its end; null after the last.</summary>
@@ -62,42 +70,55 @@ internal sealed class RemoteRows : IUnreadPart
     }
 
     /// <inheritdoc/>
-    public void StartEarly() => _call ??= Start(isEarly: true);
-
-    /// <inheritdoc/>
     public void Dispose()
     {
         _context.UnreadParts.Remove(this);
-        _call?.Dispose();
-        (_call, _groups) = (null, null);
+        CloseResults();
+        _groups = null;
     }
 
     private Queue<BinaryReader> Run()
     {
-        bool isEarly = _call is not null;
         _context.UnreadParts.Remove(this);
-        _call ??= Start(isEarly: false);
-        foreach (IUnreadPart next in _context.UnreadParts.Take(MaxEarlyParts))
+        if (_results is null)
         {
-            next.StartEarly();
+            RemoteRows[] parts = [this, .. _context.UnreadParts.Take(MaxEarlyParts).Cast<RemoteRows>().Where(next => !next._wasSentEarly)];
+            (string, Stream?[])[] groups =
+                Evaluate(Array.ConvertAll(parts, part => part._request with { KeptLabels = part.KeptLabels, IsEarly = part != this }));
+            for (int i = 0; i < parts.Length; i++)
+            {
+                parts[i]._wasSentEarly = i > 0;
+                parts[i].Keep(groups, i);
+            }
         }
 
-        if (isEarly && !_call.Succeeds())
-        {
-            Dispose();
-            _call = Start(isEarly: false);
-        }
-
-        return ReadHeaders(_call);
+        return ReadHeaders();
     }
 
-    private PartCall Start(bool isEarly) => new(_context, _remote, _request with { KeptLabels = KeptLabels, IsEarly = isEarly });
+    private (string Group, Stream?[] Results)[] Evaluate(PartRequest[] parts) =>
+        _remote.Evaluate(_context.Tenant, parts, _context.Notes, _context.CancellationToken);
 
-    private Queue<BinaryReader> ReadHeaders(PartCall call)
+    // A result is of use only if every group has one.
+    private void Keep((string Group, Stream?[] Results)[] groups, int index)
+    {
+        _results = [.. groups.Where(group => group.Results[index] is not null).Select(group => (group.Group, group.Results[index]!))];
+        if (_results.Length < groups.Length)
+        {
+            CloseResults();
+        }
+    }
+
+    private void CloseResults()
+    {
+        Array.ForEach(_results ?? [], group => group.Result.Dispose());
+        _results = null;
+    }
+
+    private Queue<BinaryReader> ReadHeaders()
     {
         var groups = new Queue<BinaryReader>();
         var plans = new List<PlanNode>();
-        foreach ((string group, Stream result) in call.Wait())
+        foreach ((string group, Stream result) in _results!)
         {
             var reader = new BinaryReader(result);
             groups.Enqueue(reader);

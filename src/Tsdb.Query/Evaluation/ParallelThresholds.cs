@@ -7,4 +7,7 @@ internal readonly record struct ParallelThresholds(long MinPoints, int PointsPer
 {
     /// <summary>Parallelizes selectors of about 200 series or 0.3 ms, in batches of under 100 us.</summary>
     public static ParallelThresholds Default => new(300_000, 16_384);
+
+    /// <summary>The thresholds in a shard group. Below about 1 ms the call takes longer than the evaluation, and a helper only competes with it.</summary>
+    public ParallelThresholds ForPart() => this with { MinPoints = 4 * MinPoints };
 }

@@ -25,11 +25,14 @@ internal sealed record QueryContext
     /// <summary>True in a part that compares series: dropping a type or unit label then throws <see cref="Errors.TypeLabelsException"/>.</summary>
     public bool RejectsTypeLabels { get; init; }
 
+    /// <summary>True in a part whose coordinator accepts the only series of an aggregation group in place of its state.</summary>
+    public bool SendsLoneSeries { get; init; }
+
     /// <summary>True at a coordinator once a part has rejected such labels: it then compares series itself.</summary>
     public bool ExpectsTypeLabels { get; init; }
 
     /// <summary>At a coordinator, the parts whose first row has not been read, in the order of the plan.</summary>
-    public List<IUnreadPart> UnreadParts { get; } = [];
+    public List<IDisposable> UnreadParts { get; } = [];
 
     /// <summary>The steps of the whole query, which <c>@ start()</c> and <c>@ end()</c> refer to.</summary>
     public required StepGrid QueryGrid { get; init; }

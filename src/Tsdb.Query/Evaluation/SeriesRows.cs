@@ -8,10 +8,14 @@ internal static class SeriesRows
 {
     public static void WriteSeries(this BinaryWriter writer, EvaluatedSeries series)
     {
-        SeriesColumn column = series.Column;
-        PresenceBitmap presence = column.Presence;
         writer.WriteArray(series.Labels.Span);
         writer.Write(series.DropsName);
+        writer.WriteColumn(series.Column);
+    }
+
+    public static void WriteColumn(this BinaryWriter writer, SeriesColumn column)
+    {
+        PresenceBitmap presence = column.Presence;
         writer.WritePresence(presence);
         writer.Write(column.Histograms is not null);
         if (column.Histograms is null && presence.CountSet() == column.Steps)
@@ -41,10 +45,15 @@ internal static class SeriesRows
     /// <summary>Overwrites a series with what <see cref="WriteSeries"/> wrote.</summary>
     public static void ReadSeries(this BinaryReader reader, EvaluatedSeries series)
     {
-        SeriesColumn column = series.Column;
-        PresenceBitmap presence = column.Presence;
         series.Labels.Set(reader.ReadArray<byte>());
         series.DropsName = reader.ReadBoolean();
+        reader.ReadColumn(series.Column);
+    }
+
+    /// <summary>Overwrites a column with what <see cref="WriteColumn"/> wrote.</summary>
+    public static void ReadColumn(this BinaryReader reader, SeriesColumn column)
+    {
+        PresenceBitmap presence = column.Presence;
         reader.ReadPresence(presence);
         column.Histograms = reader.ReadBoolean() ? new Histogram?[column.Steps] : null;
         if (column.Histograms is null && presence.CountSet() == column.Steps)

@@ -22,7 +22,12 @@ internal static class PartRun
     /// <param name="time">The clock of the plan's measurements.</param>
     public static void Execute(QueryContext context, Expression query, PartRequest request, PartResult result, TimeProvider time)
     {
-        Expression part = TreeWalk.SelfAndDescendants(query).First(node => node.Span == request.Span);
+        Expression part = query;
+        while (part.Span != request.Span)
+        {
+            part = TreeWalk.Children(part).First(child => child.Span.Start <= request.Span.Start && request.Span.End <= child.Span.End);
+        }
+
         try
         {
             result.Complete(Evaluate(context with { RejectsTypeLabels = ShardLocality.ComparesSeries(part) }, part, request, result, time));

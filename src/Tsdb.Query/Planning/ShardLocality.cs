@@ -25,9 +25,18 @@ internal static class ShardLocality
     /// <summary>Returns true if an expression has vector operands that are all shard-local, and its other operands read no series.</summary>
     public static bool HasLocalOperands(Expression expression)
     {
-        ILookup<bool, Expression> isScalar = TreeWalk.Children(expression).ToLookup(IsScalar);
-        return isScalar[false].Any() && isScalar[false].All(IsLocal)
-            && !isScalar[true].SelectMany(TreeWalk.SelfAndDescendants).Any(static node => node is VectorSelector);
+        bool hasVector = false;
+        foreach (Expression operand in TreeWalk.Children(expression))
+        {
+            bool isScalar = IsScalar(operand);
+            hasVector |= !isScalar;
+            if (isScalar ? TreeWalk.SelfAndDescendants(operand).Any(static node => node is VectorSelector) : !IsLocal(operand))
+            {
+                return false;
+            }
+        }
+
+        return hasVector;
     }
 
     /// <summary>Returns true if an expression matches series by their labels, or checks that they stay distinct without their metric names.</summary>

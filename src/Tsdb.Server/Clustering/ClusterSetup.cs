@@ -29,8 +29,10 @@ internal static class ClusterSetup
         services.AddSingleton(kestrel);
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<RequestDispatcher>(provider, provider.GetRequiredService(kestrel)));
         services.AddSingleton<IServer>(provider => provider.GetRequiredService<RequestDispatcher>());
-        services.AddSingleton<RunQueryPart>(provider => (tenant, text, work, stop) => provider.GetRequiredService<QueryGate>().RunPartAsync(
-            new QueryDescription(text) { Tenant = provider.GetRequiredService<TenantTable>().Find(tenant), Client = "coordinator" }, work, stop));
+        services.AddSingleton<RunQueryPart>(provider => (tenant, text, shape, work, stop) => provider.GetRequiredService<QueryGate>().RunPartAsync(
+            new QueryDescription(text) { Tenant = provider.GetRequiredService<TenantTable>().Find(tenant), Client = "coordinator", Shape = shape },
+            part => work(part.StartInlineTimer(), part.Stop),
+            stop));
         services.AddSingleton<NodeRuntime>();
         services.AddSingleton<ClusterWideSettings>();
         services.AddSingleton<RequestProxy>();

@@ -1,3 +1,4 @@
+using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Query;
@@ -17,8 +18,8 @@ internal sealed class ShardedSource(ISeriesSource source) : ISeriesSource, IRemo
     // Default options, so that a case fails if the request omits a setting of the coordinator.
     private readonly QueryEngine _member = new(source, new QueryEngineOptions(), TimeProvider.System);
 
-    /// <summary>Receives each request.</summary>
-    public Action<PartRequest>? OnRequest { get; init; }
+    /// <summary>Receives the parts of each call.</summary>
+    public Action<PartRequest[]>? OnCall { get; init; }
 
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken) => source.Select(selection, cancellationToken);
 
@@ -27,16 +28,23 @@ internal sealed class ShardedSource(ISeriesSource source) : ISeriesSource, IRemo
     public IReadOnlyList<string> LabelValues(string labelName, SeriesSelection selection, CancellationToken cancellationToken) =>
         source.LabelValues(labelName, selection, cancellationToken);
 
-    public async Task<(string Group, Stream Result)[]> EvaluateAsync(TenantId tenant, byte[] request, ReadingNotes notes, CancellationToken cancellationToken)
+    public (string Group, Stream?[] Results)[] Evaluate(TenantId tenant, PartRequest[] parts, ReadingNotes notes, CancellationToken cancellationToken)
     {
-        OnRequest?.Invoke(PartRequest.Read(request));
-        await Task.CompletedTask; // a failure belongs to the task
-        return [.. Groups.Select((shards, index) => ($"{index + 1}", ResultOf(shards)))];
+        OnCall?.Invoke(parts);
+        return [.. Groups.Select((shards, index) => ($"{index + 1}", Array.ConvertAll(parts, part => ResultOf(PartRequest.Read(part.ToBytes()), shards))))];
 
-        Stream ResultOf(ShardSet shards)
+        Stream? ResultOf(PartRequest part, ShardSet shards)
         {
-            using PartResult result = _member.EvaluatePart(tenant, request, shards, allowsPartial: false, cancellationToken);
-            return new MemoryStream([.. result.Chunks.SelectMany(static chunk => chunk)]);
+            part = part with { AcceptsLoneSeries = shards != Groups[1] }; // one group responds like release 0.3.0
+            try
+            {
+                using PartResult result = _member.EvaluatePart(part, shards, new QueryParameters { Tenant = tenant }, cancellationToken);
+                return new MemoryStream([.. result.Chunks.SelectMany(static chunk => chunk)]);
+            }
+            catch (TsdbException) when (part.IsEarly)
+            {
+                return null;
+            }
         }
     }
 }

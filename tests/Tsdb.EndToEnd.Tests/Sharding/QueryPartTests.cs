@@ -4,7 +4,7 @@ using static Tsdb.EndToEnd.Tests.Sharding.ShardedCluster;
 
 namespace Tsdb.EndToEnd.Tests.Sharding;
 
-/// <summary>Admission of the parts that shard groups evaluate for each other.</summary>
+/// <summary>The calls and the admission of the parts that shard groups evaluate for each other.</summary>
 [NonParallelizable] // its endless query occupies two cores
 public sealed class QueryPartTests
 {
@@ -12,7 +12,7 @@ public sealed class QueryPartTests
     private const string Endless = "sum(max_over_time(quantile_over_time(0.5, last_over_time(m[9d])[1d:1s])[1d:1s]))";
 
     [Test]
-    public async Task Parts_ConcurrencyOfOne_FinishAndAreListedAndCancelable()
+    public async Task Parts_ConcurrencyOfOne_ShareACallAndAreListedAndCancelable()
     {
         await using var cluster = new ClusterHarness();
         ServerProcess first = await cluster.StartAsync(1, "--query-max-concurrency", "1");
@@ -22,6 +22,11 @@ public sealed class QueryPartTests
 
         double[] sums = await Task.WhenAll(Enumerable.Range(0, 20).Select(i => (i % 2 == 0 ? first : second).NumberAsync("sum(m) + count(m)", Time)));
         Assert.That(sums, Is.All.EqualTo(200));
+
+        // The early results are small, several messages long, and too large to be sent early.
+        Assert.That(await CountCallsAsync("sum(m) + count(m) + max(m) + min(m)", 202), Is.EqualTo(1));
+        Assert.That(await CountCallsAsync("min_over_time(sum(m + on (i) m)[4m:40ms])", 200), Is.EqualTo(1));
+        Assert.That(await CountCallsAsync("min_over_time(sum(m + on (i) m)[4m:10ms])", 200), Is.EqualTo(2));
 
         Task<(int Status, string Text)> query = first.TrySendAsync($"GET /api/v1/query?query={Uri.EscapeDataString(Endless)}&time={Time + 200_000}");
         JsonElement active = default;
@@ -33,5 +38,12 @@ public sealed class QueryPartTests
 
         await second.SendAsync($"DELETE /api/v1/admin/queries?id={active[0].GetProperty("id")}");
         Assert.That((await query).Text, Does.Contain("canceled by an administrator"));
+
+        async Task<double> CountCallsAsync(string text, double expected)
+        {
+            double before = await first.MetricAsync("cluster_calls_total", "\"Read\"");
+            Assert.That(await first.NumberAsync(text, Time + 250), Is.EqualTo(expected));
+            return await first.MetricAsync("cluster_calls_total", "\"Read\"") - before;
+        }
     }
 }

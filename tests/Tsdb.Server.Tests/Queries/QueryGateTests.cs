@@ -48,7 +48,7 @@ public sealed class QueryGateTests
         using var started = new SemaphoreSlim(0);
         using var call = new CancellationTokenSource();
         Task<int> coordinator = RunAsync(gate, stop => Wait(release, stop), null, CancellationToken.None);
-        Task<int> first = gate.RunPartAsync(new QueryDescription("first"), stop => Hang(started, stop), call.Token);
+        Task<int> first = gate.RunPartAsync(new QueryDescription("first"), part => Hang(started, part.Stop), call.Token);
         Task<int> second = gate.RunPartAsync(new QueryDescription("second"), _ => 2, CancellationToken.None);
         await started.WaitAsync();
         Assert.That(_harness.Active.List().Skip(1).Select(part => part.State), Is.EqualTo([QueryState.Running, QueryState.Waiting]));
@@ -59,6 +59,30 @@ public sealed class QueryGateTests
         release.Set();
         await coordinator;
         Assert.That(_harness.Active.List(), Is.Empty);
+    }
+
+    [Test]
+    public async Task RunPart_QuickLastTime_RunsInlineUntilItsTimeLimit()
+    {
+        using QueryGate gate = Gate(1, 0);
+        List<bool> wasInline = [];
+        foreach (bool isSlow in (bool[])[false, false, true])
+        {
+            await gate.RunPartAsync(new QueryDescription("part") { Shape = 1 }, part => Evaluate(part.StartInlineTimer(), isSlow), CancellationToken.None);
+        }
+
+        Assert.That(wasInline, Is.EqualTo([false, true, true, false]));
+
+        int Evaluate(Action<CancellationToken>? giveWay, bool isSlow)
+        {
+            wasInline.Add(Thread.CurrentThread.Name != "query");
+            while (isSlow && giveWay is not null)
+            {
+                giveWay(CancellationToken.None);
+            }
+
+            return 1;
+        }
     }
 
     [Test]

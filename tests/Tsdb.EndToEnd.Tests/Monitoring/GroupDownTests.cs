@@ -1,0 +1,86 @@
+using System.Diagnostics;
+using System.Text.Json.Nodes;
+using Tsdb.EndToEnd.Tests.Sharding;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.EndToEnd.Tests.Monitoring;
+
+/// <summary>One of two shard groups is down, and the Raft quorum with it, while the cluster scrapes. Group 1 is the home group.</summary>
+[Platform(Exclude = "Win")]
+public sealed class GroupDownTests
+{
+    private const int TargetCount = 8;
+    private const int SeriesCount = 20;
+
+    [Test]
+    public Task Freeze_HomeGroup_CostsOnlyItsShare() => RunAsync(down: 1, isKilled: false, seconds: 14, minStored: 0.7, maxLatency: TimeSpan.FromSeconds(2));
+
+    [TestCase(1, false)]
+    [TestCase(2, true)]
+    public Task Outage_OfTwoMinutes_CostsOnlyItsShare(int down, bool isKilled)
+    {
+        LongForm.Require();
+        return RunAsync(down, isKilled, seconds: 120, minStored: 0.99, maxLatency: TimeSpan.FromSeconds(0.5));
+    }
+
+    private static async Task RunAsync(int down, bool isKilled, int seconds, double minStored, TimeSpan maxLatency)
+    {
+        using var directory = new TemporaryDirectory();
+        using var mock = new MockTargets();
+        mock.Body = "# TYPE mock gauge\n" + string.Concat(Enumerable.Range(0, SeriesCount).Select(i => $"mock{{s=\"{i}\"}} 1\n"));
+        string targets = string.Join(',', Enumerable.Range(0, TargetCount).Select(i => $"{{targets: ['{mock.Address}'], labels: {{i: {i}}}}}"));
+        await File.WriteAllTextAsync(directory["prometheus.yml"], $"scrape_configs: [{{job_name: mock, scrape_interval: 1s, static_configs: [{targets}]}}]");
+        string[] flags = ["--prometheus-config", directory["prometheus.yml"], "--alertmanager-url", $"http://{mock.Address}"];
+        await using var cluster = new ClusterHarness();
+        await cluster.StartAsync(1, flags);
+        await cluster.StartAsync(2, [.. flags, "--cluster-group", "2"]);
+        await cluster.MoveAsync(1, "rebalance");
+        ServerProcess healthy = cluster.Servers[3 - down];
+        await healthy.Client.UntilAsync($"count(mock) == {TargetCount * SeriesCount}");
+        await healthy.SendAsync("POST /write", Lines());
+
+        await (isKilled ? cluster.KillAsync(down) : cluster.SignalAsync("STOP", down));
+        DateTimeOffset end = TimeProvider.System.GetUtcNow().AddSeconds(seconds);
+        await Task.Delay(TimeSpan.FromSeconds(10));
+        List<TimeSpan> latencies = [];
+        do
+        {
+            latencies.Add(await TimeRejectionAsync(healthy, "/write", Lines()));
+            latencies.Add(await TimeRejectionAsync(healthy, "/api/v1/import/prometheus", ShardedCluster.Lines(50, i => $"n{{i=\"{i}\"}} 1")));
+            latencies.Add(await TimeRejectionAsync(healthy, "/metrics/job/j", ShardedCluster.Lines(50, i => $"p{{i=\"{i}\"}} 1")));
+            latencies.Add(await TimeRejectionAsync(healthy, "/api/v1/query", new FormUrlEncodedContent([new("query", "count(mock)")])));
+            await Task.Delay(TimeSpan.FromSeconds(1));
+        }
+        while (TimeProvider.System.GetUtcNow() < end.AddSeconds(1));
+
+        JsonNode counts = (await healthy.Client.DataAsync($"query?partial=allow&query=count_over_time(mock[{seconds}s])&time={end.UtcDateTime:O}"))!["result"]!;
+        double stored = counts.AsArray().Average(series => (double)JsonNode.Parse($"{series!["value"]![1]}")!) / seconds;
+        await TestContext.Out.WriteLineAsync($"Stored {stored:P2}; slowest of {latencies.Count} rejections took {latencies.Max().TotalMilliseconds:F0} ms.");
+        Assert.That(counts.AsArray().DistinctBy(series => $"{series!["metric"]!["i"]}").Count(), Is.EqualTo(TargetCount));
+        Assert.That(stored, Is.AtLeast(minStored));
+        Assert.That(latencies, Is.All.LessThan(maxLatency));
+        Assert.That(await healthy.MetricAsync("prometheus_target_scrapes_sample_unstored_total"), Is.AtLeast(TargetCount * SeriesCount * seconds / 4));
+        Assert.That(await healthy.MetricAsync("cluster_group_down", $"group=\"{down}\""), Is.EqualTo(1));
+        Assert.That(mock.ListResolved(), Is.Empty);
+
+        await (isKilled ? cluster.StartAsync(down) : cluster.SignalAsync("CONT", down));
+        await Eventually.HoldsAsync(() => Task.FromResult(mock.ListResolved().Any()), Eventually.MaxWait, cluster.Describe);
+        await healthy.SendAsync("POST /write", Lines());
+        Assert.That(await healthy.MetricAsync("cluster_group_down"), Is.Zero);
+        Assert.That(mock.Notifications, Has.Count.AtLeast(2));
+        Assert.That(mock.Notifications.Select(sent => sent.Json), Has.All.Contains($"\"TsdbShardGroupDown\",\"group\":\"{down}\""));
+    }
+
+    private static StringContent Lines() => ShardedCluster.Lines(50, i => $"m,i={i} v=1");
+
+    private static async Task<TimeSpan> TimeRejectionAsync(ServerProcess server, string path, HttpContent body)
+    {
+        long start = Stopwatch.GetTimestamp();
+        using HttpResponseMessage response = await server.Client.PostAsync(path, body);
+        string text = await response.Content.ReadAsStringAsync();
+        Assert.That(((int)response.StatusCode, response.Headers.RetryAfter is not null), Is.EqualTo((503, true)), $"{path}: {text}");
+        Assert.That(text, Does.Match("Shard group . is unavailable"), path);
+        return Stopwatch.GetElapsedTime(start);
+    }
+}
