@@ -42,10 +42,13 @@ internal static class ShardedCluster
     }
 
     /// <summary>Returns the sum of the series in a server's <c>/metrics</c> that have a name and contain a text.</summary>
-    public static async Task<double> MetricAsync(this ServerProcess server, string name, string label = "") =>
-        (await server.SendAsync("GET /metrics")).Split('\n')
+    public static async Task<double> MetricAsync(this ServerProcess server, string name, string label = "")
+    {
+        await Task.Delay(TimeSpan.FromMilliseconds(350)); // the exporter caches its response for 300 ms
+        return (await server.SendAsync("GET /metrics")).Split('\n')
             .Where(line => line.StartsWith(name, StringComparison.Ordinal) && line.Contains(label, StringComparison.Ordinal))
             .Sum(line => double.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture));
+    }
 
     /// <summary>Returns the member <c>data</c> of a response.</summary>
     public static JsonElement DataOf(string response) => JsonElement.Parse(response).GetProperty("data");
