@@ -72,9 +72,10 @@ public sealed partial class MonitoringFilesTests
             Assert.That(await QueryAsync(expression), Is.Empty, expression);
         }
 
-        // Failure counters appear in /metrics only after the first failure, and groups only in a sharded cluster, so also look for them in the source.
+        // Failure counters appear in /metrics only after the first failure, and some gauges only in a larger cluster, so also look for them in the source.
         string instruments = Read("src/Tsdb.Storage/Telemetry/StorageMetrics.cs") + Read("src/Tsdb.Storage/Telemetry/WalMetrics.cs")
-            + Read("src/Tsdb.Cluster/Groups/GroupHealth.cs");
+            + Read("src/Tsdb.Cluster/Groups/GroupHealth.cs") + Read("src/Tsdb.Cluster/Membership/ClusterMetrics.cs");
+        instruments = string.Concat(instruments.Where(character => !char.IsWhiteSpace(character)));
         foreach (string metric in Captures(MetricName(), rules))
         {
             string declaration = metric.EndsWith("_total", StringComparison.Ordinal) ? $"Counter<long>(\"{metric[..^6]}\"" : $"Gauge(\"{metric}\"";
