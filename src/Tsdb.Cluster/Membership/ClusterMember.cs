@@ -328,8 +328,8 @@ public sealed partial class ClusterMember : IClusterRole
             _member.Node.Settings.StartRefresh(stopping);
         }
 
-        await (_hasStarted ? _data.StepAsync(_member.GroupIn(map)) : Task.CompletedTask).ConfigureAwait(false);
-        _registration.FollowMap(stopping);
+        await Task.WhenAll(_registration.FollowMapAsync(stopping), _hasStarted ? _data.StepAsync(_member.GroupIn(map)) : Task.CompletedTask)
+            .ConfigureAwait(false);
     }
 
     [LoggerMessage(3, LogLevel.Error, "This node cannot assume its role yet, and keeps trying: {Reason}")]

@@ -35,16 +35,24 @@ internal sealed class LocalVoter(MemberContext member, StoredMaps maps, Action o
         : ChangeAsync(() => isFounder || files.DirectoryExists(_directory) ? StartAsync(isFounder, cancellationToken) : Task.CompletedTask);
 
     /// <summary>Stores the Raft leader's last map, and starts the voter if that map wants one. The log of an earlier generation is deleted.</summary>
-    public Task AdoptAsync(CancellationToken cancellationToken) => ChangeAsync(async () =>
+    public Task AdoptAsync(ShardMap map, CancellationToken cancellationToken) => ChangeAsync(async () =>
     {
-        ShardMap map = member.Node.Settings.Map;
         if (map.Generation > Math.Max(maps.Last.Generation, _voter?.Committed.Generation ?? 0))
         {
             await DiscardAsync().ConfigureAwait(false);
         }
 
-        maps.Save(map); // before the first vote, which needs its members even after a crash
-        if (_voter is null && member.SelfIn(map) is { IsVoter: true })
+        bool starts = _voter is null && member.SelfIn(map) is { IsVoter: true };
+        try
+        {
+            maps.Save(map);
+        }
+        catch (IOException) when (!starts)
+        {
+            // The next call retries. Only a new voter depends on it: its first vote needs the members, even after a crash.
+        }
+
+        if (starts)
         {
             await StartAsync(isFounder: false, cancellationToken).ConfigureAwait(false);
         }

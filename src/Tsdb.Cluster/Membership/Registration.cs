@@ -90,15 +90,9 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     }
 
     /// <summary>Stores the map, and starts or stops voting as it says, in the background. Called periodically by one thread, once registered.</summary>
-    public void FollowMap(CancellationToken stopping)
-    {
-        if (_following.IsCompleted)
-        {
-            Task last = _following;
-            _following = Task.Run(() => VoteAsync(stopping), CancellationToken.None);
-            last.GetAwaiter().GetResult(); // reports its failure
-        }
-    }
+    /// <returns>A completed task, with the failure of the previous attempt if there was one.</returns>
+    public Task FollowMapAsync(CancellationToken stopping) =>
+        _following.IsCompleted ? Interlocked.Exchange(ref _following, Task.Run(() => VoteAsync(stopping), CancellationToken.None)) : Task.CompletedTask;
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -164,8 +158,8 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     // Also for an existing voter, which may have moved.
     private async Task VoteAsync(CancellationToken stopping)
     {
-        await Voter.AdoptAsync(stopping).ConfigureAwait(false);
-        ShardMap map = maps.Last;
+        ShardMap map = member.Node.Settings.Map;
+        await Voter.AdoptAsync(map, stopping).ConfigureAwait(false);
 
         // A member that sees no leader may have missed that it was demoted and promoted again.
         if (Voter.Current is { } voter && member.SelfIn(map) is { } self

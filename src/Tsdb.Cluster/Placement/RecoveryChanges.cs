@@ -20,7 +20,7 @@ internal static class RecoveryChanges
         {
             // Like any new primary, it hands over to a member with a longer WAL.
             Member? primary = group.Members.Where(member => alive.GetValueOrDefault(member.Number) is { HasData: true })
-                .MaxBy(member => (alive[member.Number].HeldVersion, member == group.Primary, group.IsInSync(member)));
+                .MaxBy(member => (member == group.Primary, group.IsInSync(member), alive[member.Number].HeldVersion));
             if (primary is null)
             {
                 next = group.Replicas.Append(group.Primary!).Aggregate(next, (rest, member) => rest.Leave(member.Number, acceptsLoss: true));
