@@ -38,7 +38,7 @@ internal sealed partial class GroupHealth : IDisposable
     /// <summary>Completes at the next round of probes in which a group is down.</summary>
     public Task WhenAnyIsDown => _foundDown.Task;
 
-    private IEnumerable<GroupView> Groups => _latest.Value is { IsSharded: true } map ? map.Views : [];
+    private IEnumerable<GroupView> Groups => _latest.Value is { IsSharded: true } map ? map.Views.Where(group => group.Owned.Count > 0) : [];
 
     /// <summary>Returns why a group is down; null if it is not. One good reply of its primary ends that.</summary>
     public string? FindOutage(GroupView group) => _groups.GetValueOrDefault(group.Number) is { IsDown: true } ? FindProblem(group) : null;
@@ -62,7 +62,7 @@ internal sealed partial class GroupHealth : IDisposable
     /// <summary>Lists the members that a data node probes: the primaries, and the replicas that reads may soon have to skip.</summary>
     /// <remarks>A primary already probes its own replicas, and starting to watch them would restart their timeouts.</remarks>
     public IEnumerable<Uri> ListWatched(Member? self) =>
-        from view in Groups
+        from view in _latest.Value.Views
         let isFailing = _groups.TryGetValue(view.Number, out Record? record) && _time.GetElapsedTime(record.ServedAt) > PeerMonitor.Timeout
         from member in isFailing && view.Primary!.Number != self?.Number ? view.Members : [view.Primary!]
         select member.Url;
