@@ -105,7 +105,8 @@ public sealed class ClusterMemberTests
         await WriteAsync(await PrimaryAsync(), 1).WaitAsync(TimeSpan.FromSeconds(30));
 
         IEnumerable<string> VoteFiles() => ((string[])["a", "b"])
-            .SelectMany(name => Directory.GetFiles(Path.Combine(_directory[name], "cluster", "votes"), "*", SearchOption.AllDirectories));
+            .SelectMany(name => Directory.GetFiles(Path.Combine(_directory[name], "cluster", "votes"), "*", SearchOption.AllDirectories)
+                .Append(Path.Combine(_directory[name], "cluster", "peers")));
 
         async Task RestartAsync(params string[] names)
         {
