@@ -21,6 +21,7 @@ using Tsdb.Storage.State;
 using Tsdb.Storage.Statistics;
 using Tsdb.Storage.Tenants;
 using Tsdb.Storage.Tiering;
+using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage;
 
@@ -319,6 +320,17 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <summary>Flushes the memtables, so that a snapshot needs none of the WAL that exists now.</summary>
     /// <exception cref="UnavailableException">A flush failed.</exception>
     internal Task FlushAsync(CancellationToken cancellationToken) => _flushing.FlushAllAsync(cancellationToken);
+
+    /// <summary>On a full disk, repeatedly: frees the WAL of deleted samples, and that which only waits for a further write.</summary>
+    /// <exception cref="UnavailableException">There is no room for the flush yet.</exception>
+    internal async Task ShedWalAsync(CancellationToken cancellationToken)
+    {
+        // A replica's position, which holds a flushed segment, leaves it only with a record in the next.
+        Array.ForEach(_shards, shard => shard.Exclusively(() => shard.Mark(default, MarkPayload.Plain)));
+        await SyncAsync(cancellationToken).ConfigureAwait(false);
+        await Task.WhenAll(_shards.Select(shard => shard.ShedWalAsync(cancellationToken))).ConfigureAwait(false);
+        await (Statistics is { Tombstones: > 0, HeadSamples: > 0 } ? FlushAsync(cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
+    }
 
     private async Task FlushAndTrimWalAsync(CancellationToken cancellationToken)
     {

@@ -64,6 +64,9 @@ internal sealed partial class Replica : IAsyncDisposable
     /// <summary>Returns true if another data node is out of sync.</summary>
     public Func<bool> HasOutOfSyncPeer { get; set; } = () => false;
 
+    /// <summary>True while the disk is full and no peer is behind, so that only the newest WAL is retained.</summary>
+    public bool ShedsHistory { get; set; }
+
     /// <summary>Returns the virtual shards for which it accepts the WAL tail of a former primary; null for all.</summary>
     public Func<ShardSet?> ReturnableShards { get; set; } = () => null;
 
@@ -248,6 +251,21 @@ internal sealed partial class Replica : IAsyncDisposable
         {
             hold.Dispose();
         }
+    }
+
+    /// <summary>Frees the WAL that a full disk cannot afford. Call periodically.</summary>
+    public Task ShedWalAsync(CancellationToken cancellationToken)
+    {
+        if (ShedsHistory && InSync is null)
+        {
+            Source.Retention.Clear(); // of this node's last term
+        }
+        else if (ShedsHistory && InSync is { Committed: not null })
+        {
+            RetainHistory(null); // the replicas have resumed
+        }
+
+        return Storage.ShedWalAsync(cancellationToken);
     }
 
     /// <summary>Stops replicating in both directions. The database may be closed afterwards.</summary>

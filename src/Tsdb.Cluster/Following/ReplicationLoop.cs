@@ -172,7 +172,8 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
         });
         if (!place.IsCatchingUp)
         {
-            replica.RetainHistory(replica.Role.Trail.FirstOrDefault(mapping => mapping.Source == replica.Role.Source && mapping.Own.Count > 0)?.Own);
+            IEnumerable<WalMapping> history = replica.ShedsHistory ? replica.Role.Trail.TakeLast(2) : replica.Role.Trail;
+            replica.RetainHistory(history.FirstOrDefault(mapping => mapping.Source == replica.Role.Source && mapping.Own.Count > 0)?.Own);
         }
     }
 

@@ -153,7 +153,7 @@ public sealed partial class ClusterMember : IClusterRole
         _member.Latest.Changed += Wake;
         _member.Latest.Changed += _member.Peers.ProbePrimary; // a lease needs a reply in the new epoch
         _member.Peers.ProbePrimary();
-        _steps = Task.Run(() => RunStepsAsync(_stopping.Token), CancellationToken.None);
+        _steps = Task.Run(() => Task.WhenAll(RunStepsAsync(_stopping.Token), _data.ShedWalAsync(_stopping.Token)), CancellationToken.None);
         if (self.Role != MemberRole.Data)
         {
             _member.Node.Local.Follows = null;

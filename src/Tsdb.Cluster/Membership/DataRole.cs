@@ -6,6 +6,7 @@ using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Repair;
 using Tsdb.Cluster.Security;
 using Tsdb.Embedded;
+using Tsdb.Storage.Threads;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Membership;
@@ -23,6 +24,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
     private const int TermsPerEpochBits = 16;
 
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ShedInterval = TimeSpan.FromSeconds(5);
 
     private volatile StorageWatch? _storage;
     private volatile Candidacy? _candidacy;
@@ -111,6 +113,17 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
             _stepStarted = null;
         }
     }
+
+    /// <summary>Frees the WAL while the disk is full, which otherwise only further samples would. Runs until canceled.</summary>
+    public Task ShedWalAsync(CancellationToken stopping) => new BackgroundLoop("wal_shedding", ShedInterval, member.Time).RunAsync(
+        () =>
+        {
+            replica.ShedsHistory = IsFull && !replica.HasOutOfSyncPeer();
+            bool isSettled = replica.IsVerified || (reserve.Last.IsHalfSpent && _storage is not null); // a truncation may need the WAL
+            return IsFull && isSettled ? replica.ShedWalAsync(stopping) : Task.CompletedTask;
+        },
+        onFailure: _ => { }, // the storage logs it
+        stopping);
 
     /// <summary>Makes this node neither primary nor replica.</summary>
     public Task SuspendAsync()

@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Tsdb.Embedded;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Labels;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 
@@ -64,6 +66,35 @@ public sealed class WayOutTests
         _disk.Free();
         await AtPrimaryAsync(primary => primary.WriteAsync("m", 3));
         await AssertSamplesAsync(3);
+    }
+
+    [Test]
+    public async Task AllDisksFull_WalOfFlushedOrDeletedSamples_IsFreed([Values] bool isFlushed)
+    {
+        _disk = SmallDisk.TryMount(_directory["disk"], mebibytes: 64) ?? throw new IgnoreException("Needs the permission to mount a tmpfs.");
+        await FormAsync();
+        var random = new Random(1);
+        for (int series = 0; series < 10; series++)
+        {
+            (SampleBatch batch, LabelSet labels) = (new(), LabelSet.OfMetric("bulk", ("i", $"{series}")));
+            Enumerable.Range(0, 100_000).ToList().ForEach(i => batch.Add(labels, i, random.NextDouble()));
+            await AtPrimaryAsync(async primary => await primary.Database!.WriteAsync(batch));
+        }
+
+        foreach (TestMember one in _members.Where(_ => isFlushed))
+        {
+            _ = one.Database!.Storage.Log.Hold(from: null); // as for a replica that is behind
+            await one.Database.Storage.FlushAsync(CancellationToken.None);
+        }
+
+        await StopAsync(); // gives back the preallocated space
+        _disk.Fill();
+        await StartBothAsync();
+
+        await (isFlushed ? Task.CompletedTask : AtPrimaryAsync(primary => primary.Database!.DeleteAsync("bulk")));
+
+        await AtPrimaryAsync(primary => primary.WriteAsync("m", 2));
+        await AssertSamplesAsync(1, 2);
     }
 
     private static int[] NewPorts() => [PeerProcess.FreePortPair(), PeerProcess.FreePortPair()];

@@ -279,6 +279,13 @@ internal sealed class Shard : IAsyncDisposable
     /// <summary>Completes when the WAL uses no more disk space than its records need; see <see cref="WalWriter.TrimAsync"/>.</summary>
     public Task TrimWalAsync(CancellationToken cancellationToken) => _wal.TrimAsync(cancellationToken);
 
+    /// <summary>Also frees the flushed segments that an earlier run has left, which otherwise wait for the next flush.</summary>
+    public Task ShedWalAsync(CancellationToken cancellationToken)
+    {
+        _wal.Release(Volatile.Read(ref _firstSegment));
+        return _wal.TrimAsync(cancellationToken);
+    }
+
     /// <summary>Seals the current WAL segments so that a snapshot can hard-link them. They durably contain everything appended before the call.</summary>
     /// <returns>The number of the segment that receives later appends.</returns>
     /// <exception cref="UnavailableException">The WAL is not writable.</exception>

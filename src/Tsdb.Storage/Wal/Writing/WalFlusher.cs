@@ -191,6 +191,7 @@ internal sealed class WalFlusher
         }
 
         _files.ExcludeFromReuse(firstSegmentOpen);
+        _files.ReleaseBefore(_firstSegmentReleased); // a reader may have held them until now
         _files.DeleteSpares();
         return true;
     }
