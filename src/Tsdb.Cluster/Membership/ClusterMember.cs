@@ -232,7 +232,7 @@ public sealed partial class ClusterMember : IClusterRole
         if (_hasStarted && _replica.Wal is not null)
         {
             state.LabelsDatabases = _replica.Source.Database.Storage.Databases.AreLabels;
-            state.StoredBytes = _replica.Source.Database.Storage.LocalBytes;
+            state.StoredBytes = Map.IsSettled ? 0 : _replica.Source.Database.Storage.LocalBytes; // visits every block
         }
 
         return state;

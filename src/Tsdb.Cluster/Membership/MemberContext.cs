@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Placement;
+using Tsdb.Cluster.Protocol;
+using Tsdb.Cluster.Security;
 
 namespace Tsdb.Cluster.Membership;
 
@@ -13,6 +15,8 @@ namespace Tsdb.Cluster.Membership;
 /// <param name="Log">The server log.</param>
 internal sealed record MemberContext(ClusterNode Node, MemberOptions Options, LatestMap Latest, RaftLeaderClient Leader, TimeProvider Time, ILogger Log)
 {
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2); // below the timeout of a call to the Raft leader
+
     /// <summary>The newest shard map.</summary>
     public ShardMap Map => Latest.Value;
 
@@ -33,4 +37,12 @@ internal sealed record MemberContext(ClusterNode Node, MemberOptions Options, La
 
     /// <summary>How many nodes of a group, the primary included, must hold a write before it is acknowledged.</summary>
     public int MinInSync(GroupView group) => Options.MinCopies ?? (group.Group.ReplicaSet.Count >= 3 ? 2 : 1);
+
+    /// <summary>Probes the members of a map. A node that has lost its disk responds at a member's address with another id, and does not count.</summary>
+    public Task<(Member Member, MemberState? State, bool IsUp)[]> ProbeAllAsync(ShardMap map) => Task.WhenAll(map.Members.Select(async other =>
+    {
+        Node? reply = (await Peers.ProbeAsync(other.Url, ProbeTimeout).ConfigureAwait(false)).Reply;
+        bool isUp = reply?.Id == new NodeId(other.Id).ToString();
+        return (other, isUp ? reply?.Member : null, isUp);
+    }));
 }

@@ -17,7 +17,6 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
 {
     private static readonly Task<Nothing> EmptyReply = Task.FromResult(new Nothing());
     private static readonly TimeSpan AddTimeout = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2); // below the caller's timeout
 
     private readonly Lock _gate = new(); // guards the addition in flight
     private (string Address, Task<bool> Task) _adding = ("", Task.FromResult(false));
@@ -42,7 +41,7 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
         }
 
         MemberNumber number = FindMember(request.Address).Number;
-        var states = (await ProbeAllAsync(member.Map).ConfigureAwait(false)).ToDictionary(other => other.Member.Number, other => other.State);
+        var states = (await memberContext.ProbeAllAsync(member.Map).ConfigureAwait(false)).ToDictionary(other => other.Member.Number, other => other.State);
         return await ProposeAsync(
             map => map.DrainIfSafe(
                 number,
@@ -158,18 +157,10 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
     private Member FindMember(string address) => member.Map.Members.FirstOrDefault(other => other.Address == address)
         ?? throw Reject($"Unknown member {address}; the members are {string.Join(", ", member.Map.Members.Select(other => other.Address))}.");
 
-    // A node that has lost its disk responds at the member's address with another id.
-    private Task<(Member Member, MemberState? State, bool IsUp)[]> ProbeAllAsync(ShardMap map) => Task.WhenAll(map.Members.Select(async other =>
-    {
-        Node? reply = (await memberContext.Peers.ProbeAsync(other.Url, ProbeTimeout).ConfigureAwait(false)).Reply;
-        bool isUp = reply?.Id == new NodeId(other.Id).ToString();
-        return (other, isUp ? reply?.Member : null, isUp);
-    }));
-
     // A second group changes the format of the map. Returns the first group's default for the db label, which all groups then share.
     private async Task<bool> CheckReleasesAsync(ShardMap map)
     {
-        (Member Member, MemberState? State, bool IsUp)[] members = await ProbeAllAsync(map).ConfigureAwait(false);
+        (Member Member, MemberState? State, bool IsUp)[] members = await memberContext.ProbeAllAsync(map).ConfigureAwait(false);
         foreach ((Member other, _, bool isUp) in members.Where(other => other.State is not { SupportsGroups: true }))
         {
             throw Reject($"A second shard group needs every member on release 0.3.0 or later, but member {other.Number.Value} at {other.Address} "

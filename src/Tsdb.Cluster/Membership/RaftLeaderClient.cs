@@ -33,7 +33,7 @@ internal sealed class RaftLeaderClient(LatestMap latest, Func<Uri[]> seeds, Clus
         {
             var failures = new List<string>();
             HashSet<Uri> tried = [];
-            while (Candidates().FirstOrDefault(tried.Add) is { } address) // listed anew, to follow each redirect
+            while (Candidates().FirstOrDefault(tried.Add) is { } address) // re-evaluated, to follow each redirect
             {
                 if (await TryAsync(address, call, failures, cancellationToken).ConfigureAwait(false) is { } map)
                 {

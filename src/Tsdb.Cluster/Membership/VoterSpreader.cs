@@ -1,5 +1,4 @@
 using Tsdb.Cluster.Consensus;
-using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Placement;
 
 namespace Tsdb.Cluster.Membership;
@@ -33,11 +32,10 @@ internal sealed class VoterSpreader(MemberContext member, IVoter raft)
             return;
         }
 
-        HashSet<Member?> up = [.. await Task.WhenAll(map.Members.Select(async other =>
-            (await member.Peers.ProbeAsync(other.Url, PeerMonitor.Timeout).ConfigureAwait(false)).Reply is null ? null : other)).ConfigureAwait(false)];
+        HashSet<Member> up = [.. (await member.ProbeAllAsync(map).ConfigureAwait(false)).Where(other => other.IsUp).Select(other => other.Member)];
         if (map.Voters.Where(up.Contains).All(voter => raft.IsVoter(voter.Address)))
         {
-            up.RemoveWhere(other => other is { IsDrained: true }); // it is about to stop
+            up.RemoveWhere(other => other.IsDrained); // it is about to stop
             await raft.ProposeAsync(now => now.Members.SequenceEqual(map.Members) ? now.SpreadVoters(up.Contains) : now, cancellationToken)
                 .ConfigureAwait(false);
         }

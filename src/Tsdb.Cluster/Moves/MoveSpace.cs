@@ -13,7 +13,7 @@ internal static class MoveSpace
     /// <summary>Estimates the disk space that a move needs on each member.</summary>
     public static async Task<long> EstimateAsync(GroupContext context, ShardMove move, Member source)
     {
-        Node? reply = (await context.Node.Peers.ProbeAsync(source.Url, PeerMonitor.Timeout).ConfigureAwait(false)).Reply;
+        Node? reply = (await context.Node.Peers.ProbeAsync(source.Url, PeerMonitor.Timeout, awaitSettings: context.Map.Version).ConfigureAwait(false)).Reply;
         return Overhead * (reply?.Member?.StoredBytes ?? 0) * move.Shards.Count / Math.Max(1, context.Map.ViewOf(move.From).Owned.Count);
     }
 
