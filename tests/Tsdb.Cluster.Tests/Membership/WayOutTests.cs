@@ -87,7 +87,7 @@ public sealed class WayOutTests
             await one.Database.Storage.FlushAsync(CancellationToken.None);
         }
 
-        await StopAsync(); // gives back the preallocated space
+        await StopAsync(); // frees the preallocated space
         _disk.Fill();
         await StartBothAsync();
 
