@@ -70,8 +70,16 @@ internal sealed class ClusterAdmin(NodeRuntime runtime)
     });
 
     /// <summary>Plans a forced recovery, and runs it if the loss is accepted.</summary>
-    public Task<RecoveryPlan> RecoverAsync(bool acceptsLoss, CancellationToken cancellationToken) =>
-        RunAsync(() => runtime.Member.RecoverAsync(acceptsLoss, cancellationToken));
+    public Task<RecoveryPlan> RecoverAsync(bool acceptsLoss, CancellationToken cancellationToken) => RunAsync(async () =>
+    {
+        RecoveryPlan plan = await runtime.Member.RecoverAsync(acceptsLoss, cancellationToken);
+        if (acceptsLoss && plan.Removed.Count > 0 && runtime.Member.Map.Members.Length == 1)
+        {
+            runtime.Restart(); // applies the cluster-wide settings; with other survivors, it would delay their quorum
+        }
+
+        return plan;
+    });
 
     /// <summary>Compares the samples of the data nodes, and optionally requests a full resync of the one in the minority.</summary>
     public Task<VerifyReport> VerifyAsync(bool repair, CancellationToken cancellationToken) => runtime.Member.VerifyAsync(repair, cancellationToken);
