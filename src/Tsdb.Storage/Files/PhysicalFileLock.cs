@@ -33,6 +33,7 @@ internal sealed partial class PhysicalFileLock : IFileLock
     /// <exception cref="IOException">The file cannot be locked.</exception>
     public static PhysicalFileLock? TryTake(string path)
     {
+        bool isNew = !File.Exists(path); // an import locks the file of Prometheus, which must stay as it is
         FileStream file;
         try
         {
@@ -49,7 +50,11 @@ internal sealed partial class PhysicalFileLock : IFileLock
 
         try
         {
-            OwnerPermissions.Inherit(file.SafeFileHandle, path);
+            if (isNew)
+            {
+                OwnerPermissions.Inherit(file.SafeFileHandle, path);
+            }
+
             if (OperatingSystem.IsWindows() || TryLock(file.SafeFileHandle, path))
             {
                 return new PhysicalFileLock(file, path);
