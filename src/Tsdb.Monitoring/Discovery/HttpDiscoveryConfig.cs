@@ -31,7 +31,7 @@ internal sealed class HttpDiscoveryConfig(YamlMap map, ConfigSource source) : Di
             }
             catch (Exception error) when (!cancellationToken.IsCancellationRequested)
             {
-                provider.Fail($"{url}: {HttpErrors.Describe(error)}");
+                provider.Fail($"{UrlSecrets.HideAll(url)}: {HttpErrors.Describe(error)}");
             }
         }
     }

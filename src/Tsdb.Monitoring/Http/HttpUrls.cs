@@ -12,10 +12,9 @@ internal static class HttpUrls
     /// <summary>Parses an absolute HTTP or HTTPS URL; null for anything else.</summary>
     public static Uri? Parse(string text) => Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https" ? url : null;
 
-    /// <summary>Returns the URL as it was written, but with <c>xxxxx</c> for its password.</summary>
-    public static string Redact(Uri url) => url.UserInfo.Split(':', 2) is [string user, _]
-        ? $"{url.Scheme}://{user}:xxxxx@{url.Authority}{url.PathAndQuery}"
-        : url.OriginalString;
+    /// <summary>Returns the URL as it was written, but with <c>xxxxx</c> for its password, or for a user name without one.</summary>
+    public static string Redact(Uri url) => url.UserInfo.Length == 0 ? url.OriginalString
+        : $"{url.Scheme}://{(url.UserInfo.Split(':', 2) is [string user, _] ? $"{user}:" : "")}{UrlSecrets.Mask}@{url.Authority}{url.PathAndQuery}";
 
     /// <summary>Returns the URL's user name and password; null if it has none.</summary>
     public static NetworkCredential? UserOf(Uri url) => url.UserInfo.Length > 0 && url.UserInfo.Split(':', 2) is var parts

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Tsdb.Monitoring.Configuration;
 using Tsdb.Monitoring.Discovery;
+using Tsdb.Monitoring.Http;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Storage.Telemetry;
 
@@ -99,7 +100,7 @@ internal sealed partial class ScrapeManager : IAsyncDisposable
                 if (job.Update(_discovery.GroupsOf(job.Config.Name)) is [var first, ..] invalid)
                 {
                     _context.Metrics.InvalidTargets.Add(invalid.Length, JobTag(job.Config.Name));
-                    LogInvalid(_context.Log, invalid.Length, job.Config.Name, first.Discovered["__address__"], first.Error!);
+                    LogInvalid(_context.Log, invalid.Length, job.Config.Name, UrlSecrets.Hide(first.Discovered["__address__"]), first.Error!);
                 }
 
                 foreach (ScrapeTarget target in job.Kept)

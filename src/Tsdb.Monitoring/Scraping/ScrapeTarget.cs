@@ -5,6 +5,7 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Time;
 using Tsdb.Monitoring.Configuration;
 using Tsdb.Monitoring.Discovery;
+using Tsdb.Monitoring.Http;
 using Tsdb.Monitoring.Relabeling;
 using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
@@ -36,7 +37,7 @@ internal sealed class ScrapeTarget
         string address = labels.GetValueOrDefault(TargetGroup.Address, "");
         (Interval, Timeout) = (DurationOf(IntervalLabel), DurationOf(TimeoutLabel));
         Error = address.Length == 0 ? "the target has no address"
-            : address.Contains('/', StringComparison.Ordinal) ? $"\"{address}\" is not a valid host name"
+            : address.Contains('/', StringComparison.Ordinal) ? $"\"{UrlSecrets.Hide(address)}\" is not a valid host name"
             : Interval == TimeSpan.Zero || Timeout == TimeSpan.Zero ? $"{(Interval == TimeSpan.Zero ? IntervalLabel : TimeoutLabel)} is not a positive duration"
             : Timeout > Interval ? "the scrape timeout is longer than the scrape interval"
             : null;

@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using Tsdb.AspNetCore.Configuration;
+using Tsdb.Monitoring.Http;
 
 namespace Tsdb.Server.Configuration;
 
@@ -69,9 +71,13 @@ internal sealed class SettingReader : ISettingReader
             detail = $" ({error.Message})";
         }
 
-        string shown = setting.IsSecret ? "<secret>" : text;
+        string shown = setting.IsSecret ? "<secret>" : WithoutCredentials(text);
         throw new SettingException($"{setting.Key} ({setting.Option}) is \"{shown}\" ({layer.Origin(setting.Key)}), but must be {setting.Range}{detail}.");
     }
+
+    // Not inlined, because JIT-compiling it loads Tsdb.Monitoring.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static string WithoutCredentials(string text) => text.Contains("://", StringComparison.Ordinal) ? UrlSecrets.HideAll(text) : text;
 
     private (IReadOnlyList<string> Values, SettingLayer? Layer) Find(Setting setting)
     {

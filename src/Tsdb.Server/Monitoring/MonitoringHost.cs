@@ -2,7 +2,6 @@ using System.Runtime.InteropServices;
 using Tsdb.Monitoring.Configuration;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Rules;
-using Tsdb.Rules.Yaml;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
@@ -28,7 +27,7 @@ internal sealed partial class MonitoringHost(
     public DateTimeOffset LoadedAt { get; private set; }
 
     /// <summary>The main file as YAML, without its secrets; null if it is empty.</summary>
-    public string? Text => Volatile.Read(ref _config)?.Main.Root is { Entries.Count: > 0 } root ? YamlWriter.Write(root) : null;
+    public string? Text => Volatile.Read(ref _config)?.Main is { Root.Entries.Count: > 0 } main ? ConfigText.Of(main) : null;
 
     /// <inheritdoc/>
     /// <exception cref="ConfigurationException">The configuration is invalid.</exception>

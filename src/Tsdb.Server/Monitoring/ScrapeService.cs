@@ -5,6 +5,7 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Time;
 using Tsdb.Monitoring.Configuration;
 using Tsdb.Monitoring.Discovery;
+using Tsdb.Monitoring.Http;
 using Tsdb.Monitoring.Relabeling;
 using Tsdb.Monitoring.Scraping;
 using Tsdb.Monitoring.Sources;
@@ -59,8 +60,9 @@ internal sealed partial class ScrapeService : IMonitoringPart
         where pool is null || loop.Job.Config.Name == pool
         let target = loop.Target
         let last = loop.Scraper?.Last
+        let url = UrlSecrets.Hide(target.Url)
         select new ActiveTarget(
-            LabelMaps.Of(target.Discovered), LabelMaps.Of(target.Labels), loop.Job.Config.Name, target.Url, _externalUrl.Globalize(target.Url),
+            Shown(target.Discovered), Shown(target.Labels), loop.Job.Config.Name, url, _externalUrl.Globalize(url),
             last?.Error ?? "", last is null ? new Rfc3339Time(default) : new Rfc3339Time(last.At, Decimals: 3), last?.Duration.TotalSeconds ?? 0,
             last is null ? "unknown" : last.IsUp ? "up" : "down", PrometheusDuration.Format(target.Interval), PrometheusDuration.Format(target.Timeout));
 
@@ -69,7 +71,7 @@ internal sealed partial class ScrapeService : IMonitoringPart
         from job in _manager.Jobs.OrderBy(job => job.Config.Name, StringComparer.Ordinal)
         where pool is null || job.Config.Name == pool
         from target in job.Dropped.Take(job.Config.Settings.KeepDroppedTargets is > 0 and long limit ? int.CreateSaturating(limit) : int.MaxValue)
-        select new DroppedTarget(LabelMaps.Of(target.Discovered), job.Config.Name);
+        select new DroppedTarget(Shown(target.Discovered), job.Config.Name);
 
     public Dictionary<string, int> CountDropped() => _manager.Jobs.ToDictionary(job => job.Config.Name, job => job.Dropped.Count);
 
@@ -77,17 +79,20 @@ internal sealed partial class ScrapeService : IMonitoringPart
     public IEnumerable<TargetFamily> ListMetadata(IReadOnlyList<LabelMatcher> matchers, string? metric) =>
         from loop in _manager.ListAssigned()
         where matchers.All(matcher => matcher.Matches(System.Text.Encoding.UTF8.GetBytes(loop.Target.Labels[matcher.Name])))
-        let target = LabelMaps.Of(loop.Target.Labels)
+        let target = Shown(loop.Target.Labels)
         from family in loop.Scraper?.Metadata.List() ?? []
         where metric is null || family.Family == metric
         select new TargetFamily(target, metric is null ? family.Family : null, family.Type.ToString().ToLowerInvariant(), family.Help, family.Unit);
 
     /// <summary>Applies a job's relabeling to labels, step by step; null if there is no such job.</summary>
     public RelabelStep[]? Trace(string pool, LabelSet labels) => _manager.Jobs.FirstOrDefault(job => job.Config.Name == pool)?.Config.TargetRelabeler
-        .Trace(labels).Select(step => new RelabelStep(Describe(step.Rule), LabelMaps.Of(step.Result ?? LabelSet.Empty), step.Result is not null)).ToArray();
+        .Trace(labels).Select(step => new RelabelStep(Describe(step.Rule), Shown(step.Result ?? LabelSet.Empty), step.Result is not null)).ToArray();
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _manager.DisposeAsync();
+
+    private static Dictionary<string, string> Shown(LabelSet labels) =>
+        LabelMaps.Of(labels).ToDictionary(label => label.Key, label => UrlSecrets.HideLabel(label.Key, label.Value));
 
     private static bool ScrapesPrometheus(ScrapeConfig job) => job.Discovery.OfType<StaticDiscoveryConfig>().SelectMany(config => config.Groups)
         .SelectMany(group => ScrapeTarget.Of(job, group))
@@ -95,7 +100,8 @@ internal sealed partial class ScrapeService : IMonitoringPart
 
     private static RelabelStepRule Describe(RelabelRule rule) => new(
         rule.SourceLabels.Count > 0 ? [.. rule.SourceLabels] : null, rule.Separator, rule.Regex, rule.Modulus > 0 ? rule.Modulus : null,
-        rule.TargetLabel.Length > 0 ? rule.TargetLabel : null, rule.Replacement, rule.Action.ToString().ToLowerInvariant());
+        rule.TargetLabel.Length > 0 ? rule.TargetLabel : null, UrlSecrets.HideLabel(rule.TargetLabel, rule.Replacement),
+        rule.Action.ToString().ToLowerInvariant());
 
     [LoggerMessage(1, LogLevel.Warning,
         "Job {Job} scrapes localhost:{Port}, where this server does not listen. To scrape this server, and to keep the data sources of Grafana working, " +
