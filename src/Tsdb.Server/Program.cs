@@ -4,5 +4,5 @@ using Tsdb.Server.Hosting;
 
 return OperatingSystem.IsWindows() ? await WindowsService.RunAsync(ServeAsync) : await ServeAsync(SystemdService.Find());
 
-Task<int> ServeAsync(Action<IServiceCollection>? adjust) => new CommandLine(Environment.GetEnvironmentVariables())
+Task<int> ServeAsync(Action<IServiceCollection>? adjust) => new CommandLine(Environment.GetEnvironmentVariables()) { Program = ProgramName.Find() }
     .RunAsync(args, (options, file) => ServerApplication.RunAsync(options, file, adjust), Console.Error);

@@ -48,6 +48,7 @@ using Tsdb.Server.Transport;
 using Tsdb.Server.Upgrade;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Groups;
+using Tsdb.Storage.Recovery;
 
 namespace Tsdb.Server;
 
@@ -78,20 +79,31 @@ internal static class ServerApplication
         string expected = Path.GetFullPath(options.DataDirectory);
         options = options with { DataDirectory = DataDirectoryResolver.Find(options.DataDirectory, Environment.CurrentDirectory, AppContext.BaseDirectory) };
         bool hasMemberFlags = options.Cluster.IsMember;
-        if (StoredMembership.IsRelevant(options, PhysicalFileSystem.Instance))
+        try
         {
-            try
+            PrometheusDirectory.Reject(PhysicalFileSystem.Instance, options.DataDirectory); // a cluster node writes before the database opens
+            if (StoredMembership.IsRelevant(options, PhysicalFileSystem.Instance))
             {
                 options = options with { Cluster = StoredMembership.Apply(options, PhysicalFileSystem.Instance) };
             }
-            catch (TsdbException error) when (error is CorruptionException or DataFolderException)
-            {
-                await Console.Error.WriteLineAsync(error.Message);
-                return 1;
-            }
+        }
+        catch (TsdbException error) when (error is CorruptionException or DataFolderException)
+        {
+            await Console.Error.WriteLineAsync(error.Message);
+            return 1;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            await Console.Error.WriteLineAsync($"Cannot open the data directory {options.DataDirectory}: {error.Message}");
+            return 1;
         }
 
         await using WebApplication application = Create(options, configFile, adjust);
+        foreach (string note in options.Notes)
+        {
+            ServerLog.CommandLineNote(application.Logger, note);
+        }
+
         if (hasMemberFlags && !options.Cluster.IsMember)
         {
             ServerLog.LeftCluster(application.Logger, Path.Combine(options.DataDirectory, "cluster"));
@@ -170,20 +182,7 @@ internal static class ServerApplication
             builder.Configuration.AddConfiguration(configFile.ToConfiguration());
         }
 
-        LogLevels.Check(builder.Configuration);
-
-        // RunAsync reports a startup failure in one line; the host would add a stack trace.
-        builder.Logging.AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.None);
-        builder.Logging.AddFilter("DotNext", LogLevel.Error); // the cluster logs an unreachable member once, not 4 times a second
-        builder.Logging.AddFilter("DotNext.Net.Cluster.Consensus.Raft.NetworkTransport", LogLevel.None); // otherwise any rejected peer could flood the log
-        builder.Logging.AddSimpleConsole(console =>
-        {
-            console.SingleLine = true;
-            console.UseUtcTimestamp = true;
-            console.TimestampFormat = "yyyy-MM-dd'T'HH:mm:ss.fff'Z' ";
-        });
-        VisibleConsoleFormatter.Use(builder.Services);
-        builder.Services.PostConfigure<LoggerFilterOptions>(UnloggedRequests.DisableHostDiagnostics);
+        builder.AddLog(options);
         builder.AddTransport(options);
         AddServices(builder.Services, options);
         adjust?.Invoke(builder.Services);

@@ -17,6 +17,10 @@ internal static partial class ServerLog
         "This server has left its cluster and runs standalone, ignoring its --cluster settings. To create or join another cluster, delete {Folder}")]
     public static partial void LeftCluster(ILogger logger, string folder);
 
+    /// <summary>Warns of a flag that does not have its usual effect.</summary>
+    [LoggerMessage(7, LogLevel.Warning, "{Note}")]
+    public static partial void CommandLineNote(ILogger logger, string note);
+
     /// <summary>Reports that the open-file limit allows fewer connections than configured.</summary>
     [LoggerMessage(EventId = 5, Message =
         "Connections are limited to {Connections} instead of {Wanted} (setting Http:MaxConnections) because the open-file limit is {Files}. "

@@ -44,6 +44,9 @@ internal sealed record RoutePolicy(AccessRights Permission, RouteScope Scope, Ro
     /// <summary>True for the route that creates access tokens, which a local caller may use without credentials while there are none.</summary>
     public bool CreatesTokens { get; init; }
 
+    /// <summary>True if a caller on this machine needs no credentials.</summary>
+    public bool AllowsLocal { get; init; }
+
     /// <summary>True for the files of a web UI with a sign-in form. They contain no data, and a browser needs them before it can send a token.</summary>
     public bool HasSignInForm { get; init; }
 

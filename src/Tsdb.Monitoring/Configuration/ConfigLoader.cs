@@ -29,6 +29,12 @@ internal sealed partial class ConfigLoader(IFileSystem files, string? path)
     /// <summary>The parts of PromQL that rules may use.</summary>
     public QueryFeatures Features { get; init; } = new QueryEngineOptions().Features;
 
+    /// <summary>What applies to a job if neither it nor the global section has a key.</summary>
+    public ScrapeSettings Defaults { get; init; } = new();
+
+    /// <summary>True to read <c>storage.tsdb.retention</c>; false to warn that it has no effect.</summary>
+    public bool AppliesRetention { get; init; }
+
     /// <summary>False to read only the main file.</summary>
     public bool ReadsNamedFiles { get; init; } = true;
 
@@ -40,7 +46,7 @@ internal sealed partial class ConfigLoader(IFileSystem files, string? path)
     {
         (_patterns, _read) = ([], new XxHash64());
         var source = new ConfigSource(files, Path.GetDirectoryName(Path.GetFullPath(path ?? "none"))!) { Environment = Environment, Ignored = Ignored };
-        var main = PrometheusConfig.Read(path is null ? YamlValue.Parse("", "") : Parse(path, source), source);
+        var main = PrometheusConfig.Read(path is null ? YamlValue.Parse("", "") : Parse(path, source), source, Defaults, AppliesRetention);
         (string Pattern, YamlValue Position)[] jobFiles = ReadsNamedFiles ? [.. main.ScrapeConfigFiles] : [];
         (string Pattern, YamlValue Position)[] ruleFiles = ReadsNamedFiles ? [.. main.RuleFiles] : [];
         ScrapeConfig[] jobs = [.. main.Jobs, .. jobFiles.SelectMany(entry => Expand(entry.Pattern)).SelectMany(file => ReadJobs(file, main, source))];

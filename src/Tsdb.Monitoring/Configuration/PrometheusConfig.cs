@@ -14,7 +14,7 @@ internal sealed partial class PrometheusConfig
     private readonly ScrapeSettings _global;
     private readonly string _globalFingerprint;
 
-    private PrometheusConfig(YamlMap root, ConfigSource source)
+    private PrometheusConfig(YamlMap root, ConfigSource source, ScrapeSettings defaults, bool appliesRetention)
     {
         Root = root.Self.Node;
         _globalFingerprint = root["global"].Node.Fingerprint();
@@ -22,7 +22,7 @@ internal sealed partial class PrometheusConfig
         {
             WarnOfUnused(global, source, "query_log_file", "scrape_failure_log_file");
             return (
-                new ScrapeSettings().Override(global),
+                defaults.Override(global),
                 global["evaluation_interval"].Duration() is { Ticks: > 0 } interval ? interval : TimeSpan.FromMinutes(1),
                 global["rule_query_offset"].Duration() ?? TimeSpan.Zero,
                 ReadExternalLabels(global["external_labels"], source));
@@ -35,7 +35,8 @@ internal sealed partial class PrometheusConfig
         RemoteWrite = RemoteWriteConfig.ReadAll(root["remote_write"], source);
         OtlpDefaults = root["otlp"].Map(otlp => OtlpSection.Read(otlp, source));
         source.RejectUnsupported(root, "remote_read", "Copy the history with tsdb import-prometheus.");
-        WarnOfUnused(root, source, "storage", "runtime", "tracing");
+        Retention = appliesRetention ? root["storage"].Map(storage => ReadRetention(storage, source)) : default;
+        WarnOfUnused(root, source, appliesRetention ? ["runtime", "tracing"] : ["storage", "runtime", "tracing"]);
         root["tracing"].Node.IsSecret = true; // it has headers and TLS keys
     }
 
@@ -64,9 +65,13 @@ internal sealed partial class PrometheusConfig
     /// <inheritdoc cref="OtlpSection.Read"/>
     public IReadOnlyDictionary<string, string[]> OtlpDefaults { get; }
 
+    /// <summary>The limits of <c>storage.tsdb.retention</c>; each is 0 if it is absent or does not apply.</summary>
+    public (TimeSpan Time, long Bytes) Retention { get; }
+
     /// <summary>Reads a configuration.</summary>
     /// <exception cref="Rules.ConfigurationException">It is invalid.</exception>
-    public static PrometheusConfig Read(YamlValue document, ConfigSource source) => document.Map(root => new PrometheusConfig(root, source));
+    public static PrometheusConfig Read(YamlValue document, ConfigSource source, ScrapeSettings? defaults = null, bool appliesRetention = false) =>
+        document.Map(root => new PrometheusConfig(root, source, defaults ?? new ScrapeSettings(), appliesRetention));
 
     /// <summary>Accepts keys that have no effect here, with a warning.</summary>
     public static void WarnOfUnused(YamlMap map, ConfigSource source, params string[] keys) => source.Warnings.AddRange(
@@ -84,6 +89,18 @@ internal sealed partial class PrometheusConfig
     /// <summary>Reads a list of jobs, with this file's global defaults.</summary>
     public ScrapeConfig[] ReadJobs(YamlValue list, ConfigSource source) =>
         list.List(job => job.IsNull ? throw job.Error("the job is empty") : job.Map(map => new ScrapeConfig(map, _global, _globalFingerprint, source)));
+
+    private static (TimeSpan, long) ReadRetention(YamlMap storage, ConfigSource source)
+    {
+        var tsdb = new YamlMap(storage["tsdb"]);
+        WarnOfUnused(storage, source, "exemplars");
+        WarnOfUnused(tsdb, source, [.. tsdb.Keys.Where(key => key != "retention")]);
+        return tsdb["retention"].Map(retention =>
+        {
+            WarnOfUnused(retention, source, "percentage");
+            return (retention["time"].Duration() ?? TimeSpan.Zero, ByteSize.Read(retention["size"]));
+        });
+    }
 
     private static (string, YamlValue)[] ReadPatterns(YamlValue list, ConfigSource source) => list.List(item =>
         item.Text() is { } text && text.IndexOf('*', StringComparison.Ordinal) is >= 0 and int star && text.IndexOf('/', star) >= 0

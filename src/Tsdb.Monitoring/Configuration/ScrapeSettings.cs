@@ -1,11 +1,9 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
 using Tsdb.Rules.Yaml;
 
 namespace Tsdb.Monitoring.Configuration;
 
 /// <summary>The keys that a job inherits from the global section. A limit of 0 is no limit.</summary>
-internal sealed partial record ScrapeSettings
+internal sealed record ScrapeSettings
 {
     private const string Utf8Escaping = "allow-utf-8";
 
@@ -36,13 +34,13 @@ internal sealed partial record ScrapeSettings
     /// <summary>How a target is asked to escape other names.</summary>
     public string Escaping { get; private init; } = Utf8Escaping;
 
-    public bool ScrapesNativeHistograms { get; private init; }
+    public bool ScrapesNativeHistograms { get; init; }
 
     public bool ConvertsClassicHistograms { get; private init; }
 
     public bool AlwaysScrapesClassicHistograms { get; private init; }
 
-    public bool HasExtraMetrics { get; private init; }
+    public bool HasExtraMetrics { get; init; }
 
     /// <summary>Reads the keys of a mapping, with these settings as the defaults.</summary>
     public ScrapeSettings Override(YamlMap map)
@@ -57,7 +55,7 @@ internal sealed partial record ScrapeSettings
             Interval = interval,
             Timeout = timeout <= interval ? timeout : throw map["scrape_timeout"].Error("the scrape timeout is longer than the scrape interval"),
             Protocols = ReadProtocols(map["scrape_protocols"]) ?? Protocols,
-            BodySizeLimit = ReadSize(map["body_size_limit"]) is > 0 and long bytes ? bytes : BodySizeLimit,
+            BodySizeLimit = ByteSize.Read(map["body_size_limit"]) is > 0 and long bytes ? bytes : BodySizeLimit,
             SampleLimit = Limit("sample_limit", SampleLimit),
             TargetLimit = Limit("target_limit", TargetLimit),
             LabelLimit = Limit("label_limit", LabelLimit),
@@ -84,14 +82,4 @@ internal sealed partial record ScrapeSettings
     private static ScrapeProtocol[]? ReadProtocols(YamlValue list) => list.IsNull ? null
         : list.List(ScrapeProtocol.Read) is { Length: > 0 } protocols && protocols.Distinct().Count() == protocols.Length ? protocols
         : throw list.Error("expected at least one protocol, and none twice");
-
-    // Units are powers of 1,024, with or without the i.
-    private static long ReadSize(YamlValue value) => value.Text() is not { } text || text == "0" ? 0
-        : SizePattern().Match(text) is { Success: true } size
-        ? long.CreateSaturating(size.Groups["number"].Captures.Zip(size.Groups["unit"].Captures).Sum(part =>
-            double.Parse(part.First.Value, CultureInfo.InvariantCulture) * Math.Pow(1024, "BKMGTPE".IndexOf(part.Second.Value[0], StringComparison.Ordinal))))
-        : throw value.Error($"\"{text}\" is not a size such as 10MB");
-
-    [GeneratedRegex(@"^(?:(?<number>[0-9]+(?:\.[0-9]+)?)(?<unit>B|[KMGTPE]i?B))+\z")]
-    private static partial Regex SizePattern();
 }

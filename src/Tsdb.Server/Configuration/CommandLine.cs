@@ -6,7 +6,7 @@ using Tsdb.AspNetCore.Configuration;
 
 namespace Tsdb.Server.Configuration;
 
-/// <summary>The command line: one option per setting, and <c>--config</c>.</summary>
+/// <summary>The command line: one option per setting, <c>--config</c>, and the flags of Prometheus.</summary>
 internal sealed class CommandLine
 {
     private readonly RootCommand _root = [];
@@ -32,11 +32,27 @@ internal sealed class CommandLine
         }
     }
 
+    /// <summary>How the server was called.</summary>
+    public ProgramName Program { get; init; }
+
     /// <summary>Reads the settings and runs <paramref name="serve"/>, handles <c>--help</c> and <c>--version</c>, or prints an error.</summary>
     /// <returns>The exit code: 0, or 1 for invalid arguments or settings.</returns>
     public async Task<int> RunAsync(string[] arguments, Func<ServerOptions, SettingFile?, Task<int>> serve, TextWriter errors)
     {
-        ParseResult result = _root.Parse(arguments);
+        try
+        {
+            return await RunAsync(new PrometheusCommandLine(arguments), serve, errors);
+        }
+        catch (SettingException error)
+        {
+            await errors.WriteLineAsync(error.Message);
+            return 1;
+        }
+    }
+
+    private async Task<int> RunAsync(PrometheusCommandLine prometheus, Func<ServerOptions, SettingFile?, Task<int>> serve, TextWriter errors)
+    {
+        ParseResult result = _root.Parse(prometheus.Others);
         if (result.Errors.Count > 0)
         {
             await errors.WriteLineAsync(result.UnmatchedTokens is [string unknown, ..]
@@ -63,7 +79,13 @@ internal sealed class CommandLine
                     await errors.WriteLineAsync(warning);
                 }
 
-                var options = ServerOptions.Read(Layers(parsed, file, environment));
+                List<SettingLayer> layers = Layers(parsed, file, environment);
+                if (prometheus.HasFlags || Program.IsPrometheus)
+                {
+                    return await serve(prometheus.Read(layers, Program.IsDebian), file);
+                }
+
+                var options = ServerOptions.Read(layers);
                 return await serve(options.Monitoring.ConfigPath is null ? options : PrometheusFile.Apply(options), file);
             }
             catch (SettingException error)

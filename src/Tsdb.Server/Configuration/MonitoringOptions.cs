@@ -6,6 +6,14 @@ internal sealed record MonitoringOptions(
     TimeSpan CatchUp, TimeSpan CatchUpDelay, TimeSpan OutageTolerance, TimeSpan ResendDelay, bool HasRulesApi, IReadOnlyList<Uri> Alertmanagers,
     Uri? ExternalUrl)
 {
+    public bool AppliesRetention { get; init; }
+
+    public bool AllowsLocalReload { get; init; }
+
+    public bool ScrapesNativeHistograms { get; init; }
+
+    public bool HasExtraMetrics { get; init; }
+
     /// <summary>False if the server neither scrapes nor evaluates rules, and so loads none of that code.</summary>
     public bool IsEnabled => ConfigPath is not null || HasRulesApi;
 
@@ -15,5 +23,11 @@ internal sealed record MonitoringOptions(
         reader.Get(MonitoringSettings.ExpandEnv), [.. reader.GetAll(MonitoringSettings.Ignore).OfType<string>()], reader.Get(MonitoringSettings.MaxBodyBytes),
         reader.Get(MonitoringSettings.Partial), reader.Get(MonitoringSettings.CatchUp), reader.Get(MonitoringSettings.CatchUpDelay),
         reader.Get(MonitoringSettings.OutageTolerance), reader.Get(MonitoringSettings.ResendDelay), reader.Get(MonitoringSettings.RulesApi),
-        [.. reader.GetAll(MonitoringSettings.AlertmanagerUrl).OfType<Uri>()], reader.Get(MonitoringSettings.ExternalUrl));
+        [.. reader.GetAll(MonitoringSettings.AlertmanagerUrl).OfType<Uri>()], reader.Get(MonitoringSettings.ExternalUrl))
+    {
+        AppliesRetention = reader.Get(MonitoringSettings.ApplyRetention),
+        AllowsLocalReload = reader.Get(MonitoringSettings.LocalReload),
+        ScrapesNativeHistograms = reader.Get(MonitoringSettings.NativeHistograms),
+        HasExtraMetrics = reader.Get(MonitoringSettings.ExtraMetrics),
+    };
 }

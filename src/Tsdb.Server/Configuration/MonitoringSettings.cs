@@ -30,6 +30,17 @@ internal static class MonitoringSettings
     public static Setting<string?> Ignore { get; } = Optional(
         "Prometheus:Ignore", "KEY", "a key such as consul_sd_configs, or none", "Unsupported key to ignore with a warning, instead of failing to start.", true);
 
+    public static Setting<bool> ApplyRetention { get; } = SettingTypes.Flag(
+        "Prometheus:ApplyRetention", false, "Delete data by `storage.tsdb.retention` in the file. It is read at startup. On with the flags of Prometheus.");
+
+    public static Setting<bool> LocalReload { get; } = SettingTypes.Flag(
+        "Prometheus:LocalReload", false, "Allow `POST /-/reload` from this machine without a token, as a sidecar sends it.");
+
+    public static Setting<bool> NativeHistograms { get; } = SettingTypes.Flag(
+        "Scrape:NativeHistograms", false, "Default of `scrape_native_histograms` in the file.");
+
+    public static Setting<bool> ExtraMetrics { get; } = SettingTypes.Flag("Scrape:ExtraMetrics", false, "Default of `extra_scrape_metrics` in the file.");
+
     public static Setting<long> MaxBodyBytes { get; } = SettingTypes.Size(
         "Scrape:MaxBodyBytes", 256L << 20, 1L << 10, 1L << 30, "Maximum response of a target, decompressed.");
 
@@ -63,8 +74,8 @@ internal static class MonitoringSettings
     /// <summary>All of them, in <c>--help</c> order.</summary>
     public static IReadOnlyList<Setting> All { get; } =
     [
-        Config, Tenant, ReloadInterval, ExpandEnv, Ignore, MaxBodyBytes, Partial, CatchUp, CatchUpDelay, OutageTolerance, ResendDelay, RulesApi,
-        AlertmanagerUrl, ExternalUrl,
+        Config, Tenant, ReloadInterval, ExpandEnv, Ignore, ApplyRetention, LocalReload, NativeHistograms, ExtraMetrics, MaxBodyBytes, Partial,
+        CatchUp, CatchUpDelay, OutageTolerance, ResendDelay, RulesApi, AlertmanagerUrl, ExternalUrl,
     ];
 
     private static Setting<string?> Optional(string key, string valueName, string range, string description, bool isRepeatable = false) =>

@@ -1,5 +1,6 @@
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.Model.Files;
+using Tsdb.Model.Time;
 using Tsdb.Monitoring.Configuration;
 using Tsdb.Rules;
 using Tsdb.Storage.Files;
@@ -16,9 +17,29 @@ internal static class PrometheusFile
         ExpandsEnvironment = options.Monitoring.ExpandsEnvironment,
         Ignored = options.Monitoring.Ignored,
         Features = options.Query.Features,
+        AppliesRetention = options.Monitoring.AppliesRetention,
+        Defaults = new ScrapeSettings
+        {
+            ScrapesNativeHistograms = options.Monitoring.ScrapesNativeHistograms,
+            HasExtraMetrics = options.Monitoring.HasExtraMetrics,
+        },
     };
 
-    /// <summary>Checks the file, and adds its <c>otlp</c> section as the layer of lowest precedence.</summary>
+    /// <summary>Translates the retention of Prometheus, where 0 is no limit. A limit below the server's minimum is raised to it.</summary>
+    public static IEnumerable<(Setting Setting, string Value)> RetentionOf(TimeSpan time, long bytes)
+    {
+        if (time > TimeSpan.Zero)
+        {
+            yield return (Settings.StorageRetention, PrometheusDuration.Format(time > Settings.MinRetention ? time : Settings.MinRetention));
+        }
+
+        if (bytes > 0)
+        {
+            yield return (Settings.StorageRetentionBytes, Quantity.SizeText(Math.Max(bytes, Settings.MinRetentionBytes)));
+        }
+    }
+
+    /// <summary>Checks the file. Adds its <c>otlp</c> section as the lowest layer, and its retention below the last, the server's own flags.</summary>
     /// <exception cref="SettingException">The file is invalid.</exception>
     public static ServerOptions Apply(ServerOptions options)
     {
@@ -27,7 +48,11 @@ internal static class PrometheusFile
             PrometheusConfig config = LoaderOf(options, PhysicalFileSystem.Instance).Load().Main;
             IEnumerable<(string, IReadOnlyList<string>)> values =
                 config.OtlpDefaults.Select(entry => ($"otlp_{entry.Key}", (IReadOnlyList<string>)entry.Value));
-            return ServerOptions.Read([SettingLayer.Of(values, $"in {options.Monitoring.ConfigPath}"), .. options.Layers]);
+            IEnumerable<(string, IReadOnlyList<string>)> retention =
+                RetentionOf(config.Retention.Time, config.Retention.Bytes).Select(limit => (limit.Setting.Key, (IReadOnlyList<string>)[limit.Value]));
+            string origin = $"in {options.Monitoring.ConfigPath}";
+            return ServerOptions.Read(
+                [SettingLayer.Of(values, origin), .. options.Layers.SkipLast(1), SettingLayer.Of(retention, origin), .. options.Layers.TakeLast(1)]);
         }
         catch (ConfigurationException error)
         {

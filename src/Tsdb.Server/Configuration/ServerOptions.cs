@@ -51,6 +51,15 @@ internal sealed record ServerOptions : EndpointOptions
     /// <summary>The configuration sources, lowest precedence first.</summary>
     public required IReadOnlyList<SettingLayer> Layers { get; init; }
 
+    /// <summary>The lowest level that is logged; null to leave it to the section Logging.</summary>
+    public LogLevel? LogLevel { get; init; }
+
+    /// <summary>True to log one JSON object per line.</summary>
+    public bool LogsJson { get; init; }
+
+    /// <summary>Warnings about the command line, which are logged at startup.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
     /// <inheritdoc/>
     public override bool HasRulesApi => Monitoring.HasRulesApi;
 
@@ -69,7 +78,7 @@ internal sealed record ServerOptions : EndpointOptions
             throw new SettingException(
                 $"{Settings.Listen.Key} is {open.Text}, which is not a loopback address, and no authentication is configured: any remote client could " +
                 $"read and write. Create a token first (tsdb token create), set anonymous permissions ({AccessSettings.Anonymous.Option} none), " +
-                $"or allow all access with {Settings.AllowAnonymous.Option}.");
+                $"or allow all access with {Settings.AllowAnonymous.Option} (in the environment, {Settings.AllowAnonymous.Variable}=true).");
         }
 
         return new ServerOptions

@@ -10,6 +10,10 @@ namespace Tsdb.Server.Configuration;
 /// </remarks>
 internal static class Settings
 {
+    public const long MinRetentionBytes = 1L << 20;
+
+    public static readonly TimeSpan MinRetention = TimeSpan.FromHours(1);
+
     private static readonly Storage.StorageOptions StorageDefaults = new();
 
     public static Setting<string> DataDirectory { get; } = SettingTypes.Text(
@@ -121,7 +125,7 @@ internal static class Settings
         "Time between WAL fsyncs with durability `interval`.");
 
     public static Setting<TimeSpan?> StorageRetention { get; } = SettingTypes.DurationOrForever(
-        "Storage:Retention", TimeSpan.FromHours(1),
+        "Storage:Retention", MinRetention,
         "How long samples are kept. Age is measured by sample timestamp. Shortening it deletes data after `Storage:RetentionGrace`.");
 
     public static Setting<TimeSpan> StorageRetentionGrace { get; } = SettingTypes.Duration(
@@ -154,7 +158,7 @@ internal static class Settings
     };
 
     public static Setting<long?> StorageRetentionBytes { get; } = SettingTypes.SizeOrUnlimited(
-        "Storage:RetentionBytes", 1L << 20,
+        "Storage:RetentionBytes", MinRetentionBytes,
         "Maximum disk space of blocks. The oldest blocks are deleted first. The WAL and running compactions are not counted.");
 
     public static Setting<bool> StorageEnforceRetentionPolicies { get; } = SettingTypes.Flag(

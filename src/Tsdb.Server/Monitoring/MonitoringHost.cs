@@ -138,6 +138,11 @@ internal sealed partial class MonitoringHost(
             LogWarning(logger, $"{options.Monitoring.ConfigPath}: the changes of the otlp section take effect at the next start");
         }
 
+        if (_config is not null && _config.Main.Retention != config.Main.Retention)
+        {
+            LogWarning(logger, $"{options.Monitoring.ConfigPath}: the changed retention takes effect at the next start; until then the former one applies");
+        }
+
         Apply(config);
         (_config, IsCurrent, LoadedAt) = (config, true, services.Time.GetUtcNow());
         if (options.Monitoring.ConfigPath is { } path)

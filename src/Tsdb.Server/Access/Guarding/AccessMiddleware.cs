@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Access.Guarding;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Storage.StateFiles.Formats;
 
@@ -41,7 +42,7 @@ internal sealed class AccessMiddleware(
         {
             firstToken.Authorize(context);
         }
-        else if (!access.Allows(context))
+        else if (!access.Allows(context) && !(policy.AllowsLocal && LocalRequests.WhyNotLocal(context) is null))
         {
             await RejectAsync(context, caller, policy);
             return;

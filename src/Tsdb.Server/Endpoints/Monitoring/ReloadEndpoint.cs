@@ -15,7 +15,7 @@ internal sealed class ReloadEndpoint(ServerOptions options, MonitoringHost? moni
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/-/reload", [HttpMethods.Post, HttpMethods.Put], HandleAsync)
-        .WithMetadata(RoutePolicy.ServerAdmin, ErrorForm.Plain, MutatingEndpoint.Instance)
+        .WithMetadata(RoutePolicy.ServerAdmin with { AllowsLocal = options.Monitoring.AllowsLocalReload }, ErrorForm.Plain, MutatingEndpoint.Instance)
         .WithStatuses(StatusCodes.Status409Conflict, StatusCodes.Status500InternalServerError)
         .Documented(
             "Monitoring",
