@@ -119,6 +119,7 @@ internal static class ServerApplication
         try
         {
             cluster = application.Services.GetRequiredService<IClusterHost>(); // reads tokens and tenants, which may be corrupt
+            StartMetrics(application.Services);
             application.Services.GetService<SystemdStatus>()?.Start();
             await cluster.StartNodeAsync();
             application.Services.GetRequiredService<DatabaseHost>().BeginOpening();
@@ -297,6 +298,7 @@ internal static class ServerApplication
         services.AddApiDocument(
             ErrorJson.Default, OtlpResponseJson.Default, InfluxJson.Default, DatabaseStatusJson.Default, StatusJson.Default, SnapshotJson.Default,
             AdminJson.Default, MonitoringJson.Default, DashboardJson.Default);
+        services.AddSingleton<ProcessMetrics>().AddSingleton<PrometheusMetrics>();
         services.AddOpenTelemetry()
             .ConfigureResource(resource => resource.AddService("tsdb", serviceVersion: ProductVersion.Text, autoGenerateServiceInstanceId: false))
             .WithMetrics(metrics => metrics
@@ -307,6 +309,16 @@ internal static class ServerApplication
         if (options.Telemetry.Endpoint is { } receiver)
         {
             TelemetryExport.Add(services, receiver, options.Telemetry);
+        }
+    }
+
+    // The exporter must already listen, and the database must not be opening yet.
+    private static void StartMetrics(IServiceProvider services)
+    {
+        services.GetRequiredService<ProcessMetrics>();
+        if (services.GetRequiredService<ServerOptions>().Monitoring.IsEnabled)
+        {
+            services.GetRequiredService<PrometheusMetrics>();
         }
     }
 

@@ -133,6 +133,9 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <summary>The size of the samples outside the storage tier.</summary>
     internal long LocalBytes => _statistics.LocalBytes;
 
+    /// <summary>The statistics that are not public.</summary>
+    internal StatisticsReader Inspection => _statistics;
+
     /// <summary>The current statistics. Cheap enough to poll every second.</summary>
     public StorageStatistics Statistics => _statistics.Read();
 

@@ -23,6 +23,9 @@ internal sealed class StatisticsReader(Shard[] shards, PublishedBlocks published
     public long LocalBytes => published.Sets.SelectMany(set => set.All).Sum(block => block.Meta.LocalBytes)
         + shards.SelectMany(shard => shard.Memtables.OldestFirst).Sum(memtable => (long)memtable.ArenaBytes);
 
+    /// <inheritdoc cref="Shard.Appended"/>
+    public (long Floats, long Others) Appended => (shards.Sum(shard => shard.Appended.Floats), shards.Sum(shard => shard.Appended.Others));
+
     /// <summary>Computes a tenant's head cardinality, with lists of a limited length.</summary>
     public SeriesCardinality ReadCardinality(SeriesNamespace tenant, int limit, CancellationToken cancellationToken) =>
         CardinalityReader.Read(shards, tenant, deleted.Find(cancellationToken), limit, cancellationToken);

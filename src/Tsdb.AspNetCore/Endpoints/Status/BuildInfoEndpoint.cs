@@ -13,7 +13,7 @@ namespace Tsdb.AspNetCore.Endpoints.Status;
 internal sealed class BuildInfoEndpoint(EndpointOptions options) : IEndpoint
 {
     // Clients enable features by Prometheus version, so "version" reports one. The server's own is "applicationVersion".
-    private const string PrometheusApiVersion = "3.5.0";
+    public const string PrometheusApiVersion = "3.5.0";
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes

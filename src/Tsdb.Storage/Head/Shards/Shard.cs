@@ -68,6 +68,9 @@ internal sealed class Shard : IAsyncDisposable
     /// <summary>The shard's number, 0-based.</summary>
     public int Index { get; }
 
+    /// <summary>The float and the other samples that were appended since opening. Written under the lock.</summary>
+    public (long Floats, long Others) Appended { get; private set; }
+
     /// <summary>The shard's current head series.</summary>
     public SeriesTable Series => _series;
 
@@ -164,6 +167,7 @@ internal sealed class Shard : IAsyncDisposable
             _oldestLogged = _oldestLogged.Value == 0 ? sequence : _oldestLogged;
             _memtables.Active.Append(columns.Series, columns.TimestampsNs, columns.Values);
             AppendOpaque(tenant, sequence, columns.Histograms);
+            Appended = (Appended.Floats + columns.Count, Appended.Others + (columns.Histograms?.Count ?? 0));
             _eviction.Churn.Observe(loggedSeries, _memtables.Active.SampleCount);
             columns.LogPosition = EndWrite();
         }
