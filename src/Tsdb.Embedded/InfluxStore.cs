@@ -5,6 +5,7 @@ using Tsdb.InfluxQL.Values;
 using Tsdb.Ingest;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Matching;
+using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
@@ -14,9 +15,9 @@ using Tsdb.Storage.Databases;
 namespace Tsdb.Embedded;
 
 /// <summary>Gives InfluxQL access to one tenant's data.</summary>
-internal sealed class InfluxStore(ITenantData data, LineProtocolWriter writer, TimeSeriesDatabaseOptions options) : IInfluxStore
+internal sealed class InfluxStore(ITenantData data, TenantId tenant, LineProtocolWriter writer, TimeSeriesDatabaseOptions options) : IInfluxStore
 {
-    public ISeriesSource Series => data.Series;
+    public ISeriesSource Series { get; } = RecordingSource.Of(data.Series, tenant, options);
 
     public ISeriesSource TypedSeries => data.TypedSeries;
 

@@ -65,7 +65,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
     public LineProtocolWriter LineProtocol { get; }
 
     public InfluxEngine InfluxQL => field ??=
-        new(new InfluxStore(Data, LineProtocol, Options), Options.Query, Options.InfluxQL, Options.TimeProvider, Tenant.Definitions);
+        new(new InfluxStore(Data, Tenant.Id, LineProtocol, Options), Options.Query, Options.InfluxQL, Options.TimeProvider, Tenant.Definitions);
 
     public RemoteWriter RemoteWrite { get; }
 

@@ -82,6 +82,9 @@ public sealed class TimeSeriesDatabase : ITsdb
     /// <summary>The series source, for callers that read columns directly. During recovery, this is the source of <see cref="Opening"/>.</summary>
     public ISeriesSource SeriesSource => _state.Opening?.View.Series ?? (_tenant is null ? Open.Storage.Series : Open.Data.Series);
 
+    /// <summary>Like <see cref="SeriesSource"/>, for samples that a client asks for: their metrics count as read.</summary>
+    internal ISeriesSource RecordedSource => RecordingSource.Of(SeriesSource, _tenant?.Tenant.Id ?? TenantId.Default, _options);
+
     /// <summary>The storage engine, exposed for replication.</summary>
     internal StorageEngine Storage => Open.Storage;
 

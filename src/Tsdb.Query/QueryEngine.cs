@@ -224,6 +224,7 @@ public sealed class QueryEngine
         Expression expression = parameters.IsRecurring
             ? _recurring.GetOrAdd(query, static (text, state) => state._parsed.Get(text, state.Tenant), (_parsed, parameters.Tenant))
             : _parsed.Get(query, parameters.Tenant);
+        _options.Reads?.Record(parameters.Tenant, expression);
         TimeSpan timeout = parameters.Timeout is { } requested && requested < _options.Timeout ? requested : _options.Timeout;
         using var deadline = new CancellationTokenSource(timeout, _timeProvider);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);

@@ -48,6 +48,9 @@ public sealed record QueryEngineOptions
     /// <summary>The thresholds for parallel evaluation; tests lower them.</summary>
     internal ParallelThresholds Thresholds { get; init; } = ParallelThresholds.Default;
 
+    /// <summary>Learns the selectors of every query; null for none.</summary>
+    internal IReadRecorder? Reads { get; init; }
+
     /// <summary>Checks every setting.</summary>
     /// <exception cref="ArgumentException">A setting is out of its range; the message names it.</exception>
     public void Validate()

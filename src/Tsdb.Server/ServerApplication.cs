@@ -41,6 +41,7 @@ using Tsdb.Server.Endpoints.Status;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Monitoring;
 using Tsdb.Server.Push;
+using Tsdb.Server.Reads;
 using Tsdb.Server.Ruler;
 using Tsdb.Server.Telemetry;
 using Tsdb.Server.Tenants;
@@ -251,6 +252,7 @@ internal static class ServerApplication
         services.AddSingleton<IFileSystem>(PhysicalFileSystem.Instance);
         services.AddSingleton<DatabaseHost>();
         services.AddHostedService(provider => provider.GetRequiredService<DatabaseHost>());
+        services.AddSingleton<MetricReads>().AddHostedService<ReadsKeeper>(); // stopped after everything that reads
         services.AddCluster(options); // registered later, so stopped earlier: other nodes read the database
         services.AddMonitoring(options);
         services.AddSingleton<NodeFanOut>();
@@ -280,7 +282,7 @@ internal static class ServerApplication
             .AddEndpoint<ClusterVerifyEndpoint>().AddEndpoint<RetentionEndpoints>().AddEndpoint<TokenEndpoints>().AddEndpoint<PushEndpoints>()
             .AddEndpoint<TierEndpoints>().AddEndpoint<TenantEndpoints>().AddEndpoint<AccessStatusEndpoint>().AddEndpoint<SignInEndpoints>()
             .AddEndpoint<ShardEndpoints>().AddEndpoint<TargetEndpoints>().AddEndpoint<AlertmanagersEndpoint>().AddEndpoint<ReloadEndpoint>()
-            .AddEndpoint<RuleEndpoints>();
+            .AddEndpoint<RuleEndpoints>().AddEndpoint<UnreadMetricsEndpoints>();
         if (options.Monitoring.HasRulesApi)
         {
             services.AddEndpoint<RulerEndpoints>();

@@ -67,7 +67,7 @@ public sealed class DirectoryLayeringTests
         ],
         ["Tsdb.Server"] =
         [
-            "Configuration", "Transport", "Access/Registering", "Tenants",
+            "Configuration", "Transport", "Access/Registering", "Tenants", "Reads",
             "Clustering/Forwarding", "Clustering", "Hosting", "Upgrade", "ContinuousQueries", "Push", "Ruler", "Monitoring", "Access/Guarding",
             "Endpoints/Documentation", "Endpoints/Otlp", "Endpoints/Influx", "Endpoints/Status", "Endpoints/Admin",
             "Endpoints/Operations", "Endpoints/Import", "Endpoints/Monitoring",

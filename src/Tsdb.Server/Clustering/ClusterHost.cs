@@ -61,6 +61,15 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
     public IReadOnlyList<(string Group, string Reason)> Outages => runtime.Router?.Health.ListOutages() ?? [];
 
     /// <inheritdoc/>
+    public IEnumerable<string> OtherNodes => (runtime.Role is ClusterMember member
+            ? member.Map.Members.Select(other => other.Url)
+            : runtime.Node.Known.List().Skip(1).Select(other => new Uri(other.ClusterAddress)).Append(runtime.Node.Local.Follows).OfType<Uri>())
+        .Select(url => url.Authority).Except([NodeName ?? ""]);
+
+    /// <inheritdoc/>
+    public IReadOnlyCollection<string> Roster => runtime.Roster;
+
+    /// <inheritdoc/>
     public ITierRole TierRole => new NodeTierRole(runtime);
 
     /// <inheritdoc/>
@@ -83,6 +92,9 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
 
     /// <inheritdoc/>
     public Task<(byte[]? Body, string? Failure)[]> GetFromPrimariesAsync(HttpContext context, QueryString query) => primaries.GetAsync(context, query);
+
+    /// <inheritdoc/>
+    public Task<(byte[]? Body, string? Failure)> GetFromNodeAsync(HttpContext context, string node, string path) => primaries.GetAsync(context, node, path);
 
     /// <inheritdoc/>
     public async Task PrepareAsync(CancellationToken cancellationToken)

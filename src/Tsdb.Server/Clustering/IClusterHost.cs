@@ -57,6 +57,12 @@ internal interface IClusterHost : IClusterView, IHostedService
     /// <summary>The shard groups that this node finds down beyond a failover.</summary>
     IReadOnlyList<(string Group, string Reason)> Outages => [];
 
+    /// <summary>The cluster addresses of the other members, or of the primary and the standbys that have been in contact.</summary>
+    IEnumerable<string> OtherNodes => [];
+
+    /// <summary>Opaque entries, one of which disappears when a node leaves.</summary>
+    IReadOnlyCollection<string> Roster => [];
+
     /// <summary>What the storage tier needs to know about this node; null for a single server.</summary>
     ITierRole? TierRole { get; }
 
@@ -82,6 +88,11 @@ internal interface IClusterHost : IClusterView, IHostedService
     /// <param name="query">The query to send instead of the request's own.</param>
     /// <returns>For each primary, the body of its 200 response, or why there is none; neither for this node while it serves.</returns>
     Task<(byte[]? Body, string? Failure)[]> GetFromPrimariesAsync(HttpContext context, QueryString query);
+
+    /// <summary>Sends a GET of a path with the caller's credentials to one of <see cref="OtherNodes"/>.</summary>
+    /// <returns>The body of its 200 response, or why there is none.</returns>
+    Task<(byte[]? Body, string? Failure)> GetFromNodeAsync(HttpContext context, string node, string path) =>
+        Task.FromResult<(byte[]?, string?)>((null, "this server is not in a cluster"));
 
     /// <summary>Prepares the data directory for opening, which may include a full resync.</summary>
     /// <exception cref="TsdbException">The directory cannot be prepared.</exception>

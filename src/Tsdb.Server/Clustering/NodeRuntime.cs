@@ -26,6 +26,7 @@ internal sealed partial class NodeRuntime(
     private ClusterNode? _node;
     private IClusterRole? _role;
     private ShardRouter? _router; // kept when the node stops, so that no late request takes the local data for the whole
+    private IReadOnlyCollection<string> _lastRoster = [];
 
     /// <summary>This server's cluster node.</summary>
     /// <exception cref="UnavailableException">It has not started, or has stopped.</exception>
@@ -57,6 +58,15 @@ internal sealed partial class NodeRuntime(
 
     /// <summary>True if this node is the serving primary of any shard group, or of a standby.</summary>
     public bool IsPrimary => Router?.IsPrimary ?? Role.IsHomePrimary;
+
+    /// <inheritdoc cref="IClusterHost.Roster"/>
+    /// <remarks>Members change one entry with each removal, so that one that came and went is noticed too.</remarks>
+    public IReadOnlyCollection<string> Roster => (_role, _node) switch
+    {
+        (ClusterMember { Map: var map }, _) => [$"generation {map.Generation}, {map.LastNumber.Value - map.Members.Length} removed"],
+        (not null, { } node) => [.. node.Known.List().Select(known => known.Id).Where(id => id.Length > 0)],
+        _ => _lastRoster,
+    };
 
     /// <inheritdoc cref="IClusterHost.MustRestart"/>
     public bool MustRestart { get; private set; }
@@ -109,6 +119,7 @@ internal sealed partial class NodeRuntime(
     /// <summary>Stops the node. Idempotent.</summary>
     public async ValueTask DisposeAsync()
     {
+        _lastRoster = Roster;
         if (Interlocked.Exchange(ref _role, null) is { } role)
         {
             await role.DisposeAsync();

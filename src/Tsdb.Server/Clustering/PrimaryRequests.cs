@@ -9,7 +9,7 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Clustering;
 
-/// <summary>Repeats a read at the other primaries, for state that only they hold in memory. Safe for concurrent use.</summary>
+/// <summary>Repeats a read at the other primaries, or at any node, for state that only they hold in memory. Safe for concurrent use.</summary>
 internal sealed class PrimaryRequests(NodeRuntime runtime, ServerOptions options, TimeProvider time)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
@@ -17,27 +17,36 @@ internal sealed class PrimaryRequests(NodeRuntime runtime, ServerOptions options
     /// <inheritdoc cref="IClusterHost.GetFromPrimariesAsync"/>
     public Task<(byte[]? Body, string? Failure)[]> GetAsync(HttpContext context, QueryString query)
     {
-        context.Features.Set(new ReceiveTime(ReceiveTime.NsOf(context, time)));
-        ForwardedRequest own = RequestHead.Of(context);
-        ForwardedRequest request = own with
-        {
-            Method = HttpMethods.Get,
-            Target = own.Target.Split('?')[0] + query.Value,
-            Headers = [.. own.Headers.Where(header => header.Key != HeaderNames.AcceptEncoding && header.Key != HeaderNames.ContentType)],
-            ContentLength = 0,
-        };
+        ForwardedRequest request = RequestOf(context, path: null, query);
         IEnumerable<Uri?> primaries = runtime.Role is ClusterMember member
             ? member.Map.Views.Select(group => group.Primary?.Url)
             : [runtime.IsPrimary ? null : runtime.Node.Local.Follows ?? options.Cluster.Follow];
         return Task.WhenAll(primaries.OfType<Uri>().Select(primary => primary != runtime.Node.Local.ClusterAddress
-            ? GetAsync(primary, request, context.RequestAborted)
+            ? GetAsync(primary, "primary", request, context.RequestAborted)
             : Task.FromResult<(byte[]?, string?)>((null, runtime.IsPrimary ? null : "this node is the primary, but cannot accept writes"))));
     }
 
-    private async Task<(byte[]? Body, string? Failure)> GetAsync(Uri primary, ForwardedRequest request, CancellationToken cancellationToken)
+    /// <inheritdoc cref="IClusterHost.GetFromNodeAsync"/>
+    public Task<(byte[]? Body, string? Failure)> GetAsync(HttpContext context, string node, string path) =>
+        GetAsync(new Uri($"https://{node}"), "node", RequestOf(context, path, context.Request.QueryString), context.RequestAborted);
+
+    private ForwardedRequest RequestOf(HttpContext context, string? path, QueryString query)
     {
-        string unreachable = $"the primary {primary.Authority} is unreachable";
-        if (runtime.Router?.FindOutageAt(primary) is not null)
+        context.Features.Set(new ReceiveTime(ReceiveTime.NsOf(context, time)));
+        ForwardedRequest own = RequestHead.Of(context);
+        return own with
+        {
+            Method = HttpMethods.Get,
+            Target = (path ?? own.Target.Split('?')[0]) + query.Value,
+            Headers = [.. own.Headers.Where(header => header.Key != HeaderNames.AcceptEncoding && header.Key != HeaderNames.ContentType)],
+            ContentLength = 0,
+        };
+    }
+
+    private async Task<(byte[]? Body, string? Failure)> GetAsync(Uri node, string role, ForwardedRequest request, CancellationToken cancellationToken)
+    {
+        string unreachable = $"the {role} {node.Authority} is unreachable";
+        if (runtime.Router?.FindOutageAt(node) is not null)
         {
             return (null, unreachable);
         }
@@ -47,10 +56,10 @@ internal sealed class PrimaryRequests(NodeRuntime runtime, ServerOptions options
         var response = new BufferedResponse();
         try
         {
-            await runtime.Node.Forwarder.SendAsync(primary, request, AsyncEnumerable.Empty<ReadOnlyMemory<byte>>(), response, () => false, ended.Token);
+            await runtime.Node.Forwarder.SendAsync(node, request, AsyncEnumerable.Empty<ReadOnlyMemory<byte>>(), response, () => false, ended.Token);
             return response.Status == StatusCodes.Status200OK
                 ? (response.Body.WrittenSpan.ToArray(), null)
-                : (null, $"the primary {primary.Authority} responds with status {response.Status}");
+                : (null, $"the {role} {node.Authority} responds with status {response.Status}");
         }
         catch (Exception error) when (error is UnavailableException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {

@@ -9,6 +9,7 @@ using Tsdb.Model.Files;
 using Tsdb.Query;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
+using Tsdb.Server.Reads;
 using Tsdb.Server.Tenants;
 using Tsdb.Storage;
 using Tsdb.Storage.State;
@@ -24,6 +25,7 @@ internal sealed partial class DatabaseHost(
     IFileSystem files,
     QueryMemory queryMemory,
     ActiveQueries activeQueries,
+    MetricReads reads,
     TimeProvider time,
     ILoggerFactory logging,
     IHostApplicationLifetime lifetime,
@@ -209,7 +211,7 @@ internal sealed partial class DatabaseHost(
         Storage = cluster.Options.Storage is { Tier: { } tier } storage
             ? storage with { Tier = tier with { Role = cluster.TierRole } }
             : cluster.Options.Storage,
-        Query = options.Query.ToEngineOptions(queryMemory),
+        Query = options.Query.ToEngineOptions(queryMemory) with { Reads = reads },
         InfluxQL = options.Query.InfluxQL,
         AddDatabaseLabel = cluster.Options.Write.AddDatabaseLabel,
         FileSystem = files,

@@ -101,6 +101,7 @@ internal static class StateFileTable
         Log(ManifestFile.Name, LossPolicy.Rebuild, (bytes, path) => ManifestFile.Decode(bytes, path, out _)), // last: it makes a copy a data directory
 
         new(ActiveQueryFile.Name, LossPolicy.Ignore, (bytes, path) => ActiveQueryFile.Check(bytes, path)),
+        new(ReadsFile.Name, LossPolicy.Ignore, (bytes, path) => ReadsFile.Decode(bytes, path)) { IsNodeLocal = true },
         new("LOCK", LossPolicy.Ignore) { IsNodeLocal = true },
         new("TIER_CACHE", LossPolicy.Ignore) { IsNodeLocal = true },
         new(BootstrapSecret.FileName, LossPolicy.Ignore),

@@ -1,4 +1,5 @@
 using Tsdb.Model.Errors;
+using Tsdb.Model.Placement;
 using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Testing.Files;
 
@@ -60,6 +61,16 @@ public sealed class AccessFormatTests
 
         Assert.That(UsageFile.Encode([("shop", usage)]), Is.EqualTo(Example("json USAGE")));
         Assert.That(UsageFile.Decode(Example("json USAGE"), "USAGE")["shop"], Is.EqualTo(usage));
+    }
+
+    [Test]
+    public void Reads_Example_IsWrittenAndRead()
+    {
+        var reads = new LastReads(1_700_000_000_000, new() { ["up"] = 1_700_000_060_999 }, new() { ["{}"] = 1_700_000_030_999 });
+        var file = new ReadsFile(1_700_000_000_000, 1_700_000_090_000, ["generation 0, 1 removed"], new Dictionary<TenantId, LastReads> { [default] = reads });
+
+        Assert.That(file.Encode(), Is.EqualTo(Example("json READS")));
+        Assert.That(ReadsFile.Decode(Example("json READS"), "READS").Encode(), Is.EqualTo(file.Encode()));
     }
 
     private static void Check(string example, AccessToken[] tokens, string? key)

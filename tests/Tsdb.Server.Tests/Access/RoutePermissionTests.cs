@@ -139,6 +139,7 @@ public sealed class RoutePermissionTests
             select route.Path.Split('/')[^1];
 
         Assert.That(
-            tenantScoped.Distinct(), Is.EquivalentTo(["queries", "delete_series", "delete", "access", "active_queries", "buildinfo", "tenant", "tsdb"]));
+            tenantScoped.Distinct(),
+            Is.EquivalentTo(["queries", "delete_series", "delete", "access", "active_queries", "buildinfo", "tenant", "tsdb", "unread_metrics", "reads"]));
     }
 }

@@ -158,7 +158,7 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         TimeRange range = MetadataRange.Read(parameters);
         int lineLength = LineLength(parameters);
         CancellationToken stop = context.RequestAborted;
-        ISeriesSource source = host.For(context).SeriesSource;
+        ISeriesSource source = host.For(context).RecordedSource;
         SeriesSelection[] selections = [.. selectors.Select(matchers => new SeriesSelection(matchers, range) { Memory = query.Memory, AsWritten = true })];
         ISampleWriter writer = writerFor(parameters, () => MetadataRange.Union(selections, selection => source.LabelNames(selection, stop)));
         var losses = new ExportLosses([.. new InfluxOmissions(host.For(context).Open, selections, stop).OfSeries()]);

@@ -50,7 +50,7 @@ internal sealed class FederateEndpoint(IDatabaseHost host, QueryGate gate, Endpo
         [
             .. SelectorParameter.Read(parameters, mayMatchAll: true).Select(matchers => new SeriesSelection(matchers, range) { Notes = notes }),
         ];
-        ISeriesSource source = host.ReadableFor(context).SeriesSource;
+        ISeriesSource source = host.ReadableFor(context).RecordedSource;
         await gate.RunAsync(
             QueryDescription.Of(context),
             running => Collect(source, selections, running),

@@ -40,7 +40,7 @@ internal sealed class RemoteReadEndpoint(IDatabaseHost host, QueryGate gate, End
             request = RemoteReadRequest.Parse(message.Memory.Span);
         }
 
-        ISeriesSource source = host.ReadableFor(context).SeriesSource;
+        ISeriesSource source = host.ReadableFor(context).RecordedSource;
         await gate.RunAsync(
             QueryDescription.Of(context),
             running => Read(source, request, running),

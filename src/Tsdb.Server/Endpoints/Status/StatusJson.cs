@@ -10,4 +10,6 @@ namespace Tsdb.Server.Endpoints.Status;
 [JsonSerializable(typeof(Dictionary<string, string>), TypeInfoPropertyName = "Flags")]
 [JsonSerializable(typeof(DescribedSetting[]), TypeInfoPropertyName = "Settings")]
 [JsonSerializable(typeof(RuntimeInfo))]
+[JsonSerializable(typeof(UnreadMetrics))]
+[JsonSerializable(typeof(NodeReads))]
 internal sealed partial class StatusJson : JsonSerializerContext;

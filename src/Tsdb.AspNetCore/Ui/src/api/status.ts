@@ -1,6 +1,6 @@
 import { signal } from "@preact/signals";
 import { replaceView, tenant } from "../state/url";
-import { get, send } from "./client";
+import { get, getEnvelope, send } from "./client";
 import { setToken, token } from "./token";
 
 export interface Access {
@@ -58,6 +58,14 @@ export interface Cardinality {
   seriesCountByLabelValuePair: NamedCount[];
 }
 
+/** Times are Unix seconds. */
+export interface UnreadMetrics {
+  observedSince: number;
+  numMetrics: number;
+  numSeries: number;
+  metrics: { name: string; series: number; unreadSince: number; lastRead?: number }[];
+}
+
 /** The current user, once loaded. The page offers only permitted actions. */
 export const access = signal<Access | undefined>(undefined);
 
@@ -95,6 +103,9 @@ export async function signOut() {
 export const activeQueries = (signal: AbortSignal) => get<ActiveQuery[]>("status/active_queries", signal);
 
 export const cardinality = (limit: number, signal: AbortSignal) => get<Cardinality>("status/tsdb", signal, { limit });
+
+export const unreadMetrics = (limit: number, start: number | undefined, signal: AbortSignal) =>
+  getEnvelope<UnreadMetrics>("status/unread_metrics", signal, { limit, start });
 
 /** Returns a lookup of the server's own metrics by name, each summed over its labels. A missing metric is 0. */
 export async function serverMetrics(signal: AbortSignal): Promise<(name: string) => number> {

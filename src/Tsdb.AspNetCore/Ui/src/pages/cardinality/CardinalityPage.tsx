@@ -10,6 +10,7 @@ import { retryUntilSuccess, useRequest } from "../../widgets/hooks";
 import { ErrorNotice } from "../../widgets/Notice";
 import { maxEntries, Ranking } from "./Ranking";
 import { Selection } from "./Selection";
+import { Unread } from "./Unread";
 
 const sum = (counts: NamedCount[]) => counts.reduce((total, count) => total + count.value, 0);
 const withLabel = (name: string) => `{${matcherText(name, "!=", "")}}`;
@@ -82,6 +83,7 @@ function Overview() {
           format={formatBytes}
         />
       </div>
+      {!isApplication && <Unread headSeries={numSeries} />}
     </>
   );
 }
