@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Net;
 using System.Text.Json;
-using System.Threading.Channels;
 using Tsdb.Model.Labels;
 using Tsdb.Monitoring.Http;
 using Tsdb.Monitoring.Sources;
@@ -10,11 +9,9 @@ using Tsdb.Storage.Threads;
 
 namespace Tsdb.Monitoring.Notifying;
 
-/// <summary>Delivers the queue of one Alertmanager. Safe for concurrent use.</summary>
+/// <summary>Delivers the queues of one Alertmanager, with one request at a time and a backoff for each tenant. Safe for concurrent use.</summary>
 internal sealed class AlertmanagerSender : IAsyncDisposable
 {
-    private const int MaxBatch = 256;
-
     private static readonly Backoff Retry = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(10));
     private static readonly TimeSpan MaxDrain = TimeSpan.FromSeconds(10);
 
@@ -23,10 +20,12 @@ internal sealed class AlertmanagerSender : IAsyncDisposable
     private readonly Uri _url;
     private readonly TimeSpan _timeout;
     private readonly HttpMessageInvoker _client;
-    private readonly Channel<bool> _added = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+    private readonly Lock _gate = new(); // taken before that of the queue
+    private readonly Dictionary<string, Task> _loops = []; // guarded by _gate; for each tenant that has queued alerts
     private readonly CancellationTokenSource _draining = new();
     private readonly CancellationTokenSource _stopping;
-    private readonly Task _loop;
+    private long _sent;
+    private long _errors;
 
     public AlertmanagerSender(MonitoringServices services, NotifierTelemetry telemetry, AlertmanagerConfig config, Uri url)
     {
@@ -34,7 +33,6 @@ internal sealed class AlertmanagerSender : IAsyncDisposable
         Name = HttpUrls.Redact(url);
         _client = config.Http.CreateClient(services);
         _stopping = new CancellationTokenSource(Timeout.InfiniteTimeSpan, _time);
-        _loop = Task.Run(RunAsync);
     }
 
     /// <summary>Its URL without a password.</summary>
@@ -42,30 +40,45 @@ internal sealed class AlertmanagerSender : IAsyncDisposable
 
     public AlertQueue Queue { get; } = new();
 
-    public long Sent { get; private set; }
+    public long Sent => Interlocked.Read(ref _sent);
 
-    public long Errors { get; private set; }
+    public long Errors => Interlocked.Read(ref _errors);
 
-    public void Add(IEnumerable<QueuedAlert> alerts)
+    public void Add(QueuedAlert[] alerts)
     {
-        _telemetry.Drop(Queue.Add(alerts), Name, "its queue is full");
-        _added.Writer.TryWrite(true);
+        lock (_gate)
+        {
+            foreach (IGrouping<string, QueuedAlert> own in alerts.GroupBy(alert => alert.Tenant))
+            {
+                _telemetry.Drop(Queue.Add(own), NameFor(own.Key), "its queue is full");
+                string tenant = own.Key;
+                if (!_loops.ContainsKey(tenant))
+                {
+                    _loops[tenant] = Task.Run(() => RunAsync(tenant));
+                }
+            }
+        }
     }
 
     /// <summary>Sends what is queued until a request fails or the time is up, and stops.</summary>
     public async ValueTask DisposeAsync()
     {
         _stopping.CancelAfter(MaxDrain);
-        _added.Writer.TryComplete();
+        Task loops;
+        lock (_gate)
+        {
+            loops = Task.WhenAll(_loops.Values);
+        }
+
         await _draining.CancelAsync().ConfigureAwait(false);
-        await _loop.ConfigureAwait(false);
-        _telemetry.Drop(Queue.Count, Name, "it could not be reached before the shutdown");
+        await loops.ConfigureAwait(false);
+        _telemetry.Drop(Queue.Counts.Sum(), Name, "it could not be reached before the shutdown");
         _client.Dispose();
         _draining.Dispose();
         _stopping.Dispose();
     }
 
-    private static byte[] Encode(QueuedAlert[] batch)
+    private static ReadOnlyMemory<byte> Encode(QueuedAlert[] batch)
     {
         var body = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(body))
@@ -97,42 +110,56 @@ internal sealed class AlertmanagerSender : IAsyncDisposable
             json.WriteEndArray();
         }
 
-        return body.WrittenSpan.ToArray();
+        return body.WrittenMemory;
     }
 
-    private async Task RunAsync()
+    private string NameFor(string tenant) => tenant is "" ? Name : $"{Name} (tenant {tenant})";
+
+    // Ends the tenant's loop under the lock, so that the next alert starts another.
+    private QueuedAlert[] NextBatch(string tenant)
+    {
+        lock (_gate)
+        {
+            QueuedAlert[] batch = Queue.Peek(tenant);
+            if (batch.Length == 0)
+            {
+                _loops.Remove(tenant);
+            }
+
+            return batch;
+        }
+    }
+
+    private async Task RunAsync(string tenant)
     {
         int failures = 0;
-        await foreach (bool _ in _added.Reader.ReadAllAsync().ConfigureAwait(false))
+        while (NextBatch(tenant) is [_, ..] batch)
         {
-            while (Queue.Peek(MaxBatch) is [_, ..] batch)
+            bool isDraining = _draining.IsCancellationRequested;
+            string? error = await SendAsync(batch).ConfigureAwait(false);
+            Queue.Complete(batch, isRetried: error is not null);
+            if (error is null)
             {
-                bool isDraining = _draining.IsCancellationRequested;
-                string? error = await SendAsync(batch).ConfigureAwait(false);
-                Queue.Complete(batch, isRetried: error is not null);
-                if (error is null)
+                if (failures > 0)
                 {
-                    if (failures > 0)
-                    {
-                        _telemetry.Logger.Recovered(Name);
-                    }
-
-                    failures = 0;
-                    continue;
+                    _telemetry.Logger.Recovered(NameFor(tenant));
                 }
 
-                if (isDraining)
-                {
-                    return;
-                }
-
-                if (++failures == 1)
-                {
-                    _telemetry.Logger.Retrying(Name, error);
-                }
-
-                await Task.Delay(Retry.After(failures), _time, _draining.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                failures = 0;
+                continue;
             }
+
+            if (isDraining)
+            {
+                return;
+            }
+
+            if (++failures == 1)
+            {
+                _telemetry.Logger.Retrying(NameFor(tenant), error);
+            }
+
+            await Task.Delay(Retry.After(failures), _time, _draining.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -141,13 +168,13 @@ internal sealed class AlertmanagerSender : IAsyncDisposable
     {
         using var timeout = new CancellationTokenSource(_timeout, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
-        Sent += batch.Length;
+        Interlocked.Add(ref _sent, batch.Length);
         string? error;
         try
         {
-            using var request = new HttpRequestMessage(HttpMethod.Post, _url) { Content = new ByteArrayContent(Encode(batch)) };
+            using var request = new HttpRequestMessage(HttpMethod.Post, _url) { Content = new ReadOnlyMemoryContent(Encode(batch)) };
             request.Content.Headers.ContentType = new("application/json");
-            if (batch[0].Tenant is { } tenant)
+            if (batch[0].Tenant is [_, ..] tenant)
             {
                 request.Headers.Add("X-Scope-OrgID", tenant);
             }
@@ -162,7 +189,7 @@ internal sealed class AlertmanagerSender : IAsyncDisposable
             error = await HttpErrors.DescribeAsync(response, either.Token).ConfigureAwait(false);
             if (response.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge or HttpStatusCode.UnprocessableEntity)
             {
-                _telemetry.Drop(batch.Length, Name, error);
+                _telemetry.Drop(batch.Length, NameFor(batch[0].Tenant), error);
                 error = null;
             }
         }
@@ -171,7 +198,7 @@ internal sealed class AlertmanagerSender : IAsyncDisposable
             error = HttpErrors.Describe(failure);
         }
 
-        Errors += batch.Length;
+        Interlocked.Add(ref _errors, batch.Length);
         return error;
     }
 }

@@ -90,7 +90,7 @@ internal sealed class AlertmanagerSet(MonitoringServices services, NotifierTelem
     /// <summary>Drains the queues and stops.</summary>
     public Task DrainAsync()
     {
-        telemetry.Drop(_senders.Count == 0 ? _backlog.Count : 0, Notifier.Undiscovered, "none was discovered before the shutdown");
+        telemetry.Drop(_senders.Count == 0 ? _backlog.Counts.Sum() : 0, Notifier.Undiscovered, "none was discovered before the shutdown");
         return Task.WhenAll(_senders.Values.Select(sender => sender.DisposeAsync().AsTask()));
     }
 

@@ -6,13 +6,14 @@ using Tsdb.Rules;
 
 namespace Tsdb.Monitoring.Notifying;
 
-/// <summary>Sends alerts to every configured Alertmanager, each from its own queue. Safe for concurrent use.</summary>
+/// <summary>Sends alerts to every configured Alertmanager, with a queue for each of them and each tenant. Safe for concurrent use.</summary>
 internal sealed class Notifier : IAsyncDisposable
 {
     /// <summary>Names the recipient in the log when there is none yet.</summary>
     public const string Undiscovered = "an Alertmanager that is not discovered yet";
 
     private const string TenantLabel = "tenant";
+    private const int AlertsPerTurn = 256; // other tenants wait for the lock while they are relabeled
 
     private readonly Lock _gate = new(); // guards the sets and the fields below that change; taken before the locks of discovery and of the queues
     private readonly MonitoringServices _services;
@@ -80,7 +81,7 @@ internal sealed class Notifier : IAsyncDisposable
 
     /// <summary>Returns the sink for the rules of a tenant. It only queues, so it completes immediately.</summary>
     /// <param name="tenant">The tenant's name; null for the default tenant.</param>
-    public IAlertSink SinkFor(string? tenant) => new Sink(this, tenant);
+    public IAlertSink SinkFor(string? tenant) => new Sink(this, tenant ?? "");
 
     /// <summary>Sends the queued alerts, for at most 10 s, and stops.</summary>
     public async ValueTask DisposeAsync()
@@ -153,15 +154,19 @@ internal sealed class Notifier : IAsyncDisposable
 
     private QueuedAlert? Label(QueuedAlert queued)
     {
-        LabelSet labels = queued.Tenant is null ? queued.Alert.Labels : LabelMaps.WithDefaults(LabelSet.Of((TenantLabel, queued.Tenant)), queued.Alert.Labels);
+        LabelSet labels = queued.Tenant is "" ? queued.Alert.Labels : LabelMaps.WithDefaults(LabelSet.Of((TenantLabel, queued.Tenant)), queued.Alert.Labels);
         return queued.With(_relabeling.Apply(LabelMaps.WithDefaults(labels, _externalLabels)));
     }
 
-    private sealed class Sink(Notifier notifier, string? tenant) : IAlertSink
+    private sealed class Sink(Notifier notifier, string tenant) : IAlertSink
     {
         public ValueTask SendAsync(IReadOnlyList<AlertNotification> alerts, CancellationToken cancellationToken)
         {
-            notifier.Send([.. alerts.Select(alert => new QueuedAlert(tenant, alert))]);
+            foreach (QueuedAlert[] turn in alerts.Select(alert => new QueuedAlert(tenant, alert)).Chunk(AlertsPerTurn))
+            {
+                notifier.Send(turn);
+            }
+
             return ValueTask.CompletedTask;
         }
     }

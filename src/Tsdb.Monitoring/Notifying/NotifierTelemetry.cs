@@ -28,9 +28,9 @@ internal sealed class NotifierTelemetry
         meter.CreateObservableGauge(Prefix + "alertmanagers_discovered", () => senders().LongCount(), description: "Alertmanagers that get alerts.");
 
         // Without labels, since the usual alerting rule divides one by the other.
-        meter.CreateObservableGauge(Prefix + "queue_capacity", () => (long)AlertQueue.Capacity, description: "The capacity of each Alertmanager's queue.");
+        meter.CreateObservableGauge(Prefix + "queue_capacity", () => (long)AlertQueue.Capacity, description: "The capacity of each queue.");
         meter.CreateObservableGauge(
-            Prefix + "queue_length", () => senders().Select(sender => (long)sender.Queue.Count).DefaultIfEmpty().Max(), description: "The longest queue.");
+            Prefix + "queue_length", () => (long)senders().SelectMany(sender => sender.Queue.Counts).DefaultIfEmpty().Max(), description: "The longest queue.");
 
         IEnumerable<Measurement<long>> Measure(Func<AlertmanagerSender, long> read) => senders().GroupBy(sender => sender.Name)
             .Select(same => new Measurement<long>(same.Sum(read), new KeyValuePair<string, object?>("alertmanager", same.Key)));

@@ -106,7 +106,7 @@ public sealed class NotifierTests : IDisposable
 
         Assert.That(
             receiver.Accepted.SelectMany(request => AlertsOf(request).Select(alert => $"{request.Headers["X-Scope-OrgID"]} {alert.GetProperty("labels")}")),
-            Is.EqualTo(["""shop {"tenant":"shop"}""", """ {"alertname":"B"}"""]));
+            Is.EquivalentTo(["""shop {"tenant":"shop"}""", """ {"alertname":"B"}"""]));
     }
 
     [Test]
@@ -114,13 +114,38 @@ public sealed class NotifierTests : IDisposable
     {
         await using var receiver = new MockReceiver { Status = 400 };
         await using var notifier = new Notifier(_host.Services, []);
-        Apply(notifier, $"alertmanagers: [{Entry(receiver.Address)}]");
 
         await notifier.SinkFor(null).SendAsync([.. Enumerable.Range(0, AlertQueue.Capacity + 3).Select(i => Alert($"A{i}", ""))], default);
+        Apply(notifier, $"alertmanagers: [{Entry(receiver.Address)}]");
         await _host.UntilAsync(() => _host.Metric("prometheus_notifications_queue_length") == 0);
 
         Assert.That(_host.Metric("prometheus_notifications_dropped"), Is.EqualTo(AlertQueue.Capacity + 3));
         Assert.That(_host.Log, Does.Contain("Dropped 3 alerts").And.Contain("HTTP status 400"));
+    }
+
+    [Test]
+    public async Task Send_OneTenantFloodsAndGetsNoResponse_OthersAreNeitherDelayedNorDropped()
+    {
+        var receiver = new MockReceiver { HangingTenant = "lab" };
+        await using var notifier = new Notifier(_host.Services, []);
+        await notifier.SinkFor("shop").SendAsync([Alert("A", "before")], default);
+        await notifier.SinkFor("lab").SendAsync([.. Enumerable.Range(0, 2 * AlertQueue.Capacity).Select(i => Alert($"A{i}", ""))], default);
+        Apply(notifier, $"alertmanagers: [{Entry(receiver.Address)}]");
+        await _host.UntilAsync(() => receiver.Accepted.Any(), stepSeconds: 0);
+        await notifier.SinkFor("shop").SendAsync([Alert("B", "after")], default);
+
+        await _host.UntilAsync(() => Summaries(receiver.Accepted) is ["before", "after"], stepSeconds: 0);
+        Assert.That(_host.Metric("prometheus_notifications_queue_length"), Is.EqualTo(AlertQueue.Capacity));
+        await receiver.DisposeAsync(); // ends the request that the notifier would wait for
+    }
+
+    [Test]
+    public void Queue_LargeAlerts_AreBoundedByTheirLength()
+    {
+        (var queue, string text) = (new AlertQueue(), new string('x', 500_000));
+
+        Assert.That(queue.Add(Enumerable.Range(0, 100).Select(i => new QueuedAlert("lab", Alert($"A{i}", text)))), Is.EqualTo(67));
+        Assert.That(queue.Peek("lab"), Has.Length.EqualTo(2));
     }
 
     [TestCase("alertmanagers: [null]")]

@@ -23,6 +23,9 @@ internal sealed class MockReceiver : IAsyncDisposable
     /// <summary>The status of the next responses.</summary>
     public int Status { get; set; } = 200;
 
+    /// <summary>The tenant whose requests get no response.</summary>
+    public string? HangingTenant { get; init; }
+
     public ConcurrentQueue<Request> Requests { get; } = [];
 
     public IEnumerable<Request> Accepted => Requests.Where(request => request.Status == 200);
@@ -44,6 +47,11 @@ internal sealed class MockReceiver : IAsyncDisposable
 
     private async Task RespondAsync(HttpListenerContext context)
     {
+        if (HangingTenant is not null && context.Request.Headers["X-Scope-OrgID"] == HangingTenant)
+        {
+            return;
+        }
+
         using var body = new MemoryStream();
         await context.Request.InputStream.CopyToAsync(body);
         context.Response.StatusCode = Status;
