@@ -8,7 +8,7 @@ using Tsdb.Rules.Scheduling;
 namespace Tsdb.Rules;
 
 /// <summary>Evaluates recording and alerting rules on a database until it is disposed. Safe for concurrent use.</summary>
-/// <remarks>Dispose it before the database. The state of the alerts is stored in series, so a later runner with the same groups continues them.</remarks>
+/// <remarks>Dispose it before the database. The state of the alerts is stored in series, so a later runner with the same rules continues them.</remarks>
 public sealed class RuleRunner : IAsyncDisposable
 {
     private readonly Meter _meter = new(TimeSeriesDatabase.TelemetryName);
@@ -29,7 +29,7 @@ public sealed class RuleRunner : IAsyncDisposable
     /// <summary>A snapshot of the pending and firing alerts.</summary>
     public IReadOnlyList<Alert> Alerts => [.. (_scheduler?.Snapshot() ?? []).SelectMany(group => group.Rules).SelectMany(rule => rule.Status.Alerts)];
 
-    /// <summary>Replaces all groups. Rules with the same group, name and labels keep their alerts; those of removed rules are resolved.</summary>
+    /// <summary>Replaces all groups. An alert continues with whichever rule produces it, and is resolved if its rule is gone.</summary>
     /// <exception cref="ObjectDisposedException">The runner is disposed.</exception>
     public void Replace(RuleGroups groups)
     {
@@ -54,6 +54,8 @@ public sealed class RuleRunner : IAsyncDisposable
         var scheduler = new RuleScheduler(new RuleEnvironment(new DatabaseRuleHost(_database))
         {
             Sink = _options.AlertSink,
+            ResolvesRemoved = true,
+            Memory = new AlertMemory(database.Query.Memory.MaxBytes, "setting Query.Memory"),
             ExternalUrl = _options.ExternalUrl?.OriginalString ?? "",
             ResendDelay = _options.ResendDelay,
             OutageTolerance = _options.OutageTolerance,

@@ -1,4 +1,3 @@
-using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Query.Errors;
 using Tsdb.Query.Results;
@@ -7,118 +6,153 @@ using Tsdb.Rules.Templates;
 
 namespace Tsdb.Rules.Evaluation;
 
-/// <summary>Turns the samples of one evaluation of an alerting rule into alerts. Not thread-safe.</summary>
+/// <summary>Evaluates an alerting rule's expression once, and turns the samples into alerts, within one timeout and the rule's memory. Single use.</summary>
 /// <remarks>
-/// Templates are synchronous and queries are not. A template that needs a query is therefore abandoned, and expanded again once the result is known. No
-/// thread blocks, the alerts share the results, and a temporary failure fails the evaluation instead of changing the labels of an alert.
+/// An incident that exhausts either must still page. So the labels of all alerts are expanded before any annotation, alerts that exist are never omitted,
+/// and an alert fires without the annotations that do not fit.
 /// </remarks>
-internal sealed class AlertExpander(Rule rule, EvaluationRun run)
+/// <param name="rule">The rule.</param>
+/// <param name="run">The evaluation.</param>
+/// <param name="slot">Runs the queries.</param>
+/// <param name="tracked">The alerts that the rule has. Not changed.</param>
+/// <param name="memory">The rule's memory, which the caller resets afterward.</param>
+internal sealed class AlertExpander(Rule rule, EvaluationRun run, QuerySlot slot, IReadOnlyDictionary<LabelSet, TrackedAlert> tracked, AlertMemory memory)
 {
-    private const int MaxCachedSamples = 100_000;
+    private const int BytesPerAnnotation = 128; // besides its text
 
-    private readonly Dictionary<string, (TemplateSample[] Samples, Exception? Error)> _results = [];
+    private readonly TemplateQueries _queries = new(slot, run.TimeMs, memory);
+    private readonly Dictionary<LabelSet, TemplateSample> _samples = []; // by the labels of their alerts
+    private readonly List<string> _shortfalls = [];
     private LabelOverrides? _constantLabels;
-    private int _cachedSamples;
-    private string? _missing;
 
-    /// <summary>Evaluates the expression, and returns the alerts by their labels.</summary>
-    public async Task<Dictionary<LabelSet, AlertInstance>> EvaluateAsync(CancellationToken cancellationToken)
+    /// <summary>Returns the alerts, and what a limit has cost, if anything.</summary>
+    /// <param name="findsOnlyCandidates">True to return only the candidates among the tracked alerts.</param>
+    public (Dictionary<LabelSet, AlertInstance> Alerts, string? Shortfall) Evaluate(bool findsOnlyCandidates)
     {
-        var alerts = new Dictionary<LabelSet, AlertInstance>();
-        foreach (TemplateSample sample in await QueryAsync(rule.Expression, run.SampleMs, cancellationToken).ConfigureAwait(false))
+        memory.Reset(tracked.Keys.Sum(AlertInstance.BytesOf));
+        FindAlerts(findsOnlyCandidates);
+        memory.Reset(
+            tracked.Values.Where(alert => !_samples.ContainsKey(alert.Instance.Labels)).Sum(alert => alert.Bytes) + _samples.Keys.Sum(AlertInstance.BytesOf));
+        return (Annotate(), _shortfalls.Count == 0 ? null : string.Join("; ", _shortfalls));
+    }
+
+    private void FindAlerts(bool findsOnlyCandidates)
+    {
+        using QueryResult result = slot.Query(rule.Expression, run.SampleMs);
+        (var vector, int omitted) = (new ResultVector(result), 0);
+        for (int index = 0; index < vector.Count; index++)
         {
-            AlertInstance alert = await ExpandAsync(sample, cancellationToken).ConfigureAwait(false);
-            if (!alerts.TryAdd(alert.Labels, alert))
+            (LabelSet series, ResultPoint point) = vector[index];
+            var sample = new TemplateSample(series, (object?)point.Histogram ?? point.Value);
+            LabelSet labels = ExpandLabels(sample);
+            TrackedAlert? known = tracked.GetValueOrDefault(labels);
+            if (findsOnlyCandidates ? known is not { IsCandidate: true } : known is null && !memory.TryTake(AlertInstance.BytesOf(labels)))
+            {
+                omitted++;
+            }
+            else if (!_samples.TryAdd(known?.Instance.Labels ?? labels, sample))
             {
                 throw new QueryExecutionException("vector contains metrics with the same labelset after applying alert labels");
             }
         }
 
-        return alerts;
+        if (omitted > 0)
+        {
+            _shortfalls.Add($"{omitted} of {vector.Count} alerts were omitted: they exceed the rule's share of memory ({memory.Setting})");
+        }
     }
 
-    /// <summary>Expands the labels and annotations for one sample.</summary>
-    public async ValueTask<AlertInstance> ExpandAsync(TemplateSample sample, CancellationToken cancellationToken)
+    private LabelSet ExpandLabels(TemplateSample sample)
     {
-        if (_cachedSamples > MaxCachedSamples)
-        {
-            _results.Clear();
-            _cachedSamples = 0;
-        }
-
-        var data = new TemplateData(sample.Labels, sample.Value, run.ExternalLabels, run.Environment.ExternalUrl, run.TimeMs, Lookup);
         LabelOverrides? overrides = _constantLabels;
         if (overrides is null)
         {
-            List<(string, string)> labels = [(LabelNames.MetricName, "")];
-            foreach (RuleText label in rule.Labels)
-            {
-                labels.Add((label.Name, await ExpandAsync(label, data, cancellationToken).ConfigureAwait(false)));
-            }
-
-            overrides = new LabelOverrides([.. labels, (AlertSeries.NameLabel, rule.Name)]);
+            TemplateData data = DataOf(sample);
+            overrides = new LabelOverrides(
+                [(LabelNames.MetricName, ""), .. rule.Labels.Select(label => (label.Name, Expand(label, data))), (AlertSeries.NameLabel, rule.Name)]);
             _constantLabels = rule.Labels.All(label => label.Template is null) ? overrides : null;
         }
 
-        var annotations = new Dictionary<string, string>(rule.Annotations.Count);
-        foreach (RuleText annotation in rule.Annotations)
-        {
-            annotations[annotation.Name] = await ExpandAsync(annotation, data, cancellationToken).ConfigureAwait(false);
-        }
-
-        return new AlertInstance(overrides.Apply(sample.Labels, run.Scratch), annotations, sample.Value as double? ?? 0);
+        return overrides.Apply(sample.Labels, run.Scratch);
     }
 
-    private async ValueTask<string> ExpandAsync(RuleText text, TemplateData data, CancellationToken cancellationToken)
+    private Dictionary<LabelSet, AlertInstance> Annotate()
     {
-        while (text.Template is { } template)
+        var alerts = new Dictionary<LabelSet, AlertInstance>(_samples.Count);
+        Dictionary<string, string>? shared = rule.Annotations.All(text => text.Template is null) ? Unexpanded("") : null;
+        foreach ((LabelSet labels, TemplateSample sample) in _samples)
         {
-            _missing = null;
-            string expanded = template.Expand(data, out bool hasFailed, cancellationToken);
-            if (_missing is not { } query)
+            double value = sample.Value as double? ?? 0;
+            if (shared is null && TryAnnotate(labels, sample, value, out string reason) is var alert)
             {
-                run.Expansions++;
-                run.FailedExpansions += hasFailed ? 1 : 0;
-                return expanded;
+                if (alert is not null)
+                {
+                    alerts[labels] = alert;
+                    continue;
+                }
+
+                _shortfalls.Add($"the annotations of {_samples.Count - alerts.Count} of {_samples.Count} alerts were not expanded: {reason}");
+                shared = Unexpanded(reason);
             }
 
-            try
-            {
-                _results[query] = (await QueryAsync(query, run.TimeMs, cancellationToken).ConfigureAwait(false), null);
-            }
-            catch (Exception error) when (error is not (UnavailableException or OperationCanceledException))
-            {
-                _results[query] = ([], error);
-            }
-
-            _cachedSamples += 1 + _results[query].Samples.Length;
+            alerts[labels] = new AlertInstance(labels, shared!, value);
         }
 
-        return text.Text;
+        return alerts;
     }
 
-    private TemplateSample[] Lookup(string query, CancellationToken cancellationToken)
+    private AlertInstance? TryAnnotate(LabelSet labels, TemplateSample sample, double value, out string reason)
     {
-        if (_results.TryGetValue(query, out (TemplateSample[] Samples, Exception? Error) result))
+        (TemplateData data, var annotations, long bytes) = (DataOf(sample), new Dictionary<string, string>(rule.Annotations.Count), 0);
+        reason = "the rule has timed out or was canceled (setting Query:Timeout)";
+        try
         {
-            return result.Error is null ? result.Samples : throw new QueryExecutionException(result.Error.Message);
+            foreach (RuleText annotation in rule.Annotations)
+            {
+                string text = annotations[annotation.Name] = Expand(annotation, data);
+                long taken = BytesPerAnnotation + (annotation.Template is null ? 0 : 2L * text.Length);
+                if (!memory.TryTake(taken))
+                {
+                    reason = $"they exceed the rule's share of memory ({memory.Setting})";
+                    return null;
+                }
+
+                bytes += taken;
+            }
+        }
+        catch (OperationCanceledException) when (slot.Stop.IsCancellationRequested)
+        {
+            return null;
         }
 
-        _missing ??= query;
-        return [];
+        // Keeping the old object spares the garbage collector, and the queues that still refer to it.
+        IReadOnlyDictionary<string, string>? old = tracked.GetValueOrDefault(labels)?.Instance.Annotations;
+        return new AlertInstance(labels, old?.SequenceEqual(annotations) == true ? old : annotations, value, bytes);
     }
 
-    private async Task<TemplateSample[]> QueryAsync(string query, long atMs, CancellationToken cancellationToken)
+    private Dictionary<string, string> Unexpanded(string reason) =>
+        rule.Annotations.ToDictionary(text => text.Name, text => text.Template is null ? text.Text : $"<error expanding template: {reason}>");
+
+    private TemplateData DataOf(TemplateSample sample)
     {
-        using QueryResult result = await run.QueryAsync(query, atMs, cancellationToken).ConfigureAwait(false);
-        var vector = new ResultVector(result);
-        var samples = new TemplateSample[vector.Count];
-        for (int index = 0; index < samples.Length; index++)
+        slot.GiveWay();
+        _queries.Trim();
+        return new TemplateData(sample.Labels, sample.Value, run.ExternalLabels, run.Environment.ExternalUrl, run.TimeMs, (query, _) => _queries.Run(query))
         {
-            (LabelSet labels, ResultPoint point) = vector[index];
-            samples[index] = new TemplateSample(labels, (object?)point.Histogram ?? point.Value);
+            GiveWay = slot.GiveWay,
+        };
+    }
+
+    private string Expand(RuleText text, TemplateData data)
+    {
+        if (text.Template is not { } template)
+        {
+            return text.Text;
         }
 
-        return samples;
+        string expanded = template.Expand(data, out bool hasFailed, slot.Stop);
+        run.Expansions++;
+        run.FailedExpansions += hasFailed ? 1 : 0;
+        return expanded;
     }
 }

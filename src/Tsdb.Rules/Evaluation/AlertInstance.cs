@@ -3,4 +3,12 @@ using Tsdb.Model.Labels;
 namespace Tsdb.Rules.Evaluation;
 
 /// <summary>One sample of an alerting rule's result, with its templates expanded.</summary>
-internal sealed record AlertInstance(LabelSet Labels, IReadOnlyDictionary<string, string> Annotations, double Value);
+/// <param name="Labels">The labels of the alert.</param>
+/// <param name="Annotations">Its annotations.</param>
+/// <param name="Value">The value of the sample.</param>
+/// <param name="AnnotationBytes">The memory of the annotations; 0 if all alerts of the rule share them.</param>
+internal sealed record AlertInstance(LabelSet Labels, IReadOnlyDictionary<string, string> Annotations, double Value, long AnnotationBytes = 0)
+{
+    /// <summary>Estimates the memory of an alert without annotations: its state, its entry in the status, and its two series with their labels.</summary>
+    public static long BytesOf(LabelSet labels) => 900 + (3L * labels.Canonical.Length);
+}

@@ -1,3 +1,4 @@
+using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Query.Errors;
 using Tsdb.Rules.Files;
@@ -6,62 +7,99 @@ using Tsdb.Rules.Templates;
 namespace Tsdb.Rules.Evaluation;
 
 /// <summary>Evaluates an alerting rule: the life cycle of its alerts, and their notifications.</summary>
-internal sealed class AlertingState(RuleOutput output) : RuleState(output)
+internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : RuleState(output)
 {
     // A resolved alert is repeated for this long, in case an Alertmanager missed it.
     private const long ResolvedRetentionMs = 15 * 60_000;
 
-    private Dictionary<LabelSet, TrackedAlert> _alerts = [];
-    private Dictionary<LabelSet, TrackedAlert> _candidates = [];
+    private readonly Dictionary<LabelSet, TrackedAlert> _alerts = [];
+    private volatile string? _restoredQuery;
 
-    /// <summary>Sets the restored state.</summary>
-    /// <param name="rule">The rule.</param>
-    /// <param name="last">The evaluation that has stored the state.</param>
-    /// <param name="alerts">The alerts of this rule.</param>
-    /// <param name="candidates">Alerts that may belong to another rule of the same name. This rule takes one over only if it produces it.</param>
-    public void Restore(Rule rule, EvaluationRun last, IEnumerable<TrackedAlert> alerts, IEnumerable<TrackedAlert> candidates)
+    /// <summary>The expression for which the stored alerts were last read. Another one may produce alerts that another rule has had. Thread-safe.</summary>
+    public string? RestoredQuery
     {
-        (_alerts, _candidates) = (alerts.ToDictionary(alert => alert.Instance.Labels), candidates.ToDictionary(alert => alert.Instance.Labels));
+        get => _restoredQuery;
+        set => _restoredQuery = value;
+    }
+
+    /// <summary>Adds a stored alert, and returns the candidate with its labels; null if the rule has that alert, or no memory for it.</summary>
+    public TrackedAlert? AddCandidate(TrackedAlert stored)
+    {
+        LabelSet labels = stored.Instance.Labels;
+        return (_alerts.TryGetValue(labels, out TrackedAlert? known) ? known.State == AlertState.Inactive : memory.TryTake(stored.Bytes))
+            ? _alerts[labels] = stored
+            : null;
+    }
+
+    /// <summary>Returns the candidates that the rule produces at a time, without changing them.</summary>
+    public async Task<IEnumerable<AlertInstance>> FindCandidatesAsync(Rule rule, EvaluationRun run, CancellationToken cancellationToken) =>
+        (await ExpandAsync(rule, run, findsOnlyCandidates: true, cancellationToken).ConfigureAwait(false)).Alerts.Values;
+
+    /// <summary>Publishes the restored alerts, as if the evaluation that stored them had been its own.</summary>
+    public void AssumeWritten(Rule rule, EvaluationRun last)
+    {
         SetOutput(rule, last);
         Output.AssumeWritten(last.SampleMs);
         Status = Status with { Alerts = ActiveAlerts() };
+        Account();
     }
 
     /// <inheritdoc/>
-    public override async Task EvaluateAsync(Rule rule, EvaluationRun run, CancellationToken cancellationToken)
+    public override async Task<string?> EvaluateAsync(Rule rule, EvaluationRun run, CancellationToken cancellationToken)
     {
-        Dictionary<LabelSet, AlertInstance> present = await new AlertExpander(rule, run).EvaluateAsync(cancellationToken).ConfigureAwait(false);
-        foreach ((LabelSet labels, AlertInstance instance) in present)
+        if (run.IsRestoring is not null && RestoredQuery != rule.Query)
         {
-            if (!_alerts.TryGetValue(labels, out TrackedAlert? alert) || alert.State == AlertState.Inactive)
+            throw new UnavailableException("The stored alerts of the rule cannot be read yet.", TimeSpan.FromSeconds(1));
+        }
+
+        try
+        {
+            (Dictionary<LabelSet, AlertInstance> present, string? shortfall) =
+                await ExpandAsync(rule, run, findsOnlyCandidates: false, cancellationToken).ConfigureAwait(false);
+            Advance(present, rule, run, isShortOfMemory: shortfall is not null);
+            if (run.Group.Limit > 0 && Active().Count() is int count && count > run.Group.Limit)
             {
-                _alerts[labels] = alert = _candidates.Remove(labels, out TrackedAlert? restored) ? restored : new TrackedAlert(instance, run.TimeMs);
+                _alerts.Clear();
+                throw new QueryExecutionException($"exceeded limit of {run.Group.Limit} with {count} alerts");
             }
 
-            (alert.Instance, alert.KeepFiringSinceMs) = (instance, null);
-            alert.FiredAtMs ??= run.TimeMs - alert.ActiveAtMs >= rule.For.TotalMilliseconds ? run.TimeMs : null;
+            SetOutput(rule, run);
+            return shortfall;
         }
-
-        foreach ((LabelSet labels, TrackedAlert alert) in _alerts)
+        finally
         {
-            if (!present.ContainsKey(labels) && !SurvivesAbsence(alert, rule, run))
+            Account();
+        }
+    }
+
+    /// <inheritdoc/>
+    public override async Task EndAsync(Rule rule, EvaluationRun run, CancellationToken cancellationToken)
+    {
+        foreach (TrackedAlert alert in Active())
+        {
+            if (run.Environment.ResolvesRemoved)
             {
-                _alerts.Remove(labels);
+                (alert.ResolvedAtMs, alert.LastSentMs) = (run.TimeMs, null);
+            }
+            else if (alert.Series is { } series)
+            {
+                Output.Forget(series.ForState); // the rule may be on its way to another file or node
             }
         }
 
-        if (!run.HoldsRestored)
+        if (run.Environment.ResolvesRemoved)
         {
-            _candidates.Clear();
+            await NotifyAsync(rule, run, cancellationToken).ConfigureAwait(false);
         }
 
-        if (run.Group.Limit > 0 && Active().Count() is int count && count > run.Group.Limit)
-        {
-            _alerts.Clear();
-            throw new QueryExecutionException($"exceeded limit of {run.Group.Limit} with {count} alerts");
-        }
+        await base.EndAsync(rule, run, cancellationToken).ConfigureAwait(false);
+    }
 
-        SetOutput(rule, run);
+    /// <inheritdoc/>
+    public override void Release()
+    {
+        base.Release();
+        memory.Reset(0);
     }
 
     /// <summary>Returns the pending and firing alerts.</summary>
@@ -71,21 +109,11 @@ internal sealed class AlertingState(RuleOutput output) : RuleState(output)
             new Alert(alert.Instance.Labels, alert.Instance.Annotations, alert.State, alert.Instance.Value, alert.ActiveAtMs, alert.KeepFiringSinceMs)),
     ];
 
-    /// <summary>Resolves the firing alerts of a rule that was removed.</summary>
-    public void ResolveAll(long timeMs)
-    {
-        foreach (TrackedAlert alert in _alerts.Values.Where(alert => alert.State == AlertState.Firing))
-        {
-            (alert.ResolvedAtMs, alert.LastSentMs) = (timeMs, null);
-        }
-    }
-
     /// <summary>Sends the alerts that have changed or are due for a repeat. If the sink fails, they are due again at the next evaluation.</summary>
     public async ValueTask NotifyAsync(Rule rule, EvaluationRun run, CancellationToken cancellationToken)
     {
         long resendMs = (long)run.Environment.ResendDelay.TotalMilliseconds;
-        if (run.Environment.Sink is not { } sink
-            || _alerts.Values.Where(alert => alert.FiredAtMs is not null && !(alert.LastSentMs + resendMs >= run.TimeMs)).ToArray() is not [_, ..] due)
+        if (run.Environment.Sink is not { } sink || _alerts.Values.Where(IsDue).ToArray() is not [_, ..] due)
         {
             return;
         }
@@ -107,6 +135,10 @@ internal sealed class AlertingState(RuleOutput output) : RuleState(output)
         {
             run.Environment.Logger.SinkFailed(error, run.Group.Key, rule.Name);
         }
+
+        // An alert is its labels, so it is not resolved while another rule has it firing.
+        bool IsDue(TrackedAlert alert) => alert is { FiredAtMs: not null, IsCandidate: false } && !(alert.LastSentMs + resendMs >= run.TimeMs)
+            && !(alert is { State: AlertState.Inactive, Series: { } series } && Output.IsHeldByOther(series.Alerts.Labels));
     }
 
     private static bool SurvivesAbsence(TrackedAlert alert, Rule rule, EvaluationRun run)
@@ -114,7 +146,7 @@ internal sealed class AlertingState(RuleOutput output) : RuleState(output)
         bool isHeld = alert.IsRestored && run.HoldsRestored;
         if (alert.State != AlertState.Firing)
         {
-            return alert.State == AlertState.Pending ? isHeld : run.TimeMs - alert.ResolvedAtMs <= ResolvedRetentionMs;
+            return alert.ResolvedAtMs is null ? isHeld : run.TimeMs - alert.ResolvedAtMs <= ResolvedRetentionMs;
         }
 
         alert.KeepFiringSinceMs ??= rule.KeepFiringFor > TimeSpan.Zero ? run.TimeMs : null;
@@ -125,6 +157,45 @@ internal sealed class AlertingState(RuleOutput output) : RuleState(output)
 
         return true;
     }
+
+    private async Task<(Dictionary<LabelSet, AlertInstance> Alerts, string? Shortfall)> ExpandAsync(
+        Rule rule, EvaluationRun run, bool findsOnlyCandidates, CancellationToken cancellationToken)
+    {
+        (Dictionary<LabelSet, AlertInstance>, string?) result = await run.RunAsync(
+            rule.Expression, run.SampleMs, slot => new AlertExpander(rule, run, slot, _alerts, memory).Evaluate(findsOnlyCandidates), cancellationToken)
+            .ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested(); // the expander takes it for a timeout
+        return result;
+    }
+
+    private void Advance(Dictionary<LabelSet, AlertInstance> present, Rule rule, EvaluationRun run, bool isShortOfMemory)
+    {
+        foreach ((LabelSet labels, AlertInstance instance) in present)
+        {
+            if (!_alerts.TryGetValue(labels, out TrackedAlert? alert) || alert.ResolvedAtMs is not null)
+            {
+                _alerts[labels] = alert = new TrackedAlert(instance, run.TimeMs);
+            }
+
+            (alert.Instance, alert.KeepFiringSinceMs, alert.IsCandidate) = (instance, null, false);
+            alert.FiredAtMs ??= run.TimeMs - alert.ActiveAtMs >= rule.For.TotalMilliseconds ? run.TimeMs : null;
+        }
+
+        if (_alerts.Count == present.Count || run.IsRestoring?.Invoke(rule.Name) == true)
+        {
+            return; // an absent alert may have moved to the rule that is being restored
+        }
+
+        foreach ((LabelSet labels, TrackedAlert alert) in _alerts)
+        {
+            if (!present.ContainsKey(labels) && (!SurvivesAbsence(alert, rule, run) || (isShortOfMemory && alert.LastSentMs >= alert.ResolvedAtMs)))
+            {
+                _alerts.Remove(labels);
+            }
+        }
+    }
+
+    private void Account() => memory.Reset(_alerts.Values.Sum(alert => alert.Bytes));
 
     private IEnumerable<TrackedAlert> Active() => _alerts.Values.Where(alert => alert.State != AlertState.Inactive);
 

@@ -1,7 +1,6 @@
 using Tsdb.Embedded;
 using Tsdb.Model.Writing;
-using Tsdb.Query;
-using Tsdb.Query.Results;
+using Tsdb.Query.Errors;
 using Tsdb.Rules.Files;
 
 namespace Tsdb.Rules.Evaluation;
@@ -9,8 +8,6 @@ namespace Tsdb.Rules.Evaluation;
 /// <summary>Evaluates every group on an embedded database. Queries run on the calling thread.</summary>
 internal sealed class DatabaseRuleHost(TimeSeriesDatabase database) : IRuleHost
 {
-    private static readonly QueryParameters Recurring = new() { IsRecurring = true };
-
     /// <inheritdoc/>
     public IAppender Appender => database.Appender;
 
@@ -21,6 +18,18 @@ internal sealed class DatabaseRuleHost(TimeSeriesDatabase database) : IRuleHost
     public bool IsAssigned(RuleGroup group) => true;
 
     /// <inheritdoc/>
-    public Task<QueryResult> QueryAsync(string query, long timestampMs, bool isBackground, CancellationToken cancellationToken) =>
-        Task.FromResult(database.Query(query, timestampMs, Recurring, cancellationToken));
+    public Task<T> RunAsync<T>(string query, long timestampMs, bool isBackground, Func<QuerySlot, T> work, CancellationToken cancellationToken)
+    {
+        TimeSeriesDatabaseOptions options = database.Open.Options;
+        using var timeout = new CancellationTokenSource(options.Query.Timeout, options.TimeProvider);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            return Task.FromResult(work(new QuerySlot(database.Query, QuerySlot.Recurring, stop.Token)));
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        {
+            throw new QueryTimeoutException(options.Query.Timeout);
+        }
+    }
 }

@@ -35,6 +35,9 @@ internal sealed class EvaluationRun(RuleEnvironment environment, RuleGroup group
     /// <summary>True if restored alerts stay as they are although their condition does not hold.</summary>
     public bool HoldsRestored { get; init; }
 
+    /// <summary>Returns true while an alerting rule of a name has yet to read the stored alerts; null if nothing is restored.</summary>
+    public Predicate<string>? IsRestoring { get; init; }
+
     public long Expansions { get; set; }
 
     public long FailedExpansions { get; set; }
@@ -47,7 +50,11 @@ internal sealed class EvaluationRun(RuleEnvironment environment, RuleGroup group
 
     /// <summary>Evaluates an instant query. The caller disposes the result.</summary>
     public Task<QueryResult> QueryAsync(string query, long atMs, CancellationToken cancellationToken) =>
-        environment.Host.QueryAsync(query, atMs, IsBackground, cancellationToken);
+        RunAsync(query, atMs, slot => slot.Query(query, atMs), cancellationToken);
+
+    /// <inheritdoc cref="IRuleHost.RunAsync"/>
+    public Task<T> RunAsync<T>(string query, long atMs, Func<QuerySlot, T> work, CancellationToken cancellationToken) =>
+        environment.Host.RunAsync(query, atMs, IsBackground, work, cancellationToken);
 
     /// <summary>Appends the batch, and returns once queries see it.</summary>
     /// <returns>The reason if a series was rejected; otherwise null.</returns>

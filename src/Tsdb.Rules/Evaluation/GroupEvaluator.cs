@@ -48,6 +48,10 @@ internal sealed class GroupEvaluator
     /// <summary>The rules of the previous version that have no successor.</summary>
     public IReadOnlyList<(Rule Rule, RuleState State)> Removed { get; }
 
+    /// <summary>The alerting rules that have not read the stored alerts for their expression. Thread-safe.</summary>
+    public IEnumerable<(Rule Rule, AlertingState State)> Unrestored =>
+        from one in Rules where one.State is AlertingState state && state.RestoredQuery != one.Rule.Query select (one.Rule, (AlertingState)one.State);
+
     /// <summary>Prepares an evaluation at a time, from which the group's query offset is then subtracted.</summary>
     public EvaluationRun At(long timeMs) => new(_environment, Group, ExternalLabels, timeMs);
 
@@ -81,7 +85,7 @@ internal sealed class GroupEvaluator
     {
         foreach ((_, RuleState state) in Rules)
         {
-            state.Output.Release();
+            state.Release();
         }
     }
 
@@ -90,9 +94,9 @@ internal sealed class GroupEvaluator
     {
         try
         {
-            await state.EvaluateAsync(rule, run, cancellationToken).ConfigureAwait(false);
+            string? shortfall = await state.EvaluateAsync(rule, run, cancellationToken).ConfigureAwait(false);
             await NotifyAsync().ConfigureAwait(false);
-            return (await state.Output.WriteAsync(run, cancellationToken).ConfigureAwait(false), false);
+            return (await state.Output.WriteAsync(run, cancellationToken).ConfigureAwait(false) ?? shortfall, false);
         }
         catch (UnavailableException error)
         {
@@ -110,6 +114,6 @@ internal sealed class GroupEvaluator
     private RuleState NewState(Rule rule)
     {
         var output = new RuleOutput(rule.Name, _environment.Outputs);
-        return rule.IsAlerting ? new AlertingState(output) : new RecordingState(output);
+        return rule.IsAlerting ? new AlertingState(output, _environment.Memory.Share()) : new RecordingState(output);
     }
 }

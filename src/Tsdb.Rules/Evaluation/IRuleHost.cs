@@ -1,5 +1,4 @@
 using Tsdb.Model.Writing;
-using Tsdb.Query.Results;
 using Tsdb.Rules.Files;
 
 namespace Tsdb.Rules.Evaluation;
@@ -16,10 +15,11 @@ internal interface IRuleHost
     /// <summary>Returns true if this process evaluates the group. Polled before each evaluation and every second.</summary>
     bool IsAssigned(RuleGroup group);
 
-    /// <summary>Evaluates an instant query. The caller disposes the result.</summary>
-    /// <param name="query">The PromQL text.</param>
-    /// <param name="timestampMs">The time.</param>
+    /// <summary>Admits work as one query, and runs it.</summary>
+    /// <param name="query">The text that describes it in logs.</param>
+    /// <param name="timestampMs">The time that describes it in logs.</param>
     /// <param name="isBackground">True for catch-up, which yields to other work.</param>
-    /// <param name="cancellationToken">Cancels the query.</param>
-    Task<QueryResult> QueryAsync(string query, long timestampMs, bool isBackground, CancellationToken cancellationToken);
+    /// <param name="work">The work. The host may abort it through the slot, and start it again on another thread.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    Task<T> RunAsync<T>(string query, long timestampMs, bool isBackground, Func<QuerySlot, T> work, CancellationToken cancellationToken);
 }

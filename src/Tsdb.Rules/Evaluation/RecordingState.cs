@@ -13,7 +13,7 @@ internal sealed class RecordingState(RuleOutput output) : RuleState(output)
     private List<(LabelSet Sample, OutputSeries Series)> _next = [];
 
     /// <inheritdoc/>
-    public override async Task EvaluateAsync(Rule rule, EvaluationRun run, CancellationToken cancellationToken)
+    public override async Task<string?> EvaluateAsync(Rule rule, EvaluationRun run, CancellationToken cancellationToken)
     {
         using QueryResult result = await run.QueryAsync(rule.Expression, run.SampleMs, cancellationToken).ConfigureAwait(false);
         var vector = new ResultVector(result);
@@ -32,6 +32,8 @@ internal sealed class RecordingState(RuleOutput output) : RuleState(output)
             Output.DropUnwritten();
             throw new QueryExecutionException("vector contains metrics with the same labelset after applying rule labels");
         }
+
+        return null;
     }
 
     private bool TrySetValues(Rule rule, ResultVector vector, EvaluationRun run)

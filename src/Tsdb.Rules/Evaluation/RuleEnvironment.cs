@@ -10,6 +10,12 @@ internal sealed record RuleEnvironment(IRuleHost Host)
     /// <summary>Receives the notifications; null to send none.</summary>
     public IAlertSink? Sink { get; init; }
 
+    /// <summary>True to resolve the alerts of a removed rule, for a sink that does not let them expire as an Alertmanager does.</summary>
+    public bool ResolvesRemoved { get; init; }
+
+    /// <summary>Limits the memory of the alerts.</summary>
+    public AlertMemory Memory { get; init; } = new(long.MaxValue, "no limit");
+
     /// <summary>The base of generator URLs, and <c>$externalURL</c>.</summary>
     public string ExternalUrl { get; init; } = "";
 

@@ -56,7 +56,7 @@ internal sealed class RuleOutput(string name, RuleOutputs outputs)
     {
         foreach (OutputSeries series in _current.Where(series => series.WrittenMs == OutputSeries.Never))
         {
-            _series.TryRemove(series.Labels, out _);
+            Forget(series);
         }
 
         Begin();
@@ -73,7 +73,11 @@ internal sealed class RuleOutput(string name, RuleOutputs outputs)
     /// <returns>The reason if a series was rejected; otherwise null.</returns>
     public async ValueTask<string?> WriteAsync(EvaluationRun run, CancellationToken cancellationToken)
     {
-        Register();
+        if (_current.Count > 0)
+        {
+            Register();
+        }
+
         run.Batch.ClearSamples();
         ReviewHandles(run.Appender);
         string? rejection = null;
@@ -85,22 +89,40 @@ internal sealed class RuleOutput(string name, RuleOutputs outputs)
             }
         }
 
+        // They are removed first, so that of two rules that drop a series at once, at least one marks it.
         OutputSeries[] vanished = _series.Count == _current.Count ? [] : [.. _series.Values.Where(series => series.Round != _round)];
-        foreach (OutputSeries series in vanished)
+        Array.ForEach(vanished, Forget);
+        try
         {
-            if (series.WrittenMs != OutputSeries.Never && !HasValue(series.Labels, run.SampleMs))
+            foreach (OutputSeries series in vanished.Where(series => series.WrittenMs != OutputSeries.Never && !IsHeldByOther(series.Labels)))
             {
                 Add(series, StalenessMarker.Value, null, run, ref rejection);
             }
-        }
 
-        rejection = await run.AppendAsync(cancellationToken).ConfigureAwait(false) ?? rejection;
-        foreach (OutputSeries series in vanished)
+            return await run.AppendAsync(cancellationToken).ConfigureAwait(false) ?? rejection;
+        }
+        catch
         {
-            _series.TryRemove(series.Labels, out _);
+            Array.ForEach(vanished, series => _series[series.Labels] = series);
+            throw;
+        }
+    }
+
+    /// <summary>Gives up a series that has no value in the next evaluation, without a marker.</summary>
+    public void Forget(OutputSeries series) => _series.TryRemove(series.Labels, out _);
+
+    /// <summary>Returns true if the last evaluation of another rule gave a series a value. Only the last rule to drop a series marks it.</summary>
+    public bool IsHeldByOther(LabelSet labels)
+    {
+        foreach (RuleOutput output in outputs.Named(name))
+        {
+            if (output != this && output._series.TryGetValue(labels, out OutputSeries? series) && series.WrittenMs != OutputSeries.Never)
+            {
+                return true;
+            }
         }
 
-        return rejection;
+        return false;
     }
 
     /// <summary>Stops protecting its series from the staleness markers of other rules.</summary>
@@ -143,20 +165,6 @@ internal sealed class RuleOutput(string name, RuleOutputs outputs)
             outputs.Add(name, this);
             _isRegistered = true;
         }
-    }
-
-    // The engine keeps the last write at a timestamp and accepts late ones, so a marker would hide the value of a rule that has taken the series over.
-    private bool HasValue(LabelSet labels, long timeMs)
-    {
-        foreach (RuleOutput output in outputs.Named(name))
-        {
-            if (output._series.TryGetValue(labels, out OutputSeries? series) && series.WrittenMs >= timeMs)
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 
     private void ReviewHandles(IAppender appender)

@@ -19,5 +19,17 @@ internal abstract class RuleState(RuleOutput output)
     }
 
     /// <summary>Evaluates the rule, and sets the values of the output without writing them.</summary>
-    public abstract Task EvaluateAsync(Rule rule, EvaluationRun run, CancellationToken cancellationToken);
+    /// <returns>What a limit has left out of the result; null if nothing.</returns>
+    public abstract Task<string?> EvaluateAsync(Rule rule, EvaluationRun run, CancellationToken cancellationToken);
+
+    /// <summary>Ends the series of a rule that was removed, and releases it. May be repeated after a failure.</summary>
+    public virtual async Task EndAsync(Rule rule, EvaluationRun run, CancellationToken cancellationToken)
+    {
+        Output.Begin();
+        await Output.WriteAsync(run, cancellationToken).ConfigureAwait(false);
+        Release();
+    }
+
+    /// <summary>Gives up the state without writing or sending anything.</summary>
+    public virtual void Release() => Output.Release();
 }

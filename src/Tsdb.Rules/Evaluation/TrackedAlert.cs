@@ -1,6 +1,6 @@
 namespace Tsdb.Rules.Evaluation;
 
-/// <summary>An alert that is pending, firing or recently resolved. Owned by an <see cref="AlertingState"/>.</summary>
+/// <summary>An alert that is pending, firing, recently resolved or a candidate. Owned by an <see cref="AlertingState"/>.</summary>
 internal sealed class TrackedAlert(AlertInstance instance, long activeAtMs)
 {
     /// <summary>Its last sample.</summary>
@@ -18,8 +18,14 @@ internal sealed class TrackedAlert(AlertInstance instance, long activeAtMs)
 
     public bool IsRestored { get; init; }
 
+    /// <summary>True for a stored alert that the rule has not produced yet. It is neither listed, sent nor written.</summary>
+    public bool IsCandidate { get; set; }
+
+    /// <summary>Its estimated memory.</summary>
+    public long Bytes => AlertInstance.BytesOf(Instance.Labels) + Instance.AnnotationBytes;
+
     /// <summary>Its series of <c>ALERTS_FOR_STATE</c>, and that of <c>ALERTS</c> for a state; null until written.</summary>
     public (AlertState State, OutputSeries Alerts, OutputSeries ForState)? Series { get; set; }
 
-    public AlertState State => ResolvedAtMs is not null ? AlertState.Inactive : FiredAtMs is null ? AlertState.Pending : AlertState.Firing;
+    public AlertState State => IsCandidate || ResolvedAtMs is not null ? AlertState.Inactive : FiredAtMs is null ? AlertState.Pending : AlertState.Firing;
 }

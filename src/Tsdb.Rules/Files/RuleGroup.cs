@@ -18,6 +18,12 @@ internal sealed record RuleGroup(string File, string Name, IReadOnlyList<Rule> R
     /// <summary>The maximum number of series or alerts per rule; no limit unless positive.</summary>
     public long Limit { get; init; }
 
+    /// <summary>True to evaluate at the multiples of the interval.</summary>
+    public bool IsAligned { get; init; }
+
+    /// <summary>True for a group of the ruler API.</summary>
+    public bool IsPosted { get; init; }
+
     /// <summary>Identifies it within a tenant. It is the value of the label <c>rule_group</c>.</summary>
     public string Key => $"{File};{Name}";
 

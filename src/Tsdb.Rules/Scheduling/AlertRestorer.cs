@@ -1,107 +1,109 @@
+using System.Collections.ObjectModel;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
-using Tsdb.Query.Results;
-using Tsdb.Query.Syntax.Text;
 using Tsdb.Rules.Evaluation;
 using Tsdb.Rules.Files;
-using Tsdb.Rules.Templates;
 
 namespace Tsdb.Rules.Scheduling;
 
-/// <summary>Rebuilds the alerts of a group from <c>ALERTS</c>, <c>ALERTS_FOR_STATE</c> and its expressions, as they were at its last evaluation.</summary>
+/// <summary>Gives a new or changed alerting rule the stored alerts that it produces, whichever file, group, process or Prometheus had them before.</summary>
+/// <remarks>
+/// A stored alert is only a candidate, because it may be that of another rule or server, and adopting it would resolve it. It becomes the rule's own when the
+/// expression produces it: here at the time when it was stored, or else at a later evaluation.
+/// </remarks>
 /// <param name="evaluator">The group.</param>
-/// <param name="last">Its last evaluation.</param>
-/// <param name="nowMs">The current time.</param>
-/// <param name="allRules">The rules of all groups of the tenant.</param>
-internal sealed class AlertRestorer(GroupEvaluator evaluator, EvaluationRun last, long nowMs, IEnumerable<Rule> allRules)
+/// <param name="rule">The rule.</param>
+/// <param name="state">Its state.</param>
+/// <param name="now">The present.</param>
+internal sealed class AlertRestorer(GroupEvaluator evaluator, Rule rule, AlertingState state, EvaluationRun now)
 {
     // Bounds the queries for a very long keep_firing_for.
     private const int MaxStepsBack = 1000;
 
     private readonly EvaluationGrid _grid = new(evaluator.Group);
+    private readonly long _offsetMs = evaluator.Group.QueryOffsetMs;
 
-    /// <summary>Restores the alerts of one rule, and returns their number. May be repeated.</summary>
+    /// <summary>Restores the alerts, and returns how many the rule has adopted. May be repeated after a failure.</summary>
+    /// <param name="loggedMs">The sample time of the group's last evaluation; null if it is new.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
     /// <exception cref="UnavailableException">The data cannot be read at the moment.</exception>
-    public async Task<int> RestoreAsync(Rule rule, AlertingState state, CancellationToken cancellationToken)
+    public async Task<int> RestoreAsync(long? loggedMs, CancellationToken cancellationToken)
     {
-        Dictionary<LabelSet, (long ActiveAtMs, bool IsFiring)> stored = await ReadAsync(rule, cancellationToken).ConfigureAwait(false);
-        Dictionary<LabelSet, (AlertInstance Instance, long TimeMs)> seen = await FindAsync(rule, stored.Keys, cancellationToken).ConfigureAwait(false);
+        Dictionary<LabelSet, StoredAlert> stored = await now.RunAsync(
+            $"{AlertSeries.ForState} of {rule.Name}", now.SampleMs, slot => StoredAlert.Read(rule, now, slot), cancellationToken).ConfigureAwait(false);
 
-        // A short outage counts towards for and keep_firing_for. A longer one, about which the data says nothing, does not.
-        long missedMs = Math.Max(0, nowMs - last.TimeMs) / _grid.IntervalMs * _grid.IntervalMs;
-        long shiftMs = missedMs > last.Environment.Lookback.TotalMilliseconds ? missedMs : 0;
-        long forMs = ((long)rule.For.TotalMilliseconds + _grid.IntervalMs - 1) / _grid.IntervalMs * _grid.IntervalMs;
-        (List<TrackedAlert> own, List<TrackedAlert> candidates) = ([], []);
-        var expander = new AlertExpander(rule, last);
-        foreach ((LabelSet labels, (long activeAtMs, bool isFiring)) in stored)
+        // An old alert is announced at once only by the group that was stopped with it. Others have long expired at the Alertmanager.
+        long recentMs = Math.Min(loggedMs ?? long.MaxValue, now.SampleMs - _grid.IntervalMs - (long)now.Environment.Lookback.TotalMilliseconds);
+        Dictionary<LabelSet, TrackedAlert> wanted = [];
+        foreach ((LabelSet labels, StoredAlert alert) in stored)
         {
-            bool isSeen = seen.TryGetValue(labels, out (AlertInstance Instance, long TimeMs) sample);
-            AlertInstance instance = isSeen
-                ? sample.Instance
-                : await expander.ExpandAsync(new TemplateSample(labels, double.NaN), cancellationToken).ConfigureAwait(false) with { Labels = labels };
-            bool isKept = isFiring && isSeen && sample.TimeMs < last.TimeMs && rule.KeepFiringFor > TimeSpan.Zero;
-
-            // Taking over the alert of another rule would resolve it.
-            bool isOwn = (isSeen && sample.TimeMs == last.TimeMs) || isKept || !allRules.Any(other => other != rule && AlertSeries.CanProduce(other, labels));
-            (isOwn ? own : candidates).Add(new TrackedAlert(instance, isFiring ? activeAtMs : activeAtMs + shiftMs)
+            if (state.AddCandidate(Track(labels, alert)) is { } candidate && alert.State != AlertState.Inactive && alert.SampleMs >= recentMs)
             {
-                IsRestored = true,
-                FiredAtMs = isFiring ? Math.Min(activeAtMs + forMs, last.TimeMs) : null,
-                KeepFiringSinceMs = isKept ? sample.TimeMs + _grid.IntervalMs + shiftMs : null,
-            });
-        }
-
-        state.Restore(rule, last, own, candidates);
-        return own.Count;
-    }
-
-    private async Task<Dictionary<LabelSet, (long ActiveAtMs, bool IsFiring)>> ReadAsync(Rule rule, CancellationToken cancellationToken)
-    {
-        string query = $"{{__name__=~\"{AlertSeries.Alerts}|{AlertSeries.ForState}\",{AlertSeries.NameLabel}={QuotedText.Quote(rule.Name)}}}";
-        using QueryResult result = await last.QueryAsync(query, last.SampleMs, cancellationToken).ConfigureAwait(false);
-        HashSet<LabelSet> all = [.. result.Series.Select(series => series.Labels)];
-        var stored = new Dictionary<LabelSet, (long, bool)>();
-        foreach (ResultSeries series in result.Series.Where(series => series.Labels.MetricName == AlertSeries.ForState))
-        {
-            LabelSet labels = AlertSeries.AlertOf(series.Labels, rule, last.Scratch);
-            double activeAtMs = series.First().Value * 1000;
-            if (AlertSeries.CanProduce(rule, labels) && activeAtMs >= 0 && activeAtMs <= last.TimeMs)
-            {
-                // The series has whole seconds; the grid has the rest.
-                long onGridMs = _grid.After((long)activeAtMs - 1);
-                bool isFiring = all.Contains(AlertSeries.AlertsOf(series.Labels, AlertState.Firing, last.Scratch));
-                stored[labels] = (onGridMs - activeAtMs < 1000 ? onGridMs : (long)activeAtMs, isFiring);
+                wanted[labels] = candidate;
             }
         }
 
-        return stored;
-    }
+        if (wanted.Count == 0)
+        {
+            return 0;
+        }
 
-    // Finds the last sample of each alert. One step more than keep_firing_for needs covers the samples that a crash has lost.
-    private async Task<Dictionary<LabelSet, (AlertInstance, long)>> FindAsync(Rule rule, IEnumerable<LabelSet> alerts, CancellationToken cancellationToken)
-    {
-        var seen = new Dictionary<LabelSet, (AlertInstance, long)>();
-        HashSet<LabelSet> missing = [.. alerts];
-        long steps = Math.Clamp((long)Math.Ceiling(rule.KeepFiringFor.TotalMilliseconds / _grid.IntervalMs), 1, MaxStepsBack);
+        long lastMs = wanted.Keys.Any(labels => stored[labels].SampleMs == loggedMs) ? loggedMs!.Value : wanted.Keys.Max(labels => stored[labels].SampleMs);
+        EvaluationRun last = evaluator.At(lastMs + _offsetMs);
+        int count = wanted.Count;
         try
         {
-            for (long timeMs = last.TimeMs; missing.Count > 0 && timeMs >= last.TimeMs - (steps * _grid.IntervalMs); timeMs -= _grid.IntervalMs)
-            {
-                var expander = new AlertExpander(rule, evaluator.At(timeMs));
-                foreach ((LabelSet labels, AlertInstance instance) in await expander.EvaluateAsync(cancellationToken).ConfigureAwait(false))
-                {
-                    if (missing.Remove(labels))
-                    {
-                        seen[labels] = (instance, timeMs);
-                    }
-                }
-            }
+            await AdoptAsync(wanted, last.TimeMs, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (error is not UnavailableException && !cancellationToken.IsCancellationRequested)
         {
-            last.Environment.Logger.RuleFailed(last.Group.Key, rule.Name, error.Message);
+            now.Environment.Logger.RuleFailed(now.Group.Key, rule.Name, error.Message);
+        }
+        finally
+        {
+            state.AssumeWritten(rule, last);
         }
 
-        return seen;
+        return count - wanted.Count;
+    }
+
+    // A short outage counts towards for and keep_firing_for. A longer one, about which the data says nothing, does not.
+    private long ShiftSince(long timeMs) =>
+        Math.Max(0, now.TimeMs - timeMs) / _grid.IntervalMs * _grid.IntervalMs is var missedMs && missedMs > now.Environment.Lookback.TotalMilliseconds
+            ? missedMs
+            : 0;
+
+    private TrackedAlert Track(LabelSet labels, StoredAlert alert)
+    {
+        // The series has whole seconds; the grid has the rest.
+        (long onGridMs, long timeMs) = (_grid.After(alert.ActiveAtMs - 1), alert.SampleMs + _offsetMs);
+        long activeAtMs = onGridMs - alert.ActiveAtMs < 1000 && onGridMs <= timeMs ? onGridMs : alert.ActiveAtMs;
+        long forMs = ((long)rule.For.TotalMilliseconds + _grid.IntervalMs - 1) / _grid.IntervalMs * _grid.IntervalMs;
+        bool isFiring = alert.State == AlertState.Inactive ? timeMs - activeAtMs >= rule.For.TotalMilliseconds : alert.State == AlertState.Firing;
+        return new TrackedAlert(new AlertInstance(labels, ReadOnlyDictionary<string, string>.Empty, 0), isFiring ? activeAtMs : activeAtMs + ShiftSince(timeMs))
+        {
+            IsRestored = true,
+            IsCandidate = true,
+            FiredAtMs = isFiring ? Math.Min(activeAtMs + forMs, timeMs) : null,
+        };
+    }
+
+    // Evaluates backward, because an alert that keep_firing_for holds had its last sample earlier.
+    private async Task AdoptAsync(Dictionary<LabelSet, TrackedAlert> wanted, long lastMs, CancellationToken cancellationToken)
+    {
+        long steps = Math.Min((long)Math.Ceiling(rule.KeepFiringFor.TotalMilliseconds / _grid.IntervalMs), MaxStepsBack);
+        for (long step = 0; step == 0 || (step <= steps && wanted.Values.Any(alert => alert.FiredAtMs is not null)); step++)
+        {
+            long timeMs = lastMs - (step * _grid.IntervalMs);
+            foreach (AlertInstance instance in await state.FindCandidatesAsync(rule, evaluator.At(timeMs), cancellationToken).ConfigureAwait(false))
+            {
+                if (wanted.TryGetValue(instance.Labels, out TrackedAlert? alert) && (step == 0 || alert.FiredAtMs is not null))
+                {
+                    (alert.Instance, alert.IsCandidate) = (instance, false);
+                    alert.KeepFiringSinceMs = step == 0 ? null : timeMs + _grid.IntervalMs + ShiftSince(lastMs);
+                    wanted.Remove(instance.Labels);
+                }
+            }
+        }
     }
 }

@@ -6,7 +6,8 @@ namespace Tsdb.Rules.Scheduling;
 /// <summary>The evaluation times of a group: multiples of its interval plus an offset hashed from its key, which are equal on every server.</summary>
 internal readonly struct EvaluationGrid(RuleGroup group)
 {
-    private readonly long _offsetMs = (long)(XxHash64.HashToUInt64(System.Text.Encoding.UTF8.GetBytes(group.Key)) % (ulong)group.IntervalMs);
+    private readonly long _offsetMs =
+        group.IsAligned ? 0 : (long)(XxHash64.HashToUInt64(System.Text.Encoding.UTF8.GetBytes(group.Key)) % (ulong)group.IntervalMs);
 
     public long IntervalMs { get; } = group.IntervalMs;
 

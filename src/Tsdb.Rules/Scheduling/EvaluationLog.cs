@@ -15,11 +15,11 @@ namespace Tsdb.Rules.Scheduling;
 /// </remarks>
 internal static class EvaluationLog
 {
+    /// <summary>How far the clock of the previous primary may be ahead.</summary>
+    public const long ClockSkewMs = 60_000;
+
     private const string Metric = "tsdb_rule_group_evaluated";
     private const string GroupLabel = "rule_group";
-
-    // The previous primary's clock may be ahead.
-    private const long ClockSkewMs = 60_000;
 
     // A group without an evaluation for this long counts as new, and is not backfilled.
     private const string MaxGap = "30d";
@@ -31,7 +31,7 @@ internal static class EvaluationLog
         await AppendAsync(run, run.SampleMs, isComplete ? run.Group.IntervalMs / 1000.0 : 0, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Records that the group was removed, so that a later group of its name does not restore its alerts.</summary>
+    /// <summary>Records that the group was removed, so that a later group of its name does not continue it.</summary>
     public static Task EndAsync(EvaluationRun run, long lastSampleMs, CancellationToken cancellationToken) =>
         AppendAsync(run, lastSampleMs + 1, StalenessMarker.Value, cancellationToken);
 

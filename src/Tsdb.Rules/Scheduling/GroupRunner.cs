@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
@@ -11,8 +10,8 @@ namespace Tsdb.Rules.Scheduling;
 /// <summary>Evaluates one group on its grid while it is assigned, through all its versions. Only its loop changes the rules' state. Thread-safe.</summary>
 /// <param name="first">The first version.</param>
 /// <param name="environment">The environment.</param>
-/// <param name="allRules">Returns the rules of all groups of the tenant.</param>
-internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environment, Func<IEnumerable<Rule>> allRules)
+/// <param name="allGroups">Returns the groups of the tenant.</param>
+internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environment, Func<IEnumerable<GroupEvaluator>> allGroups)
 {
     private const long MaxHoldMs = 2 * 60_000;
     private const long RetryMs = 1000;
@@ -20,16 +19,16 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
 
     private readonly Lock _gate = new(); // held to replace _evaluator
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
-    private readonly ConcurrentQueue<(Rule Rule, RuleState State)> _removedRules = [];
-    private readonly List<RuleOutput> _unmarked = []; // of removed rules
+    private readonly RetiredRules _retired = new();
     private volatile GroupEvaluator _evaluator = first;
     private volatile GroupStatistics _statistics = new();
-    private volatile bool _isActive; // assigned and restored
+    private volatile bool _isActive; // assigned, and has looked for its stored state
     private volatile bool _isRemoved;
     private long _wakeAtMs = Never;
     private long _catchUpAtMs = Never;
     private long? _gapFoundMs; // set until a complete evaluation closes the gap
     private long _holdUntilMs;
+    private int _failedRestores; // in a row
     private string? _lastError; // logged once, although the work is repeated
     private long? _lastSampleMs;
     private (long IntervalMs, long AfterMs) _position; // the next evaluation is the first one after AfterMs
@@ -54,14 +53,14 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
             _evaluator = new GroupEvaluator(group, environment, externalLabels, _evaluator);
             foreach ((Rule Rule, RuleState State) removed in _evaluator.Removed)
             {
-                _removedRules.Enqueue(removed);
+                _retired.Add(removed);
             }
         }
 
         Wake();
     }
 
-    /// <summary>Makes the loop resolve the alerts, end the series and return.</summary>
+    /// <summary>Makes the loop end the series and return.</summary>
     public void Remove()
     {
         Update(_evaluator.Group with { Rules = [] }, _evaluator.ExternalLabels);
@@ -111,13 +110,15 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
             return Never;
         }
 
-        if (!_isActive && !await TryRestoreAsync(cancellationToken).ConfigureAwait(false))
+        GroupEvaluator evaluator = _evaluator;
+        if (!_isActive && !await TryStartAsync(evaluator, cancellationToken).ConfigureAwait(false))
         {
             return environment.NowMs + RetryMs;
         }
 
-        await ResolveRemovedAsync(cancellationToken).ConfigureAwait(false);
-        GroupEvaluator evaluator = _evaluator;
+        await RestoreAlertsAsync(evaluator, cancellationToken).ConfigureAwait(false);
+        _isActive = true;
+        await EndRetiredAsync(IsUnmatched, environment.NowMs, cancellationToken).ConfigureAwait(false);
         var grid = new EvaluationGrid(evaluator.Group);
         long nowMs = environment.NowMs;
         if (_position.IntervalMs != grid.IntervalMs || _position.AfterMs > nowMs + grid.IntervalMs)
@@ -125,62 +126,77 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
             _position = (grid.IntervalMs, nowMs); // the interval has changed, or the clock has stepped back
         }
 
-        if (grid.AtOrBefore(nowMs) is long dueMs && dueMs > _position.AfterMs && !_isRemoved)
+        // After a change the loop is awake again, and the rules of the former version may have ended.
+        if (grid.AtOrBefore(nowMs) is long dueMs && dueMs > _position.AfterMs && evaluator == _evaluator && !_isRemoved)
         {
             long missed = (dueMs - _position.AfterMs - 1) / grid.IntervalMs;
             _position.AfterMs = dueMs;
             await EvaluateAsync(evaluator, dueMs, missed, cancellationToken).ConfigureAwait(false);
         }
 
-        return grid.After(_position.AfterMs);
+        long retryAtMs = _failedRestores == 0 ? Never : environment.NowMs + (RetryMs << Math.Min(_failedRestores - 1, 16));
+        return Math.Min(grid.After(_position.AfterMs), retryAtMs);
     }
 
-    private async Task<bool> TryRestoreAsync(CancellationToken cancellationToken)
+    private static bool IsTemporary(Exception error) => error is UnavailableException or TimeoutException or QueryTimeoutException;
+
+    // A rule of the same name may be the same rule in a new place. It gets the time to take the alerts and the series over.
+    private bool IsUnmatched(Rule removed) => !allGroups().Any(group => group.Rules.Any(other => other.Rule.Name == removed.Name));
+
+    private bool IsRestoring(string name) =>
+        allGroups().Any(group => group.Unrestored.Any(other => other.Rule.Name == name) && environment.Host.IsAssigned(group.Group));
+
+    private async Task<bool> TryStartAsync(GroupEvaluator evaluator, CancellationToken cancellationToken)
     {
-        GroupEvaluator evaluator = _evaluator;
         EvaluationRun now = evaluator.At(environment.NowMs);
-        (Rule Rule, AlertingState State)[] alerting =
-            [.. evaluator.Rules.Where(one => one.Rule.IsAlerting).Select(one => (one.Rule, (AlertingState)one.State))];
         try
         {
             _lastSampleMs = await EvaluationLog.ReadLastAsync(now, cancellationToken).ConfigureAwait(false);
-            if (_lastSampleMs is { } lastMs && alerting.Length > 0)
-            {
-                var restorer = new AlertRestorer(evaluator, evaluator.At(lastMs + evaluator.Group.QueryOffsetMs), now.TimeMs, allRules());
-                int count = 0;
-                foreach ((Rule rule, AlertingState state) in alerting)
-                {
-                    count += await restorer.RestoreAsync(rule, state, cancellationToken).ConfigureAwait(false);
-                }
-
-                if (count > 0)
-                {
-                    environment.Logger.Restored(evaluator.Group.Key, count);
-                }
-            }
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
-            LogFailure("restore its alerts", error);
-            if (error is UnavailableException or TimeoutException or QueryTimeoutException)
+            LogFailure("find its last evaluation", error);
+            if (IsTemporary(error))
             {
                 return false;
             }
         }
 
         (_position, _gapFoundMs, _holdUntilMs) = ((evaluator.Group.IntervalMs, now.TimeMs), now.TimeMs, environment.NowMs + MaxHoldMs);
-        foreach ((Rule rule, AlertingState state) in alerting)
-        {
-            await state.NotifyAsync(rule, now, cancellationToken).ConfigureAwait(false);
-        }
-
         if (_lastSampleMs is { } sampleMs && now.SampleMs - sampleMs < environment.Lookback.TotalMilliseconds)
         {
             await RestoreRecordedAsync(evaluator, evaluator.At(sampleMs + evaluator.Group.QueryOffsetMs), cancellationToken).ConfigureAwait(false);
         }
 
-        (_isActive, _lastError) = (true, null);
         return true;
+    }
+
+    // A rule that cannot be restored at the moment does not hold up the others.
+    private async Task RestoreAlertsAsync(GroupEvaluator evaluator, CancellationToken cancellationToken)
+    {
+        int count = 0;
+        foreach ((Rule rule, AlertingState state) in evaluator.Unrestored)
+        {
+            EvaluationRun now = evaluator.At(environment.NowMs);
+            try
+            {
+                count += await new AlertRestorer(evaluator, rule, state, now).RestoreAsync(_lastSampleMs, cancellationToken).ConfigureAwait(false);
+                state.RestoredQuery = rule.Query;
+            }
+            catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+            {
+                LogFailure("restore its alerts", error);
+                state.RestoredQuery = IsTemporary(error) ? null : rule.Query;
+            }
+
+            await state.NotifyAsync(rule, now, cancellationToken).ConfigureAwait(false);
+        }
+
+        _failedRestores = evaluator.Unrestored.Any() ? _failedRestores + 1 : 0;
+        if (count > 0)
+        {
+            environment.Logger.Restored(evaluator.Group.Key, count);
+        }
     }
 
     // Without this, a series that has vanished during the downtime would get no marker, and rules that read it would count it until the lookback ends.
@@ -200,11 +216,15 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
     {
         (DateTimeOffset startedAt, long start) = (environment.Time.GetUtcNow(), environment.Time.GetTimestamp());
         _holdUntilMs = timeMs < _holdUntilMs && !environment.Host.MayResolveRestored ? _holdUntilMs : long.MinValue;
-        var run = new EvaluationRun(environment, evaluator.Group, evaluator.ExternalLabels, timeMs) { HoldsRestored = timeMs < _holdUntilMs };
+        var run = new EvaluationRun(environment, evaluator.Group, evaluator.ExternalLabels, timeMs)
+        {
+            HoldsRestored = timeMs < _holdUntilMs,
+            IsRestoring = IsRestoring,
+        };
         GroupOutcome outcome = await evaluator.EvaluateAsync(run, cancellationToken).ConfigureAwait(false);
         bool isRecorded = await TryAsync("record its evaluation", async () =>
         {
-            await MarkRemovedAsync(run, cancellationToken).ConfigureAwait(false);
+            await _retired.EndAsync(rule => !IsRestoring(rule.Name), run, cancellationToken).ConfigureAwait(false);
             await EvaluationLog.WriteAsync(run, outcome.IsComplete, cancellationToken).ConfigureAwait(false);
             _lastSampleMs = run.SampleMs;
         }, cancellationToken).ConfigureAwait(false);
@@ -232,27 +252,12 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
         };
     }
 
-    private async Task ResolveRemovedAsync(CancellationToken cancellationToken)
+    private async Task EndRetiredAsync(Predicate<Rule> isDue, long timeMs, CancellationToken cancellationToken)
     {
-        while (_removedRules.TryDequeue(out (Rule Rule, RuleState State) removed))
+        if (!_retired.IsEmpty)
         {
-            _unmarked.Add(removed.State.Output);
-            if (removed.State is AlertingState alerting)
-            {
-                EvaluationRun now = _evaluator.At(environment.NowMs);
-                alerting.ResolveAll(now.TimeMs);
-                await alerting.NotifyAsync(removed.Rule, now, cancellationToken).ConfigureAwait(false);
-            }
-        }
-    }
-
-    private async Task MarkRemovedAsync(EvaluationRun run, CancellationToken cancellationToken)
-    {
-        for (; _unmarked is [.., RuleOutput output]; _unmarked.RemoveAt(_unmarked.Count - 1))
-        {
-            output.Begin();
-            await output.WriteAsync(run, cancellationToken).ConfigureAwait(false);
-            output.Release();
+            EvaluationRun run = _evaluator.At(Math.Max(timeMs, _position.AfterMs + 1));
+            await TryAsync("end its series", () => _retired.EndAsync(isDue, run, cancellationToken), cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -261,8 +266,8 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
         // A group that is removed may lose its assignment with it. Only its last evaluator has state to end.
         if (_isActive)
         {
-            await ResolveRemovedAsync(cancellationToken).ConfigureAwait(false);
             long nowMs = environment.NowMs;
+            await EndRetiredAsync(IsUnmatched, nowMs, cancellationToken).ConfigureAwait(false);
             if (_lastSampleMs is { } lastMs)
             {
                 await TryAsync("record its removal", () => EvaluationLog.EndAsync(_evaluator.At(nowMs), lastMs, cancellationToken), cancellationToken)
@@ -270,14 +275,13 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
             }
 
             // A rule that has moved to another group continues its series within that time, and then they get no marker.
-            if (_unmarked.Any(output => allRules().Any(rule => rule.Name == output.Name)))
+            if (!_retired.IsEmpty)
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(Math.Min(2 * _position.IntervalMs, int.MaxValue)), environment.Time, cancellationToken)
                     .ConfigureAwait(false);
             }
 
-            EvaluationRun run = _evaluator.At(Math.Max(nowMs, _position.AfterMs + 1));
-            await TryAsync("end its series", () => MarkRemovedAsync(run, cancellationToken), cancellationToken).ConfigureAwait(false);
+            await EndRetiredAsync(_ => true, nowMs, cancellationToken).ConfigureAwait(false);
         }
 
         DropState();
@@ -312,12 +316,9 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
         {
             _evaluator.Release();
             _evaluator = new GroupEvaluator(_evaluator.Group, environment, _evaluator.ExternalLabels);
-            _unmarked.AddRange(_removedRules.Select(removed => removed.State.Output));
-            _removedRules.Clear();
+            _retired.Drop();
         }
 
-        _unmarked.ForEach(output => output.Release());
-        _unmarked.Clear();
         _isActive = false;
     }
 }

@@ -26,7 +26,7 @@ internal sealed class RuleScheduler : IAsyncDisposable
         _poll = environment.Time.CreateTimer(_ => Poll(), null, PollInterval, PollInterval);
     }
 
-    /// <summary>Replaces all groups. Rules with the same group, name and labels keep their alerts; those of removed rules are resolved.</summary>
+    /// <summary>Replaces all groups. An alert continues with whichever rule produces it.</summary>
     /// <param name="groups">The groups, with <see cref="RuleGroup.WithDefaults"/> applied. Of several with one key the first is used.</param>
     /// <param name="externalLabels">The external labels, for templates. Adding them to notifications is up to the sink.</param>
     public void Replace(IEnumerable<RuleGroup> groups, LabelSet externalLabels)
@@ -41,7 +41,7 @@ internal sealed class RuleScheduler : IAsyncDisposable
             {
                 if (!old.Remove(group.Key, out GroupRunner? runner))
                 {
-                    added.Add(runner = new GroupRunner(new GroupEvaluator(group, _environment, externalLabels), _environment, AllRules));
+                    added.Add(runner = new GroupRunner(new GroupEvaluator(group, _environment, externalLabels), _environment, AllGroups));
                 }
                 else if (runner.Evaluator.Group != group || runner.Evaluator.ExternalLabels != externalLabels)
                 {
@@ -97,7 +97,14 @@ internal sealed class RuleScheduler : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private IEnumerable<Rule> AllRules() => _runners.SelectMany(runner => runner.Evaluator.Group.Rules);
+    // Under the lock, because a rule that is moving is in no group halfway through a replacement.
+    private GroupEvaluator[] AllGroups()
+    {
+        lock (_gate)
+        {
+            return [.. _runners.Select(runner => runner.Evaluator)];
+        }
+    }
 
     private void Poll()
     {

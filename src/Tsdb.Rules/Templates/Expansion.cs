@@ -1,8 +1,13 @@
+using Tsdb.Model.Errors;
+using Tsdb.Query.Errors;
+
 namespace Tsdb.Rules.Templates;
 
 /// <summary>The input of one expansion and the work that it has left. Not thread-safe.</summary>
 internal sealed class Expansion(TemplateData data, TemplatePatterns patterns, CancellationToken cancellationToken)
 {
+    private const long CharactersPerTurn = 10_000 * TemplateLimits.CharactersPerStep;
+
     private long _characters = (long)TemplateLimits.MaxSteps * TemplateLimits.CharactersPerStep;
     private int _iterations;
     private int _queries;
@@ -19,6 +24,11 @@ internal sealed class Expansion(TemplateData data, TemplatePatterns patterns, Ca
     public void CountCharacters(long count)
     {
         cancellationToken.ThrowIfCancellationRequested();
+        if (_characters / CharactersPerTurn != (_characters - count) / CharactersPerTurn)
+        {
+            data.GiveWay?.Invoke();
+        }
+
         if ((_characters -= count) < 0)
         {
             throw new ExpansionException($"the template takes more than {TemplateLimits.MaxSteps} steps");
@@ -45,9 +55,9 @@ internal sealed class Expansion(TemplateData data, TemplatePatterns patterns, Ca
         {
             return [.. data.Query(expression, cancellationToken)];
         }
-        catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception error) when (error is not (UnavailableException or QueryTimeoutException) && !cancellationToken.IsCancellationRequested)
         {
-            throw new ExpansionException(error.Message); // whatever stops the query, the alert must still fire
+            throw new ExpansionException(error.Message); // the alert must still fire
         }
     }
 }

@@ -8,7 +8,11 @@ namespace Tsdb.Rules.Templates;
 /// <param name="ExternalLabels"><c>$externalLabels</c>.</param>
 /// <param name="ExternalUrl"><c>$externalURL</c>.</param>
 /// <param name="TimestampMs">The time of the evaluation, for <c>now</c>.</param>
-/// <param name="Query">Evaluates an instant query at that time; a scalar is a sample without labels. Its exceptions become execution errors.</param>
+/// <param name="Query">Evaluates an instant query at that time; a scalar is a sample without labels. Its lasting errors become execution errors.</param>
 internal sealed record TemplateData(
     LabelSet Labels, object Value, LabelSet ExternalLabels, string ExternalUrl, long TimestampMs,
-    Func<string, CancellationToken, IReadOnlyList<TemplateSample>> Query);
+    Func<string, CancellationToken, IReadOnlyList<TemplateSample>> Query)
+{
+    /// <summary>Called about once a millisecond. It may block, or throw to abort the expansion.</summary>
+    public Action? GiveWay { get; init; }
+}

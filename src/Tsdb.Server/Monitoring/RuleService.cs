@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.Model.Placement;
@@ -24,8 +25,9 @@ internal sealed partial class RuleService(
 {
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(2);
 
-    private readonly Lock _gate = new(); // guards the fields below, except reads of _tenants
+    private readonly Lock _gate = new(); // guards the fields below, except reads of _tenants and of their parsed groups
     private readonly ConcurrentDictionary<string, TenantRules> _tenants = [];
+    private readonly AlertMemory _memory = new(options.Query.MaxTotalBytes, $"setting {QuerySettings.MaxTotalBytes.Key}");
     private readonly CancellationTokenSource _stop = new();
     private LoadedConfig? _config;
     private Task _refreshing = Task.CompletedTask;
@@ -77,6 +79,9 @@ internal sealed partial class RuleService(
     /// <summary>Returns the groups that a tenant has from rule files.</summary>
     public IReadOnlyList<RuleGroup> FileGroupsOf(string tenant) => (tenant == options.Monitoring.Tenant ? Volatile.Read(ref _config)?.RuleGroups : null) ?? [];
 
+    /// <summary>Returns a group of the ruler API as it was parsed; null if it is invalid, or not yet passed to its scheduler.</summary>
+    public RuleGroup? Find(StoredGroup stored) => _tenants.GetValueOrDefault(stored.Tenant)?.Parsed.GetValueOrDefault(stored);
+
     /// <summary>Returns the limit <c>rule_interval</c> of a tenant; zero if it has none.</summary>
     public static TimeSpan MinIntervalOf(Tenant? tenant) => TimeSpan.FromSeconds(tenant?.Limits.GetValueOrDefault(TenantLimit.RuleInterval) ?? 0);
 
@@ -104,6 +109,8 @@ internal sealed partial class RuleService(
     private TenantRules Create(string tenant) => new(new RuleScheduler(new RuleEnvironment(new ServerRuleHost(tenant, databases, assignment, scraping, gate))
     {
         Sink = new FencedAlertSink(alerting.Notifier.SinkFor(LabelOf(tenant)), cluster),
+        Memory = _memory.Share(
+            () => tenants.Find(tenant)?.QueryMemory?.MaxBytes, LabelOf(tenant) is null ? null : $"limit {TenantLimit.QueryBytes.Name}, {_memory.Setting}"),
         ExternalUrl = externalUrl.Text,
         ResendDelay = options.Monitoring.ResendDelay,
         OutageTolerance = options.Monitoring.OutageTolerance,

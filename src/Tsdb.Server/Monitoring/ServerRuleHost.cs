@@ -3,8 +3,6 @@ using Tsdb.AspNetCore.Queries;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Writing;
-using Tsdb.Query;
-using Tsdb.Query.Results;
 using Tsdb.Rules.Evaluation;
 using Tsdb.Rules.Files;
 
@@ -13,8 +11,6 @@ namespace Tsdb.Server.Monitoring;
 /// <summary>Gives the rules of a tenant its data in all shard groups, under its limits and the server's admission control.</summary>
 internal sealed class ServerRuleHost(string tenant, TenantDatabases databases, WorkAssignment assignment, ScrapeService scraping, QueryGate gate) : IRuleHost
 {
-    private static readonly QueryParameters Recurring = new() { IsRecurring = true };
-
     /// <inheritdoc/>
     public IAppender Appender => databases.Find(tenant).CheckWriteLimits() is { } rejection
         ? throw new UnavailableException(rejection.Message, TimeSpan.FromSeconds(1))
@@ -27,7 +23,7 @@ internal sealed class ServerRuleHost(string tenant, TenantDatabases databases, W
     public bool IsAssigned(RuleGroup group) => assignment.HasRuleGroup(XxHash64.HashToUInt64(System.Text.Encoding.UTF8.GetBytes($"{tenant};{group.Key}")));
 
     /// <inheritdoc/>
-    public async Task<QueryResult> QueryAsync(string query, long timestampMs, bool isBackground, CancellationToken cancellationToken)
+    public async Task<T> RunAsync<T>(string query, long timestampMs, bool isBackground, Func<QuerySlot, T> work, CancellationToken cancellationToken)
     {
         TimeSeriesDatabase database = databases.Of(tenant);
         var description = new QueryDescription(query)
@@ -38,10 +34,10 @@ internal sealed class ServerRuleHost(string tenant, TenantDatabases databases, W
             IsNeverRejected = true,
             IsBackground = isBackground,
         };
-        QueryResult? result = null;
+        T? result = default;
         await gate.RunAsync(
             description,
-            running => database.Query(query, timestampMs, running.Adapt(Recurring), running.Stop),
+            running => work(new QuerySlot(database.Query, running.Adapt(QuerySlot.Recurring), running.Stop)),
             (evaluated, _) =>
             {
                 result = evaluated;

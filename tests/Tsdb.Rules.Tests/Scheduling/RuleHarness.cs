@@ -6,6 +6,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Writing;
+using Tsdb.Query;
 using Tsdb.Query.Results;
 using Tsdb.Rules.Evaluation;
 using Tsdb.Rules.Files;
@@ -14,7 +15,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Rules.Tests.Scheduling;
 
-/// <summary>One group with an interval of a minute on a real database, with a host that a test controls.</summary>
+/// <summary>Groups with an interval of a minute on a real database, with a host that a test controls.</summary>
 internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
 {
     private readonly FakeTimeProvider _time = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
@@ -22,8 +23,7 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
     private readonly TimeSeriesDatabase _db;
     private readonly ConcurrentQueue<AlertNotification> _sent = [];
     private RuleScheduler? _scheduler;
-    private RuleGroup _group = null!;
-    private int _rejected;
+    private RuleGroup[] _groups = [];
     private volatile bool _isAssigned = true;
     private volatile Thread? _observer; // sees the group as assigned, so that its snapshot includes it
 
@@ -33,26 +33,27 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
 
     public bool MayResolveRestored { get; set; } = true;
 
+    /// <summary>Takes effect at the next restart, as do the next two.</summary>
+    public bool ResolvesRemoved { get; set; }
+
+    public AlertMemory Memory { get; set; } = new(long.MaxValue, "");
+
+    public LabelSet ExternalLabels { get; set; } = LabelSet.Empty;
+
     /// <summary>Queries that contain this text fail as during a failover.</summary>
     public string? Unavailable { get; set; }
-
-    public int RejectedQueries => Volatile.Read(ref _rejected);
 
     public DateTimeOffset Now => _time.GetUtcNow();
 
     public GroupStatus Status => _scheduler!.Snapshot().Single();
 
-    public Alert[] Alerts => [.. Status.Rules.SelectMany(rule => rule.Status.Alerts)];
+    public Alert[] Alerts => [.. _scheduler!.Snapshot().SelectMany(group => group.Rules).SelectMany(rule => rule.Status.Alerts)];
 
     /// <summary>Starts at a time of the group's grid.</summary>
-    public static async Task<RuleHarness> StartAsync(string rules)
-    {
-        var harness = new RuleHarness { _group = Group(rules) };
-        await harness._db.StartAsync(default);
-        harness._time.SetUtcNow(DateTimeOffset.FromUnixTimeMilliseconds(new EvaluationGrid(harness._group).After(harness.Now.ToUnixTimeMilliseconds())));
-        await harness.RestartAsync(0);
-        return harness;
-    }
+    public static Task<RuleHarness> StartAsync(string rules) => StartAsync([Group(rules)]);
+
+    /// <summary>Starts with a group in each file, all on one grid.</summary>
+    public static Task<RuleHarness> StartAlignedAsync((string File, string Rules)[] files) => StartAsync(Aligned(files));
 
     public static async Task UntilAsync(Func<bool> condition)
     {
@@ -65,18 +66,35 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
     /// <summary>Stops, lets minutes pass while the series keep these values, and starts again.</summary>
     public async Task RestartAsync(int minutes, params (string Id, double Value)[] values)
     {
-        await (_scheduler?.DisposeAsync() ?? default);
+        await StopAsync();
         for (int minute = 0; minute < minutes; minute++)
         {
             Advance(values);
         }
 
-        _scheduler = new RuleScheduler(new RuleEnvironment(this) { Time = _time, Sink = this, CatchUpDelay = TimeSpan.Zero });
-        _scheduler.Replace([_group], LabelSet.Empty);
+        _scheduler = new RuleScheduler(
+            new RuleEnvironment(this) { Time = _time, Sink = this, CatchUpDelay = TimeSpan.Zero, ResolvesRemoved = ResolvesRemoved, Memory = Memory });
+        _scheduler.Replace(_groups, ExternalLabels);
         await UntilAsync(() => Unavailable is not null || IsActive());
     }
 
-    public bool IsActive() => _scheduler!.Snapshot() is [{ IsActive: true }];
+    public async Task StopAsync()
+    {
+        await (_scheduler?.DisposeAsync() ?? default);
+        _scheduler = null;
+    }
+
+    /// <summary>Replaces the groups of <see cref="StartAlignedAsync"/>.</summary>
+    public async Task LoadAsync(params (string File, string Rules)[] files)
+    {
+        _groups = Aligned(files);
+        _scheduler?.Replace(_groups, ExternalLabels);
+        await UntilAsync(() => _scheduler is null || IsActive());
+    }
+
+    public bool IsActive() => _scheduler!.Snapshot() is [_, ..] groups && groups.All(group => group.IsActive);
+
+    public void Write(LabelSet series, double value) => _db.Write(series, Now, value);
 
     public void Assign() => _isAssigned = true;
 
@@ -92,7 +110,7 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
         });
     }
 
-    public void Replace(string? rules) => _scheduler!.Replace(rules is null ? [] : [_group = Group(rules)], LabelSet.Empty);
+    public void Replace(string? rules) => _scheduler!.Replace(_groups = rules is null ? [] : [Group(rules)], ExternalLabels);
 
     /// <summary>Writes <c>m{id}</c> at the next minute and goes there. NaN ends a series.</summary>
     public void Advance(params (string Id, double Value)[] values)
@@ -109,7 +127,7 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
     public async Task StepAsync(params (string Id, double Value)[] values)
     {
         Advance(values);
-        await UntilAsync(() => Status.Statistics.LastEvaluation == Now);
+        await UntilAsync(() => _scheduler!.Snapshot().All(group => group.Statistics.LastEvaluation == Now));
     }
 
     /// <summary>Waits for something that the poll of each second starts.</summary>
@@ -139,16 +157,8 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
 
     public bool IsAssigned(RuleGroup group) => _isAssigned || _observer == Thread.CurrentThread;
 
-    public Task<QueryResult> QueryAsync(string query, long timestampMs, bool isBackground, CancellationToken cancellationToken)
-    {
-        if (Unavailable is { } text && query.Contains(text, StringComparison.Ordinal))
-        {
-            Interlocked.Increment(ref _rejected);
-            throw new UnavailableException("There is no primary.", TimeSpan.FromSeconds(1));
-        }
-
-        return Task.FromResult(_db.Query(query, timestampMs, null, cancellationToken));
-    }
+    public Task<T> RunAsync<T>(string query, long timestampMs, bool isBackground, Func<QuerySlot, T> work, CancellationToken cancellationToken) =>
+        Task.FromResult(work(new QuerySlot(Evaluate, QueryParameters.Default, cancellationToken)));
 
     public ValueTask SendAsync(IReadOnlyList<AlertNotification> alerts, CancellationToken cancellationToken)
     {
@@ -158,9 +168,26 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await (_scheduler?.DisposeAsync() ?? default);
+        await StopAsync();
         await _db.DisposeAsync();
     }
 
+    private static async Task<RuleHarness> StartAsync(RuleGroup[] groups)
+    {
+        var harness = new RuleHarness { _groups = groups };
+        await harness._db.StartAsync(default);
+        harness._time.SetUtcNow(DateTimeOffset.FromUnixTimeMilliseconds(new EvaluationGrid(groups[0]).After(harness.Now.ToUnixTimeMilliseconds())));
+        await harness.RestartAsync(0);
+        return harness;
+    }
+
     private static RuleGroup Group(string rules) => RuleGroups.Parse($"groups: [{{name: g, rules: [{rules}]}}]").Groups[0];
+
+    private static RuleGroup[] Aligned((string File, string Rules)[] files) =>
+        [.. files.Select(one => Group(one.Rules) with { File = one.File, IsAligned = true })];
+
+    private QueryResult Evaluate(string query, long timestampMs, QueryParameters parameters, CancellationToken cancellationToken) =>
+        Unavailable is { } text && query.Contains(text, StringComparison.Ordinal)
+            ? throw new UnavailableException("There is no primary.", TimeSpan.FromSeconds(1))
+            : _db.Query(query, timestampMs, parameters, cancellationToken);
 }

@@ -110,10 +110,11 @@ public sealed class RuleSchedulerTests
         await rules.StepAsync(("a", 1));
         rules.Unavailable = "ALERTS";
         await rules.RestartAsync(1);
-        await RuleHarness.UntilAsync(() => rules.RejectedQueries > 0);
-        rules.Unavailable = null;
-        rules.Advance();
         await RuleHarness.UntilAsync(rules.IsActive);
+        await rules.StepAsync();
+        Assert.That(rules.Status.Rules.Select(rule => rule.Status.Error is null), Is.EqualTo([false, true]));
+        rules.Unavailable = null;
+        await rules.StepAsync();
         await rules.SentAsync(2);
 
         rules.Unavailable = "count(m)";
@@ -123,7 +124,7 @@ public sealed class RuleSchedulerTests
 
         rules.Unavailable = null;
         await rules.StepAsync(("a", 1));
-        await rules.TickUntilAsync(() => rules.Query("r[1h]") == "r 1 1 1 1 1 1");
+        await rules.TickUntilAsync(() => rules.Query("r[1h]") == "r 1 1 1 1 1 1 1");
     }
 
     [Test]
@@ -167,6 +168,8 @@ public sealed class RuleSchedulerTests
     public async Task Replace_ChangedAndRemovedRules_KeepOrEndTheirState()
     {
         await using RuleHarness rules = await RuleHarness.StartAsync("{alert: A, expr: m > 0}, {alert: B, expr: m > 0}, {record: r, expr: m}");
+        rules.ResolvesRemoved = true;
+        await rules.RestartAsync(0);
         await rules.StepAsync(("a", 1));
         await rules.SentAsync(2);
         DateTimeOffset activeAt = rules.Now;

@@ -35,8 +35,8 @@ internal sealed class RuleTestRun : IRuleHost
 
     public bool IsAssigned(RuleGroup group) => true;
 
-    public Task<QueryResult> QueryAsync(string query, long timestampMs, bool isBackground, CancellationToken cancellationToken) =>
-        Task.FromResult(_engine.Instant(query, timestampMs, null, cancellationToken));
+    public Task<T> RunAsync<T>(string query, long timestampMs, bool isBackground, Func<QuerySlot, T> work, CancellationToken cancellationToken) =>
+        Task.FromResult(work(new QuerySlot(_engine.Instant, QueryParameters.Default, cancellationToken)));
 
     /// <summary>Returns the failures; none if the test passes.</summary>
     /// <param name="groups">The groups in the order of evaluation.</param>

@@ -1,0 +1,73 @@
+using Tsdb.Model.Labels;
+using Tsdb.Query.Results;
+using Tsdb.Query.Syntax.Text;
+using Tsdb.Rules.Evaluation;
+using Tsdb.Rules.Files;
+
+namespace Tsdb.Rules.Scheduling;
+
+/// <summary>An alert whose <c>ALERTS_FOR_STATE</c> has not ended, whichever rule or server wrote it. Format: docs/formats.md#rule-state.</summary>
+/// <param name="SampleMs">The time of its last sample.</param>
+/// <param name="ActiveAtMs">When it became pending, in whole seconds.</param>
+/// <param name="State">Its state in <c>ALERTS</c>; inactive if that series is missing, or has ended because its rule was removed.</param>
+internal readonly record struct StoredAlert(long SampleMs, long ActiveAtMs, AlertState State)
+{
+    /// <summary>Reads the alerts within the outage tolerance that a rule can have produced, by their labels.</summary>
+    public static Dictionary<LabelSet, StoredAlert> Read(Rule rule, EvaluationRun now, QuerySlot slot)
+    {
+        string matcher = $"{{{AlertSeries.NameLabel}={QuotedText.Quote(rule.Name)}}}";
+        Dictionary<LabelSet, long> activeAt = Select(AlertSeries.ForState + matcher, AlertSeries.ForState);
+        if (activeAt.Count == 0)
+        {
+            return [];
+        }
+
+        Dictionary<LabelSet, long> written = Select($"timestamp({AlertSeries.ForState}{matcher})", AlertSeries.ForState);
+        Dictionary<LabelSet, long> states = Select($"timestamp({AlertSeries.Alerts}{matcher})", AlertSeries.Alerts);
+        var withoutExternal = new LabelOverrides(now.ExternalLabels.Select(label => (label.Name, "")));
+        var stored = new Dictionary<LabelSet, StoredAlert>();
+        foreach ((LabelSet series, long activeAtMs) in activeAt)
+        {
+            slot.GiveWay();
+            if (!written.TryGetValue(series, out long sampleMs) || activeAtMs < 0
+                || activeAtMs > sampleMs + now.Group.QueryOffsetMs + EvaluationLog.ClockSkewMs)
+            {
+                continue;
+            }
+
+            // A series without a marker may be left from an earlier activation.
+            bool Has(AlertState state) =>
+                states.TryGetValue(AlertSeries.AlertsOf(series, state, now.Scratch), out long atMs) && atMs + now.Group.QueryOffsetMs >= activeAtMs;
+            var alert = new StoredAlert(
+                sampleMs, activeAtMs, Has(AlertState.Firing) ? AlertState.Firing : Has(AlertState.Pending) ? AlertState.Pending : AlertState.Inactive);
+            LabelSet labels = AlertSeries.AlertOf(series, rule, now.Scratch);
+            Add(labels, alert);
+
+            // The Prometheus that this server replaces may have sent its series by remote write.
+            if (!now.ExternalLabels.IsEmpty && now.ExternalLabels.All(label => labels[label.Name] == label.Value))
+            {
+                Add(withoutExternal.Apply(labels, now.Scratch), alert);
+            }
+        }
+
+        return stored;
+
+        void Add(LabelSet labels, StoredAlert alert)
+        {
+            if (AlertSeries.CanProduce(rule, labels) && !(stored.TryGetValue(labels, out StoredAlert other) && other.SampleMs >= alert.SampleMs))
+            {
+                stored[labels] = alert;
+            }
+        }
+
+        // The values are seconds. The lookback finds the last sample of each series unless it is a staleness marker.
+        Dictionary<LabelSet, long> Select(string query, string metric)
+        {
+            TimeSpan lookback = now.Environment.OutageTolerance + TimeSpan.FromMilliseconds(now.Group.IntervalMs + EvaluationLog.ClockSkewMs);
+            using QueryResult result = slot.Query(query, now.SampleMs + EvaluationLog.ClockSkewMs, lookback);
+            var named = new LabelOverrides((LabelNames.MetricName, metric));
+            return result.Series.Where(series => double.IsFinite(series.First().Value))
+                .ToDictionary(series => named.Apply(series.Labels, now.Scratch), series => (long)Math.Round(series.First().Value * 1000));
+        }
+    }
+}
