@@ -15,6 +15,9 @@ namespace Tsdb.Rules.Files;
 /// <param name="features">The enabled parts of PromQL.</param>
 internal sealed class RuleFileReader(string file, QueryFeatures features)
 {
+    /// <summary>Mimir's key for <see cref="RuleGroup.IsAligned"/>.</summary>
+    public const string AlignKey = "align_evaluation_time_on_interval";
+
     private readonly List<string> _errors = [];
 
     /// <summary>The errors, each with file, line and key.</summary>
@@ -24,13 +27,23 @@ internal sealed class RuleFileReader(string file, QueryFeatures features)
     public IReadOnlyList<RuleGroup> ReadFile(string yaml, Action<string>? warn = null)
     {
         var names = new HashSet<string>();
-        return Collect(() => YamlValue.Parse(yaml, file, warn).Map(root => Items(root["groups"], group => Group(group, names)))) ?? [];
+        return Collect(() => YamlValue.Parse(yaml, file, warn).Map(root => Items(root["groups"], group => group.Map(map => Group(map, names))))) ?? [];
     }
 
-    /// <summary>Reads a document that is a single group, as the ruler API takes it.</summary>
-    public RuleGroup? ReadGroup(string yaml) => Collect(() => YamlValue.Parse(yaml, file) is var group && group.Entries().Any(entry => entry.Key == "groups")
-        ? throw group.Error("expected one group with the keys name and rules, not a whole rule file")
-        : Group(group, []));
+    /// <summary>Reads a document that is a single group of a tenant, as the ruler API takes it: with the keys that Mimir adds.</summary>
+    public RuleGroup? ReadGroup(string yaml, string tenant) => Collect(() => YamlValue.Parse(yaml, file).Map(map => map.Keys.Contains("groups")
+        ? throw map.Self.Error("expected one group with the keys name and rules, not a whole rule file")
+        : WithMimirKeys(Group(map, []), map, tenant)));
+
+    private static RuleGroup WithMimirKeys(RuleGroup group, YamlMap map, string tenant)
+    {
+        TimeSpan? delay = map["evaluation_delay"].Duration() is { Ticks: > 0 } given ? given : null;
+        return map["source_tenants"].Texts().Any(source => source != tenant) ? throw map["source_tenants"].Error("a rule can read only its own tenant")
+            : map["remote_write"].List(item => item).Length > 0 ? throw map["remote_write"].Error("a group cannot have its own remote write")
+            : delay is not null && group.QueryOffset > TimeSpan.Zero && delay != group.QueryOffset
+                ? throw map["evaluation_delay"].Error("it is the former name of query_offset, which has another value")
+            : group with { QueryOffset = delay ?? group.QueryOffset, IsAligned = map[AlignKey].Flag() ?? false, IsPosted = true };
+    }
 
     private static RuleText[] Texts(YamlValue map, bool areLabels, Func<YamlValue, string, Template?> parse) =>
     [
@@ -83,18 +96,23 @@ internal sealed class RuleFileReader(string file, QueryFeatures features)
     private T[] Items<T>(YamlValue list, Func<YamlValue, T> read)
         where T : class => [.. list.List(item => item.IsNull ? null : Collect(() => read(item))).OfType<T>()];
 
-    private RuleGroup Group(YamlValue value, HashSet<string> names) => value.Map(group =>
+    private RuleGroup Group(YamlMap group, HashSet<string> names)
     {
         RuleText[] labels = Texts(group["labels"], areLabels: true, (_, _) => null);
         Rule[] rules = Items(group["rules"], rule => rule.Map(map => ReadRule(map, labels)));
         string name = group["name"].Text() is { Length: > 0 } text ? text : throw group["name"].Error("a group needs a name");
-        return !names.Add(name) ? throw group["name"].Error($"the group \"{name}\" is repeated in the same file") : new RuleGroup(file, name, rules, value.Node)
+        if (!names.Add(name))
+        {
+            throw group["name"].Error($"the group \"{name}\" is repeated in the same file");
+        }
+
+        return new RuleGroup(file, name, rules, group.Self.Node)
         {
             Interval = group["interval"].Duration() is { Ticks: > 0 } interval ? interval : null,
             QueryOffset = group["query_offset"].Duration(),
             Limit = (long?)group["limit"].Integer(long.MinValue, long.MaxValue) ?? 0,
         };
-    });
+    }
 
     private Rule ReadRule(YamlMap rule, RuleText[] groupLabels)
     {

@@ -28,7 +28,7 @@ internal sealed record RuleListing(
     public IEnumerable<ListedGroup> Select(IEnumerable<GroupStatus> groups) =>
         from status in groups
         where Allows(Groups, status.Group.Name) && Allows(Files, status.Group.File)
-        let rules = status.Rules.Where(rule => Matches(rule.Rule)).Select(rule => Describe(rule.Rule, rule.Status)).ToArray()
+        let rules = status.Rules.Where(rule => Matches(rule.Rule)).Select(rule => Describe(status.Group, rule.Rule, rule.Status)).ToArray()
         where rules.Length > 0
         select new ListedGroup(
             status.Group.Name, status.Group.File, rules, status.Group.IntervalMs / 1000.0, status.Group.Limit, status.Statistics.LastDuration.TotalSeconds,
@@ -39,6 +39,12 @@ internal sealed record RuleListing(
     private static Rfc3339Time TimeOf(DateTimeOffset? time) => time is { } known ? new(known, Decimals: 3) : new(default);
 
     private static string TextOf(AlertState state) => state.ToString().ToLowerInvariant();
+
+    // Grafana matches a query with the ruler API's expression by their characters, which the canonical form can change: 60s becomes 1m.
+    private static string QueryOf(RuleGroup group, Rule rule) =>
+        !group.IsPosted || CharactersOf(rule.Query).SequenceEqual(CharactersOf(rule.Expression)) ? rule.Query : rule.Expression;
+
+    private static IEnumerable<char> CharactersOf(string query) => query.Where(letter => !char.IsWhiteSpace(letter) && letter is not ('"' or '\'')).Order();
 
     private static Dictionary<string, string> MapOf(IEnumerable<RuleText> texts) => texts.ToDictionary(text => text.Name, text => text.Text);
 
@@ -53,10 +59,11 @@ internal sealed record RuleListing(
     private bool Matches(Rule rule) => (IsAlerting ?? rule.IsAlerting) == rule.IsAlerting && Allows(Names, rule.Name) && (Selectors.Count == 0 || Selectors.Any(
         selector => selector.All(matcher => matcher.Matches(System.Text.Encoding.UTF8.GetBytes(MapOf(rule.Labels).GetValueOrDefault(matcher.Name, ""))))));
 
-    private ListedRule Describe(Rule rule, RuleStatus status)
+    private ListedRule Describe(RuleGroup group, Rule rule, RuleStatus status)
     {
         var listed = new ListedRule(
-            State: null, rule.Name, rule.Query, Duration: null, KeepFiringFor: null, rule.Labels.Count > 0 || rule.IsAlerting ? MapOf(rule.Labels) : null,
+            State: null, rule.Name, QueryOf(group, rule), Duration: null, KeepFiringFor: null,
+            rule.Labels.Count > 0 || rule.IsAlerting ? MapOf(rule.Labels) : null,
             Annotations: null, Alerts: null, status.LastEvaluation is null ? "unknown" : status.Error is null ? "ok" : "err", status.Error,
             status.Duration.TotalSeconds, TimeOf(status.LastEvaluation), rule.IsAlerting ? "alerting" : "recording");
         return !rule.IsAlerting ? listed : listed with

@@ -137,7 +137,7 @@ internal sealed partial class RuleService(
     private RuleGroup? Parse(StoredGroup stored)
     {
         var reader = new RuleFileReader(stored.Namespace, options.Query.Features);
-        RuleGroup? group = reader.ReadGroup(stored.Yaml);
+        RuleGroup? group = reader.ReadGroup(stored.Yaml, stored.Tenant);
         foreach (string error in reader.Errors)
         {
             LogInvalid(logger, stored.Name, stored.Tenant, error);

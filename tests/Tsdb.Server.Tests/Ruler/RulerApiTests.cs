@@ -82,6 +82,64 @@ public sealed class RulerApiTests
         Assert.That((await harness.SendAsync(await harness.TenantAsync("shop"), $"GET {Rules}")).Text, Is.EqualTo("{}\n"));
     }
 
+    [TestCase("source_tenants: []\nremote_write: []\nevaluation_delay: 0s\nquery_offset: 0s\nalign_evaluation_time_on_interval: false", 202, "")]
+    [TestCase("source_tenants: [default]\nevaluation_delay: 1m\nquery_offset: 60s", 202, "")]
+    [TestCase("source_tenants: [default, shop]", 400, "source_tenants: a rule can read only its own tenant")]
+    [TestCase("evaluation_delay: 1m\nquery_offset: 2m", 400, "evaluation_delay")]
+    [TestCase("remote_write: [{url: 'http://a.invalid'}]", 400, "remote_write")]
+    public async Task Post_KeysOfMimir_AreAcceptedIfTheyCanBeHonored(string keys, int status, string text)
+    {
+        await using TenantHarness harness = await TenantHarness.StartAsync(Api);
+        Response response = await PostAsync(harness, await harness.TokenAsync("editor", "read,rules"), "a", $"{keys}\n{Group}");
+
+        Assert.That((response.Status, response.Text.Contains(text, StringComparison.Ordinal)), Is.EqualTo((status, true)), response.Text);
+    }
+
+    [Test]
+    public async Task Group_AlignedAndDelayed_WritesAtMultiplesOfItsIntervalInThePast()
+    {
+        await using TenantHarness harness = await TenantHarness.StartAsync(Api);
+        string editor = await harness.TokenAsync("editor", "read,rules");
+        await PostAsync(harness, editor, "a", $"evaluation_delay: 1h\nalign_evaluation_time_on_interval: true\n{Group}");
+        await AlertsAsync(harness, editor, 1);
+
+        JsonElement series = (await harness.SendAsync(editor, "GET /api/v1/query?query=r[1h] offset 59m")).Data.GetProperty("result")[0];
+        Assert.That(series.GetProperty("values").EnumerateArray().Select(point => point[0].GetDecimal() % 0.1m), Is.All.Zero);
+    }
+
+    // Grafana pairs the rules of both lists by name, labels, annotations and the characters of the expression.
+    [Test]
+    public async Task List_GroupsOfFilesAndGroupLabels_AgreeWithTheRulesEndpoint()
+    {
+        const string group = "{name: g, labels: {team: a}, rules: [{record: r, expr: 'rate(m[60s])'}, {alert: A, expr: 'SUM(m)>0.50', labels: {n: 1}}]}";
+        using var directory = new TemporaryDirectory();
+        await File.WriteAllTextAsync(directory["rules.yml"], $"groups: [{group}, {{name: empty}}]");
+        await File.WriteAllTextAsync(directory["prometheus.yml"], "rule_files: [rules.yml]");
+        await using TenantHarness harness = await TenantHarness.StartAsync(Api, ("Prometheus:Config", directory["prometheus.yml"]));
+        string editor = await harness.TokenAsync("editor", "read,rules");
+        await PostAsync(harness, editor, "team", group);
+
+        JsonElement[] listed = [];
+        await Eventually.HoldsAsync(
+            async () => (listed = [.. (await harness.SendAsync(editor, "GET /api/v1/rules")).Data.GetProperty("groups").EnumerateArray()]).Length == 2,
+            Eventually.MaxWait, () => $"There are {listed.Length} groups.");
+        string all = (await harness.SendAsync(editor, $"GET {Rules}")).Text;
+        foreach (JsonElement one in listed)
+        {
+            string yaml = (await harness.SendAsync(editor, $"GET {Rules}/{Uri.EscapeDataString(Text(one, "file"))}/g")).Text;
+            Assert.That(all, Does.Contain(Text(one, "file")).And.Not.Contain("empty"));
+            Assert.That(yaml.Split("\"team\": \"a\""), Has.Length.EqualTo(3));
+            foreach (JsonElement rule in one.GetProperty("rules").EnumerateArray())
+            {
+                Assert.That(yaml, Does.Contain($"expr: \"{Text(rule, "query")}\""));
+            }
+        }
+
+        Assert.That(
+            (await harness.SendAsync(editor, $"GET /prometheus{Rules}")).Text, Does.StartWith("\"team\":\n- name: g\n  labels:").And.Not.Contain("rules.yml"));
+        Assert.That((await harness.SendAsync(editor, $"DELETE {Rules}/{Uri.EscapeDataString(directory["rules.yml"])}")).Text, Does.Contain("read-only"));
+    }
+
     [Test]
     public void Record_DocumentedExample_IsWrittenAndRead()
     {

@@ -22,8 +22,10 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
 {
     private const int MaxGroupBytes = 1 << 20;
     private const int MaxTenantBytes = 16 << 20;
+    private const int MemoryPerByte = 16; // of a parsed group
     private const int MaxNameLength = 1024; // namespace and name become a label value
     private const string NoGroup = "group does not exist"; // Grafana looks for this text
+    private const string ReadOnly = "The groups of a rule file are read-only.";
 
     private static readonly DocumentedBody Body = new(
         ["application/yaml"], "One group of a rule file, regardless of the content type.", "name: example\nrules:\n- record: job:up:sum\n  expr: sum(up)\n");
@@ -31,23 +33,27 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {
-        foreach (string root in (string[])["/config/v1/rules", "/prometheus/config/v1/rules"])
+        // Grafana uses the first root, and mimirtool the second.
+        foreach ((string root, bool isAsEvaluated) in (ReadOnlySpan<(string, bool)>)[("/config/v1/rules", true), ("/prometheus/config/v1/rules", false)])
         {
-            Reads(routes.MapGet(root, GetAsync), "Lists the groups of the ruler API");
-            Reads(routes.MapGet(root + "/{namespace}", GetAsync), "Lists the groups of a namespace");
-            Reads(routes.MapGet(root + "/{namespace}/{group}", GetAsync), "Returns a group");
+            RequestDelegate get = context => GetAsync(context, isAsEvaluated);
+            Reads(routes.MapGet(root, get), "Lists the groups of the ruler API", isAsEvaluated);
+            Reads(routes.MapGet(root + "/{namespace}", get), "Lists the groups of a namespace", isAsEvaluated);
+            Reads(routes.MapGet(root + "/{namespace}/{group}", get), "Returns a group", isAsEvaluated);
             Changes(routes.MapPost(root + "/{namespace}", PostAsync), "Creates or replaces a group").WithBody(Body);
             Changes(routes.MapDelete(root + "/{namespace}", DeleteAsync), "Deletes a namespace");
             Changes(routes.MapDelete(root + "/{namespace}/{group}", DeleteAsync), "Deletes a group");
         }
 
-        static void Reads(IEndpointConventionBuilder endpoint, string summary) => endpoint
+        static void Reads(IEndpointConventionBuilder endpoint, string summary, bool isAsEvaluated) => endpoint
             .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Plain)
-            .Documented("Monitoring", summary, "As YAML. The groups of rule files are not included.");
+            .Documented("Monitoring", summary, isAsEvaluated
+                ? "As YAML, in agreement with /api/v1/rules: with the groups of rule files, and with the labels of a group on its rules."
+                : "As YAML, as they were posted. The groups of rule files are not included.");
 
         static IEndpointConventionBuilder Changes(IEndpointConventionBuilder endpoint, string summary) => endpoint
             .WithMetadata(RoutePolicy.TenantRules, ErrorForm.Plain, MutatingEndpoint.Instance)
-            .Documented("Monitoring", summary, "The change is durable and replicated before the response. Removing an alerting rule resolves its alerts.");
+            .Documented("Monitoring", summary, "The change is durable and replicated before the response. The alerts of a removed rule expire.");
     }
 
     // The server decodes everything in a path but the slash.
@@ -82,11 +88,25 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
         return await reader.ReadToEndAsync(context.RequestAborted);
     }
 
-    private async Task GetAsync(HttpContext context)
+    // Grafana shows a group that only /api/v1/rules has as being deleted.
+    private IEnumerable<StoredGroup> FileGroups(HttpContext context) =>
+        from loaded in rules.FileGroupsOf(context.Tenant().Name)
+        let named = new StoredGroup(context.Tenant().Name, loaded.File, loaded.Name, "")
+        where loaded.Rules.Count > 0 && Selection(context)(named)
+        select named with { Yaml = RuleGroupWriter.Write(loaded, rule => rule.Query) };
+
+    // Grafana matches the rules of both lists by their labels, and drops the labels of a group when it saves one.
+    private StoredGroup WithGroupLabelsOnRules(StoredGroup stored) =>
+        rules.Find(stored) is { } parsed && parsed.Source.Entries!.Any(entry => entry.Key.Text == "labels")
+            ? stored with { Yaml = RuleGroupWriter.Write(parsed, rule => rule.Expression) }
+            : stored;
+
+    private async Task GetAsync(HttpContext context, bool isAsEvaluated)
     {
         await store.RefreshAsync(context.RequestAborted);
         StaleData.MarkLoss(context, context.Tenant().Database, StateKind.RuleGroup);
-        StoredGroup[] groups = [.. store.Current.GetValueOrDefault(context.Tenant().Name, []).Where(Selection(context))];
+        IEnumerable<StoredGroup> stored = store.Current.GetValueOrDefault(context.Tenant().Name, []).Where(Selection(context));
+        StoredGroup[] groups = [.. isAsEvaluated ? FileGroups(context).Concat(stored.Select(WithGroupLabelsOnRules)) : stored];
         string yaml = RouteValue(context, "group") is not null
             ? groups.FirstOrDefault()?.Yaml ?? throw new RequestException(StatusCodes.Status404NotFound, NoGroup)
             : string.Concat(groups.GroupBy(group => group.Namespace).Select(space => $"{YamlWriter.Quote(space.Key)}:\n" + string.Concat(
@@ -99,7 +119,7 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
     {
         (Tenant tenant, string space) = (context.Tenant(), RouteValue(context, "namespace")!);
         var reader = new RuleFileReader(space, options.Query.Features);
-        RuleGroup group = reader.ReadGroup(await ReadBodyAsync(context)) is { } read && reader.Errors.Count == 0
+        RuleGroup group = reader.ReadGroup(await ReadBodyAsync(context), tenant.Name) is { } read && reader.Errors.Count == 0
             ? read
             : throw Invalid(string.Join('\n', reader.Errors));
         Check(tenant, group);
@@ -112,8 +132,10 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
                 CheckLimit(tenant, TenantLimit.RuleGroups, others.Length + 1, "groups");
             }
 
+            long maxBytes = Math.Min(MaxTenantBytes, (tenant.QueryMemory?.MaxBytes ?? long.MaxValue) / MemoryPerByte);
             return others.Any(other => $"{other.Namespace};{other.Name}" == group.Key) ? throw Invalid($"Another group has the rule_group label {group.Key}.")
-                : others.Sum(other => (long)other.Yaml.Length) + posted.Yaml.Length > MaxTenantBytes ? throw Invalid("The tenant's groups exceed 16 MiB.")
+                : others.Sum(other => (long)other.Yaml.Length) + posted.Yaml.Length > maxBytes
+                    ? throw Invalid($"The tenant's groups exceed {maxBytes} bytes: 16 MiB, or 1/{MemoryPerByte} of the limit {TenantLimit.QueryBytes.Name}.")
                 : [.. others, posted];
         });
     }
@@ -123,6 +145,7 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
         Func<StoredGroup, bool> isSelected = Selection(context);
         return ChangeAsync(context, present => present.Any(isSelected)
             ? present.Where(group => !isSelected(group))
+            : FileGroups(context).Any() ? throw Invalid(ReadOnly)
             : throw new RequestException(StatusCodes.Status404NotFound, RouteValue(context, "group") is null ? "group namespace does not exist" : NoGroup));
     }
 
@@ -136,7 +159,7 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
             : group.Source.Size > MaxGroupBytes ? "The group exceeds 1 MiB with its aliases expanded."
             : group.Interval < minInterval
                 ? $"The interval is below the tenant's minimum of {PrometheusDuration.Format(minInterval)} (limit {TenantLimit.RuleInterval.Name})."
-            : rules.FileGroupsOf(tenant.Name).Any(other => other.File == group.File || other.Key == group.Key) ? "The groups of a rule file are read-only."
+            : rules.FileGroupsOf(tenant.Name).Any(other => other.File == group.File || other.Key == group.Key) ? ReadOnly
             : null;
         if (reason is not null)
         {
