@@ -21,6 +21,11 @@ internal sealed class MockTargets : IDisposable
     /// <summary>The exposition; null to respond with 503.</summary>
     public string? Body { get; set; } = "mock 1\n";
 
+    /// <summary>The tenant whose notifications get 503.</summary>
+    public string? FailingTenant { get; init; }
+
+    public int FailedRequests { get; private set; }
+
     public ConcurrentQueue<(string Path, DateTimeOffset At)> Scrapes { get; } = [];
 
     /// <summary>The bodies of the notifications.</summary>
@@ -40,6 +45,12 @@ internal sealed class MockTargets : IDisposable
     {
         HttpListenerContext context = await _listener.GetContextAsync();
         using HttpListenerResponse response = context.Response;
+        if (FailingTenant is not null && context.Request.Headers["X-Scope-OrgID"] == FailingTenant)
+        {
+            (response.StatusCode, FailedRequests) = (503, FailedRequests + 1);
+            return;
+        }
+
         if (context.Request.HttpMethod == "POST")
         {
             using var reader = new StreamReader(context.Request.InputStream);

@@ -1,0 +1,170 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.EndToEnd.Tests.Monitoring;
+
+/// <summary>Seeded sequences of reloads, file moves, restarts and target changes, beside a real Prometheus and Alertmanager.</summary>
+public sealed class AlertSequenceTests
+{
+    private const int Steps = 6;
+    private const int Concurrency = 10; // a sequence mostly waits for Prometheus' discovery
+
+    [Test]
+    public async Task Sequences_ResolveOnlyWhatPrometheusResolves_AndNeitherMissNorResetAnAlert()
+    {
+        int count = int.Parse(Environment.GetEnvironmentVariable("TSDB_ALERT_SEQUENCES") ?? "1", CultureInfo.InvariantCulture);
+        string program = PeerProcess.TryFind("prometheus", out string? found)
+            ? found
+            : throw new IgnoreException("Prometheus was not found: run tests/get-clients.sh.");
+        int resolutions = 0;
+        await Parallel.ForAsync(1, count + 1, new ParallelOptions { MaxDegreeOfParallelism = Concurrency }, async (seed, _) =>
+        {
+            await using AlertmanagerProcess alertmanager = await AlertmanagerProcess.TryStartAsync() ?? throw new IgnoreException(AlertmanagerProcess.Missing);
+            await using var sequence = new Sequence(seed, program, alertmanager);
+            Interlocked.Add(ref resolutions, await sequence.RunAsync());
+        });
+        await TestContext.Out.WriteLineAsync($"{count} sequences of {Steps} steps, with {resolutions} resolutions that Prometheus sent as well.");
+    }
+
+    private sealed class Sequence(int seed, string program, AlertmanagerProcess alertmanager) : IAsyncDisposable
+    {
+        private readonly Random _random = new(seed);
+        private readonly TemporaryDirectory _directory = new();
+        private readonly MockTargets _mock = new();
+        private readonly List<string> _history = [$"seed {seed}"];
+        private Dictionary<string, DateTimeOffset> _activeAt = [];
+        private PeerProcess? _peer;
+        private ServerProcess? _ours;
+        private int _place;
+
+        private string History => string.Join("; ", _history);
+
+        // Returns the number of resolutions that it compared.
+        public async Task<int> RunAsync()
+        {
+            var layout = new RuleLayout(_random, _mock);
+            await RestartAsync(layout, kills: false);
+            await SettleAsync(layout);
+            int count = 0;
+            for (int step = 0; step < Steps; step++)
+            {
+                DateTimeOffset start = TimeProvider.System.GetUtcNow();
+                await ChangeAsync(layout);
+                await SettleAsync(layout);
+                await Eventually.HoldsAsync(
+                    () => Task.FromResult(Resolved(isPeer: false, start).IsSubsetOf(Resolved(isPeer: true, start))), TimeSpan.FromSeconds(20),
+                    () => $"{History}: only this server resolved {string.Join(' ', Resolved(isPeer: false, start).Except(Resolved(isPeer: true, start)))}.");
+                count += Resolved(isPeer: false, start).Count;
+            }
+
+            return count;
+        }
+
+        public async ValueTask DisposeAsync()
+        {
+            await StopAsync();
+            _mock.Dispose();
+            _directory.Dispose();
+        }
+
+        private static string NameOf(JsonNode labels) => $"{labels["alertname"]}/{labels["instance"]}/{labels["disk"]}";
+
+        private string Write(RuleLayout layout) => layout.Write(_directory[$"config-{_place}"], alertmanager.Url.Authority, _mock.Address);
+
+        private async Task ChangeAsync(RuleLayout layout)
+        {
+            switch (_random.Next(8))
+            {
+                case < 4:
+                    _history.Add(layout.ChangeRules());
+                    Write(layout);
+                    (await _peer!.Client.PostAsync("/-/reload", null)).EnsureSuccessStatusCode().Dispose();
+                    (await _ours!.Client.PostAsync("/-/reload", null)).EnsureSuccessStatusCode().Dispose();
+                    break;
+                case < 6:
+                    _history.Add(layout.ChangeTargets());
+                    Write(layout);
+                    break;
+                default:
+                    (bool kills, _place) = (_random.Next(2) == 0, _random.Next(2));
+                    _history.Add($"{(kills ? "kill" : "stop")}, {(_random.Next(2) == 0 ? layout.ChangeRules() : "same rules")}, start in {_place}");
+                    await RestartAsync(layout, kills);
+                    break;
+            }
+        }
+
+        private async Task RestartAsync(RuleLayout layout, bool kills)
+        {
+            if (!kills && _ours is not null)
+            {
+                await Task.WhenAll(_peer!.TerminateAsync(), _ours.TerminateAsync());
+                await _ours.WaitForExitAsync();
+            }
+
+            await StopAsync();
+            (string config, int port) = (Write(layout), PeerProcess.FreePort());
+            _peer = await PeerProcess.StartAsync(
+                "env", port, "/-/ready", "SERVER=peer", program, $"--config.file={config}", $"--storage.tsdb.path={_directory["peer"]}",
+                $"--web.listen-address=127.0.0.1:{port}", "--web.enable-lifecycle");
+            _ours = await ServerProcess.StartAsync(_directory["ours"], "--prometheus-config", config);
+        }
+
+        private async Task StopAsync()
+        {
+            await (_peer?.DisposeAsync() ?? default);
+            await (_ours?.DisposeAsync() ?? default);
+            (_peer, _ours) = (null, null);
+        }
+
+        // Waits until both servers have the expected alerts, and the Alertmanager has ours.
+        private async Task SettleAsync(RuleLayout layout)
+        {
+            (string state, JsonNode[] alerts) = ("", []);
+            await Eventually.HoldsAsync(
+                async () =>
+                {
+                    await Task.Delay(250);
+                    if ((await _peer!.Client.DataAsync("alertmanagers"))?["activeAlertmanagers"]!.AsArray().Count != 2 || !await IsSettledAsync(_peer.Client)
+                        || !await IsSettledAsync(_ours!.Client))
+                    {
+                        return false;
+                    }
+
+                    string[] missed = [.. layout.Expected.Except((await alertmanager.AlertsAsync())
+                        .Select(alert => JsonNode.Parse(alert.GetRawText())!["labels"]!).Where(labels => labels["server"] is null).Select(NameOf))];
+                    state = $"the Alertmanager lacks {string.Join(' ', missed)}";
+                    return missed.Length == 0;
+                },
+                Eventually.MaxWait, () => $"{History}: {state}; expected {string.Join(' ', layout.Expected)}.\n{_ours?.Output}");
+
+            var activeAt = alerts.GroupBy(alert => NameOf(alert["labels"]!))
+                .ToDictionary(same => same.Key, same => same.Min(one => (DateTimeOffset)one["activeAt"]!));
+            Assert.That(
+                activeAt.Where(now => _activeAt.TryGetValue(now.Key, out DateTimeOffset before) && now.Value > before.AddSeconds(1)),
+                Is.Empty, $"{History}: reset");
+            _activeAt = activeAt;
+
+            async Task<bool> IsSettledAsync(HttpClient server)
+            {
+                JsonArray targets = (await server.DataAsync("targets"))!["activeTargets"]!.AsArray();
+                alerts = [.. (await server.DataAsync("alerts"))!["alerts"]!.AsArray().Select(alert => alert!)];
+                string[] names =
+                    [.. alerts.Select(alert => NameOf(alert["labels"]!) + ((string?)alert["state"] == "firing" ? "" : "?")).Order(StringComparer.Ordinal)];
+                state = $"{server.BaseAddress} has {string.Join(' ', names)}";
+                return targets.Count == layout.TargetCount && targets.All(target => (string?)target!["health"] == "up") && names.SequenceEqual(layout.Expected);
+            }
+        }
+
+        // Resolutions are repeated, so they count by their time.
+        private HashSet<string> Resolved(bool isPeer, DateTimeOffset since) =>
+        [
+            .. from json in _mock.ListResolved()
+               let alert = JsonNode.Parse(json)!
+               where (alert["labels"]!["server"] is not null) == isPeer && JsonElement.Parse(json).GetProperty("endsAt").GetDateTimeOffset() >= since
+               select NameOf(alert["labels"]!),
+        ];
+    }
+}
