@@ -20,6 +20,8 @@ internal sealed class AlertExpander(Rule rule, EvaluationRun run, QuerySlot slot
 {
     private const int BytesPerAnnotation = 128; // besides its text
 
+    // Keeps a flood of alerts from leaving no memory for annotations of the usual length.
+    private readonly long _reservedBytes = rule.Annotations.Any(text => text.Template is not null) ? rule.Annotations.Count * 3L * BytesPerAnnotation : 0;
     private readonly TemplateQueries _queries = new(slot, run.TimeMs, memory);
     private readonly Dictionary<LabelSet, TemplateSample> _samples = []; // by the labels of their alerts
     private readonly List<string> _shortfalls = [];
@@ -29,7 +31,7 @@ internal sealed class AlertExpander(Rule rule, EvaluationRun run, QuerySlot slot
     /// <param name="findsOnlyCandidates">True to return only the candidates among the tracked alerts.</param>
     public (Dictionary<LabelSet, AlertInstance> Alerts, string? Shortfall) Evaluate(bool findsOnlyCandidates)
     {
-        memory.Reset(tracked.Keys.Sum(AlertInstance.BytesOf));
+        memory.Reset(tracked.Keys.Sum(AlertInstance.BytesOf) + (tracked.Count * _reservedBytes));
         FindAlerts(findsOnlyCandidates);
         memory.Reset(
             tracked.Values.Where(alert => !_samples.ContainsKey(alert.Instance.Labels)).Sum(alert => alert.Bytes) + _samples.Keys.Sum(AlertInstance.BytesOf));
@@ -46,7 +48,7 @@ internal sealed class AlertExpander(Rule rule, EvaluationRun run, QuerySlot slot
             var sample = new TemplateSample(series, (object?)point.Histogram ?? point.Value);
             LabelSet labels = ExpandLabels(sample);
             TrackedAlert? known = tracked.GetValueOrDefault(labels);
-            if (findsOnlyCandidates ? known is not { IsCandidate: true } : known is null && !memory.TryTake(AlertInstance.BytesOf(labels)))
+            if (findsOnlyCandidates ? known is not { IsCandidate: true } : known is null && !memory.TryTake(AlertInstance.BytesOf(labels) + _reservedBytes))
             {
                 omitted++;
             }

@@ -60,7 +60,12 @@ public sealed class AlertSequenceTests
                 count += Resolved(isPeer: false, start).Count;
             }
 
-            return count;
+            (DateTimeOffset end, string[] firing) = (TimeProvider.System.GetUtcNow(), [.. layout.Expected.Distinct()]);
+            _mock.Body = "";
+            await Eventually.HoldsAsync(
+                () => Task.FromResult(Resolved(isPeer: false, end).SetEquals(firing) && Resolved(isPeer: true, end).SetEquals(firing)), Eventually.MaxWait,
+                () => $"{History}: the end of the incident resolved only {string.Join(' ', Resolved(isPeer: false, end))}.");
+            return count + firing.Length;
         }
 
         public async ValueTask DisposeAsync()
