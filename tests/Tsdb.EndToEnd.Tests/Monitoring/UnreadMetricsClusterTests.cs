@@ -62,7 +62,7 @@ public sealed class UnreadMetricsClusterTests
     // A node that has just started or left needs a moment.
     private static async Task<(string Names, double Since)> ReadAsync(ServerProcess server)
     {
-        (int Status, string Text) response = default;
+        (int Status, string Text) response = (0, "");
         await Eventually.HoldsAsync(async () => (response = await server.TrySendAsync(Unread)).Status == 200, TimeSpan.FromMinutes(1), () => response.Text);
         JsonElement data = DataOf(response.Text);
         return (
