@@ -31,6 +31,9 @@ internal sealed record HttpClientConfig
 
     public bool AllowsHttp2 { get; init; } = true;
 
+    /// <summary>The Unix socket that all connections go to; null to connect to the host of each URL.</summary>
+    public string? SocketPath { get; init; }
+
     /// <summary>The absolute paths of the files that it names.</summary>
     public IEnumerable<string> Files => Credential.FilesOf(
         [BasicAuth?.User, BasicAuth?.Password, Authorization?.Credentials, OAuth2?.Secret, Tls.Ca, Tls.Certificate, Tls.Key, .. Headers.Select(h => h.Value)])

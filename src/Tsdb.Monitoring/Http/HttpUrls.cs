@@ -10,7 +10,17 @@ internal static class HttpUrls
     public static string Read(YamlValue value) => (value.Text()?.Contains('@', StringComparison.Ordinal) == true ? value.Secret() : value.Text()) ?? "";
 
     /// <summary>Parses an absolute HTTP or HTTPS URL; null for anything else.</summary>
-    public static Uri? Parse(string text) => Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https" ? url : null;
+    public static Uri? Parse(string text) => Uri.TryCreate(WithHost(text), UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https" ? url : null;
+
+    /// <summary>Inserts the loopback address into a URL that has only a port, such as <c>http://:9100</c>. In Go, that means this machine.</summary>
+    public static string WithHost(string text)
+    {
+        int start = text.IndexOf("://", StringComparison.Ordinal) + 3;
+        ReadOnlySpan<char> rest = start < 3 ? [] : text.AsSpan(start);
+        ReadOnlySpan<char> authority = rest.IndexOfAny("/?#") is >= 0 and int end ? rest[..end] : rest;
+        int host = authority.LastIndexOf('@') + 1;
+        return authority[host..] is [':', >= '0' and <= '9', ..] ? text.Insert(start + host, "127.0.0.1") : text;
+    }
 
     /// <summary>Returns the URL as it was written, but with <c>xxxxx</c> for its password, or for a user name without one.</summary>
     public static string Redact(Uri url) => url.UserInfo.Length == 0 ? url.OriginalString

@@ -42,7 +42,7 @@ internal sealed class ProxySelector : IWebProxy, ICredentials
     private static Uri? Parse(string proxy)
     {
         string text = proxy.Contains("://", StringComparison.Ordinal) ? proxy.Replace("socks5h://", "socks5://", StringComparison.Ordinal) : $"http://{proxy}";
-        return Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https" or "socks5" ? url : null;
+        return Uri.TryCreate(HttpUrls.WithHost(text), UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https" or "socks5" ? url : null;
     }
 
     private static bool Covers(string exception, Uri url)

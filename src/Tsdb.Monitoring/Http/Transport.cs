@@ -23,7 +23,7 @@ internal sealed class Transport : IDisposable
         _tunnels = _proxies is null ? null : new HttpMessageInvoker(CreateHandler());
         SocketsHttpHandler handler = CreateHandler();
         (handler.UseProxy, handler.Proxy) = (_proxies is not null, _proxies);
-        handler.ConnectCallback = _proxies is null && config.Tls.ServerName is null ? null : ConnectAsync;
+        handler.ConnectCallback = ConnectAsync;
         _connections = new HttpMessageInvoker(handler);
     }
 
@@ -60,12 +60,22 @@ internal sealed class Transport : IDisposable
         _tunnels?.Dispose();
     }
 
-    private static async Task<Stream> OpenSocketAsync(DnsEndPoint endpoint, CancellationToken cancellationToken)
+    // 0.0.0.0 and [::], copied from a listen address, mean this machine in Go. .NET refuses to connect to them.
+    private static IPAddress[]? LoopbacksOf(string host) => !IPAddress.TryParse(host, out IPAddress? address) ? null
+        : address.Equals(IPAddress.Any) ? [IPAddress.Loopback]
+        : !address.Equals(IPAddress.IPv6Any) ? null
+        : Socket.OSSupportsIPv6 ? [IPAddress.IPv6Loopback, IPAddress.Loopback] : [IPAddress.Loopback];
+
+    private async Task<Stream> OpenSocketAsync(DnsEndPoint endpoint, CancellationToken cancellationToken)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        Socket socket = _config.SocketPath is null
+            ? new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true }
+            : new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            await socket.ConnectAsync(endpoint, cancellationToken).ConfigureAwait(false);
+            await (_config.SocketPath is { } path ? socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellationToken).AsTask()
+                : LoopbacksOf(endpoint.Host) is { } loopbacks ? socket.ConnectAsync(loopbacks, endpoint.Port, cancellationToken).AsTask()
+                : socket.ConnectAsync(endpoint, cancellationToken).AsTask()).ConfigureAwait(false);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch
@@ -86,6 +96,7 @@ internal sealed class Transport : IDisposable
         KeepAlivePingDelay = TimeSpan.FromMinutes(1), // a canceled request does not close a dead HTTP/2 connection
         EnableMultipleHttp2Connections = true,
         SslOptions = _tls.Create(),
+        ConnectCallback = (context, cancellationToken) => new ValueTask<Stream>(OpenSocketAsync(context.DnsEndPoint, cancellationToken)),
     };
 
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
