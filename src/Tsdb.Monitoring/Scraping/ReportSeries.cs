@@ -1,12 +1,9 @@
 using Tsdb.Model.Labels;
-using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
-using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Monitoring.Relabeling;
-using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Monitoring.Scraping;
 
@@ -25,8 +22,19 @@ internal sealed class ReportSeries(LabelSet target)
 
     private readonly LabelSet[] _series = [.. Names.Select(name => LabelMaps.WithDefaults(LabelSet.OfMetric(name), target))];
 
-    /// <summary>Adds a sample of each series that has a value, and returns why one is rejected; null if none is.</summary>
-    public string? Add(IAppender appender, WriteBatch batch, long timestampNs, ReadOnlySpan<double> values)
+    public bool Contains(LabelSet series) => _series.Contains(series);
+
+    /// <summary>Creates the basic ones, as far as the limits allow.</summary>
+    public void Create(IAppender appender)
+    {
+        foreach (LabelSet series in _series.AsSpan(0, BasicCount))
+        {
+            appender.TryResolve(series.Canonical, out _, out _);
+        }
+    }
+
+    /// <summary>Adds a sample of each series that has a value and is not in the scrape itself, and returns why one is rejected; null if none is.</summary>
+    public string? Add(IAppender appender, WriteBatch batch, long timestampNs, ReadOnlySpan<double> values, TargetSeries scraped)
     {
         for (int i = 0; i < values.Length; i++)
         {
@@ -35,7 +43,10 @@ internal sealed class ReportSeries(LabelSet target)
                 return $"the series {_series[i]} is rejected: {reason}";
             }
 
-            batch.Add(handle, timestampNs, values[i]);
+            if (!scraped.Replaces(handle, timestampNs))
+            {
+                batch.Add(handle, timestampNs, values[i]);
+            }
         }
 
         return null;
@@ -43,24 +54,13 @@ internal sealed class ReportSeries(LabelSet target)
 
     /// <summary>Returns the time of the last stored scrape in a range; null if there is none, or if the target has ended since. Blocks.</summary>
     public long? FindLastScrape(ISeriesSource source, TimeRange range, CancellationToken cancellationToken) =>
-        Read(source, _series[0], range, cancellationToken).Where(series => series.Labels == _series[0]).Select(series => (long?)series.LastNs).FirstOrDefault();
+        StoredSeries.ReadNewest(source, _series[0], range, cancellationToken).Where(series => series.Labels == _series[0] && series.IsLive)
+            .Select(series => (long?)series.Newest.TimestampNs).FirstOrDefault();
 
-    /// <summary>Returns the other series that have the target's labels, and a sample at the time of a scrape. Blocks.</summary>
-    public List<LabelSet> FindScraped(ISeriesSource source, long timestampNs, CancellationToken cancellationToken) =>
-        [.. Read(source, target, new TimeRange(timestampNs, timestampNs), cancellationToken).Select(series => series.Labels).Except(_series)];
-
-    // The series whose last sample in the range is no marker.
-    private static IEnumerable<(LabelSet Labels, long LastNs)> Read(ISeriesSource source, LabelSet labels, TimeRange range, CancellationToken cancellationToken)
-    {
-        LabelMatcher[] matchers = [.. labels.Select(label => new LabelMatcher(MatchType.Equal, label.Name, label.Value))];
-        using ISeriesCursor cursor = source.Select(new SeriesSelection(matchers, range) { AsWritten = true, Notes = new ReadingNotes() }, cancellationToken);
-        while (cursor.MoveNext())
-        {
-            Sample? last = cursor.Columns.ReadSamples().Select(sample => (Sample?)sample).LastOrDefault();
-            if (last is { } sample ? !StalenessMarker.Is(sample.Value) : cursor.Histograms.MoveNext())
-            {
-                yield return (LabelSet.FromTrusted(cursor.Labels), last?.TimestampNs ?? cursor.Histograms.TimestampNs);
-            }
-        }
-    }
+    /// <summary>Returns the other series in a range that have the target's labels. Those whose newest sample is from a given scrape are live. Blocks.</summary>
+    public List<FormerSeries> FindScraped(ISeriesSource source, TimeRange range, long scrapeNs, CancellationToken cancellationToken) =>
+    [
+        .. StoredSeries.ReadNewest(source, target, range, cancellationToken).Where(series => !Contains(series.Labels))
+            .Select(series => series with { IsLive = series.IsLive && series.Newest.TimestampNs == scrapeNs }),
+    ];
 }

@@ -77,8 +77,9 @@ internal sealed class ScrapeBody(ScrapeBody.Budget budget) : IDisposable
 
     private static HttpRequestMessage RequestOf(ScrapeConfig job, ScrapeTarget target)
     {
-        var request = new HttpRequestMessage(HttpMethod.Get, Uri.TryCreate(target.Url, Verbatim, out Uri? url) && url.Scheme is "http" or "https"
-            ? url.AbsolutePath.Length > 0 ? url : new Uri(target.Url)
+        string text = HttpUrls.WithHost(target.Url);
+        var request = new HttpRequestMessage(HttpMethod.Get, Uri.TryCreate(text, Verbatim, out Uri? url) && url.Scheme is "http" or "https"
+            ? url.AbsolutePath.Length > 0 ? url : new Uri(text)
             : throw new ScrapeException("the scrape URL is not a valid http or https URL"));
         request.Headers.TryAddWithoutValidation("Accept", job.Accept);
         request.Headers.TryAddWithoutValidation("Accept-Encoding", job.IsCompressed ? "gzip" : "identity");

@@ -71,7 +71,9 @@ internal sealed partial class ScrapeLoop(ScrapeContext context, ScrapeJob job, S
                 if (scraper is not null && !isRemoved)
                 {
                     writes.RemoveAll(write => write.IsCompleted);
-                    writes.Add(ObserveAsync(await scraper.ScrapeAsync(current, scraped, dueMs, stop).ConfigureAwait(false)));
+                    await scraper.PrepareAsync(dueMs, stop).ConfigureAwait(false);
+                    slotMs = scraped.SlotAt(nowMs = NowMs);
+                    writes.Add(ObserveAsync(await scraper.ScrapeAsync(current, scraped, scraped.TimestampAt(nowMs), stop).ConfigureAwait(false)));
                 }
                 else if (scraper is not null && !isListed)
                 {

@@ -36,7 +36,9 @@ internal sealed partial class ScrapeManager : IAsyncDisposable
 
         void Observe(string name, Func<ScrapeLoop, int> count, string description) => services.Meter.CreateObservableGauge(
             name,
-            () => ListAssigned().GroupBy(loop => loop.Job.Config.Name, (job, loops) => new Measurement<int>(loops.Sum(count), JobTag(job))),
+            () => _jobs.GroupJoin(
+                ListAssigned(), job => job.Config.Name, loop => loop.Job.Config.Name,
+                (job, loops) => new Measurement<int>(loops.Sum(count), JobTag(job.Config.Name))),
             description: description);
     }
 
@@ -97,9 +99,10 @@ internal sealed partial class ScrapeManager : IAsyncDisposable
             HashSet<ScrapeLoop> absent = [.. _loops.Values];
             foreach (ScrapeJob job in _stopping.IsCancellationRequested ? [] : _jobs)
             {
-                if (job.Update(_discovery.GroupsOf(job.Config.Name)) is [var first, ..] invalid)
+                ScrapeTarget[] invalid = job.Update(_discovery.GroupsOf(job.Config.Name));
+                _context.Metrics.InvalidTargets.Add(invalid.Length, JobTag(job.Config.Name)); // also 0, so that increase() sees the first
+                if (invalid is [var first, ..])
                 {
-                    _context.Metrics.InvalidTargets.Add(invalid.Length, JobTag(job.Config.Name));
                     LogInvalid(_context.Log, invalid.Length, job.Config.Name, UrlSecrets.Hide(first.Discovered["__address__"]), first.Error!);
                 }
 

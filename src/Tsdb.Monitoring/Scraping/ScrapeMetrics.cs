@@ -22,9 +22,10 @@ internal sealed class ScrapeMetrics
             ["label_limit"] = Create("scrape_pool_exceeded_label_limits", "Scrapes that exceeded a label limit."),
             ["target_limit"] = Create("scrape_pool_exceeded_target_limit", "Scrapes that were skipped because their job exceeded the target limit."),
         };
-        Duplicates = Create("scrapes_sample_duplicate_timestamp", "Samples that were ignored because their scrape already had the series.");
-        OutOfBounds = Create("scrapes_sample_out_of_bounds", "Samples that were ignored because they were beyond the retention or in the future.");
-        Create("scrapes_sample_out_of_order", "Always 0: samples are accepted in any order.");
+        Duplicates = Create("scrapes_sample_duplicate_timestamp", "Samples that were ignored because their series had another value at that time.");
+        OutOfBounds = Create("scrapes_sample_out_of_bounds", "Samples that were ignored because they were too old or in the future.");
+        OutOfOrder = Create("scrapes_sample_out_of_order", "Samples that were ignored because their series had a later one.");
+        Rejected = Create("scrapes_sample_rejected", "Samples that were ignored because their series exceeded a limit of the server or the tenant.");
         Unstored = Create("scrapes_unstored", "Scrapes that the database did not accept, in whole or in part.");
         _unstoredSamples = Create("scrapes_sample_unstored", "Scraped samples that the database did not acknowledge, as when their shard group is down.");
         InvalidTargets = meter.CreateCounter<long>("prometheus_target_sync_failed", description: "Discovered targets that are invalid after relabeling.");
@@ -41,6 +42,10 @@ internal sealed class ScrapeMetrics
     public Counter<long> Duplicates { get; }
 
     public Counter<long> OutOfBounds { get; }
+
+    public Counter<long> OutOfOrder { get; }
+
+    public Counter<long> Rejected { get; }
 
     public Counter<long> Unstored { get; }
 

@@ -1,5 +1,3 @@
-using Tsdb.Ingest.LineProtocol;
-
 namespace Tsdb.Monitoring.Scraping;
 
 /// <summary>The server's settings for all scrapes.</summary>
@@ -12,7 +10,7 @@ internal sealed record ScrapeOptions
     public bool KeepsPartial { get; init; }
 
     /// <summary>The limits on the labels of any series.</summary>
-    public LineProtocolOptions Limits { get; init; } = new();
+    public LabelLimits Limits { get; init; } = LabelLimits.Highest;
 
     /// <summary>How long a series without a staleness marker stays visible.</summary>
     public TimeSpan Lookback { get; init; } = TimeSpan.FromMinutes(5);

@@ -91,6 +91,9 @@ internal sealed class ScrapeTarget
         return timeMs - ((timeMs + intervalMs - (long)(Hash % (ulong)intervalMs)) % intervalMs);
     }
 
+    /// <summary>Returns the timestamp of a scrape that starts at a time. That is its scheduled time, which compresses best, unless it is late.</summary>
+    public long TimestampAt(long timeMs) => timeMs - SlotAt(timeMs) <= Math.Clamp(Interval.TotalMilliseconds / 100, 10, 100) ? SlotAt(timeMs) : timeMs;
+
     // As Go escapes the parts of a URL.
     private static string Escape(string text, bool isPath)
     {

@@ -10,7 +10,10 @@ namespace Tsdb.Monitoring.Scraping;
 /// <summary>Collects one scrape apart from the database, so that a failed one stores nothing and creates no series. Reusable; not thread-safe.</summary>
 internal sealed class ScrapedSamples
 {
-    private const long MaxFutureNs = 10 * 60 * Timestamps.NsPerSecond; // as in Prometheus
+    /// <summary>How far a timestamp may be ahead of its scrape, as in Prometheus.</summary>
+    public const long MaxFutureNs = 10 * 60 * Timestamps.NsPerSecond;
+
+    private const long MaxAgeNs = 3600 * Timestamps.NsPerSecond; // as in Prometheus, which also rejects older samples as a remote write receiver
 
     private ScrapeConfig _job = null!;
     private long _oldestNs;
@@ -27,7 +30,7 @@ internal sealed class ScrapedSamples
     /// <summary>The samples that are kept. The value of a histogram is unused.</summary>
     public List<(int Entry, long? TimestampNs, double Value, NativeHistogram? Histogram)> Samples { get; } = [];
 
-    /// <summary>The entries that this scrape has added to the cache and that are not dropped.</summary>
+    /// <summary>The entries that need a series: those that this scrape has added to the cache, unless they are dropped, and rejected ones.</summary>
     public List<(int Entry, LabelSet Labels)> Added { get; } = [];
 
     public List<(int Entry, byte[] Labels, long TimestampNs, double Value)> Exemplars { get; } = [];
@@ -38,7 +41,7 @@ internal sealed class ScrapedSamples
     /// <summary>The number of samples after relabeling. Beyond the sample limit, new series count without being relabeled.</summary>
     public int KeptCount { get; private set; }
 
-    /// <summary>The number of samples whose own timestamps are outside the retention, or more than 10 minutes ahead.</summary>
+    /// <summary>The number of samples whose own timestamps are outside the retention, more than an hour old, or more than 10 minutes ahead.</summary>
     public int OutOfBoundsCount { get; private set; }
 
     public bool ExceedsSampleLimit => _job.Settings.SampleLimit is > 0 and long limit && KeptCount > limit;
@@ -46,7 +49,7 @@ internal sealed class ScrapedSamples
     /// <summary>Starts a scrape.</summary>
     public void Begin(ScrapeConfig job, SeriesCache cache, SeriesLabeler labeler, long timestampNs, long oldestNs)
     {
-        (_job, Cache, Labeler, TimestampNs, _oldestNs) = (job, cache, labeler, timestampNs, oldestNs);
+        (_job, Cache, Labeler, TimestampNs, _oldestNs) = (job, cache, labeler, timestampNs, Math.Max(oldestNs, timestampNs - MaxAgeNs));
         (ScrapedCount, KeptCount, OutOfBoundsCount) = (0, 0, 0);
     }
 
@@ -91,9 +94,14 @@ internal sealed class ScrapedSamples
     public bool Add(int entry, long? timestampNs, double value, NativeHistogram? histogram = null)
     {
         ScrapedCount++;
-        if (entry >= 0 && Cache.Entries[entry].Owner == SeriesCache.Entry.Dropped)
+        if (entry >= 0 && Cache.Entries[entry].Owner is < 0 and int owner)
         {
-            return false;
+            if (owner == SeriesCache.Entry.Dropped)
+            {
+                return false;
+            }
+
+            Added.Add((entry, Labeler.LabelsOf(Cache.TextOf(entry), isStrict: false, Cache.Entries[entry].Type)!));
         }
 
         KeptCount++;
@@ -113,7 +121,12 @@ internal sealed class ScrapedSamples
         return true;
     }
 
-    /// <summary>Adds an exemplar of the last sample that was kept.</summary>
-    public void AddExemplar(ReadOnlySpan<byte> labels, long? timestampNs, double value) =>
-        Exemplars.Add((Samples[^1].Entry, labels.ToArray(), timestampNs ?? Samples[^1].TimestampNs ?? TimestampNs, value));
+    /// <summary>Adds an exemplar of the last sample that was kept, unless its timestamp has overflowed.</summary>
+    public void AddExemplar(ReadOnlySpan<byte> labels, long? timestampNs, double value)
+    {
+        if (timestampNs is not (long.MinValue or long.MaxValue))
+        {
+            Exemplars.Add((Samples[^1].Entry, labels.ToArray(), timestampNs ?? Samples[^1].TimestampNs ?? TimestampNs, value));
+        }
+    }
 }

@@ -94,6 +94,9 @@ internal sealed class SeriesCache : IAlternateEqualityComparer<ReadOnlySpan<byte
         /// <summary>The <see cref="Owner"/> of a series that relabeling drops.</summary>
         public const int Dropped = -1;
 
+        /// <summary>The <see cref="Owner"/> of a series that a limit of the server rejects. Each scrape that has it tries again.</summary>
+        public const int Rejected = -2;
+
         public int Offset;
         public int Length;
         public int Next;
@@ -103,11 +106,13 @@ internal sealed class SeriesCache : IAlternateEqualityComparer<ReadOnlySpan<byte
 
         public SeriesHandle Handle;
 
+        public NewestSample Newest;
+
         /// <summary>The type of its family, which its labels depend on.</summary>
         public MetricType Type;
 
-        /// <summary>True if it has a sample at the time of the current scrape.</summary>
-        public bool IsWritten;
+        /// <summary>True if the current scrape has a sample of it.</summary>
+        public bool IsScraped;
 
         /// <summary>True if the current scrape makes it a series that needs a staleness marker when it ends.</summary>
         public bool IsTracked;

@@ -1,7 +1,6 @@
 using System.Text;
 using Tsdb.Ingest.Importing.Exposition;
 using Tsdb.Ingest.Importing.Lines;
-using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Metadata;
@@ -11,31 +10,32 @@ using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Monitoring.Scraping;
 
-/// <summary>Turns the text of a scraped series into its stored labels: with those of the target, relabeled, and within the limits. Not thread-safe.</summary>
+/// <summary>Turns the text of a scraped series into its stored labels: with the target's, relabeled, and within the job's limits. Not thread-safe.</summary>
 internal sealed class SeriesLabeler : ILabelReceiver
 {
     private readonly ScrapeConfig _job;
     private readonly Label[] _target;
-    private readonly LineProtocolOptions _limits;
     private readonly SeriesLabels _parser;
     private readonly Dictionary<string, string> _labels = [];
+    private readonly List<string> _invalidNames = []; // empty or repeated; as in Prometheus, an error only if such a label would be stored
 
-    public SeriesLabeler(ScrapeConfig job, LabelSet target, LineProtocolOptions limits) =>
-        (_job, _target, _limits, _parser) = (job, [.. target], limits, new SeriesLabels(this));
+    public SeriesLabeler(ScrapeConfig job, LabelSet target) => (_job, _target, _parser) = (job, [.. target], new SeriesLabels(this));
 
     /// <summary>Returns the labels as they were scraped, including empty ones. Valid until the next call.</summary>
     /// <exception cref="FormatException">The text is invalid.</exception>
-    public Dictionary<string, string> Parse(ReadOnlySpan<byte> text, bool isStrict, MetricType type) =>
-        !_parser.TryRead(text, isStrict, type) ? throw new FormatException(_parser.Fault)
-        : _labels.GetValueOrDefault(LabelNames.MetricName, "").Length == 0 ? throw new FormatException("the series has no metric name")
-        : _labels;
+    public Dictionary<string, string> Parse(ReadOnlySpan<byte> text, bool isStrict, MetricType type)
+    {
+        Read(text, isStrict, type);
+        CheckNames();
+        return _labels;
+    }
 
     /// <summary>Returns the stored labels; null if relabeling drops the series.</summary>
     /// <exception cref="FormatException">The text or the result is invalid.</exception>
     /// <exception cref="ScrapeException">The labels exceed a limit.</exception>
     public LabelSet? LabelsOf(ReadOnlySpan<byte> text, bool isStrict, MetricType type)
     {
-        Parse(text, isStrict, type);
+        Read(text, isStrict, type);
         AddTargetLabels();
         foreach ((string name, _) in _labels.Where(label => label.Value.Length == 0))
         {
@@ -47,24 +47,35 @@ internal sealed class SeriesLabeler : ILabelReceiver
             return null;
         }
 
+        CheckNames();
         Check(_labels.GetValueOrDefault(LabelNames.MetricName) ?? throw new FormatException("the series has no metric name after relabeling"));
         return LabelMaps.ToSet(_labels);
     }
 
-    void ILabelReceiver.BeginLabels() => _labels.Clear();
-
-    SeriesFault ILabelReceiver.AddLabel(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value) =>
-        name.IsEmpty ? SeriesFault.EmptyLabelName
-        : !CanonicalLabels.IsValidText(name) || !CanonicalLabels.IsValidText(value) ? SeriesFault.InvalidUtf8
-        : _labels.TryAdd(Text.UTF8.GetString(name), Text.UTF8.GetString(value)) ? SeriesFault.None
-        : SeriesFault.DuplicateLabel;
-
-    string ILabelReceiver.Reason(SeriesFault fault) => fault switch
+    void ILabelReceiver.BeginLabels()
     {
-        SeriesFault.EmptyLabelName => "a label name is empty",
-        SeriesFault.InvalidUtf8 => "a label is not valid UTF-8",
-        _ => "a label name occurs twice",
-    };
+        _labels.Clear();
+        _invalidNames.Clear();
+    }
+
+    SeriesFault ILabelReceiver.AddLabel(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
+    {
+        if (!CanonicalLabels.IsValidText(name) || !CanonicalLabels.IsValidText(value))
+        {
+            return SeriesFault.InvalidUtf8;
+        }
+
+        string key = Text.UTF8.GetString(name);
+        if (!_labels.TryAdd(key, Text.UTF8.GetString(value)) || name.IsEmpty)
+        {
+            _invalidNames.Add(key);
+            _labels[key] = value.IsEmpty ? "" : _labels[key];
+        }
+
+        return SeriesFault.None;
+    }
+
+    string ILabelReceiver.Reason(SeriesFault fault) => "a label is not valid UTF-8";
 
     /// <summary>Appends a name or a value in quotes, as the text format has it.</summary>
     public static StringBuilder AppendQuoted(StringBuilder series, string text) =>
@@ -72,6 +83,28 @@ internal sealed class SeriesLabeler : ILabelReceiver
 
     private static bool IsLegacyName(string name, bool isMetric) =>
         !char.IsAsciiDigit(name[0]) && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_' || (isMetric && letter == ':'));
+
+    private void Read(ReadOnlySpan<byte> text, bool isStrict, MetricType type)
+    {
+        string? fault = !_parser.TryRead(text, isStrict, type) ? _parser.Fault
+            : _labels.GetValueOrDefault(LabelNames.MetricName, "").Length == 0 ? "the series has no metric name"
+            : null;
+        if (fault is not null)
+        {
+            throw new FormatException(fault);
+        }
+    }
+
+    private void CheckNames()
+    {
+        foreach (string name in _invalidNames)
+        {
+            if (_labels.GetValueOrDefault(name, "").Length > 0)
+            {
+                throw new FormatException(name.Length == 0 ? "a label name is empty" : "a label name occurs twice");
+            }
+        }
+    }
 
     // Shorter names are renamed first, as in Prometheus.
     private void AddTargetLabels()
@@ -106,22 +139,19 @@ internal sealed class SeriesLabeler : ILabelReceiver
             throw new FormatException("a metric or label name is not valid under metric_name_validation_scheme legacy");
         }
 
-        CheckLimit(_labels.Count, "labels", settings.LabelLimit, "label_limit", (_limits.MaxLabels, "Write:MaxLabels"));
+        CheckLimit(_labels.Count, "labels", settings.LabelLimit, "label_limit");
         foreach ((string name, string value) in _labels)
         {
-            (int nameBytes, int valueBytes) = (Text.UTF8.GetByteCount(name), Text.UTF8.GetByteCount(value));
-            CheckLimit(nameBytes, "bytes in a label name", settings.LabelNameLengthLimit, "label_name_length_limit",
-                (_limits.MaxLabelNameBytes, "Write:MaxLabelNameBytes"));
-            CheckLimit(valueBytes, "bytes in a label value", settings.LabelValueLengthLimit, "label_value_length_limit",
-                (_limits.MaxLabelValueBytes, "Write:MaxLabelValueBytes"));
+            CheckLimit(Text.UTF8.GetByteCount(name), "bytes in a label name", settings.LabelNameLengthLimit, "label_name_length_limit");
+            CheckLimit(Text.UTF8.GetByteCount(value), "bytes in a label value", settings.LabelValueLengthLimit, "label_value_length_limit");
         }
 
-        void CheckLimit(int count, string what, long limit, string key, (int Limit, string Setting) server)
+        void CheckLimit(int count, string what, long limit, string key)
         {
-            if (count > server.Limit || (limit > 0 && count > limit))
+            if (limit > 0 && count > limit)
             {
-                string exceeded = count > server.Limit ? $"the setting {server.Setting} of {server.Limit}" : $"{key} of {limit}";
-                throw new ScrapeException($"{exceeded} exceeded: a series of {metric[..Math.Min(metric.Length, 200)]} has {count} {what}", "label_limit");
+                string series = metric[..Math.Min(metric.Length, 200)];
+                throw new ScrapeException($"{key} of {limit} exceeded: a series of {series} has {count} {what}", "label_limit");
             }
         }
     }

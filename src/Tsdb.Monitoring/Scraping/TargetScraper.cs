@@ -15,15 +15,15 @@ namespace Tsdb.Monitoring.Scraping;
 /// <param name="metadata">Its metric families.</param>
 internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, TargetMetadata metadata)
 {
-    private static readonly TimeSpan MaxInheritDelay = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MaxRoutedRead = TimeSpan.FromMilliseconds(500); // a shard group may be down
 
     private readonly Lock _gate = new(); // guards changes of the properties, since writes end in any order
     private readonly TargetSeries _series = new(labels, context.Options.Limits);
-    private readonly ReportSeries _report = new(labels);
     private volatile ScrapeResult? _last;
-    private Task<List<LabelSet>>? _inheriting; // until its result is used
+    private Task<List<FormerSeries>>? _inheriting; // until its result is used
     private Task? _written; // the samples of the last scrape
     private bool _hasStarted;
+    private bool _isUnsettled;
     private int _bodyBytes;
     private int _reportCount;
 
@@ -34,6 +34,16 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
     public long StoredCount { get; private set; }
 
     public TargetMetadata Metadata => metadata;
+
+    /// <summary>Before the first scrape, reads what was last scraped. After a restart or a failover, only the database knows that.</summary>
+    /// <remarks>If it cannot be read, series that have disappeared end with the lookback.</remarks>
+    public async Task PrepareAsync(long timestampMs, CancellationToken stop)
+    {
+        if (!_hasStarted)
+        {
+            await InheritAsync(timestampMs, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
 
     /// <summary>Scrapes the target.</summary>
     /// <returns>Its write. One to shard groups may still be waiting for a failover, which must not delay the next scrape.</returns>
@@ -46,19 +56,14 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
         {
             TimeSeriesDatabase database = context.Host.Database;
             bool isRouted = database.Appender is IRoutingAppender;
-            if (!_hasStarted)
-            {
-                _hasStarted = true;
-                Task inheriting = _inheriting = InheritAsync(database, Timestamps.FromMilliseconds(timestampMs), stop);
-                await (isRouted ? inheriting.WaitAsync(MaxInheritDelay, context.Time, stop) : inheriting)
-                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                started = context.Time.GetTimestamp();
-            }
-
             using var body = new ScrapeBody(context.Bodies);
             ScrapeException? failure = await TryFetchAsync(job, target, body, stop).ConfigureAwait(false);
             stop.ThrowIfCancellationRequested();
-            Task Store() => StoreAsync(job.Config, target, database, body, failure, result, started);
+            result = result with { Duration = context.Time.GetElapsedTime(started) };
+
+            // While a target fails to respond, its replacement may continue its series.
+            List<LabelSet>? continued = failure is null ? null : await FindContinuedAsync(database, timestampMs, stop).ConfigureAwait(false);
+            Task Store() => StoreAsync(job.Config, target, database, body, failure, result, continued);
             Task storing = body.Length > ScrapeBody.SmallBytes ? await DedicatedThread.RunAsync(Store).ConfigureAwait(false) : Store();
             await (isRouted ? Task.CompletedTask : storing).ConfigureAwait(false);
             return storing;
@@ -70,44 +75,75 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
         }
     }
 
-    /// <summary>Ends all series of a removed target, unless something else has scraped the same labels since.</summary>
+    /// <summary>Ends the series of a removed target, except for those that something else has written since.</summary>
     public async Task EndAsync(ScrapeConfig job, long timestampMs, CancellationToken stop)
     {
         TimeSeriesDatabase database = context.Host.Database;
         var later = new TimeRange(Timestamps.FromDateTimeOffset(_last!.At) + 1, long.MaxValue);
-        if (await DedicatedThread.RunAsync(() => _report.FindLastScrape(database.SeriesSource, later, stop)).ConfigureAwait(false) is not null)
+        if (await DedicatedThread.RunAsync(() => _series.Report.FindLastScrape(database.SeriesSource, later, stop)).ConfigureAwait(false) is not null)
         {
             return;
         }
 
+        List<LabelSet>? continued = await FindContinuedAsync(database, timestampMs, stop).ConfigureAwait(false);
         (IAppender appender, long timestampNs) = (database.Appender, Timestamps.FromMilliseconds(timestampMs));
         var batch = new WriteBatch(appender.ShardCount);
         Begin(job, appender, new ScrapedSamples(), timestampNs);
-        _series.AddMarkers(timestampNs, batch);
-        _report.Add(appender, batch, timestampNs, [.. Enumerable.Repeat(StalenessMarker.Value, _reportCount)]);
+        _series.AddMarkers(timestampNs, batch, continued);
+        _series.Report.Add(appender, batch, timestampNs, [.. Enumerable.Repeat(StalenessMarker.Value, _reportCount)], _series);
         appender.Append(batch);
         await appender.WaitAsync(batch, Durability.Interval, stop).ConfigureAwait(false);
     }
 
-    // After a restart or a failover, the series of the last scrape are known only to the database. If it cannot be read, they end with the lookback.
-    private Task<List<LabelSet>> InheritAsync(TimeSeriesDatabase database, long timestampNs, CancellationToken stop)
+    // Returns null if the read fails, or is slow in a cluster.
+    private async Task<T?> TryAwaitAsync<T>(TimeSeriesDatabase database, Task<T> reading, CancellationToken stop)
+        where T : class
     {
-        var range = new TimeRange(timestampNs - (context.Options.Lookback.Ticks * TimeSpan.NanosecondsPerTick), timestampNs - 1);
-        return DedicatedThread.RunAsync(() => _report.FindLastScrape(database.SeriesSource, range, stop) is { } lastNs
-            ? _report.FindScraped(database.SeriesSource, lastNs, stop)
-            : []);
+        Task waiting = database.Appender is IRoutingAppender ? reading.WaitAsync(MaxRoutedRead, context.Time, stop) : reading;
+        await waiting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return reading.IsCompletedSuccessfully ? await reading.ConfigureAwait(false) : null;
     }
 
-    private void Begin(ScrapeConfig job, IAppender appender, ScrapedSamples samples, long timestampNs)
+    private async Task InheritAsync(long timestampMs, CancellationToken stop)
     {
-        _series.End(isStored: _written is { IsCompletedSuccessfully: true });
-        _written = null;
+        (TimeSeriesDatabase database, long timestampNs, _hasStarted) = (context.Host.Database, Timestamps.FromMilliseconds(timestampMs), true);
+        long fromNs = timestampNs - (context.Options.Lookback.Ticks * TimeSpan.NanosecondsPerTick);
+        _inheriting = DedicatedThread.RunAsync(() =>
+            _series.Report.FindLastScrape(database.SeriesSource, new TimeRange(fromNs, timestampNs - 1), stop) is { } lastNs
+                ? _series.Report.FindScraped(database.SeriesSource, new TimeRange(fromNs, timestampNs + ScrapedSamples.MaxFutureNs), lastNs, stop)
+                : []);
+        await TryAwaitAsync(database, _inheriting, stop).ConfigureAwait(false);
+    }
+
+    // Prometheus rejects a marker that is older than its series' newest sample. This database would store it, and so cut a gap into the series.
+    private async Task<List<LabelSet>?> FindContinuedAsync(TimeSeriesDatabase database, long timestampMs, CancellationToken stop)
+    {
+        Settle();
+        LabelSet[] live = [.. _series.ListLive()];
+        List<LabelSet> Find() => StoredSeries.FindContinued(database.SeriesSource, live, Timestamps.FromMilliseconds(timestampMs), stop);
+        return live.Length == 0 ? null : await TryAwaitAsync(database, DedicatedThread.RunAsync(Find), stop).ConfigureAwait(false);
+    }
+
+    // Ends the last scrape, if that has not been done.
+    private void Settle()
+    {
+        if (_isUnsettled)
+        {
+            _series.End(isStored: _written is { IsCompletedSuccessfully: true });
+            (_written, _isUnsettled) = (null, false);
+        }
+
         if (_inheriting is { IsCompletedSuccessfully: true })
         {
             _series.Inherit(_inheriting.GetAwaiter().GetResult());
             _inheriting = null;
         }
+    }
 
+    private void Begin(ScrapeConfig job, IAppender appender, ScrapedSamples samples, long timestampNs)
+    {
+        Settle();
+        _isUnsettled = true;
         _series.Begin(job, appender, samples, timestampNs);
     }
 
@@ -148,8 +184,10 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
 
     // Uses the body and the series only before its first await.
     private async Task StoreAsync(
-        ScrapeConfig job, ScrapeTarget target, TimeSeriesDatabase database, ScrapeBody body, ScrapeException? failure, ScrapeResult result, long started)
+        ScrapeConfig job, ScrapeTarget target, TimeSeriesDatabase database, ScrapeBody body, ScrapeException? failure, ScrapeResult result,
+        List<LabelSet>? continued)
     {
+        long started = context.Time.GetTimestamp();
         (IAppender appender, long timestampNs) = (database.Appender, Timestamps.FromDateTimeOffset(result.At));
         ScrapedSamples samples = context.Rent();
         WriteBatch batch = samples.BatchFor(appender);
@@ -157,8 +195,9 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
         {
             Begin(job, appender, samples, timestampNs);
             string? warning = failure is null ? Read(job, body, samples, batch, out failure) : null;
-            result = result with { Duration = context.Time.GetElapsedTime(started), IsUp = failure is null, Error = failure?.Message ?? warning };
-            _series.AddMarkers(timestampNs, batch);
+            TimeSpan duration = result.Duration + context.Time.GetElapsedTime(started);
+            result = result with { Duration = duration, IsUp = failure is null, Error = failure?.Message ?? warning };
+            _series.AddMarkers(timestampNs, batch, continued);
             string? rejection = AddReport(job, target, result, samples, failure?.Limit == "body_size_limit" ? -1 : body.Length, appender, batch);
             Count(failure, samples);
             var saving = Task.WhenAll(_written = WriteAsync(appender, batch), failure is null ? SaveExtrasAsync(database, samples) : Task.CompletedTask);
@@ -234,11 +273,11 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
 
             _series.AddSamples(samples, batch);
             failure = null;
-            return warning ?? (samples.OutOfBoundsCount > 0
-                ? $"{samples.OutOfBoundsCount} samples were ignored: their timestamps are beyond the retention, or more than 10 minutes ahead"
-                : null);
+            return warning ?? (_series.Rejection is { } rejection ? $"{_series.RejectedCount} samples were ignored; {rejection}"
+                : samples.OutOfBoundsCount == 0 ? null
+                : $"{samples.OutOfBoundsCount} samples were ignored: their timestamps are more than 1 hour old, or more than 10 minutes ahead");
         }
-        catch (Exception error) when (error is ScrapeException or UnavailableException) // the latter if there is no memory for new series
+        catch (Exception error) when (error is ScrapeException or UnavailableException) // the latter if there is no memory for the report series
         {
             failure = error as ScrapeException ?? new ScrapeException(error.Message);
             samples.Clear();
@@ -255,7 +294,7 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
             target.Timeout.TotalSeconds, job.Settings.SampleLimit, bodyBytes,
         ];
         _reportCount = job.Settings.HasExtraMetrics ? values.Length : ReportSeries.BasicCount;
-        return _report.Add(appender, batch, samples.TimestampNs, values[.._reportCount]);
+        return _series.Report.Add(appender, batch, samples.TimestampNs, values[.._reportCount], _series);
     }
 
     private void Count(ScrapeException? failure, ScrapedSamples samples)
@@ -264,9 +303,11 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
         {
             context.Metrics.Count(failure);
         }
-        else if (_series.DuplicateCount + samples.OutOfBoundsCount > 0)
+        else if (_series.DuplicateCount + _series.OutOfOrderCount + _series.RejectedCount + samples.OutOfBoundsCount > 0)
         {
             context.Metrics.Duplicates.Add(_series.DuplicateCount);
+            context.Metrics.OutOfOrder.Add(_series.OutOfOrderCount);
+            context.Metrics.Rejected.Add(_series.RejectedCount);
             context.Metrics.OutOfBounds.Add(samples.OutOfBoundsCount);
         }
     }

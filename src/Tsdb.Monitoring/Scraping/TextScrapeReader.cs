@@ -1,5 +1,4 @@
 using Tsdb.Ingest.Importing.Exposition;
-using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Metadata;
 using Tsdb.Model.Text;
 using Tsdb.Model.Time;
@@ -16,9 +15,10 @@ internal sealed class TextScrapeReader(ScrapeConfig job, ScrapedSamples samples,
 {
     private const int MaxExcerptBytes = 200;
     private const int MaxInvalidLines = 1000; // beyond which the body is hardly metrics
+    private const int MaxJoinedBytes = 2 << 20; // bounds the search for a closing quote
 
     private readonly MetadataLine _metadata = new(families.Add);
-    private readonly SampleNumbers _numbers = new(new SeriesLabels(samples.Labeler));
+    private readonly SampleNumbers _numbers = new(new SeriesLabels(samples.Labeler), isScrape: true);
     private readonly ClassicHistograms? _classic = job.Settings.ConvertsClassicHistograms ? new ClassicHistograms(job, samples) : null;
     private bool _hasEnded;
 
@@ -29,34 +29,64 @@ internal sealed class TextScrapeReader(ScrapeConfig job, ScrapedSamples samples,
     /// <exception cref="ScrapeException">The scrape fails.</exception>
     public string? Read(ReadOnlySpan<byte> body, bool skipsInvalid)
     {
-        LineProtocolPrecision unit = isOpenMetrics ? LineProtocolPrecision.Seconds : LineProtocolPrecision.Milliseconds;
-        _numbers.Unit.Begin(unit, unit);
-        _numbers.Unit.Remedy = isOpenMetrics ? "OpenMetrics has timestamps in seconds" : "the text format has timestamps in milliseconds";
         body = body.StartsWith("\uFEFF"u8) ? body[3..] : body;
-        (string? first, int invalid) = (null, 0);
-        for (int number = 1; !body.IsEmpty; number++)
+        (string? first, int invalid, bool isEmpty) = (null, 0, body.IsEmpty);
+        for (int number = 1; body is [not 0, ..]; number++) // as in Prometheus, a line that starts with NUL ends the body
         {
-            int end = body.IndexOf((byte)'\n');
-            ReadOnlySpan<byte> line = end < 0 ? body : body[..end];
-            body = end < 0 ? [] : body[(end + 1)..];
-            if (ReadLine(line is [.. var text, (byte)'\r'] ? text : line) is { } fault)
+            ReadOnlySpan<byte> line = body.IndexOf((byte)'\n') is >= 0 and int end ? body[..end] : body;
+            string? fault = ReadLine(line);
+            if (fault is not null && MeasureJoined(body) is var joined && joined > line.Length && ReadLine(body[..joined]) is null)
+            {
+                line = body[..joined]; // the exporter does not escape line feeds
+                number += line.Count((byte)'\n');
+            }
+            else if (fault is not null && !IsHelp(line))
             {
                 string excerpt = VisibleText.Of(System.Text.Encoding.UTF8.GetString(line[..Math.Min(line.Length, MaxExcerptBytes)]));
                 first ??= $"line {number}: {fault}: {excerpt}";
                 invalid = skipsInvalid && invalid < MaxInvalidLines ? invalid + 1 : throw new ScrapeException(first);
             }
+
+            body = body[Math.Min(line.Length + 1, body.Length)..];
         }
 
         _metadata.Flush();
         _classic?.Flush();
-        return isOpenMetrics && !_hasEnded ? throw new ScrapeException("the body does not end with # EOF, and may be truncated")
+        return isOpenMetrics && !_hasEnded && !isEmpty ? throw new ScrapeException("the body does not end with # EOF, and may be truncated")
             : invalid > 1 ? $"{first} (and {invalid - 1} more invalid lines)"
             : first;
     }
 
+    // The length of the first line, if line feeds in quotes do not end it; 0 if a quote stays open.
+    private static int MeasureJoined(ReadOnlySpan<byte> body)
+    {
+        var cursor = new ExpositionCursor(body[..Math.Min(body.Length, MaxJoinedBytes)], isStrict: false);
+        while (cursor.Rest.IndexOfAny((byte)'"', (byte)'\n') is >= 0 and int next)
+        {
+            cursor.Position += next;
+            if (!cursor.TryTakeQuoted(out _))
+            {
+                return cursor.Rest[0] == '"' ? 0 : cursor.Position;
+            }
+        }
+
+        return body.Length <= MaxJoinedBytes ? body.Length : 0;
+    }
+
+    // The length of the series. In the text format, a value with a sign or a point needs no space after the name.
+    private static int Measure(ReadOnlySpan<byte> line)
+    {
+        int length = SeriesLabels.Measure(line);
+        var cursor = new ExpositionCursor(line[..length], isStrict: false);
+        return cursor.TryTakeName(isMetric: true, out _) && ExpositionText.TryReadNumber(cursor.Rest, out _) ? cursor.Position : length;
+    }
+
+    private static bool IsHelp(ReadOnlySpan<byte> line) => line.TrimStart(" \t"u8) is [(byte)'#', .. var rest] && rest.TrimStart(" \t"u8).StartsWith("HELP"u8);
+
     // Returns why the line is invalid; null if it is valid.
     private string? ReadLine(ReadOnlySpan<byte> line)
     {
+        line = line is [.. var text, (byte)'\r'] ? text : line;
         var cursor = new ExpositionCursor(line, isOpenMetrics);
         cursor.SkipSpace();
         if (cursor.IsAtEnd || _hasEnded)
@@ -78,7 +108,7 @@ internal sealed class TextScrapeReader(ScrapeConfig job, ScrapedSamples samples,
     {
         ClassicHistograms? classic = _metadata.Type == MetricType.Histogram ? _classic : null;
         int entry = classic is null ? samples.Cache.FindExpected(line) : -1;
-        int length = entry >= 0 ? samples.Cache.Entries[entry].Length : SeriesLabels.Measure(line);
+        int length = entry >= 0 ? samples.Cache.Entries[entry].Length : Measure(line);
         double value = 0;
         if (length == 0 || !_numbers.TryRead(line, length, isOpenMetrics, out value))
         {
@@ -92,7 +122,7 @@ internal sealed class TextScrapeReader(ScrapeConfig job, ScrapedSamples samples,
                 return null;
             }
 
-            entry = entry >= 0 ? entry : samples.EntryOf(line[..length], isOpenMetrics, _metadata.Type);
+            entry = entry >= 0 ? entry : samples.EntryOf(line[..length], isOpenMetrics, _metadata.LastType);
         }
         catch (FormatException error)
         {

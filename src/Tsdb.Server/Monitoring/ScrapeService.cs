@@ -31,7 +31,7 @@ internal sealed partial class ScrapeService : IMonitoringPart
         {
             MaxBodyBytes = options.Monitoring.MaxBodyBytes,
             KeepsPartial = options.Monitoring.KeepsPartial,
-            Limits = options.Write.Lines,
+            Limits = LabelLimits.Of(options.Write.Lines),
             Lookback = options.Query.LookbackDelta,
         });
     }
@@ -96,7 +96,7 @@ internal sealed partial class ScrapeService : IMonitoringPart
 
     private static bool ScrapesPrometheus(ScrapeConfig job) => job.Discovery.OfType<StaticDiscoveryConfig>().SelectMany(config => config.Groups)
         .SelectMany(group => ScrapeTarget.Of(job, group))
-        .Any(target => Uri.TryCreate(target.Url, UriKind.Absolute, out Uri? url) && url is { IsLoopback: true, Port: PrometheusPort });
+        .Any(target => HttpUrls.Parse(target.Url) is { Port: PrometheusPort } and ({ IsLoopback: true } or { Host: "0.0.0.0" or "[::]" }));
 
     private static RelabelStepRule Describe(RelabelRule rule) => new(
         rule.SourceLabels.Count > 0 ? [.. rule.SourceLabels] : null, rule.Separator, rule.Regex, rule.Modulus > 0 ? rule.Modulus : null,

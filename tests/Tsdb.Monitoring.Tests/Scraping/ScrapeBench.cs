@@ -15,7 +15,9 @@ namespace Tsdb.Monitoring.Tests.Scraping;
 /// <summary>An in-memory database that scrapes are written to.</summary>
 internal sealed class ScrapeBench(TimeSeriesDatabase database, TimeProvider time) : IScrapeHost, IAsyncDisposable
 {
-    public TimeSeriesDatabase Database => database;
+    private readonly TimeSeriesDatabase _root = database;
+
+    public TimeSeriesDatabase Database { get; set; } = database;
 
     public MonitoringServices Services { get; } = new(PhysicalFileSystem.Instance, time, NullLoggerFactory.Instance, new Meter("test"), "test");
 
@@ -40,7 +42,7 @@ internal sealed class ScrapeBench(TimeSeriesDatabase database, TimeProvider time
     /// <summary>Returns the value of each series of an instant query.</summary>
     public async Task<Dictionary<Model.Labels.LabelSet, double>> QueryAsync(string query, long timeMs)
     {
-        using QueryResult result = await database.QueryAsync(query, DateTimeOffset.FromUnixTimeMilliseconds(timeMs));
+        using QueryResult result = await Database.QueryAsync(query, DateTimeOffset.FromUnixTimeMilliseconds(timeMs));
         return result.Series.ToDictionary(series => series.Labels, series => series.First().Value);
     }
 
@@ -51,6 +53,6 @@ internal sealed class ScrapeBench(TimeSeriesDatabase database, TimeProvider time
     public async ValueTask DisposeAsync()
     {
         Services.Meter.Dispose();
-        await database.DisposeAsync();
+        await _root.DisposeAsync();
     }
 }

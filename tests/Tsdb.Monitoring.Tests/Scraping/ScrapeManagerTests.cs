@@ -43,7 +43,8 @@ public sealed class ScrapeManagerTests : IAsyncDisposable
         ScrapeResult first = await ScrapeAsync();
         _manager.Apply([Job()]);
         ScrapeResult second = await ScrapeAsync();
-        Assert.That(second.At - first.At, Is.EqualTo(TimeSpan.FromSeconds(10)));
+        ScrapeTarget target = _manager.ListAssigned().Single().Target;
+        Assert.That(target.SlotAt(second.At.ToUnixTimeMilliseconds()) - target.SlotAt(first.At.ToUnixTimeMilliseconds()), Is.EqualTo(10_000));
         Assert.That(await _bench.ShowAsync("{__name__=~'a|b|up|scrape_series_added'}", NowMs), Is.EqualTo("a=1 b=2 scrape_series_added=0 up=1"));
         Assert.That(_manager.HasScrapedTwice);
 
@@ -58,6 +59,18 @@ public sealed class ScrapeManagerTests : IAsyncDisposable
             Eventually.MaxWait,
             () => "The series of the removed target have not ended.");
         Assert.That(_server.Requests, Has.Count.EqualTo(2));
+    }
+
+    [Test]
+    public async Task Scrape_AfterAPause_CarriesItsRealTime()
+    {
+        _manager.Apply([Job()]);
+        await ScrapeAsync();
+
+        ScrapeResult late = await ScrapeAsync(lateMs: 4000);
+
+        long lateMs = late.At.ToUnixTimeMilliseconds();
+        Assert.That(lateMs - _manager.ListAssigned().Single().Target.SlotAt(lateMs), Is.AtLeast(4000));
     }
 
     [Test]
@@ -131,7 +144,7 @@ public sealed class ScrapeManagerTests : IAsyncDisposable
     private ScrapeConfig Job() => ScrapeBench.JobOf($"{{job_name: j, scrape_interval: 10s, static_configs: [{{targets: ['127.0.0.1:{_server.Port}']}}]}}");
 
     // Moves the clock to the next scheduled time, and on in small steps in case the loop had not started to wait yet.
-    private async Task<ScrapeResult> ScrapeAsync()
+    private async Task<ScrapeResult> ScrapeAsync(int lateMs = 0)
     {
         await Eventually.HoldsAsync(
             () =>
@@ -142,7 +155,7 @@ public sealed class ScrapeManagerTests : IAsyncDisposable
             Eventually.MaxWait,
             () => "The target was not discovered.");
         ScrapeLoop loop = _manager.ListAssigned().Single();
-        (long dueMs, int before) = (loop.Target.SlotAt(NowMs) + 10_000, _server.Requests.Count);
+        (long dueMs, int before) = (loop.Target.SlotAt(NowMs) + 10_000 + lateMs, _server.Requests.Count);
         _time.SetUtcNow(DateTimeOffset.FromUnixTimeMilliseconds(dueMs));
         await Eventually.HoldsAsync(
             () =>

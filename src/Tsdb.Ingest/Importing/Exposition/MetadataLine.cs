@@ -27,6 +27,9 @@ internal sealed class MetadataLine(MetadataLine.Receiver receive)
     /// <summary>The type of the current family.</summary>
     public MetricType Type { get; private set; }
 
+    /// <summary>The type in the last <c># TYPE</c> line of any family. Prometheus normalizes <c>le</c> and <c>quantile</c> by it.</summary>
+    public MetricType LastType { get; private set; }
+
     /// <summary>The current family.</summary>
     public ReadOnlySpan<byte> Family => _family.WrittenSpan;
 
@@ -36,7 +39,7 @@ internal sealed class MetadataLine(MetadataLine.Receiver receive)
     /// <summary>Starts a request.</summary>
     public void Begin()
     {
-        Type = MetricType.Unknown;
+        Type = LastType = MetricType.Unknown;
         _family.ResetWrittenCount();
         _help.ResetWrittenCount();
         _unit.ResetWrittenCount();
@@ -113,7 +116,7 @@ internal sealed class MetadataLine(MetadataLine.Receiver receive)
         {
             if (name.SequenceEqual(known))
             {
-                Type = type;
+                Type = LastType = type;
                 return true;
             }
         }

@@ -8,7 +8,8 @@ namespace Tsdb.Ingest.Importing.Exposition;
 
 /// <summary>Parses the end of a sample's line: the value, and the optional timestamp and exemplar. Not thread-safe.</summary>
 /// <param name="labels">Parses the labels of an exemplar.</param>
-internal sealed class SampleNumbers(SeriesLabels labels)
+/// <param name="isScrape">True to read timestamps in the unit of the format, whatever their size, instead of through <see cref="Unit"/>.</param>
+internal sealed class SampleNumbers(SeriesLabels labels, bool isScrape = false)
 {
     /// <summary>Converts the timestamps.</summary>
     public TimestampUnit Unit { get; } = new();
@@ -30,7 +31,7 @@ internal sealed class SampleNumbers(SeriesLabels labels)
         var cursor = new ExpositionCursor(line, isStrict) { Position = start };
         (value, TimestampNs, Exemplar) = (0, null, null);
         bool isSpaced = cursor.TryTakeSpace();
-        if ((!isSpaced && (isStrict || line[start - 1] != '}')) || !ExpositionText.TryReadNumber(cursor.TakeWord(), out value))
+        if ((!isSpaced && (isStrict || !(isScrape || line[start - 1] == '}'))) || !ExpositionText.TryReadNumber(cursor.TakeWord(), out value))
         {
             return Fail("expected a numeric value after the series", cursor.Position);
         }
@@ -41,7 +42,8 @@ internal sealed class SampleNumbers(SeriesLabels labels)
         }
 
         cursor.TryTakeSpace();
-        if (!cursor.IsAtEnd && cursor.Rest[0] != '#' && !TryTakeTime(cursor.TakeWord(), cursor.Position))
+        if (!cursor.IsAtEnd && cursor.Rest[0] != '#'
+            && !(isScrape ? TryTakeScrapedTime(cursor.TakeWord(), isStrict, cursor.Position) : TryTakeTime(cursor.TakeWord(), cursor.Position)))
         {
             return false;
         }
@@ -54,6 +56,21 @@ internal sealed class SampleNumbers(SeriesLabels labels)
         return cursor.Rest[0] == '#' || cursor.TryTakeSpace()
             ? TryTakeExemplar(ref cursor, isStrict)
             : Fail("unexpected text at the end of the line", cursor.Position);
+    }
+
+    // A timestamp in the wrong unit saturates. As in Prometheus, seconds are multiplied as a double, and then truncated.
+    private bool TryTakeScrapedTime(ReadOnlySpan<byte> word, bool isSeconds, int end)
+    {
+        if (isSeconds)
+        {
+            bool isNumber = ExpositionText.TryReadNumber(word, out double seconds) && double.IsFinite(seconds);
+            TimestampNs = Timestamps.FromMilliseconds(long.CreateSaturating(seconds * 1000));
+            return isNumber || Fail("the timestamp is not a number", end);
+        }
+
+        bool isInteger = Utf8Parser.TryParse(word, out long timestampMs, out int read) && read == word.Length;
+        TimestampNs = Timestamps.FromMilliseconds(timestampMs);
+        return isInteger || Fail("the timestamp is not a whole number of milliseconds", end);
     }
 
     private bool TryTakeTime(ReadOnlySpan<byte> word, int end)
@@ -76,7 +93,7 @@ internal sealed class SampleNumbers(SeriesLabels labels)
             return false;
         }
 
-        // As in Prometheus, fractions of seconds are rounded to milliseconds.
+        // Fractions of seconds are rounded to milliseconds.
         TimestampNs = fraction == 0 ? timestampNs : long.CreateSaturating(timestampNs + ((Int128)Math.Round(fraction * 1000) * Timestamps.NsPerMillisecond));
         return fraction == 0 || Unit.Current == LineProtocolPrecision.Seconds || Fail("only a timestamp in seconds may have a fraction", end);
     }
@@ -106,10 +123,11 @@ internal sealed class SampleNumbers(SeriesLabels labels)
         if (isRead && !cursor.IsAtEnd)
         {
             cursor.TryTakeSpace();
-            isRead = ExpositionText.TryReadNumber(cursor.TakeWord(), out double seconds) && Math.Abs(seconds) < long.MaxValue / 1000;
+            isRead = ExpositionText.TryReadNumber(cursor.TakeWord(), out double seconds)
+                && (isScrape ? double.IsFinite(seconds) : Math.Abs(seconds) < long.MaxValue / 1000);
             cursor.SkipSpace();
             isRead &= cursor.IsAtEnd;
-            timestampMs = (long)Math.Round(seconds * 1000);
+            timestampMs = long.CreateSaturating(Math.Round(seconds * 1000));
         }
 
         Exemplar = (value, timestampMs);
