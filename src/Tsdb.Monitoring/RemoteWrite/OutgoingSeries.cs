@@ -4,7 +4,7 @@ using Tsdb.Storage.Postings;
 
 namespace Tsdb.Monitoring.RemoteWrite;
 
-/// <summary>A series as the receiver gets it. Immutable.</summary>
+/// <summary>A series as the receiver gets it.</summary>
 internal sealed class OutgoingSeries
 {
     /// <summary>Creates a series.</summary>
@@ -29,4 +29,7 @@ internal sealed class OutgoingSeries
 
     /// <summary>A hash of the labels to send, which chooses the connection.</summary>
     public ulong LabelsHash { get; }
+
+    /// <summary>The highest timestamp that has been sent since this object was created. Only the series' lane uses it.</summary>
+    public long NewestMs { get; set; } = long.MinValue;
 }

@@ -33,6 +33,9 @@ internal static class RemoteWriteMetrics
         Gauge("max_samples_per_send", endpoint => endpoint.Config.Queue.MaxSamplesPerSend, "The configured max_samples_per_send.");
         Gauge("queue_highest_timestamp_seconds", endpoint => endpoint.HighestQueuedMs / 1e3, "The highest timestamp to send.");
         Gauge("queue_highest_sent_timestamp_seconds", endpoint => endpoint.HighestSentMs / 1e3, "The highest timestamp that the receiver accepted.");
+        meter.CreateObservableGauge(
+            Prefix + "highest_timestamp_in_seconds", () => endpoints().Select(endpoint => endpoint.HighestQueuedMs / 1e3).DefaultIfEmpty().Max(),
+            description: "The highest timestamp to send to any endpoint.");
 
         void Outcomes(OutgoingKind kind, string name, string outcome, string description) => meter.CreateObservableCounter(
             Prefix + name,

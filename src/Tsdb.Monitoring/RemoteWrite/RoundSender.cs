@@ -63,9 +63,19 @@ internal sealed class RoundSender(RemoteWriteContext context, EndpointStatistics
     private async Task SendLaneAsync(IEnumerable<OutgoingSample> lane, CancellationToken cancellationToken)
     {
         var encoder = new RequestEncoder(Config.Version, _metadata.Find);
-        foreach (OutgoingSample[] batch in InTimeOrder(lane).Chunk(Config.Queue.MaxSamplesPerSend))
+
+        // A receiver may reject a whole request for one sample that is not the newest of its series, so those go in requests of their own.
+        ILookup<bool, OutgoingSample> byNewness = InTimeOrder(lane).ToLookup(Advance);
+        foreach (OutgoingSample[] batch in byNewness[false].Chunk(Config.Queue.MaxSamplesPerSend).Concat(byNewness[true].Chunk(Config.Queue.MaxSamplesPerSend)))
         {
             await SendBatchAsync(encoder, batch, MaxSplits, cancellationToken).ConfigureAwait(false);
+        }
+
+        static bool Advance(OutgoingSample sample)
+        {
+            bool isNewest = sample.Kind != OutgoingKind.Exemplars && sample.TimestampMs > sample.Series.NewestMs;
+            sample.Series.NewestMs = isNewest ? sample.TimestampMs : sample.Series.NewestMs;
+            return isNewest || sample.Kind == OutgoingKind.Exemplars;
         }
     }
 

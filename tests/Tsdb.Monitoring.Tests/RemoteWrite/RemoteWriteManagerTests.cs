@@ -49,6 +49,21 @@ public sealed class RemoteWriteManagerTests
     }
 
     [Test]
+    public async Task Send_SampleThatIsNotTheNewestOfItsSeries_SharesNoRequestWithNewOnes()
+    {
+        await _node.StartAsync(Config.Replace("127.0.0.1", "", StringComparison.Ordinal));
+        await _node.WriteAsync("a", 5);
+        await Host.UntilAsync(() => Received.Length == 1, stepSeconds: 5);
+
+        await _node.WriteAsync("a", 4, 6);
+        await Host.UntilAsync(() => Received.Length == 3 && Host.Metric("prometheus_remote_storage_samples_pending") == 0, stepSeconds: 5);
+
+        Assert.That(Messages.Select(message => message.Timeseries.Sum(series => series.Samples.Count)), Is.All.AtMost(1));
+        Assert.That(
+            Host.Metric("prometheus_remote_storage_highest_timestamp_in_seconds"), Is.EqualTo(Host.Time.Start.AddSeconds(6).ToUnixTimeMilliseconds() / 1e3));
+    }
+
+    [Test]
     public async Task Apply_NewEndpoint_SendsTheTenantsNewSamplesRelabeled()
     {
         _node.Tenant = new TenantId(7);
