@@ -8,7 +8,7 @@ internal static class DiscoveryConfigs
 {
     private static readonly string[] Unsupported =
     [
-        "aws", "azure", "consul", "digitalocean", "docker", "dockerswarm", "ec2", "eureka", "gce", "hetzner", "ionos", "kuma", "lightsail", "linode",
+        "aws", "azure", "consul", "digitalocean", "dockerswarm", "ec2", "eureka", "gce", "hetzner", "ionos", "kuma", "lightsail", "linode",
         "marathon", "nerve", "nomad", "oci", "openstack", "outscale", "ovhcloud", "puppetdb", "scaleway", "serverset", "stackit", "triton", "uyuni", "vultr",
         "xds",
     ];
@@ -27,6 +27,7 @@ internal static class DiscoveryConfigs
             .. ReadAll("file_sd_configs", section => new FileDiscoveryConfig(section, source)),
             .. ReadAll("http_sd_configs", section => new HttpDiscoveryConfig(section, source)),
             .. ReadAll("dns_sd_configs", section => new DnsDiscoveryConfig(section, source)),
+            .. ReadAll("docker_sd_configs", section => new DockerDiscoveryConfig(section, source)),
             .. ReadAll("kubernetes_sd_configs", section => new KubernetesDiscoveryConfig(section, source)),
         ];
 

@@ -20,6 +20,7 @@ internal sealed class DiscoveryManager : IAsyncDisposable
     public DiscoveryManager(MonitoringServices services, string name)
     {
         (_services, _watches) = (services, new WatchPool(services));
+        DiscoveryMetrics.Register(services.Meter);
         services.Meter.CreateObservableGauge(
             "prometheus_sd_discovered_targets",
             () => _sets.Select(set => new Measurement<long>(

@@ -19,21 +19,10 @@ internal sealed class HttpDiscoveryConfig(YamlMap map, ConfigSource source) : Di
     {
         using HttpMessageInvoker client = _client.CreateClient(provider.Services);
         string url = HttpUrls.Redact(_url);
-        await provider.RepeatAsync(RefreshAsync, () => provider.PauseFor(_interval), cancellationToken).ConfigureAwait(false);
+        await provider.PollAsync(UrlSecrets.HideAll(url), _interval, ListAsync, cancellationToken).ConfigureAwait(false);
 
-        async Task RefreshAsync()
-        {
-            using var timeout = new CancellationTokenSource(_interval, provider.Services.Time);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-            try
-            {
-                provider.Report(TargetGroupFormat.WithLabel(await FetchAsync(client, either.Token).ConfigureAwait(false), "__meta_url", url), []);
-            }
-            catch (Exception error) when (!cancellationToken.IsCancellationRequested)
-            {
-                provider.Fail($"{UrlSecrets.HideAll(url)}: {HttpErrors.Describe(error)}");
-            }
-        }
+        async Task<TargetGroup[]> ListAsync(CancellationToken timeout) =>
+            [.. TargetGroupFormat.WithLabel(await FetchAsync(client, timeout).ConfigureAwait(false), "__meta_url", url)];
     }
 
     private async Task<TargetGroup[]> FetchAsync(HttpMessageInvoker client, CancellationToken cancellationToken)

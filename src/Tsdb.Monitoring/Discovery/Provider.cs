@@ -81,6 +81,26 @@ internal sealed class Provider : IAsyncDisposable
     public Task RepeatAsync(Func<Task> refresh, Func<TimeSpan> pause, CancellationToken cancellationToken) =>
         new BackgroundLoop("discovery", _ => pause(), Services.Time).RunAsync(refresh, error => Fail(HttpErrors.Describe(error)), cancellationToken);
 
+    /// <summary>Fetches all groups from a server at an interval, which is also the timeout, until it is canceled. Failures start with its name.</summary>
+    public Task PollAsync(string server, TimeSpan interval, Func<CancellationToken, Task<TargetGroup[]>> fetch, CancellationToken cancellationToken)
+    {
+        return RepeatAsync(RefreshAsync, () => PauseFor(interval), cancellationToken);
+
+        async Task RefreshAsync()
+        {
+            using var timeout = new CancellationTokenSource(interval, Services.Time);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+            try
+            {
+                Report(await fetch(either.Token).ConfigureAwait(false), []);
+            }
+            catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+            {
+                Fail($"{server}: {HttpErrors.Describe(error)}");
+            }
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync().ConfigureAwait(false);

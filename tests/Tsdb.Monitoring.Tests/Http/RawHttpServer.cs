@@ -5,25 +5,27 @@ using System.Net.Sockets;
 
 namespace Tsdb.Monitoring.Tests.Http;
 
-/// <summary>An HTTP/1.1 server on loopback whose answers a test writes byte by byte.</summary>
+/// <summary>An HTTP/1.1 server on loopback or a Unix socket, whose answers a test writes byte by byte.</summary>
 internal sealed class RawHttpServer : IAsyncDisposable
 {
-    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    private readonly Socket _listener;
     private readonly CancellationTokenSource _stop = new();
     private readonly Func<RawRequest, Task> _answer;
     private readonly Task _accepting;
 
-    public RawHttpServer(Func<RawRequest, Task> answer)
+    public RawHttpServer(Func<RawRequest, Task> answer, EndPoint? endpoint = null)
     {
-        _answer = answer;
-        _listener.Start();
+        endpoint ??= new IPEndPoint(IPAddress.Loopback, 0);
+        (_answer, _listener) = (answer, new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Unspecified));
+        _listener.Bind(endpoint);
+        _listener.Listen();
         _accepting = AcceptAsync();
     }
 
     /// <summary>The TLS settings of new connections; null for plain HTTP.</summary>
     public SslServerAuthenticationOptions? Tls { get; set; }
 
-    public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
+    public int Port => ((IPEndPoint)_listener.LocalEndPoint!).Port;
 
     public string Url => $"{(Tls is null ? "http" : "https")}://127.0.0.1:{Port}";
 
@@ -44,7 +46,7 @@ internal sealed class RawHttpServer : IAsyncDisposable
         {
             while (true)
             {
-                connections.Add(ServeAsync(await _listener.AcceptSocketAsync(_stop.Token)));
+                connections.Add(ServeAsync(await _listener.AcceptAsync(_stop.Token)));
             }
         }
         catch (OperationCanceledException)
