@@ -30,6 +30,9 @@ public sealed class RemoteReader
     /// <summary>Warnings about corrupt data omitted so far. The protocol has no field for them.</summary>
     public ReadingNotes Notes { get; } = new();
 
+    /// <summary>Turns stored labels into those of the response, before they are sorted and counted.</summary>
+    internal Func<LabelSet, LabelSet> Relabel { get; init; } = static labels => labels;
+
     /// <summary>Reads what a query selects.</summary>
     /// <param name="query">The query.</param>
     /// <param name="cancellationToken">Cancels reading.</param>
@@ -51,7 +54,7 @@ public sealed class RemoteReader
 
             if (_samples.Count > 0)
             {
-                series.Add(Encode(LabelSet.FromTrusted(cursor.Labels)));
+                series.Add(Encode(Relabel(LabelSet.FromTrusted(cursor.Labels))));
             }
         }
 

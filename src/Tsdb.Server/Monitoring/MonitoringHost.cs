@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Tsdb.Model.Labels;
 using Tsdb.Monitoring.Configuration;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Rules;
@@ -28,6 +29,10 @@ internal sealed partial class MonitoringHost(
 
     /// <summary>The main file as YAML, without its secrets; null if it is empty.</summary>
     public string? Text => Volatile.Read(ref _config)?.Main is { Root.Entries.Count: > 0 } main ? ConfigText.Of(main) : null;
+
+    /// <summary>Returns the external labels for a tenant's series. Like its targets, they belong only to the tenant of the file.</summary>
+    public LabelSet ExternalLabelsOf(string tenant) =>
+        (tenant == options.Monitoring.Tenant ? Volatile.Read(ref _config)?.Main.ExternalLabels : null) ?? LabelSet.Empty;
 
     /// <inheritdoc/>
     /// <exception cref="ConfigurationException">The configuration is invalid.</exception>

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
 using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Endpoints.Read;
 using Tsdb.Model.Files;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Server.Configuration;
@@ -40,6 +41,7 @@ internal static class MonitoringSetup
         AddPart<ScrapeService>(services);
         AddPart<RuleService>(services);
         services.AddSingleton<MonitoringHost>();
+        services.AddSingleton<ExternalLabels.Source>(provider => provider.GetRequiredService<MonitoringHost>().ExternalLabelsOf);
         services.AddHostedService(provider => provider.GetRequiredService<MonitoringHost>());
         if (isMember)
         {

@@ -17,8 +17,8 @@ namespace Tsdb.AspNetCore.Endpoints.Read;
 
 /// <summary><c>/federate</c>: the latest sample of each selected series, as text for another Prometheus to scrape.</summary>
 /// <remarks>
-/// As in Prometheus: samples older than the lookback, staleness markers and unnamed series are omitted; a missing <c>instance</c> label is sent as empty, so
-/// that the scraper does not add its own; and all floats are untyped. Native histograms require protobuf.
+/// As in Prometheus: samples older than the lookback, staleness markers and unnamed series are omitted; external labels are added where absent; a missing
+/// <c>instance</c> label is sent as empty, so that the scraper does not add its own; and all floats are untyped. Native histograms require protobuf.
 /// </remarks>
 internal sealed class FederateEndpoint(IDatabaseHost host, QueryGate gate, EndpointOptions options, TimeProvider time) : IEndpoint
 {
@@ -51,9 +51,10 @@ internal sealed class FederateEndpoint(IDatabaseHost host, QueryGate gate, Endpo
             .. SelectorParameter.Read(parameters, mayMatchAll: true).Select(matchers => new SeriesSelection(matchers, range) { Notes = notes }),
         ];
         ISeriesSource source = host.ReadableFor(context).RecordedSource;
+        var external = ExternalLabels.Of(context);
         await gate.RunAsync(
             QueryDescription.Of(context),
-            running => Collect(source, selections, running),
+            running => Collect(source, selections, external, running),
             (latest, running) =>
             {
                 WarningHeader.Add(context.Response, notes);
@@ -81,7 +82,8 @@ internal sealed class FederateEndpoint(IDatabaseHost host, QueryGate gate, Endpo
         return context.Response.WriteAsync(text, stop);
     }
 
-    private static SortedDictionary<LabelSet, FederatedSample> Collect(ISeriesSource source, SeriesSelection[] selections, RunningQuery running)
+    private static SortedDictionary<LabelSet, FederatedSample> Collect(
+        ISeriesSource source, SeriesSelection[] selections, ExternalLabels external, RunningQuery running)
     {
         var latest = new SortedDictionary<LabelSet, FederatedSample>();
         long[] times = [];
@@ -95,8 +97,9 @@ internal sealed class FederateEndpoint(IDatabaseHost host, QueryGate gate, Endpo
                 FederatedSample? last = FederatedSample.LatestOf(cursor, ref times, ref values);
                 if (last is { IsStalenessMarker: false } sample)
                 {
-                    running.Memory.Take((3L * cursor.Labels.Length) + BytesPerSeries + sample.HeldBytes);
-                    latest[LabelSet.FromTrusted(cursor.Labels)] = sample;
+                    running.Memory.Take((3L * (cursor.Labels.Length + external.LengthBytes)) + BytesPerSeries + sample.HeldBytes);
+                    LabelSet labels = external.AddTo(LabelSet.FromTrusted(cursor.Labels)); // two series may become one
+                    latest[labels] = latest.TryGetValue(labels, out FederatedSample other) && other.TimestampNs > sample.TimestampNs ? other : sample;
                 }
             }
         }

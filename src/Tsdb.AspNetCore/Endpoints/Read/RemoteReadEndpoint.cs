@@ -41,9 +41,10 @@ internal sealed class RemoteReadEndpoint(IDatabaseHost host, QueryGate gate, End
         }
 
         ISeriesSource source = host.ReadableFor(context).RecordedSource;
+        var external = ExternalLabels.Of(context);
         await gate.RunAsync(
             QueryDescription.Of(context),
-            running => Read(source, request, running),
+            running => Read(source, request, external, running),
             (read, running) =>
             {
                 WarningHeader.Add(context.Response, read.Notes);
@@ -53,10 +54,12 @@ internal sealed class RemoteReadEndpoint(IDatabaseHost host, QueryGate gate, End
             context.RequestAborted);
     }
 
-    private (List<IReadOnlyList<RemoteReadSeries>> Results, ReadingNotes Notes) Read(ISeriesSource source, RemoteReadRequest request, RunningQuery running)
+    private (List<IReadOnlyList<RemoteReadSeries>> Results, ReadingNotes Notes) Read(
+        ISeriesSource source, RemoteReadRequest request, ExternalLabels external, RunningQuery running)
     {
-        var reader = new RemoteReader(source, request.Form, Budget(request.Form) with { Memory = running.Memory });
-        return ([.. request.Queries.Select(query => reader.Read(query, running.Stop))], reader.Notes);
+        var reader = new RemoteReader(source, request.Form, Budget(request.Form) with { Memory = running.Memory }) { Relabel = external.AddTo };
+        IEnumerable<RemoteReadQuery> queries = request.Queries.Select(query => query with { Matchers = [.. query.Matchers.Select(external.ToStored)] });
+        return ([.. queries.Select(query => reader.Read(query, running.Stop))], reader.Notes);
     }
 
     private static async Task RespondAsync(
