@@ -6,37 +6,37 @@ namespace Tsdb.Model.Matching.Expressions;
 /// <remarks>
 /// A state is a set of instructions. Assertions depend on the bytes on both sides, so they are evaluated once the next byte is known. After
 /// <see cref="MaxCacheSize"/> is reached, new states are not cached, which costs at most O(program length) per byte. Safe for concurrent use: states are built
-/// under a lock and are immutable except for their transition tables.
+/// under a lock and are immutable except for their transition tables. A large cache is referenced only weakly between matches, because patterns live on
+/// in cached queries and tombstones, outside any memory budget.
 /// </remarks>
 internal sealed class RegexAutomaton : ValueMatcher
 {
     private const int MaxCacheSize = 1 << 20; // instructions and table entries of all states: about 12 MB
+    private const int MaxRetainedSize = 1 << 13;
 
     private readonly RegexProgram _program;
     private readonly ByteClasses _classes;
-    private readonly AutomatonState _start;
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, AutomatonState> _states = new(StringComparer.Ordinal); // guarded by _gate, as are the next three fields
-    private readonly bool[] _seen;
+    private readonly bool[] _seen; // guarded by _gate, as are the next field and the content of the cache
     private readonly Stack<int> _toFollow = new();
-    private int _cacheSize;
+    private volatile StateCache? _small;
+    private volatile WeakReference<StateCache>? _large; // set before _small is cleared
 
     public RegexAutomaton(RegexProgram program)
     {
         _program = program;
         _classes = new ByteClasses(program);
         _seen = new bool[program.Instructions.Count];
-        RegexCondition begin = program.HasAssertions ? RegexCondition.BeginText | RegexCondition.BeginLine : RegexCondition.None;
-        _start = StateOf([program.Start], begin);
     }
 
     /// <inheritdoc/>
     public override bool IsMatch(ReadOnlySpan<byte> value)
     {
-        AutomatonState state = _start;
+        StateCache cache = FindCache() ?? CreateCache();
+        AutomatonState state = cache.Start;
         foreach (byte next in value)
         {
-            state = state.Next[_classes.Of(next)] ?? Step(state, next);
+            state = state.Next[_classes.Of(next)] ?? Step(cache, state, next);
             if (state.IsDead)
             {
                 return false;
@@ -46,7 +46,25 @@ internal sealed class RegexAutomaton : ValueMatcher
         return state.Accepts;
     }
 
-    private AutomatonState Step(AutomatonState state, byte next)
+    private StateCache? FindCache() => _small ?? (_large is { } large && large.TryGetTarget(out StateCache? cache) ? cache : null);
+
+    private StateCache CreateCache()
+    {
+        lock (_gate)
+        {
+            if (FindCache() is not { } cache)
+            {
+                RegexCondition begin = _program.HasAssertions ? RegexCondition.BeginText | RegexCondition.BeginLine : RegexCondition.None;
+                cache = new StateCache();
+                cache.Start = StateOf(cache, [_program.Start], begin);
+                _small = cache;
+            }
+
+            return cache;
+        }
+    }
+
+    private AutomatonState Step(StateCache cache, AutomatonState state, byte next)
     {
         lock (_gate)
         {
@@ -64,17 +82,23 @@ internal sealed class RegexAutomaton : ValueMatcher
 
             // Track the previous byte only for programs with assertions, to reduce the state count. Here WordBoundary means "was a word character".
             RegexCondition before = (next == '\n' ? RegexCondition.BeginLine : 0) | (isWord ? RegexCondition.WordBoundary : 0);
-            AutomatonState created = StateOf([.. reached], _program.HasAssertions && reached.Count > 0 ? before : RegexCondition.None);
+            AutomatonState created = StateOf(cache, [.. reached], _program.HasAssertions && reached.Count > 0 ? before : RegexCondition.None);
             if (created.IsCached)
             {
                 state.Next[_classes.Of(next)] = created;
+            }
+
+            if (cache == _small && cache.Size > MaxRetainedSize)
+            {
+                _large = new WeakReference<StateCache>(cache);
+                _small = null;
             }
 
             return created;
         }
     }
 
-    private AutomatonState StateOf(int[] positions, RegexCondition before)
+    private AutomatonState StateOf(StateCache cache, int[] positions, RegexCondition before)
     {
         string key = string.Create(positions.Length * 2 + 1, (positions, before), static (text, parts) =>
         {
@@ -85,19 +109,19 @@ internal sealed class RegexAutomaton : ValueMatcher
                 text[2 + (2 * i)] = (char)(parts.positions[i] >> 16);
             }
         });
-        if (_states.TryGetValue(key, out AutomatonState? state))
+        if (cache.States.TryGetValue(key, out AutomatonState? state))
         {
             return state;
         }
 
         RegexCondition holding = HoldingBetween(before, nextIsNewline: false, nextIsWord: false) | RegexCondition.EndText | RegexCondition.EndLine;
         bool accepts = Follow(positions, holding).Exists(position => _program.Instructions[position].Kind == Kinds.Match);
-        bool isCached = _cacheSize < MaxCacheSize;
+        bool isCached = cache.Size < MaxCacheSize;
         state = new AutomatonState(positions, before, accepts, isCached, _classes.Count);
         if (isCached)
         {
-            _cacheSize += positions.Length + _classes.Count;
-            _states.Add(key, state);
+            cache.Size += positions.Length + _classes.Count;
+            cache.States.Add(key, state);
         }
 
         return state;
@@ -147,5 +171,14 @@ internal sealed class RegexAutomaton : ValueMatcher
         }
 
         return reached;
+    }
+
+    private sealed class StateCache
+    {
+        public Dictionary<string, AutomatonState> States { get; } = new(StringComparer.Ordinal);
+
+        public AutomatonState Start { get; set; } = null!;
+
+        public int Size { get; set; }
     }
 }
