@@ -9,20 +9,34 @@ namespace Tsdb.Storage.Deletion;
 /// <summary>
 /// Finds the matching series of a shard in two phases: a scan concurrent with writes, then a check of only the series added since, under the shard lock.
 /// </summary>
+/// <remarks>A series that several selectors match is listed once, because the writes of all tenants wait while the list is deleted.</remarks>
 internal sealed class HeadMatches
 {
-    private readonly IReadOnlyList<LabelMatcher> _matchers;
+    private readonly IReadOnlyList<LabelMatcher>[] _selectors;
     private readonly ShardSet? _shards;
     private readonly PostingBuffer _slots = new();
     private readonly uint _limit; // slots from here on were not scanned
 
     /// <summary>Runs the first phase.</summary>
-    public HeadMatches(SeriesTable series, IReadOnlyList<LabelMatcher> matchers, ShardSet? shards, CancellationToken cancellationToken)
+    public HeadMatches(SeriesTable series, IReadOnlyList<LabelMatcher>[] selectors, ShardSet? shards, CancellationToken cancellationToken)
     {
-        _matchers = matchers;
+        _selectors = selectors;
         _shards = shards;
         _limit = series.SeriesLimit;
-        SeriesSelector.Select(series, matchers, _slots, cancellationToken);
+        var matches = new PostingBuffer();
+        int distinct = 0;
+        foreach (IReadOnlyList<LabelMatcher> matchers in selectors)
+        {
+            SeriesSelector.Select(series, matchers, matches, cancellationToken);
+            _slots.AddRange(matches.Items);
+            if (_slots.Count > 2 * distinct)
+            {
+                _slots.SortDistinct();
+                distinct = _slots.Count;
+            }
+        }
+
+        _slots.SortDistinct();
         _slots.TruncateAt(_limit);
         ShardFilter.Apply(series, shards, _slots, cancellationToken);
     }
@@ -38,7 +52,7 @@ internal sealed class HeadMatches
             {
                 labels.ResetWrittenCount();
                 series.CopyLabels(slot, labels);
-                if (SeriesSelector.Matches(_matchers, labels.WrittenSpan) && ShardFilter.Includes(_shards, labels.WrittenSpan))
+                if (Array.Exists(_selectors, matchers => SeriesSelector.Matches(matchers, labels.WrittenSpan)) && ShardFilter.Includes(_shards, labels.WrittenSpan))
                 {
                     _slots.Add(slot);
                 }

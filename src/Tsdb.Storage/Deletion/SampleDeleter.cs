@@ -60,8 +60,8 @@ internal sealed class SampleDeleter(
                 .. selectors.Select(selector => new SeriesSelection(selector, range) { Shards = virtualShards })
                     .Where(selection => selection is { Shards: not null, Matchers.Count: 0 } || series.HasSamples(selection, cancellationToken)),
             ];
-            HeadMatches[][] matches = Array.ConvertAll(
-                wanted, selection => Array.ConvertAll(shards, shard => new HeadMatches(shard.Series, selection.Matchers, virtualShards, cancellationToken)));
+            IReadOnlyList<LabelMatcher>[] matchers = Array.ConvertAll(wanted, selection => selection.Matchers);
+            HeadMatches[] matches = Array.ConvertAll(shards, shard => new HeadMatches(shard.Series, matchers, virtualShards, cancellationToken));
             if (virtualShards is not null && selectors.Any(selector => selector.Count == 0))
             {
                 ShardPurge.Append(ref _lastPurge, virtualShards);
@@ -107,14 +107,11 @@ internal sealed class SampleDeleter(
     }
 
     // No write is in flight, so each write is entirely before or after the deletion, in every shard and also after a restart.
-    private void Delete(SeriesSelection[] selections, HeadMatches[][] matches, TimeRange range)
+    private void Delete(SeriesSelection[] selections, HeadMatches[] matches, TimeRange range)
     {
         for (int i = 0; i < shards.Length; i++)
         {
-            foreach (HeadMatches[] ofSelector in matches)
-            {
-                shards[i].Delete(ofSelector[i].Complete(shards[i].Series), range);
-            }
+            shards[i].Delete(matches[i].Complete(shards[i].Series), range);
         }
 
         Tombstone[] added = [.. selections.Select(one => new Tombstone(sequence.Next(), TenantId.Default, one.Matchers, range) { Shards = one.Shards })];
