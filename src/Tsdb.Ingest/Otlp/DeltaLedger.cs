@@ -4,23 +4,33 @@ using Tsdb.Model.Placement;
 namespace Tsdb.Ingest.Otlp;
 
 /// <summary>
-/// Records which deltas make up the totals that this process wrote recently, to distinguish a retry from another stream's delta with the same end time. The
-/// caller holds <see cref="Gate"/>.
+/// Records which deltas make up the totals that this process wrote recently for a tenant, to distinguish a retry from another stream's delta with the same
+/// end time. The caller of a method holds <see cref="Gate"/>.
 /// </summary>
 /// <remarks>
 /// Two generations bound its memory to about 40 MB. A sample's deltas are evicted together with the sample, so a recorded sample is always complete.
 /// </remarks>
 internal sealed class DeltaLedger
 {
-    private const int GenerationSize = 200_000;
+    public const int GenerationSize = 200_000;
+
+    private static long s_lastRotation;
 
     private Generation _young = new();
     private Generation _old = new();
-    private int _recorded; // since the young generation began
     private long _lastSerial;
 
     /// <summary>Held from reading totals until the new ones are appended and recorded.</summary>
     public Lock Gate { get; } = new();
+
+    /// <summary>The deltas recorded since the young generation began.</summary>
+    public int YoungCount { get; private set; }
+
+    /// <summary>The deltas recorded while the old generation was young.</summary>
+    public int OldCount { get; private set; }
+
+    /// <summary>Orders the old generations of all ledgers.</summary>
+    public long LastRotation { get; private set; }
 
     /// <summary>Returns by how much a recorded sample exceeded its predecessor; null if it is not recorded.</summary>
     public double? IncrementOf(SeriesHandle series, long timeMs) => GenerationOf(series, timeMs)?.Samples[(series, timeMs)].Increment;
@@ -44,11 +54,17 @@ internal sealed class DeltaLedger
             generation.Others.Add((sample.Serial, entry.Fingerprint));
         }
 
-        if (++_recorded == GenerationSize)
+        if (++YoungCount == GenerationSize)
         {
-            (_old, _young, _recorded) = (_young, new Generation(), 0);
+            Rotate();
         }
     }
+
+    /// <summary>Replaces the old generation by the young one.</summary>
+    public void Rotate() => (_old, _young, OldCount, YoungCount, LastRotation) = (_young, new(), YoungCount, 0, Interlocked.Increment(ref s_lastRotation));
+
+    /// <summary>Evicts the old generation.</summary>
+    public void EvictOld() => (_old, OldCount) = (new(), 0);
 
     private Generation? GenerationOf(SeriesHandle series, long timeMs) =>
         _young.Samples.ContainsKey((series, timeMs)) ? _young : _old.Samples.ContainsKey((series, timeMs)) ? _old : null;

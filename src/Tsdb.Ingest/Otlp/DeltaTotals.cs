@@ -13,8 +13,8 @@ namespace Tsdb.Ingest.Otlp;
 /// </summary>
 /// <param name="stored">Where the totals are read.</param>
 /// <param name="sink">Receives the new totals.</param>
-/// <param name="ledger">Shared by all requests. Its lock serializes them, because each depends on the totals written by the previous one.</param>
-internal sealed class DeltaTotals(StoredTotals stored, SampleSink sink, DeltaLedger ledger)
+/// <param name="ledgers">The lock of a tenant's ledger serializes its requests, because each depends on the totals written by the previous one.</param>
+internal sealed class DeltaTotals(StoredTotals stored, SampleSink sink, DeltaLedgers ledgers)
 {
     private const int MaxPendingValues = 64 << 10;
     private const int LabelBytesPerValue = 256;
@@ -22,7 +22,7 @@ internal sealed class DeltaTotals(StoredTotals stored, SampleSink sink, DeltaLed
     private readonly Dictionary<SeriesHandle, List<Delta<double>>> _numbers = [];
     private readonly Dictionary<SeriesHandle, List<Delta<IntegerHistogram>>> _histograms = [];
     private readonly Dictionary<SeriesHandle, LabelSet> _labels = [];
-    private readonly TotalsWriter _writer = new(sink, ledger);
+    private readonly TotalsWriter _writer = new(sink);
     private long _pendingValues;
 
     /// <summary>Data points rejected since <see cref="Begin"/>.</summary>
@@ -95,12 +95,15 @@ internal sealed class DeltaTotals(StoredTotals stored, SampleSink sink, DeltaLed
         }
         else if (_numbers.Count + _histograms.Count > 0)
         {
+            DeltaLedger ledger = ledgers.Of(sink.Tenant);
             lock (ledger.Gate)
             {
-                AddUp(FloatTotalKind.Instance, _numbers);
-                AddUp(HistogramTotalKind.Instance, _histograms);
-                _writer.Commit();
+                AddUp(FloatTotalKind.Instance, _numbers, ledger);
+                AddUp(HistogramTotalKind.Instance, _histograms, ledger);
+                _writer.Commit(ledger);
             }
+
+            ledgers.Trim();
         }
 
         Clear();
@@ -122,7 +125,7 @@ internal sealed class DeltaTotals(StoredTotals stored, SampleSink sink, DeltaLed
         return XxHash3.HashToUInt64(MemoryMarshal.AsBytes(values), (long)XxHash3.HashToUInt64(MemoryMarshal.AsBytes(identity)));
     }
 
-    private void AddUp<T>(ITotalKind<T> kind, Dictionary<SeriesHandle, List<Delta<T>>> pending)
+    private void AddUp<T>(ITotalKind<T> kind, Dictionary<SeriesHandle, List<Delta<T>>> pending, DeltaLedger ledger)
     {
         foreach ((SeriesHandle series, List<Delta<T>> deltas) in pending)
         {

@@ -15,10 +15,11 @@ internal sealed class OtlpSession
     private readonly RequestReader _reader;
     private readonly DeferredPoints _deferred;
 
-    public OtlpSession(OtlpOptions options, SeriesLimits limits, SeriesTree tree, SampleSink sink, StoredTotals stored, DeltaLedger ledger, SeriesOwners owners)
+    public OtlpSession(
+        OtlpOptions options, SeriesLimits limits, SeriesTree tree, SampleSink sink, StoredTotals stored, DeltaLedgers ledgers, SeriesOwners owners)
     {
         Sink = sink;
-        _totals = new DeltaTotals(stored, sink, ledger);
+        _totals = new DeltaTotals(stored, sink, ledgers);
         _collisions = new StreamCollisions(owners);
         var creator = new SeriesCreator(sink, new LabelChecker(limits), _totals, options);
         PointStarts? starts = sink.Starts is { } known ? new PointStarts(sink, known, creator, stored) : null;

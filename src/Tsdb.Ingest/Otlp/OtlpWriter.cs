@@ -44,14 +44,14 @@ public sealed class OtlpWriter
         _target = new WriteTarget(appender, metadata);
         _metrics = metrics;
         var known = new CacheGenerations<KeyTable>(appender, limits.SeriesCacheBytes);
-        var ledger = new DeltaLedger();
+        var ledgers = new DeltaLedgers();
         var owners = new SeriesOwners(appender.ShardCount);
         StartTimes? starts = options.KeepStartTimes ? new StartTimes() : null;
         _sessions = new IdleSessions<OtlpSession>(() =>
         {
             var tree = new SeriesTree(known);
             var sink = new SampleSink(_target, limits.Limits, tree) { Starts = starts };
-            return new OtlpSession(options, limits.Limits, tree, sink, new StoredTotals(series, sink), ledger, owners);
+            return new OtlpSession(options, limits.Limits, tree, sink, new StoredTotals(series, sink), ledgers, owners);
         });
         metrics.ObserveCache(Protocol, () => known.SizeBytes);
     }

@@ -6,8 +6,7 @@ namespace Tsdb.Ingest.Otlp;
 
 /// <summary>Writes the running totals and the rejected deltas of a request, and counts its work. Not thread-safe; reused.</summary>
 /// <param name="sink">Accepts samples and rejections.</param>
-/// <param name="ledger">Records deltas once they are appended.</param>
-internal sealed class TotalsWriter(SampleSink sink, DeltaLedger ledger)
+internal sealed class TotalsWriter(SampleSink sink)
 {
     // Above the size of any rewrite for a late delta, which should be appended whole.
     private const int MaxUnappendedValues = 4 * OtlpLimits.MaxValuesAfterDelta;
@@ -64,7 +63,7 @@ internal sealed class TotalsWriter(SampleSink sink, DeltaLedger ledger)
     }
 
     /// <summary>Appends the totals, and only then records their deltas: those of a failed append must be counted when they are retried.</summary>
-    public void Commit()
+    public void Commit(DeltaLedger ledger)
     {
         sink.Append();
         _unappendedValues = 0;

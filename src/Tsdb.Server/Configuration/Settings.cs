@@ -167,7 +167,7 @@ internal static class Settings
 
     public static Setting<long> StorageMaxExemplars { get; } = SettingTypes.Count(
         "Storage:MaxExemplars", "exemplars", StorageDefaults.MaxExemplars, 0, 10_000_000,
-        "Maximum exemplars kept. The oldest are evicted first.");
+        "Maximum exemplars kept. The oldest of the tenant with the most are evicted first.");
 
     public static Setting<bool> StorageAllowUnlockedFolder { get; } = SettingTypes.Flag(
         "Storage:AllowUnlockedFolder", false,

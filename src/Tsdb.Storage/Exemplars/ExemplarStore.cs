@@ -8,7 +8,7 @@ using Tsdb.Storage.State;
 
 namespace Tsdb.Storage.Exemplars;
 
-/// <summary>The latest exemplars of all tenants: a new one evicts the oldest. Thread-safe.</summary>
+/// <summary>The latest exemplars of all tenants: a new one evicts the oldest of the tenant that has the most. Thread-safe.</summary>
 /// <param name="state">Holds them.</param>
 /// <param name="maxCount">The maximum number; 0 keeps none.</param>
 /// <param name="oldestKeptNs">Returns the retention cutoff for reads and writes.</param>
@@ -43,14 +43,30 @@ internal sealed class ExemplarStore(StateLog state, int maxCount, Func<long> old
         }
 
         (int count, long sizeBytes, long oldestNs) = (_table.Records.Count + 1, _table.SizeBytes + StateTable.SizeOf(added), oldestRetainedNs());
-        foreach (StateRecord evicted in
-            _table.Records.TakeWhile(old => count > maxCount || sizeBytes > MaxBytes || ExemplarFile.Read(old).TimestampNs < oldestNs))
+        HashSet<StateRecord>? expired = null;
+        foreach (StateRecord old in _table.Records.TakeWhile(old => ExemplarFile.Read(old).TimestampNs < oldestNs))
         {
-            (count, sizeBytes) = (count - 1, sizeBytes - StateTable.SizeOf(evicted));
-            yield return evicted.AsRemoval();
+            (expired ??= []).Add(old);
+            yield return Remove(old);
+        }
+
+        foreach (StateRecord old in IsFull() && count > 1 ? _table.OfLargest(byCount: count > maxCount, added.Tenant).TakeWhile(_ => IsFull()) : [])
+        {
+            if (expired?.Contains(old) != true)
+            {
+                yield return Remove(old);
+            }
         }
 
         yield return added;
+
+        bool IsFull() => count > maxCount || sizeBytes > MaxBytes;
+
+        StateRecord Remove(StateRecord old)
+        {
+            (count, sizeBytes) = (count - 1, sizeBytes - StateTable.SizeOf(old));
+            return old.AsRemoval();
+        }
     }
 
     /// <summary>Returns the records that remove the exemplars in a range from the series that match any selector.</summary>

@@ -33,6 +33,17 @@ internal sealed class StateTable
     /// <summary>Returns the records of a tenant, unordered.</summary>
     public IEnumerable<StateRecord> Of(TenantId tenant) => _parts.GetValueOrDefault(tenant)?.Nodes.Values.Select(node => node.Value) ?? [];
 
+    /// <summary>Returns the records of the tenant that has the most records, or else bytes, oldest first. Among equals, it is the preferred tenant.</summary>
+    public IEnumerable<StateRecord> OfLargest(bool byCount, TenantId preferred)
+    {
+        (TenantId tenant, Part part) =
+            _parts.MaxBy(entry => (2 * (byCount ? entry.Value.Nodes.Count : entry.Value.SizeBytes)) + (entry.Key == preferred ? 1 : 0));
+        for (var node = part.Oldest ??= FirstOf(tenant, _records.First); node is not null; node = FirstOf(tenant, node.Next))
+        {
+            yield return node.Value;
+        }
+    }
+
     public StateRecord? Find(TenantId tenant, ReadOnlySpan<byte> key) =>
         _parts.TryGetValue(tenant, out Part? part) && part.Nodes.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out var node) ? node.Value : null;
 
@@ -45,6 +56,7 @@ internal sealed class StateTable
         Part part = CollectionsMarshal.GetValueRefOrAddDefault(_parts, record.Tenant, out _) ??= new Part();
         if (part.Nodes.Remove(record.Key, out LinkedListNode<StateRecord>? former))
         {
+            part.Oldest = part.Oldest == former ? FirstOf(record.Tenant, former.Next) : part.Oldest;
             _records.Remove(former);
         }
 
@@ -60,6 +72,16 @@ internal sealed class StateTable
         Version++;
     }
 
+    private static LinkedListNode<StateRecord>? FirstOf(TenantId tenant, LinkedListNode<StateRecord>? from)
+    {
+        while (from is not null && from.Value.Tenant != tenant)
+        {
+            from = from.Next;
+        }
+
+        return from;
+    }
+
     private static UInt128 HashOf(StateRecord? record) =>
         record?.Value is { } value ? XxHash128.HashToUInt128(value, (long)XxHash3.HashToUInt64(record.Key, record.Tenant.Value)) : 0;
 
@@ -68,5 +90,7 @@ internal sealed class StateTable
         public Dictionary<byte[], LinkedListNode<StateRecord>> Nodes { get; } = new(BytesComparer.Instance);
 
         public long SizeBytes { get; set; }
+
+        public LinkedListNode<StateRecord>? Oldest { get; set; } // null until an eviction needs it
     }
 }

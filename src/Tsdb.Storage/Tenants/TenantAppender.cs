@@ -149,7 +149,8 @@ internal sealed class TenantAppender(EngineAppender stored, TenantId tenant, Ten
         }
 
         ReadOnlySpan<byte> asStored = space.Stored(canonicalLabels, stackalloc byte[space.IsDefault ? 0 : StackBytes]);
-        if (stored.Admission is { } admission && !admission.HasMemoryFor(asStored.Length) && !stored.Contains(asStored))
+        if (stored.Admission is { } admission && !admission.HasMemoryFor(asStored.Length) && !stored.Contains(asStored)
+            && (HasMostSeries() || !admission.TryReserve(tenant, asStored.Length)))
         {
             throw admission.Reject(); // retryable, unlike a rejected series: the client must keep its samples
         }
@@ -173,6 +174,9 @@ internal sealed class TenantAppender(EngineAppender stored, TenantId tenant, Ten
         rejection = limit.Refusal;
         return false;
     }
+
+    // The total is read first, so that the concurrent writes of an only tenant cannot make it look smaller.
+    private bool HasMostSeries() => stored.SeriesCount <= 2 * stored.CountSeries(_namespaces);
 
     private sealed record SeriesLimit(long Max, string Refusal);
 

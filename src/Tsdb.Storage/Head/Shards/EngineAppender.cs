@@ -25,6 +25,9 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
     /// <summary>True while a full memtable waits to be flushed.</summary>
     public bool IsFlushing => Array.Exists(shards, shard => !shard.Memtables.Frozen.IsEmpty);
 
+    /// <summary>The number of head series of all tenants.</summary>
+    public long SeriesCount => shards.Sum(shard => (long)shard.Series.Count);
+
     /// <summary>The replicas that must acknowledge a write; null if none.</summary>
     public IWriteQuorum? Replicas { get; set; }
 

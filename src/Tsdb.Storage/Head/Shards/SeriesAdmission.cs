@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Placement;
 using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Storage.Head.Shards;
@@ -17,12 +18,15 @@ internal sealed class SeriesAdmission(long limitBytes, TimeProvider time, ILogge
     private const int BytesBetweenChecks = 256 << 10;
     private const int SeriesOverheadBytes = 200; // approximate, excluding its labels
     private const int PauseFactor = 20;
+    private const int ReserveDivisor = 16;
 
     private static readonly TimeSpan MinCollectionInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
     private readonly LogThrottle _logThrottle = new(time);
+    private readonly Dictionary<TenantId, long> _reserved = []; // since the heap was last within the limit; guarded by _gate, as is their sum
+    private long _reservedBytes;
     private long _uncheckedBytes;
     private long _nextCollection; // a timestamp of the clock; guarded by _gate
     private long _rejections;
@@ -44,7 +48,34 @@ internal sealed class SeriesAdmission(long limitBytes, TimeProvider time, ILogge
         }
 
         Volatile.Write(ref _uncheckedBytes, 0);
-        return !(_isFull = GC.GetTotalMemory(forceFullCollection: false) > limitBytes && IsFullWithoutGarbage());
+        bool isFull = _isFull = GC.GetTotalMemory(forceFullCollection: false) > limitBytes && IsFullWithoutGarbage();
+        if (!isFull && Volatile.Read(ref _reservedBytes) > 0)
+        {
+            lock (_gate)
+            {
+                _reserved.Clear();
+                _reservedBytes = 0;
+            }
+        }
+
+        return !isFull;
+    }
+
+    /// <summary>Admits a series above the limit, from a reserve for the tenants that did not fill the heap. Returns false beyond its share.</summary>
+    public bool TryReserve(TenantId tenant, int labelBytes)
+    {
+        long bytes = labelBytes + SeriesOverheadBytes;
+        lock (_gate)
+        {
+            long own = _reserved.GetValueOrDefault(tenant) + bytes;
+            if (!FairShare.Allows(own, _reservedBytes + bytes, limitBytes / ReserveDivisor))
+            {
+                return false;
+            }
+
+            (_reserved[tenant], _reservedBytes) = (own, _reservedBytes + bytes);
+            return true;
+        }
     }
 
     /// <summary>Counts and logs a rejection, and returns its error.</summary>
