@@ -5,6 +5,8 @@ using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Placement;
+using Tsdb.Query;
 using Tsdb.Storage;
 
 namespace Tsdb.AspNetCore.Live;
@@ -53,10 +55,11 @@ internal sealed class LiveQueries : IDisposable
             }
 
             StrongBox<int> tenantWatchers = _watchersByTenant.GetOrCreateValue(request.Database.Tenant);
-            if (description.Tenant is { IsDefault: false } && tenantWatchers.Value >= _maxWatchers / 2)
+            if (description.Tenant is { IsDefault: false }
+                && (tenantWatchers.Value >= _maxWatchers / 2 || !FairShare.Allows(tenantWatchers.Value + 1, _watchers + 1, _maxWatchers)))
             {
                 throw new UnavailableException(
-                    $"Too many watchers for this tenant: {tenantWatchers.Value}, half of the server's limit (setting {HttpSettings.MaxConnections.Key}).",
+                    $"Too many watchers for this tenant: {tenantWatchers.Value}, its share of the server's limit (setting {HttpSettings.MaxConnections.Key}).",
                     RetryAfter);
             }
 
@@ -92,7 +95,25 @@ internal sealed class LiveQueries : IDisposable
 
         return _entries[request] = new Entry(
             new LiveQuery(StepGrid.Of(request.Expression, request.StepMs), (stepMs, stop) => EvaluateAsync(request, description, stepMs, stop), _time),
-            _time.CreateTimer(_ => RemoveIfUnwatched(request), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan));
+            _time.CreateTimer(_ => RemoveIfUnwatched(request), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan),
+            description.Tenant?.QueryMemory);
+    }
+
+    // The latest result outlives its evaluation, so a query's largest one is charged to the tenant until the query is removed.
+    private void Charge(LiveRequest request, LiveMessage message)
+    {
+        lock (_gate)
+        {
+            if (_entries.GetValueOrDefault(request) is { Memory: { } memory } entry && message.Event.Length > entry.ChargedBytes)
+            {
+                entry.ChargedBytes = memory.TryCharge(message.Event.Length - entry.ChargedBytes, out QueryMemory full)
+                    ? message.Event.Length
+                    : throw new UnavailableException(
+                        $"No memory is left for a live result of {message.Event.Length} bytes: queries use {full.HeldBytes} of {full.MaxBytes} " +
+                        $"(setting {full.Setting}).",
+                        RetryAfter);
+            }
+        }
     }
 
     private void Leave(Entry entry, StrongBox<int> tenantWatchers, TimeSpan linger)
@@ -117,6 +138,7 @@ internal sealed class LiveQueries : IDisposable
                 _entries.Remove(request);
                 entry.Removal.Dispose();
                 entry.Query.Dispose();
+                entry.Memory?.Release(entry.ChargedBytes);
             }
         }
     }
@@ -138,6 +160,8 @@ internal sealed class LiveQueries : IDisposable
                     {
                         message = await LiveMessage.OfAsync(stepMs, result, running, _options.MaxMessageBytes, staleReason);
                     }
+
+                    Charge(request, message);
                 },
                 request.Parameters.Timeout,
                 stop);
@@ -149,11 +173,15 @@ internal sealed class LiveQueries : IDisposable
         }
     }
 
-    private sealed class Entry(LiveQuery query, ITimer removal)
+    private sealed class Entry(LiveQuery query, ITimer removal, QueryMemory? memory)
     {
         public LiveQuery Query => query;
 
         public ITimer Removal => removal;
+
+        public QueryMemory? Memory => memory;
+
+        public long ChargedBytes { get; set; }
 
         public int Watchers { get; set; }
     }

@@ -11,7 +11,7 @@ namespace Tsdb.AspNetCore.Queries;
 internal sealed partial class ActiveQueries(
     QueryOptions options, QueryMemory memory, IFileSystem files, TimeProvider time, ILogger<ActiveQueries> logger) : IDisposable
 {
-    private const int SlotPools = 4; // queries and parts, each short or long
+    private const int SlotPools = 6; // queries and parts, each short, long, or the only one of a tenant
 
     private readonly ConcurrentDictionary<long, RunningQuery> _queries = new();
     private volatile ActiveQueryJournal? _journal;

@@ -4,6 +4,7 @@ using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
 using Tsdb.Query.Errors;
 using Tsdb.Storage.StateFiles.Formats;
@@ -20,16 +21,13 @@ internal sealed class QueryGate(
 {
     private const string CanceledByAdmin = "The query was canceled by an administrator.";
 
-    private readonly QueryLimiter _slots = new(
+    private readonly QuerySlots _slots = new(
         options.MaxConcurrency,
         options.QueueLength,
         $"Too many queries: {options.MaxConcurrency} are running and {options.QueueLength} are queued " +
-        $"(settings {QuerySettings.MaxConcurrency.Key} and {QuerySettings.QueueLength.Key}).",
-        time);
+        $"(settings {QuerySettings.MaxConcurrency.Key} and {QuerySettings.QueueLength.Key}).");
 
-    private readonly QueryLimiter _longSlots = new(options.MaxConcurrency, queueLength: 0, rejection: "", time);
-    private readonly QueryLimiter _partSlots = new(options.MaxConcurrency, queueLength: 0, rejection: "", time);
-    private readonly QueryLimiter _longPartSlots = new(options.MaxConcurrency, queueLength: 0, rejection: "", time);
+    private readonly QuerySlots _partSlots = new(options.MaxConcurrency, queueLength: 0, rejection: "");
     private readonly QueryThreads _threads = new(time, clock);
     private readonly QuickQueries _quick = new();
 
@@ -90,7 +88,7 @@ internal sealed class QueryGate(
         part.Stop = part.AdminCancellation.Token;
         try
         {
-            using var slot = new Slot(await _partSlots.AcquireAsync(isNeverRejected: true, part.Stop), _longPartSlots);
+            using QuerySlots.Slot slot = await _partSlots.AcquireAsync(TenantOf(part), isNeverRejected: true, part.Stop);
             Func<RunningQuery, T> timed = Timed(evaluate);
             return _quick.Contains(description) && TryInline(part, timed, out T? result)
                 ? result
@@ -110,6 +108,8 @@ internal sealed class QueryGate(
     public void Dispose() => _threads.Dispose();
 
     private static void Cancel(object? stop) => ((CancellationTokenSource)stop!).Cancel();
+
+    private static TenantId TenantOf(RunningQuery query) => query.Description.Tenant?.Id ?? TenantId.Default;
 
     private static TimeoutException TimedOut(QueryState state, TimeSpan allowed)
     {
@@ -137,7 +137,7 @@ internal sealed class QueryGate(
         QueryLimiter? tenantSlots = query.Description.Tenant?.QueryLimiter;
         using IDisposable? tenantSlot = tenantSlots is null ? null : await tenantSlots.AcquireAsync(query.Description.IsNeverRejected, query.Stop);
         bool isThrottled = query.Description.IsBackground || tenantSlots is { IsOverrun: true };
-        using var slot = new Slot(await _slots.AcquireAsync(query.Description.IsNeverRejected, query.Stop), _longSlots);
+        using QuerySlots.Slot slot = await _slots.AcquireAsync(TenantOf(query), query.Description.IsNeverRejected, query.Stop);
         try
         {
             query.QueueTime = time.GetElapsedTime(start);
@@ -201,35 +201,6 @@ internal sealed class QueryGate(
         finally
         {
             query.InlineTimeout = null;
-        }
-    }
-
-    // A query that becomes long trades its slot for one of the second pool, if one is free, so that it does not block dashboards.
-    private sealed class Slot(IDisposable held, QueryLimiter longSlots) : IDisposable
-    {
-        private readonly Lock _gate = new();
-        private bool _canTrade = true; // guarded by _gate, as is held
-
-        public void MarkLong()
-        {
-            lock (_gate)
-            {
-                if (_canTrade && longSlots.TryAcquire() is { } longSlot)
-                {
-                    _canTrade = false;
-                    held.Dispose();
-                    held = longSlot;
-                }
-            }
-        }
-
-        public void Dispose()
-        {
-            lock (_gate)
-            {
-                _canTrade = false;
-                held.Dispose();
-            }
         }
     }
 }

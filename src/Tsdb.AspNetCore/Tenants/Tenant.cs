@@ -56,6 +56,9 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
     /// <summary>Its query memory budget; null to use the server's.</summary>
     public QueryMemory? QueryMemory { get; private set; }
 
+    /// <summary>The memory of its request bodies.</summary>
+    public RequestShare RequestShare { get; } = new();
+
     /// <summary>Writes rejected by the rate or storage limit since startup.</summary>
     public long RejectedWrites => Interlocked.Read(ref _rejectedWrites);
 
@@ -107,7 +110,7 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
 
         if (Find(TenantLimit.QueryBytes) is var bytes && bytes != QueryMemory?.MaxBytes)
         {
-            QueryMemory = bytes is null ? null : allMemory.Share(bytes.Value, $"{TenantLimit.QueryBytes.Name} of the tenant");
+            QueryMemory = bytes is null ? null : allMemory.ShareFairly(bytes.Value, $"{TenantLimit.QueryBytes.Name} of the tenant");
         }
 
         if (_store is { } store)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
@@ -24,6 +25,7 @@ internal sealed partial class PushGateway(
 
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
+    private readonly ConcurrentDictionary<string, SemaphoreSlim> _tenantGates = []; // taken before _gate; they need no disposal
     private readonly SemaphoreSlim _gate = new(1); // guards the fields below and orders the appends; released before waiting for a local fsync
     private GroupTable _table = new(options.Push);
     private object? _generation; // of the records in the table; null if they must be read
@@ -155,6 +157,7 @@ internal sealed partial class PushGateway(
     {
         (IAppender Appender, WriteBatch Batch)? written = null;
         await LockedAsync(
+            id.Tenant,
             async () =>
             {
                 TenantStore tenant = tenants.Find(id.Tenant)?.Database?.Tenant ?? throw new UnavailableException("The tenant was deleted.", RetryAfter);
@@ -188,6 +191,21 @@ internal sealed partial class PushGateway(
         await Task.WhenAll(
             state.SaveAsync(StateKind.PushedGroup, cancellationToken),
             written is var (target, samples) ? target.WaitAsync(samples, durability, cancellationToken).AsTask() : Task.CompletedTask);
+    }
+
+    // Only one change of each tenant waits for the shared lock, so a tenant's backlog does not delay the others.
+    private async Task LockedAsync(string tenant, Func<Task> work, CancellationToken cancellationToken)
+    {
+        SemaphoreSlim own = _tenantGates.GetOrAdd(tenant, _ => new SemaphoreSlim(1));
+        await own.WaitAsync(cancellationToken);
+        try
+        {
+            await LockedAsync(work, cancellationToken);
+        }
+        finally
+        {
+            own.Release();
+        }
     }
 
     private async Task LockedAsync(Func<Task> work, CancellationToken cancellationToken)

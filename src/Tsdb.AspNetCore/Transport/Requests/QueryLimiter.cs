@@ -4,7 +4,7 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.AspNetCore.Transport.Requests;
 
-/// <summary>Limits the concurrent queries or exports of the server or of one tenant, with a bounded FIFO queue. Safe for concurrent use.</summary>
+/// <summary>Limits concurrent exports, or the concurrent queries of one tenant, with a bounded FIFO queue. Safe for concurrent use.</summary>
 /// <param name="count">The concurrency limit.</param>
 /// <param name="queueLength">The maximum number of queued queries.</param>
 /// <param name="rejection">The error message for a full queue.</param>
@@ -24,9 +24,6 @@ internal sealed class QueryLimiter(int count, int queueLength, string rejection,
     /// <summary>True if every query has been queued for longer than a burst lasts: the demand exceeds the limit.</summary>
     public bool IsOverrun => time.GetElapsedTime(Volatile.Read(ref _lastWithoutWaiting)) > Burst;
 
-    /// <summary>Returns a slot if one is free, else null. Disposing the slot releases it.</summary>
-    public IDisposable? TryAcquire() => _slots.AttemptAcquire() is { IsAcquired: true } slot ? slot : null;
-
     /// <summary>Waits for a slot. Disposing the slot releases it.</summary>
     /// <exception cref="UnavailableException">The queue is full.</exception>
     public ValueTask<IDisposable> AcquireAsync(CancellationToken stop) => AcquireAsync(isNeverRejected: false, stop);
@@ -35,7 +32,7 @@ internal sealed class QueryLimiter(int count, int queueLength, string rejection,
     public async ValueTask<IDisposable> AcquireAsync(bool isNeverRejected, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
-        if (TryAcquire() is { } free)
+        if (_slots.AttemptAcquire() is { IsAcquired: true } free)
         {
             Volatile.Write(ref _lastWithoutWaiting, time.GetTimestamp());
             return free;

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Tsdb.AspNetCore.Configuration;
+using Tsdb.Model.Placement;
 
 namespace Tsdb.AspNetCore.Transport.Requests;
 
@@ -25,15 +26,16 @@ internal sealed class RequestBudget : IDisposable
     /// <summary>The bytes currently in use.</summary>
     public long UsedBytes => Volatile.Read(ref _usedBytes);
 
-    /// <summary>Reserves bytes; returns false, and reserves nothing, if the budget would be exceeded.</summary>
-    public bool TryReserve(long bytes)
+    /// <summary>Reserves bytes; returns false, and reserves nothing, if the budget or a tenant's <see cref="FairShare"/> would be exceeded.</summary>
+    public bool TryReserve(long bytes, RequestShare? share = null)
     {
-        if (Interlocked.Add(ref _usedBytes, bytes) <= LimitBytes)
+        long usedBytes = Interlocked.Add(ref _usedBytes, bytes);
+        if (share is null ? usedBytes <= LimitBytes : FairShare.Allows(share.Add(bytes), usedBytes, LimitBytes))
         {
             return true;
         }
 
-        Release(bytes);
+        Release(bytes, share);
         Interlocked.Increment(ref _rejections);
         return false;
     }
@@ -51,7 +53,11 @@ internal sealed class RequestBudget : IDisposable
     }
 
     /// <summary>Releases reserved bytes.</summary>
-    public void Release(long bytes) => Interlocked.Add(ref _usedBytes, -bytes);
+    public void Release(long bytes, RequestShare? share = null)
+    {
+        share?.Add(-bytes);
+        Interlocked.Add(ref _usedBytes, -bytes);
+    }
 
     /// <inheritdoc/>
     public void Dispose() => _meter.Dispose();

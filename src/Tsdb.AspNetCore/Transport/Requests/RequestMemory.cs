@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Numerics;
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Placement;
 
 namespace Tsdb.AspNetCore.Transport.Requests;
 
@@ -14,10 +15,13 @@ internal sealed class RequestMemory(HttpContext context) : IDisposable
 
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
+    private readonly RequestShare? _share = context.Features.Get<RequestShare>();
     private RequestBudget? _budget; // null while the request has stayed within FreeBytes
     private long _heldBytes;
 
     private RequestBudget Budget => _budget ??= OpenBudget();
+
+    private long MaxBytes => _share is null ? Budget.LimitBytes : FairShare.MaxOf(Budget.LimitBytes);
 
     /// <summary>Returns the account of a request, creating it on first use.</summary>
     public static RequestMemory Of(HttpContext context)
@@ -36,18 +40,19 @@ internal sealed class RequestMemory(HttpContext context) : IDisposable
     public void Reserve(long bytes)
     {
         long charged = Charged(_heldBytes + bytes);
-        if (charged > 0 && charged > Budget.LimitBytes)
+        if (charged > 0 && charged > MaxBytes)
         {
             throw new RequestException(
                 StatusCodes.Status413PayloadTooLarge,
-                $"The request body needs more memory than the limit of {Budget.LimitBytes} bytes for all requests " +
+                $"The request body needs more memory than the limit of {MaxBytes} bytes for all requests {(_share is null ? "" : "of a tenant ")}" +
                 $"(setting {MemorySettings.MaxTotalRequestBytes.Key}). Split it into smaller requests.");
         }
 
-        if (charged > 0 && !Budget.TryReserve(charged - Charged(_heldBytes)))
+        if (charged > 0 && !Budget.TryReserve(charged - Charged(_heldBytes), _share))
         {
             throw new UnavailableException(
-                $"Request bodies in flight exceed the limit of {Budget.LimitBytes} bytes (setting {MemorySettings.MaxTotalRequestBytes.Key}). Retry later.",
+                $"Request bodies in flight exceed {(_share is null ? "" : "this tenant's share of ")}the limit of {Budget.LimitBytes} bytes " +
+                $"(setting {MemorySettings.MaxTotalRequestBytes.Key}). Retry later.",
                 RetryAfter);
         }
 
@@ -57,7 +62,7 @@ internal sealed class RequestMemory(HttpContext context) : IDisposable
     /// <summary>Releases bytes that were reserved.</summary>
     public void Release(long bytes)
     {
-        _budget?.Release(Charged(_heldBytes) - Charged(_heldBytes - bytes));
+        _budget?.Release(Charged(_heldBytes) - Charged(_heldBytes - bytes), _share);
         _heldBytes -= bytes;
     }
 

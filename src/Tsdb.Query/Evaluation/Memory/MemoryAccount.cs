@@ -90,7 +90,7 @@ public sealed class MemoryAccount : IMemoryAccount, IDisposable
             {
                 throw new UnavailableException(
                     $"Running queries use {full.HeldBytes} bytes of memory ({_heldBytes} for this query); allocating {bytes} more would " +
-                    $"exceed the limit of {full.MaxBytes} (setting {full.Setting}).",
+                    $"exceed {(full == _memory ? "" : "the available share of ")}the limit of {full.MaxBytes} (setting {full.Setting}).",
                     TimeSpan.FromSeconds(1));
             }
         }

@@ -1,3 +1,4 @@
+using Tsdb.Model.Placement;
 using Tsdb.Query.Errors;
 
 namespace Tsdb.Query;
@@ -28,6 +29,8 @@ public sealed class QueryMemory
     /// <summary>The parent budget; null for the root.</summary>
     internal QueryMemory? Parent { get; private init; }
 
+    private bool IsFair { get; init; }
+
     /// <summary>Creates a child budget for a subset of queries. Their memory is charged to both budgets.</summary>
     /// <param name="maxBytes">The child's limit in bytes. At least 1 MiB.</param>
     /// <param name="setting">The setting name used in error messages.</param>
@@ -38,6 +41,10 @@ public sealed class QueryMemory
     /// <returns>The account. Dispose it to release its memory.</returns>
     public MemoryAccount Open(long maxBytes) => new(this, maxBytes);
 
+    /// <summary>Like <see cref="Share"/>, and also limited to a <see cref="FairShare"/> unless its own limit grants more than that can ever be.</summary>
+    internal QueryMemory ShareFairly(long maxBytes, string setting) =>
+        new(maxBytes) { Parent = this, Setting = setting, IsFair = maxBytes <= FairShare.MaxOf(MaxBytes) };
+
     /// <summary>Charges this budget and its parent. On failure, returns false and the exhausted budget.</summary>
     internal bool TryCharge(long bytes, out QueryMemory full)
     {
@@ -47,7 +54,8 @@ public sealed class QueryMemory
             return false;
         }
 
-        if (Parent is null || Parent.TryCharge(bytes, out full))
+        full = Parent ?? this;
+        if (Parent is null || ((!IsFair || FairShare.Allows(HeldBytes, Parent.HeldBytes + bytes, Parent.MaxBytes)) && Parent.TryCharge(bytes, out full)))
         {
             return true;
         }

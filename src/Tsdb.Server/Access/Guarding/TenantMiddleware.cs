@@ -22,6 +22,10 @@ internal sealed class TenantMiddleware(RequestDelegate next, AccessPolicy access
                 || context.Request.Headers.ContainsKey(TenantRequests.OwnHeader);
             context.Features.Set(honorNames || access.IsEnforced ? Choose(context, honorNames ? context.Request.NamedTenant() : null) : tenants.Default);
             context.Features.Set(honorNames ? InUrl : null);
+            if (tenants.AreInUse)
+            {
+                context.Features.Set(context.Tenant().RequestShare);
+            }
         }
 
         return next(context);

@@ -1,0 +1,162 @@
+using Tsdb.Model.Errors;
+using Tsdb.Model.Placement;
+
+namespace Tsdb.AspNetCore.Queries;
+
+/// <summary>The concurrency slots that tenants share. A free slot goes to the waiting tenant that runs the fewest queries. Safe for concurrent use.</summary>
+/// <remarks>
+/// A running query cannot be preempted. So that the long queries of some tenants do not block another for minutes, a tenant that runs none may start one
+/// beyond the limit, up to twice the limit. An only tenant never does.
+/// </remarks>
+/// <param name="count">The concurrency limit. As many long queries may run in addition.</param>
+/// <param name="queueLength">The maximum number of queued queries of each tenant.</param>
+/// <param name="rejection">The error message for a full queue.</param>
+internal sealed class QuerySlots(int count, int queueLength, string rejection)
+{
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _gate = new(); // guards the fields below, and the state of claimants and slots
+    private readonly Dictionary<TenantId, Claimant> _claimants = [];
+    private readonly HashSet<Claimant> _waiting = [];
+    private int _short;
+    private int _long;
+    private long _arrivals;
+
+    /// <summary>Waits for a slot. Disposing the slot releases it.</summary>
+    /// <param name="tenant">The tenant of the query.</param>
+    /// <param name="isNeverRejected">True to wait in order without counting towards the queue length.</param>
+    /// <param name="stop">Ends the wait.</param>
+    /// <exception cref="UnavailableException">The tenant's queue is full.</exception>
+    public ValueTask<Slot> AcquireAsync(TenantId tenant, bool isNeverRejected, CancellationToken stop)
+    {
+        stop.ThrowIfCancellationRequested();
+        LinkedListNode<Waiter> queued;
+        lock (_gate)
+        {
+            Claimant claimant = _claimants.GetValueOrDefault(tenant) ?? (_claimants[tenant] = new Claimant());
+            if (MayStart(claimant)) // nobody who may start is ever left waiting, so this overtakes no query of its tenant
+            {
+                return new(Start(claimant));
+            }
+
+            if (!isNeverRejected && claimant.Rejectable >= queueLength)
+            {
+                throw new UnavailableException(rejection, RetryAfter);
+            }
+
+            claimant.Rejectable += isNeverRejected ? 0 : 1;
+            queued = claimant.Queue.AddLast(new Waiter(claimant, ++_arrivals, isNeverRejected));
+            _waiting.Add(claimant);
+        }
+
+        return WaitAsync(queued, stop);
+    }
+
+    private async ValueTask<Slot> WaitAsync(LinkedListNode<Waiter> queued, CancellationToken stop)
+    {
+        using CancellationTokenRegistration onStop = stop.Register(() =>
+        {
+            lock (_gate)
+            {
+                if (queued.List is not null)
+                {
+                    Dequeue(queued).SetCanceled(stop);
+                }
+            }
+        });
+        return await queued.Value.Granted.Task;
+    }
+
+    private bool MayStart(Claimant claimant) => _short < (claimant.Running == 0 ? 2 * count : count);
+
+    private Slot Start(Claimant claimant)
+    {
+        claimant.Running++;
+        _short++;
+        return new Slot(this, claimant);
+    }
+
+    private TaskCompletionSource<Slot> Dequeue(LinkedListNode<Waiter> queued)
+    {
+        Claimant claimant = queued.Value.Claimant;
+        claimant.Queue.Remove(queued);
+        claimant.Rejectable -= queued.Value.IsNeverRejected ? 0 : 1;
+        if (claimant.Queue.Count == 0)
+        {
+            _waiting.Remove(claimant);
+        }
+
+        return queued.Value.Granted;
+    }
+
+    private void StartWaiting()
+    {
+        while (_waiting.Count > 0 && _waiting.MinBy(claimant => (claimant.Running, claimant.Queue.First!.Value.Arrival)) is { } next && MayStart(next))
+        {
+            Dequeue(next.Queue.First!).SetResult(Start(next));
+        }
+    }
+
+    private bool TryTrade()
+    {
+        if (_long == count)
+        {
+            return false;
+        }
+
+        (_short, _long) = (_short - 1, _long + 1);
+        return true;
+    }
+
+    /// <summary>The slot of a running query.</summary>
+    internal sealed class Slot(QuerySlots slots, Claimant claimant) : IDisposable
+    {
+        private bool _isLong;
+        private bool _isReleased;
+
+        /// <summary>Trades the slot for one of the long queries, if one is free, so that the query does not block dashboards.</summary>
+        public void MarkLong()
+        {
+            lock (slots._gate)
+            {
+                if (!_isLong && !_isReleased && slots.TryTrade())
+                {
+                    _isLong = true;
+                    slots.StartWaiting();
+                }
+            }
+        }
+
+        /// <inheritdoc/>
+        public void Dispose()
+        {
+            lock (slots._gate)
+            {
+                if (!_isReleased)
+                {
+                    _isReleased = true;
+                    claimant.Running--;
+                    (_isLong ? ref slots._long : ref slots._short)--;
+                    slots.StartWaiting();
+                }
+            }
+        }
+    }
+
+    /// <summary>The running and queued queries of a tenant.</summary>
+    internal sealed class Claimant
+    {
+        public LinkedList<Waiter> Queue { get; } = [];
+
+        public int Running { get; set; }
+
+        /// <summary>The queued queries that count towards the queue length.</summary>
+        public int Rejectable { get; set; }
+    }
+
+    /// <summary>A queued query.</summary>
+    internal sealed record Waiter(Claimant Claimant, long Arrival, bool IsNeverRejected)
+    {
+        public TaskCompletionSource<Slot> Granted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+}
