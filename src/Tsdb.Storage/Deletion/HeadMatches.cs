@@ -52,7 +52,8 @@ internal sealed class HeadMatches
             {
                 labels.ResetWrittenCount();
                 series.CopyLabels(slot, labels);
-                if (Array.Exists(_selectors, matchers => SeriesSelector.Matches(matchers, labels.WrittenSpan)) && ShardFilter.Includes(_shards, labels.WrittenSpan))
+                if (Array.Exists(_selectors, matchers => SeriesSelector.Matches(matchers, labels.WrittenSpan))
+                    && ShardFilter.Includes(_shards, labels.WrittenSpan))
                 {
                     _slots.Add(slot);
                 }

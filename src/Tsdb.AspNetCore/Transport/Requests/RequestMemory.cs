@@ -51,7 +51,7 @@ internal sealed class RequestMemory(HttpContext context) : IDisposable
         if (charged > 0 && !Budget.TryReserve(charged - Charged(_heldBytes), _share))
         {
             throw new UnavailableException(
-                $"Request bodies in flight exceed {(_share is null ? "" : "this tenant's share of ")}the limit of {Budget.LimitBytes} bytes " +
+                $"Request bodies in flight exceed the limit of {Budget.LimitBytes} bytes{(_share is null ? "" : ", or this tenant's share of it")} " +
                 $"(setting {MemorySettings.MaxTotalRequestBytes.Key}). Retry later.",
                 RetryAfter);
         }
