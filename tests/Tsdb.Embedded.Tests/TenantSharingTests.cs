@@ -2,7 +2,6 @@ using Tsdb.Ingest.Otlp;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Exemplars;
 using Tsdb.Model.Labels;
-using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
 using Tsdb.Storage;
@@ -69,23 +68,6 @@ public sealed class TenantSharingTests
 
         async Task WriteAsync(TenantId tenant, string resource) =>
             Assert.That((await db.ForTenant(tenant).WriteOtlpAsync(OtlpJson.ToProtobuf(Json(resource)))).Message, Is.Empty);
-    }
-
-    [Test]
-    [NonParallelizable] // measures the heap
-    public void Pattern_KeptAfterBuildingManyStates_DoesNotRetainThem()
-    {
-        var random = new Random(1);
-        byte[][] values = [.. Enumerable.Range(0, 500).Select(_ => random.GetItems("ab"u8, 100))];
-        var pattern = RegexPattern.Parse(".*a.{16}");
-        long before = GC.GetTotalMemory(forceFullCollection: true);
-        for (int round = 0; round < 2; round++)
-        {
-            Assert.That(values.Select(value => pattern.IsMatch(value)), Is.EqualTo(values.Select(value => value[^17] == 'a')));
-            Assert.That(GC.GetTotalMemory(forceFullCollection: true) - before, Is.LessThan(2 << 20));
-        }
-
-        GC.KeepAlive(pattern);
     }
 
     private static async Task<TimeSeriesDatabase> OpenAsync(StorageOptions storage) =>

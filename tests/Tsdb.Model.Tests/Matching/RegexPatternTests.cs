@@ -261,6 +261,23 @@ public sealed class RegexPatternTests
         Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.Zero);
     }
 
+    [Test]
+    [NonParallelizable] // measures the heap
+    public void IsMatch_ManyStatesWereBuilt_DoesNotRetainThem()
+    {
+        var random = new Random(1);
+        byte[][] values = [.. Enumerable.Range(0, 500).Select(_ => random.GetItems("ab"u8, 100))];
+        var pattern = RegexPattern.Parse(".*a.{16}");
+        long before = GC.GetTotalMemory(forceFullCollection: true);
+        for (int round = 0; round < 2; round++)
+        {
+            Assert.That(values.Select(value => pattern.IsMatch(value)), Is.EqualTo(values.Select(value => value[^17] == 'a')));
+            Assert.That(GC.GetTotalMemory(forceFullCollection: true) - before, Is.LessThan(2 << 20));
+        }
+
+        GC.KeepAlive(pattern);
+    }
+
     private static string RandomExpression(Random random, int depth)
     {
         if (depth == 0)

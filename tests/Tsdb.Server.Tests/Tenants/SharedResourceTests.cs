@@ -25,14 +25,14 @@ public sealed class SharedResourceTests
         string body = string.Concat(Enumerable.Repeat("m value=1 1\n", 6000));
         List<TcpClient> uploads = [];
 
-        // Each upload announces 64 KiB, which are reserved, and then stalls. The last one is rejected.
+        // Each upload announces 64 KiB, which are reserved, and stalls late enough to keep the minimum data rate. The last one is rejected.
         do
         {
             long before = budget.UsedBytes;
             uploads.Add(new TcpClient(harness.Server.Client.BaseAddress!.Host, harness.Server.Client.BaseAddress.Port));
             await uploads[^1].GetStream().WriteAsync(System.Text.Encoding.ASCII.GetBytes(
-                $"POST /v1/metrics HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer {harness.Admin}\r\nX-Scope-OrgID: {busy}\r\n" +
-                "Content-Type: application/x-protobuf\r\nContent-Length: 65536\r\n\r\n"));
+                $"POST /api/v1/write HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer {harness.Admin}\r\nX-Scope-OrgID: {busy}\r\n" +
+                "Content-Type: application/x-protobuf\r\nContent-Encoding: snappy\r\nContent-Length: 65536\r\n\r\n" + body[..60_000]));
             await Eventually.HoldsAsync(
                 () => Task.FromResult(uploads[^1].Available > 0 || (budget.UsedBytes > before && uploads.Count <= (budget.LimitBytes * 3 / 4 / (48 << 10)))),
                 Eventually.MaxWait,
