@@ -6,7 +6,16 @@ namespace Tsdb.Monitoring.Relabeling;
 /// <summary>Converts label sets to and from forms that can be edited.</summary>
 internal static class LabelMaps
 {
-    public static Dictionary<string, string> Of(LabelSet labels) => labels.ToDictionary(label => label.Name, label => label.Value);
+    public static Dictionary<string, string> Of(LabelSet labels)
+    {
+        var map = new Dictionary<string, string>(capacity: 16); // avoids two resizes for a typical series
+        foreach (Label label in labels)
+        {
+            map.Add(label.Name, label.Value);
+        }
+
+        return map;
+    }
 
     /// <summary>Builds a set, without the labels that are empty.</summary>
     public static LabelSet ToSet(IEnumerable<KeyValuePair<string, string>> labels) => LabelSet.Of([.. labels.Select(label => (label.Key, label.Value))]);

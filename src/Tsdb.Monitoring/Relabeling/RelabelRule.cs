@@ -15,11 +15,14 @@ internal sealed class RelabelRule
 {
     private const string DefaultSeparator = ";";
     private const string DefaultReplacement = "$1";
+    private const int MaxShortChars = 256;
+    private const int RecentCount = 32;
 
     private readonly RegexPattern _pattern;
     private readonly CapturingPattern _capturing; // also its own lock
     private readonly GroupTemplate _target;
     private readonly GroupTemplate _replacement;
+    private readonly Expansion?[] _recent = new Expansion?[RecentCount]; // by hash: capturing is slow, and the series of a target repeat its labels
 
     /// <summary>Reads a step.</summary>
     public RelabelRule(YamlMap map)
@@ -68,14 +71,14 @@ internal sealed class RelabelRule
     /// <summary>Changes labels, none of which is empty, and returns false if they are dropped.</summary>
     public bool Apply(Dictionary<string, string> labels)
     {
-        string value = string.Join(Separator, SourceLabels.Select(name => labels.GetValueOrDefault(name, "")));
+        string value = SourceValue(labels);
         switch (Action)
         {
             case Keep or Drop:
                 return Matches(value) == (Action == Keep);
             case KeepEqual or DropEqual:
                 return value == labels.GetValueOrDefault(TargetLabel, "") == (Action == KeepEqual);
-            case Replace when Expand(value) is var (target, replaced):
+            case Replace when Expand(value) is var (_, target, replaced):
                 Set(labels, target, replaced);
                 break;
             case Lowercase or Uppercase:
@@ -88,14 +91,17 @@ internal sealed class RelabelRule
 #pragma warning restore CA5351
                 break;
             case LabelMap:
-                foreach ((string name, string copied) in labels.Where(label => Matches(label.Key)).OrderBy(label => label.Key, StringComparer.Ordinal))
-                {
-                    Set(labels, Expand(name)!.Value.Replaced, copied);
-                }
-
+                MapNames(labels);
                 break;
             case LabelDrop or LabelKeep:
-                Array.ForEach([.. labels.Keys.Where(name => Matches(name) == (Action == LabelDrop))], name => labels.Remove(name));
+                foreach ((string name, _) in labels)
+                {
+                    if (Matches(name) == (Action == LabelDrop))
+                    {
+                        labels.Remove(name);
+                    }
+                }
+
                 break;
         }
 
@@ -129,24 +135,70 @@ internal sealed class RelabelRule
         };
     }
 
-    private bool Matches(string value) => _pattern.IsMatch(Text.UTF8.GetBytes(value));
+    private string SourceValue(Dictionary<string, string> labels)
+    {
+        string value = "";
+        for (int i = 0; i < SourceLabels.Count; i++)
+        {
+            string next = labels.TryGetValue(SourceLabels[i], out string? found) ? found : "";
+            value = i == 0 ? next : string.Concat(value, Separator, next);
+        }
+
+        return value;
+    }
+
+    private void MapNames(Dictionary<string, string> labels)
+    {
+        SortedList<string, string>? matching = null;
+        foreach ((string name, string value) in labels)
+        {
+            if (Matches(name))
+            {
+                (matching ??= new(StringComparer.Ordinal)).Add(name, value);
+            }
+        }
+
+        for (int i = 0; i < matching?.Count; i++)
+        {
+            Set(labels, Expand(matching.GetKeyAtIndex(i))!.Replaced, matching.GetValueAtIndex(i));
+        }
+    }
+
+    private bool Matches(string value)
+    {
+        int maxBytes = 3 * value.Length;
+        Span<byte> buffer = value.Length <= MaxShortChars ? stackalloc byte[maxBytes] : new byte[maxBytes];
+        return _pattern.IsMatch(buffer[..Text.UTF8.GetBytes(value, buffer)]);
+    }
 
     // Null if the value does not match.
-    private (string Target, string Replaced)? Expand(string text)
+    private Expansion? Expand(string text)
+    {
+        ref Expansion? recent = ref _recent[(uint)text.GetHashCode(StringComparison.Ordinal) % RecentCount];
+        if (Volatile.Read(ref recent) is { } known && known.Value == text)
+        {
+            return known;
+        }
+
+        Expansion? expansion = Matches(text) ? Capture(text) : null;
+        if (expansion is not null && text.Length <= MaxShortChars)
+        {
+            Volatile.Write(ref recent, expansion);
+        }
+
+        return expansion;
+    }
+
+    private Expansion Capture(string text)
     {
         byte[] value = Text.UTF8.GetBytes(text);
         var groups = new (int Start, int End)[_capturing.GroupCount + 1];
-        if (!_pattern.IsMatch(value))
-        {
-            return null;
-        }
-
         lock (_capturing)
         {
             _capturing.TryMatch(value, groups);
         }
 
-        return (Fill(_target), Fill(_replacement));
+        return new Expansion(text, Fill(_target), Fill(_replacement));
 
         string Fill(GroupTemplate template)
         {
@@ -155,4 +207,6 @@ internal sealed class RelabelRule
             return Text.UTF8.GetString(filled.WrittenSpan);
         }
     }
+
+    private sealed record Expansion(string Value, string Target, string Replaced);
 }
