@@ -51,6 +51,7 @@ internal sealed class InfluxStore(ITenantData data, TenantId tenant, LineProtoco
             DatabaseLabel = DatabasesAreLabels ? database : null,
             UnlabeledDatabase = DatabasesAreLabels ? null : database,
             RetentionPolicy = policy,
+            IsDerived = true,
         };
         WriteReport report = await writer.WriteAsync(PipeReader.Create(new ReadOnlySequence<byte>(lines)), request, cancellationToken).ConfigureAwait(false);
         return !report.IsComplete ? report.Message : report.SkippedStringFields > 0 ? "strings are not stored (setting StoreStrings)" : null;

@@ -20,11 +20,25 @@ internal sealed class OpenDatabase : IAsyncDisposable
         (Storage, Data, Queries, Options, Telemetry) = (storage, data, queries, options, telemetry);
         Tenant = storage.Tenant(TenantId.Default);
         var metrics = new IngestMetrics(telemetry.Meter);
-        RemoteWriteOptions limits = RemoteWriteOptions(options.LineProtocol);
+        RemoteWriteOptions limits = RemoteWriteOptions(options.LineProtocol) with { Ha = options.Ha };
         LineProtocol = new LineProtocolWriter(LinesTo(data), options.LineProtocol, metrics);
-        RemoteWrite = new RemoteWriter(data.Appender, data.Metadata, limits, metrics) { Exemplars = data.Exemplars };
-        Otlp = new OtlpWriter(data.Appender, storage.Series, data.Metadata, options.Otlp, limits, metrics) { Exemplars = data.Exemplars };
-        Import = new ImportWriter(data.Appender, data.Metadata, options.LineProtocol, metrics) { Exemplars = data.Exemplars, Points = WritePointsAsync };
+        RemoteWrite = new RemoteWriter(data.Appender, data.Metadata, limits, metrics)
+        {
+            Exemplars = data.Exemplars,
+            Relabeling = options.Relabeling,
+            Claims = ClaimsOf(data),
+        };
+        Otlp = new OtlpWriter(data.Appender, storage.Series, data.Metadata, options.Otlp, limits, metrics)
+        {
+            Exemplars = data.Exemplars,
+            Relabeling = options.Relabeling,
+        };
+        Import = new ImportWriter(data.Appender, data.Metadata, options.LineProtocol, metrics)
+        {
+            Exemplars = data.Exemplars,
+            Relabeling = options.Relabeling,
+            Points = WritePointsAsync,
+        };
         Samples = new SampleWriter(Tenant, data.Appender, options.LineProtocol, options.Storage.LongestRetention);
         Reader = new RawSampleReader(storage.Series);
     }
@@ -38,9 +52,9 @@ internal sealed class OpenDatabase : IAsyncDisposable
     {
         (Storage, Options, Telemetry) = (root.Storage, root.Options, root.Telemetry);
         (Tenant, Data, Queries) = (tenant, data, queries);
-        var target = new WriteTarget(data.Appender, data.Metadata, data.Exemplars);
+        var target = new WriteTarget(data.Appender, data.Metadata, data.Exemplars, Options.Relabeling);
         LineProtocol = new LineProtocolWriter(root.LineProtocol, LinesTo(data));
-        RemoteWrite = new RemoteWriter(root.RemoteWrite, target);
+        RemoteWrite = new RemoteWriter(root.RemoteWrite, target) { Claims = ClaimsOf(data) };
         Otlp = new OtlpWriter(root.Otlp, target);
         Import = new ImportWriter(root.Import, target) { Points = WritePointsAsync };
         Samples = root.Samples.For(tenant, data.Appender);
@@ -151,7 +165,9 @@ internal sealed class OpenDatabase : IAsyncDisposable
         return await LineProtocol.WriteAsync(lines, request, cancellationToken).ConfigureAwait(false);
     }
 
-    private static LineProtocolTarget LinesTo(ITenantData data) => new(data.Appender, data.TypedAppender, data.Schema);
+    private LineProtocolTarget LinesTo(ITenantData data) => new(data.Appender, data.TypedAppender, data.Schema, Options.Relabeling);
+
+    private ClaimCache? ClaimsOf(ITenantData data) => Options.Ha is null ? null : new ClaimCache(data.Elections);
 
     // The label limits apply to every write protocol.
     private static RemoteWriteOptions RemoteWriteOptions(LineProtocolOptions limits) => new()

@@ -3,6 +3,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.InfluxQL;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Otlp;
+using Tsdb.Ingest.RemoteWrite;
+using Tsdb.Ingest.Writing;
 using Tsdb.Model.Files;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
@@ -50,6 +52,12 @@ public sealed record TimeSeriesDatabaseOptions
 
     /// <summary>Overrides whether the data directory keeps databases as labels.</summary>
     internal bool? AddDatabaseLabel { get; set; }
+
+    /// <summary>Changes or drops the series of the write protocols; null for none.</summary>
+    internal Relabeling? Relabeling { get; set; }
+
+    /// <summary>The HA deduplication of remote write; null if it is off.</summary>
+    internal HaOptions? Ha { get; set; }
 
     // The default request, for callers that specify only the timestamp precision.
     internal LineProtocolRequest Request(LineProtocolPrecision precision) => new()

@@ -282,7 +282,7 @@ internal static class ServerApplication
             .AddEndpoint<ClusterVerifyEndpoint>().AddEndpoint<RetentionEndpoints>().AddEndpoint<TokenEndpoints>().AddEndpoint<PushEndpoints>()
             .AddEndpoint<TierEndpoints>().AddEndpoint<TenantEndpoints>().AddEndpoint<AccessStatusEndpoint>().AddEndpoint<SignInEndpoints>()
             .AddEndpoint<ShardEndpoints>().AddEndpoint<TargetEndpoints>().AddEndpoint<AlertmanagersEndpoint>().AddEndpoint<ReloadEndpoint>()
-            .AddEndpoint<RuleEndpoints>().AddEndpoint<UnreadMetricsEndpoints>();
+            .AddEndpoint<RuleEndpoints>().AddEndpoint<UnreadMetricsEndpoints>().AddEndpoint<HaStatusEndpoint>();
         if (options.Monitoring.HasRulesApi)
         {
             services.AddEndpoint<RulerEndpoints>();

@@ -1,3 +1,4 @@
+using Tsdb.Model.Elections;
 using Tsdb.Model.Exemplars;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Metadata;
@@ -37,6 +38,9 @@ internal interface ITenantData
 
     /// <inheritdoc cref="TenantStore.Databases"/>
     DatabaseNames Databases { get; }
+
+    /// <summary>The elections of the tenant's HA replicas.</summary>
+    IReplicaElections Elections { get; }
 
     /// <inheritdoc cref="TenantStore.ReadCardinality"/>
     SeriesCardinality ReadCardinality(int limit, CancellationToken cancellationToken);

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Tsdb.Model.Elections;
 using Tsdb.Model.Exemplars;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Metadata;
@@ -56,6 +57,8 @@ public sealed class TenantStore : ITenantData
 
     /// <summary>The tenant's InfluxDB databases.</summary>
     public DatabaseNames Databases { get; }
+
+    IReplicaElections ITenantData.Elections => new TenantElections(_engine.Stored.Elections, _appender);
 
     /// <summary>
     /// The maximum number of head series. Beyond it new series are rejected, while existing ones still accept samples. Null (the default) sets no limit.

@@ -16,7 +16,7 @@ public sealed class DirectoryLayeringTests
         [
             "Collections", "Hashing", "Errors", "Text", "Time",
             "Samples", "Placement", "Files", "Objects", "Metadata", "Labels", "Histograms", "Rollups", "Matching/Expressions",
-            "Matching", "Exemplars", "Schema", "Reading", "Writing", "Api",
+            "Matching", "Exemplars", "Schema", "Reading", "Writing", "Elections", "Api",
         ],
         ["Tsdb.Encoding"] =
         [
@@ -31,7 +31,7 @@ public sealed class DirectoryLayeringTests
             "Tiering/Reading",
             "Blocks/Writing", "Blocks/Rewriting", "Blocks/Repair", "Blocks", "Wal/Format", "Wal/Replay", "Wal/Writing", "Head/Series",
             "Head/Memtable", "Head/Shards", "Head/Checkpoints", "Masking", "Rollups", "Manifests", "Retention", "Selecting", "Deletion", "Flushing",
-            "Compaction", "Repair", "StateFiles/Formats", "StateFiles", "Groups",
+            "Compaction", "Repair", "StateFiles/Formats", "StateFiles", "Groups", "Elections",
             "Snapshots", "Tiering", "Replication", "Recovery", "Statistics", "Tenants", TypeUse.Root,
         ],
         ["Tsdb.Query"] =

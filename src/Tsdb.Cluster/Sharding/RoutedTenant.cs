@@ -4,6 +4,7 @@ using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Reading;
 using Tsdb.Cluster.Routing;
+using Tsdb.Model.Elections;
 using Tsdb.Model.Exemplars;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
@@ -25,7 +26,8 @@ namespace Tsdb.Cluster.Sharding;
 /// <param name="tenant">The tenant in the local engine.</param>
 /// <param name="parts">What all tenants share.</param>
 /// <param name="allowsPartial">True to omit an unavailable group with a warning, from reads that take warnings.</param>
-internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts, bool allowsPartial) : ITenantData, IMetadataStore, IExemplarStore
+internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts, bool allowsPartial)
+    : ITenantData, IMetadataStore, IExemplarStore, IReplicaElections
 {
     private const int CardinalityDepth = 10; // an entry that is in no group's list of this many times the length is missed
 
@@ -49,6 +51,11 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
     public IExemplarStore Exemplars => this;
 
     public DatabaseNames Databases => field ??= new DatabaseNames(_schema, tenant.Labels);
+
+    public IReplicaElections Elections => this;
+
+    public Task<ClaimResult[]> ClaimAsync(IReadOnlyList<ReplicaClaim> claims, ElectionRules rules, CancellationToken cancellationToken) =>
+        parts.Elections.ClaimAsync(tenant.Id, claims, rules, cancellationToken);
 
     public Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken) =>
         selectors.Count == 0 ? Task.CompletedTask : parts.Writer.DeleteAsync(tenant.InBothNamespaces(selectors), range, cancellationToken);
@@ -113,5 +120,5 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
     /// <summary>The components that all tenants share.</summary>
     internal sealed record Shared(
         LatestMap Latest, RouteTable Table, ShardWriter Writer, SideWriter Side, ShardReader Reader, ExemplarStore LocalExemplars, CatalogClient CatalogClient,
-        CatalogCache CatalogCache);
+        CatalogCache CatalogCache, ElectionRouter Elections);
 }

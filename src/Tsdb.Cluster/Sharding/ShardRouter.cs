@@ -185,7 +185,8 @@ internal sealed partial class ShardRouter : IAsyncDisposable
             var table = new RouteTable(storage.Stored.Appender.Admission, _context.Time);
             var cache = new CatalogCache(_catalog, storage.Stored.Schema.Registrar, _context.Time);
             var side = new SideWriter(writer, _context.Latest);
-            var shared = new RoutedTenant.Shared(_context.Latest, table, writer, side, _reader, storage.Stored.Exemplars, _catalog, cache);
+            var shared = new RoutedTenant.Shared(
+                _context.Latest, table, writer, side, _reader, storage.Stored.Exemplars, _catalog, cache, new ElectionRouter(_context));
             _routed = new RoutedDatabases(
                 database, partial => new ClusterSeriesSource(_reader, partial), (tenant, partial) => new RoutedTenant(tenant, shared, partial));
             _loops = StartLoops(storage, shared);

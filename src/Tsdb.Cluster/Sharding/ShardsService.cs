@@ -62,5 +62,9 @@ internal sealed class ShardsService(
     }
 
     /// <inheritdoc/>
+    public override Task<ElectionReply> Elect(ElectionRequest request, ServerCallContext context) =>
+        new ElectionRouter(member).ServeAsync(request, context.CancellationToken);
+
+    /// <inheritdoc/>
     public override Task<SnapshotReply> Snapshot(SnapshotRequest request, ServerCallContext context) => snapshots.CreateCurrentAsync(context.CancellationToken);
 }

@@ -63,6 +63,13 @@ public sealed class ImportWriter
         init => _target = _target with { Exemplars = value };
     }
 
+    /// <summary>Changes or drops series; null for none.</summary>
+    internal Relabeling? Relabeling
+    {
+        get => _target.Relabeling;
+        init => _target = _target with { Relabeling = value };
+    }
+
     /// <summary>Writes the typed points of annotated CSV. Without it, such a file needs <see cref="ImportRequest.Columns"/>.</summary>
     internal PointWriter? Points { get; init; }
 
@@ -111,7 +118,7 @@ public sealed class ImportWriter
 
     /// <summary>Creates a writer for one request whose samples the caller buffers. It has its own series cache: the handles are the buffer's.</summary>
     internal ImportWriter Into(IAppender buffer, IMetadataStore metadata) =>
-        new(buffer, metadata, _options, _metrics, isTransient: true) { Exemplars = Exemplars };
+        new(buffer, metadata, _options, _metrics, isTransient: true) { Exemplars = Exemplars, Relabeling = Relabeling };
 
     private async ValueTask<WriteReport> WriteLinesAsync(ImportText text, ImportRequest request, CancellationToken cancellationToken)
     {

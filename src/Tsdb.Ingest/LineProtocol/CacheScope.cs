@@ -13,11 +13,12 @@ internal sealed class CacheScope
     /// <param name="database">The value of the database label; empty for none.</param>
     /// <param name="policy">The value of the policy label; empty for none.</param>
     /// <param name="generation">The generation of the catalog.</param>
-    public CacheScope(string database, string policy = "", long generation = 0)
+    /// <param name="isDerived">True for lines that are not relabeled.</param>
+    public CacheScope(string database, string policy = "", long generation = 0, bool isDerived = false)
     {
-        (Database, Policy, Generation) = (database, policy, generation);
+        (Database, Policy, Generation, IsDerived) = (database, policy, generation, isDerived);
         (DatabaseUtf8, PolicyUtf8) = (Encoding.UTF8.GetBytes(database), Encoding.UTF8.GetBytes(policy));
-        Hash = KeyDigest.ScopeOf([.. DatabaseUtf8, Separator, .. PolicyUtf8, .. MemoryMarshal.AsBytes(new ReadOnlySpan<long>(in generation))]);
+        Hash = KeyDigest.ScopeOf([.. DatabaseUtf8, Separator, .. PolicyUtf8, .. MemoryMarshal.AsBytes<long>([generation, isDerived ? 1 : 0])]);
     }
 
     /// <summary>The scope without labels, before any change of the catalog.</summary>
@@ -28,6 +29,8 @@ internal sealed class CacheScope
     public string Policy { get; }
 
     public long Generation { get; }
+
+    public bool IsDerived { get; }
 
     public byte[] DatabaseUtf8 { get; }
 

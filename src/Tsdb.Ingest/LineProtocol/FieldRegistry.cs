@@ -44,7 +44,7 @@ internal sealed class FieldRegistry(SeriesMapper mapper)
     public void Register(ReadOnlySpan<byte> key, ref FieldToken field, long timestampNs)
     {
         field.Lifetime = FieldLifetime.Always;
-        if (_catalog is null || field.Kind > FieldKind.String)
+        if (_catalog is null || field.Kind > FieldKind.String || field.IsUnlisted)
         {
             return;
         }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
@@ -9,7 +10,7 @@ using Tsdb.Model.Writing;
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>Slow path: resolves the series of uncached fields, registers their types and caches them. Runs once per new series. Not thread-safe.</summary>
-internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens, SeriesMapper mapper, SeriesKeyCache cache)
+internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens, SeriesMapper mapper, SeriesKeyCache cache, FieldRelabeler? relabeler)
 {
     private readonly FieldRegistry _registry = new(mapper);
     private readonly ArrayBufferWriter<byte> _keys = new(256);
@@ -18,7 +19,7 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
     private readonly List<SeriesHandle> _handles = [];
     private FieldTemplate _template = FieldTemplate.Empty; // the most recent template; consecutive new series usually have the same fields
 
-    /// <summary>The engine's reason for the last series it rejected.</summary>
+    /// <summary>Why the last series was rejected.</summary>
     public string? RejectionReason { get; private set; }
 
     /// <summary>Resolves each field of the current line. An invalid line creates no series, and a rejected one registers no field.</summary>
@@ -118,14 +119,17 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
         Span<FieldToken> tokens = reader.Fields.Tokens;
         for (int i = 0; i < tokens.Length; i++)
         {
-            ref readonly FieldToken field = ref tokens[i];
+            ref FieldToken field = ref tokens[i];
             if (field.IsResolved)
             {
                 continue;
             }
 
             IAppender appender = field.Kind >= FieldKind.String ? target.TypedAppender! : target.Appender;
-            if (appender.TryResolve(mapper.LabelsOf(field.KeyIn(text), field.OwnsMetricName), out reader.Fields.Series[i], out string? rejection))
+            ReadOnlySpan<byte> labels = mapper.LabelsOf(field.KeyIn(text), field.OwnsMetricName);
+            (field.IsUnlisted, reader.Fields.Series[i]) = (false, NoSeries.Dropped);
+            string? rejection = reader.Scope.IsDerived ? null : relabeler?.Apply(ref labels, ref field, reader.Scope);
+            if (rejection is null && (labels.IsEmpty || appender.TryResolve(labels, out reader.Fields.Series[i], out rejection)))
             {
                 tally.SeriesLookups++;
             }

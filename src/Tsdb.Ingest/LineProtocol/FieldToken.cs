@@ -37,6 +37,9 @@ internal struct FieldToken
     /// <summary>True if the series has no <see cref="SchemaNames.FieldLabel"/>; valid only while the field is being resolved.</summary>
     public bool OwnsMetricName;
 
+    /// <summary>True if relabeling has dropped or renamed the field, so that it is not registered; valid like <see cref="OwnsMetricName"/>.</summary>
+    public bool IsUnlisted;
+
     /// <summary>For which timestamps the catalog need not see the field again; valid like <see cref="OwnsMetricName"/>.</summary>
     public FieldLifetime Lifetime;
 

@@ -17,6 +17,7 @@ internal sealed class LineContext
     private CacheScope _scope = CacheScope.None;
     private ISchemaCatalog? _catalog;
     private bool _takesDatabases;
+    private bool _isDerived;
     private bool _takesPolicies;
     private int _declaredCount;
     private Place _place;
@@ -31,7 +32,7 @@ internal sealed class LineContext
     /// <summary>Starts a request.</summary>
     public void Begin(LineProtocolRequest request, ISchemaCatalog? catalog)
     {
-        (_catalog, _policy, _declaredCount) = (catalog, request.RetentionPolicy, 0);
+        (_catalog, _policy, _declaredCount, _isDerived) = (catalog, request.RetentionPolicy, 0, request.IsDerived);
         _place = new Place(request.DatabaseLabel ?? "", PolicyEntry.OwnerFor(request.UnlabeledDatabase));
         _takesDatabases = request.TakesDatabasesFromComments && _place.Database.Length == 0;
         _takesPolicies = request.TakesPoliciesFromComments && string.IsNullOrEmpty(_policy) && catalog is not null;
@@ -45,7 +46,9 @@ internal sealed class LineContext
         long generation = _catalog?.Generation ?? 0; // first, so that a concurrent change invalidates the scope
         PolicyEntry? policy = _catalog is null ? PolicyEntry.Autogen : FindPolicy(_catalog);
         (string database, string label, LacksPolicy) = (_place.Database, policy?.Label ?? "", policy is null);
-        return (_scope.Database, _scope.Policy, _scope.Generation) == (database, label, generation) ? _scope : _scope = new(database, label, generation);
+        return (_scope.Database, _scope.Policy, _scope.Generation, _scope.IsDerived) == (database, label, generation, _isDerived)
+            ? _scope
+            : _scope = new(database, label, generation, _isDerived);
     }
 
     /// <summary>Applies a line that is not a point, and returns true if it is a context comment or a statement.</summary>

@@ -48,4 +48,7 @@ public sealed record LineProtocolRequest
 
     /// <summary>The database if it does not become a label. It then only selects the retention policies.</summary>
     internal string? UnlabeledDatabase { get; init; }
+
+    /// <summary>True for the results of a query, which are not relabeled.</summary>
+    internal bool IsDerived { get; init; }
 }

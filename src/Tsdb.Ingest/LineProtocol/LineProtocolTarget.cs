@@ -1,3 +1,4 @@
+using Tsdb.Ingest.Writing;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
 
@@ -10,4 +11,5 @@ namespace Tsdb.Ingest.LineProtocol;
 /// so that a line stays in one batch and a request waits for one commit.
 /// </param>
 /// <param name="Schema">Records the fields' types; null for no catalog, in which case every field owns its metric name.</param>
-internal sealed record LineProtocolTarget(IAppender Appender, IAppender? TypedAppender = null, ISchemaCatalog? Schema = null);
+/// <param name="Relabeling">Changes or drops series; null for none. It is the same for all tenants.</param>
+internal sealed record LineProtocolTarget(IAppender Appender, IAppender? TypedAppender = null, ISchemaCatalog? Schema = null, Relabeling? Relabeling = null);

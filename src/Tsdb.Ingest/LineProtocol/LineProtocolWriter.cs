@@ -42,8 +42,10 @@ public sealed class LineProtocolWriter
         _metrics = metrics;
         var cache = new CacheGenerations<CacheGeneration>(appender, options.SeriesCacheBytes);
         SkippedStringFields? skipped = options.StringFieldSkipped is { } callback ? new SkippedStringFields(callback) : null;
-        _sessions = new IdleSessions<LineSession>(
-            () => new LineSession(appender, options, new SeriesKeyCache(cache)) { StringFields = skipped is null ? null : new StringFieldCollector(skipped) });
+        _sessions = new IdleSessions<LineSession>(() => new LineSession(appender, options, new SeriesKeyCache(cache), target.Relabeling)
+        {
+            StringFields = skipped is null ? null : new StringFieldCollector(skipped),
+        });
         metrics.ObserveCache(Protocol, () => cache.SizeBytes);
     }
 

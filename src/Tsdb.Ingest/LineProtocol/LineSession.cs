@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
+using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
+using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 
@@ -30,14 +32,15 @@ internal sealed class LineSession
     private LineFault _bodyFault; // the suspected format of the whole body, from its first line
     private IngestTally _tally;
 
-    public LineSession(IAppender appender, LineProtocolOptions options, SeriesKeyCache cache)
+    public LineSession(IAppender appender, LineProtocolOptions options, SeriesKeyCache cache, Relabeling? relabeling = null)
     {
         _target = new LineProtocolTarget(appender);
         _options = options;
         _cache = cache;
         var prefixTokens = new PrefixTokens(options.MaxLabels - 1);
         _reader = new LineReader(cache, prefixTokens);
-        _resolver = new FieldResolver(_reader, prefixTokens, new SeriesMapper(options, prefixTokens), cache);
+        FieldRelabeler? relabeler = relabeling is null ? null : new FieldRelabeler(relabeling, options);
+        _resolver = new FieldResolver(_reader, prefixTokens, new SeriesMapper(options, prefixTokens), cache, relabeler);
         _errors = new ErrorList(options);
         _carry = new LineCarry(options.MaxLineBytes + 1); // one byte over the limit is enough to detect an oversized line
         Batch = new WriteBatch(appender.ShardCount);
@@ -259,7 +262,7 @@ internal sealed class LineSession
         }
 
         LineFields fields = _reader.Fields;
-        if (fields.HasOpaque && _reader.StoresOpaque && HasLongString(text, ref faultAt))
+        if (fields.HasOpaque && _reader.StoresOpaque && _encoder.HasLongString(text, fields, _options.MaxStringBytes, ref faultAt))
         {
             return LineFault.StringTooLong;
         }
@@ -289,7 +292,7 @@ internal sealed class LineSession
         }
         else
         {
-            Batch.Add(fields.Series, timestampNs, fields.Values);
+            Add(fields.Series, timestampNs, fields.Values);
         }
 
         _tally.IntegersRounded += fields.RoundedCount;
@@ -302,22 +305,6 @@ internal sealed class LineSession
         return LineFault.None;
     }
 
-    private bool HasLongString(ReadOnlySpan<byte> text, ref int faultAt)
-    {
-        foreach (int index in _reader.Fields.Opaque)
-        {
-            ref readonly FieldToken field = ref _reader.Fields.Tokens[index];
-            if (field.Kind == FieldKind.String && field.Content.Length > _options.MaxStringBytes
-                && _encoder.Encode(text, field).Length - 1 > _options.MaxStringBytes)
-            {
-                faultAt = field.Content.Start - 1;
-                return true;
-            }
-        }
-
-        return false;
-    }
-
     // Adds the opaque values, and the runs of floats between them.
     private void AddMixed(ReadOnlySpan<byte> text, long timestampNs)
     {
@@ -325,9 +312,13 @@ internal sealed class LineSession
         int start = 0;
         foreach (int index in fields.Opaque)
         {
-            Batch.Add(fields.Series[start..index], timestampNs, fields.Values[start..index]);
+            Add(fields.Series[start..index], timestampNs, fields.Values[start..index]);
             start = index + 1;
-            if (_reader.StoresOpaque)
+            if (_reader.StoresOpaque && !fields.Series[index].IsStored())
+            {
+                _tally.SamplesDropped += fields.Tokens[index].Kind == FieldKind.String ? 1 : 0;
+            }
+            else if (_reader.StoresOpaque)
             {
                 ReadOnlySpan<byte> value = _encoder.Encode(text, fields.Tokens[index]);
                 Batch.AddOpaque(fields.Series[index], timestampNs, value);
@@ -335,7 +326,7 @@ internal sealed class LineSession
             }
         }
 
-        Batch.Add(fields.Series[start..], timestampNs, fields.Values[start..]);
+        Add(fields.Series[start..], timestampNs, fields.Values[start..]);
         if (!_reader.StoresOpaque)
         {
             _tally.StringsSkipped += fields.Opaque.Length;
@@ -344,6 +335,18 @@ internal sealed class LineSession
         else if (_opaque.Bytes >= MaxOpaqueBytesPerAppend)
         {
             Append();
+        }
+    }
+
+    private void Add(ReadOnlySpan<SeriesHandle> series, long timestampNs, ReadOnlySpan<double> values)
+    {
+        if (_target.Relabeling is null)
+        {
+            Batch.Add(series, timestampNs, values);
+        }
+        else
+        {
+            _tally.SamplesDropped += Relabeling.AddKept(Batch, series, timestampNs, values);
         }
     }
 

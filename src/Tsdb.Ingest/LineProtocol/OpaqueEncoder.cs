@@ -32,6 +32,22 @@ internal sealed class OpaqueEncoder
         return _bytes.AsSpan(0, 1 + Escapes.UnescapeString(raw, _bytes.AsSpan(1)));
     }
 
+    /// <summary>Returns true, with its position, if a string of a line is longer than a limit once it is unescaped.</summary>
+    public bool HasLongString(ReadOnlySpan<byte> text, LineFields fields, int maxBytes, ref int faultAt)
+    {
+        foreach (int index in fields.Opaque)
+        {
+            ref readonly FieldToken field = ref fields.Tokens[index];
+            if (field.Kind == FieldKind.String && field.Content.Length > maxBytes && Encode(text, field).Length - 1 > maxBytes)
+            {
+                faultAt = field.Content.Start - 1;
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Releases the buffer if it has grown.</summary>
     public void Trim() => _bytes = _bytes.Length > KeptBytes ? new byte[KeptBytes] : _bytes;
 }

@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
+using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
@@ -62,6 +63,12 @@ internal sealed class DeltaTotals(StoredTotals stored, SampleSink sink, DeltaLed
     /// <summary>Collects a delta for a registered series.</summary>
     public void Add(SeriesHandle series, Delta<double> delta)
     {
+        if (!series.IsStored())
+        {
+            sink.Tally.SamplesDropped++;
+            return;
+        }
+
         (CollectionsMarshal.GetValueRefOrAddDefault(_numbers, series, out _) ??= []).Add(delta);
         _pendingValues++;
     }
@@ -69,6 +76,12 @@ internal sealed class DeltaTotals(StoredTotals stored, SampleSink sink, DeltaLed
     /// <inheritdoc cref="Add(SeriesHandle, Delta{double})"/>
     public void Add(SeriesHandle series, Delta<IntegerHistogram> delta)
     {
+        if (!series.IsStored())
+        {
+            sink.Tally.SamplesDropped++;
+            return;
+        }
+
         (CollectionsMarshal.GetValueRefOrAddDefault(_histograms, series, out _) ??= []).Add(delta);
         _pendingValues += HistogramTotalKind.Instance.SizeOf(delta.Value);
     }

@@ -66,6 +66,13 @@ public sealed class OtlpWriter
         init => _target = _target with { Exemplars = value };
     }
 
+    /// <summary>Changes or drops series; null for none.</summary>
+    internal Relabeling? Relabeling
+    {
+        get => _target.Relabeling;
+        init => _target = _target with { Relabeling = value };
+    }
+
     /// <summary>Writes the valid points of a message, and waits until they and the metadata have the requested durability.</summary>
     /// <param name="message">An <c>ExportMetricsServiceRequest</c> in protobuf, decompressed; borrowed until this completes.</param>
     /// <param name="durability">The durability to wait for.</param>

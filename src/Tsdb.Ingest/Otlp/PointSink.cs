@@ -4,7 +4,6 @@ using Tsdb.Ingest.Writing;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
-using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.Otlp;
 
@@ -151,7 +150,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         if (context.Metric.Temporality != Temporality.Delta)
         {
             starts?.Take(context, point, attributeTag, series);
-            sink.Batch.Add(series, point.TimeMs * Timestamps.NsPerMillisecond, values);
+            sink.Add(series, point.TimeMs, values);
         }
         else
         {
@@ -205,7 +204,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         }
 
         starts?.Take(context, point, attributeTag, [series]);
-        sink.Batch.Add(series, point.TimeMs * Timestamps.NsPerMillisecond, value);
+        sink.Add(series, point.TimeMs, value);
         return point.Exemplars.IsEmpty || _exemplars.TryTake(context, point, attributeTag);
     }
 
@@ -239,7 +238,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     {
         long timeMs = point.TimeMs;
         SeriesFault fault = point.TimeNs == 0 ? SeriesFault.MissingTime : sink.CheckTime(timeMs);
-        if (fault == SeriesFault.None && !point.IsStale)
+        if (fault == SeriesFault.None && !point.IsStale && series.IsStored())
         {
             // Deltas of all streams add up to one total, so they count as one stream.
             StreamId stream = context.Metric.Temporality == Temporality.Delta ? default : new StreamId(_stream.Resource, _stream.Point, Scope);

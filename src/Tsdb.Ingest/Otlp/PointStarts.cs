@@ -1,3 +1,4 @@
+using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
@@ -21,29 +22,36 @@ internal sealed class PointStarts(SampleSink sink, StartTimes starts, SeriesCrea
     public void Take(
         in MetricContext context, in PointFields point, uint attributeTag, scoped ReadOnlySpan<SeriesHandle> series, IntegerHistogram? histogram = null)
     {
+        ReadOnlySpan<SeriesHandle> totals = context.Metric.Kind == MetricKind.Summary ? series[..2] : series;
+        int first = totals[0].IsStored() ? 0 : totals.IndexOfAnyExcept(NoSeries.Dropped);
         if (context.Metric.Kind is MetricKind.Gauge or MetricKind.UpDownCounter
             || point.IsStale
-            || !sink.IsNewStart(series[0], point.StartMs, point.TimeMs)
+            || first < 0
+            || !sink.IsNewStart(series[first], point.StartMs, point.TimeMs)
             || !creator.TryBegin(context, point.Attributes, attributeTag)
             || creator.BuildLabels(series.Length > 1 ? "_count"u8 : [], [], "", out ReadOnlySpan<byte> labels) != SeriesFault.None)
         {
             return;
         }
 
-        ReadOnlySpan<SeriesHandle> totals = context.Metric.Kind == MetricKind.Summary ? series[..2] : series;
         if (sink.Router is { } router)
         {
             byte[] operation = DeferredPoints.OfStart(point.StartMs, point.TimeMs, histogram);
             foreach (SeriesHandle total in totals)
             {
-                router.Defer(sink.Batch, total, operation);
+                if (total.IsStored())
+                {
+                    router.Defer(sink.Batch, total, operation);
+                }
             }
 
-            starts.Remember(series[0], point.StartMs);
+            starts.Remember(series[first], point.StartMs);
         }
-        else if (stored.HasAny(LabelSet.FromTrusted(labels), point.StartMs, point.TimeMs, isHistogram: histogram is not null))
+        else if (sink.Relabel(ref labels) != SeriesFault.None
+            || labels.IsEmpty // without the count, it is not known whether a zero would be a reset
+            || stored.HasAny(LabelSet.FromTrusted(labels), point.StartMs, point.TimeMs, isHistogram: histogram is not null))
         {
-            starts.Remember(series[0], point.StartMs);
+            starts.Remember(series[first], point.StartMs);
         }
         else
         {

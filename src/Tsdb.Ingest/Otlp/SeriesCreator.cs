@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using System.Text;
+using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
@@ -96,8 +97,8 @@ internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, Delta
     {
         SeriesFault fault = BuildLabels(suffix, label, value, out ReadOnlySpan<byte> canonical);
         handle = default;
-        fault = fault == SeriesFault.None ? sink.Resolve(canonical, out handle) : fault;
-        if (fault == SeriesFault.None && _isDelta)
+        fault = fault == SeriesFault.None ? sink.Resolve(canonical, out handle, out canonical) : fault;
+        if (fault == SeriesFault.None && _isDelta && handle.IsStored())
         {
             totals.Register(handle, canonical);
         }

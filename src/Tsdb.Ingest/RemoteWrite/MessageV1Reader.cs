@@ -15,7 +15,8 @@ namespace Tsdb.Ingest.RemoteWrite;
 /// <param name="sink">Receives the decoded data.</param>
 /// <param name="cache">The series cache, keyed by label fields.</param>
 /// <param name="labels">Checks the labels of new series.</param>
-internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, LabelChecker labels)
+/// <param name="replicas">Deduplicates HA replicas; null if that is off.</param>
+internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, LabelChecker labels, ReplicaFilter? replicas)
 {
     private const byte LengthDelimited = 2;
     private const byte SeriesTag = (1 << 3) | LengthDelimited;
@@ -44,7 +45,7 @@ internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, 
         {
             isRead = reader.TryReadTag(out uint tag) && tag switch
             {
-                SeriesTag => reader.TryReadBytes(out ReadOnlySpan<byte> series) && TryTakeSeries(series),
+                SeriesTag => reader.TryReadBytes(out ReadOnlySpan<byte> series) && TryTakeSeries(series, reader.Position),
                 MetadataTag => reader.TryReadBytes(out ReadOnlySpan<byte> metadata) && TryTakeMetadata(metadata),
                 _ => reader.TrySkip(tag),
             };
@@ -55,7 +56,21 @@ internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, 
         return isRead;
     }
 
-    private bool TryTakeSeries(ReadOnlySpan<byte> series)
+    /// <summary>Reads some series of the message that was read last; false when one is malformed.</summary>
+    public bool TryReadAgain(ReadOnlySpan<byte> message, IReadOnlyList<Range> places, out int position)
+    {
+        position = 0;
+        bool isRead = true;
+        for (int i = 0; isRead && i < places.Count; i++)
+        {
+            isRead = TryTakeSeries(message[places[i]], position = places[i].End.Value);
+        }
+
+        _cursor = default;
+        return isRead;
+    }
+
+    private bool TryTakeSeries(ReadOnlySpan<byte> series, int end)
     {
         bool isKnown = cache.TryFindNext(series, SampleTag, ref _cursor, out int keyLength, out SeriesHandle handle);
         if (!isKnown)
@@ -71,13 +86,19 @@ internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, 
         ReadOnlySpan<byte> key = series[..keyLength];
         ReadOnlySpan<byte> rest = series[keyLength..];
         bool isOneSample = rest.Length >= 2 && rest[0] == SampleTag && rest[1] == rest.Length - 2;
-        bool isTaken = isKnown && isOneSample ? _samples.TryTakeSample(rest[2..], handle, new LabelFields(key)) : TryTakeAny(key, rest, isKnown, handle);
+        bool isTaken = isKnown && isOneSample && (cache.Replica == 0 || IsOwned(rest[2..], handle))
+            ? _samples.TryTakeSample(rest[2..], handle, new LabelFields(key), replica: null)
+            : TryTakeAny(key, rest, isKnown, handle, (end - series.Length)..end);
         sink.AppendIfLarge();
         return isTaken;
     }
 
-    // Slow path for everything except a cached series with one sample.
-    private bool TryTakeAny(ReadOnlySpan<byte> key, ReadOnlySpan<byte> rest, bool isKnown, SeriesHandle handle)
+    private bool IsOwned(ReadOnlySpan<byte> sample, SeriesHandle handle) => handle != NoSeries.Unresolved
+        && SampleMessage.TryRead(sample, out long timestampMs, out _, out long startMs) && startMs == 0
+        && replicas!.Find(cache.Replica) is { } replica && replica.Owns(timestampMs);
+
+    // Slow path for everything except a cached series with one sample that is kept.
+    private bool TryTakeAny(ReadOnlySpan<byte> key, ReadOnlySpan<byte> rest, bool isKnown, SeriesHandle handle, Range place)
     {
         if (!TryCount(rest, out int labelCount, out int sampleCount, out int exemplarCount))
         {
@@ -91,7 +112,22 @@ internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, 
             isKnown = cache.TryFind(key, ref _cursor, out handle);
         }
 
-        if (exemplarCount > 0 && !TryTakeExemplars(key, rest, exemplarCount))
+        HaReplica? replica = null;
+        SeriesFault fault = replicas is null ? SeriesFault.None : Identify(key, isKnown, out replica);
+        if (replica is not null)
+        {
+            if (!_samples.TryMeasure(rest, exemplarCount, replica.HorizonMs, out SeriesContent content))
+            {
+                return false;
+            }
+
+            if (!replicas!.Admits(replica, content, place, out fault) && fault == SeriesFault.None)
+            {
+                return true;
+            }
+        }
+
+        if (exemplarCount > 0 && !TryTakeExemplars(key, rest, exemplarCount, fault, replica))
         {
             return false;
         }
@@ -101,34 +137,50 @@ internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, 
             return true; // exemplars alone do not create a series
         }
 
-        if (!isKnown)
+        fault = fault == SeriesFault.None && (!isKnown || handle == NoSeries.Unresolved) ? Resolve(key, replica, out handle) : fault;
+        if (fault != SeriesFault.None)
         {
-            SeriesFault fault = Resolve(key, out handle);
-            if (fault != SeriesFault.None)
-            {
-                sink.Reject(new LabelFields(key), fault, sampleCount);
-                return true;
-            }
+            sink.Reject(new LabelFields(key), fault, sampleCount);
+            return true;
         }
 
-        return _samples.TryTakeAll(rest, handle, new LabelFields(key));
+        return _samples.TryTakeAll(rest, handle, new LabelFields(key), replica);
     }
 
-    private SeriesFault Resolve(ReadOnlySpan<byte> key, out SeriesHandle handle)
+    // The labels are needed for a new series, and for the first of each replica in a request.
+    private SeriesFault Identify(ReadOnlySpan<byte> key, bool isKnown, out HaReplica? replica)
+    {
+        replica = null;
+        if (isKnown && (cache.Replica == 0 || (replica = replicas!.Find(cache.Replica)) is not null))
+        {
+            return SeriesFault.None;
+        }
+
+        SeriesFault fault = CheckLabels(key, replica: null, out ReadOnlySpan<byte> canonical);
+        fault = fault == SeriesFault.None ? replicas!.Identify(canonical, out replica) : fault;
+        if (replica is not null && !isKnown)
+        {
+            cache.Add(key, NoSeries.Unresolved, replica.Id);
+        }
+
+        return fault;
+    }
+
+    private SeriesFault Resolve(ReadOnlySpan<byte> key, HaReplica? replica, out SeriesHandle handle)
     {
         handle = default;
-        SeriesFault fault = CheckLabels(key, out ReadOnlySpan<byte> canonical);
+        SeriesFault fault = CheckLabels(key, replica, out ReadOnlySpan<byte> canonical);
         fault = fault == SeriesFault.None ? sink.Resolve(canonical, out handle) : fault;
         if (fault == SeriesFault.None)
         {
-            cache.Add(key, handle);
+            cache.Add(key, handle, replica?.Id ?? 0);
             sink.Tally.SeriesLookups++;
         }
 
         return fault;
     }
 
-    private SeriesFault CheckLabels(ReadOnlySpan<byte> key, out ReadOnlySpan<byte> canonical)
+    private SeriesFault CheckLabels(ReadOnlySpan<byte> key, HaReplica? replica, out ReadOnlySpan<byte> canonical)
     {
         canonical = default;
         labels.Begin();
@@ -136,15 +188,15 @@ internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, 
         SeriesFault fault = SeriesFault.None;
         while (fault == SeriesFault.None && TryReadLabel(ref reader, out ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value))
         {
-            fault = labels.Add(name, value);
+            fault = replica is not null && replicas!.IsReplicaLabel(name) ? SeriesFault.None : labels.Add(name, value);
         }
 
         return fault == SeriesFault.None ? labels.Finish(out canonical) : fault;
     }
 
-    private bool TryTakeExemplars(ReadOnlySpan<byte> key, ReadOnlySpan<byte> rest, int count)
+    private bool TryTakeExemplars(ReadOnlySpan<byte> key, ReadOnlySpan<byte> rest, int count, SeriesFault fault, HaReplica? replica)
     {
-        if (CheckLabels(key, out ReadOnlySpan<byte> canonical) == SeriesFault.None)
+        if (fault == SeriesFault.None && CheckLabels(key, replica, out ReadOnlySpan<byte> canonical) == SeriesFault.None)
         {
             return _exemplars.TryTakeAll(rest, canonical, default(LabelForm));
         }

@@ -32,6 +32,7 @@ internal sealed class MessageV2Reader
     private readonly SeriesHandleCache _cache;
     private readonly LabelChecker _labels;
     private readonly RemoteWriteOptions _options;
+    private readonly ReplicaFilter? _replicas;
     private readonly MessageSymbols _symbols = new();
     private readonly SeriesReferences _series;
     private readonly MetadataForwarder _metadata;
@@ -47,8 +48,10 @@ internal sealed class MessageV2Reader
     /// <param name="cache">The series cache, keyed by label text.</param>
     /// <param name="labels">Checks the labels of new series.</param>
     /// <param name="options">Limits.</param>
-    public MessageV2Reader(SampleSink sink, SeriesHandleCache cache, LabelChecker labels, RemoteWriteOptions options)
+    /// <param name="replicas">Deduplicates HA replicas; null if that is off.</param>
+    public MessageV2Reader(SampleSink sink, SeriesHandleCache cache, LabelChecker labels, RemoteWriteOptions options, ReplicaFilter? replicas)
     {
+        _replicas = replicas;
         _sink = sink;
         _cache = cache;
         _labels = labels;
@@ -73,9 +76,23 @@ internal sealed class MessageV2Reader
         while (isRead && !reader.IsAtEnd)
         {
             isRead = reader.TryReadTag(out uint tag) && (tag == SeriesTag
-                ? reader.TryReadBytes(out ReadOnlySpan<byte> series) && TryTakeSeries(message, series)
+                ? reader.TryReadBytes(out ReadOnlySpan<byte> series) && TryTakeSeries(message, series, reader.Position)
                 : reader.TrySkip(tag));
             position = reader.Position;
+        }
+
+        _cursor = default;
+        return isRead;
+    }
+
+    /// <summary>Reads some series of the message that was read last; false when one is malformed.</summary>
+    public bool TryReadAgain(ReadOnlySpan<byte> message, IReadOnlyList<Range> places, out int position)
+    {
+        (position, _keyBytes) = (0, 0);
+        bool isRead = true;
+        for (int i = 0; isRead && i < places.Count; i++)
+        {
+            isRead = TryTakeSeries(message, message[places[i]], position = places[i].End.Value);
         }
 
         _cursor = default;
@@ -110,7 +127,7 @@ internal sealed class MessageV2Reader
         return isRead;
     }
 
-    private bool TryTakeSeries(ReadOnlySpan<byte> message, ReadOnlySpan<byte> series)
+    private bool TryTakeSeries(ReadOnlySpan<byte> message, ReadOnlySpan<byte> series, int end)
     {
         if (!_series.TryRead(series))
         {
@@ -118,7 +135,24 @@ internal sealed class MessageV2Reader
         }
 
         SeriesFault fault = CheckReferences();
-        if (_series.ExemplarCount > 0 && !TryTakeExemplars(message, series, fault))
+        SeriesHandle handle = default;
+        bool isKnown = fault == SeriesFault.None && IsKnown(message, out handle);
+        HaReplica? replica = null;
+        fault = _replicas is null || fault != SeriesFault.None ? fault : Identify(message, isKnown, out replica);
+        if (replica is not null)
+        {
+            if (!_samples.TryMeasure(series, _series.ExemplarCount, replica.HorizonMs, out SeriesContent content))
+            {
+                return false;
+            }
+
+            if (!_replicas!.Admits(replica, content, (end - series.Length)..end, out fault) && fault == SeriesFault.None)
+            {
+                return true;
+            }
+        }
+
+        if (_series.ExemplarCount > 0 && !TryTakeExemplars(message, series, fault, replica))
         {
             return false;
         }
@@ -128,10 +162,9 @@ internal sealed class MessageV2Reader
             return true; // Prometheus sends exemplars as separate entries, which do not create series
         }
 
-        SeriesHandle handle = default;
-        if (fault == SeriesFault.None && !IsKnown(message, out handle))
+        if (fault == SeriesFault.None && (!isKnown || handle == NoSeries.Unresolved))
         {
-            fault = Resolve(message, out handle);
+            fault = Resolve(message, replica, out handle);
         }
 
         var labels = new LabelSymbols(message, _symbols, _series.References);
@@ -141,8 +174,12 @@ internal sealed class MessageV2Reader
             return true;
         }
 
-        _metadata.Take(message);
-        bool isTaken = _samples.TryTakeAll(series, handle, labels);
+        if (handle.IsStored())
+        {
+            _metadata.Take(message);
+        }
+
+        bool isTaken = _samples.TryTakeAll(series, handle, labels, replica);
         _sink.AppendIfLarge();
         return isTaken;
     }
@@ -203,28 +240,49 @@ internal sealed class MessageV2Reader
         return isNext || _cache.TryFind(KeyOf(length), ref _cursor, out handle);
     }
 
-    private SeriesFault Resolve(ReadOnlySpan<byte> message, out SeriesHandle handle)
+    // The labels are needed for a new series, and for the first of each replica in a request.
+    private SeriesFault Identify(ReadOnlySpan<byte> message, bool isKnown, out HaReplica? replica)
+    {
+        replica = null;
+        if (isKnown && (_cache.Replica == 0 || (replica = _replicas!.Find(_cache.Replica)) is not null))
+        {
+            return SeriesFault.None;
+        }
+
+        SeriesFault fault = CheckLabels(message, replica: null, out ReadOnlySpan<byte> canonical);
+        fault = fault == SeriesFault.None ? _replicas!.Identify(canonical, out replica) : fault;
+        if (replica is not null && !isKnown)
+        {
+            _cache.Add(KeyOf(_keyLength), NoSeries.Unresolved, replica.Id);
+        }
+
+        return fault;
+    }
+
+    private SeriesFault Resolve(ReadOnlySpan<byte> message, HaReplica? replica, out SeriesHandle handle)
     {
         handle = default;
-        SeriesFault fault = CheckLabels(message, out ReadOnlySpan<byte> canonical);
+        SeriesFault fault = CheckLabels(message, replica, out ReadOnlySpan<byte> canonical);
         fault = fault == SeriesFault.None ? _sink.Resolve(canonical, out handle) : fault;
         if (fault == SeriesFault.None)
         {
-            _cache.Add(KeyOf(_keyLength), handle);
+            _cache.Add(KeyOf(_keyLength), handle, replica?.Id ?? 0);
             _sink.Tally.SeriesLookups++;
         }
 
         return fault;
     }
 
-    private SeriesFault CheckLabels(ReadOnlySpan<byte> message, out ReadOnlySpan<byte> canonical)
+    private SeriesFault CheckLabels(ReadOnlySpan<byte> message, HaReplica? replica, out ReadOnlySpan<byte> canonical)
     {
         canonical = default;
         _labels.Begin();
         ReadOnlySpan<uint> references = _series.References;
         for (int i = 0; i < references.Length; i += 2)
         {
-            SeriesFault fault = _labels.Add(_symbols.TextOf(message, references[i]), _symbols.TextOf(message, references[i + 1]));
+            ReadOnlySpan<byte> name = _symbols.TextOf(message, references[i]);
+            bool isOmitted = replica is not null && _replicas!.IsReplicaLabel(name);
+            SeriesFault fault = isOmitted ? SeriesFault.None : _labels.Add(name, _symbols.TextOf(message, references[i + 1]));
             if (fault != SeriesFault.None)
             {
                 return fault;
@@ -234,9 +292,9 @@ internal sealed class MessageV2Reader
         return _labels.Finish(out canonical);
     }
 
-    private bool TryTakeExemplars(ReadOnlySpan<byte> message, ReadOnlySpan<byte> series, SeriesFault fault)
+    private bool TryTakeExemplars(ReadOnlySpan<byte> message, ReadOnlySpan<byte> series, SeriesFault fault, HaReplica? replica)
     {
-        if (fault == SeriesFault.None && CheckLabels(message, out ReadOnlySpan<byte> canonical) == SeriesFault.None)
+        if (fault == SeriesFault.None && CheckLabels(message, replica, out ReadOnlySpan<byte> canonical) == SeriesFault.None)
         {
             return _exemplars.TryTakeAll(series, canonical, new LabelForm(message, _symbols));
         }

@@ -27,6 +27,9 @@ public sealed record RemoteWriteOptions
     /// <remarks>A series uses about 50 bytes per protocol version, and half of the limit is available. Further series are looked up in the engine.</remarks>
     public long SeriesCacheBytes { get; init; } = 512L << 20;
 
+    /// <summary>The settings of HA deduplication; null if it is off.</summary>
+    internal HaOptions? Ha { get; init; }
+
     internal SeriesLimits Limits => new(MaxLabels, MaxLabelNameBytes, MaxLabelValueBytes, SamplesPerAppend, MaxReportedErrors);
 
     internal void Validate()

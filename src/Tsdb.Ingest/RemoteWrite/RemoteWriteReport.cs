@@ -21,6 +21,9 @@ public sealed record RemoteWriteReport
     /// <summary>The number of exemplars dropped because exemplar storage is off or their labels are too long.</summary>
     public long DroppedExemplars { get; init; }
 
+    /// <summary>What was accepted without being stored: the duplicates of HA replicas, and the series that relabeling drops.</summary>
+    internal (long Samples, long Histograms, long Exemplars) Discarded { get; init; }
+
     /// <summary>The first rejections, in order.</summary>
     public IReadOnlyList<RemoteWriteError> Errors { get; init; } = [];
 

@@ -14,28 +14,36 @@ internal sealed class RemoteWriteSession
         SeriesLimits limits = options.Limits;
         Sink = new SampleSink(target, limits, v1Cache, v2Cache) { Starts = starts };
         var labels = new LabelChecker(limits);
-        _v1 = new MessageV1Reader(Sink, v1Cache, labels);
-        _v2 = new MessageV2Reader(Sink, v2Cache, labels, options);
+        Replicas = options.Ha is { } ha ? new ReplicaFilter(ha, Sink) : null;
+        _v1 = new MessageV1Reader(Sink, v1Cache, labels, Replicas);
+        _v2 = new MessageV2Reader(Sink, v2Cache, labels, options, Replicas);
     }
 
     /// <summary>Receives the decoded samples.</summary>
     public SampleSink Sink { get; }
 
-    /// <summary>Reads a message and appends its valid samples.</summary>
+    /// <summary>Deduplicates HA replicas; null if that is off.</summary>
+    public ReplicaFilter? Replicas { get; }
+
+    /// <summary>Reads a message and appends its valid samples, except those that <see cref="Replicas"/> holds back.</summary>
     /// <exception cref="MalformedMessageException">The message is malformed. If it is long, samples before the error may have been written.</exception>
-    public void Write(ReadOnlySpan<byte> message, RemoteWriteVersion version, WriteTarget target)
+    public void Write(ReadOnlySpan<byte> message, RemoteWriteVersion version, WriteTarget target, ClaimCache? claims)
     {
         Sink.Begin(target);
+        Replicas?.Begin(claims!);
         Sink.Tally.BytesRead = message.Length;
         bool isRead = version == RemoteWriteVersion.V1 ? _v1.TryRead(message, out int position) : _v2.TryRead(message, out position);
-        if (!isRead)
-        {
-            throw new MalformedMessageException(
-                $"The body is not a valid Prometheus remote write {(version == RemoteWriteVersion.V1 ? "1.0" : "2.0")} message: " +
-                $"malformed protobuf at or before byte {position} of {message.Length}. {Sink.Tally.SamplesWritten} samples were written.");
-        }
+        Finish(isRead, version, position);
+    }
 
-        Sink.Append();
+    /// <summary>Reads the series that were held back, once their replicas have made their claims.</summary>
+    /// <exception cref="MalformedMessageException">One of them is malformed.</exception>
+    public void WriteHeld(ReadOnlySpan<byte> message, RemoteWriteVersion version)
+    {
+        Sink.CheckEvictions();
+        IReadOnlyList<Range> held = Replicas!.Held;
+        bool isRead = version == RemoteWriteVersion.V1 ? _v1.TryReadAgain(message, held, out int position) : _v2.TryReadAgain(message, held, out position);
+        Finish(isRead, version, position);
     }
 
     /// <summary>Builds the request's report.</summary>
@@ -47,6 +55,21 @@ internal sealed class RemoteWriteSession
         RefusedSeries = Sink.RefusedSeries,
         WrittenExemplars = Sink.Tally.ExemplarsWritten,
         DroppedExemplars = Sink.Tally.ExemplarsDropped,
+        Discarded = (
+            Sink.Tally.SamplesDropped + Sink.Tally.SamplesDeduplicated - Sink.Tally.HistogramsDiscarded, Sink.Tally.HistogramsDiscarded,
+            Sink.Tally.ExemplarsDiscarded),
         Errors = Sink.Errors.Count == 0 ? [] : [.. Sink.Errors.Select(error => new RemoteWriteError(error.Series, error.Reason))],
     };
+
+    private void Finish(bool isRead, RemoteWriteVersion version, int position)
+    {
+        if (!isRead)
+        {
+            throw new MalformedMessageException(
+                $"The body is not a valid Prometheus remote write {(version == RemoteWriteVersion.V1 ? "1.0" : "2.0")} message: " +
+                $"malformed protobuf at or before byte {position} of {Sink.Tally.BytesRead}. {Sink.Tally.SamplesWritten} samples were written.");
+        }
+
+        Sink.Append();
+    }
 }

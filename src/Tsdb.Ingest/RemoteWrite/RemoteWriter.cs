@@ -52,6 +52,16 @@ public sealed class RemoteWriter
         init => _target = _target with { Exemplars = value };
     }
 
+    /// <summary>Changes or drops series; null for none.</summary>
+    internal Relabeling? Relabeling
+    {
+        get => _target.Relabeling;
+        init => _target = _target with { Relabeling = value };
+    }
+
+    /// <summary>The tenant's HA elections; required with <see cref="RemoteWriteOptions.Ha"/>.</summary>
+    internal ClaimCache? Claims { get; init; }
+
     /// <summary>Writes the valid series of a message, and waits until they and the metadata have the requested durability.</summary>
     /// <param name="message">The message, decompressed; borrowed until this completes.</param>
     /// <param name="request">Version and durability.</param>
@@ -68,7 +78,13 @@ public sealed class RemoteWriter
         RemoteWriteSession session = _sessions.Rent();
         try
         {
-            session.Write(message.Span, request.Version, _target);
+            session.Write(message.Span, request.Version, _target, Claims);
+            if (session.Replicas is { Held.Count: > 0 } replicas)
+            {
+                await replicas.ClaimAsync(cancellationToken).ConfigureAwait(false);
+                session.WriteHeld(message.Span, request.Version);
+            }
+
             await session.Sink.WaitAsync(request.Durability, cancellationToken).ConfigureAwait(false);
             return session.Report();
         }

@@ -16,8 +16,43 @@ internal readonly struct SeriesSampleReader(SampleSink sink, uint sampleTag, uin
     private readonly uint _histogramTag = histogramTag;
     private readonly HistogramMessage _histogram = new();
 
-    /// <summary>Reads all of a series, or of a part of one; false when it is malformed.</summary>
-    public bool TryTakeAll<TLabels>(ReadOnlySpan<byte> series, SeriesHandle handle, scoped TLabels labels)
+    /// <summary>Counts the samples of a series and finds the range of their timestamps up to a horizon; false when it is malformed.</summary>
+    public bool TryMeasure(ReadOnlySpan<byte> series, int exemplars, long horizonMs, out SeriesContent content)
+    {
+        (int samples, int histograms, long oldestMs, long newestMs) = (0, 0, long.MaxValue, long.MinValue);
+        var reader = new ProtobufReader(series);
+        bool isRead = true;
+        while (isRead && !reader.IsAtEnd)
+        {
+            long timestampMs = long.MaxValue;
+            isRead = reader.TryReadTag(out uint tag);
+            if (isRead && tag == _sampleTag)
+            {
+                isRead = reader.TryReadBytes(out ReadOnlySpan<byte> sample) && SampleMessage.TryRead(sample, out timestampMs, out _, out _);
+                samples++;
+            }
+            else if (isRead && tag == _histogramTag)
+            {
+                isRead = reader.TryReadBytes(out ReadOnlySpan<byte> histogram) && _histogram.TryRead(histogram);
+                (timestampMs, histograms) = (_histogram.TimestampMs, histograms + 1);
+            }
+            else
+            {
+                isRead = isRead && reader.TrySkip(tag);
+            }
+
+            if (timestampMs <= horizonMs)
+            {
+                (oldestMs, newestMs) = (Math.Min(oldestMs, timestampMs), Math.Max(newestMs, timestampMs));
+            }
+        }
+
+        content = new SeriesContent(samples + histograms, histograms, exemplars, oldestMs, newestMs);
+        return isRead;
+    }
+
+    /// <summary>Reads all of a series, or of a part of one, within the terms of its HA replica if it has one; false when it is malformed.</summary>
+    public bool TryTakeAll<TLabels>(ReadOnlySpan<byte> series, SeriesHandle handle, scoped TLabels labels, HaReplica? replica)
         where TLabels : struct, ISeriesLabels, allows ref struct
     {
         var reader = new ProtobufReader(series);
@@ -27,11 +62,11 @@ internal readonly struct SeriesSampleReader(SampleSink sink, uint sampleTag, uin
             isRead = reader.TryReadTag(out uint tag);
             if (isRead && tag == _sampleTag)
             {
-                isRead = reader.TryReadBytes(out ReadOnlySpan<byte> sample) && TryTakeSample(sample, handle, labels);
+                isRead = reader.TryReadBytes(out ReadOnlySpan<byte> sample) && TryTakeSample(sample, handle, labels, replica);
             }
             else if (isRead && tag == _histogramTag)
             {
-                isRead = reader.TryReadBytes(out ReadOnlySpan<byte> histogram) && TryTakeHistogram(histogram, handle, labels);
+                isRead = reader.TryReadBytes(out ReadOnlySpan<byte> histogram) && TryTakeHistogram(histogram, handle, labels, replica);
             }
             else
             {
@@ -45,7 +80,7 @@ internal readonly struct SeriesSampleReader(SampleSink sink, uint sampleTag, uin
     }
 
     /// <summary>Reads one sample; false when it is malformed.</summary>
-    public bool TryTakeSample<TLabels>(ReadOnlySpan<byte> sample, SeriesHandle handle, scoped TLabels labels)
+    public bool TryTakeSample<TLabels>(ReadOnlySpan<byte> sample, SeriesHandle handle, scoped TLabels labels, HaReplica? replica)
         where TLabels : struct, ISeriesLabels, allows ref struct
     {
         if (!SampleMessage.TryRead(sample, out long timestampMs, out double value, out long startMs))
@@ -53,12 +88,18 @@ internal readonly struct SeriesSampleReader(SampleSink sink, uint sampleTag, uin
             return false;
         }
 
+        if (replica?.Owns(timestampMs) == false)
+        {
+            _sink.Tally.SamplesDeduplicated++;
+            return true;
+        }
+
         SeriesFault fault = _sink.Add(handle, timestampMs, value);
         if (fault != SeriesFault.None)
         {
             _sink.Reject(labels, fault, samples: 1);
         }
-        else if (startMs != 0)
+        else if (startMs != 0 && replica?.Owns(startMs) != false)
         {
             _sink.AddStart(handle, startMs, timestampMs);
         }
@@ -66,12 +107,19 @@ internal readonly struct SeriesSampleReader(SampleSink sink, uint sampleTag, uin
         return true;
     }
 
-    private bool TryTakeHistogram<TLabels>(ReadOnlySpan<byte> histogram, SeriesHandle handle, scoped TLabels labels)
+    private bool TryTakeHistogram<TLabels>(ReadOnlySpan<byte> histogram, SeriesHandle handle, scoped TLabels labels, HaReplica? replica)
         where TLabels : struct, ISeriesLabels, allows ref struct
     {
         if (!_histogram.TryRead(histogram))
         {
             return false;
+        }
+
+        if (replica?.Owns(_histogram.TimestampMs) == false)
+        {
+            _sink.Tally.SamplesDeduplicated++;
+            _sink.Tally.HistogramsDiscarded++;
+            return true;
         }
 
         SeriesFault fault = _sink.CheckTime(_histogram.TimestampMs);
@@ -81,7 +129,7 @@ internal readonly struct SeriesSampleReader(SampleSink sink, uint sampleTag, uin
             if (built is not null)
             {
                 _sink.Add(handle, _histogram.TimestampMs, built);
-                _sink.AddStart(handle, _histogram.StartMs, _histogram.TimestampMs, built);
+                _sink.AddStart(handle, replica?.Owns(_histogram.StartMs) == false ? 0 : _histogram.StartMs, _histogram.TimestampMs, built);
             }
         }
 

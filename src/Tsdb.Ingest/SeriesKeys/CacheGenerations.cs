@@ -42,7 +42,23 @@ internal sealed class CacheGenerations<TGeneration>(IAppender appender, long max
     public ulong NextNumber() => Interlocked.Increment(ref _lastNumber);
 
     /// <summary>Returns true if the handles of an old entry are still valid in the engine.</summary>
-    public bool AreKnown(ReadOnlySpan<SeriesHandle> handles) => appender.AreKnown(handles);
+    public bool AreKnown(ReadOnlySpan<SeriesHandle> handles)
+    {
+        if (NoSeries.AreStored(handles))
+        {
+            return appender.AreKnown(handles);
+        }
+
+        foreach (SeriesHandle handle in handles)
+        {
+            if (handle.IsStored() && !appender.AreKnown([handle]))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     /// <summary>Returns true if the handles of a young entry are still valid. If not, the cache has rotated, so that the entry can be added again.</summary>
     public bool AreCurrent(ReadOnlySpan<SeriesHandle> handles) => !_mayBeStale || Revalidate(handles);
@@ -108,7 +124,7 @@ internal sealed class CacheGenerations<TGeneration>(IAppender appender, long max
 
     private bool Revalidate(ReadOnlySpan<SeriesHandle> handles)
     {
-        if (appender.AreKnown(handles))
+        if (AreKnown(handles))
         {
             return true;
         }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Tsdb.Model.Placement;
 
@@ -10,6 +11,9 @@ internal sealed class SeriesHandleCache(CacheGenerations<KeyTable> shared) : Two
     /// <summary>The scope of the keys that follow: see <see cref="KeyDigest.ScopeOf"/>.</summary>
     public UInt128 Scope { get; set; }
 
+    /// <summary>The HA replica that the last key found was added with; 0 for none.</summary>
+    public ulong Replica { get; private set; }
+
     /// <summary>Matches the start of a text against the key that the cursor predicts, with sequential memory access.</summary>
     /// <param name="text">Text that may start with a key.</param>
     /// <param name="stop">The byte that must follow the key.</param>
@@ -21,8 +25,8 @@ internal sealed class SeriesHandleCache(CacheGenerations<KeyTable> shared) : Two
         KeyTable young = Young;
         if (cursor.Table == young && young.TryMatch(ref cursor.Position, text, Scope, stop, out keyLength, out ReadOnlySpan<byte> payload))
         {
-            handle = MemoryMarshal.Read<SeriesHandle>(payload);
-            return AreCurrent(young, HandleIn(payload));
+            handle = Read(payload);
+            return AreCurrent(young, new ReadOnlySpan<SeriesHandle>(in handle));
         }
 
         keyLength = 0;
@@ -38,20 +42,19 @@ internal sealed class SeriesHandleCache(CacheGenerations<KeyTable> shared) : Two
     {
         var digest = KeyDigest.Of(key, Scope);
         KeyTable young = Young;
-        if (young.TryFind(digest, out ReadOnlySpan<byte> payload, out uint position) && AreCurrent(young, HandleIn(payload)))
+        if (young.TryFind(digest, out ReadOnlySpan<byte> payload, out uint position) && AreCurrent(young, [handle = Read(payload)]))
         {
             cursor.MoveTo(young, position);
-            handle = MemoryMarshal.Read<SeriesHandle>(payload);
             return true;
         }
 
         cursor = default;
         if (Old.TryFind(digest, out payload, out _))
         {
-            handle = MemoryMarshal.Read<SeriesHandle>(payload);
+            handle = Read(payload);
             if (Shared.AreKnown([handle]))
             {
-                Store(digest, handle);
+                Store(digest, handle, Replica);
                 return true;
             }
         }
@@ -60,18 +63,31 @@ internal sealed class SeriesHandleCache(CacheGenerations<KeyTable> shared) : Two
         return false;
     }
 
-    /// <summary>Adds a key that <see cref="TryFind"/> missed, unless the cache is full.</summary>
-    public void Add(ReadOnlySpan<byte> key, SeriesHandle handle) => Store(KeyDigest.Of(key, Scope), handle);
+    /// <summary>Adds a key that <see cref="TryFind"/> missed, unless the cache is full, or replaces <see cref="NoSeries.Unresolved"/>.</summary>
+    public void Add(ReadOnlySpan<byte> key, SeriesHandle handle, ulong replica = 0) => Store(KeyDigest.Of(key, Scope), handle, replica);
 
-    private static ReadOnlySpan<SeriesHandle> HandleIn(ReadOnlySpan<byte> payload) => MemoryMarshal.Cast<byte, SeriesHandle>(payload);
+    // A payload is aligned, so its handle can be replaced while others read it.
+    private static ref ulong HandleIn(ReadOnlySpan<byte> payload) => ref Unsafe.AsRef(in MemoryMarshal.AsRef<ulong>(payload));
 
-    private void Store(KeyDigest key, SeriesHandle handle)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private SeriesHandle Read(ReadOnlySpan<byte> payload)
     {
+        Replica = payload.Length > sizeof(ulong) ? MemoryMarshal.Read<ulong>(payload[sizeof(ulong)..]) : 0;
+        return Unsafe.BitCast<ulong, SeriesHandle>(Volatile.Read(ref HandleIn(payload)));
+    }
+
+    private void Store(KeyDigest key, SeriesHandle handle, ulong replica)
+    {
+        ReadOnlySpan<ulong> entry = [Unsafe.BitCast<SeriesHandle, ulong>(handle), replica];
         lock (Shared.Gate)
         {
-            if (Admit() is { } young && !young.TryFind(key, out _, out _))
+            if (replica != 0 && handle != NoSeries.Unresolved && Young.TryFind(key, out ReadOnlySpan<byte> payload, out _))
             {
-                young.Add(key, MemoryMarshal.AsBytes(new ReadOnlySpan<SeriesHandle>(in handle)));
+                Volatile.Write(ref HandleIn(payload), entry[0]);
+            }
+            else if (Admit() is { } young && !young.TryFind(key, out _, out _))
+            {
+                young.Add(key, MemoryMarshal.AsBytes(replica == 0 ? entry[..1] : entry));
             }
         }
     }

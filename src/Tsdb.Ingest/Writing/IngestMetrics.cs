@@ -18,6 +18,8 @@ public sealed class IngestMetrics
     private readonly Counter<long> _exemplarsDropped;
     private readonly Counter<long> _exemplarsWritten;
     private readonly Counter<long> _histogramsWritten;
+    private readonly Counter<long> _samplesDropped;
+    private readonly Counter<long> _samplesDeduplicated;
 
     /// <summary>Creates the instruments on <paramref name="meter"/>, which the caller owns.</summary>
     public IngestMetrics(Meter meter)
@@ -39,6 +41,8 @@ public sealed class IngestMetrics
             "ingest_exemplars_dropped", "{exemplar}", "Exemplars dropped because exemplar storage is disabled or their labels are too long.");
         _exemplarsWritten = meter.CreateCounter<long>("ingest_exemplars_written", "{exemplar}", "Exemplars stored.");
         _histogramsWritten = meter.CreateCounter<long>("ingest_histograms_written", "{histogram}", "Native histograms written to the storage engine.");
+        _samplesDropped = meter.CreateCounter<long>("ingest_samples_dropped", "{sample}", "Samples dropped by relabeling.");
+        _samplesDeduplicated = meter.CreateCounter<long>("ingest_samples_deduplicated", "{sample}", "Samples discarded as duplicates from an HA replica.");
     }
 
     /// <summary>Registers a gauge for the memory of a series cache.</summary>
@@ -63,6 +67,8 @@ public sealed class IngestMetrics
         Add(_exemplarsDropped, tally.ExemplarsDropped, tag);
         Add(_exemplarsWritten, tally.ExemplarsWritten, tag);
         Add(_histogramsWritten, tally.HistogramsWritten, tag);
+        Add(_samplesDropped, tally.SamplesDropped, tag);
+        Add(_samplesDeduplicated, tally.SamplesDeduplicated, tag);
     }
 
     private static void Add(Counter<long> counter, long count, KeyValuePair<string, object?> tag)

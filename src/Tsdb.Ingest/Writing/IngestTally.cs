@@ -17,6 +17,10 @@ internal struct IngestTally
     public long ExemplarsDropped;
     public long ExemplarsWritten;
     public long HistogramsWritten;
+    public long SamplesDropped;      // by relabeling, including histograms
+    public long SamplesDeduplicated; // of HA replicas, including histograms
+    public long HistogramsDiscarded; // those among both
+    public long ExemplarsDiscarded;  // for either reason
 
     /// <summary>Corrects the counts by what the owners of the series have reported.</summary>
     public void Correct(RoutedWrite routed)

@@ -29,7 +29,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     private readonly List<SeriesError> _errors = [];
     private readonly List<(SeriesHandle Series, long StartMs)> _starts = []; // in the batch
     private WriteTarget _target = target;
-    private string? _rejection; // the engine's reason for the last series it rejected
+    private string? _rejection; // the reason for the last RejectedByEngine
     private long _oldestMs;
     private int _histogramCount; // of the samples in the batch
     private bool _hasMetadata;
@@ -83,15 +83,28 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         CheckEvictions();
     }
 
-    /// <summary>Finds or creates a series in the engine.</summary>
-    public SeriesFault Resolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series)
-    {
-        if (_target.Appender.TryResolve(canonicalLabels, out series, out string? rejection))
-        {
-            return SeriesFault.None;
-        }
+    /// <summary>Relabels a series, and finds or creates it in the engine. The handle may be <see cref="NoSeries.Dropped"/>.</summary>
+    public SeriesFault Resolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series) => Resolve(canonicalLabels, out series, out _);
 
-        _rejection = rejection;
+    /// <summary>Also returns the labels after relabeling.</summary>
+    public SeriesFault Resolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, out ReadOnlySpan<byte> relabeled)
+    {
+        series = NoSeries.Dropped;
+        relabeled = canonicalLabels;
+        SeriesFault fault = Relabel(ref relabeled);
+        return fault != SeriesFault.None || relabeled.IsEmpty || _target.Appender.TryResolve(relabeled, out series, out string? rejection)
+            ? fault
+            : Refuse(rejection);
+    }
+
+    /// <summary>Replaces labels with those after relabeling, which are empty if the series is dropped.</summary>
+    public SeriesFault Relabel(scoped ref ReadOnlySpan<byte> canonicalLabels) =>
+        _target.Relabeling?.Apply(ref canonicalLabels, limits) is { } rejection ? Refuse(rejection) : SeriesFault.None;
+
+    /// <summary>Returns a fault that has its own message, until the next call.</summary>
+    public SeriesFault Refuse(string reason)
+    {
+        _rejection = reason;
         return SeriesFault.RejectedByEngine;
     }
 
@@ -101,6 +114,11 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     /// <summary>Adds a float sample.</summary>
     public SeriesFault Add(SeriesHandle series, long timestampMs, double value)
     {
+        if (!series.IsStored())
+        {
+            return Drop(histograms: 0);
+        }
+
         SeriesFault fault = CheckTime(timestampMs);
         if (fault == SeriesFault.None)
         {
@@ -110,9 +128,18 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         return fault;
     }
 
+    /// <summary>Adds float samples that share a timestamp, which the caller has checked.</summary>
+    public void Add(scoped ReadOnlySpan<SeriesHandle> series, long timestampMs, scoped ReadOnlySpan<double> values) =>
+        _tally.SamplesDropped += Relabeling.AddKept(Batch, series, timestampMs * NsPerMs, values);
+
     /// <summary>Adds a float sample whose timestamp is in nanoseconds.</summary>
     public SeriesFault AddNs(SeriesHandle series, long timestampNs, double value)
     {
+        if (!series.IsStored())
+        {
+            return Drop(histograms: 0);
+        }
+
         SeriesFault fault = CheckTimeNs(timestampNs);
         if (fault == SeriesFault.None)
         {
@@ -125,6 +152,11 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     /// <summary>Adds a native histogram whose timestamp is in nanoseconds.</summary>
     public SeriesFault AddNs(SeriesHandle series, long timestampNs, NativeHistogram histogram)
     {
+        if (!series.IsStored())
+        {
+            return Drop(histograms: 1);
+        }
+
         SeriesFault fault = CheckTimeNs(timestampNs);
         if (fault == SeriesFault.None)
         {
@@ -138,6 +170,11 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     /// <summary>Adds a native histogram.</summary>
     public SeriesFault Add(SeriesHandle series, long timestampMs, NativeHistogram histogram)
     {
+        if (!series.IsStored())
+        {
+            return Drop(histograms: 1);
+        }
+
         SeriesFault fault = CheckTime(timestampMs);
         if (fault == SeriesFault.None)
         {
@@ -155,7 +192,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     /// <param name="histogram">The sample, if it is a histogram; an empty histogram of the same schema is written.</param>
     public void AddStart(SeriesHandle series, long startMs, long timestampMs, NativeHistogram? histogram = null)
     {
-        if (histogram?.ResetHint == CounterResetHint.Gauge || !IsNewStart(series, startMs, timestampMs))
+        if (!series.IsStored() || histogram?.ResetHint == CounterResetHint.Gauge || !IsNewStart(series, startMs, timestampMs))
         {
             return;
         }
@@ -189,13 +226,18 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     }
 
     /// <summary>Adds an exemplar.</summary>
-    /// <param name="series">The labels of its series, canonical.</param>
+    /// <param name="series">The labels of its series, canonical and before relabeling.</param>
     /// <param name="labels">Its own labels, canonical.</param>
     /// <param name="timestampMs">Its time.</param>
     /// <param name="value">What was observed.</param>
     public void AddExemplar(ReadOnlySpan<byte> series, ReadOnlySpan<byte> labels, long timestampMs, double value)
     {
-        if (CheckTime(timestampMs) == SeriesFault.None && Exemplars?.Add(series, labels, timestampMs * NsPerMs, value) == true)
+        bool isValid = Relabel(ref series) == SeriesFault.None;
+        if (series.IsEmpty)
+        {
+            _tally.ExemplarsDiscarded++;
+        }
+        else if (isValid && CheckTime(timestampMs) == SeriesFault.None && Exemplars?.Add(series, labels, timestampMs * NsPerMs, value) == true)
         {
             _tally.ExemplarsWritten++;
             _hasExemplars = true;
@@ -281,6 +323,15 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
             ? SaveAndWaitAsync(durability, cancellationToken)
             : _target.Appender.WaitAsync(Batch, durability, cancellationToken);
 
+    /// <summary>Makes the caches check for evicted series. An append does so; call it after any other pause.</summary>
+    public void CheckEvictions()
+    {
+        foreach (TwoGenerationCache<KeyTable> cache in caches)
+        {
+            cache.CheckEvictions();
+        }
+    }
+
     private int CountHistogramBytes()
     {
         int bytes = 0;
@@ -318,11 +369,10 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         : timestampNs is < EarliestMs * NsPerMs or > Timestamps.LatestNs ? SeriesFault.TimestampOutOfRange
         : SeriesFault.BeyondRetention;
 
-    private void CheckEvictions()
+    private SeriesFault Drop(int histograms)
     {
-        foreach (TwoGenerationCache<KeyTable> cache in caches)
-        {
-            cache.CheckEvictions();
-        }
+        _tally.SamplesDropped++;
+        _tally.HistogramsDiscarded += histograms;
+        return SeriesFault.None;
     }
 }

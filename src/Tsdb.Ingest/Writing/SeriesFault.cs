@@ -11,7 +11,7 @@ internal enum SeriesFault : byte
     TooManyLabels,
     LabelNameTooLong,
     LabelValueTooLong,
-    RejectedByEngine, // the engine supplies the message
+    RejectedByEngine, // or by another component that supplies the message
     OddReferences,
     UnknownSymbol,
     NoSamples,

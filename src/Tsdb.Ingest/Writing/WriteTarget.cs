@@ -8,4 +8,5 @@ namespace Tsdb.Ingest.Writing;
 /// <param name="Appender">Receives samples.</param>
 /// <param name="Metadata">Receives metadata.</param>
 /// <param name="Exemplars">Receives exemplars; null discards them.</param>
-internal sealed record WriteTarget(IAppender Appender, IMetadataStore Metadata, IExemplarStore? Exemplars = null);
+/// <param name="Relabeling">Changes or drops series; null for none.</param>
+internal sealed record WriteTarget(IAppender Appender, IMetadataStore Metadata, IExemplarStore? Exemplars = null, Relabeling? Relabeling = null);

@@ -39,6 +39,8 @@ internal sealed record ServerOptions : EndpointOptions
 
     public required PushOptions Push { get; init; }
 
+    public required IngestOptions Ingest { get; init; }
+
     /// <summary>The settings of scraping, rules and alerts.</summary>
     public required MonitoringOptions Monitoring { get; init; }
 
@@ -98,6 +100,7 @@ internal sealed record ServerOptions : EndpointOptions
             Otlp = OtlpReceiverOptions.Read(reader, allowsNonLoopback),
             Query = QueryOptions.Read(reader) with { AllowsPartial = reader.Get(ShardingSettings.PartialResults) == PartialResults.Allow },
             Push = PushOptions.Read(reader),
+            Ingest = IngestOptions.Read(reader),
             Monitoring = MonitoringOptions.Read(reader),
             Stream = StreamOptions.Read(reader),
             DashboardsDirectory = DashboardSettings.ReadDirectory(reader),

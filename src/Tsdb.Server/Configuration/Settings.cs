@@ -188,7 +188,7 @@ internal static class Settings
             WriteSettings.Durability, WriteSettings.AllowWeakerDurability, WriteSettings.MaxLineProtocolBytes, WriteSettings.MaxRemoteWriteBytes,
             WriteSettings.MaxLineBytes, WriteSettings.MaxLabels, WriteSettings.MaxLabelNameBytes, WriteSettings.MaxLabelValueBytes,
             WriteSettings.MaxStringBytes, WriteSettings.StoreStrings, WriteMaxFields, WriteSettings.DetectPrecision, WriteSettings.AddDatabaseLabel,
-            .. UdpSettings.All]),
+            .. IngestSettings.All, .. UdpSettings.All]),
         ("OpenTelemetry receiver", OtlpSettings.All),
         ("Scraping, rules and alerts", MonitoringSettings.All),
         ("Queries", QuerySettings.All),

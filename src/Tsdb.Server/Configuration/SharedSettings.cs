@@ -11,6 +11,7 @@ internal static class SharedSettings
         Settings.StorageEnforceRetentionPolicies, Settings.WriteMaxFields, TierSettings.Url, TierSettings.After, TierSettings.Grace,
         WriteSettings.AddDatabaseLabel, WriteSettings.MaxLineBytes, WriteSettings.MaxLabels, WriteSettings.MaxLabelNameBytes, WriteSettings.MaxLabelValueBytes,
         WriteSettings.MaxStringBytes, WriteSettings.StoreStrings,
+        IngestSettings.HaReplicaLabel, IngestSettings.HaClusterLabel, IngestSettings.HaFailoverTimeout, IngestSettings.HaMaxClusters,
         OtlpSettings.TranslationStrategy, OtlpSettings.PromoteResourceAttributes, OtlpSettings.PromoteAllResourceAttributes,
         OtlpSettings.IgnoreResourceAttributes, OtlpSettings.KeepIdentifyingResourceAttributes, OtlpSettings.ConvertHistogramsToNhcb,
         OtlpSettings.KeepStartTimes, OtlpSettings.PromoteScopeMetadata,
@@ -40,6 +41,7 @@ internal static class SharedSettings
         return own with
         {
             Write = adopted.Write,
+            Ingest = adopted.Ingest,
             Storage = adopted.Storage,
             Otlp = own.Otlp with { Translation = adopted.Otlp.Translation },
             InEffect = adopted.InEffect,

@@ -4,6 +4,7 @@ using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
+using Tsdb.Ingest.Writing;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Query;
@@ -38,6 +39,7 @@ internal sealed partial class DatabaseHost(
 
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stopping = new(); // needs no disposal: it has no timer or wait handle
+    private readonly Relabeling? _relabeling = options.Ingest.RelabelFile is { } path ? RelabelFile.Read(path, files) : null;
     private Task? _work; // set once, by the thread that starts the server
     private volatile TimeSeriesDatabase? _opening; // set while opening; cleared on failure and on close
     private volatile TimeSeriesDatabase? _database;
@@ -214,6 +216,8 @@ internal sealed partial class DatabaseHost(
         Query = options.Query.ToEngineOptions(queryMemory) with { Reads = reads },
         InfluxQL = options.Query.InfluxQL,
         AddDatabaseLabel = cluster.Options.Write.AddDatabaseLabel,
+        Relabeling = _relabeling,
+        Ha = cluster.Options.Ingest.ToHaOptions(time),
         FileSystem = files,
         TimeProvider = time,
         LoggerFactory = logging,

@@ -36,4 +36,7 @@ internal enum StateKind : byte
 
     /// <summary>Which of the tenants that have had one name the data belongs to.</summary>
     Incarnation = 10,
+
+    /// <summary>The terms of the replicas of an HA cluster.</summary>
+    Election = 14,
 }

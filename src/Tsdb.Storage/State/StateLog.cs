@@ -19,6 +19,9 @@ internal sealed class StateLog
     /// <summary>The kinds that have or had records.</summary>
     public IEnumerable<StateKind> Kinds => _kinds.Keys.Order();
 
+    /// <inheritdoc cref="IStateWal.Term"/>
+    public object? Term => _wal?.Term;
+
     /// <summary>Ends recovery: further changes are logged.</summary>
     public void Start(IStateWal wal, StateOverflow overflow)
     {

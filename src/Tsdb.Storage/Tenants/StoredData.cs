@@ -1,4 +1,5 @@
 using Tsdb.Storage.Databases;
+using Tsdb.Storage.Elections;
 using Tsdb.Storage.Exemplars;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Metadata;
@@ -27,6 +28,9 @@ internal sealed record StoredData(
 {
     /// <summary>Whether the tenant views accept writes and deletions.</summary>
     public DirectWrites Direct { get; } = new();
+
+    /// <summary>The elections of HA replicas.</summary>
+    public ElectionStore Elections { get; } = new(State);
 
     /// <summary>Whose data each tenant id has.</summary>
     public TenantIncarnations Incarnations { get; } = new(State);

@@ -140,6 +140,7 @@ public sealed class RoutePermissionTests
 
         Assert.That(
             tenantScoped.Distinct(),
-            Is.EquivalentTo(["queries", "delete_series", "delete", "access", "active_queries", "buildinfo", "tenant", "tsdb", "unread_metrics", "reads"]));
+            Is.EquivalentTo(
+                ["queries", "delete_series", "delete", "access", "active_queries", "buildinfo", "tenant", "tsdb", "unread_metrics", "reads", "ha"]));
     }
 }

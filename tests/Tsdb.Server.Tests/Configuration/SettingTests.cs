@@ -18,7 +18,7 @@ public sealed class SettingTests
     public void All_Properties_AreListedOnce()
     {
         Type[] lists = [typeof(Settings), typeof(AccessSettings), typeof(ProviderSettings), typeof(OtlpSettings),
-            typeof(MemorySettings), typeof(PushSettings), typeof(StreamSettings), typeof(TelemetrySettings), typeof(ShardingSettings),
+            typeof(MemorySettings), typeof(PushSettings), typeof(IngestSettings), typeof(StreamSettings), typeof(TelemetrySettings), typeof(ShardingSettings),
             typeof(UdpSettings), typeof(MonitoringSettings), typeof(InfluxSettings), typeof(TierSettings), typeof(HttpSettings), typeof(WriteSettings),
             typeof(QuerySettings), typeof(DashboardSettings)];
         int declared = lists.SelectMany(list => list.GetProperties()).Count(property => typeof(Setting).IsAssignableFrom(property.PropertyType));

@@ -93,16 +93,21 @@ public sealed class PeerProcess : IAsyncDisposable
         await _process.WaitForExitAsync().WaitAsync(Eventually.MaxWait);
     }
 
-    /// <inheritdoc/>
-    public async ValueTask DisposeAsync()
+    /// <summary>Sends SIGKILL and waits for the process to exit.</summary>
+    public async Task KillAsync()
     {
-        Client.Dispose();
         if (!_process.HasExited)
         {
             _process.Kill();
             await _process.WaitForExitAsync().WaitAsync(Eventually.MaxWait);
         }
+    }
 
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        Client.Dispose();
+        await KillAsync();
         _process.Dispose();
     }
 

@@ -29,9 +29,11 @@ internal static class RemoteWriteHeaders
             return;
         }
 
-        response.Headers["X-Prometheus-Remote-Write-Samples-Written"] = report.WrittenSamples.ToString(CultureInfo.InvariantCulture);
-        response.Headers["X-Prometheus-Remote-Write-Histograms-Written"] = report.WrittenHistograms.ToString(CultureInfo.InvariantCulture);
-        response.Headers["X-Prometheus-Remote-Write-Exemplars-Written"] = report.WrittenExemplars.ToString(CultureInfo.InvariantCulture);
+        // Prometheus logs an error and counts failed samples if these are below what it sent, so they include what the server is configured to discard.
+        (long samples, long histograms, long exemplars) = report.Discarded;
+        response.Headers["X-Prometheus-Remote-Write-Samples-Written"] = (report.WrittenSamples + samples).ToString(CultureInfo.InvariantCulture);
+        response.Headers["X-Prometheus-Remote-Write-Histograms-Written"] = (report.WrittenHistograms + histograms).ToString(CultureInfo.InvariantCulture);
+        response.Headers["X-Prometheus-Remote-Write-Exemplars-Written"] = (report.WrittenExemplars + exemplars).ToString(CultureInfo.InvariantCulture);
     }
 
     private static bool TryGetVersion(HttpRequest request, out RemoteWriteVersion version)

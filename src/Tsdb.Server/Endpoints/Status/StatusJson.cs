@@ -12,4 +12,5 @@ namespace Tsdb.Server.Endpoints.Status;
 [JsonSerializable(typeof(RuntimeInfo))]
 [JsonSerializable(typeof(UnreadMetrics))]
 [JsonSerializable(typeof(NodeReads))]
+[JsonSerializable(typeof(HaStatus))]
 internal sealed partial class StatusJson : JsonSerializerContext;

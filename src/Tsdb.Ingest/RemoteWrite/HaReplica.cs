@@ -1,0 +1,62 @@
+using Tsdb.Ingest.Writing;
+using Tsdb.Model.Elections;
+
+namespace Tsdb.Ingest.RemoteWrite;
+
+/// <summary>One replica of an HA cluster during one request: what it may write, and what it has to claim first. Not thread-safe.</summary>
+/// <param name="id">A hash of the two names; never 0.</param>
+/// <param name="cluster">The value of the cluster label.</param>
+/// <param name="name">The value of the replica label.</param>
+/// <param name="horizonMs">Later timestamps are outliers. They do not extend a term, which would lock out the next replica until then.</param>
+internal sealed class HaReplica(ulong id, string cluster, string name, long horizonMs)
+{
+    private ReplicaTerm[] _terms = []; // its own
+    private (long FromMs, long UntilMs) _latest = (long.MaxValue, long.MinValue); // the last of them
+    private (long OldestMs, long NewestMs)? _held;
+
+    public ulong Id => id;
+
+    public string Cluster => cluster;
+
+    public long HorizonMs => horizonMs;
+
+    /// <summary>The result that it goes by; null if it has none yet.</summary>
+    public ClaimResult? Result { get; private set; }
+
+    public bool IsElected { get; private set; }
+
+    /// <summary>The claim for the series that are held back; null if there are none. Without samples it has the earliest timestamp.</summary>
+    public ReplicaClaim? Claim => _held is var (oldestMs, newestMs)
+        ? new ReplicaClaim(cluster, name, Math.Max(Math.Min(oldestMs, newestMs), SampleSink.EarliestMs), Math.Max(newestMs, SampleSink.EarliestMs))
+        : null;
+
+    public void Adopt(ClaimResult? result)
+    {
+        (Result, IsElected) = (result, result?.Election?.Current.Replica == name);
+        _terms = [.. result?.Election?.Terms.Where(term => term.Replica == name) ?? []];
+        _latest = _terms is [.., var last] ? (last.FromMs, last.UntilMs) : (long.MaxValue, long.MinValue);
+    }
+
+    /// <summary>Adds the range of a series to the claim. It is empty if the series has no samples but outliers.</summary>
+    public void Hold(long oldestMs, long newestMs) =>
+        _held = (Math.Min(oldestMs, _held?.OldestMs ?? long.MaxValue), Math.Max(newestMs, _held?.NewestMs ?? long.MinValue));
+
+    /// <summary>Returns true if it may write a timestamp.</summary>
+    public bool Owns(long timestampMs) => (timestampMs >= _latest.FromMs && timestampMs <= _latest.UntilMs)
+        || (IsElected && timestampMs > horizonMs)
+        || OwnsAny(timestampMs, timestampMs);
+
+    /// <summary>Returns true if one of its terms overlaps a range.</summary>
+    public bool OwnsAny(long oldestMs, long newestMs)
+    {
+        foreach (ReplicaTerm term in _terms)
+        {
+            if (oldestMs <= term.UntilMs && newestMs >= term.FromMs)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}
