@@ -1,4 +1,4 @@
-# Scenarios "fleet", "fleet-large", "fleet-churn", "fleet-live" and "refresh": what Prometheus sends and Grafana asks, with default settings and caches.
+# Scenarios "fleet", "fleet-large", "fleet-churn", "fleet-live", "fleet-ha", "fleet-pair" and "refresh": what Prometheus sends and Grafana asks.
 
 scrape_seconds=15 refresh_step=600 # fixed by loadgen fleet and by refresh.txt
 
@@ -19,6 +19,8 @@ make_fleet() {
     case $scenario in
         fleet-large) host_count=$large_hosts scrape_count=$large_scrapes ;;
         fleet-churn) fleet_options=(--pod-scrapes "$pod_scrapes") ;;
+        fleet-ha) fleet_options=(--replicas 1) ;;
+        fleet-pair) fleet_options=(--replicas 2) ;;
         fleet-live) age=0 alignment=$scrape_seconds ;;
         refresh)
             host_count=$refresh_hosts scrape_count=$(((refresh_days * 86400 + rounds * refresh_step) / scrape_seconds))
@@ -177,6 +179,34 @@ measure_fleet() {
         *) measure_stored_fleet ;;
     esac
     log "$scenario $server run $run: done"
+    kill_server
+    rm -rf "$data" "$data".*
+}
+
+# The same bodies without and with HA deduplication and ten relabeling steps.
+measure_ha() {
+    local query_limits=() extra_settings variant cpu_start cpu_first first_samples
+    local -A all later
+    make_fleet
+    data=$work/run/$server
+    mkdir -p "$work/run"
+    for variant in off on; do
+        extra_settings=()
+        [[ $variant == off ]] || extra_settings=(--write-ha-replica-label replica --write-relabel-config "$here/relabel.yml")
+        start_empty_server || return
+        cpu_start=$(cpu_seconds)
+        send_scrapes first || return
+        cpu_first=$(cpu_seconds) first_samples=$(field_of samples)
+        send_scrapes later || return
+        sleep "$settle_seconds"
+        all[$variant]=$(calculate "($(cpu_seconds) - $cpu_start) * 1e9 / ($first_samples + $(field_of samples))")
+        later[$variant]=$(calculate "($(cpu_seconds) - $cpu_first) * 1e9 / $(field_of samples)")
+        record "${variant}_cpu_ns_per_sample" "${all[$variant]}"
+        record "${variant}_later_cpu_ns_per_sample" "${later[$variant]}"
+    done
+    record cpu_ratio "$(calculate "${all[on]} / ${all[off]}")"
+    record later_cpu_ratio "$(calculate "${later[on]} / ${later[off]}")"
+    count_missing_scrapes scrapes_uncounted
     kill_server
     rm -rf "$data" "$data".*
 }

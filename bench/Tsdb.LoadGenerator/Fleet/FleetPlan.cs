@@ -18,6 +18,9 @@ internal sealed record FleetPlan
     /// <summary>The number of scrapes after which a host's pod is replaced, and with it all of its series; 0 for never.</summary>
     public int PodLifetimeScrapes { get; init; }
 
+    /// <summary>The number of HA replicas that each send every scrape, with the label <c>replica</c>; 0 for one sender without it.</summary>
+    public int ReplicaCount { get; init; }
+
     /// <summary>Samples per request. The default is Prometheus' <c>max_samples_per_send</c>.</summary>
     public int SamplesPerRequest { get; init; } = 2000;
 }

@@ -15,7 +15,7 @@ internal sealed class FleetWriter(IReadOnlyList<CapturedSeries> capture, FleetPl
     private const int Nested2 = 0x12; // field 2, length-delimited
 
     private static readonly double StalenessMarker = BitConverter.Int64BitsToDouble(0x7FF0_0000_0000_0002);
-    private static readonly string[] HostLabelNames = ["instance", "pod", "zone"]; // sorted
+    private static readonly string[] HostLabelNames = ["instance", "pod", "replica", "zone"]; // sorted
 
     private readonly byte[][][] _sharedLabels = [.. capture.Select(EncodeSharedLabels)];
     private readonly ProtobufBuffer _request = new();
@@ -31,15 +31,15 @@ internal sealed class FleetWriter(IReadOnlyList<CapturedSeries> capture, FleetPl
     {
         for (int scrape = plan.FirstScrape; scrape < plan.FirstScrape + plan.ScrapeCount; scrape++)
         {
-            for (int host = 0; host < plan.HostCount; host++)
+            if (plan.ReplicaCount == 0)
             {
-                int generation = GenerationOf(host, scrape);
-                if (scrape > 0 && generation != GenerationOf(host, scrape - 1))
-                {
-                    WriteScrape(host, scrape, generation - 1, isStale: true);
-                }
+                WriteHosts(scrape, replica: "");
+            }
 
-                WriteScrape(host, scrape, generation, isStale: false);
+            for (int replica = 0; replica < plan.ReplicaCount; replica++)
+            {
+                WriteHosts(scrape, $"prometheus-{replica}");
+                FinishRequest();
             }
         }
 
@@ -73,10 +73,24 @@ internal sealed class FleetWriter(IReadOnlyList<CapturedSeries> capture, FleetPl
     // Staggered by host, so that every scrape replaces the same share of the pods.
     private int GenerationOf(int host, int scrape) => plan.PodLifetimeScrapes == 0 ? 0 : (scrape + (host % plan.PodLifetimeScrapes)) / plan.PodLifetimeScrapes;
 
-    private void WriteScrape(int host, int scrape, int generation, bool isStale)
+    private void WriteHosts(int scrape, string replica)
     {
-        string[] values = [$"host-{host:D4}:9100", $"agent-{Scatter((generation * plan.HostCount) + host):x8}", $"west-{(char)('a' + (host % 3))}"];
-        byte[][] hostLabels = [.. HostLabelNames.Zip(values, EncodeLabel)];
+        for (int host = 0; host < plan.HostCount; host++)
+        {
+            int generation = GenerationOf(host, scrape);
+            if (scrape > 0 && generation != GenerationOf(host, scrape - 1))
+            {
+                WriteScrape(host, scrape, generation - 1, replica, isStale: true);
+            }
+
+            WriteScrape(host, scrape, generation, replica, isStale: false);
+        }
+    }
+
+    private void WriteScrape(int host, int scrape, int generation, string replica, bool isStale)
+    {
+        string[] values = [$"host-{host:D4}:9100", $"agent-{Scatter((generation * plan.HostCount) + host):x8}", replica, $"west-{(char)('a' + (host % 3))}"];
+        byte[][] hostLabels = [.. HostLabelNames.Zip(values, (name, value) => value.Length == 0 ? [] : EncodeLabel(name, value))];
         long timestampMs = (plan.StartSeconds * 1000) + ((long)scrape * FleetPlan.ScrapeIntervalMs) + (Scatter(host) % FleetPlan.ScrapeIntervalMs);
         int position = (int)(Scatter(host) >> 16) + scrape; // each host starts elsewhere in the capture
         for (int i = 0; i < _sharedLabels.Length; i++)

@@ -16,10 +16,11 @@ internal static class FleetVerb
         var scrapes = new Option<int>("--scrapes") { Description = "Number of scrapes, 15 s apart", Required = true };
         var firstScrape = new Option<int>("--first-scrape") { Description = "Index of the first scrape, to continue an earlier file" };
         var podScrapes = new Option<int>("--pod-scrapes") { Description = "Scrapes after which a pod is replaced; 0 for never" };
+        var replicas = new Option<int>("--replicas") { Description = "HA replicas that each send every scrape, with the label replica" };
         var metrics = new Option<string>("--metrics") { Description = "Regular expression for the metric names to keep", DefaultValueFactory = _ => ".*" };
         var command = new Command("fleet", "Replay a real host's series on many hosts, as remote write bodies.")
         {
-            capture, output, hosts, start, scrapes, firstScrape, podScrapes, metrics,
+            capture, output, hosts, start, scrapes, firstScrape, podScrapes, replicas, metrics,
         };
         command.SetAction(parsed =>
         {
@@ -32,6 +33,7 @@ internal static class FleetVerb
                 FirstScrape = Math.Max(0, parsed.GetValue(firstScrape)),
                 ScrapeCount = parsed.GetValue(scrapes),
                 PodLifetimeScrapes = Math.Max(0, parsed.GetValue(podScrapes)),
+                ReplicaCount = Math.Max(0, parsed.GetValue(replicas)),
             };
             using Stream target = new FileStream(parsed.GetValue(output)!, FileMode.Create, FileAccess.Write, FileShare.None, 1 << 20);
             Console.Out.WriteLine($"samples={new FleetWriter(series, plan, target).Write()}");

@@ -1,0 +1,11 @@
+# Ten typical steps for the scenarios "fleet-ha" and "fleet-pair". They drop no series of the fleet, since that would save work.
+- {action: drop, source_labels: [__name__], regex: 'apiserver_request_duration_seconds_.*|etcd_.*_bucket'}
+- {action: drop, source_labels: [__name__, mountpoint], regex: 'node_filesystem_.*;/var/lib/kubelet/pods/.+'}
+- {action: keep, source_labels: [cluster], regex: 'production-.*'}
+- {action: labeldrop, regex: 'pod_template_hash|controller_revision_hash|uid'}
+- {source_labels: [instance], regex: '(.*):[0-9]+', target_label: instance}
+- {source_labels: [pod], regex: '(.*)-[0-9a-f]{8}', target_label: workload}
+- {source_labels: [zone], regex: '([a-z]+)-.*', target_label: region}
+- {source_labels: [__name__], regex: 'legacy_(.*)', target_label: __name__}
+- {action: labelmap, regex: 'kubernetes_(.+)'}
+- {target_label: source, replacement: remote}
