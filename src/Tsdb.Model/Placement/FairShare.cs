@@ -12,4 +12,7 @@ internal static class FairShare
     /// <param name="total">What all tenants would hold, including this one.</param>
     /// <param name="capacity">The size of the pool.</param>
     public static bool Allows(long own, long total, long capacity) => total <= MaxOf(capacity) || own <= capacity - total;
+
+    /// <summary>Returns how much more <see cref="Allows"/> grants to a tenant, given what it and all tenants hold now. Negative if it holds too much.</summary>
+    public static long RoomFor(long own, long total, long capacity) => Math.Max(MaxOf(capacity) - total, (capacity - total - own) >> 1);
 }

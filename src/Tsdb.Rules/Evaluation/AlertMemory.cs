@@ -1,10 +1,9 @@
+using Tsdb.Model.Placement;
+
 namespace Tsdb.Rules.Evaluation;
 
 /// <summary>Accounts for the memory that alerts hold between evaluations, as a tree: the process, its tenants, their rules. Thread-safe.</summary>
-/// <remarks>
-/// A share never grows beyond what its parent has left, so no rule or tenant can take everything from the others. There is no lock, because a throttled thread
-/// could hold it while other tenants wait.
-/// </remarks>
+/// <remarks>Each gets a <see cref="FairShare"/> of its parent. There is no lock, because a throttled thread could hold it while other tenants wait.</remarks>
 internal sealed class AlertMemory
 {
     private readonly AlertMemory? _parent;
@@ -21,8 +20,9 @@ internal sealed class AlertMemory
 
     private long HeldBytes => Interlocked.Read(ref _heldBytes);
 
-    private long AvailableBytes =>
-        Math.Min((_maxBytes?.Invoke() ?? long.MaxValue) - HeldBytes, _parent is null ? long.MaxValue : (_parent.AvailableBytes - HeldBytes) >> 1);
+    private long AvailableBytes => Math.Min(
+        (_maxBytes?.Invoke() ?? long.MaxValue) - HeldBytes,
+        _parent?.HeldBytes is { } total ? FairShare.RoomFor(HeldBytes, total, total + Math.Min(_parent.AvailableBytes, long.MaxValue - total)) : long.MaxValue);
 
     /// <summary>Creates a share, optionally with a limit of its own that may change.</summary>
     public AlertMemory Share(Func<long?>? maxBytes = null, string? setting = null) => new(this, maxBytes, setting ?? Setting);

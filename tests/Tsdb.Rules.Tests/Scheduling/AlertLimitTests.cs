@@ -18,7 +18,7 @@ public sealed class AlertLimitTests
         await rules.StepAsync(("z", 1));
         await rules.StepAsync([.. Many, ("z", 1), ("y", 2)]);
 
-        Assert.That(rules.Alerts, Has.Length.InRange(50, 150));
+        Assert.That(rules.Alerts, Has.Length.InRange(100, 200));
         Assert.That(rules.Alerts.Select(alert => alert.Labels["id"]), Has.Member("z").And.Member("y"));
         Assert.That(rules.Status.Rules[0].Status.Error, Does.Match(@"^\d+ of 301 alerts were omitted: .* \(the limit\)"));
         Assert.That((await rules.SentAsync()).Select(alert => alert.IsResolved), Is.All.False);
@@ -45,7 +45,7 @@ public sealed class AlertLimitTests
 
         AlertNotification[] sent = await rules.SentAsync();
         Assert.That(sent.Select(alert => alert.Annotations["fixed"]), Has.Exactly(40).EqualTo("text"));
-        Assert.That(sent.Count(alert => alert.Annotations["all"].Length == 4000), Is.InRange(1, 12));
+        Assert.That(sent.Count(alert => alert.Annotations["all"].Length == 4000), Is.InRange(1, 20));
         Assert.That(sent[^1].Annotations["all"], Is.EqualTo("<error expanding template: they exceed the rule's share of memory (the limit)>"));
         Assert.That(rules.Status.Rules[0].Status.Error, Does.Contain("of 40 alerts were not expanded"));
     }
@@ -72,7 +72,7 @@ public sealed class AlertLimitTests
         var all = new AlertMemory(1000, "");
         AlertMemory[] tenants = [all.Share(() => 100), all.Share(), all.Share(), all.Share()];
 
-        Assert.That(tenants.Select(tenant => Enumerable.Range(0, 1000).Count(_ => tenant.TryTake(1))), Is.EqualTo([100, 450, 225, 112]));
+        Assert.That(tenants.Select(tenant => Enumerable.Range(0, 1000).Count(_ => tenant.TryTake(1))), Is.EqualTo([100, 650, 125, 62]));
     }
 
     private static async Task<RuleHarness> StartAsync(string group)
