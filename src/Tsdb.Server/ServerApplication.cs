@@ -252,7 +252,8 @@ internal static class ServerApplication
         services.AddSingleton<IFileSystem>(PhysicalFileSystem.Instance);
         services.AddSingleton<DatabaseHost>();
         services.AddHostedService(provider => provider.GetRequiredService<DatabaseHost>());
-        services.AddSingleton<MetricReads>().AddHostedService<ReadsKeeper>(); // stopped after everything that reads
+        services.AddSingleton<MetricReads>().AddSingleton<ReadsKeeper>();
+        services.AddHostedService(provider => provider.GetRequiredService<ReadsKeeper>()); // stopped after everything that reads
         services.AddCluster(options); // registered later, so stopped earlier: other nodes read the database
         services.AddMonitoring(options);
         services.AddSingleton<NodeFanOut>();

@@ -23,6 +23,9 @@ internal sealed partial class ReadsKeeper(
 
     private readonly string _path = Path.Combine(options.DataDirectory, ReadsFile.Name);
 
+    /// <summary>True if a server has run on this directory, which leaves a query journal, and has not stopped cleanly.</summary>
+    public bool FollowsCrash { get; private set; }
+
     /// <inheritdoc/>
     public override Task StartAsync(CancellationToken cancellationToken)
     {
@@ -63,6 +66,7 @@ internal sealed partial class ReadsKeeper(
 
     private void Resume()
     {
+        FollowsCrash = !files.FileExists(_path) && files.FileExists(Path.Combine(options.DataDirectory, ActiveQueryFile.Name));
         if (files.FileExists(_path) && files.TryReadWhole(_path) is { } bytes)
         {
             files.DeleteFile(_path);

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Tsdb.AspNetCore.Transport;
+using Tsdb.Server.Monitoring;
 
 namespace Tsdb.Server.Telemetry;
 
@@ -11,7 +12,7 @@ internal sealed class ProcessMetrics
 
     public ProcessMetrics(IMeterFactory meters)
     {
-        Meter meter = meters.Create("Tsdb.Process");
+        Meter meter = meters.Create(MonitoringSetup.MeterName); // its name is a label, which must match in joins with prometheus_*
         var start = new Lazy<double>(() => Read(process => (process.StartTime.ToUniversalTime() - DateTime.UnixEpoch).TotalSeconds));
         meter.CreateObservableGauge("process_start_time_seconds", () => start.Value, description: "Unix time at which the process started.");
         meter.CreateObservableCounter("process_cpu_seconds", () => Environment.CpuUsage.TotalTime.TotalSeconds, description: "User and system CPU time.");

@@ -25,7 +25,7 @@ internal sealed class PrometheusMetrics : IDisposable
     private readonly DatabaseHost _host;
 
     /// <summary>Creates the instruments. Must precede the opening of the database, whose events it counts.</summary>
-    public PrometheusMetrics(IMeterFactory meters, DatabaseHost host, IClusterHost cluster, TimeProvider time)
+    public PrometheusMetrics(IMeterFactory meters, DatabaseHost host, IClusterHost cluster, ReadsKeeper keeper, TimeProvider time)
     {
         (_meter, _host) = (meters.Create(MonitoringSetup.MeterName), host);
         KeyValuePair<string, object?>[] build =
@@ -35,6 +35,7 @@ internal sealed class PrometheusMetrics : IDisposable
         ];
         _meter.CreateObservableGauge("prometheus_build_info", () => new Measurement<int>(1, build), description: "The versions of the API and the server.");
         _meter.CreateObservableGauge("prometheus_ready", () => IsReady() ? 1 : 0, description: "1 while /-/ready succeeds.");
+        Gauge("prometheus_tsdb_clean_start", "0 if the previous run did not stop cleanly.", _ => keeper.FollowsCrash ? 0 : 1);
         AddStorage(cluster);
         AddQueries(cluster, time);
         _listener.InstrumentPublished = (instrument, listener) =>

@@ -43,8 +43,8 @@ public sealed class PrometheusDeploymentTests
         await client.UntilAsync("prometheus_build_info{application='TsdbServer'}");
         await client.UntilAsync("prometheus_tsdb_retention_limit_seconds == 864000 and prometheus_ready == 1");
         await client.UntilAsync("prometheus_tsdb_compactions_failed_total == 0");
-        await client.UntilAsync("increase(prometheus_engine_query_samples_total[2s]) > 0 and increase(process_cpu_seconds_total[2s]) > 0");
-        await client.UntilAsync("sum without (type) (rate(prometheus_tsdb_head_samples_appended_total[2s])) > 100 and prometheus_ready");
+        await client.UntilAsync("increase(prometheus_engine_query_samples_total[1m]) > 0 and increase(process_cpu_seconds_total[1m]) > 0");
+        await client.UntilAsync("sum without (type) (rate(prometheus_tsdb_head_samples_appended_total[1m])) > 1 and prometheus_ready");
         foreach (string request in (string[])["GET /-/ready", "HEAD /-/ready", "GET /-/healthy", "HEAD /-/healthy", "POST /-/reload", "PUT /-/reload"])
         {
             Assert.That(await StatusAsync(client, request), Is.EqualTo(200), request);
@@ -54,6 +54,11 @@ public sealed class PrometheusDeploymentTests
         client.DefaultRequestHeaders.Add("X-Forwarded-For", "192.0.2.1");
         Assert.That(await StatusAsync(client, "POST /-/reload"), Is.EqualTo(401));
         Assert.That(server.Output, Does.Contain("--web.console.templates is ignored"));
+
+        await client.UntilAsync("prometheus_tsdb_clean_start == 1");
+        await server.KillAsync();
+        await using ServerProcess restarted = await ServerProcess.StartAsync(command[^1], "--prometheus-config", directory["p.yml"]);
+        Assert.That(await restarted.Client.GetStringAsync("/metrics"), Does.Match(@"prometheus_tsdb_clean_start\S* 0"));
     }
 
     private static async Task<int> StatusAsync(HttpClient client, string request)

@@ -16,11 +16,12 @@ public sealed class UnreadMetricsClusterTests
         using var directory = new TemporaryDirectory();
         string[] addresses = [$"127.0.0.1:{PeerProcess.FreePort()}", $"127.0.0.1:{PeerProcess.FreePort()}"];
         await using ServerProcess primary = await ServerProcess.StartAsync(directory["1"], "--cluster-listen", addresses[0]);
-        await primary.SendAsync("POST /write", new StringContent("a value=1\nb value=1\nc value=1"));
         string token = DataOf(await primary.SendAsync("POST /api/v1/admin/cluster/token")).GetProperty("token").GetString()!;
         string[] flags = ["--cluster-listen", addresses[1], "--follow", addresses[0], "--cluster-token", token];
         await using ServerProcess standby = await ServerProcess.StartAsync(directory["2"], flags);
+        await primary.SendAsync("POST /write", new StringContent("a value=1\nb value=1\nc value=1"));
         await standby.Client.UntilAsync("a");
+        await Eventually.HoldsAsync(async () => (await ReadAsync(standby)).Names == "b c", Eventually.MaxWait, () => standby.Output);
         await primary.Client.UntilAsync("b");
         Assert.That((await ReadAsync(primary)).Names, Is.EqualTo("c"));
         Assert.That(await ReadAsync(standby), Is.EqualTo(await ReadAsync(primary)));
