@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Security.Cryptography;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
@@ -36,15 +35,20 @@ public sealed class PrometheusDeploymentTests
         await DotnetCommand.RunAsync(directory.Path, [RepositoryPaths.ProgramOf("tools/Tsdb.Tool", "tsdb.dll"), .. command]);
         Assert.That(Describe(directory["old data"]), Is.EqualTo(before));
 
+        // Another job name keeps the imported series from satisfying the queries.
+        await File.WriteAllTextAsync(directory["p.yml"], File.ReadAllText(directory["p.yml"]).Replace("self", "new", StringComparison.Ordinal));
         await using ServerProcess server = ServerProcess.LaunchUnder([], [.. flags, .. command[^2..], "--anonymous", "read"]);
         using var client = new HttpClient { BaseAddress = await server.ListeningAsync() };
-        await client.UntilAsync($"abs(process_start_time_seconds - {DateTimeOffset.UtcNow.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture)}) < 600");
-        await client.UntilAsync("last_over_time(go_goroutines[1h]) and scrape_timeout_seconds");
-        await client.UntilAsync("prometheus_build_info{application='TsdbServer'}");
-        await client.UntilAsync("prometheus_tsdb_retention_limit_seconds == 864000 and prometheus_ready == 1");
-        await client.UntilAsync("prometheus_tsdb_compactions_failed_total == 0");
-        await client.UntilAsync("increase(prometheus_engine_query_samples_total[1m]) > 0 and increase(process_cpu_seconds_total[1m]) > 0");
-        await client.UntilAsync("sum without (type) (rate(prometheus_tsdb_head_samples_appended_total[1m])) > 1 and prometheus_ready");
+        await client.UntilAsync("last_over_time(go_goroutines[1h])");
+        foreach (string query in (string[])[
+            "scrape_timeout_seconds", "abs(process_start_time_seconds - time()) < 600", "prometheus_tsdb_retention_limit_seconds == 864000",
+            "prometheus_tsdb_compactions_failed_total == 0", "prometheus_tsdb_clean_start == 1", "prometheus_ready == 1",
+            "increase(prometheus_engine_query_samples_total[1m]) > 0 and increase(process_cpu_seconds_total[1m]) > 0",
+            "sum without (type) (rate(prometheus_tsdb_head_samples_appended_total[1m])) > 1 and prometheus_ready"])
+        {
+            await client.UntilAsync($"({query}) and on (job) prometheus_build_info{{application='TsdbServer'}}");
+        }
+
         foreach (string request in (string[])["GET /-/ready", "HEAD /-/ready", "GET /-/healthy", "HEAD /-/healthy", "POST /-/reload", "PUT /-/reload"])
         {
             Assert.That(await StatusAsync(client, request), Is.EqualTo(200), request);
@@ -55,7 +59,6 @@ public sealed class PrometheusDeploymentTests
         Assert.That(await StatusAsync(client, "POST /-/reload"), Is.EqualTo(401));
         Assert.That(server.Output, Does.Contain("--web.console.templates is ignored"));
 
-        await client.UntilAsync("prometheus_tsdb_clean_start == 1");
         await server.KillAsync();
         await using ServerProcess restarted = await ServerProcess.StartAsync(command[^1], "--prometheus-config", directory["p.yml"]);
         Assert.That(await restarted.Client.GetStringAsync("/metrics"), Does.Match(@"prometheus_tsdb_clean_start\S* 0"));

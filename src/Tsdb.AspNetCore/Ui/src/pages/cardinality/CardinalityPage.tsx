@@ -83,7 +83,7 @@ function Overview() {
           format={formatBytes}
         />
       </div>
-      {!isApplication && <Unread headSeries={numSeries} />}
+      {!isApplication && <Unread />}
     </>
   );
 }

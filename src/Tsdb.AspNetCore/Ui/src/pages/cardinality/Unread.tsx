@@ -23,7 +23,7 @@ const periods: [title: string, duration: number][] = [
 const timeText = (seconds: number) => formatTime(Math.ceil(seconds) * second, utc.value);
 
 /** Lists the metrics that nothing has read, which are candidates for dropping. */
-export function Unread({ headSeries }: { headSeries: number }) {
+export function Unread() {
   const [period, setPeriod] = useState(0);
   const load = (signal: AbortSignal) => unreadMetrics(maxEntries, period ? (Date.now() - period) / second : undefined, signal);
   const { data: response, error } = useRequest(load, [period], retryUntilSuccess);
@@ -54,8 +54,8 @@ export function Unread({ headSeries }: { headSeries: number }) {
             </Notice>
           ))}
           <p>
-            {pluralize(report.numMetrics, "metric")} with {formatCount(report.numSeries)} of {formatCount(headSeries)} head series. Observed since{" "}
-            {timeText(report.observedSince)}.{report.numMetrics > maxEntries && ` Showing the ${maxEntries} with the most series.`}
+            {pluralize(report.numMetrics, "metric")} with {formatCount(report.numSeries)} head series. Observed since {timeText(report.observedSince)}.
+            {report.numMetrics > maxEntries && ` Showing the ${maxEntries} with the most series.`}
           </p>
           {report.numMetrics > 0 && (
             <Table
