@@ -141,9 +141,10 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
             && !(alert is { State: AlertState.Inactive, Series: { } series } && Output.IsHeldByOther(series.Alerts.Labels));
     }
 
-    private static bool SurvivesAbsence(TrackedAlert alert, Rule rule, EvaluationRun run)
+    private static bool SurvivesAbsence(TrackedAlert alert, Rule rule, EvaluationRun run, Lazy<InputRecovery> recovery)
     {
-        bool isHeld = alert.IsRestored && run.HoldsRestored;
+        // Until its inputs are complete again, the absence of a restored alert says nothing.
+        bool isHeld = alert.Restored is var (atMs, outageMs) && run.TimeMs < Math.Max(run.ResumedMs, atMs) + recovery.Value.After(outageMs);
         if (alert.State != AlertState.Firing)
         {
             return alert.ResolvedAtMs is null ? isHeld : run.TimeMs - alert.ResolvedAtMs <= ResolvedRetentionMs;
@@ -186,9 +187,10 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
             return; // an absent alert may have moved to the rule that is being restored
         }
 
+        var recovery = new Lazy<InputRecovery>(() => InputRecovery.Of(rule, run.AllGroups(), run.Environment.Lookback));
         foreach ((LabelSet labels, TrackedAlert alert) in _alerts)
         {
-            if (!present.ContainsKey(labels) && (!SurvivesAbsence(alert, rule, run) || (isShortOfMemory && alert.LastSentMs >= alert.ResolvedAtMs)))
+            if (!present.ContainsKey(labels) && (!SurvivesAbsence(alert, rule, run, recovery) || (isShortOfMemory && alert.LastSentMs >= alert.ResolvedAtMs)))
             {
                 _alerts.Remove(labels);
             }

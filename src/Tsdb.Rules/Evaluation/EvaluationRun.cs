@@ -32,8 +32,11 @@ internal sealed class EvaluationRun(RuleEnvironment environment, RuleGroup group
     /// <summary>False if the values of this time are stored already, so that only staleness markers are written.</summary>
     public bool WritesValues { get; init; } = true;
 
-    /// <summary>True if restored alerts stay as they are although their condition does not hold.</summary>
-    public bool HoldsRestored { get; init; }
+    /// <summary>The time from which samples arrive again after a start or a failover.</summary>
+    public long ResumedMs { get; init; }
+
+    /// <summary>The groups of the tenant, whose rules may read each other.</summary>
+    public Func<IEnumerable<RuleGroup>> AllGroups { get; init; } = () => [];
 
     /// <summary>Returns true while an alerting rule of a name has yet to read the stored alerts; null if nothing is restored.</summary>
     public Predicate<string>? IsRestoring { get; init; }

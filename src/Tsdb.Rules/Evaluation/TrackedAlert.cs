@@ -16,7 +16,8 @@ internal sealed class TrackedAlert(AlertInstance instance, long activeAtMs)
 
     public long? LastSentMs { get; set; }
 
-    public bool IsRestored { get; init; }
+    /// <summary>When it was read from storage, and for how long it had not been evaluated then; null if it has begun in this rule.</summary>
+    public (long AtMs, long OutageMs)? Restored { get; init; }
 
     /// <summary>True for a stored alert that the rule has not produced yet. It is neither listed, sent nor written.</summary>
     public bool IsCandidate { get; set; }

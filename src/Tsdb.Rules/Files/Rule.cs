@@ -16,6 +16,8 @@ internal sealed class Rule
     /// <summary>The expression as written, which is what is evaluated.</summary>
     public required string Expression { get; init; }
 
+    public required RuleInputs Inputs { get; init; }
+
     /// <summary>The labels of its group, overridden by its own, sorted by name.</summary>
     public required IReadOnlyList<RuleText> Labels { get; init; }
 

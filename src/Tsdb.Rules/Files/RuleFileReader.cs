@@ -130,11 +130,13 @@ internal sealed class RuleFileReader(string file, QueryFeatures features)
 
         Template? Parse(YamlValue value, string text) => isAlerting ? ParseTemplate(alert, value, text) : null;
         IEnumerable<RuleText> labels = Texts(rule["labels"], areLabels: true, Parse).Concat(groupLabels.Select(one => isAlerting ? Inherit(one, alert) : one));
+        Expression expression = ParseExpression(rule["expr"]);
         var result = new Rule
         {
             Name = isAlerting ? alert : record,
             IsAlerting = isAlerting,
-            Query = Canonical(rule["expr"]),
+            Query = ExpressionPrinter.Print(expression),
+            Inputs = RuleInputs.Of(expression),
             Expression = rule["expr"].Text()!,
             Labels = [.. labels.DistinctBy(label => label.Name).OrderBy(label => label.Name, StringComparer.Ordinal)],
             Annotations = Texts(rule["annotations"], areLabels: false, Parse),
@@ -152,14 +154,14 @@ internal sealed class RuleFileReader(string file, QueryFeatures features)
         return misplaced is null ? result : throw rule[misplaced].Error($"invalid field '{misplaced}' in recording rule");
     }
 
-    private string Canonical(YamlValue value)
+    private Expression ParseExpression(YamlValue value)
     {
         string text = value.Text() is { Length: > 0 } given ? given : throw value.Error("field 'expr' must be set in rule");
         try
         {
             Expression expression = PromQlParser.Parse(text);
             QueryAnalyzer.Check(text, expression, features);
-            return ExpressionPrinter.Print(expression);
+            return expression;
         }
         catch (TsdbException error)
         {

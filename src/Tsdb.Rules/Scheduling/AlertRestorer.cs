@@ -37,7 +37,9 @@ internal sealed class AlertRestorer(GroupEvaluator evaluator, Rule rule, Alertin
         Dictionary<LabelSet, TrackedAlert> wanted = [];
         foreach ((LabelSet labels, StoredAlert alert) in stored)
         {
-            if (state.AddCandidate(Track(labels, alert)) is { } candidate && alert.State != AlertState.Inactive && alert.SampleMs >= recentMs)
+            // The alert of a removed rule waits until it is produced again, which one that keep_firing_for holds never is.
+            if (state.AddCandidate(Track(labels, alert)) is { } candidate && alert.SampleMs >= recentMs
+                && (alert.State != AlertState.Inactive || (candidate.FiredAtMs is not null && rule.KeepFiringFor > TimeSpan.Zero)))
             {
                 wanted[labels] = candidate;
             }
@@ -82,7 +84,7 @@ internal sealed class AlertRestorer(GroupEvaluator evaluator, Rule rule, Alertin
         bool isFiring = alert.State == AlertState.Inactive ? timeMs - activeAtMs >= rule.For.TotalMilliseconds : alert.State == AlertState.Firing;
         return new TrackedAlert(new AlertInstance(labels, ReadOnlyDictionary<string, string>.Empty, 0), isFiring ? activeAtMs : activeAtMs + ShiftSince(timeMs))
         {
-            IsRestored = true,
+            Restored = (now.TimeMs, Math.Max(0, now.TimeMs - timeMs)),
             IsCandidate = true,
             FiredAtMs = isFiring ? Math.Min(activeAtMs + forMs, timeMs) : null,
         };

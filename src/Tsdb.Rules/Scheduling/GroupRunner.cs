@@ -27,7 +27,7 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
     private long _wakeAtMs = Never;
     private long _catchUpAtMs = Never;
     private long? _gapFoundMs; // set until a complete evaluation closes the gap
-    private long _holdUntilMs;
+    private long _resumedMs;
     private int _failedRestores; // in a row
     private string? _lastError; // logged once, although the work is repeated
     private long? _lastSampleMs;
@@ -140,8 +140,9 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
 
     private static bool IsTemporary(Exception error) => error is UnavailableException or TimeoutException or QueryTimeoutException;
 
-    // A rule of the same name may be the same rule in a new place. It gets the time to take the alerts and the series over.
-    private bool IsUnmatched(Rule removed) => !allGroups().Any(group => group.Rules.Any(other => other.Rule.Name == removed.Name));
+    // A rule of the same name may be the same rule in a new place. It gets the time to take the alerts and the series over. So does any
+    // recording rule that a later reload adds, since a marker would resolve the alerts that read its series.
+    private bool IsUnmatched(Rule removed) => removed.IsAlerting && !allGroups().Any(group => group.Rules.Any(other => other.Rule.Name == removed.Name));
 
     private bool IsRestoring(string name) =>
         allGroups().Any(group => group.Unrestored.Any(other => other.Rule.Name == name) && environment.Host.IsAssigned(group.Group));
@@ -162,7 +163,7 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
             }
         }
 
-        (_position, _gapFoundMs, _holdUntilMs) = ((evaluator.Group.IntervalMs, now.TimeMs), now.TimeMs, environment.NowMs + MaxHoldMs);
+        (_position, _gapFoundMs, _resumedMs) = ((evaluator.Group.IntervalMs, now.TimeMs), now.TimeMs, environment.NowMs + MaxHoldMs);
         if (_lastSampleMs is { } sampleMs && now.SampleMs - sampleMs < environment.Lookback.TotalMilliseconds)
         {
             await RestoreRecordedAsync(evaluator, evaluator.At(sampleMs + evaluator.Group.QueryOffsetMs), cancellationToken).ConfigureAwait(false);
@@ -215,10 +216,11 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
     private async Task EvaluateAsync(GroupEvaluator evaluator, long timeMs, long missed, CancellationToken cancellationToken)
     {
         (DateTimeOffset startedAt, long start) = (environment.Time.GetUtcNow(), environment.Time.GetTimestamp());
-        _holdUntilMs = timeMs < _holdUntilMs && !environment.Host.MayResolveRestored ? _holdUntilMs : long.MinValue;
+        _resumedMs = timeMs < _resumedMs && environment.Host.MayResolveRestored ? timeMs : _resumedMs;
         var run = new EvaluationRun(environment, evaluator.Group, evaluator.ExternalLabels, timeMs)
         {
-            HoldsRestored = timeMs < _holdUntilMs,
+            ResumedMs = _resumedMs,
+            AllGroups = () => allGroups().Select(other => other.Group),
             IsRestoring = IsRestoring,
         };
         GroupOutcome outcome = await evaluator.EvaluateAsync(run, cancellationToken).ConfigureAwait(false);

@@ -56,6 +56,63 @@ public sealed class AlertIdentityTests
     }
 
     [Test]
+    public async Task Move_InTwoSteps_KeepsAnAlertThatOnlyKeepFiringForHolds()
+    {
+        const string Kept = "{alert: Kept, expr: m > 0, keep_firing_for: 30m}";
+        await using RuleHarness rules = await StartFiringAsync(("a", Kept), ("b", Other));
+        await rules.StepAsync(("a", 0), ("b", 0));
+        string[] firing = Describe(rules);
+        await rules.LoadAsync(("b", Other));
+        await rules.StepAsync(("a", 0), ("b", 0));
+        await RuleHarness.UntilAsync(() => rules.Query("ALERTS").Length == 0);
+
+        await rules.LoadAsync(("b", Other), ("c", Kept));
+        await rules.StepAsync(("a", 0), ("b", 0));
+
+        Assert.That(Describe(rules), Has.Length.EqualTo(2).And.EqualTo(firing));
+    }
+
+    // The alert comes first, so that each step of the chain takes an evaluation.
+    [Test]
+    public async Task AlertOnRecordedSeries_AfterALongOutageOrASlowMove_Continues([Values] bool moves)
+    {
+        const string Chain = "{alert: High, expr: s > 0}, {record: s, expr: t}, {record: t, expr: m}";
+        await using RuleHarness rules = await StartFiringAsync(("a", Chain), ("b", Other));
+        string[] firing = Describe(rules);
+        if (moves)
+        {
+            await rules.LoadAsync(("b", Other));
+            for (int minute = 0; minute < 7; minute++)
+            {
+                await rules.StepAsync(("a", 1), ("b", 2));
+            }
+
+            await rules.LoadAsync(("b", Other), ("c", Chain));
+        }
+        else
+        {
+            await rules.RestartAsync(20);
+        }
+
+        await rules.StepAsync(("a", 1), ("b", 2));
+        await rules.StepAsync(("a", 1), ("b", 2));
+        await AssertContinuesAsync(rules, firing);
+    }
+
+    [Test]
+    public async Task AlertOnARange_AfterALongOutage_ResolvesOnlyOnceTheRangeIsFull()
+    {
+        await using RuleHarness rules = await StartFiringAsync(("a", "{alert: High, expr: 'sum_over_time(m[3m]) / last_over_time(m[3m]) > 2'}"));
+        string[] firing = Describe(rules);
+        await rules.RestartAsync(20);
+        await AssertContinuesAsync(rules, firing);
+
+        await rules.StepAsync();
+
+        Assert.That((await rules.SentAsync()).Select(alert => alert.IsResolved), Is.EqualTo([true, true]));
+    }
+
+    [Test]
     public async Task Duplicates_OneStopsFiring_AlertResolvesWithTheLast()
     {
         await using RuleHarness rules = await RuleHarness.StartAsync("{alert: A, expr: m > 1}, {alert: A, expr: m > 0}");

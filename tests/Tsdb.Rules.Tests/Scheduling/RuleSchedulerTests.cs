@@ -179,9 +179,16 @@ public sealed class RuleSchedulerTests
         Assert.That(rules.Alerts.Single().ActiveAt, Is.EqualTo(activeAt));
         Assert.That(rules.Query("r or count(ALERTS)"), Is.EqualTo("{} 1; r{id=\"a\"} 2"));
 
+        long removedAt = rules.Now.ToUnixTimeSeconds() + 10;
         rules.Replace(null);
         Assert.That((await rules.SentAsync(1)).Single().IsResolved, Is.True);
-        await rules.TickUntilAsync(() => rules.Query("{__name__=~'r|ALERTS|tsdb.*'}").Length == 0);
+        await rules.TickUntilAsync(() => rules.Query("{__name__=~'ALERTS|tsdb.*'}").Length == 0);
+        Assert.That(rules.Query("r"), Is.Not.Empty); // it may be moving
+        await RuleHarness.UntilAsync(() =>
+        {
+            rules.Advance();
+            return rules.Query($"r @ {removedAt}").Length == 0;
+        });
         rules.Replace("{alert: A, expr: m >= 1}");
         await RuleHarness.UntilAsync(rules.IsActive);
         Assert.That(rules.Alerts, Is.Empty);
