@@ -68,6 +68,14 @@ internal static class Envelope
         }
     }
 
+    /// <summary>Responds with a record whose sequences may be long: see <see cref="JsonOutput.SerializeAsync"/>.</summary>
+    public static async Task StreamAsync<T>(HttpContext context, T data, JsonTypeInfo<T> type, IReadOnlyList<string> warnings)
+    {
+        JsonOutput output = Begin(context);
+        await output.SerializeAsync(data, type, context.RequestAborted);
+        await EndAsync(context, output, warnings, []);
+    }
+
     /// <summary>Responds with a record as the data.</summary>
     public static Task WriteAsync<T>(HttpContext context, T data, JsonTypeInfo<T> type, IReadOnlyList<string>? warnings = null, CancellationToken? stop = null)
     {

@@ -11,8 +11,7 @@ internal sealed class JsonOutput : JsonText
 {
     private const int FlushBytes = 128 << 10;
 
-    // Like Text, this leaves quotes in messages and non-ASCII names readable. Responses are never embedded in HTML.
-    private static readonly JsonWriterOptions WriterOptions = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonWriterOptions WriterOptions = new() { Encoder = Encoder };
 
     private readonly HttpResponse _response;
     private readonly PipeWriter _pipe;
@@ -35,6 +34,9 @@ internal sealed class JsonOutput : JsonText
         _pipe = response.BodyWriter;
         _text = text;
     }
+
+    /// <summary>Like <see cref="JsonText"/>, this leaves quotes in messages and non-ASCII names readable. Responses are never embedded in HTML.</summary>
+    public static JavaScriptEncoder Encoder => JavaScriptEncoder.UnsafeRelaxedJsonEscaping;
 
     public HttpContext Context => _response.HttpContext;
 
@@ -74,6 +76,16 @@ internal sealed class JsonOutput : JsonText
         using var writer = new Utf8JsonWriter(_text, WriterOptions);
         JsonSerializer.Serialize(writer, value, type);
         _sinceFlush += (int)writer.BytesCommitted;
+    }
+
+    /// <summary>Like <see cref="Serialize"/>, but flushes as it goes, so that a value with lazy sequences takes bounded memory.</summary>
+    /// <param name="value">The value.</param>
+    /// <param name="type">Its type, from a context with <see cref="Encoder"/>.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    public Task SerializeAsync<T>(T value, JsonTypeInfo<T> type, CancellationToken cancellationToken)
+    {
+        Commit();
+        return JsonSerializer.SerializeAsync(new SerializerPipe(this), value, type, cancellationToken);
     }
 
     /// <inheritdoc cref="ResponseBuffer.Append"/>
@@ -131,5 +143,35 @@ internal sealed class JsonOutput : JsonText
         }
 
         await _pipe.FlushAsync(CancellationToken.None);
+    }
+
+    private sealed class SerializerPipe(JsonOutput output) : PipeWriter
+    {
+        private long _unflushedBytes;
+
+        public override bool CanGetUnflushedBytes => true;
+
+        public override long UnflushedBytes => _unflushedBytes;
+
+        public override Memory<byte> GetMemory(int sizeHint = 0) => output._text.GetMemory(sizeHint);
+
+        public override Span<byte> GetSpan(int sizeHint = 0) => output._text.GetSpan(sizeHint);
+
+        public override void Advance(int bytes)
+        {
+            output._text.Advance(bytes);
+            (output._sinceFlush, _unflushedBytes) = (output._sinceFlush + bytes, _unflushedBytes + bytes);
+        }
+
+        public override async ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
+        {
+            _unflushedBytes = 0;
+            await output.FlushIfLargeAsync(cancellationToken);
+            return default;
+        }
+
+        public override void CancelPendingFlush() => throw new NotSupportedException();
+
+        public override void Complete(Exception? exception = null) => throw new NotSupportedException();
     }
 }

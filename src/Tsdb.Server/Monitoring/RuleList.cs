@@ -16,12 +16,12 @@ internal sealed record ListedGroup(
 [Description("A rule. Only an alerting rule has state, duration, keepFiringFor, annotations and alerts. Durations are in seconds.")]
 internal sealed record ListedRule(
     [property: AllowedValues("inactive", "pending", "firing")] string? State, string Name, string Query, double? Duration, double? KeepFiringFor,
-    Dictionary<string, string>? Labels, Dictionary<string, string>? Annotations, ListedAlert[]? Alerts,
+    Dictionary<string, string>? Labels, Dictionary<string, string>? Annotations, IEnumerable<ListedAlert>? Alerts,
     [property: AllowedValues("ok", "err", "unknown")] string Health, string? LastError, double EvaluationTime, Rfc3339Time LastEvaluation,
     [property: AllowedValues("alerting", "recording")] string Type);
 
 [Description("The pending and firing alerts.")]
-internal sealed record AlertList(ListedAlert[] Alerts);
+internal sealed record AlertList(IEnumerable<ListedAlert> Alerts);
 
 [Description("An alert.")]
 internal sealed record ListedAlert(

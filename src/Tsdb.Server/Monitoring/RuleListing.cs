@@ -48,6 +48,7 @@ internal sealed record RuleListing(
 
     private static Dictionary<string, string> MapOf(IEnumerable<RuleText> texts) => texts.ToDictionary(text => text.Name, text => text.Text);
 
+    // Lazy, because each request would otherwise hold a copy of all alerts.
     private static IEnumerable<ListedAlert> Describe(IEnumerable<Alert> alerts) => alerts.OrderBy(alert => alert.Labels).Select(alert => new ListedAlert(
         LabelMaps.Of(alert.Labels), new(alert.Annotations), TextOf(alert.State), TimeOf(alert.ActiveAt),
         alert.KeepFiringSince is null ? null : TimeOf(alert.KeepFiringSince), ValueOf(alert.Value)));
@@ -72,7 +73,7 @@ internal sealed record RuleListing(
             Duration = rule.For.TotalSeconds,
             KeepFiringFor = rule.KeepFiringFor.TotalSeconds,
             Annotations = MapOf(rule.Annotations),
-            Alerts = ExcludesAlerts ? [] : [.. Describe(status.Alerts)],
+            Alerts = ExcludesAlerts ? [] : Describe(status.Alerts),
         };
     }
 }

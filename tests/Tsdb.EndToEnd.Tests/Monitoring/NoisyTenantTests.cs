@@ -6,7 +6,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Monitoring;
 
-/// <summary>One tenant with 100,000 alerts, a failing receiver and runaway templates, on a server with a heap of 512 MB.</summary>
+/// <summary>One tenant with 100,000 alerts, a failing receiver, runaway templates and many listings, on a server with a heap of 512 MB.</summary>
 [NonParallelizable] // it measures latency
 public sealed class NoisyTenantTests
 {
@@ -47,6 +47,7 @@ public sealed class NoisyTenantTests
         }
 
         await Eventually.HoldsAsync(() => Task.FromResult(Delays().Length == Seconds), TimeSpan.FromSeconds(5), () => $"{Delays().Length} alerts arrived.");
+        await Task.WhenAll(Enumerable.Range(0, 48).Select(index => ListAsync(index % 2 == 0 ? "/api/v1/alerts" : "/api/v1/rules")));
         await TestContext.Out.WriteLineAsync(
             $"The longest delay was {Delays().Max().TotalMilliseconds:0} ms, with {receiver.FailedRequests} failed requests of the noisy tenant, " +
             $"in {server.PeakMemoryBytes >> 20} MiB.\n{server.Output}");
@@ -62,6 +63,14 @@ public sealed class NoisyTenantTests
                group notification.At - alert.GetProperty("startsAt").GetDateTimeOffset() by alert.GetProperty("labels").GetRawText() into same
                select same.Min(),
         ];
+
+        async Task ListAsync(string path)
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Get, path) { Headers = { Authorization = new("Bearer", lab) } };
+            using HttpResponseMessage response = await server.Client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+            Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.OK));
+            await response.Content.CopyToAsync(Stream.Null);
+        }
 
         async Task<string> TokenAsync(string? secret, string query) =>
             (string)JsonNode.Parse(await SendAsync(secret, $"/api/v1/admin/tokens?{query}", ""))!["data"]!["secret"]!;

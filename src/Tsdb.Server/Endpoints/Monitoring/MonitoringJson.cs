@@ -1,4 +1,6 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
+using Tsdb.AspNetCore.Json;
 using Tsdb.Server.Monitoring;
 
 namespace Tsdb.Server.Endpoints.Monitoring;
@@ -12,4 +14,8 @@ namespace Tsdb.Server.Endpoints.Monitoring;
 [JsonSerializable(typeof(AlertmanagerList), TypeInfoPropertyName = "Alertmanagers")]
 [JsonSerializable(typeof(RuleList), TypeInfoPropertyName = "Rules")]
 [JsonSerializable(typeof(AlertList), TypeInfoPropertyName = "Alerts")]
-internal sealed partial class MonitoringJson : JsonSerializerContext;
+internal sealed partial class MonitoringJson : JsonSerializerContext
+{
+    /// <summary>The context for <see cref="Envelope.StreamAsync"/>.</summary>
+    public static MonitoringJson Streamed => field ??= new(new JsonSerializerOptions(Default.Options) { Encoder = JsonOutput.Encoder });
+}

@@ -79,16 +79,16 @@ internal sealed class RuleEndpoints(NodeFanOut nodes, RuleService? rules = null)
         ];
         RuleList page = groups.Length > limit ? new(groups[..limit], TokenOf(groups[limit])) : new(groups, null);
         StaleData.MarkLoss(context, context.Tenant().Database, StateKind.RuleGroup);
-        await Envelope.WriteAsync(context, page, MonitoringJson.Default.Rules, warnings);
+        await Envelope.StreamAsync(context, page, MonitoringJson.Streamed.Rules, warnings);
     }
 
     private async Task ListAlertsAsync(HttpContext context)
     {
         await RequestParameters.ReadAsync(context);
         (AlertList[] others, string[] warnings) = await nodes.CollectAsync(context, MonitoringJson.Default.Alerts);
-        var alerts = new AlertList([.. rules is null ? [] : OwnAlerts(context.Tenant()), .. others.SelectMany(other => other.Alerts)]);
+        var alerts = new AlertList((rules is null ? [] : OwnAlerts(context.Tenant())).Concat(others.SelectMany(other => other.Alerts)));
         StaleData.MarkLoss(context, context.Tenant().Database, StateKind.RuleGroup);
-        await Envelope.WriteAsync(context, alerts, MonitoringJson.Default.Alerts, warnings);
+        await Envelope.StreamAsync(context, alerts, MonitoringJson.Streamed.Alerts, warnings);
     }
 
     // Separate methods, because JIT-compiling them loads Tsdb.Rules.
