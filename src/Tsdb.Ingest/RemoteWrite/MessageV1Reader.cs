@@ -86,16 +86,29 @@ internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, 
         ReadOnlySpan<byte> key = series[..keyLength];
         ReadOnlySpan<byte> rest = series[keyLength..];
         bool isOneSample = rest.Length >= 2 && rest[0] == SampleTag && rest[1] == rest.Length - 2;
-        bool isTaken = isKnown && isOneSample && (cache.Replica == 0 || IsOwned(rest[2..], handle))
+        bool isTaken = isKnown && isOneSample && cache.Replica == 0
             ? _samples.TryTakeSample(rest[2..], handle, new LabelFields(key), replica: null)
-            : TryTakeAny(key, rest, isKnown, handle, (end - series.Length)..end);
+            : (isKnown && isOneSample && TryTakeOwned(key, rest[2..], handle)) || TryTakeAny(key, rest, isKnown, handle, (end - series.Length)..end);
         sink.AppendIfLarge();
         return isTaken;
     }
 
-    private bool IsOwned(ReadOnlySpan<byte> sample, SeriesHandle handle) => handle != NoSeries.Unresolved
-        && SampleMessage.TryRead(sample, out long timestampMs, out _, out long startMs) && startMs == 0
-        && replicas!.Find(cache.Replica) is { } replica && replica.Owns(timestampMs);
+    // Takes a sample that its HA replica is known to own; false leaves any other to the slow path.
+    private bool TryTakeOwned(ReadOnlySpan<byte> key, ReadOnlySpan<byte> sample, SeriesHandle handle)
+    {
+        if (handle == NoSeries.Unresolved || !SampleMessage.TryRead(sample, out long timestampMs, out double value, out long startMs) || startMs != 0
+            || replicas!.Find(cache.Replica)?.Owns(timestampMs) != true)
+        {
+            return false;
+        }
+
+        if (sink.Add(handle, timestampMs, value) is var fault and not SeriesFault.None)
+        {
+            sink.Reject(new LabelFields(key), fault, samples: 1);
+        }
+
+        return true;
+    }
 
     // Slow path for everything except a cached series with one sample that is kept.
     private bool TryTakeAny(ReadOnlySpan<byte> key, ReadOnlySpan<byte> rest, bool isKnown, SeriesHandle handle, Range place)

@@ -75,6 +75,8 @@ public sealed class LabelSetBuilder
     {
         SortByName();
         _canonical.ResetWrittenCount();
+        int capacity = _text.WrittenCount + (2 * _count);
+        Span<byte> rest = _canonical.GetSpan(capacity)[..capacity];
         ReadOnlySpan<byte> previous = [];
         foreach (ref readonly Entry entry in _entries.AsSpan(0, _count))
         {
@@ -86,13 +88,12 @@ public sealed class LabelSetBuilder
                 return false;
             }
 
-            _canonical.Write(name);
-            _canonical.Write([CanonicalLabels.Terminator]);
-            _canonical.Write(_text.WrittenSpan.Slice(entry.Offset + entry.NameLength, entry.ValueLength));
-            _canonical.Write([CanonicalLabels.Terminator]);
+            WriteTerminated(name, ref rest);
+            WriteTerminated(_text.WrittenSpan.Slice(entry.Offset + entry.NameLength, entry.ValueLength), ref rest);
             previous = name;
         }
 
+        _canonical.Advance(capacity - rest.Length);
         canonical = _canonical.WrittenSpan;
         duplicateName = [];
         return true;
@@ -103,6 +104,13 @@ public sealed class LabelSetBuilder
     public LabelSet Build() => TryBuildCanonical(out ReadOnlySpan<byte> canonical, out ReadOnlySpan<byte> duplicate)
         ? LabelSet.FromTrusted(canonical)
         : throw new ArgumentException($"Duplicate label name \"{Encoding.UTF8.GetString(duplicate)}\".");
+
+    private static void WriteTerminated(scoped ReadOnlySpan<byte> text, ref Span<byte> rest)
+    {
+        text.CopyTo(rest);
+        rest[text.Length] = CanonicalLabels.Terminator;
+        rest = rest[(text.Length + 1)..];
+    }
 
     // Insertion sort: a label set has few labels and they nearly always arrive sorted.
     private void SortByName()
