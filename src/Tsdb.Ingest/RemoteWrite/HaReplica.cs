@@ -7,18 +7,29 @@ namespace Tsdb.Ingest.RemoteWrite;
 /// <param name="id">A hash of the two names; never 0.</param>
 /// <param name="cluster">The value of the cluster label.</param>
 /// <param name="name">The value of the replica label.</param>
-/// <param name="horizonMs">Later timestamps are outliers. They do not extend a term, which would lock out the next replica until then.</param>
-internal sealed class HaReplica(ulong id, string cluster, string name, long horizonMs)
+/// <param name="nowMs">The time of the request.</param>
+/// <param name="toleranceMs">How far from it a timestamp is still on time.</param>
+internal sealed class HaReplica(ulong id, string cluster, string name, long nowMs, long toleranceMs)
 {
+    private const long MaxSkewMs = 10 * 60 * 1000; // by which a replica's clock may be ahead
+
     private ReplicaTerm[] _terms = []; // its own
     private (long FromMs, long UntilMs) _latest = (long.MaxValue, long.MinValue); // the last of them
     private (long OldestMs, long NewestMs)? _held;
+    private int _onTimeSurplus; // of the series that are held back, those on time minus the others
 
     public ulong Id => id;
 
     public string Cluster => cluster;
 
-    public long HorizonMs => horizonMs;
+    /// <summary>True if its clock is known to agree with the server's. A timestamp in the future is then that of a target.</summary>
+    public bool HasRightClock { get; set; }
+
+    /// <summary>True if most of the series that are held back are on time.</summary>
+    public bool IsOnTime => _onTimeSurplus > 0;
+
+    /// <summary>Later timestamps are outliers. They do not extend a term, which would lock out the next replica until then.</summary>
+    public long HorizonMs => nowMs + (HasRightClock ? toleranceMs : MaxSkewMs);
 
     /// <summary>The result that it goes by; null if it has none yet.</summary>
     public ClaimResult? Result { get; private set; }
@@ -26,8 +37,8 @@ internal sealed class HaReplica(ulong id, string cluster, string name, long hori
     public bool IsElected { get; private set; }
 
     /// <summary>The claim for the series that are held back; null if there are none. Without samples it has the earliest timestamp.</summary>
-    public ReplicaClaim? Claim => _held is var (oldestMs, newestMs)
-        ? new ReplicaClaim(cluster, name, Math.Max(Math.Min(oldestMs, newestMs), SampleSink.EarliestMs), Math.Max(newestMs, SampleSink.EarliestMs))
+    public ReplicaClaim? Claim => _held is var (oldestMs, newestMs) && Math.Clamp(newestMs, SampleSink.EarliestMs, HorizonMs) is var untilMs
+        ? new ReplicaClaim(cluster, name, Math.Clamp(oldestMs, SampleSink.EarliestMs, untilMs), untilMs)
         : null;
 
     public void Adopt(ClaimResult? result)
@@ -38,12 +49,15 @@ internal sealed class HaReplica(ulong id, string cluster, string name, long hori
     }
 
     /// <summary>Adds the range of a series to the claim. It is empty if the series has no samples but outliers.</summary>
-    public void Hold(long oldestMs, long newestMs) =>
+    public void Hold(long oldestMs, long newestMs)
+    {
         _held = (Math.Min(oldestMs, _held?.OldestMs ?? long.MaxValue), Math.Max(newestMs, _held?.NewestMs ?? long.MinValue));
+        _onTimeSurplus += newestMs >= nowMs - toleranceMs && newestMs <= nowMs + toleranceMs ? 1 : -1;
+    }
 
     /// <summary>Returns true if it may write a timestamp.</summary>
     public bool Owns(long timestampMs) => (timestampMs >= _latest.FromMs && timestampMs <= _latest.UntilMs)
-        || (IsElected && timestampMs > horizonMs)
+        || (IsElected && timestampMs > HorizonMs)
         || OwnsAny(timestampMs, timestampMs);
 
     /// <summary>Returns true if one of its terms overlaps a range.</summary>

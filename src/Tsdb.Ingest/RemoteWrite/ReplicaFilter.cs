@@ -15,7 +15,6 @@ internal sealed class ReplicaFilter(HaOptions options, SampleSink sink)
 {
     private const int MaxNameBytes = 256;
     private const int MaxReplicas = 4096; // per request
-    private const long MaxSkewMs = 10 * 60 * 1000; // by which a replica's clock may be ahead
 
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
@@ -65,9 +64,9 @@ internal sealed class ReplicaFilter(HaOptions options, SampleSink sink)
                 return sink.Refuse($"the request has series of more HA replicas than the limit of {MaxReplicas}");
             }
 
-            TimeProvider time = options.Rules.Time;
-            replica = new HaReplica(id, Encoding.UTF8.GetString(cluster), Encoding.UTF8.GetString(name), time.GetUtcNow().ToUnixTimeMilliseconds() + MaxSkewMs);
-            replica.Adopt(_claims.Find(id, time));
+            long nowMs = options.Rules.Time.GetUtcNow().ToUnixTimeMilliseconds();
+            replica = new HaReplica(id, Encoding.UTF8.GetString(cluster), Encoding.UTF8.GetString(name), nowMs, options.Rules.ToleranceMs);
+            _claims.Recall(replica, options.Rules);
             _replicas.Add(id, replica);
         }
 

@@ -12,6 +12,9 @@ internal sealed record ElectionRules(long TimeoutMs, int MaxClusters, TimeProvid
     /// <summary>The gap between two terms. A scrape reads its values some time after its timestamp, and the replicas' clocks differ.</summary>
     public long GuardMs => TimeoutMs / 3;
 
+    /// <summary>How far from the server's clock a timestamp is on time. With the lead and the guard, that much ahead does not delay a failover.</summary>
+    public long ToleranceMs => TimeoutMs / 2;
+
     /// <summary>How often a node reports a replica that it hears from.</summary>
     public TimeSpan ReportInterval => TimeSpan.FromMilliseconds(TimeoutMs / 30);
 }

@@ -73,7 +73,7 @@ internal static class StateFileTable
         Log(TombstoneFile.CopyName, LossPolicy.Rebuild, CheckTombstones),
         Checkpoint(MetadataFile.Format, "Metric metadata is missing until clients send it again"),
         Checkpoint(ExemplarFile.Format, "Exemplars may be missing"),
-        Checkpoint(StateFormat.General, "Rule groups, pushed groups and the records of shards and retention may be missing"),
+        Checkpoint(StateFormat.General, "Rule groups, pushed groups, HA elections and the records of shards and retention may be missing"),
         new(RulesFile.Name, LossPolicy.Report, (bytes, path) => RulesFile.Check(bytes, path))
         {
             IsCopied = true,

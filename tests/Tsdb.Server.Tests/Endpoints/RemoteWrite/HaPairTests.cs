@@ -130,6 +130,20 @@ public sealed class HaPairTests
     }
 
     [Test]
+    public async Task Write_OneTargetIsAhead_DoesNotDelayTheFailoverOfOthers([Values] bool isV2)
+    {
+        await using HaServer ha = await new HaServer(isV2).StartAsync();
+        Assert.That((await ha.WriteAsync([("fast", "c", "a", [180]), ("m", "c", "a", [0]), ("n", "c", "a", [0])])).Status, Is.EqualTo(204));
+        ha.Now = 5;
+        Assert.That((await ha.WriteAsync([("fast", "c", "a", [185])])).Status, Is.EqualTo(204));
+
+        ha.Now = 40;
+        Assert.That((await ha.WriteAsync([("fast", "c", "b", [220]), ("m", "c", "b", [40]), ("n", "c", "b", [40])])).Status, Is.EqualTo(204));
+
+        Assert.That((await ha.ReadAsync(), await ha.ReadAsync("fast")), Is.EqualTo(("a0 b40", "a180 a185 b220")));
+    }
+
+    [Test]
     public async Task Write_TooManyClusters_RejectsOnlyNewOnesUntilOneIsIdle([Values] bool isV2)
     {
         await using HaServer ha = await new HaServer(isV2, ("Write:HaMaxClusters", "2")).StartAsync();
