@@ -17,4 +17,10 @@ public readonly record struct ColumnRun(
 
     /// <summary>True if every value is known to be an integer of magnitude at most <see cref="LargestSmallInteger"/> and not -0. False means unknown.</summary>
     public bool AreSmallIntegers { get; init; }
+
+    /// <summary>The statistics, if they are known without decoding.</summary>
+    internal RunStatistics? Statistics { get; init; }
+
+    /// <summary>True if it has only <see cref="Statistics"/>, and cannot be read. See <see cref="SeriesSelection.SummaryStepNs"/>.</summary>
+    internal bool IsSummary { get; init; }
 }

@@ -72,6 +72,21 @@ public sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatcher
     /// <summary>True if <see cref="LatestOnly"/> also applies to histograms.</summary>
     internal bool LatestHistogramOnly { get; init; }
 
+    /// <summary>Set if only these samples of each series are needed. The source may return more, but leaves no gap between those that it returns.</summary>
+    internal SampleEnds? Ends { get; init; }
+
+    /// <summary>Set if only the samples with these values are needed. The source may return others. Never combined with the ends or with summaries.</summary>
+    internal ValueFilter? ValueFilter { get; init; }
+
+    /// <summary>
+    /// Positive if the floats are only counted, summed and compared within windows at the multiples of this step; <see cref="long.MaxValue"/> for one window.
+    /// The source may then return <see cref="ColumnRun.IsSummary">summaries</see>: each within one window, and of at most 2^21 magnitudes below 2^53.
+    /// </summary>
+    internal long SummaryStepNs { get; init; }
+
+    /// <summary>True to allow only summaries of <see cref="ColumnRun.AreSmallIntegers">small integers</see>, whose sums are exact.</summary>
+    internal bool SummarizesOnlyIntegers { get; init; }
+
     /// <summary>True to select from the tenant's typed namespace. Set by the source of that namespace for the layers below it, and ignored elsewhere.</summary>
     internal bool IsTyped { get; init; }
 
