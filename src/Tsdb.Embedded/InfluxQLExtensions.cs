@@ -1,5 +1,7 @@
+using System.Runtime.CompilerServices;
 using Tsdb.InfluxQL;
 using Tsdb.InfluxQL.Statements;
+using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Schema;
 
 namespace Tsdb.Embedded;
@@ -23,6 +25,31 @@ public static class InfluxQLExtensions
         InfluxEngine engine = database.Open.InfluxQL;
         parameters = (parameters ?? new InfluxQueryParameters()) with { Database = parameters?.Database ?? SchemaNames.DefaultDatabase };
         return Task.Run(() => engine.Execute(engine.Parse(query, parameters.Values), parameters, cancellationToken), cancellationToken);
+    }
+
+    /// <summary>Executes InfluxQL statements, and returns their results in parts that are computed as they are taken, on pool threads.</summary>
+    /// <remarks>
+    /// The raw rows of a <c>SELECT</c> take bounded memory, and a series may span several parts: see <see cref="InfluxSeries.Continues"/>. A part has the
+    /// warnings of its statement so far. There is no timeout unless the parameters have one.
+    /// </remarks>
+    /// <param name="database">The database, or a tenant's view of it.</param>
+    /// <param name="query">One or more statements, separated by semicolons.</param>
+    /// <param name="parameters">As for <see cref="QueryInfluxQLAsync"/>.</param>
+    /// <param name="cancellationToken">Cancels the statements.</param>
+    /// <exception cref="Model.Errors.TsdbException">The text is invalid, or a statement fails, possibly after some of its rows.</exception>
+    public static async IAsyncEnumerable<InfluxStatementResult> StreamInfluxQLAsync(
+        this TimeSeriesDatabase database, string query, InfluxQueryParameters? parameters = null,
+        [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(database);
+        ArgumentNullException.ThrowIfNull(query);
+        InfluxEngine engine = database.Open.InfluxQL;
+        parameters = (parameters ?? new InfluxQueryParameters()) with { Database = parameters?.Database ?? SchemaNames.DefaultDatabase };
+        using IEnumerator<ResultPart> parts = engine.Stream(engine.Parse(query, parameters.Values), parameters, cancellationToken).GetEnumerator();
+        while (await Task.Run(parts.MoveNext, cancellationToken).ConfigureAwait(false))
+        {
+            yield return parts.Current.Result.Error is { } error ? throw new StatementException(error) : parts.Current.Result;
+        }
     }
 
     /// <summary>Runs the continuous queries that are due, including missed runs. The library has no timer for them: call this periodically.</summary>

@@ -13,17 +13,13 @@ internal sealed class RawSampleReader(ISeriesSource source)
     private const int SamplesPerBatch = 1 << 16;
     private const int SamplesPerHistogram = 64; // a histogram uses about as much memory as this many samples
 
-    /// <summary>Streams the series that have samples in the range.</summary>
-    public async IAsyncEnumerable<Series> SelectAsync(SeriesSelection selection, [EnumeratorCancellation] CancellationToken cancellationToken)
+    /// <summary>Streams the series that have samples in the range, in parts of about a number of floats and of histograms.</summary>
+    public async IAsyncEnumerable<Series> SelectAsync(SeriesSelection selection, int maxSamples, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using ISeriesCursor cursor = source.Select(selection, cancellationToken);
-        var collector = new SampleCollector();
-        var batch = new List<Series>();
-        bool hasMore = true;
-        while (hasMore)
+        using IEnumerator<Series> parts = Read(cursor, maxSamples, cancellationToken).GetEnumerator();
+        while (await Task.Run(() => ReadBatch(parts), cancellationToken).ConfigureAwait(false) is [_, ..] batch)
         {
-            batch.Clear();
-            hasMore = await Task.Run(() => ReadBatch(cursor, collector, batch, cancellationToken), cancellationToken).ConfigureAwait(false);
             foreach (Series series in batch)
             {
                 yield return series;
@@ -31,26 +27,37 @@ internal sealed class RawSampleReader(ISeriesSource source)
         }
     }
 
-    private static bool ReadBatch(ISeriesCursor cursor, SampleCollector collector, List<Series> batch, CancellationToken cancellationToken)
+    private static List<Series> ReadBatch(IEnumerator<Series> parts)
     {
-        int samples = 0;
-        while (samples < SamplesPerBatch)
+        var batch = new List<Series>();
+        for (long samples = 0; samples < SamplesPerBatch && parts.MoveNext();)
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            if (!cursor.MoveNext())
-            {
-                return false;
-            }
-
-            Sample[] read = collector.Collect(cursor.Columns);
-            HistogramSample[] histograms = SampleCollector.Collect(cursor.Histograms);
-            if (read.Length + histograms.Length > 0)
-            {
-                batch.Add(new Series(LabelSet.FromTrusted(cursor.Labels), read) { Histograms = histograms });
-                samples += read.Length + (histograms.Length * SamplesPerHistogram);
-            }
+            batch.Add(parts.Current);
+            samples += parts.Current.Samples.Count + ((long)parts.Current.Histograms.Count * SamplesPerHistogram);
         }
 
-        return true;
+        return batch;
+    }
+
+    private static IEnumerable<Series> Read(ISeriesCursor cursor, int maxSamples, CancellationToken cancellationToken)
+    {
+        var collector = new SampleCollector();
+        while (cursor.MoveNext())
+        {
+            (IColumnReader? floats, IHistogramReader? others) = (cursor.Columns, null);
+            do
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                Sample[] read = floats is null ? [] : collector.Collect(floats, maxSamples);
+                (floats, others) = floats is not null && read.Length < maxSamples ? (null, cursor.Histograms) : (floats, others);
+                HistogramSample[] histograms = others is null ? [] : SampleCollector.Collect(others, maxSamples);
+                others = histograms.Length < maxSamples ? null : others;
+                if (read.Length + histograms.Length > 0)
+                {
+                    yield return new Series(LabelSet.FromTrusted(cursor.Labels), read) { Histograms = histograms };
+                }
+            }
+            while (floats is not null || others is not null);
+        }
     }
 }

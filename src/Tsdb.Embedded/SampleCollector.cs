@@ -12,12 +12,12 @@ internal sealed class SampleCollector
     private long[] _timestampsNs = [];
     private double[] _values = [];
 
-    /// <summary>Reads the float samples of a series. Takes time linear in the sample count, regardless of the number of runs.</summary>
+    /// <summary>Reads the float samples of a series, until it has a number. Takes time linear in the sample count, regardless of the number of runs.</summary>
     /// <returns>A caller-owned array, in time order.</returns>
-    public Sample[] Collect(IColumnReader columns)
+    public Sample[] Collect(IColumnReader columns, int enough = int.MaxValue)
     {
         _samples.Clear();
-        while (columns.MoveNext())
+        while (_samples.Count < enough && columns.MoveNext())
         {
             if (columns.Current.Kind == SampleKind.Float)
             {
@@ -28,9 +28,9 @@ internal sealed class SampleCollector
         return [.. _samples];
     }
 
-    /// <summary>Decodes the histograms of a series.</summary>
+    /// <summary>Decodes the histograms of a series, at most a number.</summary>
     /// <returns>A caller-owned array, in time order.</returns>
-    public static HistogramSample[] Collect(IHistogramReader histograms)
+    public static HistogramSample[] Collect(IHistogramReader histograms, int maxCount)
     {
         if (!histograms.MoveNext())
         {
@@ -42,7 +42,7 @@ internal sealed class SampleCollector
         {
             samples.Add(new HistogramSample(histograms.TimestampNs, histograms.Read()));
         }
-        while (histograms.MoveNext());
+        while (samples.Count < maxCount && histograms.MoveNext());
         return [.. samples];
     }
 

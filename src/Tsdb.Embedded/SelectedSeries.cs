@@ -24,7 +24,15 @@ public sealed class SelectedSeries : IAsyncEnumerable<Series>
     /// </summary>
     public IReadOnlyList<string> Warnings => _notes.Warnings;
 
+    /// <summary>Returns the same samples in bounded memory: a long series comes in consecutive parts, each of about a number of samples.</summary>
+    /// <param name="maxSamples">The size of a part; at least 1. A part of floats may exceed it by one stored chunk.</param>
+    public IAsyncEnumerable<Series> InParts(int maxSamples)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(maxSamples, 1);
+        return _reader.SelectAsync(_selection, maxSamples, _cancellationToken);
+    }
+
     /// <inheritdoc/>
     public IAsyncEnumerator<Series> GetAsyncEnumerator(CancellationToken cancellationToken = default) =>
-        _reader.SelectAsync(_selection, _cancellationToken).GetAsyncEnumerator(cancellationToken);
+        _reader.SelectAsync(_selection, int.MaxValue, _cancellationToken).GetAsyncEnumerator(cancellationToken);
 }

@@ -23,7 +23,9 @@ namespace Tsdb.InfluxQL;
 /// <param name="definitions">Serializes the changes of policies and continuous queries, which read an entry before they replace it.</param>
 internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits, InfluxQLOptions options, TimeProvider time, Lock definitions)
 {
+    private const string NotExecuted = "not executed";
     private const int ResultCellBytes = 64; // with room for a string
+    private const int PartBytes = 1 << 20;
 
     /// <exception cref="Query.Syntax.QuerySyntaxException">The text is invalid.</exception>
     public InfluxScript Parse(string text, IReadOnlyDictionary<string, FieldValue>? values) => new(InfluxParser.Parse(text, values, limits.Syntax));
@@ -33,7 +35,7 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
     /// <exception cref="OperationCanceledException">The caller canceled.</exception>
     public InfluxResult Execute(InfluxScript script, InfluxQueryParameters parameters, CancellationToken cancellationToken)
     {
-        using var deadline = new Deadline(limits, parameters, time, cancellationToken);
+        using var deadline = new Deadline(TimeoutOf(parameters), time, cancellationToken);
         StatementContext request = Open(parameters, deadline.Token);
         try
         {
@@ -41,8 +43,8 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
             foreach (Statement statement in script.Statements)
             {
                 results.Add(results is [.., { Error: not null }]
-                    ? new InfluxStatementResult { Error = "not executed" }
-                    : Execute(statement, request with { Notes = new() { AllowsPartial = parameters.AllowsPartial } }, parameters, deadline));
+                    ? new InfluxStatementResult { Error = NotExecuted }
+                    : Execute(statement, Begin(request, parameters), parameters, deadline));
             }
 
             return new InfluxResult(results, request.Budget);
@@ -51,6 +53,46 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
         {
             request.Budget.Dispose();
             throw;
+        }
+    }
+
+    /// <summary>
+    /// Like <see cref="Execute(InfluxScript, InfluxQueryParameters, CancellationToken)"/>, but computes each part when it is taken, and holds the raw rows of a
+    /// <c>SELECT</c> in bounded memory. The caller sets the pace, so only a timeout of the parameters applies.
+    /// </summary>
+    public IEnumerable<ResultPart> Stream(InfluxScript script, InfluxQueryParameters parameters, CancellationToken cancellationToken)
+    {
+        using var deadline = new Deadline(parameters.Timeout ?? Timeout.InfiniteTimeSpan, time, cancellationToken);
+        StatementContext request = Open(parameters, deadline.Token);
+        using QueryBudget budget = request.Budget;
+        string? error = null;
+        foreach ((int id, Statement statement) in script.Statements.Index())
+        {
+            StatementContext context = Begin(request, parameters);
+            using IEnumerator<InfluxSeries> pieces = Deferred(statement, context).GetEnumerator();
+            for (bool hasMore = true; hasMore;)
+            {
+                (List<InfluxSeries> part, long sizeBytes) = ([], 0);
+                error = error is not null ? NotExecuted : deadline.Try(() =>
+                {
+                    for (; sizeBytes < PartBytes && (hasMore = pieces.MoveNext()); sizeBytes += pieces.Current.SizeBytes)
+                    {
+                        part.Add(pieces.Current);
+                    }
+                });
+                hasMore &= error is null;
+                yield return new ResultPart(id, ResultOf(statement, context, part, error), IsLast: !hasMore);
+            }
+
+            context.Release(0, 0);
+        }
+
+        IEnumerable<InfluxSeries> Deferred(Statement statement, StatementContext context)
+        {
+            foreach (InfluxSeries piece in Run(statement, context, parameters.Running, isStreamed: true))
+            {
+                yield return piece;
+            }
         }
     }
 
@@ -65,7 +107,7 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
         using QueryBudget planningBudget = planning.Budget;
         return schedule.Run(store.Schema, new PolicyReader(planning), (job, lastNs) =>
         {
-            using var deadline = new Deadline(limits, parameters, time, cancellationToken);
+            using var deadline = new Deadline(TimeoutOf(parameters), time, cancellationToken);
             StatementContext context = Open(parameters, deadline.Token);
             using QueryBudget budget = context.Budget;
             long written = 0;
@@ -105,6 +147,23 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
         let duration = DurationText.Of((long)query.Duration.TotalMilliseconds * Timestamps.NsPerMillisecond)
         select (FieldValue[])[FieldValue.From(query.Id), .. Tables.Row(query.Text, query.Database, duration, "running")]);
 
+    private static InfluxStatementResult ResultOf(Statement statement, StatementContext context, IReadOnlyList<InfluxSeries> series, string? error) =>
+        new() { Series = series, Error = error, Warnings = [.. context.Notes.Warnings, .. context.Notes.Infos], Zone = (statement as SelectStatement)?.Zone };
+
+    private TimeSpan TimeoutOf(InfluxQueryParameters parameters) => parameters.Timeout < limits.Timeout ? parameters.Timeout.Value : limits.Timeout;
+
+    // Returns the context of the request's next statement.
+    private StatementContext Begin(StatementContext request, InfluxQueryParameters parameters)
+    {
+        StatementContext context = request with { Notes = new() { AllowsPartial = parameters.AllowsPartial } };
+        if (store.Schema.LossWarning is { } warning)
+        {
+            context.Notes.Warn(warning);
+        }
+
+        return context;
+    }
+
     private StatementContext Open(InfluxQueryParameters parameters, CancellationToken stop)
     {
         var budget = new QueryBudget(limits.MaxSamplesPerQuery, (parameters.Memory ?? limits.Memory).Open(limits.MaxBytesPerQuery), stop, parameters.GiveWay);
@@ -121,23 +180,17 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
     {
         (long samples, long bytes) = (context.Budget.HeldSamples, context.Budget.HeldBytes);
         InfluxSeries[] tables = [];
-        if (store.Schema.LossWarning is { } warning)
-        {
-            context.Notes.Warn(warning);
-        }
-
-        string? error = deadline.Try(() => tables = [.. Run(statement, context, parameters.Running)]);
+        string? error = deadline.Try(() => tables = [.. Run(statement, context, parameters.Running, isStreamed: false)]);
 
         // Only the result stays in memory.
         long cells = tables.Sum(table => (long)table.RowCount * table.Columns.Count);
         context.Release(samples + cells, bytes + (cells * ResultCellBytes));
-        string[] warnings = [.. context.Notes.Warnings, .. context.Notes.Infos];
-        return new InfluxStatementResult { Series = tables, Error = error, Warnings = warnings, Zone = (statement as SelectStatement)?.Zone };
+        return ResultOf(statement, context, tables, error);
     }
 
-    private IEnumerable<InfluxSeries> Run(Statement statement, StatementContext context, IRunningQueries? running) => statement switch
+    private IEnumerable<InfluxSeries> Run(Statement statement, StatementContext context, IRunningQueries? running, bool isStreamed) => statement switch
     {
-        SelectStatement select => Selection.Execute(select, context),
+        SelectStatement select => Selection.Execute(select, context, isStreamed),
         ShowStatement { Subject: ShowSubject.Databases } => [new Policies(context).ShowDatabases()],
         ShowStatement { Subject: ShowSubject.Policies } show => [new Policies(context).Show(show.Database)],
         ShowStatement { Subject: ShowSubject.ContinuousQueries } => new ContinuousQueries(context).Show(),
@@ -178,9 +231,9 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
         private readonly CancellationTokenSource _timer;
         private readonly CancellationTokenSource _either;
 
-        public Deadline(QueryEngineOptions limits, InfluxQueryParameters parameters, TimeProvider time, CancellationToken caller)
+        public Deadline(TimeSpan timeout, TimeProvider time, CancellationToken caller)
         {
-            (_timeout, _caller) = (parameters.Timeout is { } requested && requested < limits.Timeout ? requested : limits.Timeout, caller);
+            (_timeout, _caller) = (timeout, caller);
             _timer = new CancellationTokenSource(_timeout, time);
             _either = CancellationTokenSource.CreateLinkedTokenSource(_timer.Token, caller);
         }

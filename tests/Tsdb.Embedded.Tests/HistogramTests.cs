@@ -106,6 +106,32 @@ public sealed class HistogramTests
     }
 
     [Test]
+    public async Task InParts_LongSeriesOfBothKinds_HasEverySampleOnce()
+    {
+        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_directory.Path);
+        for (int i = 0; i < 30_000; i++)
+        {
+            db.Write(Latency, Start.AddMilliseconds(i), i);
+        }
+
+        for (int i = 0; i < 250; i++)
+        {
+            db.Write(Latency, Start.AddMinutes(1).AddSeconds(i), Integers);
+        }
+
+        await db.CompactAsync();
+        SelectedSeries selected = db.SelectAsync("{__name__=~\".+\"}");
+        Series whole = await selected.SingleAsync();
+        List<Series> parts = await selected.InParts(100).ToListAsync();
+
+        Assert.That((whole.Samples.Count, whole.Histograms.Count), Is.EqualTo((30_000, 250)));
+        Assert.That(parts.SelectMany(part => part.Samples).SequenceEqual(whole.Samples));
+        Assert.That(parts.SelectMany(part => part.Histograms), Is.EqualTo(whole.Histograms));
+        Assert.That(parts.Max(part => part.Samples.Count), Is.LessThanOrEqualTo(100 + 8192));
+        Assert.That(parts.Max(part => part.Histograms.Count), Is.EqualTo(100));
+    }
+
+    [Test]
     public async Task SelectAsync_OnlyFloats_HasNoHistograms()
     {
         await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(_directory.Path);

@@ -1,4 +1,3 @@
-using System.Text;
 using Tsdb.Embedded;
 using Tsdb.Query;
 using Tsdb.Testing.Samples;
@@ -21,9 +20,9 @@ public sealed class LimitTests
         for (int seed = 0; seed < TestSize.Of(quick: 2, full: 100); seed++)
         {
             var random = new Random(seed);
-            await using TestDatabase test = await TestDatabase.OpenAsync(RandomLines(random));
+            await using TestDatabase test = await TestDatabase.OpenAsync(RandomLines.Of(random, maxPerSeries: 200));
             await test.Database.CompactAsync();
-            await test.WriteAsync(RandomLines(random));
+            await test.WriteAsync(RandomLines.Of(random, maxPerSeries: 200));
             foreach (string query in Selections.SelectMany(selection => new[] { $"SELECT {selection}", $"SELECT {selection} ORDER BY time DESC" }))
             {
                 string[][] whole = [.. (await test.RunAsync(query)).Split(" | ").Select(table => table.Split(", "))];
@@ -96,22 +95,5 @@ public sealed class LimitTests
         var parameters = new InfluxQueryParameters { Database = "d", GiveWay = _ => stop.Cancel() };
 
         Assert.That(() => test.Database.QueryInfluxQLAsync("SELECT f FROM m", parameters, stop.Token), Throws.InstanceOf<OperationCanceledException>());
-    }
-
-    // Series that start and end at different times, with gaps and missing fields.
-    private static string RandomLines(Random random)
-    {
-        var lines = new StringBuilder();
-        for (int host = 0; host < 4; host++)
-        {
-            for (int left = random.Next(1, 200), time = random.Next(20_000); left > 0; left--, time += random.Next(20) == 0 ? random.Next(3000) : 10)
-            {
-                string[] fields = [$"f={random.Next(100)}", $"i={random.Next(100)}i", $"s=\"v{random.Next(5)}\""];
-                random.Shuffle(fields);
-                lines.Append($"m,h=h{host} {string.Join(',', fields.Take(random.Next(1, 4)))} {time}\n");
-            }
-        }
-
-        return lines.ToString();
     }
 }

@@ -36,10 +36,8 @@ internal sealed class TestDatabase : IAsyncDisposable
     }
 
     /// <summary>Returns a result in one line: each table as <c>name,tag=value: rows</c>, with integers as <c>1i</c>, or else the error.</summary>
-    public static string Print(InfluxStatementResult result) => result.Error is { } error ? $"error: {error}" : string.Join(" | ",
-        from table in result.Series
-        let rows = Enumerable.Range(0, table.RowCount).Select(row => string.Join(' ', table.Columns.Select((_, column) => Cell(table, row, column))))
-        select $"{table.Name}{string.Concat(table.Tags.Select(tag => $",{tag.Name}={tag.Value}"))}: {string.Join(", ", rows)}");
+    public static string Print(InfluxStatementResult result) =>
+        result.Error is { } error ? $"error: {error}" : string.Join(" | ", result.Series.Select(table => $"{Title(table)}: {Rows(table)}"));
 
     public async Task WriteAsync(string lines, string? policy = null, string database = "d") =>
         Assert.That(await RejectedAsync(lines, policy, database), Is.Empty);
@@ -84,7 +82,27 @@ internal sealed class TestDatabase : IAsyncDisposable
         return string.Join("; ", result.Statements.Select(Print));
     }
 
+    /// <summary>Like <see cref="RunAsync"/> for one statement, but streams the result and joins its pieces.</summary>
+    public async Task<string> StreamAsync(string statement, InfluxQueryParameters? parameters = null)
+    {
+        var text = new System.Text.StringBuilder();
+        await foreach (InfluxStatementResult part in Database.StreamInfluxQLAsync(statement, parameters ?? new InfluxQueryParameters { Database = "d" }))
+        {
+            foreach (InfluxSeries piece in part.Series)
+            {
+                text.Append(piece.Continues ? ", " : $"{(text.Length > 0 ? " | " : "")}{Title(piece)}: ").Append(Rows(piece));
+            }
+        }
+
+        return text.ToString();
+    }
+
     public ValueTask DisposeAsync() => Database.DisposeAsync();
+
+    private static string Title(InfluxSeries table) => table.Name + string.Concat(table.Tags.Select(tag => $",{tag.Name}={tag.Value}"));
+
+    private static string Rows(InfluxSeries table) =>
+        string.Join(", ", Enumerable.Range(0, table.RowCount).Select(row => string.Join(' ', table.Columns.Select((_, column) => Cell(table, row, column)))));
 
     private static string Cell(InfluxSeries table, int row, int column) => table[row, column].ToObject() switch
     {

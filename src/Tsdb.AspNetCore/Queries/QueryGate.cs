@@ -79,6 +79,32 @@ internal sealed class QueryGate(
         }
     }
 
+    /// <summary>Evaluates more of a query whose response is being sent. It waits for a slot again, but is never rejected.</summary>
+    public async Task<T> ContinueAsync<T>(RunningQuery query, Func<RunningQuery, T> evaluate)
+    {
+        QueryLimiter? tenantSlots = query.Description.Tenant?.QueryLimiter;
+        using IDisposable? tenantSlot = tenantSlots is null ? null : await tenantSlots.AcquireAsync(isNeverRejected: true, query.Stop);
+        using QuerySlots.Slot slot = await _slots.AcquireAsync(TenantOf(query), isNeverRejected: true, query.Stop);
+        (long started, bool isThrottled) = (time.GetTimestamp(), query.EvaluationTime > QueryThreads.ThrottleAfter);
+        if (isThrottled)
+        {
+            slot.MarkLong();
+        }
+
+        try
+        {
+            T result = await _threads.RunAsync(() => active.RunJournaled(query, evaluate), slot.MarkLong, isThrottled);
+            query.State = QueryState.Responding;
+            return result;
+        }
+        finally
+        {
+            TimeSpan elapsed = time.GetElapsedTime(started);
+            query.EvaluationTime += elapsed;
+            query.Description.Tenant?.Count(new Usage(Samples: 0, Queries: 0, elapsed));
+        }
+    }
+
     /// <summary>Evaluates a part of a sharded query. Parts have their own slots, because coordinators hold theirs while they wait for each other.</summary>
     /// <remarks>The coordinator has admitted the query, which bounds this queue, so a part is never rejected. It also times and records the query.</remarks>
     public async Task<T> RunPartAsync<T>(QueryDescription description, Func<RunningQuery, T> evaluate, CancellationToken callEnded)

@@ -33,9 +33,26 @@ public sealed class InfluxSeries
     /// <summary>The time of each row in nanoseconds since the Unix epoch; empty unless <see cref="HasTime"/> is true.</summary>
     public ReadOnlySpan<long> TimesNs => HasTime ? _timesNs.AsSpan(0, RowCount) : [];
 
+    /// <summary>True for a further piece of the series before it in a streamed result.</summary>
+    public bool Continues { get; internal init; }
+
+    /// <summary>The planned type of each of the <see cref="Columns"/>, which a value may not fit; null except for a <c>SELECT</c>.</summary>
+    internal IReadOnlyList<FieldType>? ColumnTypes { get; init; }
+
+    /// <summary>The indexes of the columns that are tags.</summary>
+    internal IReadOnlyList<int> TagColumns { private get; init; } = [];
+
+    /// <summary>The estimated memory of a streamed piece.</summary>
+    internal long SizeBytes { get; init; }
+
     /// <summary>Returns a cell. The time is an integer in nanoseconds.</summary>
     /// <param name="row">The 0-based row.</param>
     /// <param name="column">The index in <see cref="Columns"/>.</param>
     public FieldValue this[int row, int column] =>
-        HasTime && column == 0 ? FieldValue.From(TimesNs[row]) : _values[HasTime ? column - 1 : column].AsSpan(0, RowCount)[row];
+        HasTime && column == 0 ? FieldValue.From(TimesNs[row]) : ColumnOf(column)[row];
+
+    /// <summary>Returns the cells of a column other than the time, by its index in <see cref="Columns"/>.</summary>
+    internal ReadOnlySpan<FieldValue> ColumnOf(int column) => _values[HasTime ? column - 1 : column].AsSpan(0, RowCount);
+
+    internal bool IsTagColumn(int column) => TagColumns.Contains(column);
 }

@@ -3,6 +3,7 @@ using Tsdb.InfluxQL.Scanning;
 using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Windows;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
@@ -57,29 +58,61 @@ internal sealed class CallRows(SelectPlan plan, Grouping grouping, Func<TimeRang
             int[] calls = [.. scan];
             var setup = new ReducerSetup(plan.Windows, scan.Key.Range.MinTimeNs == long.MinValue ? 0 : scan.Key.Range.MinTimeNs, context);
             Variable input = scan.Key.Input with { IsTransient = calls.All(call => _calls[call].Reduction?.Name == "count") };
+            bool takesStatistics = calls.All(call => TakesStatistics(_calls[call]));
+            var read = new ColumnRead(input, scan.Key.Range, Add)
+            {
+                Shortcut = takesStatistics ? Summarize : null,
+                SummaryStepNs = takesStatistics ? plan.Windows?.EpochStepNs ?? long.MaxValue : 0,
+            };
             foreach (Scanner scanner in scannersOf(scan.Key.Range))
             {
-                scanner.Scan(input, scan.Key.Range, scan.Key.Edge, (series, run) =>
+                scanner.Scan(read, scan.Key.Edge);
+            }
+
+            Reducer ReducerOf(SourceSeries series, int call)
+            {
+                Group group = grouping.Of(series);
+                if (!reducers.TryGetValue(group, out Reducer?[]? own))
                 {
-                    Group group = grouping.Of(series);
-                    if (!reducers.TryGetValue(group, out Reducer?[]? own))
-                    {
-                        context.Budget.Take((long)ReducerBytes * _calls.Length);
-                        reducers.Add(group, own = new Reducer?[_calls.Length]);
-                    }
+                    context.Budget.Take((long)ReducerBytes * _calls.Length);
+                    reducers.Add(group, own = new Reducer?[_calls.Length]);
+                }
 
-                    foreach (int call in calls)
-                    {
-                        (own[call] ??= Reducers.Create(_calls[call], setup)).Add(series, run);
-                    }
+                return own[call] ??= Reducers.Create(_calls[call], setup);
+            }
 
-                    return true;
-                });
+            bool Add(SourceSeries series, Run run)
+            {
+                foreach (int call in calls)
+                {
+                    ReducerOf(series, call).Add(series, run);
+                }
+
+                return true;
+            }
+
+            bool Summarize(SourceSeries series, in ColumnRun run, FieldType plainType)
+            {
+                if (plainType == FieldType.None || plan.Windows?.Of(run.MinTimeNs).EndNs <= run.MaxTimeNs)
+                {
+                    return false;
+                }
+
+                foreach (int call in calls)
+                {
+                    ReducerOf(series, call).Add(series, new RunSummary(run.MinTimeNs, run.Count, run.Statistics!.Value, plainType));
+                }
+
+                return true;
             }
         }
 
         return reducers;
     }
+
+    // Statistics lack the time of an extreme, which its row has unless it gets that of the window, and by which its other columns are found.
+    private bool TakesStatistics(CallPlan call) => call.Reduction?.Name is "count" or "sum" or "mean" or "spread"
+        || (call.Reduction?.Name is "min" or "max" && plan.Variables.Count == 0 && (plan.Windows is not null || _calls.Length > 1));
 
     // A transformation, percentile and integral may give no row for a window that has points, so a limit does not say how many they need.
     private Edge? EdgeOf(CallPlan call) =>

@@ -28,11 +28,14 @@ internal sealed class Projection
         static RowFunction Read(int index) => (columns, row) => columns[index][row];
     }
 
-    public Frame Apply(Frame input)
+    /// <summary>Projects the next rows of a series. Those of a statement that sorts by a column must come at once.</summary>
+    public Frame Apply(Frame input, Position position)
     {
+        long skipped = Math.Clamp(_plan.Rows.Offset - position.Rows, 0, input.Count);
+        position.Rows += input.Count;
         if (_plan.Fill.Kind is FillKind.Number or FillKind.Previous)
         {
-            FillMissing(input);
+            FillMissing(input, position.Fillers ??= [.. _inputTypes.Select(FirstFiller)]);
         }
 
         Frame output = input with
@@ -50,16 +53,15 @@ internal sealed class Projection
             }
         }
 
-        return _plan.SortColumn is null && _plan.Rows.Offset == 0 ? output : output.Pick([.. _plan.Rows.Of(Sorted(output))], _context);
+        return _plan.SortColumn is { } order ? output.Pick([.. _plan.Rows.Of(Sorted(output, order.Index, order.IsDescending))], _context)
+            : skipped > 0 ? output.Pick([.. Enumerable.Range((int)skipped, output.Count - (int)skipped)], _context)
+            : output;
     }
 
     // Nulls come last in both directions.
-    private IEnumerable<int> Sorted(Frame rows)
-    {
-        IEnumerable<int> all = Enumerable.Range(0, rows.Count);
-        return _plan.SortColumn is not var (index, isDescending) ? all : all.OrderBy(row => rows.Columns[index][row].IsNull).ThenBy(
+    private static IEnumerable<int> Sorted(Frame rows, int index, bool isDescending) =>
+        Enumerable.Range(0, rows.Count).OrderBy(row => rows.Columns[index][row].IsNull).ThenBy(
             row => rows.Columns[index][row], Comparer<FieldValue>.Create((a, b) => isDescending ? Operators.Compare(b, a) : Operators.Compare(a, b)));
-    }
 
     private FieldValue[] Compute(RowFunction compute, Frame input)
     {
@@ -74,17 +76,27 @@ internal sealed class Projection
     }
 
     // Unlike an empty window, a missing string or Boolean takes the number as it is.
-    private void FillMissing(Frame input)
+    private FieldValue FirstFiller(FieldType type) =>
+        type.IsNumber ? FieldTypes.Cast(_plan.Fill.Number, type) : type == FieldType.None ? default : _plan.Fill.Number;
+
+    private void FillMissing(Frame input, FieldValue[] fillers)
     {
-        for (int column = 0; column < _inputTypes.Length; column++)
+        for (int column = 0; column < fillers.Length; column++)
         {
-            FieldType type = _inputTypes[column];
-            FieldValue filler = type.IsNumber ? FieldTypes.Cast(_plan.Fill.Number, type) : type == FieldType.None ? default : _plan.Fill.Number;
             foreach (ref FieldValue value in input.Columns[column].AsSpan(0, input.Count))
             {
-                value = value.IsNull ? filler : value;
-                filler = _plan.Fill.Kind == FillKind.Previous ? value : filler;
+                value = value.IsNull ? fillers[column] : value;
+                fillers[column] = _plan.Fill.Kind == FillKind.Previous ? value : fillers[column];
             }
         }
+    }
+
+    /// <summary>What one series carries from its earlier rows to the next.</summary>
+    internal sealed class Position
+    {
+        /// <summary>The input rows so far.</summary>
+        public long Rows { get; set; }
+
+        public FieldValue[]? Fillers { get; set; }
     }
 }

@@ -7,13 +7,43 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.InfluxQL.Rows;
 
-/// <summary>Reads the input rows of a statement without calls. Their columns are <see cref="SelectPlan.Variables"/>.</summary>
-internal sealed class RawRows(SelectPlan plan, Grouping grouping, StatementContext context)
+/// <summary>The input rows of one group of a statement without calls, in a range. Their columns are <see cref="SelectPlan.Variables"/>.</summary>
+internal sealed class RawRows
 {
-    public List<GroupRows> Read(IReadOnlyList<Scanner> scanners, TimeRange range)
+    private readonly SelectPlan _plan;
+    private readonly StatementContext _context;
+    private readonly PointColumn?[][] _fields; // by series and variable
+    private readonly FieldValue[][] _tags; // likewise
+    private readonly long[] _timesNs;
+    private readonly int[] _series;
+    private readonly int[] _nextRows; // by series
+    private int _taken;
+
+    private RawRows(Group group, List<KeyValuePair<SourceSeries, PointColumn?[]>> members, SelectPlan plan, StatementContext context)
+    {
+        (Group, _plan, _context) = (group, plan, context);
+        members.Sort((a, b) => SourceSeries.Compare(a.Key, b.Key));
+        _fields = [.. members.Select(member => member.Value)];
+        _tags = [.. members.Select(member => TagsOf(member.Key))];
+        ReadOnlyMemory<long>[] timesNs = Array.ConvertAll(_fields, PointColumn.Align);
+        int count = timesNs.Sum(own => own.Length);
+        context.Take(0, (long)TimeOrder.BytesPerRow * count);
+        (_timesNs, _series) = TimeOrder.Of(timesNs, count);
+        _nextRows = Array.ConvertAll(timesNs, own => plan.IsDescending ? own.Length - 1 : 0);
+
+        FieldValue[] TagsOf(SourceSeries series) =>
+            [.. plan.Variables.Select(variable => variable.Role == VariableRole.Field ? default : series.TagColumn(variable.Name))];
+    }
+
+    public Group Group { get; }
+
+    /// <summary>The number of rows that have not been taken.</summary>
+    public int Count => _timesNs.Length - _taken;
+
+    /// <summary>Reads the groups that have rows, in no order.</summary>
+    public static List<RawRows> Read(SelectPlan plan, IReadOnlyList<Scanner> scanners, Grouping grouping, TimeRange range, Edge? edge, StatementContext context)
     {
         int count = plan.Variables.Count;
-        Edge? edge = plan.NeededRows == int.MaxValue ? null : new Edge(plan.NeededRows, plan.IsDescending);
         var collected = new Dictionary<SourceSeries, PointColumn?[]>();
         foreach (Scanner scanner in scanners)
         {
@@ -21,73 +51,36 @@ internal sealed class RawRows(SelectPlan plan, Grouping grouping, StatementConte
             {
                 if (plan.Variables[i].Role == VariableRole.Field)
                 {
-                    scanner.Scan(plan.Variables[i], range, edge, PointColumn.Collector(collected, i, count + 1, context));
+                    scanner.Scan(new ColumnRead(plan.Variables[i], range, PointColumn.Collector(collected, i, count + 1, context)), edge);
                 }
             }
 
             if (scanner.Table.RowMarker(plan.Variables) is { } marker)
             {
-                scanner.Scan(marker, range, edge, PointColumn.Collector(collected, count, count + 1, context));
+                scanner.Scan(new ColumnRead(marker, range, PointColumn.Collector(collected, count, count + 1, context)), edge);
             }
         }
 
-        return [.. collected.GroupBy(entry => grouping.Of(entry.Key)).Select(group => new GroupRows(group.Key, Merge([.. group])))];
+        return [.. collected.GroupBy(entry => grouping.Of(entry.Key)).Select(group => new RawRows(group.Key, [.. group], plan, context))];
     }
 
-    private Frame Merge(List<KeyValuePair<SourceSeries, PointColumn?[]>> members)
+    /// <summary>Returns the next rows in the statement's direction, at most a number.</summary>
+    public Frame Take(int maxCount)
     {
-        members.Sort((a, b) => SourceSeries.Compare(a.Key, b.Key));
-        int[] fields = [.. Enumerable.Range(0, plan.Variables.Count).Where(i => plan.Variables[i].Role == VariableRole.Field)];
-        int[] tags = [.. Enumerable.Range(0, plan.Variables.Count).Except(fields)];
-        Frame[] frames =
-            [.. members.Select(member => PointColumn.Join([.. fields.Select(i => member.Value[i]), .. member.Value[^1..].OfType<PointColumn>()], context))];
-        FieldValue[][] tagValues = [.. members.Select(member => (FieldValue[])[.. tags.Select(i => member.Key.TagColumn(plan.Variables[i].Name))])];
-        (int Member, int Row)[] order = Order(frames);
-        int count = Math.Min(order.Length, plan.NeededRows);
-        Frame merged = Frame.Allocate(plan.Variables.Count, count, context);
-        for (int to = 0; to < count; to++)
+        Frame frame = Frame.Allocate(_plan.Variables.Count, Math.Min(maxCount, Count), _context with { Allowance = null });
+        (FieldValue[][] columns, int step) = (frame.Columns, _plan.IsDescending ? -1 : 1);
+        for (int to = 0, from = step > 0 ? _taken : Count - 1; to < frame.Count; to++, from += step)
         {
-            (int member, int row) = order[plan.IsDescending ? order.Length - 1 - to : to];
-            merged.TimesNs[to] = frames[member].TimesNs[row];
-            for (int i = 0; i < fields.Length; i++)
+            int series = _series[from];
+            (int row, PointColumn?[] fields, FieldValue[] tags) = (_nextRows[series], _fields[series], _tags[series]);
+            (frame.TimesNs[to], _nextRows[series]) = (_timesNs[from], row + step);
+            for (int i = 0; i < columns.Length; i++)
             {
-                merged.Columns[fields[i]][to] = frames[member].Columns[i][row];
-            }
-
-            for (int i = 0; i < tags.Length; i++)
-            {
-                merged.Columns[tags[i]][to] = tagValues[member][i];
+                columns[i][to] = fields[i] is { } field ? field[row] : tags[i];
             }
         }
 
-        return merged;
-    }
-
-    // All rows by time, and rows of one time by series.
-    private (int Member, int Row)[] Order(Frame[] frames)
-    {
-        int total = frames.Sum(frame => frame.Count);
-        context.Budget.Take(2L * sizeof(long) * total);
-        var order = new (int Member, int Row)[total];
-        long[] timesNs = new long[total];
-        for (int member = 0, at = 0; member < frames.Length; member++)
-        {
-            for (int row = 0; row < frames[member].Count; row++, at++)
-            {
-                (order[at], timesNs[at]) = ((member, row), frames[member].TimesNs[row]);
-            }
-        }
-
-        if (frames.Length > 1)
-        {
-            Array.Sort(timesNs, order);
-            for (int start = 0, end; start < total; start = end)
-            {
-                end = timesNs.AsSpan(start).IndexOfAnyExcept(timesNs[start]) is > 0 and int length ? start + length : total;
-                order.AsSpan(start..end).Sort();
-            }
-        }
-
-        return order;
+        _taken += frame.Count;
+        return frame;
     }
 }

@@ -1,6 +1,7 @@
 using Tsdb.InfluxQL.Analysis;
 using Tsdb.InfluxQL.Scanning;
 using Tsdb.InfluxQL.Storage;
+using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Time;
 
@@ -27,15 +28,39 @@ internal sealed class SelectExecutor
         return new SelectExecutor(context, readable).Evaluate(plan, range, []);
     }
 
+    /// <summary>Like <see cref="Execute"/>, but in pieces and in bounded memory if the statement allows it.</summary>
+    public static IEnumerable<GroupRows> Stream(SelectPlan plan, StatementContext context) =>
+        RowScan.Suits(plan) ? new RowScan(plan, plan.GroupTags, context).InOrder(plan.Range) : Execute(plan, TimeRange.All, context);
+
+    /// <summary>Like <see cref="Stream"/>, but the series may alternate. It never reads a time again after it has returned a row of it.</summary>
+    public static IEnumerable<GroupRows> StreamByTime(SelectPlan plan, TimeRange range, StatementContext context) =>
+        RowScan.Suits(plan) && plan is { Rows: (0, 0), Series: (0, 0), Fill.Kind: not FillKind.Previous }
+            ? new RowScan(plan, plan.GroupTags, context).ByTime(plan.Range.Intersect(range))
+            : Execute(plan, range, context);
+
     private static TimeRange RangeOf(SelectPlan plan, TimeRange outer, StatementContext context) =>
         plan.Range.Intersect(outer) is var range && plan.Windows is not null && range.MaxTimeNs == long.MaxValue
             ? range with { MaxTimeNs = context.NowNs }
             : range;
 
-    // InfluxDB counts series in another order than it returns them, unless all have the same tags.
-    private static IEnumerable<GroupRows> PageOf(IEnumerable<GroupRows> groups, SelectPlan plan) => plan.Series == default
-        ? groups
-        : groups.Intersect(plan.Series.Of(groups.OrderBy(rows => rows.Group.PagingKey, Utf8Order.Instance)));
+    // Keeps the pieces of a scan, whose memory it would release.
+    private List<GroupRows> Collect(IEnumerable<GroupRows> pieces)
+    {
+        List<(Group Group, List<Frame> Frames)> series = [];
+        foreach (GroupRows piece in pieces)
+        {
+            _context.Hold((long)piece.Rows.Count * piece.Rows.Columns.Length, extraBytesEach: sizeof(long));
+            _context.Budget.Take(piece.Rows.TextBytes);
+            if (!piece.Continues)
+            {
+                series.Add((piece.Group, []));
+            }
+
+            series[^1].Frames.Add(piece.Rows);
+        }
+
+        return [.. series.Select(one => new GroupRows(one.Group, Frame.Concat(one.Frames)))];
+    }
 
     private List<GroupRows> Evaluate(SelectPlan plan, TimeRange range, IEnumerable<string> inheritedTags)
     {
@@ -45,26 +70,25 @@ internal sealed class SelectExecutor
         }
 
         string[] tags = [.. plan.GroupTags.Union(inheritedTags).Order(Utf8Order.Instance)];
+        if (RowScan.Suits(plan) && plan.NeededRows != int.MaxValue)
+        {
+            return Collect(new RowScan(plan, tags, _context).InOrder(range.Intersect(_readable)));
+        }
+
         var grouping = new Grouping(tags, _context);
         Scanner[] measurements =
             [.. plan.Measurements.Select(measurement => new Scanner(new MeasurementTable(measurement, plan.Condition, _readable, _context), _context))];
         var scanners = new Dictionary<TimeRange, Scanner[]>();
+        Edge? edge = plan.NeededRows == int.MaxValue ? null : new Edge(plan.NeededRows, plan.IsDescending);
         List<GroupRows> groups = plan.Calls.Count == 0
-            ? new RawRows(plan, grouping, _context).Read(ScannersOf(range), range)
+            ? [.. RawRows.Read(plan, ScannersOf(range), grouping, range, edge, _context).Select(rows => new GroupRows(rows.Group, rows.Take(plan.NeededRows)))]
             : new CallRows(plan, grouping, ScannersOf, _context).Read(range);
-        groups.Sort((a, b) => Group.Compare(a.Group, b.Group));
         var projection = new Projection(plan, _context);
-        groups =
+        return
         [
-            .. groups.GroupBy(rows => rows.Group.Name).SelectMany(same => PageOf(same, plan)).Select(rows => rows with { Rows = projection.Apply(rows.Rows) })
+            .. plan.Arrange(groups, rows => rows.Group).Select(rows => rows with { Rows = projection.Apply(rows.Rows, new Projection.Position()) })
                 .Where(rows => rows.Rows.Count > 0),
         ];
-        if (plan.IsDescending)
-        {
-            groups.Reverse();
-        }
-
-        return groups;
 
         Scanner[] ScannersOf(TimeRange read) =>
             scanners.GetValueOrDefault(read) ?? (scanners[read] = [.. measurements, .. plan.Subqueries.Select(subquery => ScannerOf(subquery, read))]);

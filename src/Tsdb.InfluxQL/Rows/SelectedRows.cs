@@ -2,6 +2,8 @@ using Tsdb.InfluxQL.Scanning;
 using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Windows;
+using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
 namespace Tsdb.InfluxQL.Rows;
@@ -63,8 +65,21 @@ internal sealed class SelectedRows(IReadOnlyList<Variable> variables, StatementC
     private void Fetch(Table table, Variable variable, int column, TimeRange range)
     {
         List<(long TimeNs, Frame Frame, int Row)>? rows = null;
-        int next = 0;
-        table.Read(variable, range, Begin, (_, run) =>
+        (int next, int ahead) = (0, 0);
+        table.Read(new ColumnRead(variable, range, Take) { IsWanted = Begin, Shortcut = Skips });
+
+        // Strings reach the sink in batches, so this has a position of its own.
+        bool Skips(SourceSeries series, in ColumnRun run, FieldType plainType)
+        {
+            while (ahead < rows!.Count && rows[ahead].TimeNs < run.MinTimeNs)
+            {
+                ahead++;
+            }
+
+            return ahead == rows.Count || rows[ahead].TimeNs > run.MaxTimeNs;
+        }
+
+        bool Take(SourceSeries series, Run run)
         {
             for (; next < rows!.Count && rows[next].TimeNs <= run.TimesNs[^1]; next++)
             {
@@ -75,11 +90,11 @@ internal sealed class SelectedRows(IReadOnlyList<Variable> variables, StatementC
             }
 
             return next < rows.Count;
-        });
+        }
 
         bool Begin(SourceSeries series)
         {
-            next = 0;
+            (next, ahead) = (0, 0);
             return _wanted.TryGetValue(series, out rows);
         }
     }

@@ -11,6 +11,9 @@ internal sealed class Group(string name, Label[] tags)
 
     public Label[] Tags => tags;
 
+    /// <summary>What <see cref="Grouping.KeyOf(SourceSeries, IEnumerable{string})"/> returns for its series.</summary>
+    public string Key => Grouping.KeyOf(tags.Select(tag => tag.Value));
+
     /// <summary>Orders the groups for <c>SLIMIT</c> and <c>SOFFSET</c>: the names of the tags that have a value, and then the values.</summary>
     public string PagingKey
     {
@@ -42,8 +45,9 @@ internal sealed class Grouping(IReadOnlyList<string> keys, StatementContext cont
     private readonly Dictionary<string, Group> _groups = [];
 
     /// <summary>Returns a string that is equal for series with the same values of the keys.</summary>
-    public static string KeyOf(SourceSeries series, IEnumerable<string> keys) =>
-        string.Concat(keys.Select(series.Tag).Select(value => $"{value.Length}:{value}"));
+    public static string KeyOf(SourceSeries series, IEnumerable<string> keys) => KeyOf(keys.Select(series.Tag));
+
+    public static string KeyOf(IEnumerable<string> values) => string.Concat(values.Select(value => $"{value.Length}:{value}"));
 
     public Group Of(SourceSeries series) => series.Group ??= Find(series);
 

@@ -21,14 +21,23 @@ internal sealed class MeasurementTable : Table
     private readonly StatementContext _context;
     private readonly List<LabelMatcher> _matchers = [];
     private readonly Dictionary<LabelSet, SourceSeries> _series = [];
+    private readonly Predicate<SourceSeries>? _isInGroups;
 
     /// <param name="measurement">The measurement.</param>
     /// <param name="condition">The statement's condition.</param>
     /// <param name="readable">Nothing is read outside of this range.</param>
     /// <param name="context">The statement's context.</param>
-    public MeasurementTable(Measurement measurement, Expression? condition, TimeRange readable, StatementContext context)
+    /// <param name="groups">The groups to read; null for all.</param>
+    public MeasurementTable(Measurement measurement, Expression? condition, TimeRange readable, StatementContext context, IReadOnlyList<Group>? groups = null)
     {
         (_measurement, _readable, _context) = (measurement, readable, context);
+        if (groups is not null)
+        {
+            (string[] tags, HashSet<string> keys) = ([.. groups[0].Tags.Select(tag => tag.Name)], [.. groups.Select(group => group.Key)]);
+            _matchers.AddRange(tags.Select((tag, i) => LabelMatcher.OneOf(LabelOf(tag), groups.Select(group => group.Tags[i].Value).Distinct())));
+            _isInGroups = series => keys.Contains(Grouping.KeyOf(series, tags));
+        }
+
         foreach (Expression part in condition is null ? [] : TagConditions.Operands(TagConditions.For(measurement.Name, condition), BinaryOperator.And))
         {
             if (TagConditions.TryMatcher(part, measurement.LabelOf) is { } matcher)
@@ -48,43 +57,50 @@ internal sealed class MeasurementTable : Table
 
     public override string LabelOf(string tag) => _measurement.LabelOf(tag);
 
-    public override void Read(Variable variable, TimeRange range, Func<SourceSeries, bool> isWanted, RunSink sink, bool latestOnly = false)
+    public override void Read(ColumnRead read)
     {
-        range = range.Intersect(_readable);
-        if (range.IsEmpty || variable.Role != VariableRole.Field || !_measurement.Fields.TryGetValue(variable.Name, out FieldEntry? field))
+        Variable variable = read.Variable;
+        read = read with { Range = read.Range.Intersect(_readable) };
+        if (read.Range.IsEmpty || variable.Role != VariableRole.Field || !_measurement.Fields.TryGetValue(variable.Name, out FieldEntry? field)
+            || !(variable.Type.IsNumber ? field.NumericType.IsNumber : field.Types.Contains(variable.Type)))
         {
             return;
         }
 
-        bool isText = variable.Type == FieldType.Text;
-        if (!(variable.Type.IsNumber ? field.NumericType.IsNumber : field.Types.Contains(variable.Type)))
+        if (read.LatestOnly)
         {
-            return;
+            ReadLatest(field, read);
         }
-
-        if (isText && variable.IsTransient && !latestOnly)
+        else if (read.Ends is { } ends)
         {
-            ReadOpaque(field, range, isWanted, sink, latestOnly, isText, isTransient: true);
-            return;
+            ReadEnds(field, read, ends);
         }
-
-        if (!latestOnly)
+        else
         {
-            Read(field, variable, range, isWanted, sink, latestOnly);
-            return;
+            Read(field, read, onEnd: null);
         }
+    }
 
-        // The latest stored sample may not be a point: a staleness marker, or the exact copy of an integer among strings. Such a series is read in full.
+    // A stored sample may not be a point: a staleness marker, or the exact copy of an integer among strings. Such a series is read again in full.
+    private void ReadLatest(FieldEntry field, ColumnRead read)
+    {
         var latest = new Dictionary<SourceSeries, (long TimeNs, FieldValue Value)>();
-        Read(field, variable, range, series => isWanted(series) && latest.TryAdd(series, default), Keep, latestOnly: true);
+        var keeping = new ColumnRead(read.Variable with { IsTransient = false }, read.Range, Keep);
+        Read(field, keeping with { IsWanted = read.IsWanted, LatestOnly = true }, (series, samples) =>
+        {
+            if (samples > 0)
+            {
+                latest.TryAdd(series, default);
+            }
+        });
         if (latest.Values.Any(point => point.Value.IsNull))
         {
-            Read(field, variable, range, series => latest.TryGetValue(series, out var point) && point.Value.IsNull, Keep, latestOnly: false);
+            Read(field, keeping with { IsWanted = series => latest.TryGetValue(series, out var point) && point.Value.IsNull }, onEnd: null);
         }
 
         foreach ((SourceSeries series, (long timeNs, FieldValue value)) in latest.Where(entry => !entry.Value.Value.IsNull))
         {
-            sink(series, new Run([timeNs], [value]));
+            read.Sink(series, new Run([timeNs], [value]));
         }
 
         bool Keep(SourceSeries series, Run run)
@@ -94,11 +110,47 @@ internal sealed class MeasurementTable : Table
         }
     }
 
-    private void Read(FieldEntry field, Variable variable, TimeRange range, Func<SourceSeries, bool> isWanted, RunSink sink, bool latestOnly)
+    // Likewise, a series whose end had too few points is read again, beyond those.
+    private void ReadEnds(FieldEntry field, ColumnRead read, SampleEnds ends)
     {
+        var incomplete = new Dictionary<SourceSeries, long?>();
+        (long points, long? reachedNs, bool wantsMore) = (0, null, true);
+        Read(field, read with { Sink = Count, Shortcut = null }, (series, samples) =>
+        {
+            if (wantsMore && samples >= ends.Count && points < ends.Count)
+            {
+                incomplete[series] = reachedNs;
+            }
+
+            (points, reachedNs, wantsMore) = (0, null, true);
+        });
+        if (incomplete.Count > 0)
+        {
+            Read(field, new ColumnRead(read.Variable, read.Range, Continue) { IsWanted = incomplete.ContainsKey }, onEnd: null);
+        }
+
+        bool Count(SourceSeries series, Run run)
+        {
+            (points, reachedNs) = (points + run.Length, ends.FromEnd ? reachedNs ?? run.TimesNs[0] : run.TimesNs[^1]);
+            return wantsMore = read.Sink(series, run);
+        }
+
+        bool Continue(SourceSeries series, Run run)
+        {
+            (int start, int end) = incomplete[series] is not { } timeNs ? (0, run.Length)
+                : ends.FromEnd ? (0, run.IndexAtOrAfter(timeNs, 0))
+                : (run.IndexAtOrAfter(timeNs + 1, 0), run.Length);
+            return start == end || read.Sink(series, run.Slice(start, end - start));
+        }
+    }
+
+    // Calls onEnd with the number of stored samples that it has seen of each series.
+    private void Read(FieldEntry field, ColumnRead read, Action<SourceSeries, long>? onEnd)
+    {
+        (Variable variable, TimeRange range, RunSink sink) = read;
         if (variable.Type == FieldType.Text)
         {
-            ReadOpaque(field, range, isWanted, sink, latestOnly, isText: true);
+            ReadOpaque(field, read, onEnd);
             return;
         }
 
@@ -110,16 +162,22 @@ internal sealed class MeasurementTable : Table
             (series, timeNs) => (exact ??= ReadExact()).GetValueOrDefault((series, timeNs)))
         {
             KeepsWideIntegers = variable.IsInferred,
+            Shortcut = read.Shortcut,
         };
-        foreach ((SourceSeries series, ISeriesCursor cursor) in Select(field, isTyped: false, range, isWanted, latestOnly))
+
+        // A cast changes the values that a filter is about.
+        bool isCast = variable.Type != FieldType.Float64 && !variable.IsInferred && variable.Type != field.NumericType;
+        foreach ((SourceSeries series, ISeriesCursor cursor) in Select(field, isTyped: false, isCast ? read with { Values = null } : read))
         {
-            _context.CountSeries(numbers.Read(series, cursor.Columns));
+            long samples = numbers.Read(series, cursor.Columns);
+            _context.CountSeries(samples);
+            onEnd?.Invoke(series, samples);
         }
 
         Dictionary<(SourceSeries, long), FieldValue> ReadExact()
         {
             var integers = new Dictionary<(SourceSeries, long), FieldValue>();
-            ReadOpaque(field, range, _ => true, Add, latestOnly, isText: false);
+            ReadOpaque(field, new ColumnRead(variable with { IsTransient = false }, range, Add) { LatestOnly = read.LatestOnly }, onEnd: null);
             return integers;
 
             bool Add(SourceSeries series, Run run)
@@ -160,38 +218,47 @@ internal sealed class MeasurementTable : Table
         };
     }
 
-    private void ReadOpaque(
-        FieldEntry field, TimeRange range, Func<SourceSeries, bool> isWanted, RunSink sink, bool latestOnly, bool isText, bool isTransient = false)
+    // Reads strings, or for a variable of another type the exact integers.
+    private void ReadOpaque(FieldEntry field, ColumnRead read, Action<SourceSeries, long>? onEnd)
     {
-        var buffer = new RunBuffer(sink);
-        var values = new OpaqueDecoder(_context);
-        foreach ((SourceSeries series, ISeriesCursor cursor) in Select(field, isTyped: true, range, isWanted, latestOnly))
+        (var buffer, var values, bool isText) = (new RunBuffer(read.Sink), new OpaqueDecoder(_context), read.Variable.Type == FieldType.Text);
+        foreach ((SourceSeries series, ISeriesCursor cursor) in Select(field, isTyped: true, read))
         {
             (IHistogramReader samples, long count) = (cursor.Histograms, 0);
             for (bool wantsMore = true; wantsMore && samples.MoveNext(); count++)
             {
-                wantsMore = samples.Encoded.StartsWith(OpaqueValue.TextTag) != isText
-                    || buffer.Add(series, samples.TimestampNs, values.Decode(samples.Encoded));
+                ReadOnlySpan<byte> encoded = samples.Encoded;
+                long timeNs = samples.TimestampNs;
+                wantsMore = encoded.StartsWith(OpaqueValue.TextTag) != isText || read.Values?.Contains(encoded) == false
+                    || read.Shortcut?.Invoke(series, new ColumnRun { Count = 1, MinTimeNs = timeNs, MaxTimeNs = timeNs }, FieldType.None) == true
+                    || buffer.Add(series, timeNs, values.Decode(encoded));
             }
 
             buffer.Flush(series);
             _context.CountSeries(count);
-            if (isTransient)
+            onEnd?.Invoke(series, count);
+            if (read.Variable.IsTransient)
             {
                 values.Release();
             }
         }
     }
 
-    private IEnumerable<(SourceSeries Series, ISeriesCursor Cursor)> Select(
-        FieldEntry field, bool isTyped, TimeRange range, Func<SourceSeries, bool> isWanted, bool latestOnly)
+    private IEnumerable<(SourceSeries Series, ISeriesCursor Cursor)> Select(FieldEntry field, bool isTyped, ColumnRead read)
     {
-        SeriesSelection selection = _context.Selection([.. _measurement.Selector(field, isTyped), .. _matchers], range) with { LatestOnly = latestOnly };
+        SeriesSelection selection = _context.Selection([.. _measurement.Selector(field, isTyped), .. _matchers], read.Range) with
+        {
+            LatestOnly = read.LatestOnly,
+            Ends = read.Ends,
+            ValueFilter = read.Values,
+            SummaryStepNs = read.Variable.Type is FieldType.Float64 or FieldType.Signed64 ? read.SummaryStepNs : 0,
+            SummarizesOnlyIntegers = read.Variable.Type == FieldType.Signed64,
+        };
         using ISeriesCursor cursor = (isTyped ? _context.Store.TypedSeries : _context.Store.Series).Select(selection, _context.Stop);
         while (cursor.MoveNext())
         {
             _context.Budget.ThrowIfStopped();
-            if (SeriesOf(cursor.Labels) is var series && isWanted(series))
+            if (SeriesOf(cursor.Labels) is var series && _isInGroups?.Invoke(series) != false && read.IsWanted(series))
             {
                 yield return (series, cursor);
             }

@@ -20,6 +20,8 @@ internal sealed class NumberReader(FieldType stored, FieldType wanted, RunSink s
     /// <summary>True to return the wide integers among floats exactly.</summary>
     public bool KeepsWideIntegers { private get; init; }
 
+    public RunShortcut? Shortcut { private get; init; }
+
     /// <summary>Reads one series, and returns the number of samples.</summary>
     public long Read(SourceSeries series, IColumnReader columns)
     {
@@ -27,10 +29,15 @@ internal sealed class NumberReader(FieldType stored, FieldType wanted, RunSink s
         for (bool wantsMore = true; wantsMore && columns.MoveNext();)
         {
             ColumnRun run = columns.Current;
+            total += run.Count;
+            if (Shortcut?.Invoke(series, run, HasPlainStatistics(run) ? wanted : FieldType.None) == true)
+            {
+                continue;
+            }
+
             Reserve(run.Count);
             columns.Read(_timesNs, _numbers, hasTimestamps: run.TimestampColumnId != 0 && run.TimestampColumnId == _timeColumn);
             _timeColumn = run.TimestampColumnId;
-            total += run.Count;
             ReadOnlySpan<double> numbers = _numbers.AsSpan(0, run.Count);
             wantsMore = (run.AreSmallIntegers && wanted is (FieldType.Float64 or FieldType.Signed64)) || ArePlain(numbers)
                 ? sink(series, new Run(_timesNs.AsSpan(0, run.Count), numbers, wanted))
@@ -58,6 +65,9 @@ internal sealed class NumberReader(FieldType stored, FieldType wanted, RunSink s
         FieldType.Unsigned64 => double.IsInteger(number) && number is >= 0 and <= ulong.MaxValue,
         _ => true,
     };
+
+    private bool HasPlainStatistics(in ColumnRun run) => run.Statistics is { Min: > -OpaqueValue.WideInteger, Max: < OpaqueValue.WideInteger }
+        && (wanted == FieldType.Float64 || (wanted == FieldType.Signed64 && run.AreSmallIntegers));
 
     private void Reserve(int count)
     {

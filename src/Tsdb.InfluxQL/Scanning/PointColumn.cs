@@ -3,21 +3,39 @@ using Tsdb.Model.Schema;
 
 namespace Tsdb.InfluxQL.Scanning;
 
-/// <summary>The collected points of one variable in one series.</summary>
+/// <summary>The collected points of one variable in one series. They stay floats while all runs are plain.</summary>
 internal sealed class PointColumn(StatementContext context)
 {
-    private const int ColumnBytes = 100;
+    private const int ColumnBytes = 150;
+    private const int BytesPerNumber = sizeof(long) + sizeof(double);
+    private const int BytesPerValue = BytesPerNumber + sizeof(long);
+
+    // The cost of the series themselves does not shrink with a slice, so it may always have several points of each.
+    private const int AllowedBytes = 32 * BytesPerNumber;
 
     private long[] _timesNs = [];
-    private FieldValue[] _values = [];
+    private double[] _numbers = [];
+    private FieldValue[]? _values; // replaces _numbers
+    private FieldType _plainType;
     private bool _isUnsorted;
+    private (long Samples, long Bytes) _held;
 
     public int Count { get; private set; }
 
-    public ReadOnlySpan<long> TimesNs => Sorted()._timesNs.AsSpan(0, Count);
+    /// <summary>The points in time order.</summary>
+    public Run Points
+    {
+        get
+        {
+            Sort();
+            return _values is null
+                ? new Run(_timesNs.AsSpan(0, Count), _numbers.AsSpan(0, Count), _plainType)
+                : new Run(_timesNs.AsSpan(0, Count), _values.AsSpan(0, Count));
+        }
+    }
 
-    /// <summary>The values, in the order of <see cref="TimesNs"/>. The array may be longer.</summary>
-    public FieldValue[] Values => Sorted()._values;
+    /// <summary>Returns a value of a column that <see cref="Align"/> has returned.</summary>
+    public FieldValue this[int row] => _values is { } values ? values[row] : Run.ValueOf(_numbers[row], _plainType);
 
     /// <summary>Returns a sink that collects the points of each series as one of its columns.</summary>
     public static RunSink Collector(Dictionary<SourceSeries, PointColumn?[]> columns, int index, int count, StatementContext context) => (series, run) =>
@@ -25,6 +43,7 @@ internal sealed class PointColumn(StatementContext context)
         if (!columns.TryGetValue(series, out PointColumn?[]? own))
         {
             context.Budget.Take(ColumnBytes * (long)count);
+            context.Allowance?.MaxBytes += AllowedBytes * (long)count;
             columns.Add(series, own = new PointColumn?[count]);
         }
 
@@ -32,41 +51,54 @@ internal sealed class PointColumn(StatementContext context)
         return true;
     };
 
-    /// <summary>Aligns columns by time. A missing column or point is null. The result may share arrays with the columns.</summary>
-    public static Frame Join(PointColumn?[] columns, StatementContext context)
+    /// <summary>Gives columns the same times, with nulls for their missing points, and returns the times. At least one column must exist.</summary>
+    public static ReadOnlyMemory<long> Align(PointColumn?[] columns)
     {
-        PointColumn longest = columns.OfType<PointColumn>().MaxBy(column => column.Count)!.Sorted();
+        PointColumn longest = columns.MaxBy(column => column?.Count ?? -1)!;
+        longest.Sort();
         (long[] timesNs, int count) = (longest._timesNs, longest.Count);
         foreach (PointColumn? column in columns)
         {
-            if (column is not null && !column.TimesNs.SequenceEqual(timesNs.AsSpan(0, count)))
+            if (column is not null && column != longest && !column.Points.TimesNs.SequenceEqual(timesNs.AsSpan(0, count)))
             {
-                (timesNs, count) = Union(timesNs.AsSpan(0, count), column.TimesNs);
+                (timesNs, count) = Union(timesNs.AsSpan(0, count), column.Points.TimesNs);
             }
         }
 
-        var frame = new Frame(timesNs, new FieldValue[columns.Length][], count);
-        for (int i = 0; i < columns.Length; i++)
+        foreach (PointColumn? column in columns)
         {
-            frame.Columns[i] = columns[i]?.Count == count ? columns[i]!.Values : Spread(columns[i], timesNs.AsSpan(0, count), context);
+            if (column?.Count < count)
+            {
+                column.Spread(timesNs, count);
+            }
         }
 
-        return frame;
+        return timesNs.AsMemory(0, count);
     }
 
     public void Add(Run run)
     {
-        if (Count + run.Length > _values.Length)
+        if (_values is null && (!run.IsPlain || (Count > 0 && run.PlainType != _plainType)))
         {
-            int capacity = Math.Max(Count + run.Length, 2 * Count);
-            context.Hold(capacity - _values.Length, sizeof(long));
-            Array.Resize(ref _timesNs, capacity);
-            Array.Resize(ref _values, capacity);
+            Hold(0, (long)sizeof(long) * _timesNs.Length);
+            var values = new FieldValue[_timesNs.Length];
+            for (int i = 0; i < Count; i++)
+            {
+                values[i] = this[i];
+            }
+
+            (_values, _numbers) = (values, []);
         }
 
-        _isUnsorted |= Count > 0 && run.TimesNs[0] < _timesNs[Count - 1];
+        Reserve(Count + run.Length);
+        (_plainType, _isUnsorted) = (run.PlainType, _isUnsorted || (Count > 0 && run.TimesNs[0] < _timesNs[Count - 1]));
         run.TimesNs.CopyTo(_timesNs.AsSpan(Count));
-        for (int i = 0; i < run.Length; i++)
+        if (_values is null)
+        {
+            run.Numbers.CopyTo(_numbers.AsSpan(Count));
+        }
+
+        for (int i = 0; _values is not null && i < run.Length; i++)
         {
             _values[Count + i] = run[i];
         }
@@ -74,8 +106,8 @@ internal sealed class PointColumn(StatementContext context)
         Count += run.Length;
     }
 
-    /// <summary>Removes the points but keeps the memory.</summary>
-    public void Clear() => (Count, _isUnsorted) = (0, false);
+    /// <summary>Releases its memory. It must not be used afterward.</summary>
+    public void Release() => context.Give(_held.Samples, _held.Bytes);
 
     private static (long[] TimesNs, int Count) Union(ReadOnlySpan<long> a, ReadOnlySpan<long> b)
     {
@@ -91,28 +123,58 @@ internal sealed class PointColumn(StatementContext context)
         return (union, count);
     }
 
-    private static FieldValue[] Spread(PointColumn? column, ReadOnlySpan<long> timesNs, StatementContext context)
+    private void Hold(long samples, long bytes)
     {
-        context.Hold(timesNs.Length);
-        var values = new FieldValue[timesNs.Length];
-        for (int i = 0, row = 0; i < column?.Count; i++)
+        context.Take(samples, bytes);
+        _held = (_held.Samples + samples, _held.Bytes + bytes);
+    }
+
+    private void Reserve(int count)
+    {
+        if (count > _timesNs.Length)
         {
-            row += timesNs[row..].IndexOf(column._timesNs[i]);
-            values[row] = column._values[i];
+            int capacity = Math.Max(count, 2 * Count);
+            Hold(capacity - _timesNs.Length, (long)(capacity - _timesNs.Length) * (_values is null ? BytesPerNumber : BytesPerValue));
+            Array.Resize(ref _timesNs, capacity);
+            if (_values is null)
+            {
+                Array.Resize(ref _numbers, capacity);
+            }
+            else
+            {
+                Array.Resize(ref _values, capacity);
+            }
+        }
+    }
+
+    private void Spread(long[] timesNs, int count)
+    {
+        Hold(count, (long)count * BytesPerValue);
+        var values = new FieldValue[count];
+        for (int i = 0, row = 0; i < Count; i++)
+        {
+            row += timesNs.AsSpan(row).IndexOf(_timesNs[i]);
+            values[row] = this[i];
         }
 
-        return values;
+        (_timesNs, _values, _numbers, Count) = (timesNs, values, [], count);
     }
 
     // A search from the end delivers later runs first.
-    private PointColumn Sorted()
+    private void Sort()
     {
         if (_isUnsorted)
         {
-            Array.Sort(_timesNs, _values, 0, Count);
+            if (_values is null)
+            {
+                Array.Sort(_timesNs, _numbers, 0, Count);
+            }
+            else
+            {
+                Array.Sort(_timesNs, _values, 0, Count);
+            }
+
             _isUnsorted = false;
         }
-
-        return this;
     }
 }

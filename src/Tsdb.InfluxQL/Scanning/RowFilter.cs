@@ -1,6 +1,8 @@
+using System.Runtime.InteropServices;
 using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Values;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
@@ -8,99 +10,183 @@ namespace Tsdb.InfluxQL.Scanning;
 
 /// <summary>Applies a table's condition to the points of any of its columns.</summary>
 /// <remarks>
-/// The condition is evaluated once per series with all fields null, and once for each row in which one of its fields has a value. Only the times of the rows
-/// that differ from the first outcome are kept, so the selected columns need not be joined or held to be filtered.
+/// The condition is evaluated first: once per series with all fields null, and then for the rows in which one of its fields has a value. Only the times of the
+/// rows that differ from the first outcome are kept. The selected columns need not be joined or held, and their runs without a passing row are not decoded.
 /// </remarks>
 internal sealed class RowFilter
 {
     private readonly Table _table;
+    private readonly Expression _expression;
     private readonly StatementContext _context;
     private readonly Variable[] _fields;
     private readonly Variable[] _tags;
     private readonly RowFunction _condition;
+    private readonly FieldValue[][] _inputs; // one row: a cell for each field, and then the tags
     private readonly Dictionary<SourceSeries, List<long>> _exceptions = [];
     private TimeRange? _prepared;
 
     public RowFilter(Table table, Expression condition, StatementContext context)
     {
-        (_table, _context) = (table, context);
+        (_table, _expression, _context) = (table, condition, context);
         ILookup<bool, Variable> variables = condition.Walk().OfType<Variable>().Distinct().ToLookup(variable => variable.Role == VariableRole.Tag);
         (_fields, _tags) = ([.. variables[false]], [.. variables[true]]);
-        _condition = Evaluator.Compile(condition, variable => Array.IndexOf(_fields, variable) is >= 0 and int column
-            ? (inputs, row) => inputs[column][row]
-            : Tag(Array.IndexOf(_tags, variable)));
+        _inputs = [new FieldValue[_fields.Length], new FieldValue[_tags.Length]];
+        _condition = Evaluator.Compile(
+            condition, variable => Array.IndexOf(_fields, variable) is >= 0 and int field ? Cell(0, field) : Cell(1, Array.IndexOf(_tags, variable)));
 
-        static RowFunction Tag(int index) => (inputs, _) => inputs[^1][index];
+        static RowFunction Cell(int kind, int index) => (inputs, _) => inputs[kind][index];
     }
 
     public bool HasFields => _fields.Length > 0;
 
     /// <summary>Like <see cref="Table.Read"/>, but omits the rows for which the condition is false.</summary>
-    public void Read(Variable variable, TimeRange range, Func<SourceSeries, bool> isWanted, RunSink sink, bool latestOnly)
+    public void Read(ColumnRead read)
     {
-        Prepare(range);
-        var buffer = new RunBuffer(sink);
-        (bool passes, List<long>? exceptions, int next) = (false, null, 0);
-        _table.Read(variable, range, Begin, HasFields ? Filter : sink, latestOnly);
+        if (!HasFields)
+        {
+            _table.Read(read with { IsWanted = series => PassesWithoutFields(series) && read.IsWanted(series) });
+            return;
+        }
+
+        Prepare(read.Range);
+        (var buffer, bool passes, List<long> exceptions, int next, int ahead) = (new RunBuffer(read.Sink), false, [], 0, 0);
+        if (RangeOfPassing(read.Range) is { IsEmpty: false } range)
+        {
+            _table.Read(new ColumnRead(read.Variable, range, Filter) { IsWanted = Begin, Shortcut = Skips });
+        }
 
         bool Begin(SourceSeries series)
         {
-            (passes, exceptions, next) = (PassesWithoutFields(TagsOf(series)), _exceptions.GetValueOrDefault(series), 0);
-            return (passes || exceptions is not null) && isWanted(series);
+            (passes, exceptions, next, ahead) = (PassesWithoutFields(series), _exceptions.GetValueOrDefault(series) ?? [], 0, 0);
+            return (passes || exceptions.Count > 0) && read.IsWanted(series);
+        }
+
+        // Strings reach the sink in batches, so this has a position of its own.
+        bool Skips(SourceSeries series, in ColumnRun run, FieldType plainType)
+        {
+            while (ahead < exceptions.Count && exceptions[ahead] < run.MinTimeNs)
+            {
+                ahead++;
+            }
+
+            return (ahead == exceptions.Count || exceptions[ahead] > run.MaxTimeNs) && (!passes || read.Shortcut?.Invoke(series, run, plainType) == true);
         }
 
         bool Filter(SourceSeries series, Run run)
         {
-            if (exceptions is null)
+            ReadOnlySpan<long> timesNs = CollectionsMarshal.AsSpan(exceptions);
+            if (passes && (next == timesNs.Length || timesNs[next] > run.TimesNs[^1]))
             {
-                return sink(series, run);
+                return read.Sink(series, run);
             }
 
-            for (int i = 0; i < run.Length; i++)
+            for (int i = 0; i < run.Length && (passes || next < timesNs.Length); i++)
             {
-                while (next < exceptions.Count && exceptions[next] < run.TimesNs[i])
+                while (next < timesNs.Length && timesNs[next] < run.TimesNs[i])
                 {
                     next++;
                 }
 
-                if ((next < exceptions.Count && exceptions[next] == run.TimesNs[i]) != passes && !buffer.Add(series, run.TimesNs[i], run[i]))
+                if ((next < timesNs.Length && timesNs[next] == run.TimesNs[i]) != passes && !buffer.Add(series, run.TimesNs[i], run[i]))
                 {
                     return false;
                 }
             }
 
-            return buffer.Flush(series);
+            return buffer.Flush(series) && (passes || next < timesNs.Length);
         }
     }
 
-    private FieldValue[] TagsOf(SourceSeries series) => [.. _tags.Select(tag => FieldValue.From(series.Tag(tag.Name)))];
+    private bool Holds() => Evaluator.IsTrue(_condition(_inputs, 0));
 
-    private bool PassesWithoutFields(FieldValue[] tags) => Evaluator.IsTrue(_condition([.. _fields.Select(_ => new FieldValue[1]), tags], 0));
-
-    // The last field is streamed, so a condition on one field holds one series at a time.
-    private void Prepare(TimeRange range)
+    // Leaves the tags of the series as the inputs.
+    private bool PassesWithoutFields(SourceSeries? series)
     {
-        if (!HasFields || _prepared == range)
+        Array.Clear(_inputs[0]);
+        for (int i = 0; i < _tags.Length; i++)
         {
-            return;
+            _inputs[1][i] = FieldValue.From(series!.Tag(_tags[i].Name));
         }
 
-        _exceptions.Clear();
-        _prepared = range;
+        return Holds();
+    }
+
+    private TimeRange RangeOfPassing(TimeRange range) => _tags.Length > 0 || PassesWithoutFields(null) ? range
+        : _exceptions.Count == 0 ? new TimeRange(long.MaxValue, long.MinValue)
+        : new TimeRange(_exceptions.Values.Min(timesNs => timesNs[0]), _exceptions.Values.Max(timesNs => timesNs[^1]));
+
+    private void Prepare(TimeRange range)
+    {
+        if (_prepared != range)
+        {
+            _exceptions.Clear();
+            _prepared = range;
+            if (_fields is [var only])
+            {
+                PrepareOne(only, range);
+            }
+            else
+            {
+                PrepareSeveral(range);
+            }
+        }
+    }
+
+    private void AddException(SourceSeries series, ref List<long>? own, long timeNs) => _context.Add(own ??= _exceptions[series] = [], timeNs);
+
+    private void PrepareOne(Variable field, TimeRange range)
+    {
+        (SingleFieldTest? test, List<long>? own) = (_tags.Length == 0 ? TestFor(null) : null, null);
+        _table.Read(new ColumnRead(field with { IsTransient = true }, range, Find)
+        {
+            IsWanted = Begin,
+            Values = test?.Values,
+            Shortcut = (_, in run, plainType) => test!.Excludes(run, plainType),
+        });
+
+        SingleFieldTest TestFor(SourceSeries? series)
+        {
+            bool passes = PassesWithoutFields(series);
+            return new SingleFieldTest(_expression, field, value =>
+            {
+                _inputs[0][0] = value;
+                return Holds() != passes;
+            });
+        }
+
+        bool Begin(SourceSeries series)
+        {
+            (test, own) = (_tags.Length == 0 ? test : TestFor(series), null);
+            return true;
+        }
+
+        bool Find(SourceSeries series, Run run)
+        {
+            for (int i = test!.FindNext(run, 0); i < run.Length; i = test.FindNext(run, i + 1))
+            {
+                AddException(series, ref own, run.TimesNs[i]);
+            }
+
+            return true;
+        }
+    }
+
+    // The last field is streamed, so that it is held for one series at a time.
+    private void PrepareSeveral(TimeRange range)
+    {
         Dictionary<SourceSeries, PointColumn?[]> held = [];
         for (int i = 0; i < _fields.Length - 1; i++)
         {
-            _table.Read(_fields[i], range, _ => true, PointColumn.Collector(held, i, _fields.Length, _context));
+            _table.Read(new ColumnRead(_fields[i], range, PointColumn.Collector(held, i, _fields.Length, _context)));
         }
 
-        var last = new PointColumn(_context);
-        SourceSeries? current = null;
-        _table.Read(_fields[^1] with { IsTransient = true }, range, _ => true, (series, run) =>
+        (SourceSeries? current, PointColumn? last) = (null, null);
+        _table.Read(new ColumnRead(_fields[^1] with { IsTransient = true }, range, (series, run) =>
         {
             Complete(next: series);
-            last.Add(run);
+            (last ??= new PointColumn(_context)).Add(run);
             return true;
-        });
+        }));
         Complete(next: null);
         foreach ((SourceSeries series, PointColumn?[] columns) in held)
         {
@@ -112,9 +198,8 @@ internal sealed class RowFilter
             if (current is not null && current != next)
             {
                 PointColumn?[] columns = held.Remove(current, out PointColumn?[]? others) ? others : new PointColumn?[_fields.Length];
-                columns[^1] = last;
+                (columns[^1], last) = (last, null);
                 Evaluate(current, columns);
-                last.Clear();
             }
 
             current = next;
@@ -123,22 +208,21 @@ internal sealed class RowFilter
 
     private void Evaluate(SourceSeries series, PointColumn?[] columns)
     {
-        Frame rows = PointColumn.Join(columns, _context);
-        FieldValue[] tags = TagsOf(series);
-        FieldValue[][] inputs = [.. rows.Columns, tags];
-        bool passes = PassesWithoutFields(tags);
-        var exceptions = new List<long>();
-        for (int row = 0; row < rows.Count; row++)
+        ReadOnlySpan<long> timesNs = PointColumn.Align(columns).Span;
+        (bool passes, List<long>? own) = (PassesWithoutFields(series), null);
+        for (int row = 0; row < timesNs.Length; row++)
         {
-            if (Evaluator.IsTrue(_condition(inputs, row)) != passes)
+            for (int i = 0; i < columns.Length; i++)
             {
-                _context.Add(exceptions, rows.TimesNs[row]);
+                _inputs[0][i] = columns[i]?[row] ?? default;
+            }
+
+            if (Holds() != passes)
+            {
+                AddException(series, ref own, timesNs[row]);
             }
         }
 
-        if (exceptions.Count > 0)
-        {
-            _exceptions.Add(series, exceptions);
-        }
+        Array.ForEach(columns, column => column?.Release());
     }
 }

@@ -37,13 +37,15 @@ internal readonly ref struct Run
 
     public int Length => TimesNs.Length;
 
-    public FieldValue this[int index] => PlainType switch
+    public FieldValue this[int index] => IsPlain ? ValueOf(Numbers[index], PlainType) : _values[index];
+
+    /// <summary>Returns the value that a float of a plain run stands for.</summary>
+    public static FieldValue ValueOf(double number, FieldType plainType) => plainType switch
     {
-        FieldType.Float64 => FieldValue.From(Numbers[index]),
-        FieldType.Signed64 => FieldValue.From((long)Numbers[index]),
-        FieldType.Unsigned64 => FieldValue.From((ulong)Numbers[index]),
-        FieldType.Bool => FieldValue.From(Numbers[index] != 0),
-        _ => _values[index],
+        FieldType.Float64 => FieldValue.From(number),
+        FieldType.Signed64 => FieldValue.From((long)number),
+        FieldType.Unsigned64 => FieldValue.From((ulong)number),
+        _ => FieldValue.From(number != 0),
     };
 
     public static double Sum(ReadOnlySpan<double> numbers)

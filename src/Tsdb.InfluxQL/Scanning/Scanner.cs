@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Time;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 
 namespace Tsdb.InfluxQL.Scanning;
@@ -10,7 +11,11 @@ namespace Tsdb.InfluxQL.Scanning;
 /// <param name="Count">The number of points, or of windows that have points.</param>
 /// <param name="FromEnd">True for the latest ones.</param>
 /// <param name="Windows">The windows to count; null to count points.</param>
-internal sealed record Edge(int Count, bool FromEnd, Windowing? Windows = null);
+internal sealed record Edge(int Count, bool FromEnd, Windowing? Windows = null)
+{
+    /// <summary>True if the range is about as long as the points need, so that it is not worth a search.</summary>
+    public bool IsNarrow { get; init; }
+}
 
 /// <summary>Reads the points of a table that pass its condition, and no more history than a limit needs.</summary>
 internal sealed class Scanner(Table table, StatementContext context)
@@ -22,64 +27,68 @@ internal sealed class Scanner(Table table, StatementContext context)
 
     public Table Table => table;
 
-    public void Scan(Variable variable, TimeRange range, Edge? edge, RunSink sink)
+    public void Scan(ColumnRead read, Edge? edge)
     {
+        SampleEnds? ends = edge is { Windows: null } ? new SampleEnds(edge.Count, edge.FromEnd) : null;
         if (edge is null || !table.IsSearchable)
         {
-            Read(variable, range, _ => true, sink);
+            Read(read);
         }
         else if (!edge.FromEnd)
         {
-            ScanStart(variable, range, edge, sink);
+            ScanStart(new ColumnRead(read.Variable, read.Range, read.Sink) { Ends = ends }, edge);
         }
         else if (edge is { Count: 1, Windows: null } && _filter is not { HasFields: true })
         {
-            Read(variable, range, _ => true, sink, latestOnly: true);
+            Read(new ColumnRead(read.Variable, read.Range, read.Sink) { LatestOnly = true });
+        }
+        else if (edge.IsNarrow)
+        {
+            Read(new ColumnRead(read.Variable, read.Range, read.Sink) { Ends = ends });
         }
         else
         {
-            ScanEnd(variable, range, edge, sink);
+            ScanEnd(read.Variable, read.Range, edge, read.Sink);
         }
     }
 
-    private void Read(Variable variable, TimeRange range, Func<SourceSeries, bool> isWanted, RunSink sink, bool latestOnly = false)
+    private void Read(ColumnRead read)
     {
         if (_filter is null)
         {
-            table.Read(variable, range, isWanted, sink, latestOnly);
+            table.Read(read);
         }
         else
         {
-            _filter.Read(variable, range, isWanted, sink, latestOnly);
+            _filter.Read(read);
         }
     }
 
-    private void ScanStart(Variable variable, TimeRange range, Edge edge, RunSink sink)
+    private void ScanStart(ColumnRead read, Edge edge)
     {
-        var progress = new Progress();
-        Read(variable, range, _ => (progress = new Progress()).Count == 0, (series, run) =>
+        (SourceSeries? current, var progress) = (null, new Progress());
+        Read(read with { Sink = Take });
+
+        bool Take(SourceSeries series, Run run)
         {
+            (current, progress) = (series, series == current ? progress : default);
             int needed = progress.Advance(run, edge.Windows, edge.Count);
-            return needed > 0 && sink(series, run.Slice(0, needed)) && needed == run.Length;
-        });
+            return needed > 0 && read.Sink(series, run.Slice(0, needed)) && needed == run.Length && (edge.Windows is not null || progress.Count < edge.Count);
+        }
     }
 
     // Columns are read forward only. So this reads slices of growing length, from the latest point of the series that still need points.
     private void ScanEnd(Variable variable, TimeRange range, Edge edge, RunSink sink)
     {
         var pending = new Dictionary<SourceSeries, (long LatestNs, Progress Progress)>();
-        table.Read(variable, range, _ => true, (series, run) => pending.TryAdd(series, (run.TimesNs[0], default)), latestOnly: true);
+        table.Read(new ColumnRead(variable, range, (series, run) => pending.TryAdd(series, (run.TimesNs[0], default))) { LatestOnly = true });
         long spanNs = long.CreateSaturating((Int128)edge.Count * (edge.Windows?.Length.Nanoseconds is > 0 and long length ? length : TypicalIntervalNs));
         for (long endNs = range.MaxTimeNs; pending.Count > 0; spanNs = long.CreateSaturating((Int128)spanNs * Growth))
         {
             endNs = Math.Min(endNs, pending.Values.Max(series => series.LatestNs));
             long startNs = Timestamps.AddSaturating(endNs, -spanNs);
             startNs = Math.Max(range.MinTimeNs, edge.Windows?.Of(startNs).StartNs ?? startNs);
-            Read(variable, new TimeRange(startNs, endNs), pending.ContainsKey, (series, run) =>
-            {
-                CollectionsMarshal.GetValueRefOrNullRef(pending, series).Progress.Advance(run, edge.Windows, long.MaxValue);
-                return sink(series, run);
-            });
+            Read(new ColumnRead(variable, new TimeRange(startNs, endNs), Count) { IsWanted = pending.ContainsKey });
             foreach ((SourceSeries series, (_, Progress progress)) in pending)
             {
                 if (progress.Count >= edge.Count || startNs == range.MinTimeNs)
@@ -89,6 +98,12 @@ internal sealed class Scanner(Table table, StatementContext context)
             }
 
             endNs = startNs - 1;
+        }
+
+        bool Count(SourceSeries series, Run run)
+        {
+            CollectionsMarshal.GetValueRefOrNullRef(pending, series).Progress.Advance(run, edge.Windows, long.MaxValue);
+            return sink(series, run);
         }
     }
 

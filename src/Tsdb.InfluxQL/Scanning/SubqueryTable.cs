@@ -4,7 +4,6 @@ using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
-using Tsdb.Model.Time;
 
 namespace Tsdb.InfluxQL.Scanning;
 
@@ -59,11 +58,12 @@ internal sealed class SubqueryTable : Table
     public override Variable? RowMarker(IReadOnlyList<Variable> selected) =>
         selected.Any(variable => ColumnOf(variable) >= 0 || IsGroupTag(variable.Name)) ? Marker : null;
 
-    public override void Read(Variable variable, TimeRange range, Func<SourceSeries, bool> isWanted, RunSink sink, bool latestOnly = false)
+    public override void Read(ColumnRead read)
     {
+        Variable variable = read.Variable;
         int column = ColumnOf(variable);
-        var buffer = new RunBuffer(sink);
-        foreach ((SourceSeries series, Frame frame, List<int> rows) in _series.Where(entry => isWanted(entry.Series)))
+        var buffer = new RunBuffer(read.Sink);
+        foreach ((SourceSeries series, Frame frame, List<int> rows) in _series.Where(entry => read.IsWanted(entry.Series)))
         {
             FieldValue constant = variable == Marker ? FieldValue.From(true) : variable.Role == VariableRole.Tag ? series.TagColumn(variable.Name) : default;
             foreach (int row in rows)

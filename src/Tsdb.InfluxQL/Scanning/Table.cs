@@ -1,5 +1,4 @@
 using Tsdb.InfluxQL.Syntax.Tree;
-using Tsdb.Model.Time;
 
 namespace Tsdb.InfluxQL.Scanning;
 
@@ -20,11 +19,6 @@ internal abstract class Table
     /// <summary>Returns a variable that has a value in every row, if rows exist even where all the selected variables are null.</summary>
     public virtual Variable? RowMarker(IReadOnlyList<Variable> selected) => null;
 
-    /// <summary>Passes the points of a variable to a sink, one series after another.</summary>
-    /// <param name="variable">The variable.</param>
-    /// <param name="range">The range.</param>
-    /// <param name="isWanted">Returns false for a series to skip.</param>
-    /// <param name="sink">The sink.</param>
-    /// <param name="latestOnly">True to pass only the last point of each series, if the table is searchable.</param>
-    public abstract void Read(Variable variable, TimeRange range, Func<SourceSeries, bool> isWanted, RunSink sink, bool latestOnly = false);
+    /// <summary>Passes the points of a variable to a sink.</summary>
+    public abstract void Read(ColumnRead read);
 }

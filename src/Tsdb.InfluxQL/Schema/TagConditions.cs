@@ -22,13 +22,13 @@ internal static class TagConditions
         : condition == MeasurementName ? new Literal(FieldValue.From(measurement))
         : condition;
 
-    /// <summary>Splits a chain of one operator into its operands.</summary>
-    public static List<Expression> Operands(Expression expression, BinaryOperator op)
+    /// <summary>Splits a chain of some operators into its operands.</summary>
+    public static List<Expression> Operands(Expression expression, params ReadOnlySpan<BinaryOperator> operators)
     {
         var operands = new List<Expression>();
         for (var pending = new Stack<Expression>([expression]); pending.TryPop(out Expression? next);)
         {
-            if (next is Binary binary && binary.Operator == op)
+            if (next is Binary binary && operators.Contains(binary.Operator))
             {
                 pending.Push(binary.Right);
                 pending.Push(binary.Left);

@@ -1,23 +1,19 @@
 using System.Text;
 using Tsdb.InfluxQL.Analysis;
 using Tsdb.InfluxQL.Rows;
-using Tsdb.InfluxQL.Scanning;
 using Tsdb.InfluxQL.Schema;
 using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Values;
-using Tsdb.Model.Errors;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
 namespace Tsdb.InfluxQL.Statements;
 
-/// <summary>Writes databases as line protocol, in the layout of InfluxDB's dumps. Reads in slices of time that fit the memory budget.</summary>
+/// <summary>Writes databases as line protocol, in the layout of InfluxDB's dumps.</summary>
 /// <remarks>Skips what <see cref="LineSyntax"/> rejects. The caller counts that beforehand, because its report precedes the lines.</remarks>
 internal sealed class LineExport(StatementContext context)
 {
-    private const long FirstSliceNs = 60 * Timestamps.NsPerSecond;
-    private const long SliceBytes = 16 << 20;
     private const int FieldsPerPass = 256; // a pass holds each of its fields for each series, even if most have only one
 
     private readonly SchemaReader _schema = new(context);
@@ -50,7 +46,7 @@ internal sealed class LineExport(StatementContext context)
                     yield return Text($"{named}# CONTEXT-RETENTION-POLICY:{policy.Name}\n");
                 }
 
-                foreach (ReadOnlyMemory<byte> lines in measurements.SelectMany(Plans).SelectMany(plan => Lines(plan, range.Intersect(plan.Range))))
+                foreach (ReadOnlyMemory<byte> lines in measurements.SelectMany(Plans).SelectMany(plan => Lines(plan, range)))
                 {
                     yield return lines;
                 }
@@ -101,44 +97,6 @@ internal sealed class LineExport(StatementContext context)
                };
     }
 
-    private IEnumerable<ReadOnlyMemory<byte>> Lines(SelectPlan plan, TimeRange range)
-    {
-        var text = new LineText(plan.Columns) { SkipsInexpressible = true };
-        (long samples, long bytes) = (context.Budget.HeldSamples, context.Budget.HeldBytes);
-        List<GroupRows> first = SelectExecutor.Execute(plan with { GroupTags = [], Rows = new Page(1, 0) }, range, context);
-        (long startNs, long spanNs) = (first.Count == 0 ? long.MaxValue : first[0].Rows.TimesNs[0], FirstSliceNs);
-        while (startNs <= Math.Min(range.MaxTimeNs, Timestamps.LatestNs))
-        {
-            context.Release(samples, bytes);
-            var slice = new TimeRange(startNs, Math.Min(range.MaxTimeNs, Math.Min(Timestamps.LatestNs, Timestamps.AddSaturating(startNs, spanNs - 1))));
-            if (TryRead(plan, slice) is not { } series)
-            {
-                spanNs = Math.Max(1, spanNs / 16);
-                continue;
-            }
-
-            foreach (ReadOnlyMemory<byte> lines in text.Format(series, measurement: null))
-            {
-                yield return lines;
-            }
-
-            // The cost of the series themselves does not shrink with the slice, so a slice also grows until it has several rows of each.
-            bool isSmall = context.Budget.HeldBytes - bytes < SliceBytes || series.Sum(rows => (long)rows.Rows.Count) < 16L * series.Count;
-            (startNs, spanNs) = (slice.MaxTimeNs + 1, isSmall ? long.CreateSaturating((Int128)spanNs * 4) : spanNs);
-        }
-
-        context.Release(samples, bytes);
-    }
-
-    private List<GroupRows>? TryRead(SelectPlan plan, TimeRange slice)
-    {
-        try
-        {
-            return SelectExecutor.Execute(plan, slice, context);
-        }
-        catch (LimitExceededException) when (slice.MinTimeNs < slice.MaxTimeNs)
-        {
-            return null;
-        }
-    }
+    private IEnumerable<ReadOnlyMemory<byte>> Lines(SelectPlan plan, TimeRange range) =>
+        new LineText(plan.Columns) { SkipsInexpressible = true }.Format(SelectExecutor.StreamByTime(plan, range, context), measurement: null);
 }

@@ -1,6 +1,5 @@
 using Tsdb.InfluxQL.Analysis;
 using Tsdb.InfluxQL.Rows;
-using Tsdb.InfluxQL.Scanning;
 using Tsdb.InfluxQL.Schema;
 using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax.Tree;
@@ -13,7 +12,10 @@ namespace Tsdb.InfluxQL.Statements;
 /// <summary>Executes <c>SELECT</c>, with or without <c>INTO</c>.</summary>
 internal static class Selection
 {
-    public static IEnumerable<InfluxSeries> Execute(SelectStatement statement, StatementContext context)
+    private const int CellBytes = 16;
+
+    /// <summary>Returns the series of the result; if it is streamed, in pieces that are computed as they are taken.</summary>
+    public static IEnumerable<InfluxSeries> Execute(SelectStatement statement, StatementContext context, bool isStreamed)
     {
         SelectPlan plan = new SelectPlanner(context).Plan(statement);
         if (statement.Target is { } target)
@@ -22,8 +24,17 @@ internal static class Selection
         }
 
         string[] columns = [plan.TimeColumn, .. plan.Columns.Select(column => column.Name)];
-        return SelectExecutor.Execute(plan, TimeRange.All, context)
-            .Select(series => new InfluxSeries(series.Group.Name, series.Group.Tags, columns, series.Rows.TimesNs, series.Rows.Columns, series.Rows.Count));
+        FieldType[] types = [FieldType.Signed64, .. plan.Columns.Select(column => column.Type)];
+        int[] tags = [.. Enumerable.Range(1, plan.Columns.Count).Where(column => plan.Columns[column - 1].Kind != ColumnKind.Field)];
+        return from series in isStreamed ? SelectExecutor.Stream(plan, context) : SelectExecutor.Execute(plan, TimeRange.All, context)
+               let rows = series.Rows
+               select new InfluxSeries(series.Group.Name, series.Group.Tags, columns, rows.TimesNs, rows.Columns, rows.Count)
+               {
+                   Continues = series.Continues,
+                   ColumnTypes = types,
+                   TagColumns = tags,
+                   SizeBytes = isStreamed ? ((long)CellBytes * rows.Count * columns.Length) + rows.TextBytes : 0,
+               };
     }
 
     /// <summary>Returns the database and the policy of <c>INTO</c>, which must exist.</summary>
@@ -46,8 +57,7 @@ internal static class Selection
     {
         (string database, string policy) = Resolve(target, plan, context);
         var lines = new LineText(plan.Columns);
-        List<GroupRows> result = SelectExecutor.Execute(plan, TimeRange.All, context);
-        foreach (ReadOnlyMemory<byte> batch in lines.Format(result, target.Name))
+        foreach (ReadOnlyMemory<byte> batch in lines.Format(SelectExecutor.StreamByTime(plan, TimeRange.All, context), target.Name))
         {
             context.Budget.ThrowIfStopped();
             if (context.Store.WriteAsync(database, policy, batch, context.Stop).AsTask().GetAwaiter().GetResult() is { } error)

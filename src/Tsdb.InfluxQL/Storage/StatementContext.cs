@@ -27,6 +27,9 @@ internal sealed record StatementContext(IInfluxStore Store, string? Database, st
     /// <summary>True to skip corrupt samples with a warning; false to fail.</summary>
     public bool ToleratesCorruption { get; init; } = true;
 
+    /// <summary>Limits what <see cref="Take"/> charges, while a slice of a scan is read.</summary>
+    public Allowance? Allowance { get; init; }
+
     public QueryProgress? Progress { get; init; }
 
     /// <summary>Called before a change whose effect needs the admin permission. Throws if the request lacks it.</summary>
@@ -39,7 +42,21 @@ internal sealed record StatementContext(IInfluxStore Store, string? Database, st
         new(matchers, range) { AsWritten = true, Memory = Budget, Notes = ToleratesCorruption ? Notes : null, GiveWay = _ => Budget.ThrowIfStopped() };
 
     /// <summary>Charges values to the budget before they are allocated.</summary>
-    public void Hold(long count, int extraBytesEach = 0) => Budget.Take(count, count * (ValueBytes + extraBytesEach));
+    public void Hold(long count, int extraBytesEach = 0) => Take(count, count * (ValueBytes + extraBytesEach));
+
+    /// <summary>Charges memory that grows with the number of points.</summary>
+    public void Take(long samples, long bytes)
+    {
+        Allowance?.Take(bytes);
+        Budget.Take(samples, bytes);
+    }
+
+    /// <summary>Releases what <see cref="Take"/> has charged.</summary>
+    public void Give(long samples, long bytes)
+    {
+        Allowance?.Take(-bytes);
+        Budget.Give(samples, bytes);
+    }
 
     /// <summary>Releases what the budget holds beyond the given amounts. Intermediate results are released together, once they are all garbage.</summary>
     public void Release(long keptSamples, long keptBytes) =>
@@ -51,7 +68,7 @@ internal sealed record StatementContext(IInfluxStore Store, string? Database, st
         if (list.Count == list.Capacity)
         {
             int capacity = Math.Max(4, 2 * list.Count);
-            Budget.Take((long)(capacity - list.Count) * Unsafe.SizeOf<T>());
+            Take(0, (long)(capacity - list.Count) * Unsafe.SizeOf<T>());
             list.Capacity = capacity;
         }
 

@@ -16,6 +16,9 @@ internal sealed record Windowing(DurationLiteral Length, long OffsetNs, DateTime
 {
     private static readonly Duration LargestClockChange = Duration.FromDays(1);
 
+    /// <summary>The length if the windows start at its multiples since the epoch; otherwise 0.</summary>
+    public long EpochStepNs => Length.Months == 0 && Zone is null && OffsetNs % Length.Nanoseconds == 0 ? Length.Nanoseconds : 0;
+
     public Window Of(long timeNs) => Length.Months > 0 ? InCalendar(timeNs) : Zone is null ? AtOffset(timeNs, 0) : InZone(timeNs, Zone);
 
     /// <summary>The next window, or the previous one; null at the end of time.</summary>

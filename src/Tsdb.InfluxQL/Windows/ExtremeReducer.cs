@@ -30,7 +30,11 @@ internal sealed class ExtremeReducer(ReducerSetup setup, int sign) : Reducer<Poi
             }
         }
 
-        var candidate = new Point(run.TimesNs[index], run[index], series);
+        Improve(ref best, new Point(run.TimesNs[index], run[index], series), sign);
+    }
+
+    public static void Improve(ref Point best, Point candidate, int sign)
+    {
         if (best.Series is null || Rank(candidate, best, sign) < 0)
         {
             best = candidate;
@@ -38,6 +42,8 @@ internal sealed class ExtremeReducer(ReducerSetup setup, int sign) : Reducer<Poi
     }
 
     protected override void Add(ref Point state, SourceSeries series, Run run) => Improve(ref state, series, run, sign);
+
+    protected override void Add(ref Point state, SourceSeries series, RunSummary run) => Improve(ref state, run.Extreme(series, sign), sign);
 
     protected override void Emit(Point state, long startNs, List<Point> results) => results.Add(state);
 }
@@ -48,6 +54,12 @@ internal sealed class SpreadReducer(ReducerSetup setup) : Reducer<(Point Min, Po
     {
         ExtremeReducer.Improve(ref state.Min, series, run, sign: -1);
         ExtremeReducer.Improve(ref state.Max, series, run, sign: 1);
+    }
+
+    protected override void Add(ref (Point Min, Point Max) state, SourceSeries series, RunSummary run)
+    {
+        ExtremeReducer.Improve(ref state.Min, run.Extreme(series, -1), sign: -1);
+        ExtremeReducer.Improve(ref state.Max, run.Extreme(series, 1), sign: 1);
     }
 
     protected override void Emit((Point Min, Point Max) state, long startNs, List<Point> results) =>

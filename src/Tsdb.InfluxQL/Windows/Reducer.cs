@@ -1,7 +1,10 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Tsdb.InfluxQL.Scanning;
 using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Time;
+using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.InfluxQL.Windows;
 
@@ -10,8 +13,22 @@ internal abstract class Reducer
 {
     public abstract void Add(SourceSeries series, Run run);
 
+    /// <summary>Adds points of one window by their statistics. Only counts, sums, means and extremes support it.</summary>
+    public abstract void Add(SourceSeries series, RunSummary run);
+
     /// <summary>Returns the results in output order. An aggregate has its window's start as its time; a selector has that of its point.</summary>
     public abstract List<Point> Results(bool isDescending);
+}
+
+/// <summary>The statistics of a plain run.</summary>
+/// <param name="TimeNs">A time in its window.</param>
+/// <param name="Count">The number of its points.</param>
+/// <param name="Statistics">The statistics of their floats.</param>
+/// <param name="Type">The type that the floats stand for.</param>
+internal readonly record struct RunSummary(long TimeNs, int Count, RunStatistics Statistics, FieldType Type)
+{
+    /// <summary>Returns the maximum for the sign 1, and the minimum for -1.</summary>
+    public Point Extreme(SourceSeries series, int sign) => new(TimeNs, Run.ValueOf(sign > 0 ? Statistics.Max : Statistics.Min, Type), series);
 }
 
 /// <summary>What a reducer needs to know about its statement.</summary>
@@ -37,15 +54,12 @@ internal abstract class Reducer<TState>(ReducerSetup setup) : Reducer
         {
             Window window = setup.Windows?.Of(run.TimesNs[start]) ?? new Window(setup.StartNs, long.MaxValue);
             end = run.TimesNs[^1] < window.EndNs ? run.Length : run.IndexAtOrAfter(window.EndNs, start + 1);
-            int slot = _slots.Of(window.StartNs);
-            if (slot == _states.Count)
-            {
-                Context.Add(_states, default);
-            }
-
-            Add(ref CollectionsMarshal.AsSpan(_states)[slot], series, run.Slice(start, end - start));
+            Add(ref StateOf(window.StartNs), series, run.Slice(start, end - start));
         }
     }
+
+    public sealed override void Add(SourceSeries series, RunSummary run) =>
+        Add(ref StateOf(setup.Windows?.Of(run.TimeNs).StartNs ?? setup.StartNs), series, run);
 
     public sealed override List<Point> Results(bool isDescending)
     {
@@ -72,5 +86,18 @@ internal abstract class Reducer<TState>(ReducerSetup setup) : Reducer
     /// <summary>Adds points of one window. The state is the default for a new window.</summary>
     protected abstract void Add(ref TState? state, SourceSeries series, Run run);
 
+    protected virtual void Add(ref TState? state, SourceSeries series, RunSummary run) => throw new UnreachableException();
+
     protected abstract void Emit(TState state, long startNs, List<Point> results);
+
+    private ref TState? StateOf(long startNs)
+    {
+        int slot = _slots.Of(startNs);
+        if (slot == _states.Count)
+        {
+            Context.Add(_states, default);
+        }
+
+        return ref CollectionsMarshal.AsSpan(_states)[slot];
+    }
 }

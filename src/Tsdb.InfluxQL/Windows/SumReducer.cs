@@ -34,12 +34,16 @@ internal sealed class SumReducer(ReducerSetup setup) : Reducer<FieldValue>(setup
         }
     }
 
+    protected override void Add(ref FieldValue state, SourceSeries series, RunSummary run) => state = Plus(state, Run.ValueOf(run.Statistics.Sum, run.Type));
+
     protected override void Emit(FieldValue state, long startNs, List<Point> results) => results.Add(new Point(startNs, state));
 }
 
 internal sealed class CountReducer(ReducerSetup setup) : Reducer<long>(setup)
 {
     protected override void Add(ref long state, SourceSeries series, Run run) => state += run.Length;
+
+    protected override void Add(ref long state, SourceSeries series, RunSummary run) => state += run.Count;
 
     protected override void Emit(long state, long startNs, List<Point> results) => results.Add(new Point(startNs, FieldValue.From(state)));
 }
@@ -55,6 +59,9 @@ internal sealed class MeanReducer(ReducerSetup setup) : Reducer<(double Sum, lon
             state.Sum += run[i].AsDouble();
         }
     }
+
+    protected override void Add(ref (double Sum, long Count) state, SourceSeries series, RunSummary run) =>
+        state = (state.Sum + run.Statistics.Sum, state.Count + run.Count);
 
     protected override void Emit((double Sum, long Count) state, long startNs, List<Point> results) =>
         results.Add(new Point(startNs, FieldValue.From(state.Sum / state.Count)));

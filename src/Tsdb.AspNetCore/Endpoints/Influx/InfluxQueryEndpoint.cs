@@ -16,7 +16,7 @@ namespace Tsdb.AspNetCore.Endpoints.Influx;
 /// <summary><c>GET</c> and <c>POST /query</c>: InfluxQL, as InfluxDB 1 serves it.</summary>
 internal sealed class InfluxQueryEndpoint(
     IDatabaseHost host, QueryGate gate, IClusterView cluster, StatementGuard guard, IAccessPolicy access, AuditLog audit, ActiveQueries active,
-    TimeProvider time, IContinuousQueryRunner? continuousQueries = null) : IEndpoint
+    StatementStreams streams, TimeProvider time, IContinuousQueryRunner? continuousQueries = null) : IEndpoint
 {
     private const string NoFlux = "Flux is not supported; use InfluxQL at /query, or PromQL at /api/v1/query.";
 
@@ -36,7 +36,7 @@ internal sealed class InfluxQueryEndpoint(
                 new("rp", "The retention policy of statements that name none."),
                 new("params", "A JSON object with the values of placeholders such as $host: strings, numbers or Booleans."),
                 new("epoch", "Returns times as integers in this unit: ns, u, ms, s, m or h. Default: RFC 3339."),
-                new("chunked", "true for one document per series, or per chunk_size rows of it."),
+                new("chunked", "true for one document per series, or per chunk_size rows of it. Raw rows are then streamed."),
                 new("chunk_size", $"The most rows of a chunk. Default: {ResultFormat.DefaultChunkRows}."),
                 new("pretty", "true to indent JSON."),
                 new(StatementGuard.ReadOnlyName, "true to reject the request with 403 if a statement would change something."),
@@ -109,6 +109,12 @@ internal sealed class InfluxQueryEndpoint(
             return;
         }
 
+        if (!script.ChangesData && ResultFormat.Of(context).ChunkRows is not null)
+        {
+            await streams.RunAsync(context, text, script, request, (parts, stop) => ResultResponse.WriteChunksAsync(context, parts, stop));
+            return;
+        }
+
         await gate.RunAsync(
             InfluxQueryDescription.Of(context, text, script),
             running => engine.Execute(script, running.Adapt(request), running.Stop),
@@ -130,7 +136,6 @@ internal sealed class InfluxQueryEndpoint(
                 continuousQueries?.Wake();
             }
 
-            context.Response.Headers["X-Influxdb-Version"] = InfluxIdentity.Version;
             await ResultResponse.WriteAsync(context, result.Statements, stop);
         }
     }

@@ -50,7 +50,7 @@ internal static class EndpointServices
         services.AddSingleton<ImportReceiver>();
         services.AddSingleton<MessageDecoder>();
         services.AddSingleton<CsrfGuard>();
-        services.AddSingleton<StatementGuard>();
+        services.AddSingleton<StatementGuard>().AddSingleton<StatementStreams>();
         services.AddSingleton<AuditLog>();
         services.AddSingleton<DashboardStore>();
         services.AddSingleton<DashboardFiles>();

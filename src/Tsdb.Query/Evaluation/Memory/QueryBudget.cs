@@ -36,6 +36,9 @@ internal sealed class QueryBudget : IMemoryAccount, IDisposable
     /// <summary>Bytes held now.</summary>
     public long HeldBytes => _memory.HeldBytes;
 
+    /// <summary>The most bytes that it could hold if it were alone.</summary>
+    public long MaxBytes => _memory.MaxBytes;
+
     public long PeakBytes => _memory.PeakBytes;
 
     public long PeakSamples { get; private set; }

@@ -26,6 +26,13 @@ internal sealed partial class CsvEncoder(JsonText output) : ResultEncoder(output
     }
 
     /// <inheritdoc/>
+    public override void WriteLateWarning(string message)
+    {
+        BeginTable(_columns = ["warning"]);
+        Output.Raw(Utf8(Quoted(message) + "\n"));
+    }
+
+    /// <inheritdoc/>
     public override void BeginDocument(int statementCount)
     {
     }

@@ -11,6 +11,11 @@ internal abstract class ResultEncoder(JsonText output)
     /// <summary>Writes the error of a whole request, in place of any document.</summary>
     public abstract void WriteError(string message);
 
+    /// <summary>Reports a warning of a format without a place for them, once it is too late for a header.</summary>
+    public virtual void WriteLateWarning(string message)
+    {
+    }
+
     public abstract void BeginDocument(int statementCount);
 
     public abstract void BeginStatement(StatementPart statement);
@@ -42,10 +47,7 @@ internal abstract class ResultEncoder(JsonText output)
 internal readonly record struct StatementPart(int Id, string? Error, IReadOnlyList<string> Warnings, int SeriesCount, bool IsPartial);
 
 /// <summary>The rows of a series that one document holds.</summary>
-internal readonly record struct SeriesPart(InfluxSeries Series, int Start, int RowCount)
-{
-    public int End => Start + RowCount;
-
-    /// <summary>True if the next document continues the series.</summary>
-    public bool IsPartial => End < Series.RowCount;
-}
+/// <param name="Series">The series, or its first piece.</param>
+/// <param name="RowCount">The number of rows.</param>
+/// <param name="IsPartial">True if the next document continues the series.</param>
+internal readonly record struct SeriesPart(InfluxSeries Series, int RowCount, bool IsPartial);

@@ -14,30 +14,53 @@ internal sealed class ResultResponse
     private readonly JsonOutput _output;
     private readonly ResultEncoder _encoder;
     private readonly CancellationToken _stop;
+    private readonly HashSet<string> _warnings = []; // that a CSV response has reported
 
-    private ResultResponse(HttpResponse response, ResultFormat format, CancellationToken stop)
+    private ResultResponse(HttpContext context, CancellationToken stop)
     {
-        (_format, _stop) = (format, stop);
-        _output = new JsonOutput(response, suitsJsonGzip: format.ContentType == ResultFormat.Json);
-        _encoder = format.CreateEncoder(_output);
+        (_format, _stop) = (ResultFormat.Of(context), stop);
+        context.Response.ContentType = _format.ContentType;
+        context.Response.Headers["X-Influxdb-Version"] = InfluxIdentity.Version;
+        _output = new JsonOutput(context.Response, suitsJsonGzip: _format.ContentType == ResultFormat.Json);
+        _encoder = _format.CreateEncoder(_output);
     }
 
     /// <summary>Sends the results in the format that the request asks for.</summary>
     public static async Task WriteAsync(HttpContext context, IReadOnlyList<InfluxStatementResult> statements, CancellationToken stop)
     {
-        var format = ResultFormat.Of(context);
-        context.Response.ContentType = format.ContentType;
-        if (format.ContentType == ResultFormat.Csv)
+        var response = new ResultResponse(context, stop);
+        foreach (InfluxStatementResult statement in statements)
         {
-            foreach (string warning in statements.SelectMany(statement => statement.Warnings).Distinct())
-            {
-                WarningHeader.Add(context.Response, warning);
-            }
+            response.Warn(statement);
         }
 
-        var response = new ResultResponse(context.Response, format, stop);
-        await (format.ChunkRows is { } rows ? response.WriteChunksAsync(statements, rows) : response.WriteWholeAsync(statements));
+        await (response._format.ChunkRows is null
+            ? response.WriteWholeAsync(statements)
+            : response.WriteChunksAsync(statements.Select((statement, id) => new ResultPart(id, statement, IsLast: true)).ToAsyncEnumerable()));
         await response._output.EndAsync(stop);
+    }
+
+    /// <summary>Sends the results of a request that asks for chunks, as they arrive.</summary>
+    public static async Task WriteChunksAsync(HttpContext context, IAsyncEnumerable<ResultPart> parts, CancellationToken stop)
+    {
+        var response = new ResultResponse(context, stop);
+        await response.WriteChunksAsync(parts);
+        await response._output.EndAsync(stop);
+    }
+
+    private void Warn(InfluxStatementResult statement)
+    {
+        foreach (string warning in _format.ContentType == ResultFormat.Csv ? statement.Warnings.Where(_warnings.Add) : [])
+        {
+            if (_output.Context.Response.HasStarted)
+            {
+                _encoder.WriteLateWarning(warning);
+            }
+            else
+            {
+                WarningHeader.Add(_output.Context.Response, warning);
+            }
+        }
     }
 
     private async Task WriteWholeAsync(IReadOnlyList<InfluxStatementResult> statements)
@@ -50,7 +73,7 @@ internal sealed class ResultResponse
             _encoder.BeginStatement(part);
             foreach (InfluxSeries series in statement.Series)
             {
-                await WriteSeriesAsync(new SeriesPart(series, 0, series.RowCount), times);
+                await WriteSeriesAsync(new Chunk([new RowRange(series, 0, series.RowCount)], IsPartial: false), times);
             }
 
             _encoder.EndStatement(part);
@@ -59,52 +82,58 @@ internal sealed class ResultResponse
         _encoder.EndDocument();
     }
 
-    private async Task WriteChunksAsync(IReadOnlyList<InfluxStatementResult> statements, int maxRows)
+    // The chunks before an error stay partial, and the error has a document of its own.
+    private async Task WriteChunksAsync(IAsyncEnumerable<ResultPart> parts)
     {
-        foreach ((int id, InfluxStatementResult statement) in statements.Index())
+        var cutter = new ChunkCutter(_format.ChunkRows!.Value);
+        await foreach ((int id, InfluxStatementResult statement, bool isLast) in parts)
         {
-            StatementPart last = Whole(id, statement) with { SeriesCount = Math.Min(1, statement.Series.Count) };
-            var times = new ResultTimes(statement, _format.EpochUnitNs);
-            if (statement.Series.Count == 0)
+            Warn(statement);
+            (var partial, var times) = (new StatementPart(id, null, [], 1, IsPartial: true), new ResultTimes(statement, _format.EpochUnitNs));
+            foreach (Chunk chunk in statement.Series.SelectMany(cutter.Add))
             {
-                await WriteChunkAsync(last, series: null, times);
+                await WriteChunkAsync(partial, chunk, times);
             }
 
-            foreach ((int index, InfluxSeries series) in statement.Series.Index())
+            if (isLast)
             {
-                var part = new SeriesPart(series, 0, 0);
-                do
+                Chunk rest = cutter.Take(isPartial: statement.Error is not null);
+                if (rest is { IsPartial: true, Rows.Count: > 0 })
                 {
-                    part = new SeriesPart(series, part.End, Math.Min(maxRows, series.RowCount - part.End));
-                    bool isLast = !part.IsPartial && index == statement.Series.Count - 1;
-                    await WriteChunkAsync(isLast ? last : last with { Warnings = [], IsPartial = true }, part, times);
+                    await WriteChunkAsync(partial, rest, times);
+                    rest = rest with { Rows = [] };
                 }
-                while (part.IsPartial);
+
+                await WriteChunkAsync(Whole(id, statement) with { SeriesCount = Math.Min(1, rest.Rows.Count) }, rest, times);
             }
         }
     }
 
-    private async ValueTask WriteChunkAsync(StatementPart statement, SeriesPart? series, ResultTimes times)
+    private async ValueTask WriteChunkAsync(StatementPart statement, Chunk chunk, ResultTimes times)
     {
         _encoder.BeginDocument(statementCount: 1);
         _encoder.BeginStatement(statement);
-        if (series is { } part)
+        if (chunk.Rows.Count > 0)
         {
-            await WriteSeriesAsync(part, times);
+            await WriteSeriesAsync(chunk, times);
         }
 
         _encoder.EndStatement(statement);
         _encoder.EndDocument();
     }
 
-    private async ValueTask WriteSeriesAsync(SeriesPart part, ResultTimes times)
+    private async ValueTask WriteSeriesAsync(Chunk chunk, ResultTimes times)
     {
+        var part = new SeriesPart(chunk.Rows[0].Series, chunk.Rows.Sum(rows => rows.Count), chunk.IsPartial);
         _encoder.BeginSeries(part);
         int batchRows = 1 + (CellsPerBatch / Math.Max(1, part.Series.Columns.Count));
-        for (int start = part.Start; start < part.End; start += batchRows)
+        foreach ((InfluxSeries series, int first, int count) in chunk.Rows)
         {
-            _encoder.WriteRows(part.Series, start, Math.Min(start + batchRows, part.End), times);
-            await _output.FlushIfLargeAsync(_stop);
+            for (int start = first; start < first + count; start += batchRows)
+            {
+                _encoder.WriteRows(series, start, Math.Min(start + batchRows, first + count), times);
+                await _output.FlushIfLargeAsync(_stop);
+            }
         }
 
         _encoder.EndSeries(part);
