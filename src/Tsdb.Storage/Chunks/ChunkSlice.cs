@@ -59,6 +59,9 @@ internal readonly unsafe struct ChunkSlice
     /// <summary>The masked time ranges, or null. If set, readers must drop those samples and must not use whole-chunk statistics.</summary>
     public HiddenTimes? Hidden { get; init; }
 
+    /// <summary>Describes all values, including masked ones; null unless a reader asked a block for it.</summary>
+    public ChunkSummary? Summary { get; init; }
+
     /// <summary>The encoded bytes.</summary>
     public ReadOnlySpan<byte> Bytes => new(Data, LengthBytes);
 

@@ -22,6 +22,7 @@ namespace Tsdb.Storage.Selecting;
 internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, SampleMasks masks, RetentionPolicy retention, RollupSet rollups) : ISeriesSource
 {
     private readonly RollupSource _rollups = new(shards, blocks, masks, retention, rollups);
+    private volatile SeriesNumbers _numbers = new();
 
     /// <inheritdoc/>
     public IRollupSource? Rollups => rollups.Blocks.All.IsEmpty ? null : _rollups;
@@ -205,7 +206,15 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
                 kept = new RollupSamples(rollups, retention, snapshot, selection);
             }
 
-            PartJoiner series = PartJoiner.Join(snapshot, selection, readsSamples, cancellationToken);
+            // PromQL decodes every chunk and selects many series in few blocks, so it would gain from neither.
+            snapshot.ReadsSummaries = selection.AsWritten && readsSamples;
+            SeriesNumbers? numbers = selection.AsWritten ? _numbers : null;
+            PartJoiner series = PartJoiner.Join(snapshot, selection, readsSamples, numbers, cancellationToken);
+            if (numbers is { IsFull: true })
+            {
+                _numbers = new SeriesNumbers();
+            }
+
             return new SeriesCursor(snapshot, series, selection, kept, readsSamples, cancellationToken);
         }
         catch

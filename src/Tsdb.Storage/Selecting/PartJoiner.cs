@@ -28,7 +28,12 @@ internal sealed class PartJoiner
     /// <param name="selection">The selection.</param>
     /// <param name="readsSamples">False to leave out the parts in memtables and blocks that have no data in the range.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
-    public static PartJoiner Join(SourceSnapshot snapshot, SeriesSelection selection, bool readsSamples, CancellationToken cancellationToken)
+    public static PartJoiner Join(SourceSnapshot snapshot, SeriesSelection selection, bool readsSamples, CancellationToken cancellationToken) =>
+        Join(snapshot, selection, readsSamples, numbers: null, cancellationToken);
+
+    /// <summary>Like the other overload. A moderate number of series is joined by their remembered numbers, if there are any.</summary>
+    public static PartJoiner Join(
+        SourceSnapshot snapshot, SeriesSelection selection, bool readsSamples, SeriesNumbers? numbers, CancellationToken cancellationToken)
     {
         using SeriesPresence? presence = readsSamples ? null : new SeriesPresence(snapshot, selection, cancellationToken);
         var matches = new PostingBuffer[snapshot.SourceCount];
@@ -57,6 +62,7 @@ internal sealed class PartJoiner
             if (matches[source].Count > 0)
             {
                 parts += matches[source].Count;
+                numbers = matches[source].Count > SeriesNumbers.MaxSeries || parts > SeriesNumbers.MaxParts ? null : numbers;
                 headMatches |= source < shards;
                 blocksWithMatches += source < shards ? 0 : 1;
             }
@@ -69,7 +75,7 @@ internal sealed class PartJoiner
         joiner._heads.Capacity = distinct ? (int)parts : 0;
         for (int source = 0; source < matches.Length; source++)
         {
-            joiner.Add(source, matches[source].Items, distinct, cancellationToken);
+            joiner.Add(source, matches[source].Items, distinct, numbers, cancellationToken);
         }
 
         return joiner;
@@ -93,9 +99,12 @@ internal sealed class PartJoiner
     /// <param name="source">The source's number.</param>
     /// <param name="series">Its matching series.</param>
     /// <param name="alone">True when no other source has matching series, so that nothing needs to be joined.</param>
+    /// <param name="numbers">Identifies the series; null to compare their labels.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
-    private void Add(int source, ReadOnlySpan<uint> series, bool alone, CancellationToken cancellationToken)
+    private void Add(int source, ReadOnlySpan<uint> series, bool alone, SeriesNumbers? numbers, CancellationToken cancellationToken)
     {
+        ILabelIndex labels = _snapshot.IndexOf(source);
+        int[] known = alone || numbers is null || series.IsEmpty ? [] : numbers.KnownIn(labels);
         foreach (uint number in series)
         {
             int index = _parts.Count;
@@ -105,7 +114,7 @@ internal sealed class PartJoiner
             }
 
             _parts.Add(new SeriesPart(source, number, -1));
-            if (alone || !TryJoin(index))
+            if (alone || !(numbers is null ? TryJoin(index) : TryJoin(index, numbers.Of(labels, known, number, _labels ??= new(512)))))
             {
                 _heads.Add(index);
             }
@@ -140,9 +149,7 @@ internal sealed class PartJoiner
             int head = _headByHash[hash];
             if (LabelsOf(_parts[head], _otherLabels ??= new(512)).SequenceEqual(labels))
             {
-                // Insert after the head. List order is irrelevant, because readers order by rank.
-                _parts[index] = _parts[index] with { Next = _parts[head].Next };
-                _parts[head] = _parts[head] with { Next = index };
+                Link(index, head);
                 return true;
             }
 
@@ -150,6 +157,28 @@ internal sealed class PartJoiner
         }
 
         return false;
+    }
+
+    private bool TryJoin(int index, int seriesNumber)
+    {
+        ref int head = ref CollectionsMarshal.GetValueRefOrAddDefault(_headByHash, (ulong)seriesNumber, out bool exists);
+        if (exists)
+        {
+            Link(index, head);
+        }
+        else
+        {
+            head = index;
+        }
+
+        return exists;
+    }
+
+    // Inserts after the head. List order is irrelevant, because readers order by rank.
+    private void Link(int index, int head)
+    {
+        _parts[index] = _parts[index] with { Next = _parts[head].Next };
+        _parts[head] = _parts[head] with { Next = index };
     }
 
     private ReadOnlySpan<byte> LabelsOf(SeriesPart part, ArrayBufferWriter<byte> buffer)

@@ -12,7 +12,11 @@ namespace Tsdb.Storage.Selecting;
 /// <remarks>The cursors of one query share the snapshot and the immutable list of series.</remarks>
 internal sealed class SeriesCursor : ISeriesCursor
 {
+    // Metrics have so few chunks in a shorter range that reading all their index entries is faster than a search.
+    private const long ShortRangeNs = TimeWindow.LengthNs;
+
     private readonly SourceSnapshot _snapshot;
+    private readonly SeriesSelection _selection;
     private readonly PartJoiner _series;
     private readonly TimeRange _range;
     private readonly IMemoryAccount? _memory;
@@ -24,7 +28,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     private readonly bool _needsSample; // a chunk that overlaps the range is not enough
     private readonly MergedColumnReader _columns = new();
     private readonly LatestSampleReader? _latest; // null if all samples are read
-    private readonly LatestRanges? _latestRanges; // null if the whole range is read
+    private readonly EndRanges? _endRanges; // null if the whole range is read
     private readonly bool _narrowsFloats;
     private readonly bool _narrowsOpaque;
     private readonly TierReader? _tier; // null if no source is tiered, as is _readAhead
@@ -59,15 +63,18 @@ internal sealed class SeriesCursor : ISeriesCursor
         _rollupSamples = rollupSamples;
         _snapshot = snapshot;
         _series = series;
+        _selection = selection;
         _range = selection.Range;
         _memory = selection.Memory;
         _notes = selection.Notes;
         _missing = _notes is null ? null : new MissingChunks(_notes);
         _cancellationToken = cancellationToken;
         _latest = selection.LatestOnly && rollupSamples is null ? new LatestSampleReader(_columns, _range) : null;
-        _narrowsFloats = !selection.IsTyped && Timestamps.AddSaturating(_range.MinTimeNs, 2 * LatestRanges.RecentNs) < _range.MaxTimeNs;
-        _narrowsOpaque = selection.IsTyped || selection.LatestHistogramOnly;
-        _latestRanges = _latest is not null && (_narrowsFloats || _narrowsOpaque) ? new LatestRanges(snapshot, series, _range) : null;
+        _narrowsFloats = !selection.IsTyped
+            && (selection.AsWritten || _latest is null || Timestamps.AddSaturating(_range.MinTimeNs, ShortRangeNs) < _range.MaxTimeNs);
+        _narrowsOpaque = selection.IsTyped || (selection.LatestOnly && selection.LatestHistogramOnly);
+        SampleEnds? needed = selection.LatestOnly ? new SampleEnds(Count: 1, FromEnd: true) : selection.Ends;
+        _endRanges = needed is { } ends && rollupSamples is null && (_narrowsFloats || _narrowsOpaque) ? new EndRanges(snapshot, series, _range, ends) : null;
         if (snapshot.Tier is not null)
         {
             _readAhead = new ReadAhead(snapshot, series, isLatestOnly: _latest is not null);
@@ -94,7 +101,7 @@ internal sealed class SeriesCursor : ISeriesCursor
             {
                 TimeRange range = RangeOf(_position, SampleKind.Histogram);
                 CollectOpaque(range);
-                _opaque.Reset(_opaqueChunks, range);
+                _opaque.Reset(_opaqueChunks, range, _selection.IsTyped && _endRanges?.Ends is { FromEnd: true } ends ? ends.Count : 0);
                 _hasOpaque = true;
             }
 
@@ -111,6 +118,9 @@ internal sealed class SeriesCursor : ISeriesCursor
             return _allLabels.Read(_snapshot, _series[_series.Heads[_position]], names: null);
         }
     }
+
+    // A few samples are not worth caching the decoded series.
+    private bool ToDecode => _latest is null && _endRanges is null;
 
     /// <inheritdoc/>
     public ReadOnlySpan<byte> LabelsWith(byte[][] names)
@@ -139,13 +149,19 @@ internal sealed class SeriesCursor : ISeriesCursor
         _hasOpaque = false;
         if (_position >= _prefetchedEnd)
         {
-            _prefetchedEnd = _position + SeriesPrefetch.Run(_snapshot, _series, _position, toDecode: _latest is null);
+            _prefetchedEnd = _position + SeriesPrefetch.Run(_snapshot, _series, _position, ToDecode);
         }
 
-        CollectChunks(RangeOf(_position, SampleKind.Float));
+        // A typed series has no floats, and no source overlaps an empty range.
+        TimeRange range = _selection.IsTyped && _endRanges is not null ? new TimeRange(long.MaxValue, long.MinValue) : RangeOf(_position, SampleKind.Float);
+        CollectChunks(range);
         if (_latest is null)
         {
-            _columns.Reset(_chunks, _range);
+            _columns.Reset(_chunks, range);
+            if (_endRanges is not null)
+            {
+                _columns.KeepEnds(_endRanges.Ends);
+            }
         }
         else
         {
@@ -165,7 +181,7 @@ internal sealed class SeriesCursor : ISeriesCursor
         }
 
         // The fork gets no memory account, so the series are charged only once.
-        var selection = new SeriesSelection([], _range) { Notes = _notes, LatestOnly = _latest is not null };
+        SeriesSelection selection = _selection with { Memory = null, GiveWay = null };
         var fork = new SeriesCursor(_snapshot, _series, selection, _rollupSamples?.Fork(), _readsSamples, _cancellationToken) { _readAhead = _readAhead };
         _snapshot.Share();
         return fork;
@@ -232,7 +248,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     }
 
     private TimeRange RangeOf(int position, SampleKind kind) =>
-        _latestRanges is not null && (kind == SampleKind.Float ? _narrowsFloats : _narrowsOpaque) ? _latestRanges.Of(position, kind) : _range;
+        _endRanges is not null && (kind == SampleKind.Float ? _narrowsFloats : _narrowsOpaque) ? _endRanges.Of(position, kind) : _range;
 
     private void CoverCurrent() => _readAhead!.Cover(_position, RangeOf, _cancellationToken);
 
@@ -241,10 +257,10 @@ internal sealed class SeriesCursor : ISeriesCursor
         _chunks.Clear();
         _tier?.Reset();
         bool mayHaveOpaque = false;
-        bool toDecode = _latest is null; // one sample is not worth caching the decoded series
         for (int index = _series.Heads[_position]; index >= 0; index = _series[index].Next)
         {
-            mayHaveOpaque |= _snapshot.CollectChunks(_series[index].Source, _series[index].Series, range, _chunks, _missing, toDecode, _tier);
+            mayHaveOpaque |= _endRanges?.MayHold(_series[index].Source, range) == false
+                || _snapshot.CollectChunks(_series[index].Source, _series[index].Series, range, _chunks, _missing, ToDecode, _tier);
         }
 
         MayHaveHistograms = mayHaveOpaque;
@@ -258,7 +274,10 @@ internal sealed class SeriesCursor : ISeriesCursor
         _opaqueChunks.Clear();
         for (int index = _series.Heads[_position]; index >= 0; index = _series[index].Next)
         {
-            _snapshot.CollectOpaque(_series[index].Source, _series[index].Series, range, _opaqueChunks, _missing, _tier);
+            if (_endRanges?.MayHold(_series[index].Source, range) != false)
+            {
+                _snapshot.CollectOpaque(_series[index].Source, _series[index].Series, range, _opaqueChunks, _missing, _tier);
+            }
         }
 
         ReportMissing(_opaqueChunks);

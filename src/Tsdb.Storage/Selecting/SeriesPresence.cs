@@ -1,6 +1,7 @@
 using System.Buffers;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
+using Tsdb.Model.Samples;
 using Tsdb.Storage.Blocks.Columns;
 using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Chunks.Reading;
@@ -46,7 +47,7 @@ internal sealed class SeriesPresence(SourceSnapshot snapshot, SeriesSelection se
         }
 
         bool? known = source < snapshot.Series.Length ? null : snapshot.HasSampleByIndex(source, series, selection.Range, _times ??= new ChunkTimes());
-        return known ?? (snapshot.IsTiered(source) || Decode(source, series));
+        return known ?? (snapshot.IsTiered(source) || (source < snapshot.Series.Length && HasLastChunk(source, series)) || Decode(source, series));
     }
 
     /// <summary>Keeps the matches of a source of samples that have data, and of these the first <see cref="SeriesSelection.Limit"/> by labels.</summary>
@@ -111,6 +112,22 @@ internal sealed class SeriesPresence(SourceSnapshot snapshot, SeriesSelection se
         }
 
         selection.Memory?.Give(heldBytes);
+    }
+
+    // Spares collecting all chunks of a long series.
+    private bool HasLastChunk(int shard, uint series)
+    {
+        foreach (SampleKind kind in (ReadOnlySpan<SampleKind>)[SampleKind.Float, SampleKind.Histogram])
+        {
+            _chunks.Clear();
+            snapshot.Collect(shard, series, kind, snapshot.UpToCut(shard, series, kind, selection.Range, fromEnd: true), _chunks);
+            if (_chunks.Count > 0 && StartsInRange(_chunks[^1]))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     // A corrupt chunk counts, as it does wherever the index decides.

@@ -47,10 +47,6 @@ internal sealed class SourceSnapshot : IDisposable
     /// <summary>The storage tier; null if none of the blocks is tiered.</summary>
     public StorageTier? Tier { get; private set; }
 
-    /// <summary>The time of the newest sample of any series in the memtables and blocks.</summary>
-    public long NewestNs => Memtables.SelectMany(shard => shard).Select(memtable => memtable.Range).Concat(_blocks.Select(block => block.Meta.Range))
-        .Where(range => !range.IsEmpty).Max(range => (long?)range.MaxTimeNs) ?? long.MinValue;
-
     /// <summary>Acquires all sources that may have samples in a range.</summary>
     /// <remarks>
     /// Memtables are acquired before blocks. A flush publishes its block before releasing the memtable, so a concurrently flushed sample is in at least one of
@@ -67,7 +63,7 @@ internal sealed class SourceSnapshot : IDisposable
         var snapshot = new SourceSnapshot { Memtables = new List<ShardMemtable>[shards.Length] };
         for (int i = 0; i < shards.Length; i++)
         {
-            snapshot.Memtables[i] = Hold(shards[i]);
+            snapshot.Memtables[i] = HeldMemtables.Hold(shards[i]);
         }
 
         snapshot.Series = Array.ConvertAll(shards, shard => shard.Series);
@@ -104,6 +100,9 @@ internal sealed class SourceSnapshot : IDisposable
         return new SourceSnapshot { _blocks = { block } };
     }
 
+    /// <summary>True to collect the chunks of local blocks with their summaries. Must be set before the snapshot is shared.</summary>
+    public bool ReadsSummaries { private get; set; }
+
     /// <summary>Returns true if a source is a tiered block.</summary>
     public bool IsTiered(int source) => Tier is not null && source >= Series.Length && source < FirstRollup && _blocks[source - Series.Length].IsTiered;
 
@@ -133,6 +132,24 @@ internal sealed class SourceSnapshot : IDisposable
         }
 
         return false;
+    }
+
+    /// <summary>The times of the samples in a source of samples. Covers all samples appended before the snapshot was taken.</summary>
+    public TimeRange HeldBy(int source)
+    {
+        if (source >= Series.Length)
+        {
+            return _blocks[source - Series.Length].Meta.Range;
+        }
+
+        (long minTimeNs, long maxTimeNs) = (long.MaxValue, long.MinValue);
+        foreach (ShardMemtable memtable in Memtables[source])
+        {
+            minTimeNs = Math.Min(minTimeNs, memtable.Range.MinTimeNs);
+            maxTimeNs = Math.Max(maxTimeNs, memtable.Range.MaxTimeNs);
+        }
+
+        return new TimeRange(minTimeNs, maxTimeNs);
     }
 
     /// <summary>Adds a user, which must also dispose the snapshot. The caller must not have disposed it yet.</summary>
@@ -177,14 +194,45 @@ internal sealed class SourceSnapshot : IDisposable
             return _blocks[source - Series.Length].HasChunks(series, range, _masks?[source]?.Of(series));
         }
 
-        scratch.Clear();
-        CollectChunks(source, series, range, scratch);
-        if (scratch.Count == 0)
+        // The last chunk nearly always decides, and a series may have thousands.
+        return Has(SampleKind.Float, UpToCut(source, series, SampleKind.Float, range, fromEnd: true))
+            || Has(SampleKind.Histogram, UpToCut(source, series, SampleKind.Histogram, range, fromEnd: true));
+
+        bool Has(SampleKind kind, TimeRange part)
         {
-            CollectOpaque(source, series, range, scratch);
+            scratch.Clear();
+            Collect(source, series, kind, part, scratch);
+            return scratch.Count > 0 || (part != range && Has(kind, range));
+        }
+    }
+
+    /// <summary>Shortens a range so that it reaches from one of its ends just across a source's nearest chunk of a series, masked or not.</summary>
+    public TimeRange UpToCut(int source, uint series, SampleKind kind, TimeRange range, bool fromEnd)
+    {
+        if (source >= Series.Length)
+        {
+            return _blocks[source - Series.Length].UpToCut(series, kind, range, fromEnd);
         }
 
-        return scratch.Count > 0;
+        foreach (ShardMemtable memtable in Memtables[source])
+        {
+            range = memtable.UpToCut(series, kind == SampleKind.Histogram, range, fromEnd);
+        }
+
+        return range;
+    }
+
+    /// <summary>Adds a series' chunks of one kind, to show where samples are; see <see cref="CollectChunks"/>.</summary>
+    public void Collect(int source, uint series, SampleKind kind, TimeRange range, List<ChunkSlice> into, MissingChunks? missing = null)
+    {
+        if (kind == SampleKind.Float)
+        {
+            CollectChunks(source, series, range, into, missing);
+        }
+        else
+        {
+            CollectOpaque(source, series, range, into, missing);
+        }
     }
 
     /// <summary>Returns whether a source that is a block has a sample of a series in a range, or null if its index cannot tell.</summary>
@@ -218,7 +266,7 @@ internal sealed class SourceSnapshot : IDisposable
         else if (source >= Series.Length)
         {
             int block = source - Series.Length;
-            mayHaveOpaque = _blocks[block].CollectChunks(series, range, block, into, missing);
+            mayHaveOpaque = _blocks[block].CollectChunks(series, range, block, into, missing, ReadsSummaries);
         }
         else
         {
@@ -321,47 +369,6 @@ internal sealed class SourceSnapshot : IDisposable
                 _masks ??= new ISeriesMask?[SourceCount];
                 _masks[source] = mask;
             }
-        }
-    }
-
-    private TimeRange HeldBy(int shard)
-    {
-        (long minTimeNs, long maxTimeNs) = (long.MaxValue, long.MinValue);
-        foreach (ShardMemtable memtable in Memtables[shard])
-        {
-            minTimeNs = Math.Min(minTimeNs, memtable.Range.MinTimeNs);
-            maxTimeNs = Math.Max(maxTimeNs, memtable.Range.MaxTimeNs);
-        }
-
-        return new TimeRange(minTimeNs, maxTimeNs);
-    }
-
-    private static List<ShardMemtable> Hold(Shard shard)
-    {
-        while (true)
-        {
-            var held = new List<ShardMemtable>();
-            bool complete = true;
-            MemtableSet memtables = shard.Memtables;
-            foreach (ShardMemtable memtable in memtables.OldestFirst)
-            {
-                if (!memtable.TryAcquire())
-                {
-                    complete = false;
-                    break;
-                }
-
-                held.Add(memtable);
-            }
-
-            if (complete)
-            {
-                return held;
-            }
-
-            // A memtable was flushed and freed after the set was read. Retry with the shard's new set, unless the shard was closed.
-            held.ForEach(memtable => memtable.Release());
-            ObjectDisposedException.ThrowIf(shard.Memtables == memtables, shard);
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Tsdb.Encoding;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Format;
@@ -76,5 +77,6 @@ internal readonly record struct ChunkEntry
         TimestampColumn = ColumnNumber,
         Ordinal = Ordinal,
         Sealed = IsSealed ? columns : null,
+        Summary = Statistics is { } known ? new ChunkSummary(known.First, known.Last, new RunStatistics(known.Min, known.Max, known.Sum)) : null,
     };
 }

@@ -30,6 +30,21 @@ internal ref struct ChunkEntryReader
         _offsetBytes = (long)offset;
     }
 
+    /// <summary>The number of entries not read yet.</summary>
+    public readonly int Left => _left;
+
+    /// <summary>The place of the next entry.</summary>
+    public readonly EntryPlace Place => new(_offsetBytes, _cursor.Position, _ordinal, _column);
+
+    /// <summary>Returns a reader at a later place of the same row.</summary>
+    public readonly ChunkEntryReader At(EntryPlace place)
+    {
+        ChunkEntryReader later = this;
+        later._cursor.ReadBytes(place.Position - _cursor.Position);
+        (later._left, later._ordinal, later._column, later._offsetBytes) = (_left - (place.Ordinal - _ordinal), place.Ordinal, place.Column, place.OffsetBytes);
+        return later;
+    }
+
     /// <summary>Reads the next entry; false when there are no more.</summary>
     /// <param name="entry">The entry.</param>
     /// <param name="withStatistics">False to skip the statistics, which dominate decoding time.</param>

@@ -17,6 +17,7 @@ internal sealed unsafe class StoredChunks
 {
     private readonly BlockFile? _chunks; // null in a tiered block
     private readonly ChunkIndex _index;
+    private readonly RowMarks _marks;
     private readonly SealedColumns? _sealed; // null in blocks without sealed chunks
     private readonly BlockCorruption _corruption;
     private readonly CheckedParts _checked; // chunks whose data and timestamp checksums matched
@@ -27,6 +28,7 @@ internal sealed unsafe class StoredChunks
         _chunks = chunks;
         var columns = new TimestampColumns(index.SectionOf(SectionType.TimestampColumns), index.EntryOf(SectionType.TimestampColumns).Version);
         _index = new ChunkIndex(index.SectionOf(SectionType.ChunkIndex), columns);
+        _marks = new RowMarks(index);
         _sealed = index.Has(SectionType.Codebooks)
             ? new SealedColumns(index.SectionOf(SectionType.Codebooks), columns, chunks, new DecodedValues(_index.ChunkCount, budget))
             : null;
@@ -45,10 +47,14 @@ internal sealed unsafe class StoredChunks
     public BlockFile File => _chunks ?? throw new InvalidOperationException("BUG: the chunks of a tiered block were read as if they were local.");
 
     /// <summary>Memory usage, excluding mapped files.</summary>
-    public long MemoryBytes => _checked.MemoryBytes + (_sealed?.MemoryBytes ?? 0);
+    public long MemoryBytes => _checked.MemoryBytes + _marks.MemoryBytes + (_sealed?.MemoryBytes ?? 0);
 
     /// <inheritdoc cref="SealedColumns.ReleaseIdleDecoders"/>
-    public void ReleaseIdleDecoders() => _sealed?.ReleaseIdleDecoders();
+    public void ReleaseIdleDecoders()
+    {
+        _sealed?.ReleaseIdleDecoders();
+        _marks.ReleaseIdle();
+    }
 
     /// <inheritdoc cref="SealedColumns.ReleaseDecoded"/>
     public void ReleaseDecoded() => _sealed?.ReleaseDecoded();
@@ -69,41 +75,51 @@ internal sealed unsafe class StoredChunks
     }
 
     /// <summary>Returns true if a series has a float or opaque chunk whose overlap with a range is not entirely masked.</summary>
-    public bool HasAny(uint row, TimeRange range, HiddenTimes? hidden)
-    {
-        ChunkEntryReader entries = EntriesOf(row);
-        while (entries.TryRead(out ChunkEntry entry, withStatistics: false))
-        {
-            if (entry.Range.Overlaps(range) && hidden?.Covers(entry.Range.Intersect(range)) is not true)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+    public bool HasAny(uint row, TimeRange range, HiddenTimes? hidden) => HasSample(row, range, hidden, times: null) == true;
 
     /// <summary>Returns whether a series has an unmasked sample in a range, or null if the index cannot tell.</summary>
-    public bool? HasSample(uint row, TimeRange range, HiddenTimes? hidden, ChunkTimes times)
+    /// <remarks>Without <paramref name="times"/>, a chunk that is not entirely masked in the range is enough.</remarks>
+    public bool? HasSample(uint row, TimeRange range, HiddenTimes? hidden, ChunkTimes? times)
     {
         bool? hasSample = false;
-        ChunkEntryReader entries = EntriesOf(row);
-        while (hasSample != true && entries.TryRead(out ChunkEntry entry, withStatistics: false))
+        bool hasOpaque = true; // a seek may skip them
+        for (SampleKind kind = SampleKind.Float; hasOpaque && hasSample != true; kind = SampleKind.Histogram)
         {
-            hasSample |= times.HasAny(entry.Column, range, hidden); // three-valued
+            ChunkEntryReader entries = Seek(row, kind, range.MinTimeNs, out hasOpaque);
+            hasOpaque &= kind == SampleKind.Float;
+            while (hasSample != true && entries.TryRead(out ChunkEntry entry, withStatistics: false) && !IsAfter(entry, kind, range.MaxTimeNs))
+            {
+                hasSample |= times is null // three-valued
+                    ? entry.Range.Overlaps(range) && hidden?.Covers(entry.Range.Intersect(range)) is not true
+                    : times.HasAny(entry.Column, range, hidden);
+            }
         }
 
         return hasSample;
     }
 
+    /// <summary>Shortens a range so that it reaches from one of its ends just across the nearest chunk of a kind, if there is one.</summary>
+    public TimeRange UpToCut(uint row, SampleKind kind, TimeRange range, bool fromEnd)
+    {
+        ChunkEntryReader entries = Seek(row, kind, fromEnd ? range.MaxTimeNs : range.MinTimeNs, out _);
+        while (entries.TryRead(out ChunkEntry entry, withStatistics: false) && !IsAfter(entry, kind, range.MaxTimeNs))
+        {
+            if (entry.Kind == kind && entry.Range.Overlaps(range))
+            {
+                range = range.Intersect(fromEnd ? entry.Range with { MaxTimeNs = long.MaxValue } : entry.Range with { MinTimeNs = long.MinValue });
+            }
+        }
+
+        return range;
+    }
+
     /// <summary>Adds a series' float chunks that overlap a range, in time order.</summary>
     /// <returns>True if the series also has opaque values, in any time range.</returns>
     /// <exception cref="CorruptionException">The data is corrupt.</exception>
-    public bool Collect(uint row, TimeRange range, long rank, List<ChunkSlice> into, MissingChunks? missing)
+    public bool Collect(uint row, TimeRange range, long rank, List<ChunkSlice> into, MissingChunks? missing, bool withSummaries)
     {
-        bool hasOpaque = false;
-        ChunkEntryReader entries = EntriesOf(row);
-        while (entries.TryRead(out ChunkEntry entry, withStatistics: false))
+        ChunkEntryReader entries = Seek(row, SampleKind.Float, range.MinTimeNs, out bool hasOpaque);
+        while (entries.TryRead(out ChunkEntry entry, withSummaries))
         {
             if (entry.Kind == SampleKind.Histogram)
             {
@@ -129,8 +145,8 @@ internal sealed unsafe class StoredChunks
     /// <exception cref="CorruptionException">The data is corrupt.</exception>
     public void CollectOpaque(uint row, TimeRange range, long rank, List<ChunkSlice> into, MissingChunks? missing)
     {
-        ChunkEntryReader entries = EntriesOf(row);
-        while (entries.TryRead(out ChunkEntry entry, withStatistics: false) && entry.Kind == SampleKind.Histogram && entry.Column.MinTimeNs <= range.MaxTimeNs)
+        ChunkEntryReader entries = Seek(row, SampleKind.Histogram, range.MinTimeNs, out _);
+        while (entries.TryRead(out ChunkEntry entry, withStatistics: false) && !IsAfter(entry, SampleKind.Histogram, range.MaxTimeNs))
         {
             if (entry.Codec is not (ChunkCodec.Opaque or ChunkCodec.HistogramColumns))
             {
@@ -162,6 +178,20 @@ internal sealed unsafe class StoredChunks
         }
 
         return entry.IsSealed ? _sealed?.Check(entry.ColumnNumber) : null;
+    }
+
+    // Returns true if neither an entry nor a later one is of a kind and starts at or before a time.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static bool IsAfter(in ChunkEntry entry, SampleKind kind, long timeNs) =>
+        entry.Kind == kind ? entry.Column.MinTimeNs > timeNs : kind == SampleKind.Histogram;
+
+    // A short row is read from its start, so that nothing is skipped.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private ChunkEntryReader Seek(uint row, SampleKind kind, long timeNs, out bool maySkipOpaque)
+    {
+        ChunkEntryReader entries = EntriesOf(row);
+        maySkipOpaque = false;
+        return entries.Left <= RowMarks.ShortRow ? entries : _marks.Seek(row, entries, kind, timeNs, out maySkipOpaque);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Columns;
 using Tsdb.Storage.Blocks.Format;
@@ -206,11 +207,12 @@ internal sealed class Block : ILabelIndex
     /// <param name="rank">The rank to assign to the chunks.</param>
     /// <param name="into">Receives the chunks.</param>
     /// <param name="missing">Receives the corrupt chunks; if null, a corrupt chunk throws.</param>
+    /// <param name="withSummaries">True to set <see cref="ChunkSlice.Summary"/>.</param>
     /// <returns>True if the series also has opaque values, in any time range.</returns>
     /// <exception cref="CorruptionException">The data is corrupt.</exception>
-    public bool CollectChunks(uint row, TimeRange range, long rank, List<ChunkSlice> into, MissingChunks? missing = null)
+    public bool CollectChunks(uint row, TimeRange range, long rank, List<ChunkSlice> into, MissingChunks? missing = null, bool withSummaries = false)
     {
-        bool hasOpaque = _chunks.Collect(row, range, rank, into, missing);
+        bool hasOpaque = _chunks.Collect(row, range, rank, into, missing, withSummaries);
         ConfirmIndex();
         return hasOpaque;
     }
@@ -239,6 +241,15 @@ internal sealed class Block : ILabelIndex
         bool? hasSample = _chunks.HasSample(row, range, hidden, times);
         ConfirmIndex();
         return hasSample;
+    }
+
+    /// <inheritdoc cref="StoredChunks.UpToCut"/>
+    /// <exception cref="CorruptionException">The index is corrupt.</exception>
+    public TimeRange UpToCut(uint row, SampleKind kind, TimeRange range, bool fromEnd)
+    {
+        range = _chunks.UpToCut(row, kind, range, fromEnd);
+        ConfirmIndex();
+        return range;
     }
 
     /// <summary>Returns the index entries of a series' chunks, with statistics, in time order. Call <see cref="ConfirmIndex"/> after reading them.</summary>

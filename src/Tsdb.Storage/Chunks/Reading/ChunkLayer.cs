@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Chunks.Reading;
@@ -18,6 +19,7 @@ internal sealed class ChunkLayer : IDisposable
     private (int Number, int Count, TimeRange Range) _column;
     private (int Position, int End) _columnCut; // the indexes that fall within that range
     private TimeRange _range;
+    private SampleEnds? _ends; // set if only these samples of the only chunk are read
     private int _chunk; // the chunk to open next
     private int _position;
     private int _end;
@@ -43,17 +45,21 @@ internal sealed class ChunkLayer : IDisposable
     /// <summary>The values decoded and not yet taken.</summary>
     public ReadOnlySpan<double> Values => _values.AsSpan(_position, Pending);
 
-    /// <summary>True when nothing of the layer is decoded and pending, and there is another chunk.</summary>
-    public bool IsBeforeChunk => Pending == 0 && _chunk < _chunks.Count;
+    /// <summary>True when nothing of the layer is decoded and pending, and there is another chunk, of which no end is dropped.</summary>
+    public bool IsBeforeChunk => Pending == 0 && _chunk < _chunks.Count && _ends is null;
 
     /// <summary>The chunk to open next, if there is one.</summary>
     public ref readonly ChunkSlice NextChunk => ref CollectionsMarshal.AsSpan(_chunks)[_chunk];
+
+    /// <summary>True if the range contains all of <see cref="NextChunk"/>.</summary>
+    public bool IsNextInRange => NextChunk.MinTimeNs >= _range.MinTimeNs && NextChunk.MaxTimeNs <= _range.MaxTimeNs;
 
     /// <summary>Empties the layer for another rank.</summary>
     public void Reset(long rank, TimeRange range)
     {
         Rank = rank;
         _range = range;
+        _ends = null;
         _chunks.Clear();
         _chunk = 0;
         _position = 0;
@@ -65,6 +71,9 @@ internal sealed class ChunkLayer : IDisposable
 
     /// <summary>Appends the chunks of a layer that starts after this one ends.</summary>
     public void Add(ChunkLayer later) => _chunks.AddRange(later._chunks);
+
+    /// <summary>Reads only the samples at one end of the range, if all are in one unmasked chunk.</summary>
+    public void KeepEnds(SampleEnds ends) => _ends = _chunks is [{ Hidden: null } only] && only.Count > ends.Count ? ends : null;
 
     /// <summary>Skips the next chunk, which the caller decodes itself.</summary>
     public void SkipChunk() => _chunk++;
@@ -190,9 +199,16 @@ internal sealed class ChunkLayer : IDisposable
 
     private void Decode(in ChunkSlice chunk)
     {
-        if (chunk.Sealed is { } columns)
+        if (_ends is { Count: 1 } end && chunk.Summary is { } summary && _range.Contains(end.FromEnd ? chunk.MaxTimeNs : chunk.MinTimeNs))
+        {
+            EnsureCapacity(1);
+            (_timestampsNs[0], _values[0]) = end.FromEnd ? (chunk.MaxTimeNs, summary.Last) : (chunk.MinTimeNs, summary.First);
+            (_columns, TimestampColumnId, _position, _end) = (null, 0, 0, 1);
+        }
+        else if (chunk.Sealed is { } columns)
         {
             Open(chunk);
+            CutToEnds();
             if (Pending > 0 && !columns.TryDecodeValues(chunk, _position, _end, _values.AsSpan(0, chunk.Count)))
             {
                 throw Corruption(chunk);
@@ -207,9 +223,19 @@ internal sealed class ChunkLayer : IDisposable
             _columns = null;
             Decode(chunk, _timestampsNs.AsSpan(0, chunk.Count), _values.AsSpan(0, chunk.Count));
             (_position, _end) = Cut(_timestampsNs.AsSpan(0, chunk.Count));
+            CutToEnds();
         }
 
         RemoveHidden(chunk.Hidden);
+    }
+
+    private void CutToEnds()
+    {
+        if (_ends is { } ends && Pending > ends.Count)
+        {
+            (_position, _end) = ends.FromEnd ? (_end - ends.Count, _end) : (_position, _position + ends.Count);
+            TimestampColumnId = 0;
+        }
     }
 
     private void EnsureCapacity(int count)

@@ -43,7 +43,9 @@ internal sealed class LatestSampleReader(MergedColumnReader merged, TimeRange ra
             return;
         }
 
-        Offer(newest.Sealed is { } columns ? FindSealed(newest, columns) : FindGorilla(newest));
+        Offer(newest.Summary is { } summary && newest.MaxTimeNs <= range.MaxTimeNs ? new Sample(newest.MaxTimeNs, summary.Last)
+            : newest.Sealed is { } columns ? FindSealed(newest, columns)
+            : FindGorilla(newest));
         newest.Confirm();
     }
 

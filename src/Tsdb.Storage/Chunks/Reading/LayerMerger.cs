@@ -29,7 +29,7 @@ internal sealed class LayerMerger
     }
 
     /// <summary>Fills two spans of equal length.</summary>
-    /// <returns>The number of samples read; less than the span length only at the end.</returns>
+    /// <returns>The number of samples read; less than the span length only at the end, or before a chunk for <see cref="TryTakeSummarized"/>.</returns>
     public int Read(Span<long> timestampsNs, Span<double> values)
     {
         int read = 0;
@@ -39,6 +39,11 @@ internal sealed class LayerMerger
             ChunkLayer layer = _layers[first];
             if (layer.Pending == 0)
             {
+                if (read > 0 && IsSummarized(layer, othersNs))
+                {
+                    break;
+                }
+
                 layer.TryFill();
             }
             else if (_count == 1)
@@ -59,6 +64,30 @@ internal sealed class LayerMerger
 
         return read;
     }
+
+    /// <summary>Skips and returns the next chunk if it has a summary and nothing overlaps it. The caller may then use the summary.</summary>
+    public bool TryTakeSummarized(out ChunkSlice chunk)
+    {
+        chunk = default;
+        if (_count == 0)
+        {
+            return false;
+        }
+
+        int first = FindFirst(out long othersNs);
+        if (!IsSummarized(_layers[first], othersNs))
+        {
+            return false;
+        }
+
+        chunk = _layers[first].NextChunk;
+        _layers[first].SkipChunk();
+        Refresh(first);
+        return true;
+    }
+
+    private static bool IsSummarized(ChunkLayer layer, long othersNs) =>
+        layer.IsBeforeChunk && layer.NextChunk is { Summary: not null, Hidden: null } && layer.NextChunk.MaxTimeNs < othersNs && layer.IsNextInRange;
 
     // Returns the layer with the earliest timestamp (lowest rank on ties), and the earliest timestamp of the other layers.
     private int FindFirst(out long othersNs)

@@ -59,6 +59,15 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
         }
     }
 
+    /// <summary>Permits the reader to omit all but the samples at one end. Call before the first run.</summary>
+    public void KeepEnds(SampleEnds ends)
+    {
+        if (_count == 1)
+        {
+            _layers[0].KeepEnds(ends);
+        }
+    }
+
     /// <inheritdoc/>
     public bool MoveNext()
     {
@@ -167,14 +176,7 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
             if (chunk.MinTimeNs >= _range.MinTimeNs && chunk.MaxTimeNs <= _range.MaxTimeNs)
             {
                 layer.SkipChunk();
-                _whole = chunk;
-                _source = null;
-                _taken = true;
-                _run = new ColumnRun(chunk.Kind, chunk.Count, chunk.MinTimeNs, chunk.MaxTimeNs, chunk.TimestampColumnId, HasStartTimestamps: false)
-                {
-                    AreSmallIntegers = cached.Packed is { AreSmallIntegers: true },
-                };
-                return true;
+                return OfferWhole(chunk, cached);
             }
 
             if (cached.Packed is null)
@@ -194,6 +196,12 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
 
     private bool MoveNextMerged()
     {
+        if (_merger.TryTakeSummarized(out ChunkSlice chunk))
+        {
+            _isMerged = false;
+            return OfferWhole(chunk, chunk.Sealed?.FindValues(chunk) ?? default);
+        }
+
         if (_merged.Length == 0)
         {
             _mergedNs = ArrayPool<long>.Shared.Rent(MaxSamplesPerRun);
@@ -208,6 +216,19 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
         }
 
         return _isMerged;
+    }
+
+    private bool OfferWhole(in ChunkSlice chunk, CachedValues cached)
+    {
+        _whole = chunk;
+        _source = null;
+        _taken = true;
+        _run = new ColumnRun(chunk.Kind, chunk.Count, chunk.MinTimeNs, chunk.MaxTimeNs, chunk.TimestampColumnId, HasStartTimestamps: false)
+        {
+            AreSmallIntegers = cached.Packed is { AreSmallIntegers: true },
+            Statistics = chunk.Summary?.Statistics,
+        };
+        return true;
     }
 
     private bool Offer(ChunkLayer layer, CachedValues cached)

@@ -30,7 +30,8 @@ internal sealed class MergedOpaqueReader : IHistogramReader
     /// <summary>Resets the reader for another series.</summary>
     /// <param name="chunks">The series' chunks and leaves of opaque values in any order; sorted here.</param>
     /// <param name="range">Which samples to return.</param>
-    public void Reset(List<ChunkSlice> chunks, TimeRange range)
+    /// <param name="lastCount">If positive, the reader may omit all but this many last samples.</param>
+    public void Reset(List<ChunkSlice> chunks, TimeRange range, int lastCount = 0)
     {
         _count = 0;
         _current = null;
@@ -50,6 +51,7 @@ internal sealed class MergedOpaqueReader : IHistogramReader
             }
 
             layer.Add(chunk);
+            layer.KeptCount = chunks.Count == 1 && chunk.Hidden is null ? lastCount : 0;
         }
     }
 

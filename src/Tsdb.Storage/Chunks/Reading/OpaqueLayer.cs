@@ -22,6 +22,9 @@ internal sealed class OpaqueLayer
     /// <summary>The layer's precedence at equal timestamps: the higher rank wins.</summary>
     public long Rank { get; private set; }
 
+    /// <summary>If positive, only this many last samples of each chunk within the range are read.</summary>
+    public int KeptCount { private get; set; }
+
     /// <summary>The current sample's timestamp; valid after <see cref="TryFill"/> returned true.</summary>
     public long TimestampNs => _samples.TimestampsNs[_position];
 
@@ -36,6 +39,7 @@ internal sealed class OpaqueLayer
     public void Reset(long rank, TimeRange range)
     {
         Rank = rank;
+        KeptCount = 0;
         _range = range;
         _chunks.Clear();
         _samples.Clear();
@@ -63,6 +67,11 @@ internal sealed class OpaqueLayer
             Decode(chunk);
             _position = ChunkLayer.LowerBound(_samples.TimestampsNs, _range.MinTimeNs);
             _hidden = chunk.Hidden;
+            if (KeptCount > 0)
+            {
+                int end = _range.MaxTimeNs == long.MaxValue ? _samples.Count : ChunkLayer.LowerBound(_samples.TimestampsNs, _range.MaxTimeNs + 1);
+                _position = Math.Max(_position, end - KeptCount);
+            }
         }
 
         return TimestampNs <= _range.MaxTimeNs;

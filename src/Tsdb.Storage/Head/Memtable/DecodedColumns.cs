@@ -29,6 +29,7 @@ internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes,
 
     private readonly ConcurrentDictionary<uint, DecodedSeries> _series = new();
     private readonly ulong[] _decoded = new ulong[TrackedSeries]; // direct-mapped by slot: the slot and its count of decoded samples
+    private readonly uint[] _needed = new uint[TrackedSeries]; // likewise: the count at which caching is considered again, which walks all chunks
     private DecodedSeries? _latest; // the next series probably has the same timestamps
     private long _usedBytes;
 
@@ -122,6 +123,11 @@ internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes,
     {
         ref ulong decoded = ref _decoded[slot % TrackedSeries];
         uint before = decoded >> 32 == slot ? (uint)decoded : 0;
+        if (before == 0)
+        {
+            _needed[slot % TrackedSeries] = 0;
+        }
+
         decoded = ((ulong)slot << 32) | (uint)Math.Min((ulong)before + count, uint.MaxValue);
         return before;
     }
@@ -143,7 +149,7 @@ internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes,
     private DecodedSeries? TryCache(uint slot, DecodedSeries? before, long samplesDecoded)
     {
         LaneWrites writes = LaneWrites.Of(lanes, slot);
-        if (!writes.AreLinked(lanes, slot))
+        if (samplesDecoded < _needed[slot % TrackedSeries] || !writes.AreLinked(lanes, slot))
         {
             return null;
         }
@@ -154,6 +160,7 @@ internal sealed class DecodedColumns(ShardMemtable memtable, ChunkLane?[] lanes,
         int maxCount = chunks.Sum(chunk => chunk.Count);
         if (samplesDecoded < maxCount + (maxCount / 2))
         {
+            _needed[slot % TrackedSeries] = (uint)(maxCount + (maxCount / 2));
             return null;
         }
 

@@ -57,6 +57,9 @@ internal sealed unsafe class OpaqueLeaves
     public void Collect(uint slot, TimeRange range, long rank, ref long newestTimeNs, List<ChunkSlice> into) =>
         new ChunkCollector(_arena, _list, null, slot, range, rank, rank, ref newestTimeNs, into) { LeafKind = SampleKind.Histogram }.Collect();
 
+    /// <inheritdoc cref="ChunkCuts.UpToCut(SkipList, uint, TimeRange, bool)"/>
+    public TimeRange UpToCut(uint slot, TimeRange range, bool fromEnd) => _list.UpToCut(slot, range, fromEnd);
+
     /// <summary>Appends the slots that have samples and are missing from the sorted part of the list that starts at <paramref name="first"/>.</summary>
     public void CopyOtherSlots(List<uint> slots, int first)
     {

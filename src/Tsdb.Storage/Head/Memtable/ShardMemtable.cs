@@ -263,6 +263,10 @@ internal sealed unsafe class ShardMemtable
     public void CollectOpaque(uint slot, TimeRange range, long rank, List<ChunkSlice> into) =>
         Volatile.Read(ref _opaque)?.Collect(slot, range, rank, ref _maxTimeNs, into);
 
+    /// <inheritdoc cref="ChunkCuts.UpToCut(SkipList, uint, TimeRange, bool)"/>
+    public TimeRange UpToCut(uint slot, bool isOpaque, TimeRange range, bool fromEnd) =>
+        isOpaque ? Volatile.Read(ref _opaque)?.UpToCut(slot, range, fromEnd) ?? range : ChunkCuts.UpToCut(_lanes, slot, range, fromEnd);
+
     /// <summary>The slots that have float samples, ascending.</summary>
     public SlotWalk Slots() => new(_inOrder.List);
 

@@ -12,6 +12,7 @@ internal sealed class IndexedSample(long timestampNs, double value) : ISharedCol
         Count = 1,
         MinTimeNs = entry.Column.MaxTimeNs,
         TimestampColumnId = 0,
+        Summary = null,
         Sealed = new IndexedSample(entry.Column.MaxTimeNs, entry.Statistics!.Value.Last),
     };
 
