@@ -2,7 +2,6 @@ using Google.Protobuf;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
-using Tsdb.Model.Samples;
 using Tsdb.Model.Writing;
 
 namespace Tsdb.Cluster.Following;
@@ -12,28 +11,30 @@ internal static class SeriesPages
 {
     private const int PageBytes = 1 << 20;
     private const int SampleBytes = sizeof(long) + sizeof(double);
+    private const int SummaryBytes = 3 * SampleBytes;
 
     /// <summary>Reads a selection in pages; a long series spans several.</summary>
     /// <exception cref="Model.Errors.CorruptionException">Some of the samples are corrupt.</exception>
     public static IEnumerable<SeriesPage> Read(ISeriesSource source, SeriesSelection selection, CancellationToken cancellationToken)
     {
         using ISeriesCursor cursor = source.Select(selection with { AsWritten = true }, cancellationToken);
-        foreach (SeriesPage page in Read(cursor, labelsOnly: false))
+        foreach (SeriesPage page in Read(cursor, series => FloatsOf(series).Concat(OpaqueOf(series))))
         {
             yield return page;
         }
     }
 
-    /// <summary>Reads the series of a cursor in pages: those that have samples, or the labels of all.</summary>
-    public static IEnumerable<SeriesPage> Read(ISeriesCursor cursor, bool labelsOnly)
+    /// <summary>Reads the series of a cursor in pages: those that have items, or the labels of all.</summary>
+    /// <param name="cursor">The series.</param>
+    /// <param name="itemsOf">Returns the items of the current series, floats and summaries first; null to read only labels.</param>
+    public static IEnumerable<SeriesPage> Read(ISeriesCursor cursor, Func<ISeriesCursor, IEnumerable<PageItem>>? itemsOf)
     {
         var page = new SeriesPage();
         int bytes = 0;
         while (cursor.MoveNext())
         {
-            SeriesSamples? series = labelsOnly ? Begin() : null;
-            bool hasHistograms = false;
-            foreach ((long timeNs, double value, ByteString? histogram) in labelsOnly ? [] : SamplesOf(cursor))
+            SeriesSamples? series = itemsOf is null ? Begin() : null;
+            foreach (PageItem item in itemsOf?.Invoke(cursor) ?? [])
             {
                 if (bytes >= PageBytes)
                 {
@@ -41,12 +42,8 @@ internal static class SeriesPages
                     (page, series, bytes) = (new SeriesPage(), null, 0);
                 }
 
-                Add(series ??= Begin(), timeNs, value, histogram);
-                bytes += SampleBytes + (histogram?.Length ?? 0);
-                if (histogram is not null && !hasHistograms)
-                {
-                    (series.Preceding, hasHistograms) = (ByteString.CopyFrom(cursor.Histograms.Preceding), true);
-                }
+                int added = item.ExaminedCount > 0 ? item.ExaminedCount : Add(series ??= Begin(), item);
+                bytes += added; // after Begin, which also counts
             }
 
             if (bytes >= PageBytes)
@@ -64,6 +61,21 @@ internal static class SeriesPages
             page.Series.Add(series);
             bytes += series.Labels.Length;
             return series;
+        }
+    }
+
+    /// <summary>Returns all floats of a cursor's current series.</summary>
+    public static IEnumerable<PageItem> FloatsOf(ISeriesCursor cursor) =>
+        cursor.Columns.ReadSamples().Select(sample => new PageItem(sample.TimestampNs, sample.Value));
+
+    /// <summary>Returns all opaque values of a cursor's current series.</summary>
+    public static IEnumerable<PageItem> OpaqueOf(ISeriesCursor cursor)
+    {
+        IHistogramReader values = cursor.Histograms;
+        for (bool isFirst = true; values.MoveNext(); isFirst = false)
+        {
+            ByteString? preceding = isFirst ? ByteString.CopyFrom(values.Preceding) : null;
+            yield return new PageItem(values.TimestampNs, 0, ByteString.CopyFrom(values.Encoded)) { Preceding = preceding };
         }
     }
 
@@ -96,30 +108,25 @@ internal static class SeriesPages
 
     private static int CountOf(SeriesPage page) => page.Series.Sum(series => series.TimesNs.Count + series.HistogramTimesNs.Count);
 
-    private static void Add(SeriesSamples series, long timeNs, double value, ByteString? histogram)
+    // Returns about the bytes that the item takes.
+    private static int Add(SeriesSamples series, in PageItem item)
     {
-        if (histogram is null)
+        if (item.Summary is { } summary)
         {
-            series.TimesNs.Add(timeNs);
-            series.Values.Add(value);
-        }
-        else
-        {
-            series.HistogramTimesNs.Add(timeNs);
-            series.Histograms.Add(histogram);
-        }
-    }
-
-    private static IEnumerable<(long TimeNs, double Value, ByteString? Histogram)> SamplesOf(ISeriesCursor cursor)
-    {
-        foreach (Sample sample in cursor.Columns.ReadSamples())
-        {
-            yield return (sample.TimestampNs, sample.Value, null);
+            series.Summaries.Add(summary);
+            return SummaryBytes;
         }
 
-        while (cursor.Histograms.MoveNext())
+        if (item.Opaque is null)
         {
-            yield return (cursor.Histograms.TimestampNs, 0, ByteString.CopyFrom(cursor.Histograms.Encoded));
+            series.TimesNs.Add(item.TimeNs);
+            series.Values.Add(item.Value);
+            return SampleBytes;
         }
+
+        series.HistogramTimesNs.Add(item.TimeNs);
+        series.Histograms.Add(item.Opaque);
+        series.Preceding = item.Preceding ?? series.Preceding;
+        return SampleBytes + item.Opaque.Length;
     }
 }

@@ -152,7 +152,7 @@ internal sealed class GroupReader(GroupContext context)
     private async Task StreamAsync(TenantStore tenant, ShardRead request, SeriesSelection selection, Func<ShardReadPart, Task> send, CancellationToken stop)
     {
         using ISeriesCursor cursor = await RunAsync(request, token => SourceOf(tenant, request).Select(selection, token), stop).ConfigureAwait(false);
-        foreach (SeriesPage page in SeriesPages.Read(cursor, selection.LabelsOnly))
+        foreach (SeriesPage page in SeriesPages.Read(cursor, selection.LabelsOnly ? null : new NeededSamples(selection, request.IsTyped).Of))
         {
             await send(new ShardReadPart { Page = page, CountEstimate = cursor.CountEstimate }).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         }

@@ -25,6 +25,11 @@ internal static class ReadMessages
         IncludesRetained = selection.IncludesRetained,
         LabelsOnly = selection.LabelsOnly,
         Limit = selection.Limit,
+        EndCount = selection.Ends?.Count ?? 0,
+        FromEnd = selection.Ends is { FromEnd: true },
+        Values = selection.ValueFilter is { } filter ? ToMessage(filter) : null,
+        SummaryStepNs = selection.SummaryStepNs,
+        SummarizesOnlyIntegers = selection.SummarizesOnlyIntegers,
     };
 
     public static SeriesSelection ToSelection(Selection message) => new(Messages.ToMatchers(message.Selector), Messages.ToRange(message.Selector))
@@ -36,6 +41,10 @@ internal static class ReadMessages
         IncludesRetained = message.IncludesRetained,
         LabelsOnly = message.LabelsOnly,
         Limit = message.Limit,
+        Ends = message.EndCount > 0 ? new SampleEnds(message.EndCount, message.FromEnd) : null,
+        ValueFilter = message.Values is { } values ? ToFilter(values) : null,
+        SummaryStepNs = message.SummaryStepNs,
+        SummarizesOnlyIntegers = message.SummarizesOnlyIntegers,
     };
 
     public static Cardinality ToMessage(SeriesCardinality found)
@@ -113,6 +122,15 @@ internal static class ReadMessages
         }),
         (part, exemplar) => (part.Extras ??= new()).Exemplars.Add(exemplar),
         exemplar => exemplar.CalculateSize());
+
+    private static ValueSet ToMessage(ValueFilter filter) => new()
+    {
+        Bounds = { filter.Intervals.SelectMany(interval => new[] { interval.Min, interval.Max }) },
+        Encoded = { filter.Encoded.Select(value => ByteString.CopyFrom(value)) },
+    };
+
+    private static ValueFilter ToFilter(ValueSet values) =>
+        new([.. values.Bounds.Chunk(2).Select(bounds => (bounds[0], bounds[^1]))], [.. values.Encoded.Select(value => value.ToByteArray())]);
 
     private static IEnumerable<ByteString> Slices(byte[] chunk)
     {

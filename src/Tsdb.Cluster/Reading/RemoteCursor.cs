@@ -19,9 +19,15 @@ internal sealed class RemoteCursor : ISeriesCursor
 
     /// <summary>Creates a cursor that owns the responses.</summary>
     public RemoteCursor(List<GroupResponse> responses)
+        : this(responses, responses.SelectMany(response => response.ReadAll()).Select(part => part.Page))
+    {
+    }
+
+    /// <summary>Creates a cursor over pages, which owns the responses that they come from.</summary>
+    public RemoteCursor(List<GroupResponse> responses, IEnumerable<SeriesPage> pages)
     {
         _responses = responses;
-        _entries = responses.SelectMany(response => response.ReadAll()).SelectMany(part => part.Page.Series).GetEnumerator();
+        _entries = pages.SelectMany(page => page.Series).GetEnumerator();
         (_floats, _histograms) = (new FloatReader(this), new HistogramReader(this));
     }
 
@@ -42,7 +48,7 @@ internal sealed class RemoteCursor : ISeriesCursor
             _ahead = null;
         }
 
-        _floats.Entries.Clear();
+        _floats.Reset();
         _histograms.Reset();
         _current = Peek();
         return _current is not null && TryExtend();
@@ -65,7 +71,7 @@ internal sealed class RemoteCursor : ISeriesCursor
         }
 
         _ahead = null;
-        if (entry.TimesNs.Count > 0)
+        if (entry.TimesNs.Count > 0 || entry.Summaries.Count > 0)
         {
             _floats.Entries.Enqueue(entry);
         }
@@ -82,32 +88,62 @@ internal sealed class RemoteCursor : ISeriesCursor
     {
         private SeriesSamples _entry = new();
         private ColumnRun _run;
+        private int _end; // of the floats of the entry that are in runs so far
+        private int _summary; // the next one of the entry
 
         public Queue<SeriesSamples> Entries { get; } = [];
 
         public ref readonly ColumnRun Current => ref _run;
 
+        public void Reset()
+        {
+            Entries.Clear();
+            (_end, _summary) = (_entry.TimesNs.Count, _entry.Summaries.Count);
+        }
+
         public bool MoveNext()
         {
-            if (Entries.Count == 0 && (cursor._histograms.HasBegun || !cursor.TryExtend() || Entries.Count == 0))
+            if (_end == _entry.TimesNs.Count && _summary == _entry.Summaries.Count)
             {
-                return false;
+                if (Entries.Count == 0 && (cursor._histograms.HasBegun || !cursor.TryExtend() || Entries.Count == 0))
+                {
+                    return false;
+                }
+
+                (_entry, _end, _summary) = (Entries.Dequeue(), 0, 0);
             }
 
-            _entry = Entries.Dequeue();
-            _run = new(SampleKind.Float, _entry.TimesNs.Count, _entry.TimesNs[0], _entry.TimesNs[^1], TimestampColumnId: 0, HasStartTimestamps: false);
+            int start = _end;
+            SampleSummary? summary = _summary < _entry.Summaries.Count ? _entry.Summaries[_summary] : null;
+            while (_end < _entry.TimesNs.Count && (summary is null || _entry.TimesNs[_end] < summary.MinTimeNs))
+            {
+                _end++;
+            }
+
+            _run = _end > start
+                ? new(SampleKind.Float, _end - start, _entry.TimesNs[start], _entry.TimesNs[_end - 1], TimestampColumnId: 0, HasStartTimestamps: false)
+                : RunOf(_entry.Summaries[_summary++]);
             return true;
         }
 
         public void Read(Span<long> timestampsNs, Span<double> values, bool hasTimestamps = false)
         {
+            int start = _run.IsSummary ? throw new InvalidOperationException("BUG: a summary was read as samples.") : _end - _run.Count;
             for (int i = 0; i < _run.Count; i++)
             {
-                (timestampsNs[i], values[i]) = (_entry.TimesNs[i], _entry.Values[i]);
+                (timestampsNs[i], values[i]) = (_entry.TimesNs[start + i], _entry.Values[start + i]);
             }
         }
 
         public void ReadStartTimestamps(Span<long> startTimestampsNs) => startTimestampsNs[.._run.Count].Clear();
+
+        private static ColumnRun RunOf(SampleSummary summary) =>
+            new(SampleKind.Float, summary.Count, summary.MinTimeNs, summary.MaxTimeNs, TimestampColumnId: 0, HasStartTimestamps: false)
+            {
+                Statistics = new RunStatistics(summary.Min, summary.Max, summary.Sum),
+                IsSummary = true,
+                AreSmallIntegers = summary.AreSmallIntegers,
+            };
     }
 
     private sealed class HistogramReader(RemoteCursor cursor) : IHistogramReader

@@ -19,7 +19,10 @@ public sealed partial class ShardedReadsTests
 {
     private const string Mixed = "match[]={__name__=~\"long|changing|latency|flapping|odd.name\"}&match[]=flapping{job=\"api\"}";
 
+    private const int TradeCount = 20_000;
+
     private readonly ShardedPair _servers = new();
+    private bool _hasTrades;
 
     [OneTimeSetUp]
     public async Task StartServers()
@@ -96,6 +99,23 @@ public sealed partial class ShardedReadsTests
 
         Assert.That(status, Is.EqualTo(HttpStatusCode.ServiceUnavailable), text);
         Assert.That(text, Does.Contain("\"errorType\":\"timeout\""));
+    }
+
+    [TestCase("SELECT * FROM trades ORDER BY time DESC LIMIT 5")]
+    [TestCase("SELECT * FROM trades LIMIT 5")]
+    [TestCase("SELECT first(price), last(venue) FROM trades GROUP BY symbol")]
+    [TestCase("SELECT size FROM trades WHERE size > 995")]
+    [TestCase("SELECT count(venue) FROM trades WHERE venue = 'v7'")]
+    [TestCase("SELECT count(price), sum(size), mean(price), min(price), max(size) FROM trades GROUP BY symbol")]
+    [TestCase("SELECT sum(price), max(price) FROM trades WHERE time >= 1500000100s AND time < 1500019000s GROUP BY time(1h)")]
+    public async Task InfluxQL_MatchesOneServer(string query)
+    {
+        await WriteTradesAsync();
+        string path = $"/query?db=market&q={Uri.EscapeDataString(query)}";
+        string expected = await _servers.Single.GetStringAsync(path);
+
+        Assert.That(await _servers.Cluster.GetStringAsync(path), Is.EqualTo(expected));
+        Assert.That(expected, Does.Contain("\"values\""));
     }
 
     [TestCase("/api/v1/series?" + Mixed)]
@@ -297,5 +317,26 @@ public sealed partial class ShardedReadsTests
 
             return total;
         }
+    }
+
+    // Prices are multiples of 1/4, so that their sums do not depend on the order.
+    private async Task WriteTradesAsync()
+    {
+        if (_hasTrades)
+        {
+            return;
+        }
+
+        string lines = string.Join('\n', Enumerable.Range(0, TradeCount).Select(i => string.Create(
+            CultureInfo.InvariantCulture,
+            $"trades,symbol=s{i % 12} price={i * 31 % 997 / 4.0},size={i * 7919 % 1000}i,venue=\"v{i % 499}\" {1_500_000_000 + i}")));
+        foreach (HttpClient server in (HttpClient[])[_servers.Single, _servers.Cluster])
+        {
+            using var content = new StringContent(lines);
+            using HttpResponseMessage response = await server.PostAsync("/write?db=market&precision=s", content);
+            response.EnsureSuccessStatusCode();
+        }
+
+        _hasTrades = true;
     }
 }
