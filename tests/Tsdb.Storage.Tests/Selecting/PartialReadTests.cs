@@ -66,7 +66,8 @@ public sealed class PartialReadTests
 
         await (stage > 1 ? data.Engine.CompactAsync(CancellationToken.None) : Task.CompletedTask);
 
-        Assert.That(data.Read(Raw with { Ends = new SampleEnds(10, fromEnd) })[0], Has.Count.InRange(10, 1000));
+        // Floats are also trimmed within a chunk. Typed values may come as one whole chunk.
+        Assert.That(data.Read(Raw with { Ends = new SampleEnds(10, fromEnd) })[0], Has.Count.InRange(10, isTyped ? 8192 : 1000));
     }
 
     [Test]
