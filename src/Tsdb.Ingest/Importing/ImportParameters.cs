@@ -41,6 +41,12 @@ internal static class ImportParameters
     /// <summary>Sets <see cref="ImportRequest.RetentionPolicy"/>.</summary>
     public const string RetentionPolicy = "rp";
 
+    /// <summary>Sets <see cref="ImportRequest.KeepsDuplicates"/>; also a parameter of line protocol writes.</summary>
+    public const string Duplicates = "duplicates";
+
+    /// <summary>The values of <see cref="Duplicates"/>, for messages.</summary>
+    public const string DuplicatesSpellings = "overwrite or keep";
+
     /// <summary>Creates a request from parameters.</summary>
     /// <param name="format">The format of the text.</param>
     /// <param name="valueOf">Returns the value of a parameter; null or empty if it is absent.</param>
@@ -56,6 +62,7 @@ internal static class ImportParameters
             Precision = Get(Precision, ParseUnit, "s, ms, us or ns"),
             DefaultPrecision = Get(DefaultPrecision, ParseUnit, "s, ms, us or ns"),
             Encoding = Get(TextEncoding, ParseEncoding, "the name of a character encoding, such as windows-1252, iso-8859-1 or utf-16"),
+            KeepsDuplicates = Get(Duplicates, ParseKeepsDuplicates, DuplicatesSpellings) ?? false,
             Csv = new CsvOptions
             {
                 Delimiter = Get(Delimiter, ParseDelimiter, "comma, semicolon, tab, pipe, space, or one ASCII punctuation character other than a quote"),
@@ -70,6 +77,14 @@ internal static class ImportParameters
             ? parse(text) ?? throw new MalformedMessageException($"The parameter {name} is \"{text}\", but must be {expected}.")
             : default;
     }
+
+    /// <summary>Parses a value of <see cref="Duplicates"/>; null if it is invalid.</summary>
+    public static bool? ParseKeepsDuplicates(string? text) => text switch
+    {
+        "keep" => true,
+        "overwrite" or "" or null => false,
+        _ => null,
+    };
 
     private static LineProtocolPrecision? ParseUnit(string text) => LineProtocolPrecisions.TryParseV1(text, out LineProtocolPrecision unit) ? unit : null;
 

@@ -112,7 +112,14 @@ public sealed class ImportWriter
                 request = request with { Points = new PointBuffer(Points, request, _options.MaxReportedErrors) };
             }
 
-            return await WriteLinesAsync(text, request, cancellationToken).ConfigureAwait(false);
+            if (request is not { KeepsDuplicates: true, Points: null })
+            {
+                return await WriteLinesAsync(text, request, null, cancellationToken).ConfigureAwait(false);
+            }
+
+            var held = new HeldRows(_target.Appender, request.ReserveMemory);
+            var writer = new ImportWriter(held, _target.Metadata, _options, _metrics, isTransient: true) { Exemplars = Exemplars, Relabeling = Relabeling };
+            return await writer.WriteLinesAsync(text, request, held, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -120,7 +127,7 @@ public sealed class ImportWriter
     internal ImportWriter Into(IAppender buffer, IMetadataStore metadata) =>
         new(buffer, metadata, _options, _metrics, isTransient: true) { Exemplars = Exemplars, Relabeling = Relabeling };
 
-    private async ValueTask<WriteReport> WriteLinesAsync(ImportText text, ImportRequest request, CancellationToken cancellationToken)
+    private async ValueTask<WriteReport> WriteLinesAsync(ImportText text, ImportRequest request, HeldRows? held, CancellationToken cancellationToken)
     {
         IdleSessions<ImportSession> idle = _sessions[(int)request.Format];
         ImportSession session = idle.Rent();
@@ -156,12 +163,17 @@ public sealed class ImportWriter
                 return points.Plus(session.Report());
             }
 
+            if (held is not null)
+            {
+                await held.ReleaseAsync(session.Sink.Batch, _options.SamplesPerAppend, request.Durability, cancellationToken).ConfigureAwait(false);
+            }
+
             await session.Sink.WaitAsync(request.Durability, cancellationToken).ConfigureAwait(false);
             return session.Report();
         }
         finally
         {
-            _metrics.Record(Protocol(request.Format), session.Sink.Tally);
+            _metrics.Record(Protocol(request.Format), held is { IsReleased: false } ? default : session.Sink.Tally);
             session.End();
             if (idle.Count >= MaxLargeIdleSessions)
             {
@@ -203,8 +215,8 @@ public sealed class ImportWriter
 
     private IdleSessions<ImportSession> Sessions(ImportFormat format, LineProtocolOptions options)
     {
-        var limits = new SeriesLimits(
-            options.MaxLabels, options.MaxLabelNameBytes, options.MaxLabelValueBytes, options.SamplesPerAppend, options.MaxReportedErrors);
+        int samplesPerAppend = _target.Appender is HeldRows ? 1 : options.SamplesPerAppend;
+        var limits = new SeriesLimits(options.MaxLabels, options.MaxLabelNameBytes, options.MaxLabelValueBytes, samplesPerAppend, options.MaxReportedErrors);
         var known = new CacheGenerations<KeyTable>(_target.Appender, options.SeriesCacheBytes);
         if (!_isTransient)
         {

@@ -37,6 +37,12 @@ public sealed record LineProtocolRequest
     /// </summary>
     public bool TakesPoliciesFromComments { get; init; }
 
+    /// <summary>
+    /// Whether rows of one series with equal times get successive nanoseconds instead of overwriting each other. The samples are then held in memory until the
+    /// body ends. Default false.
+    /// </summary>
+    public bool KeepsDuplicates { get; init; }
+
     /// <summary>The durability to wait for. Default <see cref="Model.Writing.Durability.Always"/>.</summary>
     public Durability Durability { get; init; }
 
@@ -48,6 +54,9 @@ public sealed record LineProtocolRequest
 
     /// <summary>The database if it does not become a label. It then only selects the retention policies.</summary>
     internal string? UnlabeledDatabase { get; init; }
+
+    /// <summary>Called with the bytes that held samples take; throws to reject the request. Null: no budget.</summary>
+    internal Action<long>? ReserveMemory { get; init; }
 
     /// <summary>True for the results of a query, which are not relabeled.</summary>
     internal bool IsDerived { get; init; }

@@ -12,4 +12,9 @@ namespace Tsdb.Ingest.LineProtocol;
 /// </param>
 /// <param name="Schema">Records the fields' types; null for no catalog, in which case every field owns its metric name.</param>
 /// <param name="Relabeling">Changes or drops series; null for none. It is the same for all tenants.</param>
-internal sealed record LineProtocolTarget(IAppender Appender, IAppender? TypedAppender = null, ISchemaCatalog? Schema = null, Relabeling? Relabeling = null);
+internal sealed record LineProtocolTarget(IAppender Appender, IAppender? TypedAppender = null, ISchemaCatalog? Schema = null, Relabeling? Relabeling = null)
+{
+    /// <summary>Returns this target with its samples held back.</summary>
+    public LineProtocolTarget Through(HeldRows held) =>
+        this with { Appender = held, TypedAppender = TypedAppender is null ? null : held.Beside(TypedAppender) };
+}

@@ -18,7 +18,9 @@ public sealed class LineProtocolWriter
     private const int MaxLargeIdleSessions = 8; // a burst of large requests would otherwise retain 2.5 MiB each
 
     private readonly LineProtocolTarget _target;
+    private readonly LineProtocolOptions _options;
     private readonly IngestMetrics _metrics;
+    private readonly SkippedStringFields? _skipped;
     private readonly IdleSessions<LineSession> _sessions;
 
     /// <summary>Creates a writer that stores numbers only: it skips strings and records no field types.</summary>
@@ -38,20 +40,16 @@ public sealed class LineProtocolWriter
         ArgumentNullException.ThrowIfNull(metrics);
         options.Validate();
         IAppender appender = target.Appender;
-        _target = target;
-        _metrics = metrics;
+        (_target, _options, _metrics) = (target, options, metrics);
         var cache = new CacheGenerations<CacheGeneration>(appender, options.SeriesCacheBytes);
-        SkippedStringFields? skipped = options.StringFieldSkipped is { } callback ? new SkippedStringFields(callback) : null;
-        _sessions = new IdleSessions<LineSession>(() => new LineSession(appender, options, new SeriesKeyCache(cache), target.Relabeling)
-        {
-            StringFields = skipped is null ? null : new StringFieldCollector(skipped),
-        });
+        _skipped = options.StringFieldSkipped is { } callback ? new SkippedStringFields(callback) : null;
+        _sessions = new IdleSessions<LineSession>(() => NewSession(appender, options, cache));
         metrics.ObserveCache(Protocol, () => cache.SizeBytes);
     }
 
     /// <summary>Creates a writer for another tenant of the same engine, which shares the buffers and the limit of the cache.</summary>
     internal LineProtocolWriter(LineProtocolWriter shared, LineProtocolTarget target) =>
-        (_target, _metrics, _sessions) = (target, shared._metrics, shared._sessions);
+        (_target, _options, _metrics, _skipped, _sessions) = (target, shared._options, shared._metrics, shared._skipped, shared._sessions);
 
     /// <summary>Reads the whole body, writes the valid lines, and waits for the requested durability.</summary>
     /// <param name="body">The decompressed body; read to its end, not completed.</param>
@@ -66,7 +64,7 @@ public sealed class LineProtocolWriter
         ArgumentNullException.ThrowIfNull(request);
         ISchemaCatalog? schema = _target.Schema;
         long generation = schema is null ? 0 : await schema.BeginWriteAsync(cancellationToken).ConfigureAwait(false);
-        LineSession session = Rent(request);
+        LineSession session = Rent(request, out HeldRows? held);
         try
         {
             bool isCompleted;
@@ -89,7 +87,7 @@ public sealed class LineProtocolWriter
                 }
 
                 isCompleted = result.IsCompleted;
-                if (!isCompleted && _target.Appender is IRoutingAppender router)
+                if (!isCompleted && held is null && _target.Appender is IRoutingAppender router)
                 {
                     if (schema is not null)
                     {
@@ -108,12 +106,17 @@ public sealed class LineProtocolWriter
                 await schema.SaveAsync(generation, cancellationToken).ConfigureAwait(false);
             }
 
+            if (held is not null)
+            {
+                await held.ReleaseAsync(session.Batch, _options.SamplesPerAppend, request.Durability, cancellationToken).ConfigureAwait(false);
+            }
+
             await _target.Appender.WaitAsync(session.Batch, request.Durability, cancellationToken).ConfigureAwait(false);
             return session.Report();
         }
         finally
         {
-            Return(session);
+            Return(session, held);
         }
     }
 
@@ -124,15 +127,16 @@ public sealed class LineProtocolWriter
     public WriteReport Write(ReadOnlySpan<byte> text, LineProtocolRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);
-        LineSession session = Rent(request);
+        LineSession session = Rent(request, out HeldRows? held);
         try
         {
             session.Finish(text);
+            held?.Release(session.Batch, _options.SamplesPerAppend);
             return session.Report();
         }
         finally
         {
-            Return(session);
+            Return(session, held);
         }
     }
 
@@ -149,17 +153,28 @@ public sealed class LineProtocolWriter
         }
     }
 
-    private LineSession Rent(LineProtocolRequest request)
+    private LineSession NewSession(IAppender appender, LineProtocolOptions options, CacheGenerations<CacheGeneration> cache) =>
+        new(appender, options, new SeriesKeyCache(cache), _target.Relabeling) { StringFields = _skipped is null ? null : new StringFieldCollector(_skipped) };
+
+    private LineSession Rent(LineProtocolRequest request, out HeldRows? held)
     {
-        LineSession session = _sessions.Rent();
-        session.Begin(request, _target);
+        held = request.KeepsDuplicates ? new HeldRows(_target.Appender, request.ReserveMemory) : null;
+        LineSession session = held is null
+            ? _sessions.Rent()
+            : NewSession(held, _options with { SamplesPerAppend = 1 }, new CacheGenerations<CacheGeneration>(held, _options.SeriesCacheBytes));
+        session.Begin(request, held is null ? _target : _target.Through(held));
         return session;
     }
 
-    private void Return(LineSession session)
+    private void Return(LineSession session, HeldRows? held)
     {
-        _metrics.Record(Protocol, session.Tally);
+        _metrics.Record(Protocol, held is { IsReleased: false } ? default : session.Tally);
         session.End();
+        if (held is not null)
+        {
+            return; // its cache serves one request
+        }
+
         if (_sessions.Count >= MaxLargeIdleSessions)
         {
             session.Batch.Trim();

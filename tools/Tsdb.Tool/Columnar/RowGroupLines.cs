@@ -1,8 +1,11 @@
 using System.Buffers;
 using System.Globalization;
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Parquet.Schema;
+using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
 using Entries = System.ArraySegment<System.ReadOnlyMemory<char>>;
 
@@ -52,6 +55,30 @@ internal sealed class RowGroupLines
 
         rows._histograms = roles.Histogram is null ? [] : await columns.ReadTextsAsync(roles.Histogram);
         return rows;
+    }
+
+    /// <summary>Gives each row that has a sample the time that the visitor returns.</summary>
+    public void Visit(RowVisitor visit)
+    {
+        ulong[] series = new ulong[_metrics.Count + 1];
+        ulong group = 0;
+        for (int row = 0; row < Count; row++)
+        {
+            group = row > 0 && HaveSameLabels(row - 1, row) ? group : HashLabels(row);
+            int count = 0;
+            for (int column = 0; column < _metrics.Count; column++)
+            {
+                series[count] = group + (ulong)column;
+                count += _metrics[column].Rows[row] is null ? 0 : 1;
+            }
+
+            if (count == 0 && _histograms.Length > 0 && !_histograms[row].IsEmpty)
+            {
+                series[count++] = group; // that of the only column of values
+            }
+
+            _timesNs[row] = count == 0 ? _timesNs[row] : visit(group, _timesNs[row], series.AsSpan(0, count));
+        }
     }
 
     /// <summary>Writes consecutive rows that have the same labels, as a line per column of values.</summary>
@@ -106,7 +133,8 @@ internal sealed class RowGroupLines
         }
     }
 
-    private static void WriteValue(Utf8JsonWriter json, double value)
+    /// <summary>Writes a value of a JSON line, bit for bit.</summary>
+    public static void WriteValue(Utf8JsonWriter json, double value)
     {
         if (double.IsFinite(value))
         {
@@ -127,6 +155,29 @@ internal sealed class RowGroupLines
         }
 
         return areEqual;
+    }
+
+    private static ulong Hash(ReadOnlySpan<char> name, ReadOnlySpan<char> value) =>
+        value.IsEmpty ? 0 : XxHash3.HashToUInt64(MemoryMarshal.AsBytes(value), (long)XxHash3.HashToUInt64(MemoryMarshal.AsBytes(name)));
+
+    // A sum, because the entries of a map can be in any order.
+    private ulong HashLabels(int row)
+    {
+        ulong hash = 0;
+        foreach ((string name, ReadOnlyMemory<char>[] rows) in _labels)
+        {
+            hash += Hash(name, rows[row].Span);
+        }
+
+        foreach ((Entries[] keys, Entries[] values) in _maps)
+        {
+            for (int i = 0; i < keys[row].Count; i++)
+            {
+                hash += Hash(keys[row][i].Span, values[row][i].Span);
+            }
+        }
+
+        return hash;
     }
 
     private bool HaveSameLabels(int left, int right) =>

@@ -20,11 +20,18 @@ internal sealed record ChunkOrigin(string File, long LinesBefore, LineProtocolPr
     /// <summary>For lines converted from a table, the number of the first row of each; otherwise null.</summary>
     public IReadOnlyList<long>? FirstRows { get; init; }
 
+    /// <summary>True if the lines were given other timestamps, so that a format or unit in the server's address does not apply to them.</summary>
+    public bool IsRetimed { get; init; }
+
+    /// <summary>True if the lines are not those of the file, so that their numbers mean nothing to the user.</summary>
+    public bool IsConverted { get; init; }
+
     /// <summary>Describes a rejected line by its position in the file.</summary>
     /// <param name="line">Its number among these lines, from 1.</param>
     /// <param name="reason">Why it was rejected.</param>
     /// <param name="text">The line.</param>
-    public string Describe(long line, string? reason, string? text) => FirstRows is null
-        ? $"{File}, line {LinesBefore + line}: {reason}: {text}"
+    public string Describe(long line, string? reason, string? text) =>
+        IsConverted ? $"{File}, after line {Math.Max(0, LinesBefore)}: {reason}: {text}"
+        : FirstRows is null ? $"{File}, line {LinesBefore + line}: {reason}: {text}"
         : $"{File}, series in row {FirstRows.ElementAtOrDefault((int)line - 1)}: {reason}: {text}";
 }

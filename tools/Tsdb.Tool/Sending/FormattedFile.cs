@@ -35,6 +35,7 @@ internal sealed class FormattedFile
     {
         (_name, _format, _parameters) = (name, format, new Dictionary<string, string>(specified));
         _parameters.Remove(ImportParameters.TextEncoding); // the chunks are UTF-8
+        _parameters.Remove(ImportParameters.Duplicates); // applied here, to the whole file
         ImportRequest request = ImportParameters.Read(format, _parameters.GetValueOrDefault);
         _headers = format == ImportFormat.Csv ? CsvHeaders.DetectAnnotated(sample, request.Csv.Delimiter) : null;
         if ((request.Database ?? request.RetentionPolicy) is not null && (_headers is null || request.Columns is not null))

@@ -4,6 +4,8 @@ using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.RemoteWrite;
+using Tsdb.Ingest.Writing;
+using Tsdb.Model.Time;
 
 namespace Tsdb.Tool.Sending;
 
@@ -32,6 +34,9 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
     /// <summary>The <see cref="ImportParameters"/> that the user has stated.</summary>
     public IReadOnlyDictionary<string, string> Parameters { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
+    /// <summary>The server's address, whose parameters override what a file states; null for a data directory.</summary>
+    public Uri? Address { get; init; }
+
     /// <summary>The bytes read so far, before decompression.</summary>
     public double ReadBytes => Volatile.Read(ref _readBytes);
 
@@ -44,15 +49,32 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
     public async Task ReadAsync(Stream bytes, string name, ImportProgress? progress, CancellationToken cancellationToken)
     {
         double before = ReadBytes;
+        bool keepsDuplicates = ImportParameters.ParseKeepsDuplicates(Parameters.GetValueOrDefault(ImportParameters.Duplicates)) == true;
+        await using Stream? copy = keepsDuplicates && !bytes.CanSeek ? await CopyAsync(bytes, cancellationToken) : null;
+        bytes = copy ?? bytes;
         var file = new LineFile(name, specifiedUnit, TimeProvider.System);
         bool isParquet = IsParquet || (Format is null && !IsLineProtocol && FileFormat.IsParquet(bytes, name));
+        using var rows = new ChunkRows(Address, Timestamps.FromDateTimeOffset(TimeProvider.System.GetUtcNow()))
+        {
+            HasTimePerChunk = Address is not null && !keepsDuplicates,
+        };
+        var overwrites = new OverwriteCounter();
+        RowTimes? times = keepsDuplicates ? new RowTimes() : null;
         long lines = 0;
         try
         {
-            IAsyncEnumerable<TextChunk> chunks = !isParquet ? ReadTextAsync(bytes, name, file, cancellationToken)
-                : bytes.CanSeek ? new ParquetFile(name, Parameters, note).ReadAsync(bytes, cancellationToken)
-                : throw new InvalidDataException(ParquetNeedsFile);
-            await foreach (TextChunk chunk in chunks)
+            if (times is not null)
+            {
+                // A row may move only to a time that no later row has, so all times are read first.
+                await foreach (TextChunk chunk in ReadChunksAsync(new LineFile(name, specifiedUnit, TimeProvider.System), times.Note, false, _ => { }))
+                {
+                    chunk.Dispose();
+                }
+
+                bytes.Position = 0;
+            }
+
+            await foreach (TextChunk chunk in ReadChunksAsync(file, times is null ? overwrites.Count : times.Place, times?.HasEqualTimes == true, note))
             {
                 long start = lines;
                 lines += chunk.LineCount;
@@ -78,7 +100,23 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
 
         if (file.DetectedUnit is { } unit and not LineProtocolPrecision.Nanoseconds)
         {
-            NoteUnit(name, unit);
+            note(DescribeUnit(name, unit));
+        }
+
+        if ((times is null ? overwrites.Describe() : DescribeMoves(times.MovedRows, rows.OmitsMetadata)) is { } duplicates)
+        {
+            note($"{name}: {duplicates}");
+        }
+
+        async IAsyncEnumerable<TextChunk> ReadChunksAsync(LineFile lineFile, RowVisitor visit, bool retimes, Action<string> notice)
+        {
+            IAsyncEnumerable<TextChunk> chunks = !isParquet ? ReadTextAsync(bytes, name, lineFile, notice, cancellationToken)
+                : bytes.CanSeek ? new ParquetFile(name, Parameters, notice, visit).ReadAsync(bytes, cancellationToken)
+                : throw new InvalidDataException(ParquetNeedsFile);
+            await foreach (TextChunk chunk in chunks)
+            {
+                yield return isParquet ? chunk : await rows.VisitAsync(chunk, visit, retimes, cancellationToken);
+            }
         }
     }
 
@@ -94,8 +132,33 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
         }
     }
 
+    private static async Task<Stream> CopyAsync(Stream pipe, CancellationToken cancellationToken)
+    {
+        var copy = new FileStream(Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.None, 0, FileOptions.DeleteOnClose);
+        try
+        {
+            await pipe.CopyToAsync(copy, cancellationToken);
+            copy.Position = 0;
+            return copy;
+        }
+        catch
+        {
+            await copy.DisposeAsync();
+            throw;
+        }
+    }
+
+    private static string? DescribeMoves(long rows, bool omitsMetadata)
+    {
+        string omitted = omitsMetadata ? "; the requests that contain them have only samples, without types, help texts and exemplars" : "";
+        return rows > 0 ? $"rows with equal times that were moved to later nanoseconds: {rows:N0}{omitted}" : null;
+    }
+
+    private static string DescribeUnit(string name, LineProtocolPrecision unit) =>
+        $"{name}: timestamps were read as {unit.ToString().ToLowerInvariant()}, based on the first one; use --precision to override";
+
     private async IAsyncEnumerable<TextChunk> ReadTextAsync(
-        Stream bytes, string name, LineFile file, [EnumeratorCancellation] CancellationToken cancellationToken)
+        Stream bytes, string name, LineFile file, Action<string> notice, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         System.Text.Encoding? encoding = ImportParameters.Read(ImportFormat.Csv, Parameters.GetValueOrDefault).Encoding;
         await using ImportText plain = await PlainText.OpenAsync(bytes, encoding, cancellationToken);
@@ -107,10 +170,10 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
         await using Stream text = plain.Reader.AsStream();
         if (plain.SourceEncoding is { } source && encoding is null)
         {
-            note($"{name}: detected encoding {source.WebName.ToUpperInvariant()}");
+            notice($"{name}: detected encoding {source.WebName.ToUpperInvariant()}");
         }
 
-        await foreach (TextChunk chunk in OpenFormatted(name, plain.Sample)?.ReadAsync(text, cancellationToken)
+        await foreach (TextChunk chunk in OpenFormatted(name, plain.Sample, notice)?.ReadAsync(text, cancellationToken)
             ?? file.ReadAsync(text, linesPerRequest, cancellationToken))
         {
             yield return chunk;
@@ -118,7 +181,7 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
     }
 
     // Null for line protocol.
-    private FormattedFile? OpenFormatted(string name, TextSample sample)
+    private FormattedFile? OpenFormatted(string name, TextSample sample, Action<string> notice)
     {
         if (IsLineProtocol || (Format ?? FileFormat.Detect(sample, name, Parameters.ContainsKey(ImportParameters.Columns))) is not { } format)
         {
@@ -130,12 +193,9 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
         var file = new FormattedFile(name, format, Parameters, sample);
         if (file.DetectedUnit is { } unit && unit != (format == ImportFormat.OpenMetrics ? LineProtocolPrecision.Seconds : LineProtocolPrecision.Milliseconds))
         {
-            NoteUnit(name, unit);
+            notice(DescribeUnit(name, unit));
         }
 
         return file;
     }
-
-    private void NoteUnit(string name, LineProtocolPrecision unit) =>
-        note($"{name}: timestamps were read as {unit.ToString().ToLowerInvariant()}, based on the first one; use --precision to override");
 }

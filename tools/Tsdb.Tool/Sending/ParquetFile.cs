@@ -4,6 +4,7 @@ using System.Text.Json;
 using Parquet;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Ingest.Writing;
 using Tsdb.Tool.Columnar;
 
 namespace Tsdb.Tool.Sending;
@@ -12,7 +13,8 @@ namespace Tsdb.Tool.Sending;
 /// <param name="name">The file's path.</param>
 /// <param name="parameters">The <see cref="ImportParameters"/> that the user has stated.</param>
 /// <param name="note">Receives notices for the user.</param>
-internal sealed class ParquetFile(string name, IReadOnlyDictionary<string, string> parameters, Action<string> note)
+/// <param name="visit">Decides the time of each row.</param>
+internal sealed class ParquetFile(string name, IReadOnlyDictionary<string, string> parameters, Action<string> note, RowVisitor visit)
 {
     private const int ChunkBytes = 4 << 20;
     private const long MaxValuesPerRowGroup = 50_000_000; // at about 40 bytes each in memory
@@ -21,7 +23,7 @@ internal sealed class ParquetFile(string name, IReadOnlyDictionary<string, strin
     /// <exception cref="InvalidDataException">The file is corrupt or ambiguous.</exception>
     public async IAsyncEnumerable<TextChunk> ReadAsync(Stream file, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        if (parameters.Keys.Except([ImportParameters.Columns, ImportParameters.Precision]).Any())
+        if (parameters.Keys.Except([ImportParameters.Columns, ImportParameters.Precision, ImportParameters.Duplicates]).Any())
         {
             throw new InvalidDataException("of the options that describe a file, only --columns and --precision apply to Parquet");
         }
@@ -46,6 +48,7 @@ internal sealed class ParquetFile(string name, IReadOnlyDictionary<string, strin
             }
 
             RowGroupLines rows = await DecodeAsync(() => RowGroupLines.ReadAsync(new ColumnReader(group, rowsBefore, cancellationToken), roles, UnitNs()));
+            rows.Visit(visit);
             for (int row = 0; row < rows.Count;)
             {
                 if (TakeChunk(rows, rowsBefore, ref row) is { } chunk)

@@ -12,17 +12,18 @@ internal static class PlainText
     private const int MagicBytes = 4;
 
     private static readonly StreamPipeReaderOptions Buffered = new(bufferSize: 128 << 10);
+    private static readonly StreamPipeReaderOptions LeftOpen = new(bufferSize: 128 << 10, leaveOpen: true);
 
     /// <summary>Opens a text that may be compressed, in another encoding, or have other line endings.</summary>
-    /// <param name="bytes">The file, from its beginning.</param>
+    /// <param name="bytes">The file, from its beginning; not disposed.</param>
     /// <param name="encoding">Its encoding unless it has a byte order mark; null for UTF-8.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="InvalidDataException">It is an archive or a spreadsheet.</exception>
     public static async Task<ImportText> OpenAsync(Stream bytes, System.Text.Encoding? encoding, CancellationToken cancellationToken)
     {
-        while (true)
+        for (StreamPipeReaderOptions options = LeftOpen; ; options = Buffered)
         {
-            PipeReader reader = PipeReader.Create(bytes, Buffered);
+            PipeReader reader = PipeReader.Create(bytes, options);
             ReadResult read = await reader.ReadAtLeastAsync(MagicBytes, cancellationToken);
             byte[] first = read.Buffer.Slice(0, Math.Min(MagicBytes, read.Buffer.Length)).ToArray();
             reader.AdvanceTo(read.Buffer.Start);

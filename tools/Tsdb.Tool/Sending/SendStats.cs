@@ -46,6 +46,10 @@ internal sealed class SendStats
         chunk.OnAcknowledged?.Invoke();
         Interlocked.Add(ref _lines, chunk.LineCount);
         AddSent(chunk.SampleCount, chunk.Text.Length);
+        if (chunk.Errors.Count > 0)
+        {
+            AddPartial(chunk.Errors);
+        }
     }
 
     /// <summary>Counts samples that arrived otherwise than as lines.</summary>

@@ -27,6 +27,9 @@ internal sealed class TextChunk : IDisposable
     /// <summary>Where it comes from; null for lines that were made here.</summary>
     public ChunkOrigin? Origin { get; set; }
 
+    /// <summary>Why lines of the file were left out of it when they were converted.</summary>
+    public IReadOnlyList<string> Errors { get; set; } = [];
+
     /// <summary>Called when the chunk is acknowledged; may be null.</summary>
     public Action? OnAcknowledged { get; set; }
 

@@ -9,6 +9,7 @@ internal sealed class WriteAddress(Uri baseUri)
 {
     private const string V1 = "/write";
     private const string V2 = "/api/v2/write";
+    private const string Import = "/api/v1/import";
 
     /// <summary>A unit as the value of a parameter.</summary>
     public static string FormatUnit(LineProtocolPrecision unit) => unit switch
@@ -24,6 +25,11 @@ internal sealed class WriteAddress(Uri baseUri)
     /// <summary>The address for lines of some origin.</summary>
     public Uri For(ChunkOrigin? origin)
     {
+        if (origin is { IsRetimed: true })
+        {
+            return new WriteAddress(WithoutFormat(origin.Format is null ? V1 : Import)).For(origin with { IsRetimed = false });
+        }
+
         if (origin?.Format is { } format)
         {
             return For(format, origin.Parameters);
@@ -48,7 +54,7 @@ internal sealed class WriteAddress(Uri baseUri)
         {
             ImportFormat.PrometheusText or ImportFormat.OpenMetrics => "/api/v1/import/prometheus",
             ImportFormat.Csv => "/api/v1/import/csv",
-            _ => "/api/v1/import",
+            _ => Import,
         };
         var address = new UriBuilder(baseUri.AbsolutePath == "/" ? new Uri(baseUri, path) : baseUri);
         foreach ((string name, string value) in parameters)
@@ -56,6 +62,15 @@ internal sealed class WriteAddress(Uri baseUri)
             Add(address, name, value);
         }
 
+        return address.Uri;
+    }
+
+    // Removes the stated unit, and replaces an import endpoint.
+    private Uri WithoutFormat(string endpoint)
+    {
+        var address = new UriBuilder(baseUri);
+        address.Query = string.Join('&', address.Query.TrimStart('?').Split('&').Where(parameter => parameter.Split('=')[0] != ImportParameters.Precision));
+        address.Path = address.Path.IndexOf(Import, StringComparison.Ordinal) is >= 0 and int at ? address.Path[..at] + endpoint : address.Path;
         return address.Uri;
     }
 

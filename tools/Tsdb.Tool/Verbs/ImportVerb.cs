@@ -53,7 +53,7 @@ internal static class ImportVerb
             "Import samples from files.\n"
             + "Reads line protocol (including influx_inspect export dumps), JSON lines as exported by this server or VictoriaMetrics,\n"
             + "the Prometheus and OpenMetrics text formats, CSV (including InfluxDB's annotated CSV) and Parquet.\n"
-            + "Files and their lines are applied in order, so the last value for a series and time is kept.\n"
+            + "Files and their lines are applied in order, so the last value for a series and time is kept, unless --duplicates is keep.\n"
             + "Importing is idempotent. Run the command again to resume an interrupted import. Exits with 1 if any line was rejected.")
         {
             files, format, again,
@@ -85,6 +85,7 @@ internal static class ImportVerb
                 IsLineProtocol = formatName == Lines,
                 IsParquet = formatName == Parquet,
                 Parameters = parameters,
+                Address = parsed.GetValue(sendOptions.To),
             };
             string settings = $"{formatName} {string.Join(' ', parameters)}{ServerConnection.Caller}";
             string[] names = parsed.GetValue(files)!;

@@ -23,6 +23,8 @@ internal sealed class TextOptions
         ("--timezone", ImportParameters.TimeZone, "Zone of times without an offset, such as America/Chicago or +01:00 [default: UTC]"),
         ("--delimiter", ImportParameters.Delimiter, "comma, semicolon, tab, pipe, space, or one character [default: detected]"),
         ("--decimal", ImportParameters.DecimalSeparator, "Decimal separator: point or comma [default: detected]"),
+        ("--duplicates", ImportParameters.Duplicates,
+            "Rows of a file with the same series and time: overwrite, or keep them at successive nanoseconds [default: overwrite]"),
         ("--db", ImportParameters.Database, "Database for InfluxDB's annotated CSV [default: none]"),
         ("--rp", ImportParameters.RetentionPolicy, "Retention policy for InfluxDB's annotated CSV [default: that of the database]"),
     ];

@@ -31,6 +31,7 @@ internal sealed record InfluxDialect
             new("consistency", "Accepted and ignored."),
             new("u", "Accepted and ignored."),
             new("p", "Accepted and ignored."),
+            DocumentedParameters.Duplicates,
             DocumentedParameters.Durability,
         ],
     };
@@ -52,6 +53,7 @@ internal sealed record InfluxDialect
             new("org", "Accepted and ignored."),
             new("orgID", "Accepted and ignored."),
             new("bucket", $"The database, or database/policy. {StoredAsLabel}"),
+            DocumentedParameters.Duplicates,
             DocumentedParameters.Durability,
         ],
     };
@@ -74,6 +76,7 @@ internal sealed record InfluxDialect
             new("db", $"The database. {StoredAsLabel}"),
             new(AcceptPartialName, "false to write nothing if any line is rejected. Default: true."),
             new(NoSyncName, "true to respond before fsync, if the setting Write:AllowWeakerDurability allows it."),
+            DocumentedParameters.Duplicates,
             DocumentedParameters.Durability,
         ],
     };

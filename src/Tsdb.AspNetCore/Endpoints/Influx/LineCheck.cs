@@ -22,7 +22,7 @@ internal static class LineCheck
         LineProtocolOptions limits = options with { SeriesCacheBytes = MinCacheBytes, StringFieldSkipped = null };
         var nowhere = new NullAppender(appender);
         var writer = new LineProtocolWriter(new LineProtocolTarget(nowhere, TypedAppender: nowhere), limits, new IngestMetrics(unobserved));
-        return writer.Write(text, request) with { WrittenSamples = 0, WrittenStrings = 0, Databases = [] };
+        return writer.Write(text, request with { KeepsDuplicates = false }) with { WrittenSamples = 0, WrittenStrings = 0, Databases = [] };
     }
 
     // An appender that discards everything.

@@ -4,6 +4,7 @@ using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Ingest;
+using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Writing;
 
@@ -35,6 +36,7 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
             (database, policy) = await InfluxBucket.ResolveAsync(database, open.Open.Data, addsLabel, context.RequestAborted);
         }
 
+        bool keepsDuplicates = KeepsDuplicates(context.Request);
         var request = new LineProtocolRequest
         {
             ReceivedNs = ReceiveTime.NsOf(context, time),
@@ -46,6 +48,8 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
             RetentionPolicy = policy,
             TakesPoliciesFromComments = true,
             Durability = DurabilityOf(context.Request, dialect, write),
+            KeepsDuplicates = keepsDuplicates,
+            ReserveMemory = keepsDuplicates ? RequestMemory.Of(context).Reserve : null,
             MaxBodyBytes = write.MaxLineProtocolBytes,
             MaxBodySetting = WriteSettings.MaxLineProtocolBytes.Key,
         };
@@ -68,6 +72,13 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
 
     private static bool IsFlag(HttpRequest request, string name, string value) =>
         string.Equals(request.Query[name], value, StringComparison.OrdinalIgnoreCase);
+
+    private static bool KeepsDuplicates(HttpRequest request)
+    {
+        string? text = request.Query[ImportParameters.Duplicates];
+        return ImportParameters.ParseKeepsDuplicates(text)
+            ?? throw RequestException.InvalidParameter(ImportParameters.Duplicates, $"expected {ImportParameters.DuplicatesSpellings}, got \"{text}\"");
+    }
 
     // Waiting for fsync anyway is a stronger guarantee, so no_sync never causes a rejection.
     private static Durability DurabilityOf(HttpRequest request, InfluxDialect dialect, WriteOptions write) =>

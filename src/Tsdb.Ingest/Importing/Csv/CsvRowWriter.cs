@@ -69,6 +69,7 @@ internal sealed class CsvRowWriter(CsvTable table, CsvTimeReader times, Imported
             }
         }
 
+        sink.AppendIfLarge(); // a line can complete several rows, which HeldRows must get one by one
         return fault is not null ? Reject(fault) : hasValue ? ImportStatus.Accepted : ImportStatus.Blank;
     }
 

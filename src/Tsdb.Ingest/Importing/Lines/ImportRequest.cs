@@ -35,6 +35,12 @@ public sealed record ImportRequest
     /// <summary>Labels added to every series, overriding labels of the same name. Default none.</summary>
     public IReadOnlyList<Label> ExtraLabels { get; init; } = [];
 
+    /// <summary>
+    /// Whether rows of one series with equal times get successive nanoseconds instead of overwriting each other. The samples are then held in memory until the
+    /// body ends. Default false.
+    /// </summary>
+    public bool KeepsDuplicates { get; init; }
+
     /// <summary>The durability to wait for. Default <see cref="Model.Writing.Durability.Always"/>.</summary>
     public Durability Durability { get; init; }
 

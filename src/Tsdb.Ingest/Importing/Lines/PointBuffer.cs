@@ -18,7 +18,8 @@ internal sealed class PointBuffer(PointWriter writer, ImportRequest request, int
     private readonly List<long> _sourceLines = []; // for each line of _text
     private WriteReport _report = new();
 
-    public bool IsFull => _text.WrittenCount >= BatchBytes;
+    /// <summary>Never true if duplicates are kept, since they are found only within one write.</summary>
+    public bool IsFull => !request.KeepsDuplicates && _text.WrittenCount >= BatchBytes;
 
     public void Add(string point, long sourceLine)
     {
@@ -45,6 +46,8 @@ internal sealed class PointBuffer(PointWriter writer, ImportRequest request, int
             DatabaseLabel = request.Database,
             RetentionPolicy = request.RetentionPolicy,
             Durability = request.Durability,
+            KeepsDuplicates = request.KeepsDuplicates,
+            ReserveMemory = request.ReserveMemory,
         };
         WriteReport part = await writer(PipeReader.Create(new ReadOnlySequence<byte>(_text.WrittenMemory)), write, cancellationToken).ConfigureAwait(false);
         _report = Plus(part with { Errors = [.. part.Errors.Select(error => error with { Line = _sourceLines.ElementAtOrDefault((int)error.Line - 1) })] });
