@@ -6,6 +6,7 @@ var root = new RootCommand("Prepare request bodies, send them to any server with
 {
     PrepareVerb.Create(),
     FleetVerb.Create(),
+    IrregularVerb.Create(),
     SendVerb.Create(),
     SinkVerb.Create(),
     TargetsVerb.Create(),

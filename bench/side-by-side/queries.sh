@@ -1,13 +1,15 @@
 # Scenarios "queries", "influxql", "windows" and "histograms": runs the same queries over the same data on every server and compares the results.
 # The first two are measured again after compaction.
 
+ask_options=() # set per scenario
+
 # Runs every query. Metrics get the prefix $1; responses are saved in a directory per server.
 ask_queries() {
     local line
     while IFS= read -r line; do
         record "$1_${line%%=*}_ms" "${line#*=}"
     done < <(loadgen ask --queries "$here/$scenario.txt" --to "$url" --end "$data_end" --rounds "$rounds" --warm-up-seconds "$warm_up_seconds" \
-        --answers "$out/answers/$scenario/$server-$1")
+        "${ask_options[@]}" --answers "$out/answers/$scenario/$server-$1")
 }
 
 # Counts each server's results that equal Prometheus' or InfluxDB's (TsdbServer's if neither ran), and saves the differences to a file.

@@ -7,7 +7,7 @@ namespace Tsdb.LoadGenerator.Querying;
 /// <param name="RangeSeconds">The query range, which ends at the end of the data.</param>
 /// <param name="StepSeconds">The step; 0 for an instant query at the end of the data.</param>
 /// <param name="Text">
-/// The PromQL expression; the path of a label or series endpoint and an optional selector; or an InfluxQL <c>SELECT</c> for the database <c>bench</c>, in which
+/// The PromQL expression; the path of a label or series endpoint and an optional selector; or an InfluxQL statement for the database <c>bench</c>, in which
 /// <c>$timeFilter</c> stands for the range and <c>$interval</c> for the step.
 /// </param>
 internal sealed record QueryCase(string Name, int RangeSeconds, int StepSeconds, string Text)
@@ -39,7 +39,7 @@ internal sealed record QueryCase(string Name, int RangeSeconds, int StepSeconds,
         {
             [['/', ..] path] => $"{path}?{range}",
             [['/', ..] path, string selector] => $"{path}?match%5B%5D={Uri.EscapeDataString(selector)}&{range}",
-            ["SELECT", _] => $"/query?db=bench&q={Uri.EscapeDataString(Statement(endSeconds))}",
+            ["SELECT" or "SHOW", _] => $"/query?db=bench&q={Uri.EscapeDataString(Statement(endSeconds))}",
             _ when StepSeconds == 0 => string.Create(CultureInfo.InvariantCulture, $"/api/v1/query?query={Uri.EscapeDataString(Text)}&time={endSeconds}"),
             _ => string.Create(CultureInfo.InvariantCulture, $"/api/v1/query_range?query={Uri.EscapeDataString(Text)}&{range}&step={StepSeconds}"),
         };

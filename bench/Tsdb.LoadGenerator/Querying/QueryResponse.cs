@@ -7,7 +7,7 @@ namespace Tsdb.LoadGenerator.Querying;
 /// <summary>A PromQL or InfluxQL result, keyed by series so that their order does not matter.</summary>
 internal sealed class QueryResponse
 {
-    private readonly Dictionary<string, List<(double Seconds, double Value)>> _series = [];
+    private readonly Dictionary<string, List<(decimal Time, double Value)>> _series = [];
 
     public int SeriesCount => _series.Count;
 
@@ -54,9 +54,9 @@ internal sealed class QueryResponse
             return $"{_series.Count} series, the other {other._series.Count}";
         }
 
-        foreach ((string labels, List<(double Seconds, double Value)> points) in _series)
+        foreach ((string labels, List<(decimal Time, double Value)> points) in _series)
         {
-            if (!other._series.TryGetValue(labels, out List<(double Seconds, double Value)>? others))
+            if (!other._series.TryGetValue(labels, out List<(decimal Time, double Value)>? others))
             {
                 return $"the other has no {{{labels}}}";
             }
@@ -68,11 +68,11 @@ internal sealed class QueryResponse
 
             for (int i = 0; i < points.Count; i++)
             {
-                if (points[i].Seconds != others[i].Seconds || !AreClose(points[i].Value, others[i].Value, tolerance))
+                if (points[i].Time != others[i].Time || !AreClose(points[i].Value, others[i].Value, tolerance))
                 {
                     return string.Create(
                         CultureInfo.InvariantCulture,
-                        $"{{{labels}}} has {points[i].Value:R} at {points[i].Seconds}, the other {others[i].Value:R} at {others[i].Seconds}");
+                        $"{{{labels}}} has {points[i].Value:R} at {points[i].Time}, the other {others[i].Value:R} at {others[i].Time}");
                 }
             }
         }
@@ -81,21 +81,26 @@ internal sealed class QueryResponse
     }
 
     // Each numeric column is a series. The strings of a row are labels, because rows with the same time may be in any order.
+    // A row without numbers, or without a time as in SHOW, is compared as a 0, or at time 0.
     private void AddTable(JsonElement table)
     {
         IEnumerable<string> tags = table.TryGetProperty("tags", out JsonElement found) ? found.EnumerateObject().Select(tag => $"{tag.Name}={tag.Value}") : [];
         string name = string.Join(',', tags.Prepend(table.GetProperty("name").GetString()));
-        string[] columns = [.. table.GetProperty("columns").EnumerateArray().Skip(1).Select(column => column.GetString()!)];
+        string[] columns = [.. table.GetProperty("columns").EnumerateArray().Select(column => column.GetString()!)];
+        int timeColumns = columns[0] == "time" ? 1 : 0;
         foreach (JsonElement row in table.GetProperty("values").EnumerateArray())
         {
-            double seconds = (row[0].GetDateTimeOffset() - DateTimeOffset.UnixEpoch).TotalSeconds;
+            decimal time = timeColumns == 0 ? 0
+                : row[0].ValueKind == JsonValueKind.Number ? row[0].GetDecimal()
+                : (decimal)(row[0].GetDateTimeOffset() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerSecond;
             ILookup<bool, (string Column, JsonElement Value)> cells =
-                columns.Zip(row.EnumerateArray().Skip(1)).ToLookup(cell => cell.Second.ValueKind is JsonValueKind.Number or JsonValueKind.Null);
+                columns.Zip(row.EnumerateArray()).Skip(timeColumns).ToLookup(cell => cell.Second.ValueKind is JsonValueKind.Number or JsonValueKind.Null);
             string labels = string.Join(',', cells[false].Select(cell => $"{cell.Column}={cell.Value}").Prepend(name));
-            foreach ((string column, JsonElement value) in cells[true])
+            IEnumerable<(string, double)> numbers =
+                cells[true].Select(cell => (cell.Column, cell.Value.ValueKind == JsonValueKind.Null ? double.NaN : cell.Value.GetDouble()));
+            foreach ((string column, double value) in numbers.DefaultIfEmpty(("", 0)))
             {
-                (CollectionsMarshal.GetValueRefOrAddDefault(_series, $"{labels},{column}", out _) ??= [])
-                    .Add((seconds, value.ValueKind == JsonValueKind.Null ? double.NaN : value.GetDouble()));
+                (CollectionsMarshal.GetValueRefOrAddDefault(_series, $"{labels},{column}", out _) ??= []).Add((time, value));
             }
         }
     }
@@ -103,7 +108,7 @@ internal sealed class QueryResponse
     private static bool AreClose(double left, double right, double tolerance) =>
         left.Equals(right) || (double.IsFinite(left - right) && Math.Abs(left - right) <= tolerance * Math.Max(Math.Abs(left), Math.Abs(right)));
 
-    private static (double Seconds, double Value) Point(JsonElement point) => (point[0].GetDouble(), Number(point[1].GetString()!));
+    private static (decimal Time, double Value) Point(JsonElement point) => (point[0].GetDecimal(), Number(point[1].GetString()!));
 
     private static double Number(string text) => text switch
     {

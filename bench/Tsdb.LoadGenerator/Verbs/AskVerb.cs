@@ -18,7 +18,8 @@ internal static class AskVerb
         var rounds = new Option<int>("--rounds") { Description = "Runs per query", DefaultValueFactory = _ => 11 };
         var warmUp = new Option<int>("--warm-up-seconds") { Description = "How long each query is repeated before it is measured" };
         var answers = new Option<string>("--answers") { Description = "Output directory for the responses", Required = true };
-        var command = new Command("ask", "Run queries and print the median latency of each.") { queries, to, end, rounds, warmUp, answers };
+        var epoch = new Option<string?>("--epoch") { Description = "The unit of times in InfluxQL results; RFC 3339 without it" };
+        var command = new Command("ask", "Run queries and print the median latency of each.") { queries, to, end, rounds, warmUp, answers, epoch };
         command.SetAction(parsed =>
         {
             IReadOnlyList<QueryCase> cases = QueryCase.ReadFile(parsed.GetValue(queries)!);
@@ -26,15 +27,16 @@ internal static class AskVerb
             Directory.CreateDirectory(directory);
             using var client = new QueryClient(new Uri(parsed.GetValue(to)!));
             (int count, TimeSpan warmUpTime) = (Math.Max(1, parsed.GetValue(rounds)), TimeSpan.FromSeconds(parsed.GetValue(warmUp)));
-            double[] medians = [.. cases.Select(query => Median(client, query, parsed.GetValue(end), count, warmUpTime, directory))];
+            string suffix = parsed.GetValue(epoch) is { } unit ? $"&epoch={unit}" : "";
+            double[] medians =
+                [.. cases.Select(query => Median(client, query.Name, query.PathAndQuery(parsed.GetValue(end)) + suffix, count, warmUpTime, directory))];
             Line($"geometric_mean={Math.Exp(medians.Average(Math.Log)):F3}");
         });
         return command;
     }
 
-    private static double Median(QueryClient client, QueryCase query, long endSeconds, int rounds, TimeSpan warmUp, string directory)
+    private static double Median(QueryClient client, string name, string request, int rounds, TimeSpan warmUp, string directory)
     {
-        string request = query.PathAndQuery(endSeconds);
         long started = Stopwatch.GetTimestamp();
         for (int i = 0; i < WarmUpRounds || Stopwatch.GetElapsedTime(started) < warmUp; i++)
         {
@@ -42,9 +44,9 @@ internal static class AskVerb
         }
 
         double[] times = [.. Enumerable.Range(0, rounds).Select(_ => client.Get(request).TotalMilliseconds).Order()];
-        File.WriteAllBytes(Path.Combine(directory, $"{query.Name}.json"), client.ResponseBody.Span);
+        File.WriteAllBytes(Path.Combine(directory, $"{name}.json"), client.ResponseBody.Span);
         double median = (times[(rounds - 1) / 2] + times[rounds / 2]) / 2;
-        Line($"{query.Name}={median:F3}");
+        Line($"{name}={median:F3}");
         return median;
     }
 

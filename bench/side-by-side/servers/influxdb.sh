@@ -1,5 +1,7 @@
 # InfluxDB 1.x.
 
+influxdb_settings=('index-version = "tsi1"') # lines of the section [data]; set per scenario
+
 influxdb_find() { influxdb_binary=$(find_peer influxd) || fetch_peer influxdb && influxdb_binary=$(find_peer influxd); }
 influxdb_version() { "$influxdb_binary" version; }
 influxdb_policy() { echo "each write is acknowledged after its shard WAL is fsynced (wal-fsync-delay 0s)"; }
@@ -15,7 +17,7 @@ bind-address = "127.0.0.1:$((port + 1))"
 [data]
   dir = "$data/data"
   wal-dir = "$data/wal"
-  index-version = "tsi1"
+$(printf '  %s\n' "${influxdb_settings[@]}")
   max-series-per-database = 0
   cache-max-memory-size = "4g"
 [http]
@@ -35,6 +37,7 @@ influxdb_is_ready() {
 }
 
 influxdb_settle() { settle_disk; }
+influxdb_block_bytes() { find "$data/data" -name '*.tsm' -printf '%s\n' | awk '{ n += $1 } END { printf "%.0f\n", n }'; }
 
 # count(*) returns one count per field.
 influxdb_count() {

@@ -37,6 +37,18 @@ public sealed class QueryResponseTests
             $$"""{"results":[{"series":[{"name":"cpu","tags":{"k":"v"},"columns":["time","host","f"],"values":[{{values}}]}]}]}"""));
     }
 
+    [TestCase("time", "[1767225600000000001,\"on\"]", "[1767225600000000001,\"off\"]")]
+    [TestCase("time", "[1767225600000000001,1]", "[1767225600000000002,1]")]
+    [TestCase("key", "[\"id\",\"a\"]", "[\"id\",\"b\"]")]
+    public void FindDifference_OtherStringOrNanosecond_IsFound(string firstColumn, string row, string other)
+    {
+        Assert.That(Table(row).FindDifference(Table(row), 0), Is.Null);
+        Assert.That(Table(row).FindDifference(Table(other), 0), Is.Not.Null);
+
+        QueryResponse Table(string values) => QueryResponse.Parse(Encoding.UTF8.GetBytes(
+            $$"""{"results":[{"series":[{"name":"m","columns":["{{firstColumn}}","value"],"values":[{{values}}]}]}]}"""));
+    }
+
     [TestCase("high | 3600 | 60 | up{a=~\"x|y\"} > 90", "/api/v1/query_range?query=up%7Ba%3D~%22x%7Cy%22%7D%20%3E%2090&start=6400&end=10000&step=60&nocache=1")]
     [TestCase("last | 0 | 0 | up", "/api/v1/query?query=up&time=10000&nocache=1")]
     public void PathAndQuery_ParsedLine_RequestsItsRange(string line, string expected) =>

@@ -1,0 +1,47 @@
+using System.CommandLine;
+using System.Globalization;
+using Tsdb.LoadGenerator.Irregular;
+
+namespace Tsdb.LoadGenerator.Verbs;
+
+/// <summary><c>loadgen irregular</c>: generates the line protocol bodies of trades, home sensors or request events.</summary>
+internal static class IrregularVerb
+{
+    private const double MaxScale = 50; // 250 years of home sensors
+
+    private static readonly Dictionary<string, Action<IrregularWorkloads>> Workloads = new()
+    {
+        ["ticks"] = workloads => workloads.WriteTicks(),
+        ["home"] = workloads => workloads.WriteHome(),
+        ["events"] = workloads => workloads.WriteEvents(),
+    };
+
+    public static Command Create()
+    {
+        var workload = new Option<string>("--workload") { Description = "The kind of data", Required = true };
+        workload.AcceptOnlyFromAmong([.. Workloads.Keys]);
+        var output = new Option<string>("--out") { Description = "File to write", Required = true };
+        var scale = new Option<string>("--scale") { Description = "Length of the history; 1 gives 2 to 3 M lines", DefaultValueFactory = _ => "1" };
+        var seed = new Option<int>("--seed") { Description = "Seed of the data", DefaultValueFactory = _ => 1 };
+        var perRequest = new Option<int>("--lines-per-request") { Description = "Lines per body", DefaultValueFactory = _ => 5000 };
+        var command = new Command("irregular", "Generate data with irregular timestamps, as line protocol bodies.")
+        {
+            workload, output, scale, seed, perRequest,
+        };
+        command.SetAction(parsed =>
+        {
+            if (!double.TryParse(parsed.GetValue(scale), CultureInfo.InvariantCulture, out double factor) || factor is not (> 0 and <= MaxScale))
+            {
+                throw new FormatException($"--scale must be a number above 0 and at most {MaxScale}.");
+            }
+
+            using Stream target = new FileStream(parsed.GetValue(output)!, FileMode.Create, FileAccess.Write, FileShare.None, 1 << 20);
+            var lines = new LineBatches(target, Math.Max(1, parsed.GetValue(perRequest)));
+            Workloads[parsed.GetValue(workload)!](new IrregularWorkloads(lines, factor, parsed.GetValue(seed)));
+            lines.Flush();
+            Console.Out.WriteLine($"lines={lines.Count}");
+            return 0;
+        });
+        return command;
+    }
+}
