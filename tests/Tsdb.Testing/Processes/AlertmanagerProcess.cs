@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 using Tsdb.Testing.Files;
@@ -71,8 +72,10 @@ public sealed class AlertmanagerProcess : IAsyncDisposable
             Encoding.ASCII.GetBytes(".".PadRight(path.Length, '/')).CopyTo(rest[at..]);
         }
 
-        File.Copy(program, directory["alertmanager"]); // for its permissions
-        File.WriteAllBytes(directory["alertmanager"], bytes);
+        // Another process writes the executable. A child of this one could inherit the open file, and starting it would then fail as "Text file busy".
+        File.WriteAllBytes(directory["patched"], bytes);
+        using var install = Process.Start("install", [directory["patched"], directory["alertmanager"]]);
+        install.WaitForExit();
         return directory["alertmanager"];
     }
 }
