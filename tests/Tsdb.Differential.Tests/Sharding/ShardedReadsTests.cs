@@ -22,7 +22,6 @@ public sealed partial class ShardedReadsTests
     private const int TradeCount = 20_000;
 
     private readonly ShardedPair _servers = new();
-    private bool _hasTrades;
 
     [OneTimeSetUp]
     public async Task StartServers()
@@ -101,21 +100,49 @@ public sealed partial class ShardedReadsTests
         Assert.That(text, Does.Contain("\"errorType\":\"timeout\""));
     }
 
-    [TestCase("SELECT * FROM trades ORDER BY time DESC LIMIT 5")]
-    [TestCase("SELECT * FROM trades LIMIT 5")]
-    [TestCase("SELECT first(price), last(venue) FROM trades GROUP BY symbol")]
-    [TestCase("SELECT size FROM trades WHERE size > 995")]
-    [TestCase("SELECT count(venue) FROM trades WHERE venue = 'v7'")]
-    [TestCase("SELECT count(price), sum(size), mean(price), min(price), max(size) FROM trades GROUP BY symbol")]
-    [TestCase("SELECT sum(price), max(price) FROM trades WHERE time >= 1500000100s AND time < 1500019000s GROUP BY time(1h)")]
-    public async Task InfluxQL_MatchesOneServer(string query)
+    [Test]
+    public async Task InfluxQL_MatchesOneServer_AndLimitsAndAggregatesRunInTheGroups()
     {
+        string[] queries =
+        [
+            "SELECT * FROM trades ORDER BY time DESC LIMIT 5",
+            "SELECT * FROM trades LIMIT 5",
+            "SELECT first(price), last(venue) FROM trades GROUP BY symbol",
+            "SELECT count(price), sum(size), mean(price), min(price), max(size) FROM trades GROUP BY symbol",
+            "SELECT sum(price), max(price) FROM trades WHERE time >= 1500000100s AND time < 1500019000s GROUP BY time(1h)",
+        ];
         await WriteTradesAsync();
-        string path = $"/query?db=market&q={Uri.EscapeDataString(query)}";
-        string expected = await _servers.Single.GetStringAsync(path);
+        double before = await SentBytesAsync();
+        foreach (string query in queries)
+        {
+            await AssertMatchesAsync(query);
+        }
 
-        Assert.That(await _servers.Cluster.GetStringAsync(path), Is.EqualTo(expected));
-        Assert.That(expected, Does.Contain("\"values\""));
+        double reduced = await SentBytesAsync() - before;
+        await AssertMatchesAsync("SELECT median(price) FROM trades");
+        double ofOneField = await SentBytesAsync() - before - reduced;
+
+        TestContext.Out.WriteLine($"All queries: {reduced} bytes; all samples of one field: {ofOneField} bytes.");
+        Assert.That(reduced, Is.LessThan(ofOneField / 2));
+        await AssertMatchesAsync("SELECT size FROM trades WHERE size > 995");
+        await AssertMatchesAsync("SELECT count(venue) FROM trades WHERE venue = 'v7'");
+
+        async Task AssertMatchesAsync(string query)
+        {
+            string path = $"/query?db=market&q={Uri.EscapeDataString(query)}";
+            string expected = await _servers.Single.GetStringAsync(path);
+            Assert.That(await _servers.Cluster.GetStringAsync(path), Is.EqualTo(expected), query);
+            Assert.That(expected, Does.Contain("\"values\""));
+        }
+
+        async Task<double> SentBytesAsync()
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(350)); // the exporter caches its response for 300 ms
+            string[] pages = await Task.WhenAll(_servers.Nodes.Select(node => node.Client.GetStringAsync("/metrics")));
+            return pages.SelectMany(page => page.Split('\n'))
+                .Where(line => line.StartsWith("cluster_sent_bytes_total", StringComparison.Ordinal) && line.Contains("\"query\"", StringComparison.Ordinal))
+                .Sum(line => double.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture));
+        }
     }
 
     [TestCase("/api/v1/series?" + Mixed)]
@@ -322,11 +349,6 @@ public sealed partial class ShardedReadsTests
     // Prices are multiples of 1/4, so that their sums do not depend on the order.
     private async Task WriteTradesAsync()
     {
-        if (_hasTrades)
-        {
-            return;
-        }
-
         string lines = string.Join('\n', Enumerable.Range(0, TradeCount).Select(i => string.Create(
             CultureInfo.InvariantCulture,
             $"trades,symbol=s{i % 12} price={i * 31 % 997 / 4.0},size={i * 7919 % 1000}i,venue=\"v{i % 499}\" {1_500_000_000 + i}")));
@@ -336,7 +358,5 @@ public sealed partial class ShardedReadsTests
             using HttpResponseMessage response = await server.PostAsync("/write?db=market&precision=s", content);
             response.EnsureSuccessStatusCode();
         }
-
-        _hasTrades = true;
     }
 }
