@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Downloads missing third-party programs that the tests run, and unpacks the current Debian releases under the home directory, where tests look
-# for them. Installs nothing and does not need root. Requires apt, and micromamba for SeaweedFS, DuckDB, actionlint and Helm; without them, the affected checks are skipped.
+# for them. Installs nothing and does not need root. Requires apt, and micromamba for SeaweedFS, DuckDB, pyarrow, actionlint and Helm;
+# without them, the affected checks are skipped.
 set -euo pipefail
 target=$HOME/.cache/tsdb-peers
 
@@ -12,6 +13,13 @@ for entry in weed:seaweedfs duckdb:duckdb-cli actionlint:actionlint helm:kuberne
             && ln -s "$target/$package/bin/$program" "$target/usr/bin/$program" || echo "$package could not be installed."
     fi
 done
+
+# A Python with only the parts of pyarrow that the tests use.
+if ! command -v pyarrow-python > /dev/null && [ ! -x "$target/usr/bin/pyarrow-python" ] && command -v micromamba > /dev/null; then
+    mkdir -p "$target/usr/bin"
+    micromamba create --yes --quiet --no-pyc --prefix "$target/pyarrow" --channel conda-forge pyarrow-core libarrow-flight pandas python-duckdb \
+        && ln -s "$target/pyarrow/bin/python" "$target/usr/bin/pyarrow-python" || echo "pyarrow could not be installed."
+fi
 
 packages=()
 for program in prometheus:prometheus promtool:promtool vmctl:victoria-metrics influx:influxdb-client influxd:influxdb \

@@ -84,7 +84,7 @@ page=src/Tsdb.AspNetCore/Ui
 check_page() {
     run npm run check --prefix "$page"
     run "$page/node_modules/.bin/biome" lint --error-on-warnings src/Tsdb.AspNetCore/wwwroot/app.js src/Tsdb.AspNetCore/wwwroot/style.css \
-        tests/Tsdb.Browser.Tests/watch.js tests/Tsdb.EndToEnd.Tests/Clients/Node/program.mjs
+        tests/Tsdb.Browser.Tests/watch.js tests/Tsdb.EndToEnd.Tests/Clients/{,Influx3}Node/program.mjs
     run env NO_COLOR=1 npm test --prefix "$page"
 }
 

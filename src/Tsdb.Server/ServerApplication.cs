@@ -34,6 +34,7 @@ using Tsdb.Server.Endpoints.Admin;
 using Tsdb.Server.Endpoints.Documentation;
 using Tsdb.Server.Endpoints.Import;
 using Tsdb.Server.Endpoints.Influx;
+using Tsdb.Server.Endpoints.Influx3;
 using Tsdb.Server.Endpoints.Monitoring;
 using Tsdb.Server.Endpoints.Operations;
 using Tsdb.Server.Endpoints.Otlp;
@@ -211,6 +212,7 @@ internal static class ServerApplication
         application.UseResponseCompression();
         application.UseRouting();
         application.UseMiddleware<ErrorMiddleware>();
+        application.UseMiddleware<FlightStatusMiddleware>();
         application.UseAccess();
         application.UseMiddleware<CsrfMiddleware>();
         if (application.Services.GetRequiredService<ServerOptions>().Cluster.Listen is not null)
@@ -283,7 +285,7 @@ internal static class ServerApplication
             .AddEndpoint<ClusterVerifyEndpoint>().AddEndpoint<RetentionEndpoints>().AddEndpoint<TokenEndpoints>().AddEndpoint<PushEndpoints>()
             .AddEndpoint<TierEndpoints>().AddEndpoint<TenantEndpoints>().AddEndpoint<AccessStatusEndpoint>().AddEndpoint<SignInEndpoints>()
             .AddEndpoint<ShardEndpoints>().AddEndpoint<TargetEndpoints>().AddEndpoint<AlertmanagersEndpoint>().AddEndpoint<ReloadEndpoint>()
-            .AddEndpoint<RuleEndpoints>().AddEndpoint<UnreadMetricsEndpoints>().AddEndpoint<HaStatusEndpoint>();
+            .AddEndpoint<RuleEndpoints>().AddEndpoint<UnreadMetricsEndpoints>().AddEndpoint<HaStatusEndpoint>().AddEndpoint<Influx3QueryEndpoints>();
         if (options.Monitoring.HasRulesApi)
         {
             services.AddEndpoint<RulerEndpoints>();
@@ -295,7 +297,7 @@ internal static class ServerApplication
             // Among encodings of equal quality, the first wins.
             compression.Providers.Add<ZstdCompressionProvider>();
             compression.Providers.Add<GzipCompressionProvider>();
-            compression.MimeTypes = [.. ResponseCompressionDefaults.MimeTypes, JsonLineWriter.Type, CsvWriter.Type];
+            compression.MimeTypes = [.. ResponseCompressionDefaults.MimeTypes, JsonLineWriter.Type, CsvWriter.Type, TableFormat.JsonLinesType];
         });
         services.Configure<GzipCompressionProviderOptions>(gzip => gzip.Level = CompressionLevel.Fastest);
         services.AddApiDocument(

@@ -69,8 +69,8 @@ public sealed class DirectoryLayeringTests
         [
             "Configuration", "Transport", "Access/Registering", "Tenants", "Reads",
             "Clustering/Forwarding", "Clustering", "Hosting", "Upgrade", "ContinuousQueries", "Push", "Ruler", "Monitoring", "Access/Guarding",
-            "Endpoints/Documentation", "Endpoints/Otlp", "Endpoints/Influx", "Endpoints/Status", "Endpoints/Admin",
-            "Endpoints/Operations", "Endpoints/Import", "Endpoints/Monitoring",
+            "Endpoints/Documentation", "Endpoints/Otlp", "Endpoints/Influx", "Endpoints/Influx3/Tables", "Endpoints/Influx3",
+            "Endpoints/Status", "Endpoints/Admin", "Endpoints/Operations", "Endpoints/Import", "Endpoints/Monitoring",
             "Telemetry", TypeUse.Root,
         ],
     };

@@ -66,9 +66,10 @@ internal sealed record ListenAddress(string Text, IPAddress? Address, int Port, 
     /// <summary>Adds this address to Kestrel's listeners.</summary>
     /// <param name="kestrel">The server.</param>
     /// <param name="useTls">Sets up TLS; called for HTTPS addresses.</param>
-    public void Apply(KestrelServerOptions kestrel, Action<ListenOptions> useTls)
+    /// <param name="useCleartext">Called for the other addresses.</param>
+    public void Apply(KestrelServerOptions kestrel, Action<ListenOptions> useTls, Action<ListenOptions>? useCleartext = null)
     {
-        Action<ListenOptions> configure = IsHttps ? useTls : _ => { };
+        Action<ListenOptions> configure = IsHttps ? useTls : useCleartext ?? (_ => { });
         if (SocketPath is not null)
         {
             kestrel.ListenUnixSocket(SocketPath, configure);

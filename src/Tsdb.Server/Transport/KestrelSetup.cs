@@ -61,16 +61,15 @@ internal static class KestrelSetup
         kestrel.Limits.MaxRequestBufferSize = ReadAheadBytes;
         kestrel.Limits.MaxResponseBufferSize = ResponseBufferBytes;
         kestrel.ConfigureEndpointDefaults(endpoint => endpoint.Use(HalfClosedConnections.Serve).Use(KeepCounted));
+        IServiceProvider services = kestrel.ApplicationServices;
+        TimeProvider time = services.GetRequiredService<TimeProvider>();
         PemCertificate? certificate = null;
         foreach (ListenAddress address in options.Listen)
         {
-            address.Apply(kestrel, listener =>
-            {
-                IServiceProvider services = kestrel.ApplicationServices;
-                certificate ??= new PemCertificate(
-                    options.Tls, services.GetRequiredService<TimeProvider>(), services.GetRequiredService<ILogger<PemCertificate>>());
-                certificate.Apply(listener);
-            });
+            address.Apply(
+                kestrel,
+                listener => (certificate ??= new PemCertificate(options.Tls, time, services.GetRequiredService<ILogger<PemCertificate>>())).Apply(listener),
+                listener => listener.Use(next => CleartextHttp2.Serve(next, time)));
         }
     }
 }

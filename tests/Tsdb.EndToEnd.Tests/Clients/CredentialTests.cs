@@ -3,7 +3,11 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
+using Grpc.Core;
 using InfluxDB.Client;
+using InfluxDB3.Client.Config;
+using InfluxDB3.Client.Query;
+using InfluxDB3.Client.Write;
 using Tsdb.Client;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
@@ -23,6 +27,8 @@ public sealed class CredentialTests
     private string _secret = null!;
 
     private string Address => $"https://127.0.0.1:{_port}";
+
+    private string CleartextAddress => _server.Client.BaseAddress!.GetLeftPart(UriPartial.Authority);
 
     private string Certificate => _directory["tsdb.crt"];
 
@@ -127,6 +133,57 @@ public sealed class CredentialTests
         await client.GetWriteApiAsync().WriteRecordAsync("by_package value=1", bucket: "till", org: "any");
 
         Assert.That(await CountAsync("by_package"), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Query_InfluxDb3Package_ReadsWhatItWrote([Values] bool usesTls)
+    {
+        using InfluxDB3.Client.InfluxDBClient client = Connect(_secret), admin = Connect(_adminToken), stranger = Connect("wrong");
+        string query = $"SELECT * FROM dotnet WHERE tls = '{usesTls}'";
+        await client.WriteRecordAsync($"dotnet,tls={usesTls} f=1.5,i=-9007199254740993i,u=9007199254740993u,b=t,s=\"é\" 1700000000123456700");
+
+        PointDataValues point = await client.QueryPoints($"{query} AND f > $f", QueryType.InfluxQL, namedParameters: new() { ["f"] = 1 }).SingleAsync();
+
+        Assert.That($"{point.GetMeasurement()} {point.GetTag("tls")} {point.GetTimestamp()}", Is.EqualTo($"dotnet {usesTls} 1700000000123456700"));
+        Assert.That(
+            (point.GetField("f"), point.GetField("i"), point.GetField("u"), point.GetField("b"), point.GetField("s")),
+            Is.EqualTo(((object)1.5, (object)-9007199254740993, (object)9007199254740993UL, (object)true, (object)"é")));
+        Assert.That(await client.Query($"{query} AND f > 9", QueryType.InfluxQL).CountAsync(), Is.Zero);
+        Assert.That(await admin.Query(query, QueryType.InfluxQL, headers: new() { ["X-Scope-OrgID"] = "shop" }).CountAsync(), Is.EqualTo(1));
+        Assert.That((await FailureAsync(admin, QueryType.InfluxQL)).StatusCode, Is.EqualTo(StatusCode.NotFound));
+        Assert.That((await FailureAsync(stranger, QueryType.InfluxQL)).StatusCode, Is.EqualTo(StatusCode.Unauthenticated));
+        Assert.That((await FailureAsync(client, QueryType.SQL)).Status.Detail, Does.Contain("use InfluxQL"));
+
+        InfluxDB3.Client.InfluxDBClient Connect(string token) => new(
+            new ClientConfig { Host = usesTls ? Address : CleartextAddress, Token = token, Database = "till", SslRootsFilePath = Certificate });
+
+        Task<RpcException> FailureAsync(InfluxDB3.Client.InfluxDBClient caller, QueryType type) =>
+            Api.ClientTests.CatchAsync<RpcException>(caller.Query(query, type).CountAsync().AsTask());
+    }
+
+    [Test]
+    public async Task Query_InfluxDb3ForNode_ReadsWhatItWrote()
+    {
+        ClientProgram.Require("node", "npm", "env");
+        using var directory = new TemporaryDirectory();
+        await ClientProgram.InstallNodeAsync("Influx3Node", directory.Path);
+        string[] command =
+        [
+            $"NODE_EXTRA_CA_CERTS={Certificate}", $"GRPC_DEFAULT_SSL_ROOTS_FILE_PATH={Certificate}",
+            ClientProgram.PathOf("node"), "--no-deprecation", "program.mjs", _secret, _adminToken,
+        ];
+
+        Assert.That(await ClientProgram.RunAsync(directory.Path, "env", [.. command, CleartextAddress, Address]), Is.EqualTo((0, "")));
+    }
+
+    [Test]
+    public async Task Query_PyArrow_ReadsWhatItWrote()
+    {
+        ClientProgram.Require("pyarrow-python");
+        string program = Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.EndToEnd.Tests", "Clients", "flight_program.py");
+        string[] arguments = [program, Certificate, _secret, _adminToken, CleartextAddress, Address];
+
+        Assert.That(await ClientProgram.RunAsync(_directory.Path, ClientProgram.PathOf("pyarrow-python"), arguments), Is.EqualTo((0, "")));
     }
 
     [Test]

@@ -32,6 +32,17 @@ public sealed class TlsListenerTests
     }
 
     [Test]
+    public async Task Listen_Https_RejectsCleartextHttp2()
+    {
+        using var directory = new TemporaryDirectory();
+        using X509Certificate2 certificate = Write(directory["server.pem"]);
+        await using RunningServer server = await RunningServer.StartAsync(("Listen", "https://127.0.0.1:0"), ("Tls:Certificate", directory["server.pem"]));
+        using var client = new HttpClient { DefaultRequestVersion = HttpVersion.Version20, DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact };
+
+        await Assert.ThatAsync(() => client.GetAsync($"http://{server.Client.BaseAddress!.Authority}/ping"), Throws.InstanceOf<HttpRequestException>());
+    }
+
+    [Test]
     public async Task Listen_Https_SupportsWebSocketsOverHttp2()
     {
         using var directory = new TemporaryDirectory();

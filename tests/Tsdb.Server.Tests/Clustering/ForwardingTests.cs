@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Errors;
 using Tsdb.Server.Tenants;
+using Tsdb.Server.Tests.Endpoints.Influx3;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Clustering;
@@ -188,6 +189,18 @@ public sealed class ForwardingTests
             async () => (await _primary.Server.GetAsync("/metrics")).Text.Split('\n').Any(line => line.Contains("/api/v1/stream", StringComparison.Ordinal)),
             Eventually.MaxWait,
             () => "The request has not ended at the primary, or was not measured.");
+    }
+
+    [Test]
+    public async Task Flight_AtGateway_HasTheRowsAndStatusOfTheDataNode()
+    {
+        await _primary.Server.WriteAsync("/write", "flown value=1.5 7");
+
+        FlightCall found = await FlightCall.QueryAsync(_gateway.Server, "SELECT value FROM tsdb..flown");
+        FlightCall failed = await FlightCall.QueryAsync(_gateway.Server, "SELECT value FROM absent..flown");
+
+        Assert.That(FlightCall.RowsOf(found.Read().Batches), Is.EqualTo(["flown|7|1.5"]));
+        Assert.That((failed.Status, failed.Message), Is.EqualTo(("5", "database not found: absent")));
     }
 
     [Test]

@@ -133,7 +133,7 @@ public sealed class CsrfGuardTests
             "/api/v1/query", "/api/v1/query_exemplars", "/api/v1/query_range",
             "/api/v1/read", "/api/v1/rules", "/api/v1/scrape_pools", "/api/v1/series", "/api/v1/stream", "/api/v1/stream/poll",
             "/api/v1/targets", "/api/v1/targets/metadata", "/api/v1/targets/relabel_steps", "/api/v2/query",
-            "/federate", "/query",
+            "/api/v3/query_influxql", "/api/v3/query_sql", "/arrow.flight.protocol.FlightService/{method}", "/federate", "/query",
         }));
     }
 

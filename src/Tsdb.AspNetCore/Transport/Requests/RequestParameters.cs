@@ -37,16 +37,23 @@ internal sealed partial class RequestParameters
         RequestBody.CheckDeclaredLength(context, limitBytes, HttpSettings.MaxRequestBytes);
         try
         {
-            var parameters = new RequestParameters(context.Request.Query, await FormBody.ReadAsync(context));
-            context.Features.Set(parameters);
-            return context.Features.Get<UrlOnlyParameter>() is { } urlOnly && parameters._form?.ContainsKey(urlOnly.Name) == true
-                ? throw RequestException.InvalidParameter(urlOnly.Name, "must be in the URL, not in the body")
-                : parameters;
+            return WithBody(context, await FormBody.ReadAsync(context));
         }
         catch (BadHttpRequestException error) when (error.StatusCode == StatusCodes.Status413PayloadTooLarge)
         {
             throw new RequestTooLargeException(limitBytes, HttpSettings.MaxRequestBytes.Key);
         }
+    }
+
+    /// <summary>Adds the parameters that were read from a request's body.</summary>
+    /// <exception cref="RequestException">One of them must be in the URL.</exception>
+    public static RequestParameters WithBody(HttpContext context, IFormCollection? fields)
+    {
+        var parameters = new RequestParameters(context.Request.Query, fields);
+        context.Features.Set(parameters);
+        return context.Features.Get<UrlOnlyParameter>() is { } urlOnly && fields?.ContainsKey(urlOnly.Name) == true
+            ? throw RequestException.InvalidParameter(urlOnly.Name, "must be in the URL, not in the body")
+            : parameters;
     }
 
     /// <summary>Returns the parameters of the URL, and those of the form if it was read.</summary>

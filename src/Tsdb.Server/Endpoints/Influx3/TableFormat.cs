@@ -1,0 +1,40 @@
+using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Server.Endpoints.Influx3.Tables;
+
+namespace Tsdb.Server.Endpoints.Influx3;
+
+/// <summary>A response format of InfluxDB 3's query APIs.</summary>
+/// <param name="Name">The value of the parameter <c>format</c>.</param>
+/// <param name="ContentType">The content type.</param>
+/// <param name="Open">Creates the writer, given the warnings so far.</param>
+internal sealed record TableFormat(string Name, string ContentType, Func<HttpResponse, TableLayout, IReadOnlyCollection<string>, ITableWriter> Open)
+{
+    public const string JsonLinesType = "application/jsonl";
+
+    private static readonly TableFormat[] All =
+    [
+        new("json", "application/json", (response, layout, _) => new JsonTableWriter(response, layout, asLines: false)),
+        new("jsonl", JsonLinesType, (response, layout, _) => new JsonTableWriter(response, layout, asLines: true)),
+        new("csv", "text/csv", (response, layout, _) => new CsvTableWriter(response, layout)),
+        new("pretty", "text/plain; charset=utf-8", (response, layout, _) => new PrettyTableWriter(response, layout)),
+        new("arrow", "application/vnd.apache.arrow.stream", (response, layout, warnings) => new ArrowTableWriter(response, layout, warnings, isFlight: false)),
+    ];
+
+    public static TableFormat Flight { get; } =
+        new("flight", FlightErrorForm.ContentType, (response, layout, warnings) => new ArrowTableWriter(response, layout, warnings, isFlight: true));
+
+    /// <summary>Returns the format that a request names, or else the first one that it accepts.</summary>
+    /// <exception cref="RequestException">The format is not supported.</exception>
+    public static TableFormat Of(HttpRequest request, RequestParameters parameters)
+    {
+        string name = parameters.Find("format") ?? request.Headers.Accept.ToString().Split(',').Select(NameOf).FirstOrDefault(one => one is not null) ?? "json";
+        return Array.Find(All, format => format.Name == (name == "json_lines" ? "jsonl" : name))
+            ?? throw RequestException.InvalidParameter("format", $"expected {string.Join(", ", All.Select(format => format.Name))}, got \"{name}\"");
+    }
+
+    private static string? NameOf(string accepted) => accepted.Split(';')[0].Trim() switch
+    {
+        "application/vnd.apache.parquet" => "parquet",
+        var type => Array.Find(All, format => format.ContentType.Split(';')[0].Equals(type, StringComparison.OrdinalIgnoreCase))?.Name,
+    };
+}

@@ -1,0 +1,57 @@
+using System.Buffers;
+using Tsdb.AspNetCore.Json;
+using Tsdb.InfluxQL;
+using Tsdb.Model.Schema;
+
+namespace Tsdb.Server.Endpoints.Influx3.Tables;
+
+/// <summary>Writes a table as CSV with a header. A null is an empty cell, and an empty string is quoted. Not thread-safe.</summary>
+internal sealed class CsvTableWriter : ITableWriter
+{
+    private static readonly SearchValues<char> Special = SearchValues.Create(",\"\r\n");
+
+    private readonly TableLayout _layout;
+    private readonly JsonOutput _output;
+    private readonly CellText _text;
+
+    public CsvTableWriter(HttpResponse response, TableLayout layout)
+    {
+        (_layout, _output, _text) = (layout, new JsonOutput(response), new CellText(layout));
+        Write(string.Join(',', layout.Columns.Select(column => Quoted(column.Name))) + "\n");
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask WriteAsync(InfluxSeries series, CancellationToken cancellationToken)
+    {
+        for (int row = 0; row < series.RowCount; row++)
+        {
+            for (int i = 0; i < _layout.Columns.Count; i++)
+            {
+                WriteCell(_layout.Columns[i], _layout.Columns[i].ValueOf(series, row));
+                _output.Raw(i < _layout.Columns.Count - 1 ? ","u8 : "\n"u8);
+            }
+
+            await _output.FlushIfLargeAsync(cancellationToken);
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask EndAsync(CancellationToken cancellationToken) => _output.EndAsync(cancellationToken);
+
+    private static string Quoted(string text) =>
+        text.Length == 0 || text.AsSpan().ContainsAny(Special) ? $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : text;
+
+    private void WriteCell(TableColumn column, FieldValue value)
+    {
+        if (value.Type == FieldType.Text)
+        {
+            Write(Quoted(value.AsString()));
+        }
+        else
+        {
+            _output.Raw(_text.Of(column, value));
+        }
+    }
+
+    private void Write(string text) => _output.Raw(System.Text.Encoding.UTF8.GetBytes(text));
+}
