@@ -109,6 +109,7 @@ internal sealed class InfluxQueryEndpoint(
             return;
         }
 
+        context.Response.Headers["X-Influxdb-Version"] = InfluxIdentity.Version;
         if (!script.ChangesData && ResultFormat.Of(context).ChunkRows is not null)
         {
             await streams.RunAsync(context, text, script, request, (parts, stop) => ResultResponse.WriteChunksAsync(context, parts, stop));

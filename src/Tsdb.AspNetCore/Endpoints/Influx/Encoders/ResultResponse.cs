@@ -20,7 +20,6 @@ internal sealed class ResultResponse
     {
         (_format, _stop) = (ResultFormat.Of(context), stop);
         context.Response.ContentType = _format.ContentType;
-        context.Response.Headers["X-Influxdb-Version"] = InfluxIdentity.Version;
         _output = new JsonOutput(context.Response, suitsJsonGzip: _format.ContentType == ResultFormat.Json);
         _encoder = _format.CreateEncoder(_output);
     }
