@@ -1,7 +1,7 @@
 namespace Tsdb.Encoding;
 
 /// <summary>How a chunk's samples are encoded. One byte in every chunk's frame: values never change meaning.</summary>
-/// <remarks>Codecs 2 to 6, used in sealed blocks, encode only values; the timestamps are a separate column that chunks may share.</remarks>
+/// <remarks>Codecs 2 to 6 and 9, used in sealed blocks, encode only values; the timestamps are a separate column that chunks may share.</remarks>
 public enum ChunkCodec : byte
 {
     /// <summary>Timestamp and value of each sample as 8 bytes each, little-endian: out-of-order leaves and the fallback.</summary>
@@ -30,4 +30,7 @@ public enum ChunkCodec : byte
 
     /// <summary>Integer native histograms, stored as one column of sums and one column per bucket.</summary>
     HistogramColumns = 8,
+
+    /// <summary>Strings and wide integers: the distinct values, and the number of each sample's value.</summary>
+    Dictionary = 9,
 }

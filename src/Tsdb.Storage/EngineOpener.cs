@@ -232,7 +232,11 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
     {
         StorageTier? tier = options.Tier is { } settings ? Own(new StorageTier(settings, services.Files, directory, services.Time, _log)) : null;
         tier?.Cache.DeleteFile();
-        var blockFiles = new BlockFiles(directory, files, services.Time, services.Random, _log) { Tier = tier };
+        var blockFiles = new BlockFiles(directory, files, services.Time, services.Random, _log)
+        {
+            Tier = tier,
+            SealsFieldValues = () => options.HasOldPeer?.Invoke() is not true,
+        };
         BlockSet samples = BlockRecovery.Open(directory, manifest.State.Blocks, blockFiles, _log);
         BlockSet rollups = samples.Split(block => block.RollupNs > 0);
         samples.OnChanged = _changes.Record;

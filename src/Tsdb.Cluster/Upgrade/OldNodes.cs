@@ -8,6 +8,10 @@ internal static class OldNodes
 {
     public static string? Find(ShardMap map) => map.Members.FirstOrDefault(member => member.PredatesRelease040)?.Address;
 
+    /// <summary>Judges nodes by their last status. One that has sent none since this node started counts as old.</summary>
+    public static string? Find(IEnumerable<Uri?> nodes, PeerMonitor peers) =>
+        nodes.OfType<Uri>().FirstOrDefault(node => Member.IsBeforeRelease040(peers.Find(node)?.Last?.Version ?? ""))?.Authority;
+
     /// <summary>Probes the standbys. Each must also have caught up since a time, because a former primary first returns its last samples.</summary>
     public static async Task<string?> FindAsync(IEnumerable<string> standbys, DateTimeOffset since, PeerMonitor peers)
     {

@@ -40,6 +40,66 @@ public sealed class OpaqueSamples
     /// <summary>Drops every sample, keeping the buffers.</summary>
     public void Clear() => Count = 0;
 
+    /// <summary>Returns how many samples, from an index on, have at most so many bytes together: at least 1, and at most <paramref name="maxCount"/>.</summary>
+    internal int CountWithin(int from, int maxCount, int maxBytes)
+    {
+        int beyond = _ends.AsSpan(from, maxCount).IndexOfAnyExceptInRange(0, StartOf(from) + maxBytes);
+        return beyond < 0 ? maxCount : Math.Max(beyond, 1);
+    }
+
+    /// <summary>Drops the first samples.</summary>
+    internal void RemoveFirst(int count)
+    {
+        int removedBytes = StartOf(count);
+        Bytes[removedBytes..].CopyTo(_bytes);
+        TimestampsNs[count..].CopyTo(_timestampsNs);
+        Count -= count;
+        for (int i = 0; i < Count; i++)
+        {
+            _ends[i] = _ends[count + i] - removedBytes;
+        }
+    }
+
+    /// <summary>Replaces the samples with entries of a dictionary. Returns false if an entry does not exist, or the values exceed the limit.</summary>
+    /// <param name="timestampsNs">Each sample's timestamp.</param>
+    /// <param name="numbers">Each sample's entry.</param>
+    /// <param name="entries">The entries, one after the other.</param>
+    /// <param name="bounds">The start of each entry, and the end of the last.</param>
+    /// <param name="maxBytes">The limit.</param>
+    internal bool TryGather(ReadOnlySpan<long> timestampsNs, ReadOnlySpan<long> numbers, ReadOnlySpan<byte> entries, ReadOnlySpan<int> bounds, int maxBytes)
+    {
+        Count = 0;
+        long lengthBytes = 0;
+        foreach (long number in numbers)
+        {
+            if ((ulong)number >= (ulong)(bounds.Length - 1))
+            {
+                return false;
+            }
+
+            lengthBytes += bounds[(int)number + 1] - bounds[(int)number];
+        }
+
+        if (lengthBytes > maxBytes)
+        {
+            return false;
+        }
+
+        EnsureCapacity(numbers.Length, (int)lengthBytes);
+        timestampsNs.CopyTo(_timestampsNs);
+        Span<byte> bytes = _bytes;
+        Span<int> ends = _ends.AsSpan(0, numbers.Length);
+        for (int i = 0, end = 0; i < ends.Length; i++)
+        {
+            ReadOnlySpan<byte> entry = entries[bounds[(int)numbers[i]]..bounds[(int)numbers[i] + 1]];
+            entry.CopyTo(bytes[end..]);
+            ends[i] = end += entry.Length;
+        }
+
+        Count = numbers.Length;
+        return true;
+    }
+
     private int StartOf(int index) => index == 0 ? 0 : _ends[index - 1];
 
     private void EnsureCapacity(int count, int lengthBytes)

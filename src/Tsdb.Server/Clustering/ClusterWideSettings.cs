@@ -22,11 +22,11 @@ internal sealed partial class ClusterWideSettings(ServerOptions options, NodeRun
     {
         if (runtime.Role is not ClusterMember member)
         {
-            _adopted = WithRetentionSource(options);
+            _adopted = WithClusterState(options);
             return;
         }
 
-        _adopted = WithRetentionSource(With(member.Settings));
+        _adopted = WithClusterState(With(member.Settings));
 
         foreach ((Setting setting, string local, string effective) in SharedSettings.FindDifferences(options, Options))
         {
@@ -56,7 +56,8 @@ internal sealed partial class ClusterWideSettings(ServerOptions options, NodeRun
         }
     }
 
-    private ServerOptions WithRetentionSource(ServerOptions own) => own with { Storage = own.Storage with { ReadCommittedRetention = ReadRetentionAsync } };
+    private ServerOptions WithClusterState(ServerOptions own) =>
+        own with { Storage = own.Storage with { ReadCommittedRetention = ReadRetentionAsync, HasOldPeer = () => runtime.HasOldPeer } };
 
     // An empty change asks the Raft leader, and also brings the limits of tenants up to date.
     private async Task<RetentionSettings?> ReadRetentionAsync(CancellationToken cancellationToken) => !_hasRole ? null

@@ -34,7 +34,7 @@ internal sealed class BlockCompactor : IDisposable
     private readonly InputPages _pages;
     private readonly ColumnCutter _cutter = new();
     private readonly RollupRewriter? _rollups; // null unless samples are to be rolled up
-    private readonly OpaqueRewriter _opaque = new();
+    private readonly OpaqueRewriter _opaque;
     private readonly List<ChunkSlice> _chunks = [];
     private readonly List<Block> _outputs = [];
     private int _window;
@@ -59,6 +59,7 @@ internal sealed class BlockCompactor : IDisposable
         _masks = [.. inputs.Select(input => SampleMasks.Join(masks.Of(input), BlockDeletions.Of(input).Mask))];
         _deletionsThrough = deletionsThrough;
         _files = files;
+        _opaque = new OpaqueRewriter(files.SealsFieldValues());
         _pages = new InputPages(_inputs);
         _rollups = job.RollUp is { } plan ? new RollupRewriter(plan.ResolutionNs) : null;
     }

@@ -63,6 +63,7 @@ internal sealed class BlockEvictor(PublishedBlocks published, CompactionWorker c
             tiered = block.Meta.Successor(published.Files.NewId()) with
             {
                 Tier = location,
+                FormatVersion = Math.Max(shared.FormatVersion, BlockMeta.TieredFormatVersion),
                 FilesId = shared.FilesId,
                 ChunkCount = shared.ChunkCount,
                 SeriesCount = shared.SeriesCount,

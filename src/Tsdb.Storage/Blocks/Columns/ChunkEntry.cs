@@ -47,7 +47,7 @@ internal readonly record struct ChunkEntry
     public SampleKind Kind => (Flags & ChunkFlags.Opaque) != 0 ? SampleKind.Histogram : SampleKind.Float;
 
     /// <summary>True when the payload holds values alone, and the timestamps are the column's.</summary>
-    public bool IsSealed => Codec is >= ChunkCodec.Arithmetic and <= ChunkCodec.SplitDoubles;
+    public bool IsSealed => Codec is (>= ChunkCodec.Arithmetic and <= ChunkCodec.SplitDoubles) or ChunkCodec.Dictionary;
 
     /// <summary>The first and the last timestamp.</summary>
     public TimeRange Range => new(Column.MinTimeNs, Column.MaxTimeNs);

@@ -148,7 +148,7 @@ internal sealed unsafe class StoredChunks
         ChunkEntryReader entries = Seek(row, SampleKind.Histogram, range.MinTimeNs, out _);
         while (entries.TryRead(out ChunkEntry entry, withStatistics: false) && !IsAfter(entry, SampleKind.Histogram, range.MaxTimeNs))
         {
-            if (entry.Codec is not (ChunkCodec.Opaque or ChunkCodec.HistogramColumns))
+            if (entry.Codec is not (ChunkCodec.Opaque or ChunkCodec.HistogramColumns or ChunkCodec.Dictionary))
             {
                 throw new CorruptionException(File.Path, entry.OffsetBytes, $"an opaque chunk has the unexpected codec {entry.Codec}");
             }

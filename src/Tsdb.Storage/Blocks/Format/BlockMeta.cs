@@ -20,8 +20,14 @@ internal sealed record BlockMeta
     /// <summary>The version of blocks with columnar histograms.</summary>
     public const int HistogramFormatVersion = 5;
 
-    /// <summary>The version of blocks that are or were tiered, and the newest this release reads.</summary>
-    public const int CurrentFormatVersion = 6;
+    /// <summary>The version of blocks that are or were tiered.</summary>
+    public const int TieredFormatVersion = 6;
+
+    /// <summary>The version of blocks with dictionary chunks, tiered or not.</summary>
+    public const int DictionaryFormatVersion = 7;
+
+    /// <summary>The newest version that this release reads.</summary>
+    public const int CurrentFormatVersion = DictionaryFormatVersion;
 
     /// <summary>The block's id, also its directory name.</summary>
     public required BlockId Id { get; init; }
@@ -97,5 +103,6 @@ internal sealed record BlockMeta
     public long LocalBytes => Tier is null ? SizeBytes : Index.LengthBytes;
 
     /// <summary>Returns the metadata of a new block that shares this block's data files and replaces it.</summary>
-    public BlockMeta Successor(BlockId id) => this with { Id = id, FilesId = FilesId, FormatVersion = CurrentFormatVersion, Replaces = [Id] };
+    public BlockMeta Successor(BlockId id) =>
+        this with { Id = id, FilesId = FilesId, FormatVersion = Math.Max(FormatVersion, TieredFormatVersion), Replaces = [Id] };
 }

@@ -19,7 +19,6 @@ internal sealed class ColumnCutter : IDisposable
     private const int MaxDays = 1 << 9;
 
     private readonly MergedColumnReader _reader = new();
-    private readonly long[] _steps = new long[SampledSteps];
     private long[] _timestampsNs = new long[2 * MaxSamples];
     private double[] _values = new double[2 * MaxSamples];
     private int _count;
@@ -44,6 +43,14 @@ internal sealed class ColumnCutter : IDisposable
         Emit(sink, keep: 0);
     }
 
+    /// <summary>Returns the length of the first column of 1 to <see cref="MaxSamples"/> ascending timestamps.</summary>
+    public static int Length(ReadOnlySpan<long> timestampsNs)
+    {
+        long spanNs = SpanOf(MedianStep(timestampsNs));
+        long endNs = EndOfSpan(timestampsNs[0], spanNs);
+        return timestampsNs[^1] <= endNs ? timestampsNs.Length : ChunkLayer.LowerBound(timestampsNs, endNs + 1);
+    }
+
     /// <inheritdoc/>
     public void Dispose() => _reader.Dispose();
 
@@ -64,14 +71,7 @@ internal sealed class ColumnCutter : IDisposable
         _count -= emitted;
     }
 
-    private int Length(ReadOnlySpan<long> timestampsNs)
-    {
-        long spanNs = SpanOf(MedianStep(timestampsNs));
-        long endNs = EndOfSpan(timestampsNs[0], spanNs);
-        return timestampsNs[^1] <= endNs ? timestampsNs.Length : ChunkLayer.LowerBound(timestampsNs, endNs + 1);
-    }
-
-    private long MedianStep(ReadOnlySpan<long> timestampsNs)
+    private static long MedianStep(ReadOnlySpan<long> timestampsNs)
     {
         int count = Math.Min(timestampsNs.Length - 1, SampledSteps);
         if (count == 0)
@@ -79,7 +79,7 @@ internal sealed class ColumnCutter : IDisposable
             return DayNs;
         }
 
-        Span<long> steps = _steps.AsSpan(0, count);
+        Span<long> steps = stackalloc long[count];
         for (int i = 0; i < count; i++)
         {
             long step = timestampsNs[i + 1] - timestampsNs[i];

@@ -12,13 +12,17 @@ using Tsdb.Storage.Chunks.Reading;
 namespace Tsdb.Storage.Blocks.Rewriting;
 
 /// <summary>Merges the opaque values of one series and writes them into a block as chunks of similar size. Not thread-safe.</summary>
-/// <remarks>Most histograms are stored as columns. All other values are compressed with LZ4, so a repeated string takes a few bits.</remarks>
-internal sealed unsafe class OpaqueRewriter
+/// <remarks>Most histograms are stored as columns. Field values may be sealed. All other values are compressed with LZ4.</remarks>
+/// <param name="sealsFieldValues">True to write field values as dictionary chunks.</param>
+internal sealed unsafe class OpaqueRewriter(bool sealsFieldValues = false)
 {
     // A chunk is decoded whole, so these bound what a query for a few samples decodes.
     private const int MaxHistograms = 256;
     private const int MaxFieldValues = 1024;
     private const int MaxBytes = 128 << 10; // but at least one opaque value
+
+    private const int MaxSealedBytes = 1 << 20; // a chunk is verified whole, and fetched whole from the tier
+    private const int MinSealedValues = 32; // for fewer, a chunk costs more than its shared timestamps save
 
     private readonly MergedOpaqueReader _reader = new();
     private readonly OpaqueSamples _samples = new();
@@ -35,12 +39,55 @@ internal sealed unsafe class OpaqueRewriter
     public void Write(List<ChunkSlice> chunks, TimeRange range, BlockWriter writer)
     {
         _reader.Reset(chunks, range);
-        while (_reader.MoveNext())
+        bool hasMore = _reader.MoveNext();
+        if (hasMore && sealsFieldValues && OpaqueValue.IsFieldValue(_reader.Encoded))
+        {
+            Seal(writer);
+            return;
+        }
+
+        for (; hasMore; hasMore = _reader.MoveNext())
         {
             Append(_reader.TimestampNs, _reader.Encoded, writer);
         }
 
         FinishChunk(writer);
+    }
+
+    // Cuts where floats are cut, so that all fields of a line share their timestamps. A cut needs one chunk of lookahead.
+    private void Seal(BlockWriter writer)
+    {
+        do
+        {
+            _samples.Add(_reader.TimestampNs, _reader.Encoded);
+            if (_samples.Count >= 2 * ColumnCutter.MaxSamples || _samples.LengthBytes >= 2 * MaxSealedBytes)
+            {
+                SealFirst(writer, isLast: false);
+            }
+        }
+        while (_reader.MoveNext());
+
+        SealFirst(writer, isLast: true);
+    }
+
+    private void SealFirst(BlockWriter writer, bool isLast)
+    {
+        int first = 0;
+        while (first < _samples.Count)
+        {
+            int available = _samples.CountWithin(first, Math.Min(_samples.Count - first, ColumnCutter.MaxSamples), MaxSealedBytes);
+            if (!isLast && first + available == _samples.Count)
+            {
+                break;
+            }
+
+            int count = ColumnCutter.Length(_samples.TimestampsNs.Slice(first, available));
+            count = count < MinSealedValues ? Math.Min(available, MaxFieldValues) : count;
+            writer.AddSealed(_samples, first, count);
+            first += count;
+        }
+
+        _samples.RemoveFirst(first);
     }
 
     private void Append(long timestampNs, ReadOnlySpan<byte> encoded, BlockWriter writer)

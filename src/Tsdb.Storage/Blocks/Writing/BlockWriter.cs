@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Tsdb.Encoding;
 using Tsdb.Encoding.Entropy;
+using Tsdb.Encoding.Opaque;
 using Tsdb.Model.Files;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
@@ -40,6 +41,7 @@ internal sealed class BlockWriter : IDisposable
     private SampleKind _lastKind; // of the current series
     private TimeRange _range = new(long.MaxValue, long.MinValue);
     private bool _hasHistogramColumns;
+    private bool _hasDictionaries;
     private bool _isPublished;
 
     private BlockWriter(IFileSystem files, string blocksDirectory, BlockMeta initialMeta, CodebookSet? codebooks)
@@ -73,6 +75,8 @@ internal sealed class BlockWriter : IDisposable
 
     /// <summary>Samples added so far.</summary>
     public long SampleCount { get; private set; }
+
+    private SealedColumnWriter ColumnWriter => _sealed ?? throw new InvalidOperationException("Sealed chunks require a block with codebooks.");
 
     /// <summary>Creates a writer for a new block.</summary>
     /// <param name="files">The file system.</param>
@@ -148,21 +152,28 @@ internal sealed class BlockWriter : IDisposable
     /// <exception cref="ArgumentException">The timestamps do not ascend.</exception>
     public void AddSealed(ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values)
     {
-        SealedColumnWriter columns = _sealed ?? throw new InvalidOperationException("Sealed chunks require a block with codebooks.");
-        if (!ChunkInspector.IsAscending(timestampsNs))
-        {
-            throw new ArgumentException("The timestamps of a chunk must be ascending.", nameof(timestampsNs));
-        }
+        ReadOnlySpan<byte> payload = ColumnWriter.EncodeValues(values, out ChunkCodec codec);
+        AddSealed(ChunkInspector.Describe(codec, TimeUnit.Nanoseconds, payload.Length, timestampsNs, values), timestampsNs, payload);
+    }
 
-        ReadOnlySpan<byte> payload = columns.EncodeValues(values, out ChunkCodec codec);
-        ChunkEntry entry = ChunkInspector.Describe(codec, TimeUnit.Nanoseconds, payload.Length, timestampsNs, values);
-        int column = _columns.Add(entry.Column);
-        Add(entry, column, payload);
-        if (_columns.NeedsFrame(column))
+    /// <summary>Adds the next chunk of opaque values of the current series, sealed.</summary>
+    /// <param name="samples">Ascending samples.</param>
+    /// <param name="from">The first sample of the chunk, which is after the previous chunk.</param>
+    /// <param name="count">The number of samples, at least 1.</param>
+    /// <exception cref="InvalidOperationException">The block has no codebooks.</exception>
+    /// <exception cref="ArgumentException">The timestamps do not ascend.</exception>
+    public void AddSealed(OpaqueSamples samples, int from, int count)
+    {
+        ReadOnlySpan<long> timestampsNs = samples.TimestampsNs.Slice(from, count);
+        ReadOnlySpan<byte> payload = ColumnWriter.EncodeValues(samples, from, count);
+        var entry = new ChunkEntry
         {
-            payload = columns.EncodeTimestamps(timestampsNs);
-            _columns.SetFrame(column, _frames.WriteTimestamps(payload), payload.Length);
-        }
+            Flags = ChunkFlags.Opaque,
+            Codec = ChunkCodec.Dictionary,
+            Column = TimestampColumn.Of(timestampsNs),
+            LengthBytes = payload.Length,
+        };
+        AddSealed(entry, timestampsNs, payload);
     }
 
     /// <summary>Completes the block: fsyncs its files and its directory, renames the directory, and fsyncs the parent.</summary>
@@ -174,7 +185,8 @@ internal sealed class BlockWriter : IDisposable
         _chunks.Dispose(); // Windows cannot rename a directory with open files
         BlockMeta meta = _initialMeta with
         {
-            FormatVersion = _hasHistogramColumns ? BlockMeta.HistogramFormatVersion
+            FormatVersion = _hasDictionaries ? BlockMeta.DictionaryFormatVersion
+                : _hasHistogramColumns ? BlockMeta.HistogramFormatVersion
                 : RollupNs != 0 ? BlockMeta.RollupFormatVersion
                 : _initialMeta.FormatVersion,
             Range = _range,
@@ -219,6 +231,22 @@ internal sealed class BlockWriter : IDisposable
         }
     }
 
+    private void AddSealed(in ChunkEntry entry, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<byte> payload)
+    {
+        if (!ChunkInspector.IsAscending(timestampsNs))
+        {
+            throw new ArgumentException("The timestamps of a chunk must be ascending.", nameof(timestampsNs));
+        }
+
+        int column = _columns.Add(entry.Column);
+        Add(entry, column, payload);
+        if (_columns.NeedsFrame(column))
+        {
+            payload = ColumnWriter.EncodeTimestamps(timestampsNs);
+            _columns.SetFrame(column, _frames.WriteTimestamps(payload), payload.Length);
+        }
+    }
+
     private void Add(in ChunkEntry entry, int column, ReadOnlySpan<byte> payload)
     {
         bool follows = !_isRowStarted
@@ -239,6 +267,7 @@ internal sealed class BlockWriter : IDisposable
         _lastTimeNs = entry.Column.MaxTimeNs;
         _lastKind = entry.Kind;
         _hasHistogramColumns |= entry.Codec == ChunkCodec.HistogramColumns;
+        _hasDictionaries |= entry.Codec == ChunkCodec.Dictionary;
         _range = new TimeRange(Math.Min(_range.MinTimeNs, entry.Column.MinTimeNs), Math.Max(_range.MaxTimeNs, entry.Column.MaxTimeNs));
         SampleCount += entry.Column.Count;
     }

@@ -44,7 +44,7 @@ internal sealed class MergedOpaqueReader : IHistogramReader
         foreach (ChunkSlice chunk in chunks)
         {
             Debug.Assert(chunk.Kind == Model.Samples.SampleKind.Histogram, "Float chunks use a separate reader.");
-            if (layer is null || layer.Rank != chunk.Rank)
+            if (layer is null || (layer.Rank != chunk.Rank && !layer.IsContinuedBy(chunk)))
             {
                 layer = NextLayer();
                 layer.Reset(chunk.Rank, range);

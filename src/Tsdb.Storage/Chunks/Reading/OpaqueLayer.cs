@@ -7,7 +7,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Chunks.Reading;
 
-/// <summary>The chunks and leaves of opaque values of one series that have one rank and so do not overlap. Reusable; used by one thread.</summary>
+/// <summary>The chunks and leaves of opaque values of one series that do not overlap, of one or successive ranks. Reusable; used by one thread.</summary>
 internal sealed class OpaqueLayer
 {
     private readonly List<ChunkSlice> _chunks = [];
@@ -18,6 +18,7 @@ internal sealed class OpaqueLayer
     private HiddenTimes? _hidden; // of the chunk that is decoded
     private int _chunk; // the chunk to open next
     private int _position;
+    private (int From, int To) _undecoded; // the rest of the range in a sealed chunk, which is decoded a segment at a time
 
     /// <summary>The layer's precedence at equal timestamps: the higher rank wins.</summary>
     public long Rank { get; private set; }
@@ -45,10 +46,15 @@ internal sealed class OpaqueLayer
         _samples.Clear();
         _chunk = 0;
         _position = 0;
+        _undecoded = default;
     }
 
     /// <summary>Adds a chunk; chunks come in time order.</summary>
     public void Add(in ChunkSlice chunk) => _chunks.Add(chunk);
+
+    /// <summary>Returns true if a block's chunk starts after this layer ends with another, so that it can be added whatever its rank.</summary>
+    public bool IsContinuedBy(in ChunkSlice chunk) =>
+        chunk.Codec != ChunkCodec.Raw && _chunks[^1] is { Codec: not ChunkCodec.Raw } last && chunk.MinTimeNs > last.MaxTimeNs;
 
     /// <summary>Consumes the current sample.</summary>
     public void Take() => _position++;
@@ -58,19 +64,17 @@ internal sealed class OpaqueLayer
     {
         while (!HasVisible())
         {
-            if (_chunk == _chunks.Count)
+            if (_undecoded.From < _undecoded.To)
+            {
+                DecodeSegment(_chunks[_chunk - 1]);
+            }
+            else if (_chunk < _chunks.Count)
+            {
+                Open(_chunks[_chunk++]);
+            }
+            else
             {
                 return false;
-            }
-
-            ChunkSlice chunk = _chunks[_chunk++];
-            Decode(chunk);
-            _position = ChunkLayer.LowerBound(_samples.TimestampsNs, _range.MinTimeNs);
-            _hidden = chunk.Hidden;
-            if (KeptCount > 0)
-            {
-                int end = _range.MaxTimeNs == long.MaxValue ? _samples.Count : ChunkLayer.LowerBound(_samples.TimestampsNs, _range.MaxTimeNs + 1);
-                _position = Math.Max(_position, end - KeptCount);
             }
         }
 
@@ -87,11 +91,40 @@ internal sealed class OpaqueLayer
         return _position < _samples.Count;
     }
 
-    private void Decode(in ChunkSlice chunk)
+    private void Open(in ChunkSlice chunk)
     {
-        bool isDecoded = chunk.Codec == ChunkCodec.Raw
-            ? TryCopyLeaf(chunk)
-            : ChunkDecoder.TryDecode(chunk.Codec, chunk.Bytes, chunk.Unit, chunk.Count, _samples);
+        _hidden = chunk.Hidden;
+        if (chunk is not { Codec: ChunkCodec.Dictionary, Sealed: { } columns })
+        {
+            Confirm(chunk, chunk.Codec == ChunkCodec.Raw
+                ? TryCopyLeaf(chunk)
+                : ChunkDecoder.TryDecode(chunk.Codec, chunk.Bytes, chunk.Unit, chunk.Count, _samples));
+            _position = Cut(_samples.TimestampsNs).From;
+            return;
+        }
+
+        _timestampsNs = _timestampsNs.Length < chunk.Count ? GC.AllocateUninitializedArray<long>(chunk.Count) : _timestampsNs;
+        Span<long> timestampsNs = _timestampsNs.AsSpan(0, chunk.Count);
+        columns.DecodeTimestamps(chunk.TimestampColumn, timestampsNs);
+        _undecoded = Cut(timestampsNs);
+    }
+
+    private (int From, int To) Cut(ReadOnlySpan<long> timestampsNs)
+    {
+        int from = ChunkLayer.LowerBound(timestampsNs, _range.MinTimeNs);
+        int to = _range.MaxTimeNs == long.MaxValue ? timestampsNs.Length : ChunkLayer.LowerBound(timestampsNs, _range.MaxTimeNs + 1);
+        return (KeptCount > 0 ? Math.Max(from, to - KeptCount) : from, to);
+    }
+
+    private void DecodeSegment(in ChunkSlice chunk)
+    {
+        Confirm(chunk, DictionaryChunk.TryRead(chunk.Bytes, _timestampsNs.AsSpan(0, chunk.Count), _undecoded.From, _undecoded.To, _samples));
+        _undecoded.From += _samples.Count;
+        _position = 0;
+    }
+
+    private static void Confirm(in ChunkSlice chunk, bool isDecoded)
+    {
         if (!isDecoded)
         {
             throw new CorruptionException(

@@ -1,6 +1,7 @@
 using Tsdb.Encoding;
 using Tsdb.Encoding.Columns;
 using Tsdb.Encoding.Entropy;
+using Tsdb.Encoding.Opaque;
 
 namespace Tsdb.Storage.Blocks.Writing.Columns;
 
@@ -10,6 +11,7 @@ internal sealed class SealedColumnWriter(CodebookSet codebooks)
 {
     private readonly ValueColumnEncoder _values = new(codebooks);
     private readonly TimestampColumnEncoder _timestamps = new(codebooks);
+    private DictionaryChunkEncoder? _dictionaries;
     private byte[] _payload = [];
 
     /// <summary>The codebooks as they are stored.</summary>
@@ -29,6 +31,9 @@ internal sealed class SealedColumnWriter(CodebookSet codebooks)
         Span<byte> buffer = GetBuffer(ValueColumnEncoder.MaxLengthOf(values.Length));
         return buffer[.._values.Encode(values, buffer, out codec)];
     }
+
+    /// <summary>Encodes the opaque values of a chunk; valid until the next call.</summary>
+    public ReadOnlySpan<byte> EncodeValues(OpaqueSamples samples, int from, int count) => (_dictionaries ??= new()).Encode(samples, from, count);
 
     /// <summary>Encodes a column of timestamps; valid until the next call.</summary>
     public ReadOnlySpan<byte> EncodeTimestamps(ReadOnlySpan<long> timestampsNs)
