@@ -111,7 +111,8 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
         }
 
         GroupId = group.Id;
-        return ReadFields(text, isFinal, LineScanner.SkipSpaces(text, prefixEnd), group);
+        at = LineScanner.SkipSpaces(text, prefixEnd);
+        return group.Id != 0 && TryReadExpected(text, at, group, out int last) ? ReadTail(text, isFinal, last) : ReadFields(text, isFinal, at, group);
     }
 
     /// <summary>Releases the cache cursor, so that an idle reader does not keep an evicted generation alive.</summary>

@@ -2,7 +2,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Chunks;
 
-/// <summary>The UTC-aligned two-hour windows that in-order chunks never cross.</summary>
+/// <summary>The UTC-aligned two-hour windows that in-order chunks cross only if their series is sparse.</summary>
 internal static class TimeWindow
 {
     /// <summary>The window length. Blocks depend on it, so it must never change for a data directory.</summary>

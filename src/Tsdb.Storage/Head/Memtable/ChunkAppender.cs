@@ -10,24 +10,17 @@ namespace Tsdb.Storage.Head.Memtable;
 /// Writer only. Readers rely on this ordering: a chunk's bytes are stored before the count that includes them is published in the series' hot line; a
 /// replacement piece is stored in the node before a count that needs it is published; a chunk is closed (count and last timestamp in its node) before the hot
 /// line points to the next one, which in turn precedes linking that one. So a reachable open node is the one the hot line points to, and a reader that finds a
-/// node sees its predecessor closed.
+/// node sees its predecessor closed. The end of the window is raised before a sample beyond it is published, and lowered only after the chunk is closed.
 /// </remarks>
 internal sealed unsafe class ChunkAppender(NativeArena arena, SkipList list, PieceAllocator pieces)
 {
     /// <summary>The maximum number of samples in a chunk, which is the smallest unit a query decodes.</summary>
     public const int MaxSamples = 240;
 
-    private const long WindowNs = 2 * 3600 * Timestamps.NsPerSecond;
+    // A series with longer gaps on average is sparse: a chunk per window would cost more memory and time than its samples.
+    private const long SparseGapNs = TimeWindow.LengthNs / 16;
 
     private readonly SkipList.Finger _finger = list.NewFinger();
-
-    /// <summary>The last instant of the UTC-aligned 2 h window that contains a timestamp. A chunk never extends past it.</summary>
-    public static long WindowEndNs(long timestampNs)
-    {
-        long sinceStartNs = timestampNs % WindowNs;
-        sinceStartNs += sinceStartNs < 0 ? WindowNs : 0;
-        return Timestamps.AddSaturating(timestampNs, WindowNs - 1 - sinceStartNs);
-    }
 
     /// <summary>Opens the first chunk of a series in this memtable.</summary>
     public void Begin(SeriesHot* hot, uint slot, long timestampNs, double value) =>
@@ -63,7 +56,7 @@ internal sealed unsafe class ChunkAppender(NativeArena arena, SkipList list, Pie
     private void AppendSlow(SeriesHot* hot, uint slot, long timestampNs, double value)
     {
         var published = new PublishedCount(hot->Published);
-        if (timestampNs <= hot->WindowEndNs && published.Count < MaxSamples)
+        if (published.Count < MaxSamples && (timestampNs <= hot->WindowEndNs || IsSparse(list.At(published.Node), published.Count, timestampNs)))
         {
             GorillaStatus status;
             while ((status = GorillaEncoder.TryAppend(ref hot->Encoder, WordsOf(hot), timestampNs, value)) == GorillaStatus.NoSpace
@@ -75,6 +68,7 @@ internal sealed unsafe class ChunkAppender(NativeArena arena, SkipList list, Pie
             if (status == GorillaStatus.Appended)
             {
                 hot->IsNewestReplaced = false;
+                hot->WindowEndNs = TimeWindow.EndOf(timestampNs);
                 Volatile.Write(ref hot->Published, new PublishedCount(published.Node, published.Count + 1, hot->Encoder.LengthBytes).Bits);
                 return;
             }
@@ -84,6 +78,9 @@ internal sealed unsafe class ChunkAppender(NativeArena arena, SkipList list, Pie
         TimeUnit unit = GorillaEncoder.CoarsestUnit(timestampNs, hot->Encoder.Unit);
         Open(hot, slot, NextSizeClass(published, hot->SizeClass), unit, timestampNs, value);
     }
+
+    private static bool IsSparse(ChunkNode* chunk, int count, long timestampNs) =>
+        chunk->State.IsOpen && unchecked((ulong)(timestampNs - chunk->StartNs)) >= (ulong)(count * SparseGapNs);
 
     // Size the next chunk like the last full one. A chunk closed early by its window or time unit is a poor predictor.
     private static int NextSizeClass(PublishedCount last, int sizeClass)
@@ -121,7 +118,7 @@ internal sealed unsafe class ChunkAppender(NativeArena arena, SkipList list, Pie
 
         hot->Piece = piece;
         hot->SizeClass = (byte)sizeClass;
-        hot->WindowEndNs = WindowEndNs(timestampNs);
+        hot->WindowEndNs = TimeWindow.EndOf(timestampNs);
         hot->IsNewestReplaced = false;
         GorillaEncoder.Start(ref hot->Encoder, WordsOf(hot), unit, timestampNs, value);
 
@@ -145,7 +142,7 @@ internal sealed unsafe class ChunkAppender(NativeArena arena, SkipList list, Pie
     public void CloseEarly(SeriesHot* hot)
     {
         Close(hot, list.At(new PublishedCount(hot->Published).Node));
-        hot->WindowEndNs = long.MinValue;
+        Volatile.Write(ref hot->WindowEndNs, long.MinValue);
     }
 
     /// <summary>Restores a chunk that is not the last of its series in this lane. Chunks must be restored oldest first.</summary>
@@ -162,7 +159,7 @@ internal sealed unsafe class ChunkAppender(NativeArena arena, SkipList list, Pie
     {
         hot->Piece = CopyToPiece(chunk, out int sizeClass);
         hot->SizeClass = (byte)sizeClass;
-        hot->WindowEndNs = WindowEndNs(chunk.MinTimeNs);
+        hot->WindowEndNs = TimeWindow.EndOf(chunk.MinTimeNs);
         hot->IsNewestReplaced = false;
         hot->Encoder = state;
         uint node = list.AllocateNode(slot, out int height);

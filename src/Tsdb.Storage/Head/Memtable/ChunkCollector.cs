@@ -109,6 +109,7 @@ internal unsafe ref struct ChunkCollector
     {
         ChunkNode* at = _list.At(node);
         var published = new PublishedCount(Volatile.Read(ref _hot->Published));
+        long windowEndNs = Volatile.Read(ref _hot->WindowEndNs); // read before the state, so that it is valid if the chunk is open
         ChunkState state = at->State; // read after the count, so that the piece has at least that many samples
         bool isOpen = state.IsOpen;
         slice = new ChunkSlice
@@ -120,7 +121,7 @@ internal unsafe ref struct ChunkCollector
             Unit = state.Unit,
             Kind = SampleKind.Float,
             MinTimeNs = at->StartNs,
-            MaxTimeNs = isOpen ? Math.Min(ChunkAppender.WindowEndNs(at->StartNs), Volatile.Read(ref _newestTimeNs)) : at->LastTimeNs,
+            MaxTimeNs = isOpen ? Math.Min(windowEndNs, Volatile.Read(ref _newestTimeNs)) : at->LastTimeNs,
             Rank = _rank,
         };
         return isOpen;

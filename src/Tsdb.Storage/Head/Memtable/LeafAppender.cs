@@ -19,6 +19,8 @@ internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, Piec
     public const int MaxSamples = 32;
 
     private readonly SkipList.Finger _finger = list.NewFinger();
+    private readonly SlotPages<uint> _recent = new(arena); // by series: the leaf of its last sample; 0 for none
+    private NativeArena.Cursor _cursor;
     private volatile bool _isEmpty = true;
 
     /// <summary>True until the first leaf is created. Thread-safe.</summary>
@@ -27,21 +29,24 @@ internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, Piec
     /// <summary>Adds an out-of-order sample, or replaces the one with the same timestamp.</summary>
     public AppendStatus Add(uint slot, long timestampNs, double value)
     {
-        uint floor = list.MoveTo(_finger, slot, timestampNs, NodeKind.Leaf);
+        uint* recent = _recent.GetOrAdd(slot, ref _cursor);
+        uint floor = list.FloorNear(*recent, slot, timestampNs);
+        floor = floor == 0 ? list.MoveTo(_finger, slot, timestampNs, NodeKind.Leaf) : floor;
         if (floor == 0 || list.At(floor)->Series != slot)
         {
-            LinkLeaf(slot, 0, NewBlock(0, new LeafSample(timestampNs, value)), long.MinValue);
+            *recent = LinkLeaf(slot, 0, 0, NewBlock(0, new LeafSample(timestampNs, value)), long.MinValue);
             return AppendStatus.Late;
         }
 
         ChunkNode* node = list.At(floor);
         if (node->State.Kind == NodeKind.Chunk)
         {
-            LinkLeaf(slot, floor, NewBlock(0, new LeafSample(timestampNs, value)), node->StartNs);
+            *recent = LinkLeaf(slot, floor, floor, NewBlock(0, new LeafSample(timestampNs, value)), node->StartNs);
             return AppendStatus.Late;
         }
 
-        return AddTo(node, timestampNs, value);
+        *recent = floor;
+        return AddTo(floor, timestampNs, value);
     }
 
     /// <summary>Deletes the samples of a series in a range. Affected leaves are replaced by copies; an emptied leaf stays linked.</summary>
@@ -84,11 +89,12 @@ internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, Piec
         pieces.Retire(state.Piece, state.SizeClass);
     }
 
-    private AppendStatus AddTo(ChunkNode* leaf, long timestampNs, double value)
+    private AppendStatus AddTo(uint node, long timestampNs, double value)
     {
+        ChunkNode* leaf = list.At(node);
         ChunkState state = leaf->State;
         var samples = (LeafSample*)arena.At(state.Piece);
-        int position = LeafSample.FirstNotBefore(samples, state.Count, timestampNs);
+        int position = LeafSample.FirstNotBeforeFromEnd(samples, state.Count, timestampNs);
         if (position < state.Count && samples[position].TimestampNs == timestampNs)
         {
             return samples[position].TrySetValue(value) ? AppendStatus.Overwritten : AppendStatus.Duplicate;
@@ -102,11 +108,11 @@ internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, Piec
         else if (position == MaxSamples)
         {
             // Late data mostly arrives in order too: keep this leaf full and start the next at the same size.
-            LinkLeaf(leaf->Series, leaf->ChunkBefore, NewBlock(state.SizeClass, sample), timestampNs);
+            LinkLeaf(leaf->Series, node, leaf->ChunkBefore, NewBlock(state.SizeClass, sample), timestampNs);
         }
         else
         {
-            Split(leaf, state, position, sample);
+            Split(node, state, position, sample);
         }
 
         return AppendStatus.Late;
@@ -130,9 +136,10 @@ internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, Piec
         pieces.Retire(state.Piece, state.SizeClass);
     }
 
-    private void Split(ChunkNode* leaf, ChunkState state, int position, LeafSample sample)
+    private void Split(uint node, ChunkState state, int position, LeafSample sample)
     {
         const int half = MaxSamples / 2;
+        ChunkNode* leaf = list.At(node);
         LeafSample* all = stackalloc LeafSample[MaxSamples + 1];
         CopyWith((LeafSample*)arena.At(state.Piece), MaxSamples, position, sample, all);
 
@@ -143,15 +150,13 @@ internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, Piec
         uint upper = pieces.Allocate(upperClass);
         new Span<LeafSample>(all + half, upperCount).CopyTo(new Span<LeafSample>(arena.At(upper), upperCount));
 
-        long upperStartNs = all[half].TimestampNs;
-        list.MoveTo(_finger, leaf->Series, upperStartNs, NodeKind.Leaf);
-        LinkLeaf(leaf->Series, leaf->ChunkBefore, StateOf(upper, upperClass, upperCount), upperStartNs);
+        LinkLeaf(leaf->Series, node, leaf->ChunkBefore, StateOf(upper, upperClass, upperCount), all[half].TimestampNs);
         leaf->State = StateOf(lower, ClassFor(half), half);
         pieces.Retire(state.Piece, state.SizeClass);
     }
 
-    // Links a leaf at the finger. There must be no node between the finger and the leaf's start.
-    private void LinkLeaf(uint slot, uint chunkBefore, ChunkState state, long startNs)
+    // Links a leaf after a node of its series or, for 0, at the finger. There must be no node between that and the leaf's start.
+    private uint LinkLeaf(uint slot, uint before, uint chunkBefore, ChunkState state, long startNs)
     {
         _isEmpty = false;
         uint offset = list.AllocateNode(slot, out int height);
@@ -160,7 +165,16 @@ internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, Piec
         node->StartNs = startNs;
         node->ChunkBefore = chunkBefore;
         node->State = state;
-        list.Link(_finger, offset, height);
+        if (before == 0)
+        {
+            list.Link(_finger, offset, height);
+        }
+        else
+        {
+            list.LinkNear(_finger, before, offset, height);
+        }
+
+        return offset;
     }
 
     private ChunkState NewBlock(int sizeClass, LeafSample sample)

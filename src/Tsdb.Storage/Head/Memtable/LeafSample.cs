@@ -52,6 +52,17 @@ internal struct LeafSample
         return low;
     }
 
+    /// <summary>Like <see cref="FirstNotBefore"/>, but faster if the index is at or near the end, as it is for most new samples.</summary>
+    public static unsafe int FirstNotBeforeFromEnd(LeafSample* samples, int count, long timestampNs)
+    {
+        while (count > 0 && samples[count - 1].TimestampNs >= timestampNs)
+        {
+            count--;
+        }
+
+        return count;
+    }
+
     private static long LittleEndian(long value) =>
         BitConverter.IsLittleEndian ? value : System.Buffers.Binary.BinaryPrimitives.ReverseEndianness(value);
 }

@@ -23,7 +23,7 @@ internal sealed unsafe class OpaqueLeaves
     private readonly SkipList _list;
     private readonly LeafAppender _leaves;
     private NativeArena.Cursor _cursor;
-    private double[]? _recentTexts; // addresses by hash; 0 for none
+    private (ulong Hash, double Address)[]? _recentTexts; // by hash; address 0 for none
 
     public OpaqueLeaves(NativeArena arena, PieceAllocator pieces)
     {
@@ -73,16 +73,17 @@ internal sealed unsafe class OpaqueLeaves
         }
     }
 
-    // Most strings repeat, within a series and across series, so their samples share one copy.
+    // Most strings repeat, within a series and across series, so their samples share one copy. The hash spares a unique string a cache miss.
     private double Share(ReadOnlySpan<byte> text)
     {
-        ref double address = ref (_recentTexts ??= new double[RecentTexts])[XxHash3.HashToUInt64(text) % RecentTexts];
-        if (BitConverter.DoubleToUInt64Bits(address) == 0 || !StoredOpaqueValue.At(address).SequenceEqual(text))
+        ulong hash = XxHash3.HashToUInt64(text);
+        ref (ulong Hash, double Address) recent = ref (_recentTexts ??= new (ulong, double)[RecentTexts])[hash % RecentTexts];
+        if (recent.Hash != hash || BitConverter.DoubleToUInt64Bits(recent.Address) == 0 || !StoredOpaqueValue.At(recent.Address).SequenceEqual(text))
         {
-            address = Store(text);
+            recent = (hash, Store(text));
         }
 
-        return address;
+        return recent.Address;
     }
 
     private double Store(ReadOnlySpan<byte> encoded) =>

@@ -4,7 +4,7 @@ using Tsdb.Encoding.Gorilla;
 namespace Tsdb.Storage.Head.Memtable;
 
 /// <summary>The hot line of a series: all state that an append touches besides the chunk's bytes, in one cache line of native memory.</summary>
-/// <remarks>Written only by the shard's writer; readers access only <see cref="Published"/>.</remarks>
+/// <remarks>Written only by the shard's writer; readers access only <see cref="Published"/> and <see cref="WindowEndNs"/>.</remarks>
 [StructLayout(LayoutKind.Explicit, Size = SizeBytes)]
 internal struct SeriesHot
 {
@@ -19,7 +19,7 @@ internal struct SeriesHot
     [FieldOffset(40)]
     public ulong Published;
 
-    /// <summary>The last instant of the open chunk's time window.</summary>
+    /// <summary>The last instant of the time window of the open chunk's newest sample.</summary>
     [FieldOffset(48)]
     public long WindowEndNs;
 

@@ -75,6 +75,29 @@ internal sealed unsafe class SkipList
         return 0;
     }
 
+    /// <summary>Returns a series' last node that starts at or before a time, if that is <paramref name="near"/> or its successor; otherwise 0.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public uint FloorNear(uint near, uint series, long timeNs)
+    {
+        if (near == 0 || At(near)->StartNs > timeNs)
+        {
+            return 0;
+        }
+
+        for (int step = 0; step < 2; step++)
+        {
+            uint next = ChunkNode.Next(At(near), 0);
+            if (next == 0 || IsAfter(At(next), series, timeNs, NodeKind.Leaf))
+            {
+                return near;
+            }
+
+            near = next;
+        }
+
+        return 0;
+    }
+
     /// <summary>Allocates all memory for a new node of random height. The caller initializes and then links it. Writer only.</summary>
     public uint AllocateNode(uint series, out int height)
     {

@@ -10,7 +10,10 @@ internal sealed class WalRecordSealer
 {
     private const int TargetBytes = 1 << 20; // enough for one write call; a record may exceed it
     private const int SmallestCompressedBytes = 64; // below this LZ4 gains nothing
+    private const int LargeBytes = 16 << 10;
+    private const int SkippedAfterPoorResult = 15;
 
+    private readonly int[] _skipsLeft = new int[byte.MaxValue + 1]; // by record type
     private byte[] _output = new byte[TargetBytes / 4];
     private int _length;
 
@@ -46,7 +49,7 @@ internal sealed class WalRecordSealer
 
         Span<byte> record = _output.AsSpan(_length, maxBytes);
         Span<byte> stored = record[WalFormat.RecordHeaderBytes..];
-        int storedBytes = payload.Length < SmallestCompressedBytes ? 0 : Lz4Block.Compress(payload, stored);
+        int storedBytes = Compress(pending.Type, payload, stored);
         bool isCompressed = storedBytes > 0;
         if (!isCompressed)
         {
@@ -63,5 +66,25 @@ internal sealed class WalRecordSealer
         header.Write(record);
         WalRecordHeader.Seal(record[..header.TotalBytes], segmentNumber);
         _length += header.TotalBytes;
+    }
+
+    // LZ4 is slowest where it gains least, as on irregular timestamps. If it saves less than a fifth of a large record, the next ones are not tried.
+    private int Compress(WalRecordType type, ReadOnlySpan<byte> payload, Span<byte> stored)
+    {
+        if (payload.Length < LargeBytes)
+        {
+            return payload.Length < SmallestCompressedBytes ? 0 : Lz4Block.Compress(payload, stored);
+        }
+
+        ref int skipsLeft = ref _skipsLeft[(byte)type];
+        if (skipsLeft > 0)
+        {
+            skipsLeft--;
+            return 0;
+        }
+
+        int storedBytes = Lz4Block.Compress(payload, stored);
+        skipsLeft = storedBytes == 0 || storedBytes > payload.Length / 5 * 4 ? SkippedAfterPoorResult : 0;
+        return storedBytes;
     }
 }

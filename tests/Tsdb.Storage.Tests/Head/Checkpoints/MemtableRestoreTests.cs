@@ -47,6 +47,24 @@ public sealed class MemtableRestoreTests
         return agrees;
     }
 
+    [Test]
+    public void Of_OpenChunksOfASparseSeries_StayWithinAWindow()
+    {
+        const long DayNs = 86_400 * Timestamps.NsPerSecond;
+        var memtable = new ShardMemtable();
+        foreach (int day in new[] { 3, 4, 1, 2 })
+        {
+            memtable.Append(0, day * DayNs, day);
+        }
+
+        using (var chunks = new CheckpointChunks(memtable))
+        {
+            Assert.That(chunks.Of(0).Select(chunk => (chunk.Rank, chunk.MaxTimeNs / DayNs)), Is.EqualTo(new (long, long)[] { (0, 3), (0, 4), (1, 1), (1, 2) }));
+        }
+
+        memtable.Release();
+    }
+
     private static void AppendAny(Random random, long[] newest, params ShardMemtable[] memtables)
     {
         int series = random.Next(newest.Length);

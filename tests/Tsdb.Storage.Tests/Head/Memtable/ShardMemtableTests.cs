@@ -47,6 +47,19 @@ public sealed class ShardMemtableTests
     }
 
     [Test]
+    public void Append_SparseSeries_FillsChunksAcrossWindows()
+    {
+        for (int i = 0; i < 300; i++)
+        {
+            _memtable.Append(1, i * WindowNs, 7);
+        }
+
+        _memtable.Append(2, 1000 * WindowNs, 7);
+
+        Assert.That(Chunks(1).Select(chunk => (chunk.Count, chunk.MaxTimeNs)), Is.EqualTo(new[] { (240, 239 * WindowNs), (60, (300 * WindowNs) - 1) }));
+    }
+
+    [Test]
     public void Append_NoisyValues_ClosesChunksAtOneKibibyteAndStaysAtThatSize()
     {
         var random = new Random(1);
@@ -63,11 +76,11 @@ public sealed class ShardMemtableTests
     [Test]
     public void Append_FinerTimestamps_OpensAChunkOfThatUnitAndStaysFine()
     {
-        _memtable.Append(1, 1 * Second, 1);
-        _memtable.Append(1, 2 * Second, 2);
-        _memtable.Append(1, (2 * Second) + Timestamps.NsPerMillisecond, 3);
-        _memtable.Append(1, (2 * Second) + 5, 3); // late, so not in the in-order chunks
-        _memtable.Append(1, (2 * Second) + Timestamps.NsPerMillisecond + 5, 3);
+        _memtable.Append(1, WindowNs - (2 * Second), 1);
+        _memtable.Append(1, WindowNs - Second, 2);
+        _memtable.Append(1, WindowNs - Second + Timestamps.NsPerMillisecond, 3);
+        _memtable.Append(1, WindowNs - Second + 5, 3); // late, so not in the in-order chunks
+        _memtable.Append(1, WindowNs - Second + Timestamps.NsPerMillisecond + 5, 3);
         _memtable.Append(1, WindowNs, 4);
 
         Assert.That(
