@@ -47,7 +47,7 @@ public sealed class DictionaryChunkTests
             int to = random.Next(from + 1, count + 1);
 
             Assert.That(Read(payload, count, 0, count)?.SequenceEqual(expected), Is.True, $"{count} values");
-            Assert.That(Read(payload, count, from, to)?.SequenceEqual(expected[from..to]), Is.True, $"{from} to {to} of {count} values");
+            Assert.That(Read(payload, count, from, to)?.SequenceEqual(expected.Take(from..to)), Is.True, $"{from} to {to} of {count} values");
         }
     }
 

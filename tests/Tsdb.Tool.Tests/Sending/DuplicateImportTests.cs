@@ -4,7 +4,6 @@ using Tsdb.Embedded;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Matching;
-using Tsdb.Model.Samples;
 using Tsdb.Testing.Files;
 using Tsdb.Tool.Sending;
 using MatchType = Tsdb.Model.Matching.MatchType;
