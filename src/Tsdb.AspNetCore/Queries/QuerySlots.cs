@@ -34,7 +34,7 @@ internal sealed class QuerySlots(int count, int queueLength, string rejection)
         lock (_gate)
         {
             Claimant claimant = _claimants.GetValueOrDefault(tenant) ?? (_claimants[tenant] = new Claimant());
-            if (MayStart(claimant)) // nobody who may start is ever left waiting, so this overtakes no query of its tenant
+            if (MayStart(claimant)) // an eligible query is never queued, so this keeps FIFO order within its tenant
             {
                 return new(Start(claimant));
             }

@@ -211,7 +211,7 @@ internal sealed class HeldRows(IAppender engine, Action<long>? reserveMemory = n
         return true;
     }
 
-    // Series are told apart by their labels, because one series can have two handles after an eviction.
+    // Series are identified by their labels, because one series can have two handles after an eviction.
     private SeriesHandle Remember(ReadOnlySpan<byte> labels, SeriesHandle handle)
     {
         _group.ResetWrittenCount();

@@ -70,7 +70,7 @@ public sealed partial class TargetScraperTests : IAsyncDisposable
     [TestCase("a{\"\"=\"1\"} 1\n", "line 1: a label name is empty")]
     [TestCase("a{b=\"\n\"} 1\nc{d=\"} 1\ne 1\n", "line 3: ")]
     [TestCase("a-b 1\n", "line 1: invalid character in the metric name")]
-    [TestCase("a 1 @0.5\n", "line 1: the timestamp is not a whole number")]
+    [TestCase("a 1 @0.5\n", "line 1: the timestamp is not an integer number")]
     public async Task Scrape_InvalidBody_FailsWithTheLine(string body, string error)
     {
         Target target = TargetOf();

@@ -70,7 +70,7 @@ internal sealed class SampleNumbers(SeriesLabels labels, bool isScrape = false)
 
         bool isInteger = Utf8Parser.TryParse(word, out long timestampMs, out int read) && read == word.Length;
         TimestampNs = Timestamps.FromMilliseconds(timestampMs);
-        return isInteger || Fail("the timestamp is not a whole number of milliseconds", end);
+        return isInteger || Fail("the timestamp is not an integer number of milliseconds", end);
     }
 
     private bool TryTakeTime(ReadOnlySpan<byte> word, int end)

@@ -10,7 +10,7 @@ internal readonly record struct RowRange(InfluxSeries Series, int Start, int Cou
 /// <param name="IsPartial">True if the series continues.</param>
 internal sealed record Chunk(IReadOnlyList<RowRange> Rows, bool IsPartial);
 
-/// <summary>Cuts the pieces of a statement's series into chunks. It keeps the last one back, since a chunk says whether more follow. Not thread-safe.</summary>
+/// <summary>Cuts the pieces of a statement's series into chunks. It buffers the last one, since a chunk says whether more follow. Not thread-safe.</summary>
 /// <param name="maxRows">The rows of a full chunk.</param>
 internal sealed class ChunkCutter(int maxRows)
 {
@@ -45,7 +45,7 @@ internal sealed class ChunkCutter(int maxRows)
         _sizeBytes += piece.SizeBytes;
     }
 
-    /// <summary>Returns the rows that it has kept back, if any.</summary>
+    /// <summary>Returns the buffered rows, if any.</summary>
     public Chunk Take(bool isPartial)
     {
         var chunk = new Chunk(_rows, isPartial);
