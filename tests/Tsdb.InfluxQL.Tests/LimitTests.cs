@@ -72,7 +72,7 @@ public sealed class LimitTests
             options => options with { Query = new() { MaxBytesPerQuery = 1 << 20, Memory = memory } });
 
         Assert.That(await test.RunAsync("SELECT f FROM m"), Does.EndWith("(setting MaxBytesPerQuery)."));
-        Assert.That(await test.RunAsync("SELECT median(f) FROM m"), Does.EndWith("(setting MaxBytesPerQuery)."));
+        Assert.That(await test.RunAsync("SELECT percentile(f, 50) FROM m"), Does.EndWith("(setting MaxBytesPerQuery)."));
         Assert.That(await test.RunAsync("SELECT mean(f), max(f) FROM m; SELECT top(f, 1) FROM m"), Is.EqualTo("m: 0 19999.5 39999; m: 39999 39999"));
         Assert.That(memory.HeldBytes, Is.Zero);
     }

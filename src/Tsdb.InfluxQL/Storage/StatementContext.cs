@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
@@ -65,18 +66,30 @@ internal sealed record StatementContext(IInfluxStore Store, string? Database, st
     /// <summary>Adds an item to a list, and charges the list's growth to the budget.</summary>
     public void Add<T>(List<T> list, in T item)
     {
-        if (list.Count == list.Capacity)
-        {
-            int capacity = Math.Max(4, 2 * list.Count);
-            Take(0, (long)(capacity - list.Count) * Unsafe.SizeOf<T>());
-            list.Capacity = capacity;
-        }
-
+        Reserve(list, 1);
         list.Add(item);
+    }
+
+    /// <summary>Like <see cref="Add"/>, for several items, which the caller must set.</summary>
+    public Span<T> Extend<T>(List<T> list, int count)
+    {
+        Reserve(list, count);
+        CollectionsMarshal.SetCount(list, list.Count + count);
+        return CollectionsMarshal.AsSpan(list)[^count..];
     }
 
     public void ChangeSchema(params IReadOnlyList<SchemaChange> changes) => Wait(Store.Schema.ChangeAsync(changes, Stop));
 
     /// <summary>Waits for a change of the data. Statements run on threads that may block.</summary>
     public static void Wait(ValueTask change) => change.AsTask().GetAwaiter().GetResult();
+
+    private void Reserve<T>(List<T> list, int count)
+    {
+        if (list.Capacity - list.Count < count)
+        {
+            int capacity = Math.Max(list.Count + count, Math.Max(4, 2 * list.Count));
+            Take(0, (long)(capacity - list.Capacity) * Unsafe.SizeOf<T>());
+            list.Capacity = capacity;
+        }
+    }
 }

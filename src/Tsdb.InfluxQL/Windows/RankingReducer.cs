@@ -4,7 +4,7 @@ using Tsdb.InfluxQL.Scanning;
 namespace Tsdb.InfluxQL.Windows;
 
 /// <summary><c>top</c> with the sign 1, and <c>bottom</c> with -1, without tags.</summary>
-internal sealed class RankingReducer(ReducerSetup setup, int sign, long count) : Reducer<List<Point>>(setup)
+internal sealed class RankingReducer(ReducerSetup setup, int sign, long count) : Reducer<RankingReducer.Candidates>(setup)
 {
     private const int Slack = 64;
 
@@ -15,26 +15,37 @@ internal sealed class RankingReducer(ReducerSetup setup, int sign, long count) :
         results.AddRange(candidates.OrderBy(point => point.TimeNs));
     }
 
-    protected override void Add(ref List<Point>? state, SourceSeries series, Run run)
+    protected override void Add(ref Candidates state, SourceSeries series, Run run)
     {
-        state ??= [];
+        (List<Point> points, double bound) = state.Points is null ? new Candidates([], double.NegativeInfinity) : state;
         for (int i = 0; i < run.Length; i++)
         {
-            Context.Add(state, new Point(run.TimesNs[i], run[i], series));
-            if (state.Count > (2 * count) + Slack)
+            if (sign * (run.IsPlain ? run.Numbers[i] : run[i].AsDouble()) < bound)
             {
-                Prune(state, sign, count);
+                continue;
+            }
+
+            Context.Add(points, new Point(run.TimesNs[i], run[i], series));
+            if (points.Count > (2 * count) + Slack)
+            {
+                Prune(points, sign, count);
+                bound = sign * points[^1].Value.AsDouble();
             }
         }
+
+        state = new Candidates(points, bound);
     }
 
-    protected override void Emit(List<Point> state, long startNs, List<Point> results) => EmitBest(state, sign, count, results);
+    protected override void Emit(Candidates state, long startNs, List<Point> results) => EmitBest(state.Points, sign, count, results);
 
     private static void Prune(List<Point> candidates, int sign, long count)
     {
         candidates.Sort((a, b) => ExtremeReducer.Rank(a, b, sign));
         CollectionsMarshal.SetCount(candidates, (int)Math.Min(count, candidates.Count));
     }
+
+    /// <summary>The points that may be among the best. Enough of them reach the bound, times the sign, so a lesser point is not.</summary>
+    internal readonly record struct Candidates(List<Point> Points, double Bound);
 }
 
 /// <summary><c>top</c> and <c>bottom</c> with tags: the best point of each combination of their values competes.</summary>
