@@ -51,6 +51,35 @@ public sealed class ConditionTests
         }
     }
 
+    [Test]
+    public async Task Select_WithAStringCondition_SeesOnlyTheLastWriteOfEachTime()
+    {
+        static string Lines(IEnumerable<int> times, string text) => string.Join('\n', times.Select(time => $"m s=\"{text}\" {time}"));
+
+        await using TestDatabase test = await TestDatabase.OpenAsync(Lines([5, 10, 15, 20], "a") + "\n" + Lines([1, 2, 3, 4, 6, 7, 8, 9, 30, 31], "b"));
+        await test.Database.CompactAsync();
+        await test.WriteAsync(Lines([9, 10, 11, 12, 13, 20, 21], "b") + "\n" + Lines([3, 31], "a"));
+
+        Assert.That(await test.RunAsync("SELECT s FROM m WHERE s = 'a'"), Is.EqualTo("m: 3 a, 5 a, 15 a, 31 a"));
+    }
+
+    [Test]
+    public async Task Select_Ranks_EqualThoseOfTheSortedValues([Values(0, 1L << 60)] long offset)
+    {
+        var random = new Random(1);
+        (int Time, long Value)[] points = [.. Enumerable.Range(1, 2001).Select(time => (time, offset + random.Next(700)))];
+        await using TestDatabase test = await TestDatabase.OpenAsync(string.Join('\n', points.Select(p => $"m,h=h{p.Time % 3} i={p.Value}i {p.Time}")));
+
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(await test.RunAsync("SELECT percentile(i, 90) FROM m"), Is.EqualTo(Print([points.OrderBy(p => p.Value).ElementAt(1800)])));
+            Assert.That(await test.RunAsync("SELECT top(i, 7) FROM m"), Is.EqualTo(Print(points.OrderByDescending(p => p.Value).Take(7))));
+            Assert.That(await test.RunAsync("SELECT bottom(i, 7) FROM m"), Is.EqualTo(Print(points.OrderBy(p => p.Value).Take(7))));
+        }
+
+        static string Print(IEnumerable<(int Time, long Value)> rows) => "m: " + string.Join(", ", rows.Order().Select(row => $"{row.Time} {row.Value}i"));
+    }
+
     private static async Task<TestDatabase> OpenAsync(Random random)
     {
         TestDatabase test = await TestDatabase.OpenAsync(RandomLines.Of(random, maxPerSeries: 3000));

@@ -24,6 +24,7 @@ internal sealed class RowFilter
     private readonly FieldValue[][] _inputs; // one row: a cell for each field, and then the tags
     private readonly Dictionary<SourceSeries, List<long>> _exceptions = [];
     private TimeRange? _prepared;
+    private ValueFilter? _passingValues; // of the only field, if they are known
 
     public RowFilter(Table table, Expression condition, StatementContext context)
     {
@@ -52,7 +53,8 @@ internal sealed class RowFilter
         (var buffer, bool passes, List<long> exceptions, int next, int ahead) = (new RunBuffer(read.Sink), false, [], 0, 0);
         if (RangeOfPassing(read.Range) is { IsEmpty: false } range)
         {
-            _table.Read(new ColumnRead(read.Variable, range, Filter) { IsWanted = Begin, Shortcut = Skips });
+            ValueFilter? values = _fields is [var only] && only == read.Variable ? _passingValues : null;
+            _table.Read(new ColumnRead(read.Variable, range, Filter) { IsWanted = Begin, Shortcut = Skips, Values = values });
         }
 
         bool Begin(SourceSeries series)
@@ -82,6 +84,11 @@ internal sealed class RowFilter
 
             for (int i = 0; i < run.Length && (passes || next < timesNs.Length); i++)
             {
+                if (!passes && run.TimesNs[i] < timesNs[next] && (i = run.IndexAtOrAfter(timesNs[next], i)) == run.Length)
+                {
+                    break;
+                }
+
                 while (next < timesNs.Length && timesNs[next] < run.TimesNs[i])
                 {
                     next++;
@@ -137,6 +144,7 @@ internal sealed class RowFilter
     private void PrepareOne(Variable field, TimeRange range)
     {
         (SingleFieldTest? test, List<long>? own) = (_tags.Length == 0 ? TestFor(null) : null, null);
+        _passingValues = test is not null && !PassesWithoutFields(null) ? test.Values : null;
         _table.Read(new ColumnRead(field with { IsTransient = true }, range, Find)
         {
             IsWanted = Begin,

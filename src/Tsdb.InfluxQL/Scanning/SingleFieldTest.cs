@@ -46,7 +46,8 @@ internal sealed class SingleFieldTest
         {
             ValueFilter values = Values!;
             ReadOnlySpan<double> numbers = run.Numbers;
-            while (from < numbers.Length && !values.Contains(numbers[from]))
+            (double min, double max) = values.Intervals is [] ? (1, 0) : (values.Intervals[0].Min, values.Intervals[^1].Max);
+            while (from < numbers.Length && (numbers[from] < min || numbers[from] > max || !values.Contains(numbers[from])))
             {
                 from++;
             }

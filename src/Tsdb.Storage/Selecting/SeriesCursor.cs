@@ -32,7 +32,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     private readonly bool _narrowsFloats;
     private readonly bool _narrowsOpaque;
     private readonly TierReader? _tier; // null if no source is tiered, as is _readAhead
-    private readonly MergedOpaqueReader _opaque = new();
+    private readonly MergedOpaqueReader _opaque;
     private readonly List<ChunkSlice> _chunks = [];
     private readonly List<ChunkSlice> _opaqueChunks = [];
     private ReadAhead? _readAhead; // shared with the forks
@@ -65,6 +65,7 @@ internal sealed class SeriesCursor : ISeriesCursor
         _series = series;
         _selection = selection;
         _range = selection.Range;
+        _opaque = new MergedOpaqueReader { Filter = selection.IsTyped ? selection.ValueFilter : null };
         _memory = selection.Memory;
         _notes = selection.Notes;
         _missing = _notes is null ? null : new MissingChunks(_notes);

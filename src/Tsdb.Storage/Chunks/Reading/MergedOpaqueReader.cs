@@ -15,6 +15,9 @@ internal sealed class MergedOpaqueReader : IHistogramReader
     private OpaqueLayer? _current;
     private bool _isClosed; // the chunks may be freed or unmapped
 
+    /// <summary>If set, the reader may omit samples with other values.</summary>
+    public ValueFilter? Filter { private get; init; }
+
     /// <inheritdoc/>
     public long TimestampNs => Current.TimestampNs;
 
@@ -61,6 +64,7 @@ internal sealed class MergedOpaqueReader : IHistogramReader
         ObjectDisposedException.ThrowIf(_isClosed, this);
         _current?.Take();
         _current = null;
+        long othersNs = long.MaxValue; // no other layer has an earlier sample
         for (int i = 0; i < _count; i++)
         {
             OpaqueLayer layer = _layers[i];
@@ -69,15 +73,27 @@ internal sealed class MergedOpaqueReader : IHistogramReader
                 continue;
             }
 
-            if (_current is null || layer.TimestampNs < _current.TimestampNs)
+            if (_current is null)
             {
                 _current = layer;
+                continue;
             }
-            else if (layer.TimestampNs == _current.TimestampNs)
+
+            othersNs = Math.Min(othersNs, Math.Max(layer.TimestampNs, _current.TimestampNs));
+            if (layer.TimestampNs == _current.TimestampNs)
             {
                 _current.Take();
                 _current = layer;
             }
+            else if (layer.TimestampNs < _current.TimestampNs)
+            {
+                _current = layer;
+            }
+        }
+
+        if (Filter is not null)
+        {
+            _current?.SkipUnless(Filter, othersNs);
         }
 
         return _current is not null;

@@ -3,6 +3,7 @@ using Tsdb.Encoding.Chunks;
 using Tsdb.Encoding.Opaque;
 using Tsdb.Encoding.Raw;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Chunks.Reading;
@@ -58,6 +59,20 @@ internal sealed class OpaqueLayer
 
     /// <summary>Consumes the current sample.</summary>
     public void Take() => _position++;
+
+    /// <summary>Consumes the samples that a filter lacks, but stops at the last decoded one, and at the last one before a time.</summary>
+    public void SkipUnless(ValueFilter filter, long beforeNs)
+    {
+        ReadOnlySpan<long> timestampsNs = _samples.TimestampsNs;
+        int position = _position;
+        while (_hidden is null && position + 1 < timestampsNs.Length && timestampsNs[position + 1] < beforeNs && timestampsNs[position + 1] <= _range.MaxTimeNs
+            && !filter.Contains(_samples.ValueAt(position)))
+        {
+            position++;
+        }
+
+        _position = position;
+    }
 
     /// <summary>Decodes chunks until there is a current sample in the range; false when the layer has no more.</summary>
     public bool TryFill()
