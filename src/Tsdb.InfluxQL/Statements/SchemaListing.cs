@@ -142,9 +142,10 @@ internal sealed class SchemaListing(ShowStatement show, StatementContext context
         return range.IsEmpty ? [] : alternatives.SelectMany(matchers => show.Subject switch
         {
             ShowSubject.Measurements => _schema.HasSeries(measurement, matchers, range) ? [[measurement.Name]] : [],
-            ShowSubject.TagKeys => _schema.TagKeys(measurement, matchers, range).Where(show.IsKey).Select(key => new[] { key }),
+            ShowSubject.TagKeys => _schema.TagKeys(measurement, matchers, range).Where(show.Keys.Contains).Select(key => new[] { key }),
             ShowSubject.TagValues =>
-                from key in _schema.TagKeys(measurement, matchers, range).Distinct().Where(show.IsKey)
+                from key in show.Keys.Names?.Where(name => measurement.TagOf(measurement.LabelOf(name)) == name)
+                    ?? _schema.TagKeys(measurement, matchers, range).Distinct().Where(show.Keys.Contains)
                 from value in _schema.TagValues(measurement, key, matchers, range)
                 select new[] { key, value },
             ShowSubject.Series => _schema.TagSets(measurement, matchers, range).Select(tags => new[] { LineText.SeriesKey(measurement.Name, tags) }),

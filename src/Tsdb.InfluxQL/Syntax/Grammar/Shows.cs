@@ -13,17 +13,17 @@ internal static class Shows
 
     private static readonly Parser<string?> On = Clause("ON", DatabaseName);
 
-    private static readonly Parser<Func<string, bool>> KeyList =
+    private static readonly Parser<KeyChoice> KeyList =
         from keys in After("(", Name.SeparatedBy(","))
         from close in Expect(")")
-        select (Func<string, bool>)keys.ToHashSet().Contains;
+        select KeyChoice.Of(keys);
 
-    private static readonly Parser<Func<string, bool>> KeyFilter = Choice(
-        ("=", Name.Select<string, Func<string, bool>>(name => key => key == name)),
-        ("!=", Name.Select<string, Func<string, bool>>(name => key => key != name)),
-        ("<>", Name.Select<string, Func<string, bool>>(name => key => key != name)),
-        ("=~", Regex.Select<RegexLiteral, Func<string, bool>>(pattern => pattern.IsMatch)),
-        ("!~", Regex.Select<RegexLiteral, Func<string, bool>>(pattern => key => !pattern.IsMatch(key))),
+    private static readonly Parser<KeyChoice> KeyFilter = Choice(
+        ("=", Name.Select(name => KeyChoice.Of([name]))),
+        ("!=", Name.Select(name => new KeyChoice(key => key != name))),
+        ("<>", Name.Select(name => new KeyChoice(key => key != name))),
+        ("=~", Regex.Select(pattern => new KeyChoice(pattern.IsMatch))),
+        ("!~", Regex.Select(pattern => new KeyChoice(key => !pattern.IsMatch(key)))),
         ("IN", KeyList));
 
     private static readonly Parser<Counting> Cardinality = Peek.Then(next => next.Is("EXACT")
@@ -57,6 +57,6 @@ internal static class Shows
         Parser<ShowStatement> measurement = Measurement.Select(source => show with { Sources = [source] });
         return show.Subject == ShowSubject.Measurements
             ? Clause("WITH", After("MEASUREMENT", Choice(("=", measurement), ("=~", measurement))), show)
-            : Clause("WITH", After("KEY", KeyFilter).Select(isKey => show with { IsKey = isKey }), show);
+            : Clause("WITH", After("KEY", KeyFilter).Select(keys => show with { Keys = keys }), show);
     }
 }

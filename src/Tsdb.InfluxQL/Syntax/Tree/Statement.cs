@@ -31,14 +31,25 @@ internal sealed record ShowStatement(ShowSubject Subject, Counting Counting = Co
 
     public IReadOnlyList<MeasurementSource> Sources { get; init; } = [];
 
-    /// <summary>Selects the tag keys of <c>WITH KEY</c>.</summary>
-    public Func<string, bool> IsKey { get; init; } = _ => true;
+    public KeyChoice Keys { get; init; } = new(_ => true);
 
     public Expression? Condition { get; init; }
 
     public Page Rows { get; init; }
 
     public Page Series { get; init; }
+}
+
+/// <summary>The tag keys of <c>WITH KEY</c>.</summary>
+/// <param name="Contains">Tests a key.</param>
+/// <param name="Names">All keys that pass; null unless the statement names them.</param>
+internal sealed record KeyChoice(Func<string, bool> Contains, IReadOnlyCollection<string>? Names = null)
+{
+    public static KeyChoice Of(IEnumerable<string> names)
+    {
+        HashSet<string> distinct = [.. names];
+        return new KeyChoice(distinct.Contains, distinct);
+    }
 }
 
 internal sealed record KillStatement(long QueryId) : Statement;
