@@ -46,7 +46,7 @@ internal sealed class Projection
         {
             foreach (ref FieldValue value in column.AsSpan(0, output.Count))
             {
-                if (value.IsNumber && !double.IsFinite(value.AsDouble()))
+                if (value.IsNonFinite)
                 {
                     value = default;
                 }

@@ -16,7 +16,7 @@ internal sealed record Frame(long[] TimesNs, FieldValue[][] Columns, int Count)
             {
                 foreach (FieldValue value in column.AsSpan(0, Count))
                 {
-                    length += value.IsNumber || value.Type != FieldType.Text ? 0 : value.AsString().Length;
+                    length += value.TextLength;
                 }
             }
 

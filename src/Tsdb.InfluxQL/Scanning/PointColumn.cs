@@ -22,6 +22,12 @@ internal sealed class PointColumn(StatementContext context)
 
     public int Count { get; private set; }
 
+    /// <summary>The type that <see cref="Numbers"/> stand for; none if the points are not plain.</summary>
+    public FieldType PlainType => _values is null ? _plainType : FieldType.None;
+
+    /// <summary>The values of a plain column that <see cref="Align"/> has returned.</summary>
+    public double[] Numbers => _numbers;
+
     /// <summary>The points in time order.</summary>
     public Run Points
     {

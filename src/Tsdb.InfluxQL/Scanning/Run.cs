@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using Tsdb.Model.Schema;
 
 namespace Tsdb.InfluxQL.Scanning;
@@ -40,6 +41,7 @@ internal readonly ref struct Run
     public FieldValue this[int index] => IsPlain ? ValueOf(Numbers[index], PlainType) : _values[index];
 
     /// <summary>Returns the value that a float of a plain run stands for.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static FieldValue ValueOf(double number, FieldType plainType) => plainType switch
     {
         FieldType.Float64 => FieldValue.From(number),

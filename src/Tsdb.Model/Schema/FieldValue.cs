@@ -25,6 +25,12 @@ public readonly record struct FieldValue
     /// <summary>True for a float or an integer.</summary>
     public bool IsNumber => _typeOrText == Float64 || _typeOrText == Signed64 || _typeOrText == Unsigned64;
 
+    /// <summary>True for an infinite float and for NaN.</summary>
+    internal bool IsNonFinite => !double.IsFinite(BitConverter.Int64BitsToDouble(_bits)) && _typeOrText == Float64;
+
+    /// <summary>The number of characters of a string; 0 for any other value.</summary>
+    internal int TextLength => (_typeOrText as string)?.Length ?? 0;
+
     /// <summary>Creates a float.</summary>
     public static FieldValue From(double value) => new(Float64, BitConverter.DoubleToInt64Bits(value));
 
