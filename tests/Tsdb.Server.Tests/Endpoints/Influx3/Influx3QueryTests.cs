@@ -127,6 +127,21 @@ public sealed class Influx3QueryTests
     }
 
     [Test]
+    public async Task DoGet_WideIntegerAmongFloats_FailsUnlessItIsCast()
+    {
+        await using RunningServer server = await RunningServer.StartAsync();
+        Assert.That((await server.WriteAsync("/write?db=d", "w,h=a v=9007199254740993i 1\nw,h=b v=0.5 2")).Status, Is.EqualTo(204));
+
+        FlightCall call = await FlightCall.QueryAsync(server, "SELECT v FROM w");
+
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That((call.Status, call.Message.Contains("round the integer 9007199254740993", StringComparison.Ordinal)), Is.EqualTo(("3", true)));
+            Assert.That((await FlightCall.QueryAsync(server, "SELECT v::float FROM w")).Status, Is.EqualTo("0"));
+        }
+    }
+
+    [Test]
     public async Task Query_NoRows_IsAnEmptyTable()
     {
         const string query = "SELECT f FROM m WHERE f > 9";

@@ -37,7 +37,7 @@ internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDispos
         long characters = 0;
         foreach (FieldValue value in series.ColumnOf(column.Index).Slice(start, count))
         {
-            characters += value.Type == FieldType.Text ? value.AsString().Length : 0;
+            characters += value.TextLength;
         }
 
         return characters;
@@ -89,6 +89,13 @@ internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDispos
     }
 
     private static void ClearBit(Span<byte> bits, int index) => bits[index >> 3] &= (byte)~(1 << (index & 7));
+
+    // A field of floats and integers keeps those integers that no float holds.
+    private static double FloatOf(FieldValue value) =>
+        value.AsDouble() is var number && (Math.Abs(number) < OpaqueValue.WideInteger || value.Type == FieldType.Float64
+            || (Int128)number == (value.Type == FieldType.Signed64 ? value.AsInt64() : (Int128)value.AsUInt64()))
+            ? number
+            : throw new InvalidCastException($"A float would round the integer {value}; select the field with ::float to accept that.");
 
     private static int Encode(string text, Span<byte> bytes)
     {
@@ -162,7 +169,7 @@ internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDispos
                 continue;
             }
 
-            bits[i] = numberType == FieldType.Float64 ? BitConverter.DoubleToInt64Bits(value.AsDouble())
+            bits[i] = numberType == FieldType.Float64 ? BitConverter.DoubleToInt64Bits(FloatOf(value))
                 : numberType == FieldType.Signed64 ? value.AsInt64()
                 : unchecked((long)value.AsUInt64());
         }
