@@ -3,15 +3,18 @@
 # The CPU time counts until InfluxDB has written its cache to files, which it starts after 10 s without writes.
 declare -A irregular_wait_seconds=([ours]=3 [influxdb]=18)
 
+make_irregular() {
+    mkdir -p "$work/run" "$work/data"
+    [[ ! -f $body_file ]] || return 0
+    log "generating $body_file"
+    loadgen irregular --workload "$1" --scale "$scale" --out "$body_file.part" >&2 && mv "$body_file.part" "$body_file"
+}
+
 measure_irregular() {
     local cpu_before cpu connections=2 data_end=1767225600 ask_options=(--epoch ns) body_file=$work/data/$scenario-$scale
     local influxdb_settings=('cache-snapshot-write-cold-duration = "10s"')
     data=$work/run/$server
-    mkdir -p "$work/run" "$work/data"
-    if [[ ! -f $body_file ]]; then
-        log "generating $body_file"
-        loadgen irregular --workload "$scenario" --scale "$scale" --out "$body_file.part" >&2 && mv "$body_file.part" "$body_file" || return
-    fi
+    make_irregular "$scenario" || return
     rm -rf "$data" "$data".*
     start_server || return
     settle_cpu

@@ -8,7 +8,7 @@ work=${TSDB_BENCH_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tsdb-bench}
 server_dir=${TSDB_BENCH_SERVER:-$work/server} loadgen_dir=${TSDB_BENCH_LOADGEN:-$work/loadgen} tool_dir=${TSDB_BENCH_TOOL:-$work/tool}
 
 scenarios="load strings small series remote-write otlp otlp-histograms json-lines json-short json-gauges json-gauges-short late churn queries first windows histograms long death"
-scenarios+=" influxql last ticks home events fleet fleet-large fleet-churn fleet-live fleet-ha fleet-pair refresh shards shards-series shards-fleet scrape scrape-large rules"
+scenarios+=" influxql last ticks home events rows fleet fleet-large fleet-churn fleet-live fleet-ha fleet-pair refresh shards shards-series shards-fleet scrape scrape-large rules"
 servers="ours vm prometheus influxdb"
 runs=3 fetch=0 port=9460 out=$work/results
 lines=10000 connections=4 hosts=1000 points=1080 seconds=20 settle_seconds=10
@@ -45,7 +45,7 @@ while (($#)); do
     shift
 done
 
-for file in lib.sh data.sh queries.sh first.sh long.sh last.sh irregular.sh death.sh churn.sh json-lines.sh fleet.sh shards.sh scrape.sh servers/tsdbserver.sh servers/victoriametrics.sh servers/prometheus.sh servers/influxdb.sh; do
+for file in lib.sh data.sh queries.sh first.sh long.sh last.sh irregular.sh rows.sh death.sh churn.sh json-lines.sh fleet.sh shards.sh scrape.sh servers/tsdbserver.sh servers/victoriametrics.sh servers/prometheus.sh servers/influxdb.sh; do
     # shellcheck source=/dev/null
     source "$here/$file"
 done
@@ -62,7 +62,7 @@ send() {
     if [[ $format == otlp* ]]; then headers=(--header "Content-Type: application/x-protobuf"); fi
     case $scenario in
         small) again=(--seconds "$seconds") parallel=64 ;;
-        long | last) again=(--times "$long_days" --advance-seconds 86400) ;;
+        long | last | rows) again=(--times "$long_days" --advance-seconds 86400) ;;
     esac
     # Prometheus rejects out-of-order samples; a single connection preserves the order.
     if [[ $format == remote-write ]]; then parallel=1; fi
@@ -175,7 +175,8 @@ main() {
                     rules:ours | rules:prometheus) measure_rules; continue ;;
                     fleet-ha:ours | fleet-pair:ours) measure_ha; continue ;;
                     ticks:ours | ticks:influxdb | home:ours | home:influxdb | events:ours | events:influxdb) measure_irregular; continue ;;
-                    scrape* | rules:* | fleet-ha:* | fleet-pair:* | ticks:* | home:* | events:*) continue ;;
+                    rows:ours | rows:influxdb) measure_rows; continue ;;
+                    scrape* | rules:* | fleet-ha:* | fleet-pair:* | ticks:* | home:* | events:* | rows:*) continue ;;
                 esac
                 if [[ $scenario =~ ^(fleet|refresh) ]]; then
                     [[ ! $server =~ ^(ours|vm)$ ]] || measure_fleet

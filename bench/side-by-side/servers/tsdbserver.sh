@@ -23,7 +23,7 @@ ours_write_url() {
         remote-write) echo "$url/api/v1/write" ;;
         otlp*) echo "$url/v1/metrics" ;;
         json-lines) echo "$url/api/v1/import" ;;
-        *) if [[ $scenario =~ ^(influxql|last|strings|ticks|home|events)$ ]]; then influxdb_write_url; else echo "$url/write?precision=ns"; fi ;;
+        *) if [[ $scenario =~ ^(influxql|last|strings|ticks|home|events|rows)$ ]]; then influxdb_write_url; else echo "$url/write?precision=ns"; fi ;;
     esac
 }
 
