@@ -1,4 +1,4 @@
-# Scenario "rows": 1 day and 10 days of the workload "ticks" under a heap of 512 MB. Reads the ends of the history, and then all of its rows.
+# Scenario "rows": 1 day of the workload "ticks", and 10 days under a heap of 512 MB. Reads the ends of the history, and then all of its rows.
 
 measure_rows() {
     local history long_days connections=2 data_end=1767225600 ask_options=(--epoch ns) body_file=$work/data/ticks-$scale
@@ -9,7 +9,7 @@ measure_rows() {
         long_days=${history#*:} history=${history%:*}
         [[ $server == ours || $long_days == 1 ]] || continue
         rm -rf "$data" "$data".*
-        DOTNET_GCHeapHardLimit=$(printf %x 512000000) start_server || return
+        DOTNET_GCHeapHardLimit=$(printf %x $((long_days > 1 ? 512000000 : 0))) start_server || return
         send line-protocol "$body_file" || { log "$scenario $server: the load failed, statuses $(field_of statuses)"; kill_server; return 1; }
         sleep "${irregular_wait_seconds[$server]}"
         [[ $server != ours ]] || ask_queries "${history}_loaded"
