@@ -11,7 +11,8 @@ internal sealed record Dashboard(
     string? Description = null,
     [property: Description("The default time range, such as 1h.")] string? Range = null,
     [property: Description("The default refresh interval, such as 30s.")] string? Refresh = null,
-    IReadOnlyList<Variable>? Variables = null)
+    IReadOnlyList<Variable>? Variables = null,
+    [property: Description("The database of the InfluxQL queries. Default: one that has their measurements.")] string? Database = null)
 {
     public const int CurrentFormat = 1;
 }
@@ -21,6 +22,9 @@ internal sealed record Panel(
     [property: Description("timeseries, stat, table, heatmap, or section for a heading.")] string Type,
     string Title = "",
     string? Description = null,
+    [property: Description("The smallest step, such as 1m, or a variable.")] string? Interval = null,
+    [property: Description("The name of a variable. The panel or section is shown once for each selected value.")] string? Repeat = null,
+    [property: Description("The database of the InfluxQL queries. Default: the dashboard's.")] string? Database = null,
     [property: Description("In columns, 1 to 24. Default: 12.")] int? Width = null,
     [property: Description("In rows of 38 px, 2 to 40. Default: 8.")] int? Height = null,
     IReadOnlyList<PanelQuery>? Queries = null,
@@ -46,10 +50,10 @@ internal sealed record Panel(
 
 /// <summary>A query of a panel.</summary>
 internal sealed record PanelQuery(
-    [property: Description("PromQL, with variables and macros.")] string Query,
+    [property: Description("PromQL or InfluxQL, with variables and macros.")] string Query,
     [property: Description("The name of each series, with {{label}} for the value of a label.")] string? Legend = null);
 
-/// <summary>A variable: a choice among a label's values or among fixed values, or else free text.</summary>
+/// <summary>A variable: a choice among a label's values, the results of an InfluxQL statement or fixed values, or else free text.</summary>
 internal sealed record Variable(
     string Name,
     [property: Description("The label whose values are offered.")] string? Label = null,
@@ -58,4 +62,6 @@ internal sealed record Variable(
     IReadOnlyList<string>? Default = null,
     [property: Description("True to allow several values, or all.")] bool? Multiple = null,
     [property: Description("The regular expression for all values. Default: their alternation.")] string? All = null,
-    bool? Hidden = null);
+    bool? Hidden = null,
+    [property: Description("An InfluxQL statement whose results are offered, such as SHOW TAG VALUES.")] string? Query = null,
+    [property: Description("Keeps the options that match, or their first group.")] string? Regex = null);

@@ -19,6 +19,8 @@ internal static class DashboardRules
     public static bool IsDuration([NotNullWhen(true)] string? text) =>
         text is not null && PrometheusDuration.TryParse(text, out TimeSpan duration) && duration > TimeSpan.Zero;
 
+    public static bool IsInterval([NotNullWhen(true)] string? text) => IsDuration(text) || text is ['$', _, ..] or ['[', '[', _, ..];
+
     public static bool IsVariableName([NotNullWhen(true)] string? name) =>
         name is [not (>= '0' and <= '9'), ..] and not ['_', '_', ..] && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_');
 
@@ -37,6 +39,9 @@ internal static class DashboardRules
             Require(names.Add(variable.Name), $"{path}.name", "is used by another variable");
             Require(variable.Label is not "", $"{path}.label", "must not be empty");
             Require(variable.Label is null || variable.Values is null, path, "must not have both a label and values");
+            Require(variable.Query is null || (variable.Label is null && variable.Values is null), path, "must not have a query beside a label or values");
+            Require(variable.Query?.Trim() is not "", $"{path}.query", "must not be empty");
+            Require(variable.Regex is null || (variable.Label ?? variable.Query) is not null, $"{path}.regex", "needs a label or a query");
             Require(variable.Match is null || variable.Label is not null, $"{path}.match", "needs a label");
             CheckEach(variable.Values, $"{path}.values", int.MaxValue);
             CheckEach(variable.Default, $"{path}.default", variable.Multiple == true ? int.MaxValue : 1);
@@ -51,6 +56,8 @@ internal static class DashboardRules
         Require(panel.Width is null or (>= 1 and <= Panel.Columns), $"{path}.width", $"must be 1 to {Panel.Columns}");
         Require(panel.Height is null or (>= Panel.MinHeight and <= Panel.MaxHeight), $"{path}.height", $"must be {Panel.MinHeight} to {Panel.MaxHeight}");
         Require(double.IsFinite(panel.Min ?? 0) && double.IsFinite(panel.Max ?? 0) && !(panel.Min >= panel.Max), path, "must have a min below its max");
+        Require(panel.Interval is null || IsInterval(panel.Interval), $"{path}.interval", "must be a duration, such as 1m, or a variable");
+        Require(panel.Repeat is null || IsVariableName(panel.Repeat), $"{path}.repeat", "must be the name of a variable");
         bool isSection = panel.Type == Panel.Section;
         Require(isSection != panel.Queries?.Count > 0, $"{path}.queries", isSection ? "must be omitted for a section" : "must have a query");
         CheckEach(panel.Queries, $"{path}.queries", Panel.MaxQueries, (query, at) => Require(query.Query.Trim() != "", $"{at}.query", "must not be empty"));

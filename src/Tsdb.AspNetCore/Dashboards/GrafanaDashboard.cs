@@ -28,10 +28,18 @@ internal static class GrafanaDashboard
         }
 
         Variable[] variables = GrafanaVariables.Convert(source, skipped);
+        int firstPanelNote = skipped.Count;
+        Panel[] converted =
+            [.. PanelsOf(source.Member("panels"), panels), .. Originals(source.Member("rows")).SelectMany(row => PanelsOfOldRow(row, panels))];
+        if (skipped.Count > firstPanelNote && !converted.Any(panel => panel.Queries?.Count > 0))
+        {
+            throw new DashboardException($"No panel can be imported. {string.Join(' ', skipped.Skip(firstPanelNote).Take(3))}");
+        }
+
         var dashboard = new Dashboard(
             Dashboard.CurrentFormat,
             source.Member("title").Text() ?? "Imported dashboard",
-            [.. PanelsOf(source.Member("panels"), panels), .. source.Member("rows").Items().SelectMany(row => PanelsOfOldRow(row, panels))],
+            converted,
             source.Member("description").Text(),
             range,
             source.Member("refresh").Text() is var refresh && DashboardRules.IsDuration(refresh) ? refresh : null,
@@ -49,8 +57,12 @@ internal static class GrafanaDashboard
     private static bool IsDashboard(JsonElement value) => value.Member("schemaVersion").Number() is not null || value.Member("rows").Items().Length > 0
         || value.Member("panels").Items().Any(panel => panel.Member("targets").ValueKind != default || panel.Member("gridPos").ValueKind != default);
 
+    // Old versions also save the copies of a repeated panel or row.
+    private static IEnumerable<JsonElement> Originals(JsonElement list) =>
+        list.Items().Where(item => item.Member("repeatPanelId").Number() is null && item.Member("repeatRowId").Number() is null);
+
     // Placing the panels in this order reproduces a layout without gaps. A collapsed row contains its panels; an open one is followed by them.
-    private static IEnumerable<Panel> PanelsOf(JsonElement list, GrafanaPanel panels) => list.Items()
+    private static IEnumerable<Panel> PanelsOf(JsonElement list, GrafanaPanel panels) => Originals(list)
         .OrderBy(panel => panel.Member("gridPos", "y").Number()).ThenBy(panel => panel.Member("gridPos", "x").Number())
         .SelectMany(panel => panel.Member("type").Text() == "row"
             ? PanelsOf(panel.Member("panels"), panels).Prepend(panels.Section(panel))
@@ -61,8 +73,9 @@ internal static class GrafanaDashboard
     {
         JsonElement height = row.Member("height");
         double pixels = height.Number() ?? (int.TryParse(height.Text()?.TrimEnd('p', 'x'), out int number) ? number : 250);
-        IEnumerable<Panel> content = row.Member("panels").Items()
+        IEnumerable<Panel> content = Originals(row.Member("panels"))
             .SelectMany(panel => panels.Convert(panel, 2 * (panel.Member("span").Number() ?? 4), Math.Ceiling(pixels / RowPixels)));
-        return row.Member("showTitle").IsTrue() || row.Member("collapse").IsTrue() ? content.Prepend(panels.Section(row)) : content;
+        bool hasHeading = row.Member("showTitle").IsTrue() || row.Member("collapse").IsTrue() || row.Member("repeat").Text() is not null;
+        return hasHeading ? content.Prepend(panels.Section(row)) : content;
     }
 }

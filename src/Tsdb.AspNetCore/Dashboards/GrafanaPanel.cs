@@ -17,12 +17,7 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
     public Panel Section(JsonElement row)
     {
         string title = row.Member("title").Text() ?? "";
-        if (row.Member("repeat").Text() is { } variable)
-        {
-            skipped.Add($"Row \"{title}\" is shown once, not for each ${variable}.");
-        }
-
-        return new Panel(Panel.Section, title, Collapsed: Flag(row.Member("collapsed").IsTrue() || row.Member("collapse").IsTrue()));
+        return new Panel(Panel.Section, title, Repeat: RepeatOf(row), Collapsed: Flag(row.Member("collapsed").IsTrue() || row.Member("collapse").IsTrue()));
     }
 
     /// <summary>Returns the converted panel, or none.</summary>
@@ -40,14 +35,16 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
         PanelQuery[] queries = QueriesOf(source, notes);
         if (type is null || queries.Length == 0)
         {
-            string reason = type is not null ? "it has no PromQL query"
+            string reason = type is not null ? "it has no PromQL or InfluxQL query"
                 : original is null ? "it has no type, or its library panel is missing"
                 : $"the type {original} is not supported";
             skipped.Add($"Panel \"{title}\" was skipped: {reason}.");
             return [];
         }
 
-        Panel panel = WithOptions(new Panel(type, title, source.Member("description").Text(), Queries: queries), source, notes);
+        string? interval = IntervalOf(source) ?? GrafanaInfluxQuery.DefaultInterval(queries);
+        var panel = new Panel(type, title, source.Member("description").Text(), interval, RepeatOf(source), Queries: queries);
+        panel = WithOptions(panel, source, notes);
         NoteUnsupported(source, notes);
         if (notes.Count > 0)
         {
@@ -148,21 +145,18 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
             .. UnsupportedLists.Where(list => source.Member(list.Path).Items().Length > 0).Select(list => list.Name),
             .. HasVisibleThresholds(source) ? ["thresholds"] : Array.Empty<string>(),
             .. (source.Member("timeFrom").Text() ?? source.Member("timeShift").Text()) is null ? Array.Empty<string>() : ["its own time range"],
-            .. source.Member("targets").Items().Append(source).Any(HasMinInterval) ? ["the minimum interval"] : Array.Empty<string>(),
         ];
         if (ignored.Length > 0)
         {
             notes.Add($"skipped {string.Join(", ", ignored)}");
         }
-
-        if (source.Member("repeat").Text() is { } variable)
-        {
-            notes.Add($"it is shown once, not for each ${variable}");
-        }
     }
 
-    // It widens $__interval and $__rate_interval, so a query such as increase(x[$__interval]) has other values without it.
-    private static bool HasMinInterval(JsonElement owner) => owner.Member("interval").Text() is not null;
+    private static string? RepeatOf(JsonElement source) => source.Member("repeat").Text() is var name && DashboardRules.IsVariableName(name) ? name : null;
+
+    // A query's minimum interval precedes the panel's. Old versions write it as >10s.
+    private static string? IntervalOf(JsonElement source) => source.Member("targets").Items().Where(target => !target.Member("hide").IsTrue()).Append(source)
+        .Select(owner => owner.Member("interval").Text()?.TrimStart('>', ' ')).FirstOrDefault(DashboardRules.IsInterval);
 
     // Grafana gives every panel thresholds, but a graph draws them only on request.
     private static bool HasVisibleThresholds(JsonElement source)
@@ -179,15 +173,17 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
         var queries = new List<PanelQuery>();
         foreach (JsonElement target in source.Member("targets").Items())
         {
-            bool isPromQL = (SourceTypeOf(target) ?? SourceTypeOf(source)) is not ("loki" or "__expr__"); // others have no member expr
+            string? sourceType = SourceTypeOf(target) ?? SourceTypeOf(source);
+            string? promQL = sourceType is "loki" or "__expr__" or "influxdb" ? null : target.Member("expr").Text(); // others have no member expr
+            string? query = promQL ?? (sourceType is null or "influxdb" ? GrafanaInfluxQuery.Of(target) : null);
             string? reason = target.Member("hide").IsTrue() ? "is hidden"
-                : !isPromQL || target.Member("expr").Text() is null ? "is not PromQL"
+                : query is null ? GrafanaInfluxQuery.OtherLanguageOf(target) is { } language ? $"is {language}" : "is not PromQL or InfluxQL"
                 : queries.Count == Panel.MaxQueries ? $"exceeds the limit of {Panel.MaxQueries}"
                 : null;
             if (reason is null)
             {
-                string? legend = target.Member("legendFormat").Text();
-                queries.Add(new PanelQuery(target.Member("expr").Text()!, legend == "__auto" ? null : legend));
+                string? legend = target.Member(promQL is null ? "alias" : "legendFormat").Text();
+                queries.Add(new PanelQuery(query!, legend == "__auto" ? null : legend));
             }
             else
             {

@@ -64,20 +64,21 @@ internal static partial class GrafanaVariables
 
     private static Variable OfQuery(Variable variable, string query, string? filter, List<string> skipped)
     {
+        // The saved selection is dropped: it names the hosts of the dashboard's author.
+        Variable listed = variable with { Regex = filter?.Trim('/') is null or ".*" or "(.*)" ? null : filter, Default = null };
+        if (GrafanaInfluxQuery.IsStatement(query))
+        {
+            return listed with { Query = query.Trim() };
+        }
+
         if (LabelValues().Match(query) is not { Success: true } call)
         {
-            skipped.Add($"Variable \"{variable.Name}\" became a text field: only label_values is supported, not {query}.");
+            skipped.Add($"Variable \"{variable.Name}\" became a text field: only label_values and InfluxQL are supported, not {query}.");
             return variable with { All = variable.Multiple == true ? variable.All ?? ".*" : null, Hidden = null };
         }
 
-        if (filter?.Trim('/') is not (null or ".*" or "(.*)"))
-        {
-            skipped.Add($"Variable \"{variable.Name}\": skipped the regular expression {filter}.");
-        }
-
-        // The saved selection is dropped: it names the hosts of the dashboard's author.
         string match = call.Groups["match"].Value.Trim();
-        return variable with { Label = call.Groups["label"].Value, Match = match.Length > 0 ? match : null, Default = null };
+        return listed with { Label = call.Groups["label"].Value, Match = match.Length > 0 ? match : null };
     }
 
     // Each item is a value, or "text : value".

@@ -68,14 +68,14 @@ public sealed class DashboardDocumentTests
            {'type': 'stat', 'title': 'G', 'width': 6, 'height': 8, 'unit': 'number', 'reduce': 'max', 'queries': [{'query': 'g'}]},
            {'type': 'section', 'title': 'More', 'collapsed': true},
            {'type': 'heatmap', 'title': 'H', 'width': 12, 'height': 8, 'unit': 'seconds', 'queries': [{'query': 'h'}]},
-           {'type': 'table', 'title': 'T', 'width': 12, 'height': 8, 'queries': [{'query': 't'}]}]}
+           {'type': 'table', 'title': 'T', 'repeat': 'job', 'width': 12, 'height': 8, 'queries': [{'query': 't'}]}]}
         """,
         "Variable 'f' was skipped: its name or its type adhoc is not supported.",
-        "Variable 'top' became a text field: only label_values is supported, not query_result(up).",
+        "Variable 'top' became a text field: only label_values and InfluxQL are supported, not query_result(up).",
         "Panel 'S': skipped query B, which is hidden.",
         "Panel 'G': the gauge is shown as a stat; the unit celsius is shown as a plain number.",
-        "Panel 'T': skipped transformations; it is shown once, not for each $job.",
-        "Panel 'Logs' was skipped: it has no PromQL query.",
+        "Panel 'T': skipped transformations.",
+        "Panel 'Logs' was skipped: it has no PromQL or InfluxQL query.",
         "Panel 'Notes' was skipped: the type text is not supported.",
         "Annotation 'Deploys' was skipped.");
 
@@ -106,20 +106,7 @@ public sealed class DashboardDocumentTests
         """,
         "The time range from now/d was replaced by the last 1h.",
         "Panel 'S': skipped thresholds.",
-        "Panel 'L' was skipped: it has no PromQL query.");
-
-    [TestCase("'interval': '1d', 'targets': [{'expr': 'a'}]", "Panel \"P\": skipped the minimum interval.")]
-    [TestCase("'targets': [{'expr': 'a', 'interval': '1d'}]", "Panel \"P\": skipped the minimum interval.")]
-    [TestCase("'interval': null, 'targets': [{'expr': 'a', 'interval': ''}]", null)]
-    public void Parse_GrafanaMinInterval_IsListed(string members, string? skipped) => Assert.That(
-        Parse("{'schemaVersion': 39, 'panels': [{'type': 'graph', 'title': 'P', " + members + "}]}").Skipped.SingleOrDefault(), Is.EqualTo(skipped));
-
-    [TestCase("(.*)", 0)]
-    [TestCase("/.*/", 0)]
-    [TestCase("/(.*):9100/", 1)]
-    public void Parse_GrafanaVariableFilter_IsListedIfItHasAnEffect(string filter, int count) => Assert.That(
-        Parse("{'schemaVersion': 39, 'templating': {'list': [{'name': 'a', 'type': 'query', 'query': 'label_values(a)', 'regex': '" + filter + "'}]}}").Skipped,
-        Has.Count.EqualTo(count));
+        "Panel 'L' was skipped: it has no PromQL or InfluxQL query.");
 
     [TestCase("utf-8")]
     [TestCase("utf-16")]

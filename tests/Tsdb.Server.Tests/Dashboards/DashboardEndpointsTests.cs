@@ -106,7 +106,8 @@ public sealed class DashboardEndpointsTests
     public async Task Files_InBothFormats_AreListedAndAnInvalidOneIsReported()
     {
         await File.WriteAllTextAsync(_files["own one.json"], Titled("Own").Replace(", ", ",\r\n"), System.Text.Encoding.UTF8); // with a BOM
-        await File.WriteAllTextAsync(_files["grafana.json"], """{"schemaVersion": 39, "title": "Theirs", "panels": [{"type": "text", "title": "Notes"}]}""");
+        await File.WriteAllTextAsync(
+            _files["grafana.json"], """{"title": "Theirs", "panels": [{"type": "text", "title": "Notes"}, {"type": "stat", "targets": [{"expr": "up"}]}]}""");
         await File.WriteAllTextAsync(_files["bad.json"], "{\n  \"title\": oops\n}");
         await File.WriteAllTextAsync(_files["README.md"], "Not a dashboard");
 

@@ -12,6 +12,9 @@ export interface Panel {
   type: PanelType;
   title: string;
   description?: string;
+  interval?: string;
+  repeat?: string;
+  database?: string;
   width?: number;
   height?: number;
   queries?: PanelQuery[];
@@ -33,6 +36,8 @@ export interface Variable {
   multiple?: boolean;
   all?: string;
   hidden?: boolean;
+  query?: string;
+  regex?: string;
 }
 
 /** docs/dashboards.md explains each member. */
@@ -43,6 +48,7 @@ export interface Dashboard {
   range?: string;
   refresh?: string;
   variables?: Variable[];
+  database?: string;
   panels: Panel[];
 }
 
