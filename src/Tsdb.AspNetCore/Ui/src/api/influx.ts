@@ -10,8 +10,11 @@ import { createTimeSlicer } from "./pacing";
 const builtInDatabase = "tsdb";
 const maxCells = 1_000_000;
 
+export const readTables = async (statements: string, db: string | undefined, signal?: AbortSignal) =>
+  (await collect({ q: statements, db, read_only: "true" }, signal)).tables;
+
 export const listDatabases = async (signal?: AbortSignal) =>
-  (await collect({ q: "SHOW DATABASES" }, signal)).tables.flatMap((table) => table.rows.map(([name]) => String(name)));
+  (await readTables("SHOW DATABASES", undefined, signal)).flatMap((table) => table.rows.map(([name]) => String(name)));
 
 export const defaultDatabase = (names: string[]) => names.find((name) => name !== builtInDatabase) ?? builtInDatabase;
 

@@ -19,7 +19,7 @@ export const withKeys = (dashboard: Dashboard): Dashboard => ({ ...dashboard, pa
 export const moved = <T>(items: T[], from: number, to: number) => items.toSpliced(from, 1).toSpliced(to, 0, items[from]);
 
 /** Returns the panels that are not in a collapsed section. */
-export function visiblePanels(panels: Panel[], isCollapsed: (section: Panel) => boolean): Panel[] {
+export function visiblePanels<T extends Pick<Panel, "type">>(panels: T[], isCollapsed: (section: T) => boolean): T[] {
   let isHidden = false;
   return panels.filter((panel) => {
     if (panel.type === "section") isHidden = isCollapsed(panel);

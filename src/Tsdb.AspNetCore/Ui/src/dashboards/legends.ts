@@ -9,7 +9,8 @@ const fillTemplate = (template: string, labels: Labels) => template.replace(/\{\
 export function namesOf(lines: Line[], { queries = [], title }: Panel, bindings: Bindings): string[] {
   const templates = queries.map(({ legend }) => interpolateText(legend ?? "", bindings));
   const { differing } = splitLabels(lines.filter(({ position }) => !templates[position]).map(({ labels }) => labels));
-  return lines.map(({ labels, position }) => {
+  return lines.map(({ labels, position, alias }) => {
+    if (alias) return alias;
     const own = differing.filter((name) => labels.has(name));
     const described = own.map((name) => (differing.length === 1 || name === nameLabel ? labels.get(name) : `${labelTitle(name)}=${labels.get(name)}`));
     const fallback = (queries.length === 1 && interpolateText(title, bindings)) || (queries[position]?.query ?? "");

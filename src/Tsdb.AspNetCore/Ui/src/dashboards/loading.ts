@@ -1,19 +1,21 @@
-import { labelValues } from "../api/catalog";
-import type { Panel, Variable } from "../api/dashboards";
+import type { Dashboard, Panel } from "../api/dashboards";
+import { queryGraph } from "../api/graphs";
+import { queryInflux } from "../api/influx";
 import { queryInstant, queryRange } from "../api/queries";
 import { measureSampleInterval } from "../api/sampling";
+import { findDatabase } from "../api/schema";
+import { gridOf, newest, resampled } from "../influxql/drawing";
+import { isInfluxQL } from "../influxql/statements";
 import { expandMacros, usesRateInterval } from "../promql/macros";
 import { selectorsOf } from "../promql/selectors";
-import { type Grid, gridFor } from "../series/grid";
+import { type Grid, gridFor, stepFor } from "../series/grid";
 import { maxLines } from "../series/lines";
-import type { TargetResponse } from "../series/response";
-import { minute, second } from "../text/duration";
-import { compareNaturally } from "../text/strings";
+import type { Series, TargetResponse } from "../series/response";
+import { minute, parseDuration, second } from "../text/duration";
 import type { Period } from "../text/time";
+import { aliasOf } from "./aliases";
 import { createLimiter } from "./createLimiter";
-import { type Bindings, interpolateQuery } from "./variables";
-
-export const maxOptions = 1000;
+import { type Bindings, interpolateQuery, interpolateText } from "./variables";
 
 /** Assumed until it is measured, and the least that is used. */
 export const minSampleInterval = 15 * second;
@@ -24,6 +26,8 @@ const limited = createLimiter(5);
 /** What the panels of a dashboard share. */
 export interface Scope extends Period {
   bindings: Bindings;
+  /** The database of InfluxQL; empty if the dashboard has none. */
+  database: string;
   sampleInterval: number;
   /** The refresh interval, if any. */
   live: number | undefined;
@@ -33,8 +37,15 @@ export interface Scope extends Period {
 
 export interface PanelRequest extends Period {
   queries: string[];
+  /** The legend of each query, which names the series of InfluxQL. */
+  aliases: string[];
+  database: string;
   /** Undefined for the values at the end of the range. */
   step: number | undefined;
+  /** The value of `$__interval`. */
+  interval: number;
+  /** How the values are used: as lines, as a stack or heatmap, which adds them up, or as figures. */
+  use: "lines" | "sums" | "figures";
 }
 
 export interface PanelData {
@@ -42,32 +53,57 @@ export interface PanelData {
   responses: TargetResponse[];
 }
 
-export function requestOf({ type, reduce, queries = [] }: Panel, { bindings, range, end, sampleInterval }: Scope, step: number): PanelRequest {
-  const isInstant = (type === "stat" || type === "table") && !reduce;
-  const expanded = queries.map(({ query }) => expandMacros(interpolateQuery(query, bindings), { step, range, sampleInterval }));
-  return { queries: expanded, range, end, step: isInstant ? undefined : step };
+/** @param drawnStep The step that suits the panel's width. */
+export function requestOf(panel: Panel, { bindings, range, end, sampleInterval, database }: Scope, drawnStep: number): PanelRequest {
+  const { type, reduce, queries = [] } = panel;
+  const use = type === "heatmap" || panel.stack ? "sums" : type === "timeseries" ? "lines" : "figures";
+  const isInstant = use === "figures" && !reduce;
+
+  // A figure over the range must not depend on the width of its panel.
+  const minStep = parseDuration(expandMacros(interpolateText(panel.interval ?? "", bindings), { step: 0, range, sampleInterval })) ?? 0;
+  const step = Math.max(minStep, use === "figures" && reduce ? stepFor(range, Infinity) : drawnStep);
+  const expanded = queries.map(({ query }) => {
+    const text = interpolateQuery(query, bindings);
+    return isInfluxQL(text) ? text : expandMacros(text, { step, range, sampleInterval });
+  });
+  const aliases = queries.map(({ legend = "" }) => interpolateText(legend, bindings));
+  return { queries: expanded, aliases, database: panel.database ?? database, range, end, step: isInstant ? undefined : step, interval: step, use };
 }
 
-export async function loadPanel({ queries, range, end, step }: PanelRequest, signal: AbortSignal): Promise<PanelData> {
+export async function loadPanel({ queries, aliases, database, range, end, step, interval, use }: PanelRequest, signal: AbortSignal): Promise<PanelData> {
   const time = end ?? Date.now();
 
   // A step in the future shows the newest sample of a gauge, but would make a rate dip.
   const hasRate = queries.some((query) => /\b(rate|increase|delta)\s*\(/.test(query));
-  const grid = step ? gridFor({ range, end: end ?? (hasRate ? time - (time % step) : undefined) }, step) : { start: time, end: time, step: 1 };
-  const send = (query: string) => (step ? queryRange(query, grid, { limit: maxLines }, signal) : queryInstant(query, time, { limit: maxLines }, signal));
-  return { grid, responses: await Promise.all(queries.map(async (query, position) => ({ query, position, ...(await limited(() => send(query))) }))) };
+  const requested = step ? gridFor({ range, end: end ?? (hasRate ? time - (time % step) : undefined) }, step) : { start: time, end: time, step: 1 };
+
+  // A graph starts with a whole interval. A figure covers exactly the range.
+  const filter = { start: use === "figures" ? time - range : requested.start, end: time, step: interval };
+  const send = async (query: string) => {
+    if (isInfluxQL(query)) return queryInflux(query, database || (await findDatabase([query], signal)), filter, false, signal);
+    if (!step) return queryInstant(query, time, { limit: maxLines }, signal);
+    return use === "sums" ? queryRange(query, requested, { limit: maxLines }, signal) : queryGraph(query, requested, signal);
+  };
+  const responses = await Promise.all(queries.map(async (query, position) => ({ query, position, ...(await limited(() => send(query))) })));
+  const grid = step ? gridOf(responses, requested, true, () => step) : requested;
+  const fitted = (response: TargetResponse): TargetResponse => {
+    if (!response.tables) return response;
+    const drawn = step ? resampled(response, grid) : newest(response);
+    const texts = step && use === "figures" ? newest(response).series.filter(({ summary }) => Number.isNaN(summary?.last)) : [];
+    const named = (one: Series) => ({ ...one, alias: aliasOf(one, aliases[response.position]), peaks: use === "sums" ? undefined : one.peaks });
+    return { ...drawn, series: [...drawn.series, ...texts].map(named) };
+  };
+  return { grid, responses: responses.map(fitted) };
 }
 
-export async function loadOptions({ label, match, values = [] }: Variable, bindings: Bindings, { range, end = Date.now() }: Period, signal: AbortSignal) {
-  if (!label) return { options: values, isTruncated: false };
-  const found = await labelValues(label, { match: match && interpolateQuery(match, bindings), start: end - range, end, limit: maxOptions + 1 }, signal);
-  return { options: found.slice(0, maxOptions).sort(compareNaturally), isTruncated: found.length > maxOptions };
-}
+/** The InfluxQL that uses the dashboard's database. */
+export const statementsOf = ({ panels, variables = [] }: Pick<Dashboard, "panels" | "variables">) =>
+  [...variables, ...panels.flatMap((panel) => (panel.database ? [] : (panel.queries ?? [])))].map(({ query = "" }) => query).filter(isInfluxQL);
 
 /** The selectors whose samples determine `$__rate_interval`: those of the first query that uses it. One measurement serves all panels. */
 export function sampledSelectors(panels: Panel[], bindings: Bindings): string[] {
   const queries = panels.flatMap((panel) => panel.queries ?? []).map(({ query }) => interpolateQuery(query, bindings));
-  return [...new Set(selectorsOf(queries.find(usesRateInterval) ?? "").map(({ text }) => text))].slice(0, 2);
+  return [...new Set(selectorsOf(queries.find((query) => usesRateInterval(query) && !isInfluxQL(query)) ?? "").map(({ text }) => text))].slice(0, 2);
 }
 
 /** Rounded up, so that jitter does not change the queries. It is not cached, because the first samples of a process are not typical. */

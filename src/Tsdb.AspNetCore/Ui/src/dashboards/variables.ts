@@ -1,4 +1,6 @@
 import type { Variable } from "../api/dashboards";
+import { isInfluxQL } from "../influxql/statements";
+import { escaped, isSignificant, literal, regexOf, tokensOf } from "../influxql/text";
 import { quote } from "../promql/labels";
 
 /** The value that selects all options, as in Grafana's links. */
@@ -10,6 +12,8 @@ export interface Binding {
   pattern?: string;
   /** False for fixed values and free text, which may be regular expressions themselves. */
   isLiteral: boolean;
+  isMultiple?: boolean;
+  isAll?: boolean;
 }
 
 export type Bindings = ReadonlyMap<string, Binding>;
@@ -27,28 +31,71 @@ function substitute(text: string, bindings: Bindings, format: (binding: Binding,
 }
 
 function patternOf({ values, pattern, isLiteral }: Binding, modifier?: string): string {
-  const escaped = modifier === "regex" || (isLiteral && modifier !== "raw" && modifier !== "pipe") ? values.map(escapeRegex) : values;
-  return pattern ?? (escaped.length > 1 ? `(${escaped.join("|")})` : (escaped[0] ?? ""));
+  const parts = modifier === "regex" || (isLiteral && modifier !== "raw" && modifier !== "pipe") ? values.map(escapeRegex) : values;
+  return pattern ?? (parts.length > 1 ? `(${parts.join("|")})` : (parts[0] ?? ""));
 }
 
+export const interpolateQuery = (query: string, bindings: Bindings) => (isInfluxQL(query) ? interpolateInfluxQL : interpolatePromQL)(query, bindings);
+
+/** Replaces variables in a regular expression. */
+export const interpolatePattern = (pattern: string, bindings: Bindings) => substitute(pattern, bindings, patternOf);
+
 /** Replaces variables in PromQL. Within a string, values are escaped so that they cannot end it; after `=~` and `!~` they form a regular expression. */
-export function interpolateQuery(query: string, bindings: Bindings): string {
+function interpolatePromQL(query: string, bindings: Bindings): string {
   return query.replace(strings, (part, regexOperator?: string, string?: string) => {
     if (!string) return substitute(part, bindings, ({ values }) => values.join(","));
-    const escaped = (text: string) =>
+    const inString = (text: string) =>
       string[0] === "`"
         ? text
         : quote(text)
             .slice(1, -1)
             .replaceAll("'", string[0] === "'" ? "\\'" : "'");
     const format = (binding: Binding, modifier?: string) =>
-      escaped(regexOperator ? patternOf(binding, modifier) : (binding.pattern ?? binding.values.join("|")));
+      inString(regexOperator ? patternOf(binding, modifier) : (binding.pattern ?? binding.values.join("|")));
     return substitute(part, bindings, format);
   });
 }
 
+const isVerbatim = (modifier?: string) => modifier === "raw" || modifier === "pipe";
+
+/** As in Grafana, the values of a variable that allows several are escaped even if they are fixed. */
+function influxPatternOf(binding: Binding, modifier?: string): string {
+  const { values, pattern, isLiteral, isMultiple } = binding;
+  if (pattern || isVerbatim(modifier) || !(isLiteral || isMultiple))
+    return patternOf(binding, modifier).replace(/\\.|\//g, (text) => (text === "/" ? "\\/" : text));
+  return values.length > 1 ? `(${values.map(regexOf).join("|")})` : regexOf(values[0] ?? "");
+}
+
+function influxListOf({ values }: Binding, modifier?: string): string {
+  const quoted = (value: string) =>
+    modifier === "doublequote" ? `"${escaped(value, '"')}"` : modifier === "singlequote" || modifier === "sqlstring" ? literal(value) : value;
+  return values.map(quoted).join(modifier === "pipe" ? "|" : ",");
+}
+
+/** Replaces variables in InfluxQL. Values are escaped for the string, name or regular expression that they are in. */
+function interpolateInfluxQL(query: string, bindings: Bindings): string {
+  const tokens = tokensOf(query);
+  const texts = tokens.map(({ kind, text }) => {
+    if (kind === "regex") return substitute(text, bindings, influxPatternOf);
+    if (kind === "string" || kind === "name") return substitute(text, bindings, (binding, modifier) => escaped(influxListOf(binding, modifier), text[0]));
+    return kind === "word" ? substitute(text, bindings, influxListOf) : text;
+  });
+
+  // A tag cannot equal several values, so = '$name' becomes a match.
+  for (const [i, { kind, text }] of tokens.entries()) {
+    const binding = kind === "string" && bindings.get(/^'\$\{?(\w+)\}?'$/.exec(text)?.[1] ?? "");
+    if (!binding || !(binding.pattern || binding.values.length > 1)) continue;
+    const operator = tokens.slice(0, i).findLastIndex(isSignificant);
+    if (!["=", "!=", "<>"].includes(texts[operator])) continue;
+    texts[operator] = texts[operator] === "=" ? "=~" : "!~";
+    texts[i] = ` /^(?:${influxPatternOf(binding)})$/`;
+  }
+  return texts.join("");
+}
+
 /** Replaces variables in a title or a legend. */
-export const interpolateText = (text: string, bindings: Bindings) => substitute(text, bindings, ({ values, pattern }) => (pattern ? "All" : values.join(", ")));
+export const interpolateText = (text: string, bindings: Bindings) =>
+  substitute(text, bindings, ({ values, pattern, isAll }) => (pattern || isAll ? "All" : values.join(", ")));
 
 /** The values in the URL, or else the default. Empty stands for the first option. */
 export function selectionOf(variable: Variable, inUrl: [name: string, value: string][]): string[] {
@@ -63,20 +110,36 @@ export async function bind(
   variables: Variable[],
   inUrl: [name: string, value: string][],
   optionsOf: (variable: Variable, before: Bindings) => Promise<{ options: string[]; isTruncated: boolean }>,
+  repeated: (string | undefined)[] = [],
 ): Promise<Bindings> {
   const bindings = new Map<string, Binding>();
   for (const variable of variables) {
     const selection = selectionOf(variable, inUrl);
     const isAll = variable.multiple && selection[0] === allValues;
-    const binding: Binding = { values: isAll ? [] : selection, pattern: isAll ? variable.all : undefined, isLiteral: Boolean(variable.label) };
-    if (!binding.values.length && !binding.pattern) {
+    const isLiteral = Boolean(variable.label || variable.query);
+    const binding: Binding = { values: isAll ? [] : selection, pattern: isAll ? variable.all : undefined, isLiteral, isMultiple: variable.multiple, isAll };
+    if (!binding.values.length && (!binding.pattern || repeated.includes(variable.name))) {
       const { options, isTruncated } = await optionsOf(variable, bindings);
       binding.values = isAll ? options : options.slice(0, 1);
-      if (isAll) binding.pattern = isTruncated || !options.length ? ".*" : patternOf(binding);
+      if (isAll && (isTruncated || !options.length)) binding.pattern ??= ".*";
     }
 
     // A fixed value may refer to an earlier variable.
-    bindings.set(variable.name, variable.label ? binding : { ...binding, values: binding.values.map((value) => interpolateText(value, bindings)) });
+    bindings.set(variable.name, isLiteral ? binding : { ...binding, values: binding.values.map((value) => interpolateText(value, bindings)) });
   }
   return bindings;
+}
+
+/**
+ * Keeps the values that match, as Grafana does: a pattern without slashes must match the whole value, and a group extracts a part.
+ * @param regex `/pattern/flags`, or a pattern.
+ */
+export function filtered(values: string[], regex: string): string[] {
+  const [, source = `^${regex}$`, flags = ""] = /^\/(.*)\/([a-z]*)$/s.exec(regex) ?? [];
+  const pattern = new RegExp(source, `${flags.replace("g", "")}g`);
+  return values.flatMap((value) =>
+    [...value.matchAll(pattern)]
+      .slice(0, flags.includes("g") ? undefined : 1)
+      .map((match) => match.groups?.value ?? match.groups?.text ?? (match.length > 1 ? match[1] : value) ?? value),
+  );
 }

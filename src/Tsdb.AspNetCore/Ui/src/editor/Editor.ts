@@ -16,6 +16,7 @@ import { PromQLExtension } from "@prometheus-io/codemirror-promql";
 import { isInfluxQL } from "../influxql/statements";
 import { queryHistory } from "../state/preferences";
 import { influxLanguage } from "./influxLanguage";
+import { suggestInflux } from "./influxSuggestions";
 import { suggest } from "./suggestions";
 
 interface Options {
@@ -23,6 +24,8 @@ interface Options {
   label: string;
   onChange: (text: string) => void;
   onRun: () => void;
+  /** The database whose schema completes InfluxQL; empty for the default. */
+  database: () => string;
 }
 
 type TextRange = { from: number; to: number } | undefined;
@@ -48,6 +51,7 @@ const highlighter = tagHighlighter([
 // Only the server marks errors. The linter knows neither macros nor the server's extensions, and its marks outlive the text that they were made for.
 const promQL = new PromQLExtension().activateCompletion(false).activateLinter(false).asExtension();
 const languageOf = (text: string) => (isInfluxQL(text) ? influxLanguage : promQL);
+const startsStatement = (text: string) => isInfluxQL(text) || /^\s*(select|show)\s+$/i.test(text);
 const language = new Compartment();
 const languageSwitch = EditorState.transactionExtender.of(({ startState, newDoc }) => {
   const wanted = languageOf(newDoc.toString());
@@ -60,7 +64,7 @@ export class Editor {
   /** During history navigation: the original text, then the past queries. */
   private historyEntries: string[] = [];
 
-  constructor(parent: HTMLElement, { text, label, onChange, onRun }: Options) {
+  constructor(parent: HTMLElement, { text, label, onChange, onRun, database }: Options) {
     this.view = new EditorView({
       parent,
       doc: text,
@@ -73,7 +77,7 @@ export class Editor {
         language.of(languageOf(text)),
         languageSwitch,
         autocompletion({
-          override: [(context) => (language.get(context.state) === promQL ? suggest(context) : null)],
+          override: [(context) => (startsStatement(context.state.doc.toString()) ? suggestInflux(context, database()) : suggest(context))],
           selectOnOpen: false,
           activateOnTypingDelay: 150,
           interactionDelay: 0,

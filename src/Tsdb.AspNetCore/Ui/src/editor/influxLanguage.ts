@@ -1,10 +1,5 @@
 import { StreamLanguage } from "@codemirror/language";
-
-const keywords = [
-  "all alter and as asc begin by cardinality continuous create databases? default delete desc drop duration end every exact false field for from group",
-  "in into keys? kill limit measurements? offset on or order policies policy queries query replication resample retention select series show slimit",
-  "soffset tag true values where with",
-].flatMap((line) => line.split(" "));
+import { keywords } from "../influxql/text";
 
 const tokens: [RegExp, string | null][] = [
   [/^(--.*|\/\*.*?\*\/)/, "comment"],

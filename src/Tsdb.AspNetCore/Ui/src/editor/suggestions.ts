@@ -9,10 +9,10 @@ import { containing, labelText, nameLabel, quote } from "../promql/labels";
 import { braces, metricText, parse, selectorsOf, textOf, unquote } from "../promql/selectors";
 import { queryHistory } from "../state/preferences";
 
-const maxSuggestions = 50;
+export const maxSuggestions = 50;
 const maxLabelNames = 1000; // the API cannot search them
 const grammar = new HybridComplete();
-const moreHint: Completion = { label: "Keep typing for more results", type: "more", apply: () => {} };
+export const moreHint: Completion = { label: "Keep typing for more results", type: "more", apply: () => {} };
 
 /** Completions from the grammar, then the server, then the query history. */
 export async function suggest(context: CompletionContext): Promise<CompletionResult | null> {

@@ -1,7 +1,7 @@
 import { access, signOut } from "../api/status";
 import { signInRequest, token } from "../api/token";
 import icon from "../icon.svg";
-import { metricsAreOpen } from "../pages/query/controls/MetricList";
+import { sidebarIsOpen } from "../pages/query/controls/Sidebar";
 import { isApplication } from "../state/host";
 import { fitsFullHeader, isDark, isWide, switchTheme } from "../state/preferences";
 import { navigate, replaceView, view } from "../state/url";
@@ -24,7 +24,7 @@ export function Header({ onShowShortcuts }: { onShowShortcuts: () => void }) {
   );
   const openMetrics = () => {
     navigate({ page: "query", tab: "", match: "" });
-    metricsAreOpen.value = true;
+    sidebarIsOpen.value = true;
   };
   return (
     <header class="header">

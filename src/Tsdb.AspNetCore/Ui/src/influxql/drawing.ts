@@ -1,7 +1,7 @@
 import { type Grid, indexAt, stepCount, timeAt } from "../series/grid";
 import { maxLines } from "../series/lines";
 import type { Series, Table, TargetResponse } from "../series/response";
-import { usesTimeFilter } from "./statements";
+import { peaksOf, summarize } from "../series/thinning";
 import { hasTime } from "./tables";
 
 /** The median distance between rows; undefined for a single row. */
@@ -12,15 +12,15 @@ function spacingOf({ rows }: Table): number | undefined {
 
 /**
  * Returns the grid on which to draw results. InfluxQL chooses its own times, so the grid follows the rows: their spacing, which keeps lines connected, and
- * their extent unless `$timeFilter` is used. PromQL results need the requested grid.
+ * their extent unless `keepsRange`. PromQL results need the requested grid.
  */
-export function gridOf(responses: TargetResponse[], requested: Grid, stepFor: (range: number) => number): Grid {
+export function gridOf(responses: TargetResponse[], requested: Grid, keepsRange: boolean, stepFor: (range: number) => number): Grid {
   const tables = responses.flatMap((response) => response.tables ?? []).filter(hasTime);
   if (!tables.length || responses.some((response) => !response.tables)) return requested;
 
   const times = Float64Array.from(tables.flatMap(({ rows }) => [rows[0], rows[rows.length - 1]].map((row) => Number(row[0])))).sort();
   const first = times[0];
-  const { start, end } = responses.some(({ query }) => usesTimeFilter(query)) ? requested : { start: first, end: times[times.length - 1] };
+  const { start, end } = keepsRange ? requested : { start: first, end: times[times.length - 1] };
   const spacing = tables.reduce((least, table) => Math.min(least, spacingOf(table) ?? Infinity), Infinity);
   const finest = end > start ? stepFor(end - start) : requested.step;
   const step = spacing === Infinity ? finest : Math.max(finest, spacing);
@@ -28,24 +28,53 @@ export function gridOf(responses: TargetResponse[], requested: Grid, stepFor: (r
   return { start: aligned, end: aligned + Math.max(1, Math.ceil((end - aligned) / step)) * step, step };
 }
 
-/** Returns a response with one value per step for each numeric column: the mean, if several rows are nearest to a step. */
+/** Returns a response with one value per step for each numeric column. */
 export function resampled(response: TargetResponse, grid: Grid): TargetResponse {
   if (!response.tables) return response;
   const steps = Float64Array.from({ length: stepCount(grid) }, (_, index) => timeAt(grid, index));
-  let isAveraged = false;
-  const onSteps = ({ labels, times, values }: Series): Series => {
-    const [sums, counts] = [new Float64Array(steps.length), new Float64Array(steps.length)];
-    for (let i = 0; i < times.length; i++) {
-      const index = indexAt(grid, times[i]);
-      if (Math.abs(steps[index] - times[i]) > grid.step) continue; // outside the grid
-      sums[index] += values[i];
-      if (++counts[index] > 1) isAveraged = true;
-    }
-    return { labels, times: steps, values: sums.map((sum, index) => sum / counts[index]), histograms: [] };
-  };
-  const series = response.series
-    .filter(({ values }) => values.some(Number.isFinite))
-    .slice(0, maxLines)
-    .map(onSteps);
-  return { ...response, series, isAveraged };
+  const numeric = response.series.filter(({ values }) => values.some(Number.isFinite));
+  const series = numeric.slice(0, maxLines).map((one) => onSteps(ascending(one), grid, steps));
+  return { ...response, series, isTruncated: numeric.length > maxLines };
+}
+
+/** Returns a response with the newest value of each column, whatever its type and its time. */
+export function newest(response: TargetResponse): TargetResponse {
+  if (!response.tables) return response;
+  const series = response.series.filter(({ times }) => times.length).map(ascending);
+  const last = (one: Series) => ({ ...one, times: one.times.slice(-1), values: one.values.slice(-1), texts: one.texts?.slice(-1) });
+  return { ...response, series: series.map((one) => ({ ...last(one), summary: summarize(one.values) })) };
+}
+
+function ascending(series: Series): Series {
+  const { times, values, texts } = series;
+  return times[0] > times[times.length - 1] ? { ...series, times: times.toReversed(), values: values.toReversed(), texts: texts?.toReversed() } : series;
+}
+
+/** Where several rows are nearest to a step, its value is their mean, and their extremes are kept beside it. */
+function onSteps(series: Series, grid: Grid, steps: Float64Array): Series {
+  const { times, values } = series;
+  const [sums, counts, lows, highs] = [0, 0, NaN, NaN].map((initial) => new Float64Array(steps.length).fill(initial));
+  for (let i = 0; i < times.length; i++) {
+    const index = indexAt(grid, times[i]);
+    if (Math.abs(steps[index] - times[i]) > grid.step || Number.isNaN(values[i])) continue; // outside the grid, or not a number
+    sums[index] += values[i];
+    counts[index]++;
+    if (!(lows[index] <= values[i])) lows[index] = values[i];
+    if (!(highs[index] >= values[i])) highs[index] = values[i];
+  }
+  const means = bridged(sums.map((sum, index) => sum / counts[index]));
+  return { ...series, times: steps, values: means, texts: undefined, peaks: peaksOf(means, lows, highs), summary: summarize(values) };
+}
+
+/** Connects the values of a series that has fewer rows than the grid has steps. A gap remains where it is much longer than usual. */
+function bridged(values: Float64Array): Float64Array {
+  const present = [...values.keys()].filter((index) => !Number.isNaN(values[index]));
+  const distances = Int32Array.from(present.slice(1), (index, i) => index - present[i]);
+  const usual = distances.length < 3 ? 0 : distances.toSorted()[((distances.length - 1) * 3) >> 2];
+  for (const [i, distance] of distances.entries()) {
+    if (distance > 1.5 * usual) continue;
+    const [from, to] = [present[i], present[i + 1]];
+    for (let index = from + 1; index < to; index++) values[index] = values[from] + ((values[to] - values[from]) * (index - from)) / distance;
+  }
+  return values;
 }

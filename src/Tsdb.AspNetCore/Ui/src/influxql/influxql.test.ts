@@ -1,8 +1,11 @@
 import { expect, test } from "vitest";
+import { linesOf } from "../series/lines";
 import type { TargetResponse } from "../series/response";
-import { gridOf, resampled } from "./drawing";
+import { expectationAt } from "./completion";
+import { gridOf, newest, resampled } from "./drawing";
 import { expandMacros, isInfluxQL } from "./statements";
 import { seriesOf, TableCollector } from "./tables";
+import { measurementsOf } from "./text";
 
 const requested = { start: 0, end: 1000, step: 10 };
 
@@ -41,14 +44,55 @@ test("partial series are joined, and strings are kept", () => {
 
 test("a failed statement throws its error", () => expect(() => new TableCollector().add('{"results":[{"statement_id":0,"error":"no"}]}')).toThrow("no"));
 
-test("the grid follows the spacing of the rows, and their extent unless $timeFilter is used", () => {
-  const rows = '"values":[[550,1,null],[350,2,null],[250,3,null],[150,4,null]]';
-  expect(gridOf([responseOf("", rows)], requested, () => 10)).toEqual({ start: 150, end: 550, step: 100 });
-  expect(gridOf([responseOf("$timeFilter", rows)], requested, () => 10)).toEqual({ start: -50, end: 1050, step: 100 });
-  expect(gridOf([responseOf("", rows), { ...responseOf(""), tables: undefined }], requested, () => 10)).toBe(requested);
+test("the grid follows the spacing of the rows, and their extent unless the range is kept", () => {
+  const rows = responseOf("", '"values":[[550,1,null],[350,2,null],[250,3,null],[150,4,null]]');
+  expect(gridOf([rows], requested, false, () => 10)).toEqual({ start: 150, end: 550, step: 100 });
+  expect(gridOf([rows], requested, true, () => 10)).toEqual({ start: -50, end: 1050, step: 100 });
+  expect(gridOf([rows, { ...responseOf(""), tables: undefined }], requested, false, () => 10)).toBe(requested);
 });
 
-test("only numeric columns are drawn, with the mean of each step", () => {
-  const { series, isAveraged } = resampled(responseOf("", '"values":[[0,1,"a"],[2,3,"b"],[20,5,"c"],[90,7,"d"]]'), { start: 0, end: 20, step: 10 });
-  expect([series.map(({ values }) => [...values]), isAveraged]).toEqual([[[2, NaN, 5]], true]);
+const rowsOf = (rows: [time: number, value: number][]) => responseOf("", `"values":${JSON.stringify(rows.map((row) => [...row, "text"]))}`);
+
+test.each([2, 3, 10, 11])("numeric columns on %d steps keep their extremes, and the legend has the figures of the rows", (steps) => {
+  const grid = { start: 0, end: (steps - 1) * 10, step: 10 };
+  for (let peak = 0; peak < grid.end; peak++) {
+    const rows = Array.from({ length: grid.end + 1 }, (_, time): [number, number] => [time, time === peak ? 9 : time === peak + 1 ? -7 : 1]);
+    const { lines } = linesOf([resampled(rowsOf(peak % 2 ? rows : rows.toReversed()), grid)], grid);
+    const [{ values, min, max, mean, last }] = lines;
+    expect([lines.length, Math.min(...values), Math.max(...values), min, max, mean, last]).toEqual([1, -7, 9, -7, 9, 1, rows[grid.end][1]]);
+  }
+});
+
+test("a series with fewer rows than steps is connected, except across an outage", () => {
+  const rows = [0, 20, 40, 60, 80, 150, 170].map((time): [number, number] => [time, time]);
+  const [{ values }] = resampled(rowsOf(rows), { start: 0, end: 170, step: 10 }).series;
+  expect([...values]).toEqual([0, 10, 20, 30, 40, 50, 60, 70, 80, ...Array(6).fill(NaN), 150, 160, 170]);
+});
+
+test("the newest value may be a string, and may come first", () => {
+  const { lines } = linesOf([newest(responseOf("", '"values":[[9,1,"new"],[5,2,"old"]]'))], { start: 99, end: 99, step: 1 });
+  expect(lines.map(({ last, text }) => text ?? last)).toEqual([1, "new"]);
+});
+
+test("measurements are found without their qualifiers", () =>
+  expect(measurementsOf(`SELECT a / 2 FROM db.rp."my \\"m", /re, x/, n WHERE b = 'FROM c'; SELECT x FROM (SELECT y FROM o) LIMIT 1`)).toEqual([
+    'my "m',
+    "n",
+    "o",
+  ]));
+
+test.each([
+  ["SELECT me| FROM cpu", "fields functions tags", "me"],
+  ['SELECT mean("us|") FROM cpu', "fields tags", "us"],
+  ["SELECT * F|", "FROM AS", "F"],
+  ["SELECT a * |", "fields functions tags", ""],
+  ["SELECT a FROM |", "measurements", ""],
+  ["SELECT a FROM cpu WHERE (a > 1 OR |", "tags fields $timeFilter time", ""],
+  [`SELECT a FROM cpu WHERE "host"::tag != 'it\\'s|'`, "values host", "it's"],
+  ["SELECT a FROM cpu GROUP BY time(1m), |", "tags time($__interval)", ""],
+  ["SELECT a FROM cpu; SHOW TAG VALUES WITH KEY = h|", "tags", "h"],
+  ["SHOW MEASUREMENTS ON |", "databases", ""],
+])("%s expects %s", (marked, expected, typed) => {
+  const found = expectationAt(marked.replace("|", ""), marked.indexOf("|"));
+  expect([found && [...found.listings, ...found.words, found.tag ?? ""].join(" ").trim(), found?.typed]).toEqual([expected, typed]);
 });

@@ -54,6 +54,7 @@ export function seriesOf(table: Table): Series[] {
     const labels: Labels = new Map([[nameLabel, `${table.name}.${column}`], ...[...table.tags].filter(([, value]) => value)]);
     return {
       labels,
+      source: { measurement: table.name, column, tags: table.tags },
       times: Float64Array.from(rows, (row) => Number(row[0])),
       values: Float64Array.from(rows, (row) => (isNumber(row[i + 1]) ? Number(row[i + 1]) : NaN)),
       histograms: [],

@@ -5,11 +5,12 @@ import { compareNaturally, hash } from "../text/strings";
 import { type Grid, indexAt, stepCount } from "./grid";
 import { groupBy } from "./groupBy";
 import type { Series, TargetResponse } from "./response";
+import { type Summary, summarize } from "./thinning";
 
 export const maxLines = 500;
 
 /** A series as the chart and the legend show it. */
-export interface Line {
+export interface Line extends Summary {
   /** Stable for the same labels, across results and browsers. */
   id: string;
   position: number;
@@ -17,10 +18,11 @@ export interface Line {
   unit: Unit;
   /** One value per step, NaN if missing. For native histograms, the observation count. */
   values: Float64Array;
-  min: number;
-  max: number;
-  mean: number;
-  last: number;
+  /** Defined if `values` show extremes, which occur at different times and so cannot be added up: the values for a stack. */
+  stackable?: Float64Array;
+  alias?: string;
+  /** The last value of an InfluxQL column, if it is not a number. */
+  text?: string;
   /** From 0 to 1: the size of the mean, relative to the largest among the lines on the same axis. */
   prominence: number;
 }
@@ -39,11 +41,14 @@ export function linesOf(responses: TargetResponse[], grid: Grid): LineSet {
     const queryUnit = unitOfQuery(query);
     const namesDiffer = new Set(all.map((series) => series.labels.get(nameLabel))).size > 1;
     return all.slice(0, share).map((series): Line => {
-      const { labels } = series;
+      const { labels, peaks, summary, alias, source, texts } = series;
       const unit = labels.has(nameLabel) && queryUnit === plain ? unitOfValues(labels.get(nameLabel)) : queryUnit;
       const values = onGrid(series, grid);
       const id = hash(position + labelsText(namesDiffer ? labels : without(labels, nameLabel)));
-      return { id, position, labels, unit: series.histograms.length ? plain : unit, values, prominence: 0, ...summarize(values) };
+      const figures = summary ?? summarize(values);
+      const text = source && Number.isNaN(figures.last) ? texts?.at(-1) : undefined;
+      const drawn = { values: peaks ?? values, stackable: peaks && values };
+      return { id, position, labels, alias, text, unit: series.histograms.length ? plain : unit, ...drawn, prominence: 0, ...figures };
     });
   });
   for (const onAxis of groupBy(lines, ({ unit }) => `${unit.of} ${!unit.perSecond}`).values()) {
@@ -75,20 +80,4 @@ export function onGrid({ times, values, histograms }: Series, grid: Grid): Float
   for (let i = 0; i < times.length; i++) all[indexAt(grid, times[i])] = values[i];
   for (const [time, { count }] of histograms) all[indexAt(grid, time)] = parseValue(count);
   return all;
-}
-
-function summarize(values: Float64Array) {
-  let min = Infinity;
-  let max = -Infinity;
-  let sum = 0;
-  let count = 0;
-  for (let i = 0; i < values.length; i++) {
-    const value = values[i];
-    if (!Number.isFinite(value)) continue;
-    if (value < min) min = value;
-    if (value > max) max = value;
-    sum += value;
-    count++;
-  }
-  return { min: count ? min : NaN, max: count ? max : NaN, mean: sum / count, last: values.findLast((value) => !Number.isNaN(value)) ?? NaN };
 }

@@ -1,5 +1,6 @@
 import type { Labels } from "../promql/labels";
 import { exactValue } from "../text/numbers";
+import type { Summary } from "./thinning";
 
 /** A native histogram in the API's format. `rule` specifies which bounds of a bucket are inclusive. */
 export interface Histogram {
@@ -15,6 +16,14 @@ export interface Series {
   histograms: [time: number, Histogram][];
   /** The raw values, where they may be something else than doubles. */
   texts?: string[];
+  /** Defined for InfluxQL. */
+  source?: { measurement: string; column: string; tags: Labels };
+  /** The name that an alias gives it. */
+  alias?: string;
+  /** Defined if `values` stand for more samples: the figures of all of them. */
+  summary?: Summary;
+  /** Defined if `values` hide extremes: one value per step, with the extremes. */
+  peaks?: Float64Array;
 }
 
 export type Cell = string | number | bigint | boolean | null;
@@ -32,8 +41,6 @@ export interface QueryResponse {
   series: Series[];
   /** Defined for InfluxQL. */
   tables?: Table[];
-  /** True if several rows were combined to one point of a graph. */
-  isAveraged?: boolean;
   isTruncated: boolean;
   samplesRead: number;
   warnings: string[];

@@ -1,5 +1,7 @@
 import { useState } from "preact/hooks";
-import { createDashboard, isStored, listDashboards, type Panel, readDashboard, replaceDashboard } from "../../api/dashboards";
+import { createDashboard, type Dashboard, isStored, listDashboards, type Panel, readDashboard, replaceDashboard } from "../../api/dashboards";
+import { defaultDatabase, listDatabases } from "../../api/influx";
+import { statementsOf } from "../../dashboards/loading";
 import { isInfluxQL } from "../../influxql/statements";
 import { navigate, view } from "../../state/url";
 import { formatDuration } from "../../text/duration";
@@ -22,9 +24,17 @@ function currentPanel(title: string): Panel {
   return { type: "timeseries", title, queries, stack: stack || undefined, log: log || undefined, min: low, max: high };
 }
 
+/** The first InfluxQL panel sets the dashboard's database. A later one names its own, if that differs. */
+async function withPanel(dashboard: Dashboard, panel: Panel): Promise<Dashboard> {
+  if (!panel.queries?.some(({ query }) => isInfluxQL(query))) return { ...dashboard, panels: [...dashboard.panels, panel] };
+  const own = view.value.db || defaultDatabase(await listDatabases());
+  const database = dashboard.database ?? (statementsOf(dashboard).length ? undefined : own);
+  return { ...dashboard, database, panels: [...dashboard.panels, { ...panel, database: own === database ? undefined : own }] };
+}
+
 export function AddToDashboard() {
   const [isOpen, setOpen] = useState(false);
-  if (!canEdit() || targetsOf(view.value).some(({ query }) => isInfluxQL(query))) return null;
+  if (!canEdit()) return null;
   return (
     <>
       <Button class="quiet" icon="panels" title="Add to dashboard" onClick={() => setOpen(true)} />
@@ -40,10 +50,12 @@ function AddDialog({ onClose }: { onClose: () => void }) {
   const add = async ({ title, dashboardTitle }: Record<string, string>) => {
     const panel = currentPanel(title);
     const present = id === undefined ? undefined : await readDashboard(id);
-    const saved = await (present
-      ? replaceDashboard(present, { ...present.dashboard, panels: [...present.dashboard.panels, panel] })
-      : createDashboard({ formatVersion: 1, title: dashboardTitle, range: formatDuration(view.value.range), panels: [panel] }));
-    navigate({ page: "dashboards", tab: saved.id, queries: [""], variables: [] });
+    const dashboard = await withPanel(
+      present?.dashboard ?? { formatVersion: 1, title: dashboardTitle, range: formatDuration(view.value.range), panels: [] },
+      panel,
+    );
+    const saved = await (present ? replaceDashboard(present, dashboard) : createDashboard(dashboard));
+    navigate({ page: "dashboards", tab: saved.id, db: "", queries: [""], variables: [] });
   };
   return (
     <Dialog title="Add to dashboard" onClose={onClose}>

@@ -17,7 +17,7 @@ export function DashboardView({ saved, onSaved }: { saved: SavedDashboard; onSav
   const [draft, setDraft] = useDraft(saved);
   const [round, setRound] = useState(0);
   const dashboard = draft?.dashboard ?? saved.dashboard;
-  const { scope, error } = useScope(dashboard, round);
+  const { scope, database, error } = useScope(dashboard, round);
   const change = draft && ((changes: Partial<Dashboard>) => setDraft({ ...draft, dashboard: { ...dashboard, ...changes } }));
   const isEditable = canEdit() && saved.version !== undefined;
   useEffect(() => {
@@ -52,7 +52,7 @@ export function DashboardView({ saved, onSaved }: { saved: SavedDashboard; onSav
           }}
         />
       )}
-      {scope && <VariableBar variables={dashboard.variables ?? []} scope={scope} />}
+      <VariableBar variables={dashboard.variables ?? []} scope={scope} database={database} />
       <ErrorNotice error={error} />
       {saved.skipped.length > 0 && (
         <details>

@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import type { Variable } from "../../api/dashboards";
-import { loadOptions, maxOptions, type Scope } from "../../dashboards/loading";
+import type { Scope } from "../../dashboards/loading";
+import { loadOptions, maxOptions } from "../../dashboards/options";
 import { allValues, selectionOf } from "../../dashboards/variables";
 import { toggled } from "../../state/preferences";
 import { navigate, view } from "../../state/url";
@@ -12,6 +13,7 @@ import { useRequest } from "../../widgets/hooks";
 import { Icon } from "../../widgets/Icon";
 import { Menu } from "../../widgets/Menu";
 import { ErrorNotice } from "../../widgets/Notice";
+import { DatabaseMenu } from "./DatabaseMenu";
 
 interface Props {
   variable: Variable;
@@ -21,17 +23,20 @@ interface Props {
 /** Also resets the variables whose options depend on this one, because their selection may no longer exist. */
 function select(variables: Variable[], { name }: Variable, values: string[]) {
   const reset = new Set([name]);
-  for (const other of variables) if (other.match?.match(/(?<=\$\{?|\[\[)\w+/g)?.some((used) => reset.has(used))) reset.add(other.name);
+  const usedBy = ({ match, query, regex }: Variable) => [match, query, regex].join(" ").match(/(?<=\$\{?|\[\[)\w+/g) ?? [];
+  for (const other of variables) if (usedBy(other).some((used) => reset.has(used))) reset.add(other.name);
   const kept = view.value.variables.filter(([other]) => !reset.has(other));
   navigate({ variables: [...kept, ...values.map((value): [string, string] => [name, value])] });
 }
 
-export function VariableBar({ variables, scope }: { variables: Variable[]; scope: Scope }) {
+/** The database can be chosen without a scope, because the variables may have failed in it. */
+export function VariableBar({ variables, scope, database }: { variables: Variable[]; scope?: Scope; database?: string }) {
   const shown = variables.filter((variable) => !variable.hidden);
   const control = (variable: Variable) => {
+    if (!scope) return null;
     const binding = scope.bindings.get(variable.name);
     const onSelect = (values: string[]) => select(variables, variable, values);
-    if (!variable.label && !variable.values)
+    if (!variable.label && !variable.values && !variable.query)
       return (
         <label key={variable.name} class="row muted">
           {variable.name}
@@ -46,7 +51,7 @@ export function VariableBar({ variables, scope }: { variables: Variable[]; scope
     const label = (
       <>
         <span class="muted">{variable.name}</span>
-        <bdi>{binding?.pattern ? "All" : binding?.values.join(", ") || "None"}</bdi>
+        <bdi>{binding?.isAll ? "All" : binding?.values.join(", ") || "None"}</bdi>
         <Icon name="down" />
       </>
     );
@@ -56,7 +61,13 @@ export function VariableBar({ variables, scope }: { variables: Variable[]; scope
       </Menu>
     );
   };
-  return shown.length ? <div class="row wrapping">{shown.map(control)}</div> : null;
+  if (!(scope && shown.length) && !database) return null;
+  return (
+    <div class="row wrapping">
+      {database && <DatabaseMenu selected={database} />}
+      {shown.map(control)}
+    </div>
+  );
 }
 
 function Options({ variable, scope, onSelect }: Props & { onSelect: (values: string[]) => void }) {

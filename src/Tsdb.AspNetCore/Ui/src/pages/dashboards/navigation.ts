@@ -5,7 +5,7 @@ import { hour, parseDuration } from "../../text/duration";
 
 export const canEdit = () => /write|dashboards/.test(access.value?.allow ?? "");
 
-export const listView: Partial<View> = { page: "dashboards", tab: "", match: "", variables: [], live: undefined };
+export const listView: Partial<View> = { page: "dashboards", tab: "", match: "", db: "", variables: [], live: undefined };
 
 /** The view of a dashboard with its default time range and refresh interval. */
 export const viewOf = (id: string, { range = "", refresh = "" }: Pick<Dashboard, "range" | "refresh">): Partial<View> => ({

@@ -1,18 +1,32 @@
 import { useMemo } from "preact/hooks";
 import type { Dashboard } from "../../api/dashboards";
-import { loadOptions, loadSampleInterval, minSampleInterval, type Scope, sampledSelectors } from "../../dashboards/loading";
+import { findDatabase } from "../../api/schema";
+import { loadSampleInterval, minSampleInterval, type Scope, sampledSelectors, statementsOf } from "../../dashboards/loading";
+import { loadOptions } from "../../dashboards/options";
 import { bind } from "../../dashboards/variables";
 import { view } from "../../state/url";
 import { second } from "../../text/duration";
-import { useRequest } from "../../widgets/hooks";
+import { retryUntilSuccess, useRequest } from "../../widgets/hooks";
 
 /** Returns the same scope until its content changes. Panels do not wait for the sample interval: they reload if it is longer than assumed. */
-export function useScope({ variables = [], panels }: Dashboard, round: number): { scope?: Scope; error?: Error } {
-  const { range, end, variables: inUrl } = view.value;
+export function useScope(dashboard: Dashboard, round: number): { scope?: Scope; database?: string; error?: Error } {
+  const { variables = [], panels } = dashboard;
+  const { range, end, variables: inUrl, db } = view.value;
   const live = end === undefined && view.value.live ? Math.max(second, view.value.live) : undefined;
-  const { data, error } = useRequest(
-    (signal) => bind(variables, inUrl, (variable, before) => loadOptions(variable, before, { range, end }, signal)),
-    [JSON.stringify([variables, inUrl]), range, end, live, round],
+
+  // Grafana's dashboards do not name their database.
+  const statements = useMemo(() => statementsOf(dashboard), [dashboard.variables, panels]);
+  const named = db || dashboard.database || (statements.length ? undefined : "");
+  const found = useRequest(async (signal) => named ?? findDatabase(statements, signal), [named, statements.join(), round], retryUntilSuccess);
+  const database = named ?? (found.data || undefined);
+
+  const repeated = panels.map(({ repeat }) => repeat).filter(Boolean);
+  const { data, error = found.error } = useRequest(
+    async (signal) =>
+      database === undefined
+        ? undefined
+        : bind(variables, inUrl, (variable, before) => loadOptions(variable, before, { range, end, database }, signal), repeated),
+    [JSON.stringify([variables, inUrl, repeated]), database, range, end, live, round],
     { every: live },
   );
   const bindings = useMemo(() => (variables.length ? data : new Map()), [JSON.stringify(variables.length ? data && [...data] : [])]);
@@ -22,6 +36,9 @@ export function useScope({ variables = [], panels }: Dashboard, round: number): 
     [selectors.join(), end, live, round],
     { every: live },
   );
-  const scope = useMemo(() => bindings && { bindings, range, end, live, sampleInterval, round }, [bindings, range, end, live, sampleInterval, round]);
-  return { scope, error };
+  const scope = useMemo(
+    () => (bindings && database !== undefined ? { bindings, database, range, end, live, sampleInterval, round } : undefined),
+    [bindings, database, range, end, live, sampleInterval, round],
+  );
+  return { scope, database: statements.length ? database : undefined, error };
 }

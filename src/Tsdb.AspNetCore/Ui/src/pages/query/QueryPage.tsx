@@ -1,8 +1,8 @@
 import { isWide, sidebarCollapsed } from "../../state/preferences";
 import { view } from "../../state/url";
 import { Dialog } from "../../widgets/Dialog";
-import { MetricList, metricsAreOpen } from "./controls/MetricList";
 import { QueryBar } from "./controls/QueryBar";
+import { closeSidebar, Sidebar, sidebarIsOpen } from "./controls/Sidebar";
 import { Welcome } from "./controls/Welcome";
 import { targetsOf } from "./model/evaluate";
 import { isInitialLoad } from "./model/runner";
@@ -12,15 +12,10 @@ import { Results } from "./results/Results";
 export function QueryPage() {
   return (
     <>
-      {isWide.value && !sidebarCollapsed.value && <div class="side">{!isInitialLoad.value && <MetricList />}</div>}
-      {metricsAreOpen.value && (
-        <Dialog
-          title="Metrics"
-          onClose={() => {
-            metricsAreOpen.value = false;
-          }}
-        >
-          <MetricList />
+      {isWide.value && !sidebarCollapsed.value && <div class="side">{!isInitialLoad.value && <Sidebar />}</div>}
+      {sidebarIsOpen.value && (
+        <Dialog title="Metrics" onClose={closeSidebar}>
+          <Sidebar />
         </Dialog>
       )}
       <div class="workspace">

@@ -3,12 +3,14 @@ import type { Panel, PanelQuery, PanelType, UnitName } from "../../../api/dashbo
 import { columns, heightOf, maxHeight, minHeight, widthOf } from "../../../dashboards/layout";
 import type { Scope } from "../../../dashboards/loading";
 import { units } from "../../../dashboards/units";
+import { isInfluxQL } from "../../../influxql/statements";
 import { queryLetter } from "../../../series/response";
 import { Button } from "../../../widgets/Button";
 import { Dialog } from "../../../widgets/Dialog";
 import { Form } from "../../../widgets/Form";
 import { PanelCard } from "../panels/PanelCard";
 import { Checkbox, NumberInput, QueryInput, Select, TextInput } from "./inputs";
+import { SourceFields } from "./SourceFields";
 
 const maxQueries = 26;
 const previewDelayMs = 600;
@@ -54,11 +56,17 @@ export function PanelDialog({ panel: initial, scope, onApply, onClose }: Props) 
           <Select label="Type" value={panel.type} options={types as [PanelType, string][]} onChange={(type) => set({ type })} />
           {!isSection && <TextInput label="Description" value={panel.description} onChange={(description) => set({ description })} />}
         </div>
+        <SourceFields panel={panel} scope={scope} set={set} />
         {isSection ? (
           <Checkbox label="Collapsed at first" value={panel.collapsed} onChange={(collapsed) => set({ collapsed })} />
         ) : (
           <>
-            <Queries queries={panel.queries ?? []} onChange={(queries) => set({ queries })} onRun={() => setPreview(cleaned(panel))} />
+            <Queries
+              queries={panel.queries ?? []}
+              database={panel.database ?? scope.database}
+              onChange={(queries) => set({ queries })}
+              onRun={() => setPreview(cleaned(panel))}
+            />
             <Options panel={panel} set={set} />
             <div class="cell preview">
               <PanelCard panel={preview} scope={scope} tools={<span class="muted">Preview</span>} />
@@ -70,7 +78,17 @@ export function PanelDialog({ panel: initial, scope, onApply, onClose }: Props) 
   );
 }
 
-function Queries({ queries, onChange, onRun }: { queries: PanelQuery[]; onChange: (queries: PanelQuery[]) => void; onRun: () => void }) {
+function Queries({
+  queries,
+  database,
+  onChange,
+  onRun,
+}: {
+  queries: PanelQuery[];
+  database: string;
+  onChange: (queries: PanelQuery[]) => void;
+  onRun: () => void;
+}) {
   // The inputs keep their own text, so they are recreated when the positions shift.
   const [removals, setRemovals] = useState(0);
   const remove = (position: number) => {
@@ -84,9 +102,14 @@ function Queries({ queries, onChange, onRun }: { queries: PanelQuery[]; onChange
       <div key={`${removals}.${position}`} class="query-row">
         <div class="field">
           Query {letter}
-          <QueryInput label={`Query ${letter}`} text={entry.query} onChange={(query) => set({ query })} onRun={onRun} />
+          <QueryInput label={`Query ${letter}`} text={entry.query} database={database} onChange={(query) => set({ query })} onRun={onRun} />
         </div>
-        <TextInput label={`Legend ${letter}`} placeholder="{{instance}}" value={entry.legend} onChange={(legend) => set({ legend })} />
+        <TextInput
+          label={`Legend ${letter}`}
+          placeholder={isInfluxQL(entry.query) ? "$tag_host $col" : "{{instance}}"}
+          value={entry.legend}
+          onChange={(legend) => set({ legend })}
+        />
         <Button class="quiet" icon="close" title={`Remove query ${letter}`} disabled={queries.length === 1} onClick={() => remove(position)} />
       </div>
     );

@@ -29,7 +29,8 @@ export function SettingsDialog({ dashboard, onApply, onClose }: { dashboard: Das
       refresh: normalized(settings.refresh, "The refresh interval"),
       variables: variables.map((variable) => ({
         ...variable,
-        ...(variable.label ? { values: undefined } : { match: undefined }),
+        ...(variable.label ? { values: undefined, query: undefined } : { match: undefined }),
+        ...(variable.query ? { values: undefined } : !variable.label && { regex: undefined }),
         default: variable.default?.slice(0, variable.multiple ? undefined : 1),
       })),
     });
@@ -46,11 +47,13 @@ export function SettingsDialog({ dashboard, onApply, onClose }: { dashboard: Das
           <TextInput label="Title" required value={settings.title} onChange={(title = "") => set({ title })} />
           <TextInput label="Default time range" placeholder="1h" value={settings.range} onChange={(range) => set({ range })} />
           <TextInput label="Default refresh interval" placeholder="off" value={settings.refresh} onChange={(refresh) => set({ refresh })} />
+          <TextInput label="InfluxQL database" placeholder="automatic" value={settings.database} onChange={(database) => set({ database })} />
         </div>
         <TextInput label="Description" value={settings.description} onChange={(description) => set({ description })} />
         <h3>Variables</h3>
         <p class="muted">
-          Queries, titles and legends use a variable as $name. It offers the values of a label, or fixed values; with neither it is free text.
+          Queries, titles and legends use a variable as $name. It offers the values of a label, the results of InfluxQL, or fixed values; otherwise it is free
+          text.
         </p>
         {variables.map((variable, index) => (
           <VariableFields
@@ -76,6 +79,11 @@ const VariableFields = ({ variable, set, onRemove }: { variable: Variable; set: 
     <TextInput label="Label" value={variable.label} onChange={(label) => set({ label })} />
     {variable.label ? (
       <TextInput key="match" label="Of the series" placeholder="all" value={variable.match} onChange={(match) => set({ match })} />
+    ) : (
+      <TextInput key="query" label="InfluxQL" placeholder="SHOW TAG VALUES WITH KEY = host" value={variable.query} onChange={(query) => set({ query })} />
+    )}
+    {variable.label || variable.query ? (
+      <TextInput key="regex" label="Regular expression" placeholder="/^web-(.+)/" value={variable.regex} onChange={(regex) => set({ regex })} />
     ) : (
       <TextInput key="values" label="Fixed values" placeholder="a, b" value={variable.values?.join(", ")} onChange={(text) => set({ values: listOf(text) })} />
     )}

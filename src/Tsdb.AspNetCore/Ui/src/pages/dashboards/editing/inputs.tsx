@@ -50,14 +50,20 @@ export function Select<T extends string>({ label, value, onChange, options }: Pr
 }
 
 /** The query editor, which loads lazily. */
-export function QueryInput(props: { label: string; text: string; onChange: (text: string) => void; onRun: () => void }) {
+export function QueryInput(props: { label: string; text: string; database: string; onChange: (text: string) => void; onRun: () => void }) {
   const host = useRef<HTMLDivElement>(null);
   const latest = useRef(props);
   latest.current = props;
   useEffect(() => {
     let editor: Editor | undefined;
     import("../../../editor/Editor").then(({ Editor }) => {
-      if (host.current) editor = new Editor(host.current, { ...props, onChange: (text) => latest.current.onChange(text), onRun: () => latest.current.onRun() });
+      if (host.current)
+        editor = new Editor(host.current, {
+          ...props,
+          database: () => latest.current.database,
+          onChange: (text) => latest.current.onChange(text),
+          onRun: () => latest.current.onRun(),
+        });
     });
     return () => editor?.dispose();
   }, []);

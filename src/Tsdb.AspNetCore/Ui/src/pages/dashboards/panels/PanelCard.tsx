@@ -38,7 +38,14 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
   if (count > maxLines) warnings.add(`Only ${maxLines} series are shown. Aggregate the query, or narrow it.`);
   const explore = () => {
     const queries = (panel.queries ?? []).slice(0, maxQueries).map(({ query }) => interpolateQuery(query, bindings));
-    navigate({ ...newQueryView, queries, display: request.step ? "chart" : "table", stack: Boolean(panel.stack), log: Boolean(panel.log) });
+    navigate({
+      ...newQueryView,
+      queries,
+      db: request.database,
+      display: request.step ? "chart" : "table",
+      stack: Boolean(panel.stack),
+      log: Boolean(panel.log),
+    });
   };
   return (
     <div class="card panel" aria-busy={!data && !error}>

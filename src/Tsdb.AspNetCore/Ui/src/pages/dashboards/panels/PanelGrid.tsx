@@ -1,10 +1,12 @@
-import { useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import type { Panel } from "../../../api/dashboards";
-import { heightOf, keyOf, moved, visiblePanels, widthOf, withNewKey } from "../../../dashboards/layout";
+import { heightOf, moved, visiblePanels, widthOf, withNewKey } from "../../../dashboards/layout";
 import type { Scope } from "../../../dashboards/loading";
+import { type Copy, copiesOf, maxCopies, originalOf } from "../../../dashboards/repeats";
 import { interpolateText } from "../../../dashboards/variables";
 import { toggled } from "../../../state/preferences";
 import { Button } from "../../../widgets/Button";
+import { Notice } from "../../../widgets/Notice";
 import { MoveHandle, ResizeHandle } from "../editing/handles";
 import { PanelDialog } from "../editing/PanelDialog";
 import { PanelMenu } from "../editing/PanelMenu";
@@ -20,9 +22,16 @@ interface Props {
 export function PanelGrid({ panels, scope, onChange }: Props) {
   const [switched, setSwitched] = useState<unknown[]>([]);
   const [edited, setEdited] = useState<number>();
-  const isCollapsed = (section: Panel) => Boolean(section.collapsed) !== switched.includes(keyOf(section));
+  const isCollapsed = ({ panel, key }: Copy) => Boolean(panel.collapsed) !== switched.includes(key);
 
-  const cell = (panel: Panel) => {
+  // Editing shows each panel once.
+  const copies = useMemo(() => {
+    const all = onChange ? panels.map((panel) => originalOf(panel, scope.bindings)) : copiesOf(panels, scope.bindings);
+    return all.map((copy) => ({ ...copy, type: copy.panel.type, scope: copy.bindings === scope.bindings ? scope : { ...scope, bindings: copy.bindings } }));
+  }, [panels, scope, !onChange]);
+
+  const cell = (copy: (typeof copies)[number]) => {
+    const { panel, key, scope } = copy;
     const index = panels.indexOf(panel);
     const name = panel.title || "untitled panel";
     const move = (to: number) => to >= 0 && to < panels.length && onChange?.(moved(panels, index, to));
@@ -40,13 +49,13 @@ export function PanelGrid({ panels, scope, onChange }: Props) {
     );
     if (panel.type === "section")
       return (
-        <div key={keyOf(panel)} class="cell section row tight" data-index={index}>
+        <div key={key} class="cell section row tight" data-index={index}>
           <h3 class="grow">
             <Button
               class="quiet"
-              icon={isCollapsed(panel) ? "right" : "down"}
-              aria-expanded={!isCollapsed(panel)}
-              onClick={() => setSwitched(toggled(switched, keyOf(panel)))}
+              icon={isCollapsed(copy) ? "right" : "down"}
+              aria-expanded={!isCollapsed(copy)}
+              onClick={() => setSwitched(toggled(switched, key))}
             >
               <bdi>{interpolateText(panel.title, scope.bindings) || "Section"}</bdi>
             </Button>
@@ -55,7 +64,7 @@ export function PanelGrid({ panels, scope, onChange }: Props) {
         </div>
       );
     return (
-      <div key={keyOf(panel)} class={`cell ${panel.type}-cell`} data-index={index} style={{ "--width": widthOf(panel), "--height": heightOf(panel) }}>
+      <div key={key} class={`cell ${panel.type}-cell`} data-index={index} style={{ "--width": widthOf(panel), "--height": heightOf(panel) }}>
         <PanelCard panel={panel} scope={scope} tools={tools} />
         {onChange && <ResizeHandle name={name} panel={panel} onResize={(size) => onChange(panels.with(index, { ...panel, ...size }))} />}
       </div>
@@ -63,7 +72,12 @@ export function PanelGrid({ panels, scope, onChange }: Props) {
   };
   return (
     <>
-      <div class="panels">{visiblePanels(panels, isCollapsed).map(cell)}</div>
+      {[...new Set(copies.filter(({ isCut }) => isCut).map(({ panel }) => panel.repeat))].map((name) => (
+        <Notice key={name} kind="warning">
+          Panels are repeated for only the first {maxCopies} values of {name}. Select fewer.
+        </Notice>
+      ))}
+      <div class="panels">{visiblePanels(copies, isCollapsed).map(cell)}</div>
       {onChange && edited !== undefined && (
         <PanelDialog panel={panels[edited]} scope={scope} onApply={(panel) => onChange(panels.with(edited, panel))} onClose={() => setEdited(undefined)} />
       )}

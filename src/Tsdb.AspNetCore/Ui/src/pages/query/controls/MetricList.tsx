@@ -1,6 +1,7 @@
-import { computed, signal } from "@preact/signals";
+import { computed } from "@preact/signals";
 import { useState } from "preact/hooks";
 import { describeMetric, metricNames } from "../../../api/catalog";
+import { isInfluxQL } from "../../../influxql/statements";
 import { metricText, selectorsOf } from "../../../promql/selectors";
 import { view } from "../../../state/url";
 import { second } from "../../../text/duration";
@@ -10,21 +11,18 @@ import { useRequest } from "../../../widgets/hooks";
 import { openMetric } from "../model/openMetric";
 
 const maxNames = 200;
-const currentName = computed(() => view.value.queries.flatMap(selectorsOf).at(0)?.name);
+const currentName = computed(() => view.value.queries.flatMap((query) => (isInfluxQL(query) ? [] : selectorsOf(query))).at(0)?.name);
 
-/** On a narrow screen the list is a dialog. */
-export const metricsAreOpen = signal(false);
-
-export function MetricList() {
+export function MetricList({ onOpen }: { onOpen: () => void }) {
   const [search, setSearch] = useState("");
   const every = (names: string[]) => (names.length || search ? 60 : 2) * second;
   const { data: names, error } = useRequest((signal) => metricNames(search, maxNames + 1, signal), [search], { after: search ? 150 : 0, every });
   const open = (name: string) => {
-    metricsAreOpen.value = false;
+    onOpen();
     openMetric(metricText(name));
   };
   return (
-    <section class="metrics" aria-label="Metrics" onKeyDown={moveFocus}>
+    <>
       <Search label="Search metrics" value={search} onInput={setSearch} />
       <div class="names">
         {names?.slice(0, maxNames).map((name, i) => (
@@ -37,17 +35,8 @@ export function MetricList() {
         {error && <p class="muted">{error.message}</p>}
       </div>
       {currentName.value && <MetricDetails key={currentName.value} name={currentName.value} />}
-    </section>
+    </>
   );
-}
-
-/** The list is one tab stop, navigated with the arrow keys. */
-function moveFocus(event: KeyboardEvent) {
-  const direction = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-  if (!direction) return;
-  event.preventDefault();
-  const stops = [...(event.currentTarget as Element).querySelectorAll<HTMLElement>("input, button")];
-  stops[stops.indexOf(event.target as HTMLElement) + direction]?.focus();
 }
 
 function MetricDetails({ name }: { name: string }) {

@@ -10,8 +10,8 @@ import { addField, drafts, formatDrafts, removeField, submit } from "../model/dr
 import { running, stop } from "../model/runner";
 import { DatabasePicker } from "./DatabasePicker";
 import { History } from "./History";
-import { metricsAreOpen } from "./MetricList";
 import { QueryField } from "./QueryField";
+import { sidebarIsOpen } from "./Sidebar";
 import { LiveMenu, TimeControls } from "./TimeControls";
 
 export function QueryBar() {
@@ -19,7 +19,7 @@ export function QueryBar() {
   const { off } = view.value;
   const toggleMetrics = () => {
     if (isWide.value) sidebarCollapsed.set(!sidebarCollapsed.value);
-    else metricsAreOpen.value = true;
+    else sidebarIsOpen.value = true;
   };
   return (
     <>

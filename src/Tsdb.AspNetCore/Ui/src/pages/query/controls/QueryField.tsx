@@ -3,6 +3,7 @@ import type { Editor } from "../../../editor/Editor";
 import { isInfluxQL } from "../../../influxql/statements";
 import { errorRange } from "../../../promql/selectors";
 import { queryLetter } from "../../../series/response";
+import { view } from "../../../state/url";
 import { currentField, drafts, fieldToFocus, setDraft, submit } from "../model/drafts";
 import { failure, isInitialLoad } from "../model/runner";
 
@@ -23,7 +24,7 @@ export function QueryField({ position }: { position: number }) {
     let created: Editor | undefined;
     import("../../../editor/Editor").then(({ Editor }) => {
       if (!host.current) return;
-      created = new Editor(host.current, { text: drafts.value[position], label, onChange, onRun: submit });
+      created = new Editor(host.current, { text: drafts.value[position], label, onChange, onRun: submit, database: () => view.peek().db });
       if (document.activeElement === plain.current) created.focus();
       setEditor(created);
     });

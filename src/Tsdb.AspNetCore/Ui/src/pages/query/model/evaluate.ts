@@ -1,8 +1,9 @@
+import { queryGraph } from "../../../api/graphs";
 import { queryInflux } from "../../../api/influx";
 import { explain, lookbackOf, type PlanNode, queryInstant, queryRange } from "../../../api/queries";
 import { expandQuery } from "../../../api/sampling";
 import { gridOf, resampled } from "../../../influxql/drawing";
-import { isInfluxQL } from "../../../influxql/statements";
+import { isInfluxQL, usesTimeFilter } from "../../../influxql/statements";
 import { type Grid, stepFor } from "../../../series/grid";
 import { type Distribution, distributionsOf } from "../../../series/heatmap";
 import { type LineSet, linesOf, maxLines } from "../../../series/lines";
@@ -29,7 +30,6 @@ export interface Result extends Request, LineSet {
   responses: TargetResponse[];
   distributions: Distribution[];
   plans: PlanNode[];
-  isAveraged: boolean;
   elapsedMs: number;
 }
 
@@ -57,6 +57,7 @@ export async function evaluate(request: Request, signal: AbortSignal): Promise<R
   const expanded = (query: string) => expandQuery(query, grid, signal, range);
   const fetchSeries = async ({ query }: QueryTarget) => {
     if (isInfluxQL(query)) return queryInflux(query, db, grid, isConfirmed, signal);
+    if (display === "chart") return queryGraph(await expanded(query), grid, signal);
     return instant === undefined
       ? queryRange(await expanded(query), grid, { limit: maxLines }, signal)
       : queryInstant(await expanded(query), instant, { limit: maxRows, lookback_delta: lookbackOf(grid.step) }, signal);
@@ -67,9 +68,9 @@ export async function evaluate(request: Request, signal: AbortSignal): Promise<R
   const plans = display === "explain" ? await forEachQuery(fetchPlan) : [];
   const responses = display === "explain" ? [] : await forEachQuery(fetchSeries);
   const elapsedMs = performance.now() - startedAt;
-  const drawnGrid = gridOf(responses, grid, (drawnRange) => stepOf({ range: drawnRange, step: undefined }));
+  const keepsRange = targets.some(({ query }) => usesTimeFilter(query));
+  const drawnGrid = gridOf(responses, grid, keepsRange, (drawnRange) => stepOf({ range: drawnRange, step: undefined }));
   const areSingleRows = responses.every((response) => response.tables?.every((table) => table.rows.length < 2));
   const drawn = display === "chart" && !areSingleRows ? responses.map((response) => resampled(response, drawnGrid)) : [];
-  const isAveraged = drawn.some((response) => response.isAveraged);
-  return { ...request, grid: drawnGrid, responses, plans, elapsedMs, isAveraged, distributions: distributionsOf(drawn), ...linesOf(drawn, drawnGrid) };
+  return { ...request, grid: drawnGrid, responses, plans, elapsedMs, distributions: distributionsOf(drawn), ...linesOf(drawn, drawnGrid) };
 }

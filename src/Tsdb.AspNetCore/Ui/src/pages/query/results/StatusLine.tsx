@@ -22,15 +22,18 @@ export function StatusLine({ shown }: { shown: Result | undefined }) {
   );
 }
 
-function Summary({ shown: { responses, lines, grid, instant, elapsedMs, isAveraged } }: { shown: Result }) {
-  const averaging = isAveraged && ` · the graph shows the mean of the rows in each ${humanizeDuration(grid.step)}`;
+function Summary({ shown: { responses, lines, grid, instant, elapsedMs } }: { shown: Result }) {
+  const thinning =
+    lines.some((line) => line.stackable) &&
+    !distribution.value &&
+    (view.value.stack ? ` · a stack shows one value in each ${humanizeDuration(grid.step)}, without extremes` : " · thinned, with extremes");
   if (responses.length && responses.every((response) => response.tables)) {
     const rows = responses.flatMap((response) => response.tables ?? []).reduce((sum, table) => sum + table.rows.length, 0);
     return (
       <>
         {pluralize(rows, "row")}
         {lines.length === maxLines && `, ${maxLines} lines shown`} · {formatSeconds(Math.ceil(elapsedMs) / second)}
-        {averaging}
+        {thinning}
       </>
     );
   }
@@ -53,7 +56,7 @@ function Summary({ shown: { responses, lines, grid, instant, elapsedMs, isAverag
         </span>
       )}
       {lines.length > 0 && !distribution.value && series.some((one) => one.histograms.length) && " · histograms are graphed as their count"}
-      {averaging}
+      {thinning}
     </>
   );
 }

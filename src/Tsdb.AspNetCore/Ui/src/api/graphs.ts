@@ -1,0 +1,51 @@
+import { labelsText, nameLabel, without } from "../promql/labels";
+import { selectorsOf } from "../promql/selectors";
+import type { Grid } from "../series/grid";
+import { maxLines, onGrid } from "../series/lines";
+import type { QueryResponse, Series } from "../series/response";
+import { peaksOf, summarize } from "../series/thinning";
+import { formatDuration } from "../text/duration";
+import { queryInstant, queryRange } from "./queries";
+
+const limit = { limit: maxLines };
+const keyOf = ({ labels }: Series) => labelsText(without(labels, nameLabel));
+
+/**
+ * Evaluates PromQL for a graph. A selector yields only the last sample of each step, so the extremes and the mean of the others are requested too. Any other
+ * expression has no samples but its values at the steps.
+ */
+export async function queryGraph(query: string, grid: Grid, signal: AbortSignal): Promise<QueryResponse> {
+  const [selector] = selectorsOf(query);
+  const response = await queryRange(query, grid, limit, signal);
+  if (!selector?.name || selector.text !== query.trim() || !response.series.some(({ values }) => values.length) || grid.end === grid.start) return response;
+  return withSkippedSamples(response, selector.text, grid, signal).catch((error: Error) => {
+    if (signal.aborted) throw error;
+    return { ...response, warnings: [...response.warnings, `Only the last sample of each step is shown, without the extremes: ${error.message}`] };
+  });
+}
+
+async function withSkippedSamples(response: QueryResponse, selector: string, grid: Grid, signal: AbortSignal): Promise<QueryResponse> {
+  const [step, range] = [grid.step, grid.end - grid.start].map(formatDuration);
+  const crowded = await queryInstant(`max_over_time(max(count_over_time(${selector}[${step}]))[${range}:${step}]) > 1`, grid.end, limit, signal);
+  if (!crowded.series.length) return response;
+
+  // The samples of the first step precede the range.
+  const later = { ...grid, start: grid.start + grid.step };
+  const [lows, highs, means] = (
+    await Promise.all([
+      queryRange(`min_over_time(${selector}[${step}])`, later, limit, signal),
+      queryRange(`max_over_time(${selector}[${step}])`, later, limit, signal),
+      queryInstant(`avg_over_time(${selector}[${range}])`, grid.end, limit, signal),
+    ])
+  ).map(({ series }) => new Map(series.map((one) => [keyOf(one), one])));
+  const series = response.series.map((one): Series => {
+    const [low, high, mean] = [lows, highs, means].map((found) => found.get(keyOf(one)));
+    if (!low || !high || !mean || one.histograms.length) return one;
+    const values = onGrid(one, grid);
+    const peaks = peaksOf(values, onGrid(low, grid), onGrid(high, grid));
+    const [drawn, { last }] = [summarize(peaks ?? values), summarize(values)];
+    const [min, max] = [Math.min(drawn.min, summarize(low.values).min), Math.max(drawn.max, summarize(high.values).max)];
+    return { ...one, peaks, summary: { min, max, mean: mean.values[0], last } };
+  });
+  return { ...response, series };
+}

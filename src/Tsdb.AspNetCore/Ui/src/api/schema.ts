@@ -1,0 +1,48 @@
+import { identifier, literal, measurementsOf, regexOf } from "../influxql/text";
+import { defaultDatabase, listDatabases, readTables } from "./influx";
+
+const maxSearchedDatabases = 50;
+
+const rowsOf = async (statement: string, database: string, signal?: AbortSignal) =>
+  (await readTables(statement, database, signal)).flatMap((table) => table.rows.map((row) => row.map(String)));
+
+/** Without measurements, a statement covers the whole database. */
+const from = (measurements: string[]) => (measurements.length ? ` FROM ${measurements.map(identifier).join(", ")}` : "");
+const containing = (text: string) => `/(?i)${regexOf(text)}/`;
+
+/** Returns the measurements whose name contains `search`. */
+export const listMeasurements = async (database: string, search: string, limit: number, signal?: AbortSignal) =>
+  (await rowsOf(`SHOW MEASUREMENTS WITH MEASUREMENT =~ ${containing(search)} LIMIT ${limit}`, database, signal)).map(([name]) => name);
+
+export const listFields = async (database: string, measurements: string[], signal?: AbortSignal) => [
+  ...new Map((await rowsOf(`SHOW FIELD KEYS${from(measurements)}`, database, signal)).map(([name, type]) => [name, { name, type }])).values(),
+];
+
+export const listTagKeys = async (database: string, measurements: string[], signal?: AbortSignal) => [
+  ...new Set((await rowsOf(`SHOW TAG KEYS${from(measurements)}`, database, signal)).map(([name]) => name)),
+];
+
+/** Returns the values of a tag that contain `search`. */
+export async function listTagValues(database: string, measurements: string[], key: string, search: string, limit: number, signal?: AbortSignal) {
+  const condition = search && ` WHERE ${identifier(key)}::tag =~ ${containing(search)}`;
+  const rows = await rowsOf(`SHOW TAG VALUES${from(measurements)} WITH KEY = ${identifier(key)}${condition} LIMIT ${limit}`, database, signal);
+  return [...new Set(rows.map(([, value]) => value))].slice(0, limit);
+}
+
+/** The time of the newest row that has a field and a tag value, each if given. */
+export async function newestTime(database: string, measurement: string, field?: string, tag?: [key: string, value: string]) {
+  const condition = tag ? ` WHERE ${identifier(tag[0])}::tag = ${literal(tag[1])}` : "";
+  const [row] = await rowsOf(`SELECT ${field ? identifier(field) : "*"}${from([measurement])}${condition} ORDER BY time DESC LIMIT 1`, database);
+  return row ? Number(row[0]) : undefined;
+}
+
+/** Returns the database that has the most of the measurements in `statements`. */
+export async function findDatabase(statements: string[], signal?: AbortSignal): Promise<string> {
+  const names = await listDatabases(signal);
+  const wanted = [...new Set(statements.flatMap(measurementsOf))];
+  const candidates = [...new Set([defaultDatabase(names), ...names])].slice(0, maxSearchedDatabases);
+  if (candidates.length < 2 || !wanted.length) return candidates[0];
+  const search = (name: string) => `SHOW MEASUREMENTS ON ${identifier(name)} WITH MEASUREMENT =~ /^(${wanted.map(regexOf).join("|")})$/`;
+  const tables = await readTables(candidates.map(search).join(";"), candidates[0], signal);
+  return candidates[tables.toSorted((a, b) => b.rows.length - a.rows.length).at(0)?.statement ?? 0];
+}

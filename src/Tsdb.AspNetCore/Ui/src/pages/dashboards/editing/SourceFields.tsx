@@ -1,0 +1,27 @@
+import type { Panel } from "../../../api/dashboards";
+import type { Scope } from "../../../dashboards/loading";
+import { isInfluxQL } from "../../../influxql/statements";
+import { Select, TextInput } from "./inputs";
+
+/** The options of a panel that determine its requests. */
+export function SourceFields({ panel, scope, set }: { panel: Panel; scope: Scope; set: (changes: Partial<Panel>) => void }) {
+  const names = [...new Set([...scope.bindings.keys(), panel.repeat ?? ""])].filter(Boolean).map((name): [string, string] => [name, `$${name}`]);
+  const hasDatabase = panel.database || panel.queries?.some(({ query }) => isInfluxQL(query));
+  return (
+    <div class="fields">
+      {names.length > 0 && (
+        <Select label="Repeat for each" value={panel.repeat} options={[["", "No repeat"], ...names]} onChange={(repeat) => set({ repeat })} />
+      )}
+      {panel.type !== "section" && (
+        <TextInput
+          label="Minimum interval"
+          placeholder="none"
+          pattern="(\d+(ms|[smhdwy]))+|[$\[].+"
+          value={panel.interval}
+          onChange={(interval) => set({ interval })}
+        />
+      )}
+      {hasDatabase && <TextInput label="Database" placeholder={scope.database} value={panel.database} onChange={(database) => set({ database })} />}
+    </div>
+  );
+}

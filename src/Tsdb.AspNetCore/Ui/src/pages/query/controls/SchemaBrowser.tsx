@@ -1,0 +1,116 @@
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import { defaultDatabase, listDatabases } from "../../../api/influx";
+import { listFields, listMeasurements, listTagKeys, listTagValues } from "../../../api/schema";
+import { view } from "../../../state/url";
+import { second } from "../../../text/duration";
+import { Search } from "../../../widgets/Form";
+import { useRequest } from "../../../widgets/hooks";
+import { Icon } from "../../../widgets/Icon";
+import { openField, openTagValue, type Source } from "../model/openMeasurement";
+
+const maxNames = 200;
+const every = 60 * second;
+
+/** A tree of databases, measurements, fields, tags and their values. A level is requested when it is opened. */
+export function SchemaBrowser({ onOpen }: { onOpen: () => void }) {
+  const [search, setSearch] = useState("");
+  const { db, tenant, queries } = view.value;
+  const { data: names, error } = useRequest(listDatabases, [tenant, queries.join()], { every });
+  return (
+    <>
+      <Search label="Search measurements" value={search} onInput={setSearch} />
+      <div class="names">
+        {names?.map((database) => (
+          <Branch key={`${tenant} ${database}`} name={database} isOpenAtFirst={database === (db || defaultDatabase(names))}>
+            <Measurements database={database} search={search} onOpen={onOpen} />
+          </Branch>
+        ))}
+        {error && <p class="muted">{error.message}</p>}
+      </div>
+    </>
+  );
+}
+
+function Branch({ name, detail, isOpenAtFirst = false, children }: { name: string; detail?: string; isOpenAtFirst?: boolean; children: ComponentChildren }) {
+  const [isOpen, setOpen] = useState(isOpenAtFirst);
+  return (
+    <>
+      <button type="button" class="item" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        <Icon name={isOpen ? "down" : "right"} />
+        <Name name={name} detail={detail} />
+      </button>
+      {isOpen && <div class="branch">{children}</div>}
+    </>
+  );
+}
+
+const Name = ({ name, detail }: { name: string; detail?: string }) => (
+  <>
+    <bdi class="grow">{name}</bdi>
+    {detail && <span class="muted detail">{detail}</span>}
+  </>
+);
+
+const Remark = ({ names, error, kind }: { names?: string[]; error?: Error; kind: string }) => {
+  const text = error?.message ?? (names?.length === 0 ? `No ${kind}.` : names && names.length > maxNames && `Showing the first ${maxNames} ${kind}.`);
+  return text ? <p class="muted">{text}</p> : null;
+};
+
+function Measurements({ database, search, onOpen }: { database: string; search: string; onOpen: () => void }) {
+  const timing = { after: search ? 150 : 0, every };
+  const { data: names, error } = useRequest((signal) => listMeasurements(database, search, maxNames + 1, signal), [search], timing);
+  return (
+    <>
+      {names?.slice(0, maxNames).map((measurement) => (
+        <Branch key={measurement} name={measurement}>
+          <Columns source={{ database, measurement }} onOpen={onOpen} />
+        </Branch>
+      ))}
+      <Remark names={names} error={error} kind="measurements" />
+    </>
+  );
+}
+
+function Columns({ source, onOpen }: { source: Source; onOpen: () => void }) {
+  const { database, measurement } = source;
+  const { data, error } = useRequest((signal) => Promise.all([listTagKeys(database, [measurement], signal), listFields(database, [measurement], signal)]), []);
+  const [tags = [], fields = []] = data ?? [];
+  const open = (name: string, type: string) => {
+    onOpen();
+    openField(source, name, type);
+  };
+  return (
+    <>
+      {tags.map((tag) => (
+        <Branch key={`tag ${tag}`} name={tag} detail="tag">
+          <TagValues source={source} tag={tag} onOpen={onOpen} />
+        </Branch>
+      ))}
+      {fields.map(({ name, type }) => (
+        <button type="button" key={`field ${name}`} class="item" onClick={() => open(name, type)}>
+          <Name name={name} detail={type} />
+        </button>
+      ))}
+      <Remark error={error} kind="fields" />
+    </>
+  );
+}
+
+function TagValues({ source, tag, onOpen }: { source: Source; tag: string; onOpen: () => void }) {
+  const { data: values, error } = useRequest((signal) => listTagValues(source.database, [source.measurement], tag, "", maxNames + 1, signal), []);
+  const open = (value: string) => {
+    onOpen();
+    openTagValue(source, tag, value);
+  };
+  return (
+    <>
+      {values?.slice(0, maxNames).map((value) => (
+        <button type="button" key={value} class="item" onClick={() => open(value)}>
+          <Name name={value} />
+        </button>
+      ))}
+      <Remark names={values} error={error} kind="values" />
+    </>
+  );
+}

@@ -1,0 +1,48 @@
+import { signal } from "@preact/signals";
+import { isInfluxQL } from "../../../influxql/statements";
+import { view } from "../../../state/url";
+import { Button } from "../../../widgets/Button";
+import { MetricList } from "./MetricList";
+import { SchemaBrowser } from "./SchemaBrowser";
+
+/** On a narrow screen the sidebar is a dialog. */
+export const sidebarIsOpen = signal(false);
+
+/** Until the user chooses, the language of the queries does. */
+const chosen = signal<"Metrics" | "Databases" | undefined>(undefined);
+
+export function closeSidebar() {
+  sidebarIsOpen.value = false;
+}
+
+export function Sidebar() {
+  const shown = chosen.value ?? (view.value.queries.some(isInfluxQL) ? "Databases" : "Metrics");
+  const tab = (name: typeof shown) => {
+    const choose = () => {
+      chosen.value = name;
+    };
+    return (
+      <Button class="quiet grow" aria-pressed={shown === name} onClick={choose}>
+        {name}
+      </Button>
+    );
+  };
+  return (
+    <section class="metrics" aria-label={shown} onKeyDown={moveFocus}>
+      <div class="row tight lists">
+        {tab("Metrics")}
+        {tab("Databases")}
+      </div>
+      {shown === "Metrics" ? <MetricList onOpen={closeSidebar} /> : <SchemaBrowser onOpen={closeSidebar} />}
+    </section>
+  );
+}
+
+/** The lists are navigated with the arrow keys. */
+function moveFocus(event: KeyboardEvent) {
+  const direction = { ArrowDown: 1, ArrowUp: -1 }[event.key];
+  if (!direction) return;
+  event.preventDefault();
+  const stops = [...(event.currentTarget as Element).querySelectorAll<HTMLElement>("input, button")];
+  stops[stops.indexOf(event.target as HTMLElement) + direction]?.focus();
+}
