@@ -118,6 +118,55 @@ public sealed class DashboardTests : WebPageTest
     }
 
     [Test]
+    public async Task Import_WithThresholdsOverridesAndAJoin_ShowsThemAndKeepsThemWhenEdited()
+    {
+        const string steps = "'thresholds': {'steps': [{'color': 'green'}, {'color': 'red', 'value': 80}]}";
+        const string host = "label_replace(vector(90), `host`, `a`, ``, ``)";
+        const string grafana = $$$"""
+            {'schemaVersion': 39, 'title': 'Options', 'panels': [
+              {'type': 'gauge', 'title': 'Load', 'timeShift': '1d', 'targets': [{'expr': 'vector(90)'}],
+               'fieldConfig': {'defaults': {'unit': 'percent', {{{steps}}} }} },
+              {'type': 'bargauge', 'title': 'Pump', 'targets': [{'expr': 'vector(1)'}],
+               'fieldConfig': {'defaults': {'max': 4, 'mappings': [{'type': 1, 'value': '1', 'text': 'Slow'}]}} },
+              {'type': 'graph', 'title': 'Flow', 'yaxes': [{'format': 'Bps'}, {'format': 'percent'}], 'seriesOverrides': [{'alias': 'Full', 'yaxis': 2}],
+               'targets': [{'expr': 'vector(2048)', 'legendFormat': 'In'}, {'expr': 'vector(40)', 'legendFormat': 'Full'}]},
+              {'type': 'table', 'title': 'Hosts', 'targets': [
+                 {'expr': 'label_replace({{{host}}}, `os`, `linux`, ``, ``)', 'refId': 'A', 'format': 'table', 'instant': true},
+                 {'expr': '{{{host}}} or label_replace(vector(2048), `host`, `b`, ``, ``)', 'refId': 'C', 'format': 'table', 'instant': true}],
+               'options': {'sortBy': [{'displayName': 'RAM', 'desc': true}]},
+               'transformations': [{'id': 'merge'}, {'id': 'organize', 'options': {'excludeByName': {'Value #A': true}, 'renameByName': {'Value #C': 'RAM'}} }],
+               'fieldConfig': {'overrides': [{'matcher': {'id': 'byName', 'options': 'RAM'}, 'properties': [{'id': 'unit', 'value': 'kbytes'}]}]}}]}
+            """;
+        await PutAsync("options", JsonDocument.Parse(grafana.Replace('\'', '"')).RootElement);
+        await OpenAsync("?page=dashboards&tab=options");
+
+        ILocator gauge = Page.Locator(".panels .gauges text");
+        await Expect(gauge).ToHaveTextAsync("90 %");
+        await Expect(gauge).ToHaveAttributeAsync("style", new Regex("--red"));
+        await Expect(Page.Locator(".panel-notes")).ToHaveTextAsync("It shows the dashboard's time range, not its own.");
+        await Expect(Page.Locator(".bar-gauges")).ToHaveTextAsync("Slow");
+        await Expect(Page.Locator(".bar-gauges .level")).ToHaveAttributeAsync("style", new Regex("width: 25%"));
+        await Expect(Legends).ToHaveTextAsync(["In", "Full(right)"]);
+        await Expect(Rows).ToHaveTextAsync(["b2 MiB", "alinux90 KiB"]);
+        await CheckAppearanceAsync("dashboard-options");
+
+        await Button("Edit").ClickAsync();
+        await Button("Actions for Load").ClickAsync();
+        await Page.Locator(".menu").GetByText("Edit").ClickAsync();
+        await Dialog.GetByText("Thresholds, mappings and overrides").ClickAsync();
+        await Field("From").Last.FillAsync("95");
+        await Field("Keep the warnings of the import").UncheckAsync();
+        await CheckAppearanceAsync("dashboard-thresholds");
+        await Button("Apply").ClickAsync();
+        await Button("Save").ClickAsync();
+        await Expect(Button("Edit")).ToBeVisibleAsync();
+        await Page.ReloadAsync();
+        await Expect(gauge).ToHaveAttributeAsync("style", new Regex("--green"));
+        await Expect(Page.Locator(".panel-notes")).ToHaveCountAsync(0);
+        await Expect(Rows).ToHaveTextAsync(["b2 MiB", "alinux90 KiB"]);
+    }
+
+    [Test]
     public async Task Refresh_WithOneSamplePerMinute_ShowsRatesAndNewSamples()
     {
         long now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();

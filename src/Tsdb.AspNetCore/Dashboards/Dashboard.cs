@@ -5,7 +5,7 @@ namespace Tsdb.AspNetCore.Dashboards;
 /// <summary>A dashboard, as it is stored, exported and sent to the web UI. Specification: docs/dashboards.md#format.</summary>
 [Description("A dashboard.")]
 internal sealed record Dashboard(
-    [property: Description("Always 1.")] int FormatVersion,
+    [property: Description("1 or 2. The server stores the lowest that has all members in use.")] int FormatVersion,
     string Title,
     [property: Description("In reading order. They fill rows of 24 columns.")] IReadOnlyList<Panel> Panels,
     string? Description = null,
@@ -14,12 +14,12 @@ internal sealed record Dashboard(
     IReadOnlyList<Variable>? Variables = null,
     [property: Description("The database of the InfluxQL queries. Default: one that has their measurements.")] string? Database = null)
 {
-    public const int CurrentFormat = 1;
+    public const int CurrentFormat = 2;
 }
 
 /// <summary>A panel, or the heading of a section.</summary>
 internal sealed record Panel(
-    [property: Description("timeseries, stat, table, heatmap, or section for a heading.")] string Type,
+    [property: Description("timeseries, stat, gauge, bargauge, table, heatmap, or section for a heading.")] string Type,
     string Title = "",
     string? Description = null,
     [property: Description("The smallest step, such as 1m, or a variable.")] string? Interval = null,
@@ -29,15 +29,30 @@ internal sealed record Panel(
     [property: Description("In rows of 38 px, 2 to 40. Default: 8.")] int? Height = null,
     IReadOnlyList<PanelQuery>? Queries = null,
     [property: Description("By default it is inferred from the metric names.")] string? Unit = null,
-    [property: Description("For a stat or table: mean, min or max over the time range. Default: the value at its end.")] string? Reduce = null,
+    [property: Description("The value of a stat, gauge or table, such as mean over the time range. Default: the value at its end.")] string? Reduce = null,
     bool? Stack = null,
     bool? Log = null,
     double? Min = null,
     double? Max = null,
-    [property: Description("For a section: true to hide its panels at first.")] bool? Collapsed = null)
+    [property: Description("For a section: true to hide its panels at first.")] bool? Collapsed = null,
+    [property: Description("Multiplies the values to convert them to the unit.")] double? Scale = null,
+    [property: Description("True to scale each stack to 100 %.")] bool? Normalize = null,
+    [property: Description("The name of a color, or #rrggbb.")] string? Color = null,
+    IReadOnlyList<Threshold>? Thresholds = null,
+    IReadOnlyList<ValueMapping>? Mappings = null,
+    [property: Description("The text for a missing value.")] string? NoValue = null,
+    [property: Description("For a stat: true to show the name of each series in place of its value.")] bool? NameOnly = null,
+    IReadOnlyList<Override>? Overrides = null,
+    [property: Description("For a table: the labels that identify a row. Default: those that its queries share.")] IReadOnlyList<string>? Join = null,
+    [property: Description("For a table: the names of the first columns.")] IReadOnlyList<string>? Order = null,
+    [property: Description("For a table: the name of a column.")] string? SortBy = null,
+    bool? Descending = null,
+    [property: Description("Warnings that the panel shows, such as what an import could not convert.")] IReadOnlyList<string>? Notes = null)
 {
     public const string TimeSeries = "timeseries";
     public const string Stat = "stat";
+    public const string Gauge = "gauge";
+    public const string BarGauge = "bargauge";
     public const string Table = "table";
     public const string Heatmap = "heatmap";
     public const string Section = "section";

@@ -24,7 +24,14 @@ internal sealed partial record DashboardDocument(Dashboard Dashboard, IReadOnlyL
     public string ToJson() => JsonSerializer.Serialize(Dashboard, Format.Dashboard);
 
     /// <summary>Reads the result of <see cref="ToJson"/>.</summary>
-    public static DashboardDocument OfStored(string json) => new(JsonSerializer.Deserialize(json, Format.Dashboard)!, []);
+    /// <exception cref="DashboardException">A later release has stored it in a newer format.</exception>
+    public static DashboardDocument OfStored(string id, string json)
+    {
+        using var parsed = JsonDocument.Parse(json);
+        return parsed.RootElement.Member("formatVersion").Number() is > Dashboard.CurrentFormat and var version
+            ? throw new DashboardException($"The dashboard {id} has the format version {version}; this release reads up to {Dashboard.CurrentFormat}.")
+            : new(parsed.Deserialize(Format.Dashboard)!, []);
+    }
 
     /// <summary>Reads UTF-8, or UTF-16 with a byte order mark, which is what Windows PowerShell redirects to a file.</summary>
     /// <exception cref="DashboardException">It is not a valid dashboard.</exception>
@@ -42,10 +49,10 @@ internal sealed partial record DashboardDocument(Dashboard Dashboard, IReadOnlyL
             using var json = JsonDocument.Parse(utf8);
             JsonElement version = json.RootElement.Member("formatVersion");
             DashboardDocument document = version.ValueKind == JsonValueKind.Undefined ? GrafanaDashboard.Convert(json.RootElement)
-                : version.Number() == Dashboard.CurrentFormat ? new(JsonSerializer.Deserialize(utf8.Span, Format.Dashboard)!, [])
-                : throw new DashboardException($"formatVersion: this version reads only {Dashboard.CurrentFormat}.");
+                : version.Number() is >= 1 and <= Dashboard.CurrentFormat ? new(JsonSerializer.Deserialize(utf8.Span, Format.Dashboard)!, [])
+                : throw new DashboardException($"formatVersion: this version reads only 1 to {Dashboard.CurrentFormat}.");
             DashboardRules.Check(document.Dashboard);
-            return document;
+            return document with { Dashboard = DashboardFormat.WithOldestVersion(document.Dashboard) };
         }
         catch (JsonException error)
         {

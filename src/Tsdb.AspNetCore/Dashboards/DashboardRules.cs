@@ -6,15 +6,20 @@ namespace Tsdb.AspNetCore.Dashboards;
 /// <summary>The conditions on a dashboard that its JSON types do not express. Queries are checked when they run, because they contain variables.</summary>
 internal static class DashboardRules
 {
+    /// <summary>Starts a unit whose remaining text follows each number.</summary>
+    public const string SuffixUnit = "suffix:";
+
     private const int MaxTitleLength = 200;
     private const int MaxDescriptionLength = 10_000; // the list of dashboards includes it
     private const int MaxPanels = 500;
     private const int MaxVariables = 50;
 
-    private static readonly string[] Types = [Panel.TimeSeries, Panel.Stat, Panel.Table, Panel.Heatmap, Panel.Section];
-    private static readonly string[] Reductions = ["mean", "min", "max"];
+    private static readonly string[] Types = [Panel.TimeSeries, Panel.Stat, Panel.Gauge, Panel.BarGauge, Panel.Table, Panel.Heatmap, Panel.Section];
+    private static readonly string[] Reductions = ["mean", "min", "max", "sum", "first", "difference", "range"];
     private static readonly string[] Units =
-        ["number", "per-second", "bytes", "bytes-per-second", "bits-per-second", "seconds", "milliseconds", "ratio", "percent"];
+        ["number", "per-second", "bytes", "bytes-per-second", "bits", "bits-per-second", "seconds", "milliseconds", "ratio", "percent", "time"];
+
+    public static string[] Colors { get; } = ["green", "yellow", "orange", "red", "blue", "purple", "gray", "text"];
 
     public static bool IsDuration([NotNullWhen(true)] string? text) =>
         text is not null && PrometheusDuration.TryParse(text, out TimeSpan duration) && duration > TimeSpan.Zero;
@@ -51,17 +56,54 @@ internal static class DashboardRules
     private static void Check(Panel panel, string path)
     {
         RequireOneOf(Types, panel.Type, $"{path}.type");
-        RequireOneOf(Units, panel.Unit, $"{path}.unit");
         RequireOneOf(Reductions, panel.Reduce, $"{path}.reduce");
         Require(panel.Width is null or (>= 1 and <= Panel.Columns), $"{path}.width", $"must be 1 to {Panel.Columns}");
         Require(panel.Height is null or (>= Panel.MinHeight and <= Panel.MaxHeight), $"{path}.height", $"must be {Panel.MinHeight} to {Panel.MaxHeight}");
-        Require(double.IsFinite(panel.Min ?? 0) && double.IsFinite(panel.Max ?? 0) && !(panel.Min >= panel.Max), path, "must have a min below its max");
         Require(panel.Interval is null || IsInterval(panel.Interval), $"{path}.interval", "must be a duration, such as 1m, or a variable");
         Require(panel.Repeat is null || IsVariableName(panel.Repeat), $"{path}.repeat", "must be the name of a variable");
         bool isSection = panel.Type == Panel.Section;
         Require(isSection != panel.Queries?.Count > 0, $"{path}.queries", isSection ? "must be omitted for a section" : "must have a query");
         CheckEach(panel.Queries, $"{path}.queries", Panel.MaxQueries, (query, at) => Require(query.Query.Trim() != "", $"{at}.query", "must not be empty"));
+        var defaults = new Override(Unit: panel.Unit, Scale: panel.Scale, Min: panel.Min, Max: panel.Max, Color: panel.Color);
+        Check(defaults with { Thresholds = panel.Thresholds, Mappings = panel.Mappings }, panel, path);
+        CheckEach(panel.Overrides, $"{path}.overrides", int.MaxValue, (options, at) => Check(options, panel, at));
+        CheckEach(panel.Join, $"{path}.join", int.MaxValue);
+        CheckEach(panel.Order, $"{path}.order", int.MaxValue);
+        CheckEach(panel.Notes, $"{path}.notes", int.MaxValue);
     }
+
+    // Patterns are checked by the web UI, whose dialect they have.
+    private static void Check(Override options, Panel panel, string path)
+    {
+        bool hasSuffix = options.Unit?.Length > SuffixUnit.Length && options.Unit.StartsWith(SuffixUnit, StringComparison.Ordinal);
+        RequireOneOf([.. Units, $"{SuffixUnit}TEXT"], hasSuffix ? null : options.Unit, $"{path}.unit");
+        RequireOneOf(["left", "right"], options.Axis, $"{path}.axis");
+        Require(options.Query is null || (options.Query is [>= 'A' and var letter] && letter - 'A' < panel.Queries?.Count), $"{path}.query", "names no query");
+        Require(options.Scale is null or (> 0 and <= double.MaxValue), $"{path}.scale", "must be above 0");
+        Require(AreFinite(options.Min, options.Max) && !(options.Min >= options.Max), path, "must have a min below its max");
+        CheckColor(options.Color, path);
+        double? previous = null;
+        CheckEach(options.Thresholds, $"{path}.thresholds", int.MaxValue, (threshold, at) =>
+        {
+            double from = threshold.From ?? double.NegativeInfinity;
+            Require(AreFinite(threshold.From) && !(from <= previous), $"{at}.from", "must be a number above that of the previous threshold");
+            CheckColor(threshold.Color, at);
+            previous = from;
+        });
+        CheckEach(options.Mappings, $"{path}.mappings", int.MaxValue, (mapping, at) =>
+        {
+            Require((mapping.Value is null) != ((mapping.From ?? mapping.To) is null), at, "must have either a value or a range");
+            Require(AreFinite(mapping.From, mapping.To) && !(mapping.From > mapping.To), $"{at}.from", "must be a number up to that of to");
+            CheckColor(mapping.Color, at);
+        });
+    }
+
+    private static bool AreFinite(params double?[] numbers) => numbers.All(number => double.IsFinite(number ?? 0));
+
+    private static void CheckColor(string? color, string path) => Require(
+        color is null || Colors.Contains(color) || (color is ['#', .. { Length: 6 } digits] && digits.All(char.IsAsciiHexDigit)),
+        $"{path}.color",
+        $"must be #rrggbb or one of {string.Join(", ", Colors)}");
 
     private static void CheckEach<T>(IReadOnlyList<T>? items, string path, int maxCount, Action<T, string>? check = null)
     {

@@ -15,7 +15,7 @@ internal static class GrafanaDashboard
         {
             throw new DashboardException(root.Member("spec", "elements").ValueKind == JsonValueKind.Object || root.Member("elements").ValueKind != default
                 ? "Grafana's V2 model is not supported: export the dashboard with the model Classic."
-                : $"This is not a dashboard: it has neither \"formatVersion\": {Dashboard.CurrentFormat} nor the schemaVersion or panels of Grafana.");
+                : "This is not a dashboard: it has neither a formatVersion nor the schemaVersion or panels of Grafana.");
         }
 
         var skipped = new List<string>();

@@ -18,6 +18,11 @@ internal static class LenientJson
 
     public static JsonElement[] Items(this JsonElement value) => value.ValueKind == JsonValueKind.Array ? [.. value.EnumerateArray()] : [];
 
+    public static JsonProperty[] Members(this JsonElement value) => value.ValueKind == JsonValueKind.Object ? [.. value.EnumerateObject()] : [];
+
+    /// <summary>Returns any string, or the text of a number.</summary>
+    public static string? Scalar(this JsonElement value) => value.ValueKind is JsonValueKind.String or JsonValueKind.Number ? value.ToString() : null;
+
     /// <summary>Returns a string unless it is blank.</summary>
     public static string? Text(this JsonElement value) =>
         value.ValueKind == JsonValueKind.String && value.GetString() is var text && !string.IsNullOrWhiteSpace(text) ? text : null;
@@ -28,4 +33,9 @@ internal static class LenientJson
         && double.IsFinite(number) ? number : null;
 
     public static bool IsTrue(this JsonElement value) => value.ValueKind == JsonValueKind.True;
+
+    public static bool? Flag(this JsonElement value) => value.ValueKind is JsonValueKind.True or JsonValueKind.False ? value.GetBoolean() : null;
+
+    public static bool IsSameAs(this JsonElement value, JsonElement other) =>
+        value.ValueKind != default && other.ValueKind != default && JsonElement.DeepEquals(value, other);
 }

@@ -8,21 +8,44 @@ namespace Tsdb.Server.Tests.Dashboards;
 public sealed class DashboardDocumentTests
 {
     private const string Own = "{'formatVersion': 1, 'title': 'a', ";
+    private const string Queries = "'queries': [{'query': 'a'}]";
+    private const string Stat = Own + "'panels': [{'type': 'stat', " + Queries + ", ";
 
     [Test]
-    public void GoldenFile_IsReadAndWritten()
+    public void GoldenFile_IsReadAndWritten([Values(1, 2)] int version)
     {
-        string golden = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Server.Tests", "Dashboards", "dashboard-1.json")).TrimEnd();
+        string golden = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "tests/Tsdb.Server.Tests/Dashboards", $"dashboard-{version}.json")).TrimEnd();
 
-        Assert.That(DashboardDocument.OfStored(golden).ToJson(), Is.EqualTo(golden));
+        Assert.That(DashboardDocument.OfStored("a", golden).ToJson(), Is.EqualTo(golden));
         Assert.That(Parse(golden).ToJson(), Is.EqualTo(golden));
     }
 
+    [TestCase("'type': 'stat', 'unit': 'bytes', 'reduce': 'max'", 1)]
+    [TestCase("'type': 'gauge'", 2)]
+    [TestCase("'type': 'stat', 'unit': 'bits'", 2)]
+    [TestCase("'type': 'stat', 'reduce': 'sum'", 2)]
+    [TestCase("'type': 'stat', 'notes': []", 2)]
+    [TestCase("'type': 'stat', 'interval': '1m'", 2)]
+    public void Parse_EitherVersion_StoresTheOldestThatHasAllMembers(string members, int stored) => Assert.That(
+        Enumerable.Range(1, 2).Select(version => Parse($"{{'formatVersion': {version}, 'title': 'a', 'panels': [{{{Queries}, {members}}}]}}").ToJson()),
+        Has.All.StartWith($"{{\"formatVersion\":{stored},"));
+
+    [Test]
+    public void OfStored_NewerFormat_NamesTheDashboard() => Assert.That(
+        () => DashboardDocument.OfStored("pumps", """{"formatVersion": 3, "new": 1}"""),
+        Throws.TypeOf<DashboardException>().With.Message.StartWith("The dashboard pumps has the format version 3"));
+
+    [TestCase(Stat + "'unit': 'suffix:'}]}", "panels[0].unit must be one of number")]
+    [TestCase(Stat + "'scale': 0}]}", "panels[0].scale must be above 0")]
+    [TestCase(Stat + "'thresholds': [{'color': 'red', 'from': 2}, {'color': 'red'}]}]}", "panels[0].thresholds[1].from must be a number above")]
+    [TestCase(Stat + "'mappings': [{'value': '1', 'to': 2}]}]}", "panels[0].mappings[0] must have either a value or a range")]
+    [TestCase(Stat + "'overrides': [{'color': 'url(x)'}]}]}", "panels[0].overrides[0].color must be #rrggbb or one of")]
+    [TestCase(Stat + "'overrides': [{'query': 'B'}]}]}", "panels[0].overrides[0].query names no query")]
     [TestCase("", "line 1, column 1: ")]
     [TestCase("[]", "This is not a dashboard")]
     [TestCase("{'title': 'a', 'panels': []}", "This is not a dashboard")]
     [TestCase("{'spec': {'elements': {}}}", "Grafana's V2 model")]
-    [TestCase("{'formatVersion': 2}", "reads only 1")]
+    [TestCase("{'formatVersion': 3}", "reads only 1 to 2")]
     [TestCase("{'formatVersion': 1, 'title': ' ', 'panels': []}", "title must have 1 to 200")]
     [TestCase("{'schemaVersion': 1, 'title': '\\ud800'}", "not valid Unicode")]
     [TestCase(Own + "\n'panels': [{'type': 'stat', 'witdh': 1}]}", "line 2, column 37 (panels[0].witdh): ")]
@@ -49,7 +72,7 @@ public sealed class DashboardDocumentTests
           'panels': [
             {'type': 'row', 'title': 'More', 'collapsed': true, 'gridPos': {'y': 8}, 'panels': [
               {'type': 'heatmap', 'title': 'H', 'options': {'yAxis': {'unit': 's'}}, 'targets': [{'expr': 'h'}]},
-              {'type': 'table', 'title': 'T', 'transformations': [{}], 'repeat': 'job', 'targets': [{'expr': 't'}]},
+              {'type': 'table', 'title': 'T', 'transformations': [{'id': 'groupBy'}], 'repeat': 'job', 'targets': [{'expr': 't', 'instant': true}]},
               {'type': 'timeseries', 'title': 'Logs', 'datasource': {'type': 'loki'}, 'targets': [{'expr': 'l'}]}, {'type': 'text', 'title': 'Notes'}]},
             {'type': 'gauge', 'title': 'G', 'gridPos': {'x': 18, 'y': 0, 'w': 6, 'h': 8}, 'options': {'reduceOptions': {'calcs': ['max']}},
              'fieldConfig': {'defaults': {'unit': 'celsius'}}, 'targets': [{'expr': 'g', 'legendFormat': '__auto'}]},
@@ -58,23 +81,23 @@ public sealed class DashboardDocumentTests
              'targets': [{'expr': 's', 'legendFormat': '{{a}}'}, {'expr': 'x', 'refId': 'B', 'hide': true}]}]}}
         """,
         """
-        {'formatVersion': 1, 'title': 'Shop', 'range': '6h', 'refresh': '1m',
+        {'formatVersion': 2, 'title': 'Shop', 'range': '6h', 'refresh': '1m',
          'variables': [
            {'name': 'job', 'label': 'job', 'match': 'up{a=`1,2`}', 'multiple': true}, {'name': 'top', 'default': ['x']},
            {'name': 'q', 'values': ['0.5', '0.9'], 'default': ['0.9']}],
          'panels': [
            {'type': 'timeseries', 'title': 'S', 'width': 18, 'height': 8, 'unit': 'ratio', 'stack': true, 'min': 0,
             'queries': [{'query': 's', 'legend': '{{a}}'}]},
-           {'type': 'stat', 'title': 'G', 'width': 6, 'height': 8, 'unit': 'number', 'reduce': 'max', 'queries': [{'query': 'g'}]},
+           {'type': 'gauge', 'title': 'G', 'width': 6, 'height': 8, 'unit': 'suffix:°C', 'reduce': 'max', 'queries': [{'query': 'g'}]},
            {'type': 'section', 'title': 'More', 'collapsed': true},
            {'type': 'heatmap', 'title': 'H', 'width': 12, 'height': 8, 'unit': 'seconds', 'queries': [{'query': 'h'}]},
-           {'type': 'table', 'title': 'T', 'repeat': 'job', 'width': 12, 'height': 8, 'queries': [{'query': 't'}]}]}
+           {'type': 'table', 'title': 'T', 'repeat': 'job', 'width': 12, 'height': 8, 'queries': [{'query': 't'}],
+            'notes': ['Skipped the transformation groupBy.']}]}
         """,
         "Variable 'f' was skipped: its name or its type adhoc is not supported.",
         "Variable 'top' became a text field: only label_values and InfluxQL are supported, not query_result(up).",
         "Panel 'S': skipped query B, which is hidden.",
-        "Panel 'G': the gauge is shown as a stat; the unit celsius is shown as a plain number.",
-        "Panel 'T': skipped transformations.",
+        "Panel 'T': skipped the transformation groupBy.",
         "Panel 'Logs' was skipped: it has no PromQL or InfluxQL query.",
         "Panel 'Notes' was skipped: the type text is not supported.",
         "Annotation 'Deploys' was skipped.");
@@ -105,7 +128,6 @@ public sealed class DashboardDocumentTests
            {'type': 'stat', 'title': 'S', 'width': 6, 'height': 4, 'unit': 'milliseconds', 'reduce': 'mean', 'queries': [{'query': 's'}]}]}
         """,
         "The time range from now/d was replaced by the last 1h.",
-        "Panel 'S': skipped thresholds.",
         "Panel 'L' was skipped: it has no PromQL or InfluxQL query.");
 
     [TestCase("utf-8")]

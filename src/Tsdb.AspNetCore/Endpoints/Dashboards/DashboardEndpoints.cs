@@ -80,11 +80,13 @@ internal sealed class DashboardEndpoints(IDatabaseHost host, DashboardStore stor
     {
         StaleData.MarkLoss(context, host.For(context.Tenant()), StateKind.Schema);
         List<DashboardSummary> summaries =
-        [
-            .. DashboardStore.Read(CatalogOf(context)).Values.Select(entry => DashboardSummary.Of(entry.Id, DashboardDocument.OfStored(entry.Json).Dashboard)),
-            .. BuiltInDashboard.All.Select(builtIn => DashboardSummary.Of(builtIn.Id, builtIn.Document.Dashboard, builtIn.Metrics)),
-        ];
+            [.. BuiltInDashboard.All.Select(builtIn => DashboardSummary.Of(builtIn.Id, builtIn.Document.Dashboard, builtIn.Metrics))];
         var warnings = new List<string>();
+        foreach (DashboardEntry entry in DashboardStore.Read(CatalogOf(context)).Values)
+        {
+            Try(() => summaries.Add(DashboardSummary.Of(entry.Id, DashboardDocument.OfStored(entry.Id, entry.Json).Dashboard)));
+        }
+
         Try(() =>
         {
             foreach (string id in files.List().Order(StringComparer.Ordinal))
@@ -110,7 +112,18 @@ internal sealed class DashboardEndpoints(IDatabaseHost host, DashboardStore stor
 
     private Task GetAsync(HttpContext context)
     {
-        string id = IdOf(context);
+        try
+        {
+            return RespondWithAsync(context, IdOf(context));
+        }
+        catch (DashboardException error)
+        {
+            throw new RequestException(StatusCodes.Status422UnprocessableEntity, error.Message);
+        }
+    }
+
+    private Task RespondWithAsync(HttpContext context, string id)
+    {
         if (FindReadOnly(id) is { } document)
         {
             return RespondAsync(context, id, version: null, document);
@@ -118,23 +131,13 @@ internal sealed class DashboardEndpoints(IDatabaseHost host, DashboardStore stor
 
         StaleData.MarkLoss(context, host.For(context.Tenant()), StateKind.Schema);
         return DashboardStore.Read(CatalogOf(context)).GetValueOrDefault(id) is { } entry
-            ? RespondAsync(context, id, DashboardStore.VersionOf(entry), DashboardDocument.OfStored(entry.Json))
+            ? RespondAsync(context, id, DashboardStore.VersionOf(entry), DashboardDocument.OfStored(id, entry.Json))
             : throw new RequestException(StatusCodes.Status404NotFound, $"The dashboard {id} does not exist.");
     }
 
-    private DashboardDocument? FindReadOnly(string id)
-    {
-        try
-        {
-            return id.StartsWith(DashboardFiles.IdPrefix, StringComparison.Ordinal) && files.List().Contains(id)
-                ? files.Read(id)
-                : BuiltInDashboard.All.FirstOrDefault(builtIn => builtIn.Id == id)?.Document;
-        }
-        catch (DashboardException error)
-        {
-            throw new RequestException(StatusCodes.Status422UnprocessableEntity, error.Message);
-        }
-    }
+    private DashboardDocument? FindReadOnly(string id) => id.StartsWith(DashboardFiles.IdPrefix, StringComparison.Ordinal) && files.List().Contains(id)
+        ? files.Read(id)
+        : BuiltInDashboard.All.FirstOrDefault(builtIn => builtIn.Id == id)?.Document;
 
     private async Task CreateAsync(HttpContext context)
     {

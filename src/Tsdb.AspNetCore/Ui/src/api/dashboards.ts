@@ -1,14 +1,57 @@
 import { call, get, getEnvelope, send } from "./client";
 
-export type PanelType = "timeseries" | "stat" | "table" | "heatmap" | "section";
-export type UnitName = "number" | "per-second" | "bytes" | "bytes-per-second" | "bits-per-second" | "seconds" | "milliseconds" | "ratio" | "percent";
+export type PanelType = "timeseries" | "stat" | "gauge" | "bargauge" | "table" | "heatmap" | "section";
+export type NamedUnit = "number" | "per-second" | `${"bytes" | "bits"}${"" | "-per-second"}` | "seconds" | "milliseconds" | "ratio" | "percent" | "time";
+export type UnitName = NamedUnit | `suffix:${string}`;
+export type Reduction = "mean" | "min" | "max" | "sum" | "first" | "difference" | "range";
+
+export interface Threshold {
+  color: string;
+  from?: number;
+}
+
+export interface ValueMapping {
+  value?: string;
+  from?: number;
+  to?: number;
+  text?: string;
+  color?: string;
+}
+
+/** The options that both a panel and an override have. */
+export interface ValueOptions {
+  unit?: UnitName;
+  scale?: number;
+  min?: number;
+  max?: number;
+  color?: string;
+  thresholds?: Threshold[];
+  mappings?: ValueMapping[];
+  noValue?: string;
+  stack?: boolean;
+  log?: boolean;
+}
+
+export interface SeriesOptions extends ValueOptions {
+  hidden?: boolean;
+  group?: string;
+  axis?: "left" | "right";
+  negative?: boolean;
+}
+
+export interface Override extends SeriesOptions {
+  name?: string;
+  pattern?: string;
+  query?: string;
+  rename?: string;
+}
 
 export interface PanelQuery {
   query: string;
   legend?: string;
 }
 
-export interface Panel {
+export interface Panel extends ValueOptions {
   type: PanelType;
   title: string;
   description?: string;
@@ -18,12 +61,15 @@ export interface Panel {
   width?: number;
   height?: number;
   queries?: PanelQuery[];
-  unit?: UnitName;
-  reduce?: "mean" | "min" | "max";
-  stack?: boolean;
-  log?: boolean;
-  min?: number;
-  max?: number;
+  reduce?: Reduction;
+  normalize?: boolean;
+  nameOnly?: boolean;
+  overrides?: Override[];
+  join?: string[];
+  order?: string[];
+  sortBy?: string;
+  descending?: boolean;
+  notes?: string[];
   collapsed?: boolean;
 }
 
@@ -42,7 +88,8 @@ export interface Variable {
 
 /** docs/dashboards.md explains each member. */
 export interface Dashboard {
-  formatVersion: 1;
+  /** The server sets it to the lowest version that has all members in use. */
+  formatVersion: 1 | 2;
   title: string;
   description?: string;
   range?: string;

@@ -43,9 +43,9 @@ async function withSkippedSamples(response: QueryResponse, selector: string, gri
     if (!low || !high || !mean || one.histograms.length) return one;
     const values = onGrid(one, grid);
     const peaks = peaksOf(values, onGrid(low, grid), onGrid(high, grid));
-    const [drawn, { last }] = [summarize(peaks ?? values), summarize(values)];
+    const [drawn, ofSteps] = [summarize(peaks ?? values), summarize(values)];
     const [min, max] = [Math.min(drawn.min, summarize(low.values).min), Math.max(drawn.max, summarize(high.values).max)];
-    return { ...one, peaks, summary: { min, max, mean: mean.values[0], last } };
+    return { ...one, peaks, summary: { ...ofSteps, min, max, mean: mean.values[0] } };
   });
   return { ...response, series };
 }

@@ -6,7 +6,7 @@ import { second } from "../text/duration";
 import { BackgroundLines } from "./BackgroundLines";
 import { paintExemplars } from "./paintExemplars";
 import { paintHeatmap } from "./paintHeatmap";
-import { paintLine, paintLines } from "./paintLine";
+import { paintLine, paintLines, paintMarks } from "./paintLine";
 import { Surface } from "./Surface";
 import type { Scene, Trace } from "./scene";
 import { timeLabels } from "./timeAxis";
@@ -123,6 +123,7 @@ export class Plot {
     const isPreview = this.background !== undefined && (interval.start !== scene.grid.start || interval.end !== scene.grid.end);
     if (grayTraces.length && !isPreview) this.background = new BackgroundLines(surface, grayTraces);
     this.background?.paint(surface);
+    paintMarks(surface, scene.traces);
     paintLines(surface, coloredTraces, isPreview);
   }
 

@@ -44,7 +44,8 @@ export class Surface {
     return scratch;
   }
 
-  color(variable: string) {
-    return this.style.getPropertyValue(variable);
+  /** @param color The name of a CSS variable, or a color. */
+  color(color: string) {
+    return color.startsWith("--") ? this.style.getPropertyValue(color) : color;
   }
 }

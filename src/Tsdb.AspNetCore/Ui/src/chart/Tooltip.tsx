@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { nameLabel } from "../promql/labels";
-import { colorOf } from "../series/styles";
+import { colorOf, cssColor } from "../series/styles";
 import { isPhone } from "../state/preferences";
 import { clamp, formatValue } from "../text/numbers";
 import { formatTime } from "../text/time";
@@ -41,7 +41,13 @@ export function Tooltip({ plotState: { scene, interval, utc }, box, isActive }: 
     <>
       {line}
       {marked && (
-        <div class="marker" style={{ translate: `${x}px ${y(marked.height)}px`, background: `var(${bucket ? "--ink" : colorOf(shown[0].trace.style)})` }} />
+        <div
+          class="marker"
+          style={{
+            translate: `${x}px ${y(marked.height)}px`,
+            background: cssColor(bucket ? "--ink" : (shown[0].trace.color ?? colorOf(shown[0].trace.style))),
+          }}
+        />
       )}
       <div ref={tip} role="tooltip" class={at.isPinned ? "tooltip pinned" : "tooltip"}>
         <p class="muted">
@@ -81,7 +87,7 @@ const ExemplarDetails = ({ exemplar: { time, value, unit, labels }, utc }: { exe
 
 const readingRow = ({ trace, text }: Reading) => (
   <div class="row" key={trace.line.id}>
-    <Swatch style={trace.style} />
+    <Swatch style={trace.style} color={trace.color} />
     <span class="grow">
       {[...trace.title].map(([name, value]) => (
         <span key={name}>

@@ -36,7 +36,20 @@ test("time ticks show the date when it changes", () =>
 
 const grid = { start: 0, end: 1000, step: 1000 };
 const styled = (unit: Unit, max: number): StyledLine => ({
-  line: { id: String(max), position: 0, labels: new Map(), unit, values: new Float64Array([0, max]), min: 0, max, mean: max / 2, last: max, prominence: 1 },
+  line: {
+    id: String(max),
+    position: 0,
+    labels: new Map(),
+    unit,
+    values: new Float64Array([0, max]),
+    min: 0,
+    max,
+    mean: max / 2,
+    last: max,
+    first: 0,
+    sum: max,
+    prominence: 1,
+  },
   style: 0,
   title: new Map(),
 });

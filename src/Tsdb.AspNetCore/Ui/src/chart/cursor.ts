@@ -37,7 +37,7 @@ export function readingsAt({ grid, traces }: Scene, time: number): Reading[] {
     .map((trace) => ({
       trace,
       height: clamp(heightOf(trace.axis, trace.tops[index]) || 0, 0, 1),
-      text: () => formatValue(trace.line.values[index], trace.line.unit),
+      text: () => trace.textAt?.(index) ?? formatValue(trace.line.values[index], trace.line.unit),
     }))
     .sort((a, b) => a.height - b.height);
 }

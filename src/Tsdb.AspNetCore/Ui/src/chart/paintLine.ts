@@ -12,6 +12,21 @@ export function paintLines(surface: Surface, traces: Trace[], isPreview: boolean
   }
 }
 
+/** Paints each threshold as a dashed horizontal line. */
+export function paintMarks(surface: Surface, traces: Trace[]) {
+  const { context, ratio } = surface;
+  const colors = new Map(traces.flatMap(({ axis, marks = [] }) => marks.map(({ value, color }) => [surface.y(axis, value), color] as const)));
+  context.lineWidth = ratio;
+  context.setLineDash([8 * ratio, 4 * ratio]);
+  for (const [y, color] of colors) {
+    context.strokeStyle = surface.color(color);
+    context.beginPath();
+    context.moveTo(0, y);
+    context.lineTo(surface.width, y);
+    context.stroke();
+  }
+}
+
 function travelOf(ys: Float64Array, height: number): number {
   let travel = 0;
   for (let i = 1; i < ys.length; i++) travel += Math.min(height, Math.abs(ys[i] - ys[i - 1])) || 0;
@@ -19,7 +34,7 @@ function travelOf(ys: Float64Array, height: number): number {
 }
 
 /** Paints a line with its gaps. An isolated sample is drawn as a dot, and an infinity as a triangle at the edge. */
-export function paintLine(surface: Surface, trace: Trace, widthPx: number, color = colorOf(trace.style)) {
+export function paintLine(surface: Surface, trace: Trace, widthPx: number, color = trace.color ?? colorOf(trace.style)) {
   const { axis, tops, bases, style } = trace;
   const { context, ratio } = surface;
   context.strokeStyle = context.fillStyle = surface.color(color);

@@ -1,6 +1,7 @@
 import type { Labels } from "../promql/labels";
 import type { Exemplar } from "../series/exemplars";
 import { type Grid, stepCount } from "../series/grid";
+import { groupBy } from "../series/groupBy";
 import type { Heatmap } from "../series/heatmap";
 import type { Line } from "../series/lines";
 import { gray } from "../series/styles";
@@ -12,6 +13,17 @@ export interface StyledLine {
   style: number;
   /** The labels that distinguish this line from the others. */
   title: Labels;
+  /** Replaces the color of the style: the name of a CSS variable, or a color. */
+  color?: string;
+  /** The name of its stack, or false for none. Default: as the chart. */
+  stack?: string | false;
+  isNegative?: boolean;
+  isRight?: boolean;
+  /** Options of its axis, which precede those of the chart. */
+  limits?: Partial<AxisOptions>;
+  /** Horizontal lines on its axis. */
+  marks?: { value: number; color: string }[];
+  textAt?: (index: number) => string;
 }
 
 /** A line with its plotted values. When stacked, its area extends down to `bases`. */
@@ -20,6 +32,8 @@ export interface Trace extends StyledLine {
   bases?: Float64Array;
   axis: ValueAxis;
 }
+
+type Plotted = Omit<Trace, "axis">;
 
 export interface PlacedExemplar extends Exemplar {
   /** A fraction of the plot's height. */
@@ -46,17 +60,26 @@ export const heatScene = (heatmap: Heatmap, grid: Grid): Scene => ({
   axis: boundsAxis(heatmap.bounds, heatmap.boundUnit),
 });
 
-type LineOptions = AxisOptions & { stack: boolean };
+/** `normalize` scales each stack to 100 %. */
+type LineOptions = AxisOptions & { stack: boolean; normalize?: boolean };
 
-/** Each unit has its own axis and its own stack. `min` and `max` apply to the left axis. */
+const stackOf = ({ stack }: StyledLine, options: LineOptions) => stack ?? (options.stack && "");
+
+/** Each unit has its own axis on either side, and each axis its own stacks. `min` and `max` apply to the left axis. */
 export function lineScene(lines: StyledLine[], grid: Grid, options: LineOptions): Scene {
-  const units: Unit[] = [];
-  for (const { line } of lines) if (!units.some((unit) => isSameUnit(unit, line.unit))) units.push(line.unit);
-  const groups = (units.length ? units : [plain]).map((unit, i) => {
-    const members = lines.filter(({ line }) => isSameUnit(unit, line.unit));
-    return onAxis(members, unit, grid, i ? { ...options, min: NaN, max: NaN } : options);
-  });
-  const [axis, ...rightAxes] = groups.map((group) => group.axis);
+  const isShare = (styled: StyledLine) => Boolean(options.normalize) && stackOf(styled, options) !== false;
+  const shareAxis = (a: StyledLine, b: StyledLine) => isSameUnit(a.line.unit, b.line.unit) && !a.isRight === !b.isRight && isShare(a) === isShare(b);
+  const firsts: StyledLine[] = [];
+  for (const styled of lines) if (!firsts.some((first) => shareAxis(first, styled))) firsts.push(styled);
+  const groups = firsts
+    .sort((a, b) => Number(Boolean(a.isRight)) - Number(Boolean(b.isRight)))
+    .map((first, i) => {
+      const members = lines.filter((styled) => shareAxis(first, styled));
+      if (isShare(first)) return onAxis(members, { of: "ratio" }, grid, { ...options, min: NaN, max: NaN });
+      const limit = (end: "min" | "max") => members.map(({ limits }) => limits?.[end]).find(Number.isFinite) ?? (i || first.isRight ? NaN : options[end]);
+      return onAxis(members, first.line.unit, grid, { ...options, min: limit("min"), max: limit("max"), log: first.limits?.log ?? options.log });
+    });
+  const [axis = onAxis([], plain, grid, options).axis, ...rightAxes] = groups.map((group) => group.axis);
   return { grid, axis, rightAxes, traces: groups.flatMap((group) => group.traces) };
 }
 
@@ -73,33 +96,38 @@ export function withExemplars(scene: Scene, exemplars: Exemplar[]): Scene {
 }
 
 function onAxis(lines: StyledLine[], unit: Unit, grid: Grid, options: LineOptions) {
-  const traces = options.stack ? stacked(lines, stepCount(grid)) : lines.map((styled) => ({ ...styled, tops: styled.line.values }));
+  const plotted = lines.map((styled) => ({ ...styled, tops: styled.isNegative ? styled.line.values.map((value) => -value) : styled.line.values }));
+  const traces = [...groupBy(plotted, (styled) => JSON.stringify(stackOf(styled, options))).values()].flatMap((members): Plotted[] =>
+    stackOf(members[0], options) === false ? members : stacked(members, stepCount(grid), options.normalize),
+  );
   let minValue = Infinity;
   let maxValue = -Infinity;
   for (const { line, tops } of traces) {
-    for (const value of options.stack || options.log ? tops : [line.min, line.max]) {
+    for (const value of tops !== line.values || options.log ? tops : [line.min, line.max]) {
       if (!Number.isFinite(value) || (options.log && value <= 0)) continue;
       minValue = Math.min(minValue, value);
       maxValue = Math.max(maxValue, value);
     }
   }
-  const axis = valueAxis(minValue, maxValue, unit, { ...options, zero: options.zero || options.stack });
+  const axis = valueAxis(minValue, maxValue, unit, { ...options, zero: options.zero || traces.some(({ bases }) => bases) });
   return { axis, traces: traces.map((trace): Trace => ({ ...trace, axis })) };
 }
 
 /** Negative values stack downward. Gray lines come last, so that the colored areas are adjacent. */
-function stacked(lines: StyledLine[], steps: number): Omit<Trace, "axis">[] {
+function stacked(lines: Plotted[], steps: number, normalize: boolean | undefined): Plotted[] {
   const [above, below] = [new Float64Array(steps), new Float64Array(steps)];
-  return lines
+  const traces = lines
     .toSorted((a, b) => Number(a.style === gray) - Number(b.style === gray))
     .map((styled) => {
       const bases = new Float64Array(steps);
-      const tops = styled.line.values.map((value, i) => {
-        const totals = value < 0 ? below : above;
+      const tops = styled.tops.map((value, i) => {
+        const totals = value < 0 || (value === 0 && styled.isNegative) ? below : above;
         bases[i] = totals[i];
         if (Number.isFinite(value)) totals[i] += value;
         return bases[i] + value;
       });
       return { ...styled, tops, bases };
     });
+  const share = (value: number, i: number) => value / ((value < 0 ? -below[i] : above[i]) || 1);
+  return normalize ? traces.map((trace) => ({ ...trace, tops: trace.tops.map(share), bases: trace.bases.map(share) })) : traces;
 }

@@ -54,7 +54,7 @@ test("a line is named by its template, its distinguishing labels, or its panel",
 });
 
 test("values are converted to the base unit", () => {
-  const converted = withUnit({ ...line(0, {}), values: Float64Array.of(50), min: 50, max: 50, mean: 50, last: 50 }, "percent");
+  const converted = withUnit({ ...line(0, {}), values: Float64Array.of(50), min: 50, max: 50, mean: 50, last: 50 }, { unit: "percent" });
   expect([converted.unit.of, converted.values[0], converted.max]).toEqual(["ratio", 0.5, 0.5]);
 });
 

@@ -56,7 +56,8 @@ export interface PanelData {
 /** @param drawnStep The step that suits the panel's width. */
 export function requestOf(panel: Panel, { bindings, range, end, sampleInterval, database }: Scope, drawnStep: number): PanelRequest {
   const { type, reduce, queries = [] } = panel;
-  const use = type === "heatmap" || panel.stack ? "sums" : type === "timeseries" ? "lines" : "figures";
+  const isStacked = type === "timeseries" && [panel, ...(panel.overrides ?? [])].some(({ stack }) => stack);
+  const use = type === "heatmap" || isStacked ? "sums" : type === "timeseries" ? "lines" : "figures";
   const isInstant = use === "figures" && !reduce;
 
   // A figure over the range must not depend on the width of its panel.

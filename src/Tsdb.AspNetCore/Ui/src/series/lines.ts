@@ -21,6 +21,8 @@ export interface Line extends Summary {
   /** Defined if `values` show extremes, which occur at different times and so cannot be added up: the values for a stack. */
   stackable?: Float64Array;
   alias?: string;
+  /** Defined for InfluxQL. */
+  column?: string;
   /** The last value of an InfluxQL column, if it is not a number. */
   text?: string;
   /** From 0 to 1: the size of the mean, relative to the largest among the lines on the same axis. */
@@ -48,7 +50,7 @@ export function linesOf(responses: TargetResponse[], grid: Grid): LineSet {
       const figures = summary ?? summarize(values);
       const text = source && Number.isNaN(figures.last) ? texts?.at(-1) : undefined;
       const drawn = { values: peaks ?? values, stackable: peaks && values };
-      return { id, position, labels, alias, text, unit: series.histograms.length ? plain : unit, ...drawn, prominence: 0, ...figures };
+      return { id, position, labels, alias, column: source?.column, text, unit: series.histograms.length ? plain : unit, ...drawn, prominence: 0, ...figures };
     });
   });
   for (const onAxis of groupBy(lines, ({ unit }) => `${unit.of} ${!unit.perSecond}`).values()) {

@@ -13,6 +13,9 @@ export const dashOf = (style: number) => dashes[Math.floor(style / colorCount)] 
 /** Returns the name of the CSS variable. */
 export const colorOf = (style: number) => (style === gray ? "--series-other" : `--series-${style % colorCount}`);
 
+/** @param color The name of a CSS variable, or a color. */
+export const cssColor = (color: string) => (color.startsWith("--") ? `var(${color})` : color);
+
 /**
  * Returns the ID of the line assigned to each style. Existing assignments are kept. The most prominent new lines get the unused styles first,
  * then those of removed lines.

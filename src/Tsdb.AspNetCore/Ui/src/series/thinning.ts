@@ -4,6 +4,8 @@ export interface Summary {
   max: number;
   mean: number;
   last: number;
+  first: number;
+  sum: number;
 }
 
 export function summarize(values: Float64Array): Summary {
@@ -19,7 +21,9 @@ export function summarize(values: Float64Array): Summary {
     sum += value;
     count++;
   }
-  return { min: count ? min : NaN, max: count ? max : NaN, mean: sum / count, last: values.findLast((value) => !Number.isNaN(value)) ?? NaN };
+  const isPresent = (value: number) => !Number.isNaN(value);
+  const ends = { first: values.find(isPresent) ?? NaN, last: values.findLast(isPresent) ?? NaN };
+  return { min: count ? min : NaN, max: count ? max : NaN, mean: sum / count, sum: count ? sum : NaN, ...ends };
 }
 
 /**

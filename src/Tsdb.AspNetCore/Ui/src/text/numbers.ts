@@ -1,11 +1,13 @@
 export interface Unit {
   of: "plain" | "bytes" | "bits" | "seconds" | "ratio";
   perSecond?: boolean;
+  /** Follows a plain number, such as °C. */
+  symbol?: string;
 }
 
 export const plain: Unit = { of: "plain" };
 
-export const isSameUnit = (a: Unit, b: Unit) => a.of === b.of && !a.perSecond === !b.perSecond;
+export const isSameUnit = (a: Unit, b: Unit) => a.of === b.of && !a.perSecond === !b.perSecond && a.symbol === b.symbol;
 
 type Multiple = [size: number, suffix: string];
 
@@ -35,7 +37,8 @@ export function multipleFor(value: number, unit: Unit): Multiple {
 
 export function formatValue(value: number, unit = plain, digits = 6, [size, suffix] = multipleFor(value, unit)): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? "–" : exactValue(value);
-  return value === 0 ? "0" : `${Number((value / size).toPrecision(digits))}${suffix}${unit.perSecond ? "/s" : ""}`;
+  const symbol = unit.symbol ? `${suffix && /^(Hz|V|A|W|Wh|J)$/.test(unit.symbol) ? "" : " "}${unit.symbol}` : "";
+  return value === 0 ? "0" : `${Number((value / size).toPrecision(digits))}${suffix}${symbol}${unit.perSecond ? "/s" : ""}`;
 }
 
 /** Formats a value as the server does: the shortest digits that round-trip to the same double. */

@@ -19,6 +19,8 @@ interface Props<Row> {
   label: string;
   rows: Row[];
   columns: Column<Row>[];
+  /** Applies until the user sorts. Its column need not be shown. */
+  defaultSort?: Pick<Column<Row>, "key" | "sortBy"> & { direction: number };
   rowProps?: (row: Row) => ComponentProps<"tr">;
 }
 
@@ -34,13 +36,14 @@ function sortedBy<Row>(rows: Row[], sortBy: Column<Row>["sortBy"], direction: nu
 }
 
 /** A sortable, virtualized table with its own scroll area. */
-export function VirtualTable<Row>({ label, rows, columns, rowProps }: Props<Row>) {
+export function VirtualTable<Row>({ label, rows, columns, defaultSort, rowProps }: Props<Row>) {
   const area = useRef<HTMLDivElement>(null);
   const [scrolledPx, setScrolled] = useState(0);
   const [heightPx, setHeight] = useState(0);
-  const [sort, setSort] = useState({ key: "", direction: 1 });
-  const sortBy = columns.find((column) => column.key === sort.key)?.sortBy;
-  const sorted = useMemo(() => sortedBy(rows, sortBy, sort.direction), [rows, sortBy, sort]);
+  const [chosen, setSort] = useState<Props<Row>["defaultSort"]>();
+  const sort = chosen ?? defaultSort ?? { key: "", direction: 1 };
+  const sortBy = columns.find((column) => column.key === sort.key)?.sortBy ?? sort.sortBy;
+  const sorted = useMemo(() => sortedBy(rows, sortBy, sort.direction), [rows, sortBy, sort.direction]);
   useLayoutEffect(() => {
     const observer = new ResizeObserver(([{ contentRect }]) => setHeight(contentRect.height));
     if (area.current) observer.observe(area.current);

@@ -1,8 +1,9 @@
 import { useEffect, useState } from "preact/hooks";
-import type { Panel, PanelQuery, PanelType, UnitName } from "../../../api/dashboards";
+import type { Panel, PanelQuery, PanelType, Reduction } from "../../../api/dashboards";
+import { checkedOptions } from "../../../dashboards/checkedOptions";
 import { columns, heightOf, maxHeight, minHeight, widthOf } from "../../../dashboards/layout";
 import type { Scope } from "../../../dashboards/loading";
-import { units } from "../../../dashboards/units";
+import { withoutQuery } from "../../../dashboards/overrides";
 import { isInfluxQL } from "../../../influxql/statements";
 import { queryLetter } from "../../../series/response";
 import { Button } from "../../../widgets/Button";
@@ -10,13 +11,30 @@ import { Dialog } from "../../../widgets/Dialog";
 import { Form } from "../../../widgets/Form";
 import { PanelCard } from "../panels/PanelCard";
 import { Checkbox, NumberInput, QueryInput, Select, TextInput } from "./inputs";
+import { LimitInputs, Overrides, type Setter, UnitInputs, ValueLists } from "./lists";
 import { SourceFields } from "./SourceFields";
 
 const maxQueries = 26;
 const previewDelayMs = 600;
-const types = Object.entries({ timeseries: "Time series", stat: "Stat", table: "Table", heatmap: "Heatmap", section: "Section heading" });
-const reductions = Object.entries({ "": "At the end of the range", mean: "Mean", min: "Minimum", max: "Maximum" });
-const unitOptions = [["", "From the metric name"], ...Object.entries(units).map(([name, { title }]) => [name, title])] as [UnitName, string][];
+const types = Object.entries({
+  timeseries: "Time series",
+  stat: "Stat",
+  gauge: "Gauge",
+  bargauge: "Bar gauge",
+  table: "Table",
+  heatmap: "Heatmap",
+  section: "Section heading",
+});
+const reductions = Object.entries({
+  "": "At the end of the range",
+  mean: "Mean",
+  min: "Minimum",
+  max: "Maximum",
+  sum: "Sum",
+  first: "First",
+  difference: "Last minus first",
+  range: "Maximum minus minimum",
+});
 
 interface Props {
   panel: Panel;
@@ -27,8 +45,9 @@ interface Props {
 
 /** Drops empty queries, and the members that a section does not have. */
 function cleaned(panel: Panel): Panel {
-  if (panel.type === "section") return { ...panel, queries: undefined, width: undefined, height: undefined };
-  return { ...panel, collapsed: undefined, queries: panel.queries?.filter(({ query }) => query.trim()) };
+  if (panel.type === "section") return { ...panel, queries: undefined, overrides: undefined, width: undefined, height: undefined };
+  const empty = panel.queries?.findIndex(({ query }) => !query.trim()) ?? -1;
+  return empty < 0 ? { ...panel, collapsed: undefined } : cleaned({ ...panel, ...withoutQuery(panel, empty) });
 }
 
 export function PanelDialog({ panel: initial, scope, onApply, onClose }: Props) {
@@ -44,8 +63,7 @@ export function PanelDialog({ panel: initial, scope, onApply, onClose }: Props) 
   const apply = () => {
     const result = cleaned(panel);
     if (!isSection && !result.queries?.length) throw new Error("Enter a query.");
-    if ((result.min ?? -Infinity) >= (result.max ?? Infinity)) throw new Error("Max must be greater than Min.");
-    onApply(result);
+    onApply({ ...checkedOptions(result), overrides: result.overrides?.map(checkedOptions) });
     onClose();
   };
   return (
@@ -61,13 +79,22 @@ export function PanelDialog({ panel: initial, scope, onApply, onClose }: Props) 
           <Checkbox label="Collapsed at first" value={panel.collapsed} onChange={(collapsed) => set({ collapsed })} />
         ) : (
           <>
-            <Queries
-              queries={panel.queries ?? []}
-              database={panel.database ?? scope.database}
-              onChange={(queries) => set({ queries })}
-              onRun={() => setPreview(cleaned(panel))}
-            />
+            <Queries panel={panel} database={panel.database ?? scope.database} set={set} onRun={() => setPreview(cleaned(panel))} />
             <Options panel={panel} set={set} />
+            {panel.type !== "heatmap" && (
+              <details>
+                <summary>Thresholds, mappings and overrides</summary>
+                <ValueLists options={panel} set={set} />
+                <Overrides panel={panel} set={set} />
+              </details>
+            )}
+            {initial.notes && (
+              <Checkbox
+                label="Keep the warnings of the import"
+                value={Boolean(panel.notes)}
+                onChange={(keep) => set({ notes: keep ? initial.notes : undefined })}
+              />
+            )}
             <div class="cell preview">
               <PanelCard panel={preview} scope={scope} tools={<span class="muted">Preview</span>} />
             </div>
@@ -78,21 +105,14 @@ export function PanelDialog({ panel: initial, scope, onApply, onClose }: Props) 
   );
 }
 
-function Queries({
-  queries,
-  database,
-  onChange,
-  onRun,
-}: {
-  queries: PanelQuery[];
-  database: string;
-  onChange: (queries: PanelQuery[]) => void;
-  onRun: () => void;
-}) {
+function Queries({ panel, database, set: setPanel, onRun }: { panel: Panel; database: string; set: Setter<Panel>; onRun: () => void }) {
+  const { queries = [] } = panel;
+  const onChange = (queries: PanelQuery[]) => setPanel({ queries });
+
   // The inputs keep their own text, so they are recreated when the positions shift.
   const [removals, setRemovals] = useState(0);
   const remove = (position: number) => {
-    onChange(queries.toSpliced(position, 1));
+    setPanel(withoutQuery(panel, position));
     setRemovals(removals + 1);
   };
   const row = (entry: PanelQuery, position: number) => {
@@ -126,21 +146,38 @@ function Queries({
   );
 }
 
-const Options = ({ panel, set }: { panel: Panel; set: (changes: Partial<Panel>) => void }) => (
-  <div class="fields narrow">
-    <Select label="Unit" value={panel.unit} options={unitOptions} onChange={(unit) => set({ unit })} />
-    <NumberInput label="Width" min={1} max={columns} value={widthOf(panel)} onChange={(width) => set({ width })} />
-    <NumberInput label="Height" min={minHeight} max={maxHeight} value={heightOf(panel)} onChange={(height) => set({ height })} />
-    {(panel.type === "stat" || panel.type === "table") && (
-      <Select label="Value" value={panel.reduce} options={reductions as ["mean", string][]} onChange={(reduce) => set({ reduce })} />
-    )}
-    {panel.type === "timeseries" && (
-      <>
-        <NumberInput label="Min" step="any" placeholder="auto" value={panel.min} onChange={(min) => set({ min })} />
-        <NumberInput label="Max" step="any" placeholder="auto" value={panel.max} onChange={(max) => set({ max })} />
-        <Checkbox label="Stacked" value={panel.stack} onChange={(stack) => set({ stack })} />
-        <Checkbox label="Log scale" value={panel.log} onChange={(log) => set({ log })} />
-      </>
-    )}
-  </div>
-);
+const listOf = (text: string | undefined) => text?.split(",").flatMap((item) => item.trim() || []);
+
+function Options({ panel, set }: { panel: Panel; set: Setter<Panel> }) {
+  const { type } = panel;
+  return (
+    <div class="fields narrow">
+      <UnitInputs options={panel} unset="From the metric name" set={set} />
+      <NumberInput label="Width" min={1} max={columns} value={widthOf(panel)} onChange={(width) => set({ width })} />
+      <NumberInput label="Height" min={minHeight} max={maxHeight} value={heightOf(panel)} onChange={(height) => set({ height })} />
+      {type !== "timeseries" && type !== "heatmap" && (
+        <>
+          <Select label="Value" value={panel.reduce} options={reductions as [Reduction, string][]} onChange={(reduce) => set({ reduce })} />
+          <TextInput label="If missing" value={panel.noValue} onChange={(noValue) => set({ noValue })} />
+        </>
+      )}
+      {(type === "timeseries" || type === "gauge" || type === "bargauge") && <LimitInputs options={panel} set={set} />}
+      {type === "stat" && <Checkbox label="Name only" value={panel.nameOnly} onChange={(nameOnly) => set({ nameOnly })} />}
+      {type === "timeseries" && (
+        <>
+          <Checkbox label="Stacked" value={panel.stack} onChange={(stack) => set({ stack })} />
+          <Checkbox label="To 100 %" value={panel.normalize} onChange={(normalize) => set({ normalize })} />
+          <Checkbox label="Log scale" value={panel.log} onChange={(log) => set({ log })} />
+        </>
+      )}
+      {type === "table" && (
+        <>
+          <TextInput label="Join on" placeholder="shared labels" value={panel.join?.join(", ")} onChange={(text) => set({ join: listOf(text) })} />
+          <TextInput label="First columns" value={panel.order?.join(", ")} onChange={(text) => set({ order: listOf(text) })} />
+          <TextInput label="Sort by" value={panel.sortBy} onChange={(sortBy) => set({ sortBy })} />
+          <Checkbox label="Descending" value={panel.descending} onChange={(descending) => set({ descending })} />
+        </>
+      )}
+    </div>
+  );
+}

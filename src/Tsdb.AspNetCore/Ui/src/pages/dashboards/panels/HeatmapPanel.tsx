@@ -2,21 +2,22 @@ import { useMemo } from "preact/hooks";
 import { Chart } from "../../../chart/Chart";
 import { shades } from "../../../chart/paintHeatmap";
 import { heatScene } from "../../../chart/scene";
-import { factorOf, units } from "../../../dashboards/units";
+import { factorOf, unitOf } from "../../../dashboards/units";
 import { labelsText } from "../../../promql/labels";
 import { distributionsOf, hasObservations, heatmapOf } from "../../../series/heatmap";
 import { formatValue } from "../../../text/numbers";
 import { zoomBack, zoomTo } from "../../query/model/zoom";
 import type { BodyProps } from "./useLines";
 
-export function HeatmapPanel({ panel: { unit }, data }: BodyProps) {
+export function HeatmapPanel({ panel, data }: BodyProps) {
   const all = useMemo(() => distributionsOf(data.responses), [data]);
   const shown = all.find(hasObservations) ?? all.at(0);
   const scene = useMemo(() => {
     const heatmap = shown && heatmapOf(shown, data.grid);
-    const converted = heatmap && unit && { ...heatmap, boundUnit: units[unit].unit, bounds: heatmap.bounds.map((bound) => bound * factorOf(unit)) };
+    const unit = unitOf(panel);
+    const converted = heatmap && unit && { ...heatmap, boundUnit: unit, bounds: heatmap.bounds.map((bound) => bound * factorOf(panel)) };
     return heatmap && heatScene(converted ?? heatmap, data.grid);
-  }, [shown, unit]);
+  }, [shown, panel.unit, panel.scale]);
   if (!shown || !scene?.heatmap) return <p class="panel-message muted">A heatmap needs a native histogram, or series with the label le.</p>;
   return (
     <>

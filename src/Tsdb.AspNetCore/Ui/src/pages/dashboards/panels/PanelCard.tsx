@@ -1,8 +1,9 @@
 import type { ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
 import type { Panel } from "../../../api/dashboards";
-import { columns, widthOf } from "../../../dashboards/layout";
+import { columns, heightOf, widthOf } from "../../../dashboards/layout";
 import { loadPanel, requestOf, type Scope } from "../../../dashboards/loading";
+import { invalidPatterns } from "../../../dashboards/overrides";
 import { interpolateQuery, interpolateText } from "../../../dashboards/variables";
 import { stepFor } from "../../../series/grid";
 import { maxLines } from "../../../series/lines";
@@ -12,12 +13,24 @@ import { maxQueries, newQueryView } from "../../../state/view";
 import { Button } from "../../../widgets/Button";
 import { useRequest } from "../../../widgets/hooks";
 import { Menu } from "../../../widgets/Menu";
+import { BarGaugePanel, GaugePanel } from "./GaugePanel";
 import { HeatmapPanel } from "./HeatmapPanel";
 import { StatPanel } from "./StatPanel";
 import { TablePanel } from "./TablePanel";
 import { TimeSeriesPanel } from "./TimeSeriesPanel";
 
-const bodies = { timeseries: TimeSeriesPanel, stat: StatPanel, table: TablePanel, heatmap: HeatmapPanel, section: () => null };
+const bodies = {
+  timeseries: TimeSeriesPanel,
+  stat: StatPanel,
+  gauge: GaugePanel,
+  bargauge: BarGaugePanel,
+  table: TablePanel,
+  heatmap: HeatmapPanel,
+  section: () => null,
+};
+
+/** A lower panel shows its notes only in the menu of warnings. */
+const minHeightForNotes = 4;
 
 /** Each panel refreshes by itself, one interval after its last response, so a slow one neither delays the others nor piles up requests. */
 export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope; tools?: ComponentChildren }) {
@@ -33,7 +46,8 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
   const body = useMemo(() => data && hasSeries && <Body panel={panel} bindings={bindings} data={data} />, [panel, bindings, data]);
 
   const title = interpolateText(panel.title, bindings);
-  const warnings = new Set(data?.responses.flatMap((response) => response.warnings));
+  const notes = [...(panel.notes ?? []), ...invalidPatterns(panel).map((pattern) => `An override is ignored: ${pattern} is not a regular expression.`)];
+  const warnings = new Set([...notes, ...(data?.responses.flatMap((response) => response.warnings) ?? [])]);
   const count = data?.responses.reduce((sum, { series, isTruncated }) => sum + series.length + Number(isTruncated), 0) ?? 0;
   if (count > maxLines) warnings.add(`Only ${maxLines} series are shown. Aggregate the query, or narrow it.`);
   const explore = () => {
@@ -60,6 +74,11 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
         <span class="grow" />
         {tools ?? <Button class="quiet explore" icon="open" title={`Open ${title} on the query page`} onClick={explore} />}
       </div>
+      {notes.length > 0 && heightOf(panel) >= minHeightForNotes && (
+        <p class="panel-notes" title={notes.join("\n")}>
+          <bdi>{notes.join(" ")}</bdi>
+        </p>
+      )}
       <div class="panel-body">
         {error ? (
           // biome-ignore lint/a11y/noNoninteractiveTabindex: a long message scrolls
@@ -67,7 +86,7 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
             <bdi>Error: {error.message}</bdi>
           </p>
         ) : (
-          body || (data && <p class="panel-message muted">No data</p>)
+          body || (data && <p class="panel-message muted">{panel.noValue ?? "No data"}</p>)
         )}
       </div>
     </div>

@@ -1,21 +1,28 @@
-import { formatValue } from "../../../text/numbers";
-import { type BodyProps, useLines } from "./useLines";
+import { useReadings } from "./readings";
+import type { BodyProps } from "./useLines";
+
+export const Name = ({ name }: { name: string }) => (
+  <bdi class="muted" title={name}>
+    {name}
+  </bdi>
+);
 
 export function StatPanel(props: BodyProps) {
-  const lines = useLines(props);
-  const hasSeveral = lines.length > 1;
+  const readings = useReadings(props);
+  const hasSeveral = readings.length > 1;
   return (
     <div class={hasSeveral ? "stats several" : "stats"} tabIndex={hasSeveral ? 0 : undefined}>
-      {lines.map((line) => (
-        <div key={line.id}>
-          <strong>{formatValue(line[props.panel.reduce ?? "last"], line.unit, 4)}</strong>
-          {(hasSeveral || props.panel.queries?.[line.position]?.legend) && (
-            <bdi class="muted" title={line.name}>
-              {line.name}
-            </bdi>
-          )}
-        </div>
-      ))}
+      {readings.map(({ id, name, isNamed, text, style }) => {
+        const shown = props.panel.nameOnly ? name : text;
+        return (
+          <div key={id}>
+            <strong style={{ ...style, "--length": shown.length }} title={shown}>
+              {shown}
+            </strong>
+            {isNamed && !props.panel.nameOnly && <Name name={name} />}
+          </div>
+        );
+      })}
     </div>
   );
 }

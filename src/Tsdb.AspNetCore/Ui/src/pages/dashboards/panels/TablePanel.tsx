@@ -1,40 +1,67 @@
 import { useMemo } from "preact/hooks";
+import { type Field, fieldResolver, isCalled } from "../../../dashboards/overrides";
+import { columnKeyOf, type Row, rowsOf } from "../../../dashboards/rows";
+import { type Display, displayOfLabel, displayOfLine, reduced } from "../../../dashboards/values";
 import { interpolateText } from "../../../dashboards/variables";
-import { countValues, labelsText, labelTitle, nameLabel, without } from "../../../promql/labels";
-import { groupBy } from "../../../series/groupBy";
+import { countValues, labelTitle } from "../../../promql/labels";
+import type { Line } from "../../../series/lines";
 import { queryLetter } from "../../../series/response";
+import { utc } from "../../../state/url";
 import { clamp, formatValue } from "../../../text/numbers";
 import { type Column, VirtualTable } from "../../../widgets/VirtualTable";
-import { type BodyProps, type NamedLine, useLines } from "./useLines";
+import { colorStyle } from "./readings";
+import { type BodyProps, useLines } from "./useLines";
 
-const widthFor = (texts: string[]) => clamp(24 + 7.5 * Math.max(...texts.map((text) => text.length)), 64, 280);
+type FieldColumn = Column<Row> & { field: Field };
 
-/** A row for each label set, with a column for each query. */
+function columnOf(key: string, field: Field, rows: Row[], display: (row: Row) => Display): FieldColumn {
+  const title = labelTitle(field.name);
+  const cell = (row: Row) => {
+    const { text, color } = display(row);
+    return (
+      <bdi title={text} style={colorStyle(color)}>
+        {text}
+      </bdi>
+    );
+  };
+  const length = Math.max(title.length + 1, ...rows.map((row) => display(row).text.length));
+  return { key, field, title, cell, widthPx: clamp(24 + 7.5 * length, 64, 280) };
+}
+
+/** A column for each label and for each query. */
 export function TablePanel(props: BodyProps) {
   const { panel, bindings } = props;
   const lines = useLines(props);
-  const { rows, columns } = useMemo(() => {
-    const { queries = [], reduce = "last" } = panel;
-
-    // Queries of different metrics are joined, unless the name distinguishes the series of one query.
-    const namesMatter = [...groupBy(lines, ({ position }) => String(position)).values()].some((own) =>
-      own.some(({ labels }) => labels.get(nameLabel) !== own[0].labels.get(nameLabel)),
-    );
-    const labelsOf = ({ labels }: NamedLine) => (namesMatter ? labels : without(labels, nameLabel));
-    const labelColumns = [...countValues(lines.map(labelsOf))].map(([name, values]): Column<NamedLine[]> => {
-      const text = ([{ labels }]: NamedLine[]) => labels.get(name) ?? "";
-      const cell = (row: NamedLine[]) => <bdi title={text(row)}>{text(row)}</bdi>;
-      return { key: `label ${name}`, title: labelTitle(name), widthPx: widthFor([name, ...values.keys()]), cell, sortBy: text };
+  const { rows, columns, sort } = useMemo(() => {
+    const { queries = [], order = [] } = panel;
+    const rows = rowsOf(lines, panel.join);
+    const resolve = fieldResolver(panel, bindings);
+    const labelColumns = [...countValues(rows.map(({ labels }) => labels)).keys()].map((name): FieldColumn => {
+      const field = resolve({ name });
+      const sortBy = ({ labels }: Row) => labels.get(name) ?? "";
+      return { ...columnOf(`label ${name}`, field, rows, (row) => displayOfLabel(sortBy(row), field)), sortBy };
     });
-    const valueColumns = queries.map(({ legend = "" }, position): Column<NamedLine[]> => {
-      const title =
-        interpolateText(legend.replace(/\{\{[^{}]*\}\}/g, ""), bindings).trim() || (queries.length > 1 ? `Value ${queryLetter(position)}` : "Value");
-      const lineOf = (row: NamedLine[]) => row.find((line) => line.position === position);
-      const sortBy = (row: NamedLine[]) => lineOf(row)?.[reduce] ?? NaN;
-      const cell = (row: NamedLine[]) => formatValue(sortBy(row), lineOf(row)?.unit, 4);
-      return { key: `query ${position}`, title, widthPx: Math.max(96, widthFor([title])), isNumber: true, cell, sortBy };
+    const valueColumns = queries.flatMap(({ legend = "" }, position) => {
+      const title = interpolateText(legend.replace(/\{\{[^{}]*\}\}/g, ""), bindings).trim();
+      const own = [...new Set(lines.filter((line) => line.position === position).map(({ column }) => column))];
+      return (own.length ? own : [undefined]).map((column): FieldColumn => {
+        const isAlias = column === undefined || (own.length === 1 && !/\$|\[\[/.test(title));
+        const field = resolve({ name: (isAlias && title) || column || (queries.length > 1 ? `Value ${queryLetter(position)}` : "Value"), position });
+        const key = columnKeyOf({ position, column });
+        const ofLine =
+          <T,>(present: (line: Line) => T, missing: T) =>
+          (row: Row) => {
+            const line = row.lines.find((line) => columnKeyOf(line) === key);
+            return line ? present(line) : missing;
+          };
+        const display = ofLine((line) => displayOfLine(line, panel.reduce, field, utc.value), { text: field.noValue ?? formatValue(NaN) });
+        return { ...columnOf(key, field, rows, display), isNumber: true, sortBy: ofLine((line) => line.text ?? reduced(line, panel.reduce), NaN) };
+      });
     });
-    return { rows: [...groupBy(lines, (line) => labelsText(labelsOf(line))).values()], columns: [...labelColumns, ...valueColumns] };
-  }, [lines, panel.reduce]);
-  return <VirtualTable label={panel.title || "Values"} rows={rows} columns={columns} />;
+    const rank = ({ field }: FieldColumn) => [...order, field.name].findIndex((name) => isCalled(field, name));
+    const all = [...labelColumns, ...valueColumns].sort((a, b) => rank(a) - rank(b));
+    const sorted = all.find(({ field }) => isCalled(field, panel.sortBy));
+    return { rows, columns: all.filter(({ field }) => !field.hidden), sort: sorted && { ...sorted, direction: panel.descending ? -1 : 1 } };
+  }, [lines, utc.value]);
+  return <VirtualTable label={panel.title || "Values"} rows={rows} columns={columns} defaultSort={sort} />;
 }

@@ -3,9 +3,11 @@ import { Chart } from "../../../chart/Chart";
 import { highlightedLineId } from "../../../chart/cursor";
 import { Swatch } from "../../../chart/Swatch";
 import { lineScene } from "../../../chart/scene";
+import { traceOf } from "../../../dashboards/traces";
 import { factorOf } from "../../../dashboards/units";
 import { nameLabel } from "../../../promql/labels";
 import { assignStyles, colorCount, gray } from "../../../series/styles";
+import { utc } from "../../../state/url";
 import { formatCount } from "../../../text/numbers";
 import { zoomBack, zoomTo } from "../../query/model/zoom";
 import { type BodyProps, useLines } from "./useLines";
@@ -16,18 +18,28 @@ function highlight(id?: string) {
 
 export function TimeSeriesPanel(props: BodyProps) {
   const { panel, data } = props;
-  const lines = useLines(props);
+
+  // Its limits are those of the left axis, so no series inherits them.
+  const lines = useLines({ ...props, panel: useMemo(() => ({ ...panel, min: undefined, max: undefined }), [panel]) });
   const assignments = useRef<string[]>([]);
   const [only, setOnly] = useState<string>();
   const styled = useMemo(() => {
     assignments.current = assignStyles(lines, assignments.current);
-    return lines.map((line) => ({ line, style: assignments.current.indexOf(line.id), title: new Map([[nameLabel, line.name]]) }));
-  }, [lines]);
+    return lines.map((line) => ({
+      ...traceOf(line, line.field, panel, utc.value),
+      name: line.name,
+      isHidden: line.field.hidden,
+      style: assignments.current.indexOf(line.id),
+      title: new Map([[nameLabel, line.name]]),
+    }));
+  }, [lines, utc.value]);
   const isolated = styled.find(({ line }) => line.id === only);
   const scene = useMemo(() => {
-    const [min, max] = [panel.min, panel.max].map((limit) => (limit ?? NaN) * factorOf(panel.unit));
-    return lineScene(isolated ? [isolated] : styled, data.grid, { zero: false, log: Boolean(panel.log), stack: Boolean(panel.stack), min, max });
-  }, [styled, isolated, panel.min, panel.max, panel.log, panel.stack]);
+    const [min, max] = [panel.min, panel.max].map((limit) => (limit ?? NaN) * factorOf(panel));
+    const shown = isolated ? [isolated] : styled.filter(({ isHidden }) => !isHidden);
+    return lineScene(shown, data.grid, { zero: false, log: Boolean(panel.log), stack: false, normalize: panel.normalize && !isolated, min, max });
+  }, [styled, isolated]);
+  const onRight = new Set(scene.traces.filter(({ axis }) => axis !== scene.axis).map(({ line }) => line.id));
 
   // Only the first entries of a long legend are visible, so the most prominent come first.
   const entries = styled.filter(({ style }) => style !== gray);
@@ -36,19 +48,20 @@ export function TimeSeriesPanel(props: BodyProps) {
     <>
       <Chart scene={scene} interval={data.grid} onZoom={zoomTo} onBack={zoomBack} />
       <div class="panel-legend">
-        {entries.map(({ line, style }) => (
+        {entries.map(({ line, name, style, color, isHidden }) => (
           <button
             key={line.id}
             type="button"
             class="bare"
-            title={line.name}
+            title={name}
             aria-pressed={line === isolated?.line}
             onClick={() => setOnly(line.id === only ? undefined : line.id)}
             onPointerEnter={(event) => event.pointerType === "mouse" && highlight(line.id)}
             onPointerLeave={() => highlight()}
           >
-            <Swatch style={style} />
-            <bdi>{line.name}</bdi>
+            <Swatch style={style} color={color} />
+            <bdi>{name}</bdi>
+            {(isHidden ? line !== isolated?.line : onRight.has(line.id)) && <span class="muted">{isHidden ? "(hidden)" : "(right)"}</span>}
           </button>
         ))}
         {lines.length > entries.length && <span class="muted">and {formatCount(lines.length - entries.length)} more</span>}
