@@ -65,6 +65,36 @@ public sealed class OtlpStartTimeTests
         Assert.That(await ReadAsync(db), Is.EqualTo("m_total: 601=5"));
     }
 
+    // The first two requests have only another metric.
+    [TestCase(30, 90, 150, "m_total: 90=0 150=5 210=6")]
+    [TestCase(3000, 3060, 3120, "m_total: 3060=0 3120=5 3180=6")]
+    [TestCase(3000, 3060, 9000, "m_total: 8400=0 9000=5 9060=6")]
+    [TestCase(3060, 3060, 3120, "m_total: 3120=5 3180=6")] // one export may have been partly lost
+    public async Task Write_NewSeriesOfARunningProcess_HasItsZeroAtThePreviousExport(int first, int second, int third, string expected)
+    {
+        await using TimeSeriesDatabase db = await OpenAsync();
+        await db.WriteOtlpAsync(Request("'gauge':{", (0, first, "'asInt':1")));
+        await db.WriteOtlpAsync(Request("'gauge':{", (0, second, "'asInt':1")));
+        await db.WriteOtlpAsync(Request(Counter, (0, third, "'asInt':5")));
+        await db.WriteOtlpAsync(Request(Counter, (0, third + 60, "'asInt':6")));
+        Assert.That(await ReadAsync(db), Does.EndWith($"; {expected}"));
+    }
+
+    [Test]
+    public async Task Write_OldSeriesThatTheLastExportsLacked_GetsNoZeroAfterARestart()
+    {
+        await using (TimeSeriesDatabase before = await OpenAsync())
+        {
+            await before.WriteOtlpAsync(Request(Counter, (0, 2000, "'asInt':500")));
+        }
+
+        await using TimeSeriesDatabase db = await OpenAsync();
+        await db.WriteOtlpAsync(Request("'gauge':{", (0, 3000, "'asInt':1")));
+        await db.WriteOtlpAsync(Request("'gauge':{", (0, 3060, "'asInt':1")));
+        await db.WriteOtlpAsync(Request(Counter, (0, 3120, "'asInt':501")));
+        Assert.That(await ReadAsync(db), Does.EndWith("; m_total: 2000=500 3120=501"));
+    }
+
     [Test]
     public async Task Write_OutOfOrderDelta_IsCounted()
     {

@@ -29,9 +29,9 @@ internal sealed class DeferredPoints(SampleSink sink, DeltaTotals totals, Stored
     public static byte[] Of(IEnumerable<Delta<IntegerHistogram>> deltas) => Write(Kind.HistogramDeltas, deltas, WriteHistogram);
 
     /// <summary>Serializes the start time of a cumulative series, and its value if that is a native histogram.</summary>
-    public static byte[] OfStart(long startMs, long timeMs, IntegerHistogram? histogram) => histogram is null
-        ? Write<double>(Kind.FloatStart, [new(startMs, timeMs, Fingerprint: 0, 0)], static (writer, value) => writer.Write(value))
-        : Write<IntegerHistogram>(Kind.HistogramStart, [new(startMs, timeMs, Fingerprint: 0, StartTimes.ZeroOf(histogram))], WriteHistogram);
+    public static byte[] OfStart(long startMs, long zeroMs, long timeMs, IntegerHistogram? histogram) => histogram is null
+        ? Write<double>(Kind.FloatStart, [new(startMs, timeMs, Fingerprint: (ulong)zeroMs, 0)], static (writer, value) => writer.Write(value))
+        : Write<IntegerHistogram>(Kind.HistogramStart, [new(startMs, timeMs, Fingerprint: (ulong)zeroMs, StartTimes.ZeroOf(histogram))], WriteHistogram);
 
     /// <summary>Applies a serialized operation. Deltas take effect when the totals are flushed.</summary>
     public void Apply(SeriesHandle series, LabelSet labels, byte[] operation)
@@ -54,7 +54,7 @@ internal sealed class DeferredPoints(SampleSink sink, DeltaTotals totals, Stored
             }
             else if (!stored.HasAny(labels, startMs, timeMs, isHistogram: histogram is not null))
             {
-                sink.AddStart(series, startMs, timeMs, histogram);
+                sink.AddStart(series, Math.Max(startMs, (long)fingerprint), timeMs, histogram); // the time of the zero; 0 from release 0.3.0
             }
         }
 

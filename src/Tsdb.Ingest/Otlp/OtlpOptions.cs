@@ -30,4 +30,7 @@ public sealed record OtlpOptions
 
     /// <summary>Whether counters and histograms get a sample of 0 at their start time, so that their first point is an increase. Default false.</summary>
     public bool KeepStartTimes { get; init; }
+
+    /// <summary>Whether an attribute that a label such as <c>job</c> would replace is kept, with the prefix <c>exported_</c>. Default false.</summary>
+    public bool KeepCollidingAttributes { get; init; }
 }

@@ -16,13 +16,20 @@ internal sealed class OtlpSession
     private readonly DeferredPoints _deferred;
 
     public OtlpSession(
-        OtlpOptions options, SeriesLimits limits, SeriesTree tree, SampleSink sink, StoredTotals stored, DeltaLedgers ledgers, SeriesOwners owners)
+        OtlpOptions options,
+        SeriesLimits limits,
+        SeriesTree tree,
+        SampleSink sink,
+        StoredTotals stored,
+        DeltaLedgers ledgers,
+        SeriesOwners owners,
+        SenderExports? exports)
     {
         Sink = sink;
         _totals = new DeltaTotals(stored, sink, ledgers);
         _collisions = new StreamCollisions(owners);
         var creator = new SeriesCreator(sink, new LabelChecker(limits), _totals, options);
-        PointStarts? starts = sink.Starts is { } known ? new PointStarts(sink, known, creator, stored) : null;
+        PointStarts? starts = sink.Starts is { } known ? new PointStarts(sink, known, creator, stored, exports!) : null;
         _points = new PointSink(sink, tree, creator, _totals, _collisions, starts);
         _reader = new RequestReader(_points, Sink, options);
         _deferred = new DeferredPoints(sink, _totals, stored);
@@ -87,9 +94,10 @@ internal sealed class OtlpSession
         return report;
     }
 
-    /// <summary>Builds the request's report.</summary>
-    public OtlpReport Report()
+    /// <summary>Ends a request that was stored, and builds its report.</summary>
+    public OtlpReport Finish()
     {
+        _points.Starts?.Finish();
         long written = Sink.Tally.SamplesWritten + Sink.Tally.HistogramsWritten;
         long rejected = _points.RejectedPoints + _totals.RejectedPoints
             + (Sink.Batch.Routed is { } routed ? routed.RejectedFloats + routed.RejectedHistograms + routed.RejectedDeferred : 0);

@@ -47,11 +47,12 @@ public sealed class OtlpWriter
         var ledgers = new DeltaLedgers();
         var owners = new SeriesOwners(appender.ShardCount);
         StartTimes? starts = options.KeepStartTimes ? new StartTimes() : null;
+        SenderExports? exports = options.KeepStartTimes ? new SenderExports() : null;
         _sessions = new IdleSessions<OtlpSession>(() =>
         {
             var tree = new SeriesTree(known);
             var sink = new SampleSink(_target, limits.Limits, tree) { Starts = starts };
-            return new OtlpSession(options, limits.Limits, tree, sink, new StoredTotals(series, sink), ledgers, owners);
+            return new OtlpSession(options, limits.Limits, tree, sink, new StoredTotals(series, sink), ledgers, owners, exports);
         });
         metrics.ObserveCache(Protocol, () => known.SizeBytes);
     }
@@ -87,7 +88,7 @@ public sealed class OtlpWriter
         {
             session.Write(message.Span, _target);
             await session.Sink.WaitAsync(durability, cancellationToken).ConfigureAwait(false);
-            return session.Report();
+            return session.Finish();
         }
         finally
         {

@@ -26,6 +26,9 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     /// <summary>Creates series that are not known yet.</summary>
     public SeriesCreator Creator => creator;
 
+    /// <summary>Handles start times; null if they are ignored.</summary>
+    public PointStarts? Starts => starts;
+
     /// <summary>The number of points rejected since <see cref="Begin"/>.</summary>
     public long RejectedPoints { get; private set; }
 
@@ -42,6 +45,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         creator.Begin(messageBytes);
         totals.Begin();
         collisions.Begin();
+        starts?.Begin();
     }
 
     /// <summary>Appends samples and deltas if many have accumulated.</summary>
@@ -75,6 +79,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     public bool TryFindSeries(in MetricContext context, in PointFields point, ulong node, out ReadOnlySpan<SeriesHandle> series)
     {
         series = default;
+        starts?.IsUncached = false;
         return context.Metric.Temporality != Temporality.Delta && tree.TryFindSeries(point.Attributes, node, ref _series, out series, out _stream);
     }
 
@@ -82,6 +87,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     public void RememberSeries(in MetricContext context, in PointFields point, ulong node, ReadOnlySpan<SeriesHandle> series)
     {
         _stream = creator.Stream;
+        starts?.IsUncached = true;
         if (context.Metric.Temporality != Temporality.Delta && context.Metric.Kind != MetricKind.Summary)
         {
             tree.AddSeries(point.Attributes, node, series, _stream);

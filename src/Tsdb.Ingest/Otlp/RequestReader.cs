@@ -63,6 +63,7 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
 
         points.NewestMs = 0;
         points.Creator.BeginResource();
+        points.Starts?.BeginResource(resource);
         ulong node = points.Node(resource, parent: 0, out _);
         reader = new ProtobufReader(message);
         while (isRead && !reader.IsAtEnd)
@@ -71,6 +72,7 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
                 && (tag == ScopeMetricsTag ? reader.TryReadBytes(out ReadOnlySpan<byte> scope) && TryTakeScope(scope, resource, node) : reader.TrySkip(tag));
         }
 
+        points.Starts?.EndResource(points.NewestMs);
         return isRead && (points.NewestMs == 0 || TryTakeInfo(resource, node + InfoSibling));
     }
 

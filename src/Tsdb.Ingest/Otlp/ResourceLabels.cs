@@ -98,6 +98,10 @@ internal sealed class ResourceLabels(OtlpOptions options)
         return _attributes.Any(static attribute => !IsIdentity(attribute.Name)) && (labels.Has(Job) || labels.Has(Instance));
     }
 
+    /// <summary>Returns true if the resource's identity takes the place of a point's label.</summary>
+    public bool Replaces(ReadOnlySpan<byte> label) =>
+        (_job is not null && label.SequenceEqual(Job)) || (_instance is not null && label.SequenceEqual(Instance));
+
     private static bool IsIdentity(ReadOnlySpan<byte> name) =>
         name.SequenceEqual("service.name"u8) || name.SequenceEqual("service.namespace"u8) || name.SequenceEqual("service.instance.id"u8);
 

@@ -67,6 +67,7 @@ internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, Delta
         foreach ((byte[] name, byte[] value) in pairs)
         {
             byte[] label = _resource.LabelOf(name);
+            label = options.KeepCollidingAttributes && IsReserved(label, context.Metric.Kind) ? [.. "exported_"u8, .. label] : label;
             if (!LabelNames.MetricNameUtf8.SequenceEqual(label))
             {
                 _labels.Join(label, value);
@@ -171,6 +172,9 @@ internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, Delta
     }
 
     private static bool IsOverLimit(in MetricMessage metric) => metric.Name.Length + metric.Unit.Length > OtlpLimits.MaxAttributeBytes;
+
+    private bool IsReserved(ReadOnlySpan<byte> label, MetricKind kind) => _resource.Replaces(label) || label.SequenceEqual(LabelNames.MetricNameUtf8)
+        || (kind == MetricKind.Histogram && label.SequenceEqual("le"u8)) || (kind == MetricKind.Summary && label.SequenceEqual("quantile"u8));
 
     // Adds the point's shared labels, except the one that this series already has.
     private SeriesFault AddShared(ReadOnlySpan<byte> except, out ReadOnlySpan<byte> canonical)

@@ -21,9 +21,11 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     /// <summary>The minimum writable timestamp in milliseconds.</summary>
     public const long EarliestMs = Timestamps.EarliestNs / NsPerMs;
 
+    /// <summary>The maximum age of a start time relative to its sample. A longer gap has lost more than the start.</summary>
+    public const long MaxStartAgeMs = 10 * 60 * 1000;
+
     private const int HistogramBytesPerAppend = 2 << 20; // a stored bucket can take ten times the bytes of a sent one
     private const long NsPerMs = Timestamps.NsPerMillisecond;
-    private const long MaxStartAgeMs = 10 * 60 * 1000; // maximum age of a start time relative to its sample; a longer gap has lost more than the start
 
     private readonly SeriesText _text = new();
     private readonly List<SeriesError> _errors = [];

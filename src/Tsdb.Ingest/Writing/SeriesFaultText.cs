@@ -46,7 +46,7 @@ internal static class SeriesFaultText
             "different instrumentation scopes map to this series: add scope labels (setting Otlp:PromoteScopeMetadata, --otlp-promote-scope-metadata)",
         SeriesFault.NameCollision =>
             "metrics that differ in name, unit, type, temporality or attributes map to this series: rename one, or keep names unescaped (setting " +
-            "Otlp:TranslationStrategy); the resource overrides the attributes job and instance",
+            "Otlp:TranslationStrategy); the resource overrides the attributes job and instance (setting Otlp:KeepCollidingAttributes)",
         SeriesFault.MissingTime => "the data point has no time_unix_nano",
         SeriesFault.InvalidDelta => "a delta must be finite, and must not be negative for a monotonic sum",
         SeriesFault.AmbiguousDelta =>

@@ -33,6 +33,7 @@ internal sealed record OtlpReceiverOptions(ListenAddress? Listen, OtlpOptions Tr
             PromoteScopeMetadata = reader.Get(OtlpSettings.PromoteScopeMetadata),
             ConvertHistogramsToNhcb = reader.Get(OtlpSettings.ConvertHistogramsToNhcb),
             KeepStartTimes = reader.Get(OtlpSettings.KeepStartTimes),
+            KeepCollidingAttributes = reader.Get(OtlpSettings.KeepCollidingAttributes),
         });
     }
 }

@@ -53,11 +53,15 @@ internal static class OtlpSettings
         "Otlp:KeepStartTimes", false,
         "Write a 0 at the start time of counters and histograms. `rate` and `increase` then count the first data point.");
 
+    public static Setting<bool> KeepCollidingAttributes { get; } = SettingTypes.Flag(
+        "Otlp:KeepCollidingAttributes", false,
+        "Keep an attribute such as `job` as `exported_job`. By default the resource's label replaces it, as in Prometheus.");
+
     /// <summary>All OTLP settings, in <c>--help</c> order.</summary>
     public static IReadOnlyList<Setting> All { get; } =
     [
         Listen, WriteSettings.MaxOtlpBytes, TranslationStrategy, PromoteResourceAttributes, PromoteAllResourceAttributes, IgnoreResourceAttributes,
-        KeepIdentifyingResourceAttributes, PromoteScopeMetadata, ConvertHistogramsToNhcb, KeepStartTimes,
+        KeepIdentifyingResourceAttributes, PromoteScopeMetadata, ConvertHistogramsToNhcb, KeepStartTimes, KeepCollidingAttributes,
     ];
 
     private static Setting<string?> Attribute(string key, string description) => new(key, "NAME", "an attribute name, or none", "none", description)

@@ -14,7 +14,7 @@ internal static class SharedSettings
         IngestSettings.HaReplicaLabel, IngestSettings.HaClusterLabel, IngestSettings.HaFailoverTimeout, IngestSettings.HaMaxClusters,
         OtlpSettings.TranslationStrategy, OtlpSettings.PromoteResourceAttributes, OtlpSettings.PromoteAllResourceAttributes,
         OtlpSettings.IgnoreResourceAttributes, OtlpSettings.KeepIdentifyingResourceAttributes, OtlpSettings.ConvertHistogramsToNhcb,
-        OtlpSettings.KeepStartTimes, OtlpSettings.PromoteScopeMetadata,
+        OtlpSettings.KeepStartTimes, OtlpSettings.PromoteScopeMetadata, OtlpSettings.KeepCollidingAttributes,
     ];
 
     /// <summary>Finds a setting by its key, its option or their last part: <c>Storage:Retention</c>, <c>storage-retention</c>, <c>retention</c>.</summary>
