@@ -56,6 +56,7 @@ internal sealed class ApplicationEndpoints
         // Otherwise an open dashboard would show its own queries as the application's traffic.
         group.WithMetadata(options).DisableHttpMetrics().ExcludeFromDescription();
         ((IEndpointConventionBuilder)group).Finally(endpoint => endpoint.RequestDelegate = Guard(endpoint.RequestDelegate!));
+        ((IEndpointConventionBuilder)group).Finally(BearerSignIn.Apply);
         foreach (IEndpoint endpoint in _services.GetServices<IEndpoint>())
         {
             endpoint.Map(group);

@@ -64,9 +64,10 @@ public sealed class MapTsdbTests
     public async Task Read_FromLoopback_IsServed(string request, string? body, string expected) =>
         Assert.That(await _app.SendAsync(request, body), Does.StartWith("200").And.Contain(expected));
 
-    [TestCase("GET /tsdb?query=up", "302 /tsdb/?query=up")]
-    [TestCase("GET /shop/tsdb", "302 /shop/tsdb/")]
-    [TestCase("GET /shop/tsdb/graph?g0.expr=up", "302 /shop/tsdb/?query=up")]
+    [TestCase("GET /tsdb?query=up", "302 ./tsdb/?query=up")]
+    [TestCase("GET /shop/tsdb", "302 ./tsdb/")]
+    [TestCase("GET /shop/tsdb/graph?g0.expr=up", "302 ./?query=up")]
+    [TestCase("GET /tsdb/graph/", "302 ../")]
     [TestCase("GET /tsdb/api/v1/rules", "404 {")]
     [TestCase("POST /tsdb/api/v1/push", "404 {")]
     [TestCase("PUT /tsdb/metrics/job/backup", "404 {")]

@@ -133,9 +133,9 @@ public sealed class GrafanaRequestTests(bool hasData)
             : """{"resultType":"vector","result":[]}"""));
     }
 
-    [TestCase("/graph?g0.expr=up%7Bjob%3D%22api%22%7D&g0.range_input=1h&g0.tab=0", "/?query=up%7Bjob%3D%22api%22%7D")]
-    [TestCase("/graph", "/")]
-    [TestCase("/query?g0.expr=up&g0.tab=graph&g0.range_input=1h&g1.expr=down", "/?query=up&query=down")]
+    [TestCase("/graph?g0.expr=up%7Bjob%3D%22api%22%7D&g0.range_input=1h&g0.tab=0", "./?query=up%7Bjob%3D%22api%22%7D")]
+    [TestCase("/graph", "./")]
+    [TestCase("/query?g0.expr=up&g0.tab=graph&g0.range_input=1h&g1.expr=down", "./?query=up&query=down")]
     public async Task ViewInPrometheus_Get_RedirectsToWebUi(string path, string location)
     {
         using var handler = new HttpClientHandler { AllowAutoRedirect = false };

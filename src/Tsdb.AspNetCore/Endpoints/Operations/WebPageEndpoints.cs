@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Microsoft.AspNetCore.Routing.Patterns;
 using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Configuration;
@@ -49,10 +48,10 @@ internal sealed class WebPageEndpoints(EndpointOptions options) : IEndpoint
         return Redirect(context, $"{PrometheusLink.Queries(link) + (IsBuilt ? PrometheusLink.Settings(link) : default)}");
     }
 
+    // The page is the parent of each link. Redirects are relative, because a proxy may have removed a prefix.
     private static Task Redirect(HttpContext context, string query)
     {
-        string path = context.Request.Path.ToUriComponent().TrimEnd('/');
-        context.Response.Redirect($"{context.Request.PathBase}{path[..path.LastIndexOf('/')]}/{query}"); // the page is the parent of each link
+        context.Response.Redirect((context.Request.Path.Value!.EndsWith('/') ? "../" : "./") + query);
         return Task.CompletedTask;
     }
 
@@ -61,19 +60,19 @@ internal sealed class WebPageEndpoints(EndpointOptions options) : IEndpoint
         // The page uses relative URLs, so a path prefix needs a trailing slash.
         if (context.Request.Path.Value?.EndsWith('/') != true)
         {
-            context.Response.Redirect($"{context.Request.PathBase}{context.Request.Path}/{context.Request.QueryString}");
+            string path = (context.Request.PathBase + context.Request.Path).ToUriComponent();
+            context.Response.Redirect($".{path[Math.Max(0, path.LastIndexOf('/'))..]}/{context.Request.QueryString}");
             return Task.CompletedTask;
         }
 
-        // The page displays untrusted data such as label values, so only its own script may run, and Trusted Types block HTML injection. The nonce lets the
-        // query editor add its style sheet. Chromium itself creates style attributes when a user types over colored text.
-        string nonce = RandomNumberGenerator.GetHexString(32);
+        // The page displays untrusted data such as label values, so only its own script may run, and Trusted Types block HTML injection. Chromium itself
+        // creates style attributes when a user types over colored text.
         context.Response.Headers.ContentSecurityPolicy = "default-src 'self'; frame-ancestors 'none'; base-uri 'none'; require-trusted-types-for 'script'; " +
-            $"style-src 'self' 'nonce-{nonce}'; style-src-attr 'unsafe-inline'";
+            "style-src-attr 'unsafe-inline'";
         context.Response.Headers.CacheControl = "no-cache";
         context.Response.ContentType = "text/html; charset=utf-8";
         string page = new WebPageFile((IsBuilt ? Built : Plain) + Index).ReadText()
             .Replace("HOST_KIND", options.IsApplication ? "application" : "server", StringComparison.Ordinal);
-        return context.Response.WriteAsync(page.Replace("STYLE_NONCE", nonce, StringComparison.Ordinal), context.RequestAborted);
+        return context.Response.WriteAsync(page, context.RequestAborted);
     }
 }

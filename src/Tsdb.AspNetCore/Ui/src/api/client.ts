@@ -1,3 +1,4 @@
+import { isApplication } from "../state/host";
 import { tenant } from "../state/url";
 import { second } from "../text/duration";
 import { setToken, signInRequest, token } from "./token";
@@ -26,8 +27,11 @@ export const serverUnreachable = () => new ApiError("Server unreachable.", 0);
 /** Includes the path prefix, without a trailing slash. */
 export const serverUrl = location.origin + location.pathname.replace(/\/[^/]*$/, "");
 
-/** The challenge with which the server requests a token. An application that hosts the page, or a proxy, has a sign-in of its own. */
-const tokenChallenge = 'Bearer realm="TsdbServer"';
+/** A proxy before the server has a sign-in of its own, and so has an application with cookies, which names it in `Location`. */
+function requestsToken({ status, headers }: Response) {
+  const challenge = headers.get("WWW-Authenticate");
+  return isApplication ? status === 401 && !headers.has("Location") && /^bearer\b/i.test(challenge ?? "bearer") : challenge === 'Bearer realm="TsdbServer"';
+}
 
 export async function send(method: string, path: string, parameters: Parameters | Blob = {}, signal?: AbortSignal, secret = token.peek()): Promise<Response> {
   const form = new URLSearchParams(Object.entries(parameters).flatMap(([name, values]) => [values ?? []].flat().map((value) => [name, String(value)])));
@@ -42,7 +46,7 @@ export async function send(method: string, path: string, parameters: Parameters 
   });
   if (response.ok) return response;
   const error = await toApiError(response);
-  if (response.headers.get("WWW-Authenticate") === tokenChallenge && secret === token.peek()) {
+  if (requestsToken(response) && secret === token.peek()) {
     if (secret) setToken(undefined);
     if (secret || !signInRequest.peek()) signInRequest.value = { reason: secret && error.message };
   }

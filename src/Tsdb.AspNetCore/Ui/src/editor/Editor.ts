@@ -58,6 +58,13 @@ const languageSwitch = EditorState.transactionExtender.of(({ startState, newDoc 
   return wanted === language.get(startState) ? null : { effects: language.reconfigure(wanted) };
 });
 
+// A strict content security policy blocks style elements, but not constructed style sheets. CodeMirror uses one if its first root has no head.
+if ("adoptedStyleSheets" in document) {
+  Object.defineProperty(document, "head", { value: null, configurable: true });
+  new EditorView().destroy();
+  Reflect.deleteProperty(document, "head");
+}
+
 /** The query editor. */
 export class Editor {
   private readonly view: EditorView;
@@ -70,7 +77,6 @@ export class Editor {
       doc: text,
       selection: { anchor: text.length },
       extensions: [
-        EditorView.cspNonce.of(document.querySelector<HTMLElement>("meta[name=style-nonce]")?.nonce ?? ""),
         EditorView.contentAttributes.of({ "aria-label": label, enterkeyhint: "go", tabindex: "0" }),
         EditorView.lineWrapping,
         EditorView.updateListener.of((update) => update.docChanged && onChange(this.text)),

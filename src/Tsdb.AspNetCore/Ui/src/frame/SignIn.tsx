@@ -3,6 +3,7 @@ import { access, signIn } from "../api/status";
 import { signInRequest } from "../api/token";
 import icon from "../icon.svg";
 import { result, run } from "../pages/query/model/runner";
+import { isApplication } from "../state/host";
 import { Button } from "../widgets/Button";
 import { Form } from "../widgets/Form";
 import { Notice } from "../widgets/Notice";
@@ -40,9 +41,13 @@ export function SignIn({ reason }: { reason?: string }) {
         </label>
       </Form>
       {access.value && !access.value.name && <Button onClick={resume}>Continue without signing in</Button>}
-      <p class="muted">
-        An administrator creates tokens on the Server page, or with <code>tsdb token create</code>.
-      </p>
+      {isApplication ? (
+        <p class="muted">Use a bearer token that this application accepts.</p>
+      ) : (
+        <p class="muted">
+          An administrator creates tokens on the Server page, or with <code>tsdb token create</code>.
+        </p>
+      )}
     </main>
   );
 }

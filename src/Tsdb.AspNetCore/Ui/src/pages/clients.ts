@@ -77,6 +77,21 @@ export function clients(): Record<string, Client> {
       snippets: { Shell: command("vmagent -promscrape.config=prometheus.yml", ...flags("remoteWrite", "/api/v1/write")) },
       selectors: ["scrape_series_added"],
     },
+    client: {
+      name: ".NET client",
+      description: "Tsdb.Client buffers samples and records, retries until the server has stored them, and runs queries.",
+      snippets: {
+        "Shell, in the project directory": "dotnet add package Tsdb.Client",
+        "Program.cs": lines(
+          "using Tsdb.Client;",
+          "",
+          `await using var db = new TsdbClient("Endpoint=${serverUrl}${token ? ";Token=TOKEN" : ""}${tenant ? `;Tenant=${tenant}` : ""}");`,
+          'db.Write("temperature", 21.5, ("room", "kitchen"));',
+          "await db.SyncAsync();",
+        ),
+      },
+      selectors: ["temperature"],
+    },
     dotnet: {
       name: "OpenTelemetry in .NET",
       description: "The SDK exports every 60 s and at shutdown. This example exports .NET runtime metrics; add your own meters with AddMeter.",
