@@ -28,7 +28,7 @@ public static class TsdbMetricsServiceCollectionExtensions
         }
 
         // Without a zero at the start of each counter, rates would miss the requests before the first export.
-        services.Configure<TimeSeriesDatabaseOptions>(database => database.Otlp = database.Otlp with { KeepStartTimes = true });
+        services.Configure<TimeSeriesDatabaseOptions>(database => database.Otlp = database.Otlp with { KeepStartTimes = true, KeepCollidingAttributes = true });
         services.AddOptions<TsdbMetricsOptions>()
             .Configure(options => configure?.Invoke(options))
             .Validate(

@@ -72,6 +72,9 @@ internal sealed class OpenDatabase : IAsyncDisposable
 
     public TimeSeriesDatabaseOptions Options { get; }
 
+    /// <summary>A time by the system's clock from which no other process has written to the directory.</summary>
+    public DateTimeOffset OpenedAt { get; } = TimeProvider.System.GetUtcNow();
+
     public StorageEngine Storage { get; }
 
     public QueryEngine Queries { get; }

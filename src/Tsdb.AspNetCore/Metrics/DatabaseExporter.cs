@@ -11,17 +11,25 @@ internal sealed partial class DatabaseExporter(TimeSeriesDatabase database, ILog
 {
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
-    private readonly OtlpRequestWriter _request = new();
+    private readonly OtlpRequestWriter _request = new(database.Options.Otlp);
     private readonly LogThrottle _failures = new(database.Options.TimeProvider, LogInterval);
     private readonly LogThrottle _rejections = new(database.Options.TimeProvider, LogInterval);
 
     /// <inheritdoc/>
     public override ExportResult Export(in Batch<Metric> batch)
     {
+        // The database itself reports why it is not open. Counters and histograms are cumulative, so a later export has their counts.
+        if (!database.IsOpen)
+        {
+            return ExportResult.Failure;
+        }
+
         try
         {
             // The SDK's interface is synchronous, and its reader has a thread of its own.
-            OtlpReport report = database.WriteOtlpAsync(_request.Write(ParentProvider.GetResource(), batch)).AsTask().GetAwaiter().GetResult();
+            ReadOnlyMemory<byte> request = _request.Write(ParentProvider.GetResource(), batch, database.Open.OpenedAt);
+            OtlpReport report = database.WriteOtlpAsync(request).AsTask().GetAwaiter().GetResult();
+            _request.ForgetVanished();
             if (report.Message.Length > 0 && _rejections.IsDue())
             {
                 LogRejected(logger, report.RejectedPoints, report.Message);

@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using System.IO.Enumeration;
 using Microsoft.Extensions.Options;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
@@ -11,7 +10,11 @@ namespace Tsdb.AspNetCore.Metrics;
 /// <summary>Runs OpenTelemetry's SDK with a <see cref="DatabaseExporter"/>, from before the host's services start until after they have stopped.</summary>
 /// <remarks>The provider is private, because all readers of a provider share its meters and views, and the application may have exporters of its own.</remarks>
 internal sealed class MetricsRecorder(
-    TimeSeriesDatabase database, IOptions<TsdbMetricsOptions> options, IHostEnvironment environment, ILogger<DatabaseExporter> logger)
+    TimeSeriesDatabase database,
+    IOptions<TsdbMetricsOptions> options,
+    IHostEnvironment environment,
+    ILogger<DatabaseExporter> logger,
+    IMeterFactory? meters = null)
     : IHostedLifecycleService, IDisposable
 {
     private MeterProvider? _provider;
@@ -20,7 +23,6 @@ internal sealed class MetricsRecorder(
     public Task StartingAsync(CancellationToken cancellationToken)
     {
         TsdbMetricsOptions settings = options.Value;
-        string[] excluded = [.. settings.Excluded];
         ResourceBuilder resource = ResourceBuilder.CreateEmpty()
             .AddService(environment.ApplicationName, serviceInstanceId: Environment.MachineName) // a generated ID would create new series at each start
             .AddTelemetrySdk()
@@ -28,9 +30,8 @@ internal sealed class MetricsRecorder(
         MeterProviderBuilder builder = Sdk.CreateMeterProviderBuilder()
             .SetResourceBuilder(resource)
             .AddMeter([.. settings.Meters])
-            .AddView(instrument => ViewOf(instrument, excluded))
             .AddReader(new PeriodicExportingMetricReader(new DatabaseExporter(database, logger), (int)settings.Interval.TotalMilliseconds));
-        settings.ConfigureProvider?.Invoke(builder);
+        new MetricViews([.. settings.Excluded], meters).AddTo(builder, settings.ConfigureProvider);
         _provider = builder.Build();
         return Task.CompletedTask;
     }
@@ -56,13 +57,4 @@ internal sealed class MetricsRecorder(
 
     /// <summary>Exports once more, and stops listening.</summary>
     public void Dispose() => Interlocked.Exchange(ref _provider, null)?.Dispose();
-
-    // The SDK preallocates 2,000 tag sets (150 KB) per instrument, and the GC's budget grows with the live heap. The runtime's gauges have at most 5.
-    private static MetricStreamConfiguration? ViewOf(Instrument instrument, string[] excluded) =>
-        excluded.Any(pattern => Matches(pattern, instrument)) ? MetricStreamConfiguration.Drop
-        : instrument is { IsObservable: true, Meter.Name: "System.Runtime" } ? new MetricStreamConfiguration { CardinalityLimit = 32 }
-        : null;
-
-    private static bool Matches(string pattern, Instrument instrument) =>
-        FileSystemName.MatchesSimpleExpression(pattern, instrument.Meter.Name) || FileSystemName.MatchesSimpleExpression(pattern, instrument.Name);
 }

@@ -13,12 +13,25 @@ internal sealed class OtlpPointWriter
     private readonly ProtobufWriter _counts = new();
     private readonly ProtobufWriter _part = new(); // bounds, buckets or an exemplar
 
-    /// <summary>Returns the message of a point, which is valid until the next call.</summary>
-    public ReadOnlySpan<byte> Write(MetricType type, in MetricPoint point)
+    /// <summary>Returns the message of a number point without a value, which ends its series. It is valid until the next call.</summary>
+    public ReadOnlySpan<byte> WriteStale(ReadOnlySpan<byte> attributes, DateTimeOffset time)
     {
         _point.Clear();
-        _point.Fixed(2, (ulong)Timestamps.FromDateTimeOffset(point.StartTime));
-        _point.Fixed(3, (ulong)Timestamps.FromDateTimeOffset(point.EndTime));
+        _point.Raw(attributes);
+        _point.Fixed(3, (ulong)Timestamps.FromDateTimeOffset(time));
+        _point.Integer(8, 1);
+        return _point.Written;
+    }
+
+    /// <summary>Returns the message of a point, which is valid until the next call.</summary>
+    /// <param name="stream">Its instrument.</param>
+    /// <param name="point">The point.</param>
+    /// <param name="earliestStart">Replaces an earlier start time.</param>
+    /// <param name="attributeBytes">The length of the attributes, with which the message begins.</param>
+    public ReadOnlySpan<byte> Write(MetricStream stream, in MetricPoint point, DateTimeOffset earliestStart, out int attributeBytes)
+    {
+        MetricType type = stream.Metric.MetricType;
+        _point.Clear();
         (uint attributeField, uint exemplarField) = type switch
         {
             MetricType.Histogram => (9U, 8U),
@@ -30,6 +43,14 @@ internal sealed class OtlpPointWriter
             _attributes.Write(_point, attributeField, tag);
         }
 
+        foreach (KeyValuePair<string, object?> tag in stream.Tags)
+        {
+            _attributes.Write(_point, attributeField, tag);
+        }
+
+        attributeBytes = _point.Length;
+        _point.Fixed(2, (ulong)Timestamps.FromDateTimeOffset(point.StartTime > earliestStart ? point.StartTime : earliestStart));
+        _point.Fixed(3, (ulong)Timestamps.FromDateTimeOffset(point.EndTime));
         if (type is MetricType.Histogram or MetricType.ExponentialHistogram)
         {
             WriteHistogram(type, point);

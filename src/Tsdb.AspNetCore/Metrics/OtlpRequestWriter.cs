@@ -1,13 +1,16 @@
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
+using Tsdb.Ingest.Otlp;
 using Tsdb.Ingest.Protobuf;
 
 namespace Tsdb.AspNetCore.Metrics;
 
 /// <summary>Encodes the SDK's metrics as an ExportMetricsServiceRequest, with the field numbers of OTLP's metrics.proto. Not thread-safe; reused.</summary>
-internal sealed class OtlpRequestWriter
+/// <param name="options">How the receiver translates names.</param>
+internal sealed class OtlpRequestWriter(OtlpOptions options)
 {
+    private readonly MetricStreams _streams = new(options);
     private readonly OtlpAttributeWriter _attributes = new();
     private readonly OtlpPointWriter _points = new();
     private readonly ProtobufWriter _request = new();
@@ -15,10 +18,15 @@ internal sealed class OtlpRequestWriter
     private readonly ProtobufWriter _scopeMetrics = new();
     private readonly ProtobufWriter _part = new(); // the resource, a scope or a metric
     private readonly ProtobufWriter _data = new();
+    private long _export;
 
     /// <summary>Returns the request, which is valid until the next call.</summary>
-    public ReadOnlyMemory<byte> Write(Resource resource, in Batch<Metric> metrics)
+    /// <param name="resource">The resource.</param>
+    /// <param name="metrics">The metrics.</param>
+    /// <param name="earliestStart">In an overlapped restart, the other instance wrote the same series until then, so an earlier zero would be ignored.</param>
+    public ReadOnlyMemory<byte> Write(Resource resource, in Batch<Metric> metrics, DateTimeOffset earliestStart)
     {
+        _export++;
         _part.Clear();
         foreach ((string name, object value) in resource.Attributes)
         {
@@ -29,15 +37,45 @@ internal sealed class OtlpRequestWriter
         _resourceMetrics.Bytes(1, _part.Written);
         foreach (Metric metric in metrics)
         {
-            _scopeMetrics.Clear();
-            WriteScope(metric);
+            MetricStream stream = _streams.Of(metric);
+            _data.Clear();
+            foreach (ref readonly MetricPoint point in metric.GetMetricPoints())
+            {
+                ReadOnlySpan<byte> message = _points.Write(stream, point, earliestStart, out int attributeBytes);
+                _data.Bytes(1, message);
+                if (stream.GoesStale)
+                {
+                    stream.Note(message[..attributeBytes], _export);
+                }
+            }
+
             WriteMetric(metric);
-            _resourceMetrics.Bytes(2, _scopeMetrics.Written);
+        }
+
+        DateTimeOffset now = TimeProvider.System.GetUtcNow(); // the SDK's clock
+        foreach (MetricStream stream in _streams.All.Where(stream => stream.GoesStale))
+        {
+            _data.Clear();
+            foreach (byte[] attributes in stream.VanishedIn(_export))
+            {
+                _data.Bytes(1, _points.WriteStale(attributes, now));
+            }
+
+            WriteMetric(stream.Metric);
         }
 
         _request.Clear();
         _request.Bytes(1, _resourceMetrics.Written);
         return _request.WrittenMemory;
+    }
+
+    /// <summary>Records that the last request was stored, with its staleness markers.</summary>
+    public void ForgetVanished()
+    {
+        foreach (MetricStream stream in _streams.All.Where(stream => stream.GoesStale))
+        {
+            stream.ForgetVanishedIn(_export);
+        }
     }
 
     private void WriteScope(Metric metric)
@@ -54,14 +92,16 @@ internal sealed class OtlpRequestWriter
         _attributes.WriteText(_scopeMetrics, 3, metric.MeterSchemaUrl);
     }
 
+    // Adds the points in _data.
     private void WriteMetric(Metric metric)
     {
-        _data.Clear();
-        foreach (ref readonly MetricPoint point in metric.GetMetricPoints())
+        if (_data.Length == 0)
         {
-            _data.Bytes(1, _points.Write(metric.MetricType, point));
+            return;
         }
 
+        _scopeMetrics.Clear();
+        WriteScope(metric);
         if (!metric.MetricType.IsGauge())
         {
             _data.Integer(2, metric.Temporality == AggregationTemporality.Delta ? 1UL : 2);
@@ -85,5 +125,6 @@ internal sealed class OtlpRequestWriter
         };
         _part.Bytes(field, _data.Written);
         _scopeMetrics.Bytes(2, _part.Written);
+        _resourceMetrics.Bytes(2, _scopeMetrics.Written);
     }
 }

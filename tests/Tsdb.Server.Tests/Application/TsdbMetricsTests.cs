@@ -87,7 +87,7 @@ public sealed class TsdbMetricsTests
     }
 
     [Test]
-    public async Task Export_RejectedPointThenClosedDatabase_LogsEachOnce()
+    public async Task Export_RejectedPointThenClosedDatabase_LogsOnlyTheRejectionOnce()
     {
         using var meter = new Meter("Shop.Failing");
         await using TestApplication app = await StartAsync(meter, _ => { });
@@ -96,7 +96,7 @@ public sealed class TsdbMetricsTests
         await app.Database.DisposeAsync();
         await app.Host.StopAsync();
 
-        Assert.That(app.Messages, Has.Exactly(1).Contain("1 data points rejected").And.Exactly(1).Contain("Cannot store"));
+        Assert.That(app.Messages, Has.Count.EqualTo(1).And.All.Contain("1 data points rejected"));
     }
 
     [Test]
