@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net;
 using System.Runtime.CompilerServices;
@@ -9,6 +10,7 @@ using Tsdb.Client.Transport;
 using Tsdb.Client.Writing;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Records;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
@@ -23,9 +25,13 @@ namespace Tsdb.Client;
 /// </remarks>
 public sealed class TsdbClient : ITsdb, IDisposable
 {
+    /// <summary>The name of the client's meter and activity source.</summary>
+    public const string TelemetryName = ClientTelemetry.Name;
+
     private readonly TsdbClientOptions _options;
     private readonly ILogger _logger;
     private readonly WriteClock _clock;
+    private readonly ClientTelemetry _telemetry;
     private readonly Connection _connection;
     private readonly SampleBuffer _buffer;
     private readonly CancellationTokenSource _stop = new();
@@ -53,13 +59,15 @@ public sealed class TsdbClient : ITsdb, IDisposable
         _options = options.Validated();
         _logger = _options.LoggerFactory.CreateLogger<TsdbClient>();
         _clock = new WriteClock(_options.TimeProvider);
-        _connection = new Connection(_options, _logger);
+        _telemetry = new ClientTelemetry(_options.TimeProvider);
+        _connection = new Connection(_options, _telemetry, _logger);
         _buffer = new SampleBuffer(_options, _connection);
+        _telemetry.ObserveBuffer(() => _buffer.Count, _options.Endpoints[0]);
 
         // Otherwise all batches would belong to the trace of the request that happened to create the client.
         using (ExecutionContext.SuppressFlow())
         {
-            _sending = Task.Run(() => new BatchSender(_options, _buffer, _connection, _logger).RunAsync(_stop.Token));
+            _sending = Task.Run(() => new BatchSender(_options, _buffer, _connection, _telemetry, _logger).RunAsync(_stop.Token));
         }
     }
 
@@ -76,6 +84,13 @@ public sealed class TsdbClient : ITsdb, IDisposable
     {
         ArgumentNullException.ThrowIfNull(labels);
         _buffer.Add(labels, Timestamps.FromDateTimeOffset(timestamp), value);
+    }
+
+    /// <inheritdoc/>
+    public void WriteRecord<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(T record, string? database = null)
+    {
+        using RecordLine line = RecordWriter<T>.Encode(record, _clock);
+        _buffer.Add(ApiArguments.Database(database), line.Text);
     }
 
     /// <summary>Flushes the buffer, and completes when the server has acknowledged every earlier write.</summary>
@@ -99,7 +114,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
     public Task<TsdbResult> QueryAsync(string query, DateTimeOffset at, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(query);
-        return EvaluateAsync(ApiRequest.Post("api/v1/query", ("query", query), ("time", RoundedUp(at))), cancellationToken);
+        return EvaluateAsync(ApiRequest.Post("query", "api/v1/query", ("query", query), ("time", RoundedUp(at))), cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -109,7 +124,8 @@ public sealed class TsdbClient : ITsdb, IDisposable
         ArgumentNullException.ThrowIfNull(query);
         ArgumentOutOfRangeException.ThrowIfLessThan(step, TimeSpan.FromMilliseconds(1));
         ApiArguments.CheckRange(start, end);
-        var request = ApiRequest.Post("api/v1/query_range", ("query", query), ("start", RoundedUp(start)), ("end", RoundedUp(end)), ("step", Duration(step)));
+        var request = ApiRequest.Post(
+            "query_range", "api/v1/query_range", ("query", query), ("start", RoundedUp(start)), ("end", RoundedUp(end)), ("step", Duration(step)));
         return EvaluateAsync(request, cancellationToken);
     }
 
@@ -156,18 +172,29 @@ public sealed class TsdbClient : ITsdb, IDisposable
         ArgumentNullException.ThrowIfNull(query);
         Dictionary<string, FieldValue>? values = ApiArguments.Values(parameters);
         return ReadAsync(
-            InfluxStatements.Request(query, values, database),
+            InfluxStatements.Request(query, values, database, isStreamed: false),
             (response, warnings) => response.Read(body => InfluxStatements.Result(body, warnings)),
             cancellationToken);
     }
 
     /// <inheritdoc/>
+    public IAsyncEnumerable<T> QueryRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
+        string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null, Action<string>? onWarning = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        ApiRequest request = InfluxStatements.Request(query, ApiArguments.Values(parameters), ApiArguments.Database(database), isStreamed: true);
+        return RecordReader<T>.ReadAsync(StreamAsync(request, CancellationToken.None), onWarning, cancellationToken); // canceled through its enumerator
+    }
+
+    /// <inheritdoc/>
     public Task<TsdbStringCollection> LabelNamesAsync(string? selector = null, CancellationToken cancellationToken = default) =>
-        ListAsync(ApiRequest.Post("api/v1/labels", ("match[]", selector)), cancellationToken);
+        ListAsync(ApiRequest.Post("labels", "api/v1/labels", ("match[]", selector)), cancellationToken);
 
     /// <inheritdoc/>
     public Task<TsdbStringCollection> LabelValuesAsync(string name, string? selector = null, CancellationToken cancellationToken = default) =>
-        ListAsync(ApiRequest.Get($"api/v1/label/{PathSegment(ApiArguments.LabelName(name))}/values", ("match[]", selector)), cancellationToken);
+        ListAsync(
+            ApiRequest.Get("label_values", $"api/v1/label/{PathSegment(ApiArguments.LabelName(name))}/values", ("match[]", selector)), cancellationToken);
 
     /// <inheritdoc/>
     /// <remarks>The range includes the whole milliseconds of its start and end. The token needs the permission <c>admin</c>.</remarks>
@@ -178,9 +205,9 @@ public sealed class TsdbClient : ITsdb, IDisposable
         ObjectDisposedException.ThrowIf(_isClosing, this);
         await DrainAsync(reports: false, cancellationToken).ConfigureAwait(false); // a buffered sample would survive the deletion
         var request = ApiRequest.Post(
-            "api/v1/admin/tsdb/delete_series",
+            "delete", "api/v1/admin/tsdb/delete_series",
             ("match[]", selector), ("start", Seconds(start?.ToUnixTimeMilliseconds())), ("end", Seconds(end?.ToUnixTimeMilliseconds())));
-        ApiResponse response = await _connection.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        ApiResponse response = await _connection.SendAsync(request with { HasNoResult = true }, cancellationToken).ConfigureAwait(false);
         if (response.Status != HttpStatusCode.NoContent)
         {
             throw response.ToError();
@@ -213,6 +240,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
         PartialWriteException? rejected = draining.IsCompletedSuccessfully ? await draining.ConfigureAwait(false) : _buffer.TakeUnreported();
         _buffer.Dispose();
         _connection.Dispose();
+        _telemetry.Dispose();
         _stop.Dispose();
         _closed.SetResult();
         if (backlog is not null)
@@ -225,6 +253,24 @@ public sealed class TsdbClient : ITsdb, IDisposable
         if (rejected is not null)
         {
             throw rejected;
+        }
+    }
+
+    /// <summary>Returns why the client cannot use the server now; null if it can.</summary>
+    internal async Task<string?> FindFaultAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            // Unlike the health routes, a query checks the token, and an application serves it too. A token may lack the permission to read.
+            ApiRequest probe = ApiRequest.Post("health", "api/v1/query", ("query", "1")) with { IsProbe = true };
+            ApiResponse response = await _connection.SendAsync(probe, cancellationToken).ConfigureAwait(false);
+            return response.Status is not (HttpStatusCode.OK or HttpStatusCode.Forbidden) ? response.ToError().Message
+                : _connection.WriteFailure is null ? null
+                : _buffer.DescribeBacklog();
+        }
+        catch (UnavailableException error)
+        {
+            return error.Message;
         }
     }
 
@@ -250,20 +296,34 @@ public sealed class TsdbClient : ITsdb, IDisposable
     private Task<TsdbStringCollection> ListAsync(ApiRequest request, CancellationToken cancellationToken) =>
         ReadAsync(request, (response, warnings) => response.ReadJson(root => PromJson.List(root, warnings)), cancellationToken);
 
-    // Earlier writes go first, but a server that cannot accept writes may still serve reads.
     private async Task<T> ReadAsync<T>(ApiRequest request, Func<ApiResponse, string[], T> read, CancellationToken cancellationToken)
     {
+        string[] warnings = await FlushForReadAsync(cancellationToken).ConfigureAwait(false);
+        return read(await _connection.SendAsync(request, cancellationToken).ConfigureAwait(false), warnings);
+    }
+
+    private async IAsyncEnumerable<RecordPart> StreamAsync(ApiRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        yield return new RecordPart([], await FlushForReadAsync(cancellationToken).ConfigureAwait(false));
+        ApiResponse response = await _connection.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        await foreach (RecordPart part in RecordStream.ReadAsync(_connection, response, cancellationToken).ConfigureAwait(false))
+        {
+            yield return part;
+        }
+    }
+
+    // Earlier writes go first, but a server that cannot accept writes may still serve reads. Returns the warnings.
+    private async Task<string[]> FlushForReadAsync(CancellationToken cancellationToken)
+    {
         ObjectDisposedException.ThrowIf(_isClosing, this);
-        string[] warnings = [];
         try
         {
             await _buffer.DrainAsync(_options.StallTimeout, minWait: TimeSpan.Zero, reports: false, cancellationToken).ConfigureAwait(false);
+            return [];
         }
         catch (UnavailableException stalled)
         {
-            warnings = [$"The result may lack earlier writes of this client: {stalled.Message}"];
+            return [$"The result may lack earlier writes of this client: {stalled.Message}"];
         }
-
-        return read(await _connection.SendAsync(request, cancellationToken).ConfigureAwait(false), warnings);
     }
 }

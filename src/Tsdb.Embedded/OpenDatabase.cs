@@ -132,9 +132,9 @@ internal sealed class OpenDatabase : IAsyncDisposable
     /// <summary>Creates writers with their own series caches over other data of the default tenant. The result owns nothing and is not disposed.</summary>
     public OpenDatabase Over(ITenantData data) => new(Storage, data, Queries, Options, Telemetry);
 
-    public WriteReport WriteLines(ReadOnlySpan<byte> text, LineProtocolPrecision precision)
+    public WriteReport WriteLines(ReadOnlySpan<byte> text, LineProtocolPrecision precision, string? databaseLabel = null)
     {
-        WriteReport report = LineProtocol.Write(text, Options.Request(precision));
+        WriteReport report = LineProtocol.Write(text, Options.Request(precision) with { DatabaseLabel = databaseLabel });
         Data.Schema.SaveAsync(CancellationToken.None).AsTask().GetAwaiter().GetResult(); // samples must not outlive their types in a crash
         return report;
     }

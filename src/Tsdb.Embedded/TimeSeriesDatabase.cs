@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.IO.Pipelines;
 using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
@@ -141,6 +142,10 @@ public sealed class TimeSeriesDatabase : ITsdb
     /// <inheritdoc/>
     public void Write(string metric, DateTimeOffset timestamp, double value, params ReadOnlySpan<(string Name, string Value)> labels) =>
         Write(ApiArguments.Series(metric, labels), timestamp, value);
+
+    /// <inheritdoc/>
+    public void WriteRecord<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(T record, string? database = null) =>
+        RecordApi.Write(Open, _state.Clock, record, database);
 
     /// <summary>Writes one native histogram, with the same guarantees and exceptions as <see cref="Write(LabelSet, long, double)"/>.</summary>
     /// <param name="labels">The series. It may also contain floats; at equal timestamps the histogram takes precedence.</param>
@@ -335,6 +340,11 @@ public sealed class TimeSeriesDatabase : ITsdb
         ArgumentNullException.ThrowIfNull(matchers);
         return new SelectedSeries(Open.Reader, new SeriesSelection(matchers, TimeRange.Between(start, end)), cancellationToken);
     }
+
+    /// <inheritdoc/>
+    public IAsyncEnumerable<T> QueryRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
+        string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null, Action<string>? onWarning = null,
+        CancellationToken cancellationToken = default) => RecordApi.QueryAsync<T>(this, query, parameters, database, onWarning, cancellationToken);
 
     /// <inheritdoc/>
     public Task<TsdbStringCollection> LabelNamesAsync(string? selector = null, CancellationToken cancellationToken = default) =>

@@ -23,6 +23,7 @@ public sealed class TsdbClientOptions
     public TimeSpan FlushInterval { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>The maximum number of unacknowledged samples, of 24 bytes each plus the labels of each series. Default: 1,000,000.</summary>
+    /// <remarks>A record counts as a sample. Records are also limited to 64 bytes times this number, or to two batches if that is more.</remarks>
     public int MaxBufferedSamples { get; set; } = 1_000_000;
 
     /// <summary>The maximum size of a write request before compression, unless one sample is larger. From 1 KiB to 16 MiB. Default: 1 MiB.</summary>

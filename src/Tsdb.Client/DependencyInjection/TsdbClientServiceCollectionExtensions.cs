@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Tsdb;
@@ -71,6 +72,8 @@ public static class TsdbClientServiceCollectionExtensions
         services.AddKeyedSingleton<ITsdb>(key, (provider, _) => ClientOf(provider));
         services.AddSingleton(ClientOf);
         services.AddSingleton<ITsdb>(ClientOf);
+        services.Configure<HealthCheckServiceOptions>(
+            checks => ClientHealthCheck.Register(checks, key is string name ? $"tsdb-client-{name}" : "tsdb-client", ClientOf));
         return services.AddSingleton<IHostedService>(provider => new ClientLifetime(ClientOf(provider)));
 
         TsdbClient ClientOf(IServiceProvider provider) => provider.GetRequiredKeyedService<TsdbClient>(key);

@@ -13,7 +13,7 @@ public sealed class PartialWriteException : TsdbException
         : base($"The server rejected {rejectedSamples} samples: {(errors.FirstOrDefault() is { } first ? Describe(first) : cause.Message)}", cause) =>
         (RejectedSamples, Errors) = (rejectedSamples, [.. errors.Take(MaxErrors)]);
 
-    /// <summary>The number of rejected samples. A series that a shard group rejects may count as only one.</summary>
+    /// <summary>The number of rejected samples and records. A series that a shard group rejects may count as only one.</summary>
     public long RejectedSamples { get; }
 
     /// <summary>The first rejected series, at most 100. Empty if only whole requests were rejected, for example because of the token.</summary>

@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.Json;
 using Tsdb.Client.Transport;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Records;
 using Tsdb.Model.Schema;
 using Map = System.Collections.Generic.Dictionary<string, object?>;
 
@@ -11,24 +12,47 @@ namespace Tsdb.Client.Reading;
 /// <summary>The request and response of <c>/query</c>. The response is MessagePack, because in JSON the float 2 looks like an integer.</summary>
 internal static class InfluxStatements
 {
-    public static ApiRequest Request(string query, Dictionary<string, FieldValue>? values, string? database)
+    public static ApiRequest Request(string query, Dictionary<string, FieldValue>? values, string? database, bool isStreamed)
     {
         string? json = values is null ? null : $"{{{string.Join(',', values.Select(value => $"{Quoted(value.Key)}:{Json(value.Value)}"))}}}";
-        var request = ApiRequest.Post("query", ("q", query), ("db", database ?? SchemaNames.DefaultDatabase), ("epoch", "ns"), ("params", json));
-        return request with { Accept = "application/x-msgpack" };
+        var request = ApiRequest.Post(
+            "influxql", "query",
+            ("q", query), ("db", database ?? SchemaNames.DefaultDatabase), ("epoch", "ns"), ("params", json), ("chunked", isStreamed ? "true" : null));
+        return request with { Accept = "application/x-msgpack", IsInflux = true, IsStreamed = isStreamed };
     }
 
     /// <summary>Reads a response body, and puts the client's own warnings first.</summary>
     /// <exception cref="TsdbRequestException">A statement failed.</exception>
     public static TsdbTableResult Result(byte[] body, IReadOnlyList<string> warnings)
     {
+        Map[] statements = Statements(body);
+        return new TsdbTableResult(
+            [.. statements.SelectMany((statement, index) => Items<Map>(statement, "series").Select(series => Table(index, series)))],
+            [.. warnings, .. Warnings(statements)]);
+    }
+
+    /// <summary>Reads a document of a chunked response, and whether its statement continues in the next.</summary>
+    /// <exception cref="TsdbRequestException">The statement failed.</exception>
+    public static (RecordPart Part, bool Continues) Part(byte[] document)
+    {
+        Map[] statements = Statements(document);
+        IEnumerable<RecordTable> tables = statements.SelectMany(statement => Items<Map>(statement, "series")).Select(series =>
+            new RecordTable([.. Tags(series)], [.. Items<string>(series, "columns")], Items<object?[]>(series, "values")));
+        return (new RecordPart([.. tables], [.. Warnings(statements)]), statements[^1].ContainsKey("partial"));
+    }
+
+    private static Map[] Statements(byte[] body)
+    {
         Map[] statements = [.. Items<Map>(MessagePack.Decode(body) as Map ?? throw new FormatException("Expected a MessagePack map."), "results")];
         return statements.FirstOrDefault(statement => statement.ContainsKey("error")) is { } failed
             ? throw new TsdbRequestException($"{failed["error"]}", HttpStatusCode.OK)
-            : new TsdbTableResult(
-                [.. statements.SelectMany((statement, index) => Items<Map>(statement, "series").Select(series => Table(index, series)))],
-                [.. warnings, .. statements.SelectMany(statement => Items<Map>(statement, "messages")).Select(message => $"{message["text"]}")]);
+            : statements;
     }
+
+    private static IEnumerable<string> Warnings(Map[] statements) =>
+        statements.SelectMany(statement => Items<Map>(statement, "messages")).Select(message => $"{message["text"]}");
+
+    private static IEnumerable<Label> Tags(Map series) => (series.GetValueOrDefault("tags") as Map ?? []).Select(tag => new Label(tag.Key, $"{tag.Value}"));
 
     private static TsdbTable Table(int statement, Map series)
     {
@@ -37,7 +61,7 @@ internal static class InfluxStatements
         {
             Statement = statement,
             Name = $"{series.GetValueOrDefault("name")}",
-            Tags = LabelSet.Of([.. (series.GetValueOrDefault("tags") as Map ?? []).Select(tag => (tag.Key, $"{tag.Value}"))]),
+            Tags = LabelSet.Of([.. Tags(series).Select(tag => (tag.Name, tag.Value))]),
             Columns = columns,
             Rows = [.. Items<object?[]>(series, "values").Select(row => row.Select((cell, column) => TsdbTable.CellOf(cell, columns, column)).ToArray())],
         };

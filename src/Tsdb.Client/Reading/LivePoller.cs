@@ -17,7 +17,7 @@ internal sealed class LivePoller(Connection connection, string query, string ste
     public async Task<List<TsdbResult>> PollAsync(CancellationToken cancellationToken)
     {
         var request = ApiRequest.Post(
-            "api/v1/stream/poll", ("query", query), ("step", step), ("last_event_id", _lastId?.ToString(CultureInfo.InvariantCulture)));
+            "watch", "api/v1/stream/poll", ("query", query), ("step", step), ("last_event_id", _lastId?.ToString(CultureInfo.InvariantCulture)));
         return (await connection.SendAsync(request, cancellationToken).ConfigureAwait(false)).ReadJson(Read);
     }
 

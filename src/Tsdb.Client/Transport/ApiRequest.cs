@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 
@@ -7,6 +8,12 @@ namespace Tsdb.Client.Transport;
 /// <param name="Path">The path and query, without a leading slash.</param>
 internal sealed record ApiRequest(string Path)
 {
+    /// <summary>The name of the request in spans and metrics.</summary>
+    public required string Operation { get; init; }
+
+    /// <summary>The text of its query, for spans.</summary>
+    public string? Query { get; init; }
+
     /// <summary>The body of a POST request.</summary>
     public ReadOnlyMemory<byte> Body { get; init; }
 
@@ -19,12 +26,34 @@ internal sealed record ApiRequest(string Path)
 
     public bool IsWrite { get; init; }
 
+    /// <summary>True if success is status 204.</summary>
+    public bool HasNoResult { get; init; }
+
+    /// <summary>True for the InfluxDB API, false for the Prometheus API.</summary>
+    public bool IsInflux { get; init; }
+
+    /// <summary>True if a result is read as it arrives.</summary>
+    public bool IsStreamed { get; init; }
+
+    /// <summary>True to try each endpoint only once.</summary>
+    public bool IsProbe { get; init; }
+
     /// <summary>Creates a GET request. Parameters whose value is null are omitted.</summary>
-    public static ApiRequest Get(string path, params (string Name, string? Value)[] parameters) => new($"{path}?{Encode(parameters)}");
+    public static ApiRequest Get(string operation, string path, params (string Name, string? Value)[] parameters) =>
+        new($"{path}?{Encode(parameters)}") { Operation = operation };
 
     /// <summary>Creates a POST request with a form. Parameters whose value is null are omitted.</summary>
-    public static ApiRequest Post(string path, params (string Name, string? Value)[] parameters) =>
-        new(path) { Body = Encoding.ASCII.GetBytes(Encode(parameters)), ContentType = "application/x-www-form-urlencoded" };
+    public static ApiRequest Post(string operation, string path, params (string Name, string? Value)[] parameters) => new(path)
+    {
+        Operation = operation,
+        Query = Array.Find(parameters, parameter => parameter.Name is "query" or "q").Value,
+        Body = Encoding.ASCII.GetBytes(Encode(parameters)),
+        ContentType = "application/x-www-form-urlencoded",
+    };
+
+    /// <summary>Returns true if a response has a result that stays in the connection until it is read.</summary>
+    public bool Streams(HttpResponseMessage response) =>
+        IsStreamed && response.StatusCode == HttpStatusCode.OK && response.Content.Headers.ContentType?.MediaType == Accept;
 
     public HttpRequestMessage ToMessage(Uri endpoint)
     {

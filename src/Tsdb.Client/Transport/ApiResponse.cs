@@ -4,10 +4,30 @@ using System.Text.Json;
 
 namespace Tsdb.Client.Transport;
 
-/// <summary>A complete response.</summary>
+/// <summary>A response.</summary>
 internal sealed record ApiResponse(Uri Endpoint, HttpStatusCode Status, byte[] Body)
 {
     private const int MaxQuotedBytes = 300;
+
+    /// <summary>The result of a streamed request, in place of <see cref="Body"/>. The receiver disposes it.</summary>
+    public Stream? Stream { get; init; }
+
+    /// <summary>Returns true if the response has the form in which the server answers a request, unlike that of a proxy or of a wrong path.</summary>
+    /// <remarks>It relies only on what the servers of all releases send.</remarks>
+    public bool IsFromServer(ApiRequest request, HttpResponseMessage message) => (int)Status switch
+    {
+        204 => request.HasNoResult,
+        200 => !request.HasNoResult && (request.IsInflux ? message.Content.Headers.ContentType?.MediaType == request.Accept : FindText("status") == "success"),
+        < 400 => false,
+        _ when request.IsInflux => message.Headers.Contains("X-Influxdb-Error"),
+        _ => FindText("status") == "error" && FindText("errorType") is not (null or "not_found"),
+    };
+
+    /// <summary>Describes a response for which <see cref="IsFromServer"/> is false.</summary>
+    public TsdbRequestException ToForeignError() => new(
+        $"The response with status {(int)Status} is not from TsdbServer's API: check the URL, and any proxy or authentication in front of it" +
+        $"{(Status == HttpStatusCode.RequestEntityTooLarge ? $", or lower the setting {nameof(TsdbClientOptions.MaxBatchBytes)}" : "")}{Quote()}",
+        Status);
 
     /// <summary>The body if it is a JSON object; otherwise null. Parses it on each call.</summary>
     public JsonElement? FindObject()
@@ -22,16 +42,11 @@ internal sealed record ApiResponse(Uri Endpoint, HttpStatusCode Status, byte[] B
         }
     }
 
-    /// <summary>Describes a response that is not the expected one. It may come from a proxy, in any format.</summary>
+    /// <summary>Describes a response that is not the expected one.</summary>
     public TsdbRequestException ToError()
     {
-        JsonElement? root = FindObject();
-        string text = Encoding.UTF8.GetString(Body, 0, Math.Min(Body.Length, MaxQuotedBytes)).Trim();
-        string message = Member("error") ?? FindMessagePackError() ?? $"Unexpected status {(int)Status} from {Endpoint}{(text.Length > 0 ? $": {text}" : "")}";
-        return new TsdbRequestException(message, Status, Member("errorType"));
-
-        string? Member(string name) =>
-            root is { } json && json.TryGetProperty(name, out JsonElement value) && value.ValueKind == JsonValueKind.String ? value.GetString() : null;
+        string message = FindText("error") ?? FindMessagePackError() ?? $"Unexpected status {(int)Status} from {Endpoint}{Quote()}";
+        return new TsdbRequestException(message, Status, FindText("errorType"));
     }
 
     /// <summary>Parses the body of a response with status 200.</summary>
@@ -56,6 +71,30 @@ internal sealed record ApiResponse(Uri Endpoint, HttpStatusCode Status, byte[] B
         using var document = JsonDocument.Parse(body);
         return parse(document.RootElement);
     });
+
+    private string Quote() => Encoding.UTF8.GetString(Body, 0, Math.Min(Body.Length, MaxQuotedBytes)).Trim() is { Length: > 0 } text ? $": {text}" : "";
+
+    // Reads a JSON object only up to the member, since a large result follows its status.
+    private string? FindText(string name)
+    {
+        try
+        {
+            var json = new Utf8JsonReader(Body);
+            for (json.Read(); json.Read() && json.TokenType == JsonTokenType.PropertyName; json.Skip())
+            {
+                if (json.ValueTextEquals(name))
+                {
+                    return json.Read() ? json.GetString() : null;
+                }
+            }
+
+            return null;
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
 
     private string? FindMessagePackError()
     {

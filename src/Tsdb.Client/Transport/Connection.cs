@@ -16,15 +16,16 @@ internal sealed class Connection : IDisposable
 
     private readonly TsdbClientOptions _options;
     private readonly ILogger _logger;
+    private readonly ClientTelemetry _telemetry;
     private readonly NodeCaller _caller;
     private readonly ResiliencePipeline<HttpResponseMessage> _retries;
     private int _current; // the index of the endpoint to try first
     private string? _readFailure;
     private string? _writeFailure; // separate, because a server with a full disk still serves reads
 
-    public Connection(TsdbClientOptions options, ILogger logger)
+    public Connection(TsdbClientOptions options, ClientTelemetry telemetry, ILogger logger)
     {
-        (_options, _logger, _caller) = (options, logger, new NodeCaller(options));
+        (_options, _telemetry, _logger, _caller) = (options, telemetry, logger, new NodeCaller(options));
         _retries = new ResiliencePipelineBuilder<HttpResponseMessage> { TimeProvider = options.TimeProvider }
             .AddRetry(new HttpRetryStrategyOptions // waits as Retry-After says, or else exponentially with jitter
             {
@@ -39,25 +40,27 @@ internal sealed class Connection : IDisposable
     /// <summary>The latest transient failure of a write; null once a write has succeeded since.</summary>
     public string? WriteFailure => Volatile.Read(ref _writeFailure);
 
-    /// <summary>Returns the first response that a retry would not change.</summary>
+    /// <summary>Returns the error of a streamed result that is incomplete.</summary>
+    public static UnavailableException BrokenOff(ApiResponse response, Exception cause) =>
+        new($"The result from {response.Endpoint} broke off, so rows are missing: {cause.Message}", FirstRetryDelay, cause);
+
+    /// <summary>Returns the first response of the server itself that a retry would not change.</summary>
     /// <exception cref="UnavailableException">There was none within <see cref="TsdbClientOptions.RetryTimeout"/>.</exception>
-    public async Task<ApiResponse> SendAsync(ApiRequest request, CancellationToken cancellationToken)
+    public Task<ApiResponse> SendAsync(ApiRequest request, CancellationToken cancellationToken) =>
+        _telemetry.MeasureAsync(request, RetryAsync, cancellationToken);
+
+    /// <summary>Reads more of a streamed result. It is not retried, since the rows so far would be repeated.</summary>
+    /// <exception cref="UnavailableException">The result broke off.</exception>
+    public async Task<T> ContinueAsync<T>(ApiResponse response, Func<CancellationToken, Task<T>> read, CancellationToken cancellationToken)
     {
-        var call = new Call(request, _options.TimeProvider.GetTimestamp());
-        ResilienceContext context = ResilienceContextPool.Shared.Get(cancellationToken);
-        context.Properties.Set(CallKey, call);
         try
         {
-            (await _retries.ExecuteAsync(TryEndpointsAsync, context).ConfigureAwait(false)).Dispose();
-            return call.Response ?? throw Unavailable(call);
+            return await _caller.WatchAsync(response.Endpoint, _options.RequestTimeout, read, cancellationToken).ConfigureAwait(false);
         }
-        catch (HttpRequestException)
+        catch (Exception error) when (error is HttpRequestException or FormatException)
         {
-            throw Unavailable(call);
-        }
-        finally
-        {
-            ResilienceContextPool.Shared.Return(context);
+            _telemetry.Failed(response.Endpoint);
+            throw BrokenOff(response, error);
         }
     }
 
@@ -74,7 +77,33 @@ internal sealed class Connection : IDisposable
         Interlocked.Exchange(ref call.Request.IsWrite ? ref _writeFailure : ref _readFailure, failure);
 
     private bool ShouldRetry(Call call) =>
-        call.Response is null && _options.TimeProvider.GetElapsedTime(call.Started) + call.RetryAfter.GetValueOrDefault() < _options.RetryTimeout;
+        call is { Response: null, Request.IsProbe: false }
+        && _options.TimeProvider.GetElapsedTime(call.Started) + call.RetryAfter.GetValueOrDefault() < _options.RetryTimeout;
+
+    private async Task<ApiResponse> RetryAsync(ApiRequest request, CancellationToken cancellationToken)
+    {
+        var call = new Call(request, _options.TimeProvider.GetTimestamp());
+        ResilienceContext context = ResilienceContextPool.Shared.Get(cancellationToken);
+        context.Properties.Set(CallKey, call);
+        try
+        {
+            HttpResponseMessage message = await _retries.ExecuteAsync(TryEndpointsAsync, context).ConfigureAwait(false);
+            if (call.Response?.Stream is null)
+            {
+                message.Dispose();
+            }
+
+            return call.Response ?? throw Unavailable(call);
+        }
+        catch (HttpRequestException)
+        {
+            throw Unavailable(call);
+        }
+        finally
+        {
+            ResilienceContextPool.Shared.Return(context);
+        }
+    }
 
     private async ValueTask<HttpResponseMessage> TryEndpointsAsync(ResilienceContext context)
     {
@@ -110,8 +139,11 @@ internal sealed class Connection : IDisposable
         try
         {
             message = await _caller.SendAsync(endpoint, call.Request, cancellationToken).ConfigureAwait(false);
-            var response = new ApiResponse(endpoint, message.StatusCode, await message.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false));
-            TsdbRequestException? error = IsTransient(message) ? response.ToError() : null;
+            ApiResponse response = call.Request.Streams(message)
+                ? new(endpoint, message.StatusCode, []) { Stream = await message.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false) }
+                : new(endpoint, message.StatusCode, await message.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false));
+            TsdbRequestException? error =
+                !response.IsFromServer(call.Request, message) ? response.ToForeignError() : IsTransient(message) ? response.ToError() : null;
 
             // A query that used up its time would do so again, at every node.
             if (error is null || (error.ErrorType == "timeout" && !call.Request.IsWrite))
@@ -137,6 +169,7 @@ internal sealed class Connection : IDisposable
             ? inner
             : call.Cause).Message;
         call.Failure = $"{endpoint}: {reason}";
+        _telemetry.Failed(endpoint);
         call.RetryAfter = message?.Headers.RetryAfter is { } wait ? wait.Delta ?? wait.Date - _options.TimeProvider.GetUtcNow() : null;
         if (ExchangeFailure(call, call.Failure) is null)
         {

@@ -12,6 +12,37 @@ internal static class MessagePack
     /// <exception cref="FormatException">The bytes are truncated or not in that subset.</exception>
     public static object? Decode(ReadOnlySpan<byte> bytes) => Read(ref bytes, 0);
 
+    /// <summary>Advances over values as far as the bytes go, so that a later call with more bytes can resume. Returns true if none is pending.</summary>
+    /// <exception cref="FormatException">The bytes are not in the subset.</exception>
+    public static bool TrySkip(ReadOnlySpan<byte> bytes, ref int position, ref long pending)
+    {
+        for (; pending > 0 && position < bytes.Length; pending--)
+        {
+            ReadOnlySpan<byte> rest = bytes[position..];
+            long count = rest[0] is 0xDB or 0xDD or 0xDF && rest.Length > sizeof(uint) ? BinaryPrimitives.ReadUInt32BigEndian(rest[1..]) : 0;
+            (long length, long items) = rest[0] switch
+            {
+                < 0x80 or 0xC0 or 0xC2 or 0xC3 => (1L, 0L),
+                < 0x90 => (1, 2 * (rest[0] & 0x0F)),
+                < 0xA0 => (1, rest[0] & 0x0F),
+                < 0xC0 => (1 + (rest[0] & 0x1F), 0),
+                0xCB or 0xCF or 0xD3 => (1 + sizeof(long), 0),
+                0xDB => (1 + sizeof(uint) + count, 0),
+                0xDD => (1 + sizeof(uint), count),
+                0xDF => (1 + sizeof(uint), 2 * count),
+                var tag => throw Unsupported(tag),
+            };
+            if (length > rest.Length)
+            {
+                return false;
+            }
+
+            (position, pending) = (position + (int)length, pending + items);
+        }
+
+        return pending == 0;
+    }
+
     private static object? Read(ref ReadOnlySpan<byte> rest, int depth)
     {
         byte tag = depth < MaxDepth ? Take(ref rest, 1)[0] : throw new FormatException("The MessagePack value is nested too deeply.");
@@ -29,7 +60,7 @@ internal static class MessagePack
             0xDB => Encoding.UTF8.GetString(Take(ref rest, ReadCount(ref rest))),
             0xDD => ReadArray(ref rest, ReadCount(ref rest), depth),
             0xDF => ReadMap(ref rest, ReadCount(ref rest), depth),
-            _ => throw new FormatException($"Unsupported MessagePack type 0x{tag:X2}."),
+            _ => throw Unsupported(tag),
         };
     }
 
@@ -65,6 +96,8 @@ internal static class MessagePack
         rest = rest[length..];
         return taken;
     }
+
+    private static FormatException Unsupported(byte tag) => new($"Unsupported MessagePack type 0x{tag:X2}.");
 
     private static FormatException Truncated() => new("The MessagePack value is truncated.");
 }

@@ -34,22 +34,44 @@ internal sealed class NodeCaller : IDisposable
         }
     }
 
-    /// <summary>Returns the response, with its body buffered.</summary>
+    /// <summary>Returns the response, with its body buffered unless the request streams it.</summary>
     /// <exception cref="HttpRequestException">The connection failed, the node hangs, or the request timed out.</exception>
     public async Task<HttpResponseMessage> SendAsync(Uri endpoint, ApiRequest request, CancellationToken cancellationToken)
     {
         TimeSpan limit = request.IsWrite && MaxWriteTime < _options.RequestTimeout ? MaxWriteTime : _options.RequestTimeout;
+        using HttpRequestMessage message = request.ToMessage(endpoint);
+        return await WatchAsync(endpoint, limit, ReceiveAsync, cancellationToken).ConfigureAwait(false);
+
+        async Task<HttpResponseMessage> ReceiveAsync(CancellationToken stop)
+        {
+            HttpResponseMessage response = await _http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, stop).ConfigureAwait(false);
+            try
+            {
+                await (request.Streams(response) ? Task.CompletedTask : response.Content.LoadIntoBufferAsync(stop)).ConfigureAwait(false);
+                return response;
+            }
+            catch
+            {
+                response.Dispose();
+                throw;
+            }
+        }
+    }
+
+    /// <summary>Waits for something that a node sends.</summary>
+    /// <exception cref="HttpRequestException">The connection failed, the node hangs, or the limit passed.</exception>
+    public async Task<T> WatchAsync<T>(Uri endpoint, TimeSpan limit, Func<CancellationToken, Task<T>> receive, CancellationToken cancellationToken)
+    {
         using var timeout = new CancellationTokenSource(limit, _options.TimeProvider);
         using var attempt = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        using HttpRequestMessage message = request.ToMessage(endpoint);
-        Task<HttpResponseMessage> sending = _http.SendAsync(message, attempt.Token);
+        Task<T> receiving = receive(attempt.Token);
         Task watching = WaitForHangAsync(endpoint, attempt.Token);
-        bool hangs = await Task.WhenAny(sending, watching).ConfigureAwait(false) == watching && !attempt.IsCancellationRequested;
+        bool hangs = await Task.WhenAny(receiving, watching).ConfigureAwait(false) == watching && !attempt.IsCancellationRequested;
         await attempt.CancelAsync().ConfigureAwait(false);
         await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         try
         {
-            return await sending.ConfigureAwait(false);
+            return await receiving.ConfigureAwait(false);
         }
         catch (Exception error) when (error is OperationCanceledException or IOException or InvalidDataException)
         {

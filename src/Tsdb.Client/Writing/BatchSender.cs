@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.IO.Compression;
 using System.Net;
-using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Tsdb.Client.Errors;
 using Tsdb.Client.Transport;
@@ -9,8 +8,8 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Client.Writing;
 
-/// <summary>Sends the buffered samples. One request is in flight at a time, so the last write to a timestamp wins.</summary>
-internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer, Connection connection, ILogger logger)
+/// <summary>Sends the buffered samples and records. One request is in flight at a time, so the last write to a timestamp wins.</summary>
+internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer, Connection connection, ClientTelemetry telemetry, ILogger logger)
 {
     private static readonly TimeSpan MinRetryDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(1);
@@ -23,23 +22,25 @@ internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer
     {
         while (true)
         {
-            ImportBatch batch = await buffer.TakeAsync(stop).ConfigureAwait(false);
-            PartialWriteException? rejected;
-            try
+            Batch batch = await buffer.TakeAsync(stop).ConfigureAwait(false);
+            PartialWriteException? rejected = null;
+            if (batch.Samples is { Count: > 0 } samples)
             {
-                ApiResponse response = await SendAsync(batch, stop).ConfigureAwait(false);
-                rejected = response.Status == HttpStatusCode.NoContent ? null : RejectionOf(batch, response);
+                _body.ResetWrittenCount();
+                samples.Encode(_body);
+                ApiRequest request = Request("api/v1/import?precision=ns", "application/stream+json", _body.WrittenMemory);
+                rejected = await WriteAsync(request, samples.Count, response => Rejections.Of(samples, response), stop).ConfigureAwait(false);
             }
-            catch (Exception error) when (!stop.IsCancellationRequested)
+
+            foreach (LineBatch lines in batch.Lines)
             {
-                rejected = new PartialWriteException(batch.Count, [], error); // such as an exception of the caller's handler
+                string path = $"write?precision=ns&db={Uri.EscapeDataString(lines.Database)}";
+                ApiRequest request = Request(path, "text/plain", lines.Body) with { IsInflux = true };
+                rejected = PartialWriteException.Combine(
+                    rejected, await WriteAsync(request, lines.Count, response => Rejections.Of(lines, response), stop).ConfigureAwait(false));
             }
 
             buffer.Complete(batch, rejected);
-            if (rejected is not null)
-            {
-                logger.Lost(rejected.Message);
-            }
         }
     }
 
@@ -54,34 +55,41 @@ internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer
         return compressed.GetBuffer().AsMemory(0, (int)compressed.Length);
     }
 
-    private static PartialWriteException RejectionOf(ImportBatch batch, ApiResponse response)
+    private ApiRequest Request(string path, string contentType, ReadOnlyMemory<byte> body) => new(path)
     {
-        if (response.FindObject() is not { } root || !root.TryGetProperty("written", out JsonElement written)
-            || !root.TryGetProperty("errors", out JsonElement errors))
+        Operation = "write",
+        Body = _compresses ? Compress(body) : body,
+        ContentType = contentType,
+        IsGzip = _compresses,
+        IsWrite = true,
+        HasNoResult = true,
+    };
+
+    private async Task<PartialWriteException?> WriteAsync(
+        ApiRequest request, int count, Func<ApiResponse, PartialWriteException> rejectionOf, CancellationToken stop)
+    {
+        PartialWriteException? rejected;
+        try
         {
-            return new PartialWriteException(batch.Count, [], response.ToError());
+            ApiResponse response = await SendAsync(request, stop).ConfigureAwait(false);
+            rejected = response.Status == HttpStatusCode.NoContent ? null : rejectionOf(response);
+        }
+        catch (Exception error) when (!stop.IsCancellationRequested)
+        {
+            rejected = new PartialWriteException(count, [], error); // such as an exception of the caller's handler
         }
 
-        // A series that a shard group rejected has no line number, and may be counted as written.
-        RejectedSeries[] series =
-        [
-            .. errors.EnumerateArray().Select(error => new RejectedSeries(
-                batch.SeriesOf(error.GetProperty("line").GetInt64())?.Labels.ToString() ?? $"{error.GetProperty("text")}", $"{error.GetProperty("reason")}")),
-        ];
-        return new PartialWriteException(Math.Max(batch.Count - written.GetInt64(), series.Length), series, response.ToError());
+        telemetry.Written(count, rejected?.RejectedSamples ?? 0);
+        if (rejected is not null)
+        {
+            logger.Lost(rejected.Message);
+        }
+
+        return rejected;
     }
 
-    private async Task<ApiResponse> SendAsync(ImportBatch batch, CancellationToken stop)
+    private async Task<ApiResponse> SendAsync(ApiRequest request, CancellationToken stop)
     {
-        _body.ResetWrittenCount();
-        batch.Encode(_body);
-        var request = new ApiRequest("api/v1/import?precision=ns")
-        {
-            Body = _compresses ? Compress(_body.WrittenMemory) : _body.WrittenMemory,
-            ContentType = "application/stream+json",
-            IsGzip = _compresses,
-            IsWrite = true,
-        };
         while (true)
         {
             try

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Runtime.InteropServices;
+using Tsdb.Model.Records;
 
 namespace Tsdb.Client.Writing;
 

@@ -9,20 +9,36 @@ namespace Tsdb.Client.Writing;
 /// <param name="connection">Explains why samples are not acknowledged.</param>
 internal sealed class SampleBuffer(TsdbClientOptions options, Connection connection) : IDisposable
 {
+    private const long LineBytesPerSample = 64; // the size of a record is unbounded, so a count alone would not limit the memory
+
     private readonly object _gate = new(); // guards all fields; a monitor, because writers wait on it for space
     private readonly SemaphoreSlim _due = new(0, 1);
     private readonly int _maxBatchSamples = Math.Max(options.MaxBufferedSamples / 2, 1); // so that writers can continue while one is sent
+    private readonly long _maxLineBytes = Math.Max(options.MaxBufferedSamples * LineBytesPerSample, 2L * options.MaxBatchBytes);
     private readonly SeriesCache _series = new();
-    private readonly Queue<ImportBatch> _full = [];
-    private readonly Stack<ImportBatch> _spare = [];
+    private readonly Queue<Batch> _full = [];
+    private readonly Stack<Batch> _spare = [];
     private readonly List<Waiter> _waiters = [];
-    private ImportBatch _open = new(options.MaxBatchBytes);
+    private Batch _open = new(options.MaxBatchBytes);
     private long _written; // all counts are since the start
     private long _completed; // acknowledged or rejected
     private long _requested; // to be sent without waiting for a full batch
+    private long _lineBytes; // of the unacknowledged records
     private long? _sendingSince; // when the batch in flight was taken
     private PartialWriteException? _unreported;
     private bool _isClosed;
+
+    /// <summary>The number of unacknowledged samples and records.</summary>
+    public long Count
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _written - _completed;
+            }
+        }
+    }
 
     private TimeSpan Stalled => _sendingSince is { } since ? options.TimeProvider.GetElapsedTime(since) : TimeSpan.Zero;
 
@@ -41,6 +57,21 @@ internal sealed class SampleBuffer(TsdbClientOptions options, Connection connect
         {
             WaitForSpace();
             Append(_series.Get(labels), timestampNs, value);
+        }
+    }
+
+    public void Add(string database, ReadOnlySpan<byte> line)
+    {
+        lock (_gate)
+        {
+            WaitForSpace();
+            while (!_open.TryAdd(database, line)) // an empty batch accepts any record
+            {
+                CloseFullBatch();
+            }
+
+            _lineBytes += line.Length;
+            CountWrite();
         }
     }
 
@@ -100,9 +131,9 @@ internal sealed class SampleBuffer(TsdbClientOptions options, Connection connect
     }
 
     /// <summary>Waits until a batch is due. The sender passes it to <see cref="Complete"/> before it takes the next.</summary>
-    public async Task<ImportBatch> TakeAsync(CancellationToken cancellationToken)
+    public async Task<Batch> TakeAsync(CancellationToken cancellationToken)
     {
-        ImportBatch? batch;
+        Batch? batch;
         for (bool hasExpired = false; (batch = TryTake(hasExpired)) is null;)
         {
             using var interval = new CancellationTokenSource(options.FlushInterval, options.TimeProvider);
@@ -116,11 +147,11 @@ internal sealed class SampleBuffer(TsdbClientOptions options, Connection connect
     }
 
     /// <summary>Records the outcome of the batch in flight.</summary>
-    public void Complete(ImportBatch batch, PartialWriteException? rejected)
+    public void Complete(Batch batch, PartialWriteException? rejected)
     {
         lock (_gate)
         {
-            (_completed, _sendingSince) = (_completed + batch.Count, null);
+            (_completed, _lineBytes, _sendingSince) = (_completed + batch.Count, _lineBytes - batch.LineBytes, null);
             batch.Clear();
             _spare.Push(batch);
             _unreported = _waiters.Exists(waiter => waiter.Reports) ? _unreported : PartialWriteException.Combine(_unreported, rejected);
@@ -174,7 +205,7 @@ internal sealed class SampleBuffer(TsdbClientOptions options, Connection connect
         }
     }
 
-    private ImportBatch? TryTake(bool hasExpired)
+    private Batch? TryTake(bool hasExpired)
     {
         lock (_gate)
         {
@@ -183,7 +214,7 @@ internal sealed class SampleBuffer(TsdbClientOptions options, Connection connect
                 CloseBatch();
             }
 
-            _sendingSince = _full.TryDequeue(out ImportBatch? batch) ? options.TimeProvider.GetTimestamp() : null;
+            _sendingSince = _full.TryDequeue(out Batch? batch) ? options.TimeProvider.GetTimestamp() : null;
             return batch;
         }
     }
@@ -191,7 +222,7 @@ internal sealed class SampleBuffer(TsdbClientOptions options, Connection connect
     private void WaitForSpace()
     {
         // The sender may not have started on a batch, for example if writers occupy the whole thread pool, so the wait has its own limit too.
-        for (bool isSignaled = true; _written - _completed >= options.MaxBufferedSamples && !_isClosed;)
+        for (bool isSignaled = true; (_written - _completed >= options.MaxBufferedSamples || _lineBytes >= _maxLineBytes) && !_isClosed;)
         {
             TimeSpan left = options.StallTimeout - Stalled;
             isSignaled = isSignaled && left > TimeSpan.Zero ? Monitor.Wait(_gate, left) : throw new UnavailableException(
@@ -204,26 +235,33 @@ internal sealed class SampleBuffer(TsdbClientOptions options, Connection connect
 
     private void Append(EncodedSeries series, long timestampNs, double value)
     {
-        bool isAdded = _open.TryAdd(series, timestampNs, value);
-        if (!isAdded || _open.Count == _maxBatchSamples)
+        while (!_open.Samples.TryAdd(series, timestampNs, value)) // an empty batch accepts any sample
         {
-            CloseBatch();
-            Wake();
+            CloseFullBatch();
         }
 
-        if (isAdded)
-        {
-            _written++;
-            return;
-        }
+        CountWrite();
+    }
 
-        Append(series, timestampNs, value); // an empty batch accepts any sample
+    private void CountWrite()
+    {
+        _written++;
+        if (_open.Count == _maxBatchSamples || _open.LineBytes >= options.MaxBatchBytes)
+        {
+            CloseFullBatch();
+        }
+    }
+
+    private void CloseFullBatch()
+    {
+        CloseBatch();
+        Wake();
     }
 
     private void CloseBatch()
     {
         _full.Enqueue(_open);
-        _open = _spare.TryPop(out ImportBatch? spare) ? spare : new ImportBatch(options.MaxBatchBytes);
+        _open = _spare.TryPop(out Batch? spare) ? spare : new Batch(options.MaxBatchBytes);
     }
 
     private void Wake()

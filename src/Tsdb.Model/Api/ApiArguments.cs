@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
@@ -7,6 +8,10 @@ namespace Tsdb;
 /// <summary>Validates the arguments of <see cref="ITsdb"/>, so that all implementations accept the same.</summary>
 internal static class ApiArguments
 {
+    /// <summary>The members of a record type that trimming must keep.</summary>
+    public const DynamicallyAccessedMemberTypes RecordMembers =
+        DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.PublicProperties | DynamicallyAccessedMemberTypes.PublicFields;
+
     public static LabelSet Series(string metric, ReadOnlySpan<(string Name, string Value)> labels)
     {
         ArgumentException.ThrowIfNullOrEmpty(metric);
@@ -27,6 +32,13 @@ internal static class ApiArguments
         ArgumentException.ThrowIfNullOrEmpty(name);
         return name;
     }
+
+    public static string Database(string? database) =>
+        database is "" ? throw new ArgumentException("The database name is empty.", nameof(database)) : database ?? SchemaNames.DefaultDatabase;
+
+    public static DateTimeOffset Time(DateTime time, string name) => time.Kind != DateTimeKind.Unspecified
+        ? time
+        : throw new ArgumentException($"The DateTime of {name} has the kind Unspecified, so it may be UTC or local. Use DateTime.SpecifyKind.");
 
     public static void CheckRange(DateTimeOffset? start, DateTimeOffset? end)
     {
@@ -49,11 +61,12 @@ internal static class ApiArguments
             string text => FieldValue.From(text),
             bool flag => FieldValue.From(flag),
             DateTimeOffset time => FieldValue.From(ResultText.Time(time)),
+            DateTime time => FieldValue.From(ResultText.Time(Time(time, $"${parameter.Key}"))),
             ulong number and > long.MaxValue => FieldValue.From(number),
             sbyte or byte or short or ushort or int or uint or long or ulong => FieldValue.From(Convert.ToInt64(parameter.Value, CultureInfo.InvariantCulture)),
             float or double or decimal when Convert.ToDouble(parameter.Value, CultureInfo.InvariantCulture) is var number && double.IsFinite(number) =>
                 FieldValue.From(number),
             _ => throw new ArgumentException(
-                $"The parameter \"{parameter.Key}\" must be a string, a finite number, a Boolean or a DateTimeOffset.", nameof(parameters)),
+                $"The parameter \"{parameter.Key}\" must be a string, a finite number, a Boolean, a DateTimeOffset or a DateTime.", nameof(parameters)),
         });
 }

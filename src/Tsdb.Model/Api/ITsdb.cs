@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 
@@ -24,6 +25,19 @@ public interface ITsdb : IAsyncDisposable
     /// <summary>Writes a sample of a series whose labels, including the metric name, are already built; see the other overloads.</summary>
     void Write(LabelSet labels, DateTimeOffset timestamp, double value);
 
+    /// <summary>Writes a record as one row of a measurement. It is durable after <see cref="SyncAsync"/>.</summary>
+    /// <typeparam name="T">
+    /// A class or struct. Its public properties are fields, except for those with <see cref="TsdbTagAttribute"/> or <see cref="TsdbIgnoreAttribute"/>, and
+    /// one <see cref="DateTimeOffset"/> or <see cref="DateTime"/>, which is the time. Names are converted to snake case.
+    /// </typeparam>
+    /// <param name="record">The record. Null values are omitted. Without a time, it gets the current one.</param>
+    /// <param name="database">The database; null for <c>tsdb</c>.</param>
+    /// <exception cref="ArgumentException">The type cannot be mapped, or a value cannot be stored; the message names the property.</exception>
+    /// <exception cref="TsdbException">The record was not accepted. A client reports the rejections of its server in <see cref="SyncAsync"/>.</exception>
+    /// <exception cref="NotSupportedException">The implementation has no records.</exception>
+    void WriteRecord<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(T record, string? database = null) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(WriteRecord)}.");
+
     /// <summary>Completes when every earlier write is durable.</summary>
     /// <exception cref="TsdbException">A write was rejected, or cannot be stored now.</exception>
     ValueTask SyncAsync(CancellationToken cancellationToken = default);
@@ -42,12 +56,27 @@ public interface ITsdb : IAsyncDisposable
 
     /// <summary>Executes InfluxQL statements in order. They may also change and delete data.</summary>
     /// <param name="query">One or more statements, separated by semicolons.</param>
-    /// <param name="parameters">The values of placeholders such as <c>$room</c>: strings, finite numbers, Booleans or <see cref="DateTimeOffset"/>s.</param>
+    /// <param name="parameters">The values of placeholders such as <c>$room</c>: strings, finite numbers, Booleans or times.</param>
     /// <param name="database">The database of the statements that name none; null for <c>tsdb</c>, which holds what <c>Write</c> writes.</param>
     /// <param name="cancellationToken">Cancels the statements.</param>
     /// <exception cref="TsdbException">A statement failed. Those before it have been executed.</exception>
     Task<TsdbTableResult> QueryInfluxQLAsync(
         string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null, CancellationToken cancellationToken = default);
+
+    /// <summary>Executes InfluxQL when it is enumerated, and returns a record for each row. Raw rows are streamed in bounded memory.</summary>
+    /// <typeparam name="T">As for <see cref="WriteRecord"/>. Each property that is not nullable needs a column or a tag of <c>GROUP BY</c>.</typeparam>
+    /// <param name="query">One or more statements, separated by semicolons.</param>
+    /// <param name="parameters">As for <see cref="QueryInfluxQLAsync"/>.</param>
+    /// <param name="database">The database of the statements that name none; null for <c>tsdb</c>.</param>
+    /// <param name="onWarning">Receives notices that data is missing or may be stale. If it is null, they end the enumeration with an exception.</param>
+    /// <param name="cancellationToken">Cancels the enumeration.</param>
+    /// <exception cref="TsdbRecordException">A row does not fit the type, or there is a warning.</exception>
+    /// <exception cref="TsdbException">A statement or the connection failed, possibly after some records.</exception>
+    /// <exception cref="NotSupportedException">The implementation has no records.</exception>
+    IAsyncEnumerable<T> QueryRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
+        string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null, Action<string>? onWarning = null,
+        CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(QueryRecordsAsync)}.");
 
     /// <summary>Lists the label names of the series that match a selector, or of all series, in order.</summary>
     Task<TsdbStringCollection> LabelNamesAsync(string? selector = null, CancellationToken cancellationToken = default);

@@ -10,6 +10,7 @@ namespace Tsdb;
 public sealed class TsdbSeries(LabelSet labels, IReadOnlyList<TsdbPoint> points)
 {
     /// <summary>The labels; without <c>__name__</c> where the query dropped it.</summary>
+    [JsonConverter(typeof(LabelSetJsonConverter))]
     public LabelSet Labels { get; } = labels;
 
     /// <summary>The points in time order; at least 1.</summary>

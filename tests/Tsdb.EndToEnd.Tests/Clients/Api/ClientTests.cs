@@ -36,12 +36,41 @@ public sealed class ClientTests
     }
 
     [Test]
-    public async Task Dispose_WrongPath_ReportsTheWholeBatch()
+    public async Task Sync_RejectedRecords_AreAllCounted()
     {
-        var client = new TsdbClient($"{Server}elsewhere");
+        await using var client = new TsdbClient(Server);
+        for (int i = 0; i < 300; i++)
+        {
+            client.WriteRecord(new Note(i % 2 == 0 ? "short" : new string('n', 20_000), "text"), "client_partial");
+        }
+
+        PartialWriteException error = await CatchAsync<PartialWriteException>(client.SyncAsync().AsTask());
+        Assert.That((error.RejectedSamples, error.Errors[0].Series[..12]), Is.EqualTo((150L, "note,key=nnn")));
+        Assert.That(await client.QueryRecordsAsync<Note>("SELECT * FROM note", database: "client_partial").CountAsync(), Is.EqualTo(150));
+    }
+
+    [Test]
+    public async Task WriteRecord_NoServer_IsLimitedBySizeAndQueriesThrow()
+    {
+        var client = new TsdbClient(
+            new TsdbClientOptions { Endpoints = [Closed], MaxBufferedSamples = 100, MaxBatchBytes = 1024, StallTimeout = Short, SyncTimeout = Short });
+        var note = new Note("a", new string('n', 10_000));
+        client.WriteRecord(note);
+        Assert.That(() => client.WriteRecord(note), Throws.InstanceOf<UnavailableException>().With.Message.Contains("MaxBufferedSamples"));
+        Assert.That((await CatchAsync<TsdbRecordException>(client.QueryRecordsAsync<Note>("").CountAsync().AsTask())).Message, Does.Contain("earlier writes"));
+        await CatchAsync<UnavailableException>(client.DisposeAsync().AsTask());
+    }
+
+    [Test]
+    public async Task Dispose_WrongPath_KeepsTheBatchAndReportsItsLoss()
+    {
+        var client = new TsdbClient(new TsdbClientOptions { Endpoints = [new($"{Server}elsewhere")], SyncTimeout = Short });
         client.Write("client_lost", 1);
-        PartialWriteException error = await CatchAsync<PartialWriteException>(client.DisposeAsync().AsTask());
-        Assert.That((error.RejectedSamples, ((TsdbRequestException)error.InnerException!).StatusCode), Is.EqualTo((1L, HttpStatusCode.NotFound)));
+        await Eventually.HoldsAsync(
+            async () => (await CatchAsync<UnavailableException>(client.SyncAsync().AsTask())).Message.Contains("status 404", StringComparison.Ordinal),
+            Eventually.MaxWait,
+            () => "The response was not reported.");
+        Assert.That((await CatchAsync<UnavailableException>(client.DisposeAsync().AsTask())).Message, Does.Contain("1 samples are unacknowledged"));
         Assert.That(() => client.Write("client_lost", 1), Throws.InstanceOf<ObjectDisposedException>());
         await client.DisposeAsync();
     }
@@ -186,6 +215,8 @@ public sealed class ClientTests
         Assert.That(call.Exception?.InnerException, Is.InstanceOf<T>());
         return (T)call.Exception!.InnerException!;
     }
+
+    internal sealed record Note([property: TsdbTag] string Key, string Text);
 
     private sealed class SlowHandler() : DelegatingHandler(new SocketsHttpHandler())
     {

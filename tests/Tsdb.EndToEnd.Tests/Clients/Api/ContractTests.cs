@@ -111,6 +111,10 @@ public sealed class ContractTests(string implementation)
         Assert.That(
             result.ToString(), Is.EqualTo("api_range{room=\"hall\"} 1.5 @ 2026-01-01T00:00:00Z, 1.5 @ 2026-01-01T00:00:30.5Z, NaN @ 2026-01-01T00:01:01Z"));
         Assert.That(JsonSerializer.Serialize(result), Does.Contain("\"hall\"").And.Contain("\"Value\":1.5").And.Contain("\"NaN\""));
+        foreach (JsonSerializerOptions options in (JsonSerializerOptions[])[JsonSerializerOptions.Default, JsonSerializerOptions.Web])
+        {
+            Assert.That($"{JsonSerializer.Deserialize<TsdbResult>(JsonSerializer.Serialize(result, options), options)}", Is.EqualTo($"{result}"));
+        }
     }
 
     [TestCase("1 + 2", "{} 3 @ 2026-01-01T00:00:00Z")]
@@ -221,6 +225,10 @@ public sealed class ContractTests(string implementation)
             },
             "label name");
     }
+
+    [Test]
+    public void Interface_MembersAddedAfterItsRelease_HaveDefaults() => Assert.That(
+        typeof(ITsdb).GetMethods().Where(method => method.IsAbstract).ToList(), Has.Count.EqualTo(12), "An abstract member breaks other implementations.");
 
     private static Task FailsAsync(Func<Task> call, string reason) =>
         Assert.ThatAsync(() => call(), Throws.InstanceOf<TsdbException>().With.Message.Contains(reason));

@@ -5,18 +5,43 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.EndToEnd.Tests.Clients.Api;
 
-/// <summary>Compiles the program of the package's README to native code, with trim warnings as errors, and runs it.</summary>
+/// <summary>Compiles the program of the package's README, followed by one with records, to native code, with trim warnings as errors, and runs it.</summary>
 public sealed class NativeAotTests
 {
+    private const string Records = """
+
+        var time = new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc);
+        Tsdb.ITsdb api = db;
+        api.WriteRecord(new Door("", time, 0.5, long.MaxValue, true, null), "native");
+        api.WriteRecord(new Step(time, 7) { Ratio = 0.25f }, "native");
+        api.WriteRecord(new Lamp { Room = "hall", Level = 3 }, "native");
+        Console.WriteLine(await api.QueryRecordsAsync<Door>("SELECT * FROM door GROUP BY room", database: "native").SingleAsync()
+            == new Door("", time, 0.5, long.MaxValue, true, null));
+        Console.WriteLine(await db.QueryRecordsAsync<Step>("SELECT * FROM step", database: "native").SingleAsync() == new Step(time, 7) { Ratio = 0.25f });
+        Console.WriteLine(await db.QueryRecordsAsync<Lamp>("SELECT * FROM light", database: "native").SingleAsync() is { Room: "hall", Level: 3 });
+        Console.WriteLine(System.Text.Json.JsonSerializer.Deserialize(
+            System.Text.Json.JsonSerializer.Serialize(result, Json.Default.TsdbResult), Json.Default.TsdbResult)!.ToString() == result.ToString());
+
+        record Door([property: Tsdb.TsdbTag] string Room, DateTimeOffset Time, double Angle, long? Count, bool IsOpen, string? Note);
+
+        record struct Step(DateTime Time, int Count) { public float? Ratio { get; init; } }
+
+        class Device { [Tsdb.TsdbTag] public string? Room { get; set; } }
+
+        [Tsdb.TsdbMeasurement("light")]
+        class Lamp : Device { [Tsdb.TsdbField("lux")] public ulong Level { get; set; } }
+
+        [System.Text.Json.Serialization.JsonSerializable(typeof(Tsdb.TsdbResult))]
+        partial class Json : System.Text.Json.Serialization.JsonSerializerContext;
+        """;
+
     [Test]
     public async Task Publish_ReadmeProgram_HasNoWarningsAndRuns()
     {
         LongForm.Require();
         using var directory = new TemporaryDirectory();
-        string program = PrintedCommands.Blocks("src/Tsdb.Client/README.md", "csharp").Single();
+        string program = PrintedCommands.Blocks("src/Tsdb.Client/README.md", "csharp").Single() + Records;
         await File.WriteAllTextAsync(directory["Program.cs"], program.Replace("http://127.0.0.1:9201", SharedServer.Address, StringComparison.Ordinal));
-        string resilience = System.Xml.Linq.XDocument.Load(Path.Combine(RepositoryPaths.Root, "Directory.Packages.props")).Descendants("PackageVersion")
-            .Single(package => (string?)package.Attribute("Include") == "Microsoft.Extensions.Http.Resilience").Attribute("Version")!.Value;
 
         // Rooting the client analyzes all of it, not only what the program calls.
         await File.WriteAllTextAsync(directory["native.csproj"], $"""
@@ -25,6 +50,7 @@ public sealed class NativeAotTests
                 <OutputType>Exe</OutputType>
                 <TargetFramework>net10.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
+                <Nullable>enable</Nullable>
                 <InvariantGlobalization>true</InvariantGlobalization>
                 <PublishAot>true</PublishAot>
                 <TrimmerSingleWarn>false</TrimmerSingleWarn>
@@ -34,7 +60,8 @@ public sealed class NativeAotTests
               <ItemGroup>
                 <Reference Include="{typeof(TsdbClient).Assembly.Location}" />
                 <Reference Include="{typeof(ITsdb).Assembly.Location}" />
-                <PackageReference Include="Microsoft.Extensions.Http.Resilience" Version="{resilience}" />
+                {Package("Microsoft.Extensions.Diagnostics.HealthChecks")}
+                {Package("Microsoft.Extensions.Http.Resilience")}
                 <TrimmerRootAssembly Include="Tsdb.Client" />
               </ItemGroup>
             </Project>
@@ -42,8 +69,12 @@ public sealed class NativeAotTests
         await DotnetCommand.RunAsync(directory.Path, "publish", "-r", RuntimeInformation.RuntimeIdentifier, "-o", directory["out"]);
 
         using Process native = Process.Start(new ProcessStartInfo(Path.Combine(directory["out"], "native")) { RedirectStandardOutput = true })!;
-        Assert.That((await native.StandardOutput.ReadToEndAsync()).Trim(), Is.EqualTo("{} 21.5"));
+        Assert.That((await native.StandardOutput.ReadToEndAsync()).Trim().ReplaceLineEndings(" "), Is.EqualTo("{} 21.5 True True True True"));
         await native.WaitForExitAsync();
         Assert.That(native.ExitCode, Is.Zero);
     }
+
+    private static string Package(string name) => System.Xml.Linq.XDocument.Load(Path.Combine(RepositoryPaths.Root, "Directory.Packages.props"))
+        .Descendants("PackageVersion").Single(package => (string?)package.Attribute("Include") == name)
+        .ToString().Replace("PackageVersion", "PackageReference", StringComparison.Ordinal);
 }

@@ -2,9 +2,9 @@ using System.Buffers.Text;
 using System.Numerics;
 using System.Text;
 
-namespace Tsdb.Client.Writing;
+namespace Tsdb.Model.Records;
 
-/// <summary>Formats sample values so that the server's JSON import reads the same bits.</summary>
+/// <summary>Formats values so that the JSON import and, if they are finite, line protocol read the same bits.</summary>
 internal static class NumberText
 {
     /// <summary>The maximum length of a value.</summary>

@@ -1,0 +1,12 @@
+using Tsdb.Model.Errors;
+
+namespace Tsdb;
+
+/// <summary>The library rejected a record, a row does not fit its record type, or a query for records has a warning that nothing handles.</summary>
+public sealed class TsdbRecordException : TsdbException
+{
+    internal TsdbRecordException(string message)
+        : base(message)
+    {
+    }
+}

@@ -1,0 +1,14 @@
+using Tsdb.Model.Labels;
+
+namespace Tsdb.Model.Records;
+
+/// <summary>Some rows of one table of a streamed result.</summary>
+/// <param name="Tags">The tags of <c>GROUP BY</c>, including the empty ones.</param>
+/// <param name="Columns">The column names.</param>
+/// <param name="Rows">The rows, with times as integer nanoseconds. They may be computed as they are enumerated.</param>
+internal sealed record RecordTable(IReadOnlyList<Label> Tags, IReadOnlyList<string> Columns, IEnumerable<object?[]> Rows);
+
+/// <summary>A part of a streamed result.</summary>
+/// <param name="Tables">Its tables.</param>
+/// <param name="Warnings">Its warnings, which may repeat those of earlier parts.</param>
+internal sealed record RecordPart(IEnumerable<RecordTable> Tables, IEnumerable<string> Warnings);
