@@ -2,7 +2,7 @@ using Aspire.Hosting.ApplicationModel;
 
 namespace Aspire.Hosting;
 
-/// <summary>Directs OTLP metrics to a server. Only the variables for metrics are set, so logs and traces still go to the Aspire dashboard.</summary>
+/// <summary>Directs OTLP metrics to a server. Logs and traces still go to the Aspire dashboard.</summary>
 internal static class MetricsRouting
 {
     /// <summary>Configures the resources that send their metrics to <paramref name="server"/>.</summary>
@@ -13,6 +13,10 @@ internal static class MetricsRouting
         {
             // First, so that variables which the application sets itself take precedence.
             resource.Annotations.Insert(0, new EnvironmentCallbackAnnotation(context => SetVariables(context.EnvironmentVariables, server)));
+
+            // Service defaults export nothing without this variable, which a deployment without a dashboard lacks. Last, so that it only fills that gap.
+            resource.Annotations.Add(new EnvironmentCallbackAnnotation(context => context.EnvironmentVariables.TryAdd(
+                "OTEL_EXPORTER_OTLP_ENDPOINT", ReferenceExpression.Create($"{server.PrimaryEndpoint.Property(EndpointProperty.Url)}"))));
         }
     }
 

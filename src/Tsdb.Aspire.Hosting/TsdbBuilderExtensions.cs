@@ -10,10 +10,12 @@ public static class TsdbBuilderExtensions
     private const string DataDirectory = "/data";
     private const int ContainerPort = 9201;
 
+    private const int SecretLength = 43; // letters and digits: 256 bits, with nothing to escape in a header or connection string
+
     /// <summary>Adds a server that keeps its data in a volume and receives the OTLP metrics of all projects.</summary>
     /// <remarks>
-    /// It runs the local image <c>tsdb:latest</c>, which is never pulled; for one in a registry, call <see cref="WithRegistryImage"/>. It accepts anonymous
-    /// requests unless <see cref="WithToken"/> is called.
+    /// It runs the local image <c>tsdb:latest</c>, which is never pulled; for one in a registry, call <see cref="WithRegistryImage"/>. Unless
+    /// <see cref="WithToken"/> is called, it accepts anonymous requests when it is run, and requires the generated secret <c>NAME-secret</c> when published.
     /// </remarks>
     /// <param name="builder">The application.</param>
     /// <param name="name">The name of the resource and of its connection string.</param>
@@ -22,14 +24,17 @@ public static class TsdbBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentException.ThrowIfNullOrEmpty(name);
-        var server = new TsdbResource(name);
+        ParameterResource? secret = builder.ExecutionContext.IsPublishMode
+            ? ParameterResourceBuilderExtensions.CreateGeneratedParameter(
+                builder, $"{name}-secret", secret: true, new GenerateParameterDefault { MinLength = SecretLength, Special = false })
+            : null;
+        var server = new TsdbResource(name) { TokenParameter = secret };
         builder.Eventing.Subscribe<BeforeStartEvent>((start, _) =>
         {
             MetricsRouting.Apply(start.Model, server);
             return Task.CompletedTask;
         });
-        IResourceBuilder<TsdbResource> resource = builder.AddResource(server);
-        return resource
+        return builder.AddResource(server)
             .WithImage(Image, "latest")
             .WithImagePullPolicy(ImagePullPolicy.Never) // the name has no registry, so a pull would run an unrelated image
             .WithArgs(context =>
@@ -40,10 +45,33 @@ public static class TsdbBuilderExtensions
                     context.Args.Add(argument);
                 }
             })
-            .WithVolume(VolumeNameGenerator.Generate(resource, "data"), DataDirectory)
+            .WithEnvironment(context =>
+            {
+                if (secret is not null && server.TokenParameter == secret)
+                {
+                    // The secret exists only at deployment, so its hash cannot be passed.
+                    context.EnvironmentVariables["TSDB__StaticTokens"] = ReferenceExpression.Create($"aspire:read,write,admin:secret={secret}");
+                }
+            })
+            .WithDataVolume()
             .WithHttpEndpoint(port, ContainerPort, TsdbResource.EndpointName)
             .WithHttpHealthCheck("/-/ready", endpointName: TsdbResource.EndpointName)
             .WithUrlForEndpoint(TsdbResource.EndpointName, url => url.DisplayText = "Web UI");
+    }
+
+    /// <summary>Keeps the data in a volume, instead of the earlier volume or bind mount.</summary>
+    /// <param name="builder">The server.</param>
+    /// <param name="name">The name of the volume; null for the default, which is derived from the app host and the resource.</param>
+    public static IResourceBuilder<TsdbResource> WithDataVolume(this IResourceBuilder<TsdbResource> builder, string? name = null) =>
+        WithoutDataMount(builder).WithVolume(name ?? VolumeNameGenerator.Generate(builder, "data"), DataDirectory);
+
+    /// <summary>Keeps the data in a directory of the host, instead of the earlier volume or bind mount.</summary>
+    /// <param name="builder">The server.</param>
+    /// <param name="source">The directory, relative to the app host. The image's user, 1654, must be able to write to it.</param>
+    public static IResourceBuilder<TsdbResource> WithDataBindMount(this IResourceBuilder<TsdbResource> builder, string source)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(source);
+        return WithoutDataMount(builder).WithBindMount(source, DataDirectory);
     }
 
     /// <summary>Runs an image from a registry instead of the local one.</summary>
@@ -83,5 +111,17 @@ public static class TsdbBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         return builder.WithAnnotation(new MetricsTargetAnnotation(null));
+    }
+
+    private static IResourceBuilder<TsdbResource> WithoutDataMount(IResourceBuilder<TsdbResource> builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ResourceAnnotationCollection annotations = builder.Resource.Annotations;
+        foreach (ContainerMountAnnotation mount in annotations.OfType<ContainerMountAnnotation>().Where(mount => mount.Target == DataDirectory).ToArray())
+        {
+            annotations.Remove(mount);
+        }
+
+        return builder;
     }
 }

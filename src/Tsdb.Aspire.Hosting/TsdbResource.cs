@@ -16,4 +16,15 @@ public sealed class TsdbResource(string name) : ContainerResource(name), IResour
     public ReferenceExpression ConnectionStringExpression => TokenParameter is null
         ? ReferenceExpression.Create($"Endpoint={PrimaryEndpoint.Property(EndpointProperty.Url)}")
         : ReferenceExpression.Create($"Endpoint={PrimaryEndpoint.Property(EndpointProperty.Url)};Token={TokenParameter}");
+
+    IEnumerable<KeyValuePair<string, ReferenceExpression>> IResourceWithConnectionString.GetConnectionProperties()
+    {
+        yield return new("Host", ReferenceExpression.Create($"{PrimaryEndpoint.Property(EndpointProperty.Host)}"));
+        yield return new("Port", ReferenceExpression.Create($"{PrimaryEndpoint.Property(EndpointProperty.Port)}"));
+        yield return new("Uri", ReferenceExpression.Create($"{PrimaryEndpoint.Property(EndpointProperty.Url)}"));
+        if (TokenParameter is not null)
+        {
+            yield return new("Token", ReferenceExpression.Create($"{TokenParameter}"));
+        }
+    }
 }

@@ -1,4 +1,5 @@
 using Tsdb.AspNetCore.Configuration;
+using Tsdb.Model.Hashing;
 using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Configuration;
@@ -28,7 +29,9 @@ internal static class AccessSettings
     };
 
     public static Setting<AccessToken?> StaticTokens { get; } = new(
-        nameof(StaticTokens), "TOKEN", "NAME:PERMISSIONS:SHA256 with the hash of the secret in hexadecimal, or none", "none",
+        nameof(StaticTokens), "TOKEN",
+        $"NAME:PERMISSIONS:SHA256 with the secret's hash in hexadecimal, NAME:PERMISSIONS:secret=SECRET with at least {MinSecretLength} characters, or none",
+        "none",
         "Access token that is configured instead of stored. It is valid on this node, for all tenants. At least one must have the permission `admin`.")
     {
         Default = null,
@@ -36,9 +39,9 @@ internal static class AccessSettings
         IsSecret = true,
         Parse = (string text, out AccessToken? value) =>
         {
-            value = text.Trim().Split(':') is [[_, ..] name, var allow, { Length: 64 } hash] && hash.All(char.IsAsciiHexDigit)
+            value = text.Trim().Split(':', 3) is [[_, ..] name, var allow, var proof] && HashOf(proof) is { } hash
                 && AccessRightsText.TryParse(allow, out AccessRights rights)
-                ? new AccessToken(name, hash.ToLowerInvariant(), rights, DateTimeOffset.UnixEpoch, Expires: null) { Tenants = TenantScope.Any }
+                ? new AccessToken(name, hash, rights, DateTimeOffset.UnixEpoch, Expires: null) { Tenants = TenantScope.Any }
                 : null;
             return value is not null || text == "none";
         },
@@ -93,6 +96,13 @@ internal static class AccessSettings
         return tokens is [] || tokens.Any(token => token.IsPermanentAdmin) ? tokens : throw new SettingException(
             $"{StaticTokens.Option} needs a token with the permission admin, which can create other tokens.");
     }
+
+    private static string? HashOf(string proof) => proof.Split('=', 2) switch
+    {
+        ["secret", { Length: >= MinSecretLength } secret] => Convert.ToHexStringLower(PortableSha256.OfText(secret)),
+        [{ Length: 64 } hash] when hash.All(char.IsAsciiHexDigit) => hash.ToLowerInvariant(),
+        _ => null,
+    };
 
     private static bool TryParsePath(string text, out string value)
     {

@@ -16,6 +16,8 @@ namespace Tsdb.EndToEnd.Tests.AppHosting;
 public sealed partial class AspireTests
 {
     private const string Metrics = "OTEL_EXPORTER_OTLP_METRICS_";
+    private const string Otlp = "OTEL_EXPORTER_OTLP_ENDPOINT";
+    private const string Secret = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFG"; // in place of the one that a deployment generates
 
     private static string Shop => Path.Combine(RepositoryPaths.Root, "tools", "AspireSample", "Shop", "Shop.csproj");
 
@@ -43,6 +45,28 @@ public sealed partial class AspireTests
         static (string?, ImagePullPolicy) ImageOf(TsdbResource resource) => (
             resource.TryGetContainerImageName(out string? image) ? image : null,
             resource.Annotations.OfType<ContainerImagePullPolicyAnnotation>().Last().ImagePullPolicy);
+    }
+
+    [Test]
+    public void WithData_AfterAnotherMount_ReplacesIt()
+    {
+        IResourceBuilder<TsdbResource> server = CreateBuilder().AddTsdb("metrics").WithVolume("rules", "/rules");
+        Assert.That(server.Resource.TokenParameter, Is.Null, "a secret is generated only for publishing");
+        Assert.That(Mounts(server.WithDataBindMount(RepositoryPaths.Root)), Is.EqualTo(["Volume rules /rules", $"BindMount {RepositoryPaths.Root} /data"]));
+        Assert.That(Mounts(server.WithDataVolume("history")), Is.EqualTo(["Volume rules /rules", "Volume history /data"]));
+
+        static string[] Mounts(IResourceBuilder<TsdbResource> server) =>
+            [.. server.Resource.Annotations.OfType<ContainerMountAnnotation>().Select(mount => $"{mount.Type} {mount.Source} {mount.Target}")];
+    }
+
+    [Test]
+    public async Task AddTsdb_ProjectWithAnOtlpEndpoint_KeepsIt()
+    {
+        IDistributedApplicationBuilder builder = CreateBuilder();
+        TsdbResource server = builder.AddTsdb("metrics").Resource;
+        IResource shop = builder.AddProject("shop", Shop).WithEnvironment(Otlp, "http://dashboard").Resource;
+        MetricsRouting.Apply(new DistributedApplicationModel(builder.Resources), server);
+        Assert.That((await MetricsVariablesAsync(shop, Otlp))[Otlp], Is.EqualTo("http://dashboard"));
     }
 
     [Test]
@@ -91,16 +115,26 @@ public sealed partial class AspireTests
         string tool = RepositoryPaths.ProgramOf("tools/Tsdb.Tool", "tsdb.dll");
         string token = hasToken
             ? (await DotnetCommand.RunAsync(directory.Path, tool, "token", "create", "app", "--allow", "read,write,admin", "--server", address)).Trim()
-            : "";
+            : Secret;
+        Assert.That((bool?)resources["metrics-secret"]?["inputs"]!["value"]!["secret"], hasToken ? Is.Null : Is.True);
+        Assert.That((int?)resources["metrics-secret"]?["inputs"]!["value"]!["default"]!["generate"]!["minLength"], hasToken ? Is.Null : Is.EqualTo(43));
         Dictionary<string, string> variables = resources["shop"]!["env"]!.AsObject().ToDictionary(pair => pair.Key, pair => ((string)pair.Value!)
             .Replace("{metrics.connectionString}", (string)resources["metrics"]!["connectionString"]!, StringComparison.Ordinal)
             .Replace("{metrics.bindings.http.url}", address, StringComparison.Ordinal)
-            .Replace("{token.value}", token, StringComparison.Ordinal));
-        Assert.That(variables["ConnectionStrings__metrics"], Is.EqualTo($"Endpoint={address}{(hasToken ? $";Token={token}" : "")}"));
+            .Replace(hasToken ? "{token.value}" : "{metrics-secret.value}", token, StringComparison.Ordinal));
+        Assert.That(variables["ConnectionStrings__metrics"], Is.EqualTo($"Endpoint={address};Token={token}"));
+        Assert.That((variables["METRICS_URI"], variables["METRICS_TOKEN"], variables[Otlp]), Is.EqualTo((address, token, address)));
+        Assert.That(variables, Does.ContainKey("METRICS_HOST").And.ContainKey("METRICS_PORT"));
+        variables.Remove(Otlp); // as a deployment with a dashboard replaces it
 
         using var stranger = new HttpClient();
         using HttpResponseMessage anonymous = await stranger.GetAsync($"{address}/api/v1/labels");
-        Assert.That(anonymous.StatusCode, Is.EqualTo(hasToken ? HttpStatusCode.Unauthorized : HttpStatusCode.OK));
+        Assert.That(anonymous.StatusCode, Is.EqualTo(HttpStatusCode.Unauthorized));
+        await using var intruder = new TsdbClient(address); // the server's own 401 is final, unlike that of a proxy
+        intruder.Write("denied", 1);
+        intruder.WriteRecord(new Clients.Api.ClientTests.Note("denied", ""));
+        await Assert.ThatAsync(async () => await intruder.SyncAsync(), Throws.TypeOf<PartialWriteException>().With.Property("RejectedSamples").EqualTo(2));
+        await Assert.ThatAsync(() => intruder.QueryInfluxQLAsync("SHOW DATABASES"), Throws.TypeOf<TsdbRequestException>());
         using var client = new TsdbClient(variables["ConnectionStrings__metrics"]);
         await RunShopAsync(variables, client);
     }
@@ -122,7 +156,7 @@ public sealed partial class AspireTests
     private static IDistributedApplicationBuilder CreateBuilder(params string[] arguments) =>
         DistributedApplication.CreateBuilder(new DistributedApplicationOptions { Args = arguments, DisableDashboard = true });
 
-    private static async Task<Dictionary<string, object>> MetricsVariablesAsync(IResource resource)
+    private static async Task<Dictionary<string, object>> MetricsVariablesAsync(IResource resource, string prefix = Metrics)
     {
         var context = new EnvironmentCallbackContext(new DistributedApplicationExecutionContext(DistributedApplicationOperation.Publish), resource);
         foreach (EnvironmentCallbackAnnotation annotation in resource.Annotations.OfType<EnvironmentCallbackAnnotation>())
@@ -130,19 +164,20 @@ public sealed partial class AspireTests
             await annotation.Callback(context);
         }
 
-        return context.EnvironmentVariables.Where(pair => pair.Key.StartsWith(Metrics, StringComparison.Ordinal)).ToDictionary();
+        return context.EnvironmentVariables.Where(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal)).ToDictionary();
     }
 
     // The image's environment and the resource's arguments. The volume is mapped, and the ports are bound to loopback, as Aspire does.
     private static ServerProcess StartAsContainer(JsonNode container, string volume, int port)
     {
-        Assert.That(container["env"], Is.Null);
+        IEnumerable<string> own = (container["env"]?.AsObject() ?? [])
+            .Select(pair => $"{pair.Key}={pair.Value}".Replace("{metrics-secret.value}", Secret, StringComparison.Ordinal));
         IEnumerable<string> variables = ImageVariable().Matches(Containerfile).Select(match => match.Value
             .Replace($"={container["volumes"]![0]!["target"]}", $"={volume}", StringComparison.Ordinal)
             .Replace($":{container["bindings"]!["http"]!["targetPort"]}", $":{port}", StringComparison.Ordinal)
             .Replace(":4317", $":{PeerProcess.FreePortPair()}", StringComparison.Ordinal)
             .Replace("0.0.0.0", "127.0.0.1", StringComparison.Ordinal));
-        return ServerProcess.LaunchUnder(["env", .. variables], container["args"]!.AsArray().Select(argument => (string)argument!));
+        return ServerProcess.LaunchUnder(["env", .. variables, .. own], container["args"]!.AsArray().Select(argument => (string)argument!));
     }
 
     // Raises the events with which Aspire's orchestrator tells the health check the server's address.
