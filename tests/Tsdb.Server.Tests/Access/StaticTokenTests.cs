@@ -32,6 +32,7 @@ public sealed class StaticTokenTests
     }
 
     [TestCase("boss:admin:abc", "NAME:PERMISSIONS:SHA256")]
+    [TestCase("boss:admin:secret=short", "at least 32 characters")]
     [TestCase($"boss:all:{HashOfAbc}", "NAME:PERMISSIONS:SHA256")]
     [TestCase($"boss:read:{HashOfAbc}", "needs a token with the permission admin")]
     public async Task StaticToken_Invalid_StopsStartup(string text, string message) =>
