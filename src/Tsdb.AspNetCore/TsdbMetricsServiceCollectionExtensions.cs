@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Options;
 using Tsdb.AspNetCore;
 using Tsdb.AspNetCore.Metrics;
 using Tsdb.Embedded;
@@ -13,6 +14,7 @@ public static class TsdbMetricsServiceCollectionExtensions
     /// Stores the <c>System.Diagnostics.Metrics</c> instruments of this process at each interval and at shutdown, under the names and labels that the OTLP
     /// receiver gives them. The application's own OpenTelemetry setup, if it has one, is not affected.
     /// </summary>
+    /// <remarks>Turns on <see cref="TimeSeriesDatabaseOptions.RetryOpen"/>, so that the application also starts if the data directory is unusable.</remarks>
     /// <param name="services">The container's services.</param>
     /// <param name="configure">Sets the options.</param>
     /// <returns>The same service collection, for chaining.</returns>
@@ -27,8 +29,14 @@ public static class TsdbMetricsServiceCollectionExtensions
             throw new InvalidOperationException("AddTsdbMetrics needs a database: call AddTimeSeriesDatabase first.");
         }
 
-        // Without a zero at the start of each counter, rates would miss the requests before the first export.
-        services.Configure<TimeSeriesDatabaseOptions>(database => database.Otlp = database.Otlp with { KeepStartTimes = true, KeepCollidingAttributes = true });
+        // These are defaults, so they come before the application's own configuration.
+        services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<TimeSeriesDatabaseOptions>>(new ConfigureOptions<TimeSeriesDatabaseOptions>(database =>
+        {
+            database.RetryOpen = true; // an application must not fail for the sake of its metrics
+
+            // Without a zero at the start of each counter, rates would miss the requests before the first export.
+            database.Otlp = database.Otlp with { KeepStartTimes = true, KeepCollidingAttributes = true };
+        })));
         services.AddOptions<TsdbMetricsOptions>()
             .Configure(options => configure?.Invoke(options))
             .Validate(

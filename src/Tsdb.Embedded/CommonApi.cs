@@ -3,6 +3,7 @@ using Tsdb.InfluxQL;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
+using Tsdb.Query;
 using Tsdb.Query.Errors;
 using Tsdb.Query.Results;
 
@@ -11,9 +12,14 @@ namespace Tsdb.Embedded;
 /// <summary>Implements the reads of <see cref="ITsdb"/> by copying the engine's results.</summary>
 internal static class CommonApi
 {
-    public static async Task<TsdbResult> CopyAsync(Task<QueryResult> evaluation)
+    private const int CopyBytes = 40; // about the size of a point, of a row without its cells, and of a boxed cell
+
+    public static async Task<TsdbResult> CopyAsync(Task<QueryResult> evaluation, TimeSeriesDatabase database)
     {
         using QueryResult result = await evaluation.ConfigureAwait(false);
+        using MemoryAccount memory = OpenCopyAccount(database);
+        memory.Take(result.Series.Sum(series => (long)series.PointCount) * CopyBytes);
+        memory.Take(result.Series.Any(series => series.Histograms is not null) ? 4 * result.Budget.HeldBytes : 0); // each bucket gets its bounds
         return result.Copy();
     }
 
@@ -39,6 +45,8 @@ internal static class CommonApi
     {
         var parameters = new InfluxQueryParameters { Database = name, Values = ApiArguments.Values(values) };
         using InfluxResult result = await database.QueryInfluxQLAsync(query, parameters, cancellationToken).ConfigureAwait(false);
+        using MemoryAccount memory = OpenCopyAccount(database);
+        memory.Take(result.Statements.SelectMany(statement => statement.Series).Sum(series => series.RowCount * (series.Columns.Count + 1L)) * CopyBytes);
         return result.Statements.FirstOrDefault(statement => statement.Error is not null) is { } failed
             ? throw new QueryExecutionException(failed.Error!)
             : new TsdbTableResult(
@@ -65,6 +73,9 @@ internal static class CommonApi
         var range = TimeRange.Between(start ?? DateTimeOffset.MinValue, end ?? DateTimeOffset.MaxValue);
         await database.DeleteAsync([SelectorText.Parse(selector, mayMatchAll: true)], range, cancellationToken).ConfigureAwait(false);
     }
+
+    // A copy is several times as large as its result, so it counts toward the memory of all queries while it is made.
+    private static MemoryAccount OpenCopyAccount(TimeSeriesDatabase database) => database.Options.Query.Memory.Open(long.MaxValue);
 
     private static TsdbTable TableOf(int statement, InfluxSeries series) => new()
     {

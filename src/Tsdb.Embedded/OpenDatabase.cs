@@ -41,6 +41,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         };
         Samples = new SampleWriter(Tenant, data.Appender, options.LineProtocol, options.Storage.LongestRetention);
         Reader = new RawSampleReader(storage.Series);
+        Reports = new UnreadReports(options);
     }
 
     /// <summary>Creates a view scoped to one tenant. The view owns nothing and is not disposed.</summary>
@@ -50,7 +51,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
     /// <param name="queries">Evaluates queries over that data.</param>
     public OpenDatabase(OpenDatabase root, TenantStore tenant, ITenantData data, QueryEngine queries)
     {
-        (Storage, Options, Telemetry) = (root.Storage, root.Options, root.Telemetry);
+        (Storage, Options, Telemetry, Reports) = (root.Storage, root.Options, root.Telemetry, root.Reports);
         (Tenant, Data, Queries) = (tenant, data, queries);
         var target = new WriteTarget(data.Appender, data.Metadata, data.Exemplars, Options.Relabeling);
         LineProtocol = new LineProtocolWriter(root.LineProtocol, LinesTo(data));
@@ -96,6 +97,8 @@ internal sealed class OpenDatabase : IAsyncDisposable
 
     public DatabaseTelemetry Telemetry { get; }
 
+    public UnreadReports Reports { get; }
+
     /// <summary>Opens the data directory and creates the components on top of it.</summary>
     /// <param name="options">The settings.</param>
     /// <param name="view">Exposes progress and readable data during recovery.</param>
@@ -136,7 +139,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
     {
         WriteReport report = LineProtocol.Write(text, Options.Request(precision) with { DatabaseLabel = databaseLabel });
         Data.Schema.SaveAsync(CancellationToken.None).AsTask().GetAwaiter().GetResult(); // samples must not outlive their types in a crash
-        return report;
+        return Reports.Track(report);
     }
 
     public async ValueTask<WriteReport> WriteLinesAsync(Stream stream, LineProtocolPrecision precision, CancellationToken cancellationToken)
@@ -146,7 +149,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         LineProtocolRequest request = Options.Request(precision) with { MaxBodyBytes = long.MaxValue };
         WriteReport report = await LineProtocol.WriteAsync(body, request, cancellationToken).ConfigureAwait(false);
         await body.CompleteAsync().ConfigureAwait(false);
-        return report;
+        return Reports.Track(report);
     }
 
     /// <inheritdoc/>

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 
@@ -41,18 +42,18 @@ internal sealed class RawSampleReader(ISeriesSource source)
 
     private static IEnumerable<Series> Read(ISeriesCursor cursor, int maxSamples, CancellationToken cancellationToken)
     {
-        var collector = new SampleCollector();
+        var collector = new SampleCollector(MemoryBudget.Guest);
         while (cursor.MoveNext())
         {
             (IColumnReader? floats, IHistogramReader? others) = (cursor.Columns, null);
             do
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                Sample[] read = floats is null ? [] : collector.Collect(floats, maxSamples);
-                (floats, others) = floats is not null && read.Length < maxSamples ? (null, cursor.Histograms) : (floats, others);
+                IReadOnlyList<Sample> read = floats is null ? [] : collector.Collect(floats, maxSamples);
+                (floats, others) = floats is not null && read.Count < maxSamples ? (null, cursor.Histograms) : (floats, others);
                 HistogramSample[] histograms = others is null ? [] : SampleCollector.Collect(others, maxSamples);
                 others = histograms.Length < maxSamples ? null : others;
-                if (read.Length + histograms.Length > 0)
+                if (read.Count + histograms.Length > 0)
                 {
                     yield return new Series(LabelSet.FromTrusted(cursor.Labels), read) { Histograms = histograms };
                 }

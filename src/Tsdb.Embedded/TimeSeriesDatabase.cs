@@ -30,7 +30,7 @@ namespace Tsdb.Embedded;
 /// Databases in one process share no state. Only one database can have a data directory open at a time. An acknowledged write is visible to the next query, and
 /// an awaited write acknowledged under <see cref="Durability.Always"/> survives power loss.
 /// </remarks>
-public sealed class TimeSeriesDatabase : ITsdb
+public sealed class TimeSeriesDatabase : ITsdb, IDisposable
 {
     /// <summary>The name of the database's meter and activity source; the storage engine's own meter is "Tsdb.Storage".</summary>
     public const string TelemetryName = "Tsdb";
@@ -93,6 +93,8 @@ public sealed class TimeSeriesDatabase : ITsdb
     internal ImportWriter Importer => Open.Import;
 
     internal TimeSeriesDatabaseOptions Options => _options;
+
+    internal DatabaseState State => _state;
 
     internal OpenDatabase Open => _state.Open is var root && _tenant is null ? root : _tenant!; // throws once the database is closed
 
@@ -178,7 +180,7 @@ public sealed class TimeSeriesDatabase : ITsdb
     /// </summary>
     /// <param name="text">Whole lines, UTF-8; lines without a timestamp get the time of the call.</param>
     /// <param name="precision">The unit of the timestamps.</param>
-    /// <returns>A report of the written and rejected lines.</returns>
+    /// <returns>A report of the written and rejected lines. If it has rejected lines and is not read, the next <see cref="SyncAsync"/> throws.</returns>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public WriteReport WriteLineProtocol(ReadOnlySpan<byte> text, LineProtocolPrecision precision = LineProtocolPrecision.Nanoseconds) =>
         Open.WriteLines(text, precision);
@@ -187,7 +189,7 @@ public sealed class TimeSeriesDatabase : ITsdb
     /// <param name="stream">The text, UTF-8; not disposed.</param>
     /// <param name="precision">The unit of the timestamps.</param>
     /// <param name="cancellationToken">Cancels reading or waiting; appended samples are kept.</param>
-    /// <returns>A report of the written and rejected lines.</returns>
+    /// <returns>A report of the written and rejected lines. If it has rejected lines and is not read, the next <see cref="SyncAsync"/> throws.</returns>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public async ValueTask<WriteReport> WriteLineProtocolAsync(
         Stream stream, LineProtocolPrecision precision = LineProtocolPrecision.Nanoseconds, CancellationToken cancellationToken = default) =>
@@ -236,7 +238,8 @@ public sealed class TimeSeriesDatabase : ITsdb
 
     /// <summary>Completes when every earlier write is on disk.</summary>
     /// <exception cref="UnavailableException">The WAL could not be written or synced.</exception>
-    public ValueTask SyncAsync(CancellationToken cancellationToken = default) => Open.Storage.SyncAsync(cancellationToken);
+    /// <exception cref="RejectedLinesException">Lines were rejected, and nothing has read their report. The other writes are on disk.</exception>
+    public ValueTask SyncAsync(CancellationToken cancellationToken = default) => Open.Reports.ThrowAfterAsync(Open.Storage.SyncAsync(cancellationToken));
 
     /// <summary>
     /// Deletes the existing samples in a time range from the series that match any selector. The deletion is durable on completion. Later writes are
@@ -354,12 +357,12 @@ public sealed class TimeSeriesDatabase : ITsdb
     public Task<TsdbStringCollection> LabelValuesAsync(string name, string? selector = null, CancellationToken cancellationToken = default) =>
         CommonApi.ListAsync(SeriesSource, ApiArguments.LabelName(name), selector, cancellationToken);
 
-    Task<TsdbResult> ITsdb.QueryAsync(string query, CancellationToken stop) => CommonApi.CopyAsync(QueryAsync(query, _state.Clock.Now, null, stop));
+    Task<TsdbResult> ITsdb.QueryAsync(string query, CancellationToken stop) => CommonApi.CopyAsync(QueryAsync(query, _state.Clock.Now, null, stop), this);
 
-    Task<TsdbResult> ITsdb.QueryAsync(string query, DateTimeOffset at, CancellationToken stop) => CommonApi.CopyAsync(QueryAsync(query, at, null, stop));
+    Task<TsdbResult> ITsdb.QueryAsync(string query, DateTimeOffset at, CancellationToken stop) => CommonApi.CopyAsync(QueryAsync(query, at, null, stop), this);
 
     Task<TsdbResult> ITsdb.QueryRangeAsync(string query, DateTimeOffset start, DateTimeOffset end, TimeSpan step, CancellationToken stop) =>
-        CommonApi.CopyAsync(QueryRangeAsync(query, start, end, step, null, stop));
+        CommonApi.CopyAsync(QueryRangeAsync(query, start, end, step, null, stop), this);
 
     IAsyncEnumerable<TsdbResult> ITsdb.WatchAsync(string query, TimeSpan step, CancellationToken stop) => CommonApi.WatchAsync(this, query, step, stop);
 
@@ -369,8 +372,11 @@ public sealed class TimeSeriesDatabase : ITsdb
     /// <summary>Closes the database: syncs the WAL, or cancels opening, and releases the data directory. Idempotent.</summary>
     public ValueTask DisposeAsync() => _tenant is null ? _state.DisposeAsync() : ValueTask.CompletedTask;
 
+    /// <summary>Like <see cref="DisposeAsync"/>, but blocks.</summary>
+    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
+
     /// <summary>
-    /// Opens the database; call it once. Until it completes, queries are served from <see cref="Opening"/>, and writes throw
+    /// Opens the database, unless it is open. Until it completes, queries are served from <see cref="Opening"/>, and writes throw
     /// <see cref="InvalidOperationException"/>.
     /// </summary>
     /// <param name="cancellationToken">Cancels opening. Cancellation and exceptions are as for <see cref="OpenAsync"/>.</param>

@@ -23,6 +23,12 @@ public sealed record TimeSeriesDatabaseOptions
     /// <summary>The durability of awaited writes that do not specify one. Default <see cref="Model.Writing.Durability.Always"/>.</summary>
     public Durability Durability { get; set; } = Durability.Always;
 
+    /// <summary>
+    /// Whether a host also starts if the data directory cannot be opened, and retries in the background. Meanwhile calls throw
+    /// <see cref="Model.Errors.UnavailableException"/>. The health check reports failures as degraded. Default false; true with <c>AddTsdbMetrics</c>.
+    /// </summary>
+    public bool RetryOpen { get; set; }
+
     /// <summary>Storage engine settings: memory, WAL, retention.</summary>
     public StorageOptions Storage { get; set; } = new();
 

@@ -1,3 +1,4 @@
+using Tsdb.Model.Placement;
 using Tsdb.Query.Evaluation;
 using Tsdb.Query.Syntax;
 
@@ -15,8 +16,11 @@ public sealed record QueryEngineOptions
     /// <summary>The maximum number of bytes that a query may hold in memory, including results. At least 1 MiB. Default 1 GiB.</summary>
     public long MaxBytesPerQuery { get; init; } = 1L << 30;
 
-    /// <summary>The memory budget of all queries, shared by every engine that uses the same instance. Default: a new 2 GiB budget.</summary>
-    public QueryMemory Memory { get; init; } = new(2L << 30);
+    /// <summary>
+    /// The memory budget of all queries, shared by every engine that uses the same instance. Default: a new budget of 1/8 of the process's memory, from 32 MiB
+    /// to 2 GiB.
+    /// </summary>
+    public QueryMemory Memory { get; init; } = new(Math.Min(2L << 30, MemoryBudget.Guest.QueryBytes));
 
     /// <summary>
     /// The memory for cached results of range queries over a storage engine, so that a repeated query evaluates only its new or changed steps. Default 0, which

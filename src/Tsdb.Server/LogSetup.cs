@@ -1,3 +1,4 @@
+using Tsdb.Embedded.Configuration;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Transport;
 
@@ -9,7 +10,7 @@ internal static class LogSetup
     private const string TimestampFormat = "yyyy-MM-dd'T'HH:mm:ss.fff'Z'";
 
     /// <summary>Sets the levels and the format.</summary>
-    /// <exception cref="AspNetCore.Configuration.SettingException">A level is unknown.</exception>
+    /// <exception cref="SettingException">A level is unknown.</exception>
     public static void AddLog(this WebApplicationBuilder builder, ServerOptions options)
     {
         if (options.LogLevel is { } level)

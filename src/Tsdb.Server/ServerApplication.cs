@@ -22,6 +22,7 @@ using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.Embedded;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Query;
@@ -166,7 +167,8 @@ internal static class ServerApplication
         }
 
         await Console.Error.WriteLineAsync(failure is IOException or UnauthorizedAccessException && !Directory.Exists(options.DataDirectory)
-            ? $"Cannot create the data directory {options.DataDirectory}: {failure.Message.TrimEnd('.')}. Choose another with {Settings.DataDirectory.Option}."
+            ? $"Cannot create the data directory {options.DataDirectory}: {failure.Message.TrimEnd('.')}. "
+                + $"Choose another with {StorageSettings.DataDirectory.Option}."
             : $"Cannot open the data directory {options.DataDirectory}: {failure.Message}");
         return 1;
     }

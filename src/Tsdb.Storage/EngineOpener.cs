@@ -232,7 +232,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
     {
         StorageTier? tier = options.Tier is { } settings ? Own(new StorageTier(settings, services.Files, directory, services.Time, _log)) : null;
         tier?.Cache.DeleteFile();
-        var blockFiles = new BlockFiles(directory, files, services.Time, services.Random, _log)
+        var blockFiles = new BlockFiles(directory, files, services.Time, services.Random, _log, options.Budget.MemoryBytes)
         {
             Tier = tier,
             SealsFieldValues = () => options.HasOldPeer?.Invoke() is not true,

@@ -1,3 +1,4 @@
+using Tsdb.Model.Placement;
 using Tsdb.Storage.Head.Memtable;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Retention;
@@ -14,7 +15,7 @@ public sealed record StorageOptions
     private readonly long? _maxReplayBytes;
 
     /// <summary>
-    /// The number of shards, which write concurrently. 1 to 64. Default: the CPU count, reduced so that all memtables use at most 25% of the memory.
+    /// The number of shards, which write concurrently. 1 to 64. Default: the CPU count, reduced so that all memtables use at most 1/8 of the memory.
     /// </summary>
     /// <remarks>May change between runs: the next startup then flushes the WAL to blocks and continues with the new count.</remarks>
     public int ShardCount
@@ -25,7 +26,7 @@ public sealed record StorageOptions
 
     /// <summary>
     /// The size in bytes at which a shard's memtable is frozen and flushed. 1 MiB to 1 GiB. Default: 96 MiB, or 256 bytes per series if that is more,
-    /// reduced so that all memtables use at most 25% of the memory.
+    /// reduced so that all memtables use at most 1/8 of the memory.
     /// </summary>
     /// <remarks>May change between runs. A shard holds up to three memtables: one active, two being flushed.</remarks>
     public long MemtableBytes
@@ -127,9 +128,10 @@ public sealed record StorageOptions
 
     /// <summary>
     /// Size in bytes of the process's managed heap above which a write that creates a series fails with <see cref="Model.Errors.UnavailableException"/>, and
-    /// idle series are evicted early. Near it the engine forces garbage collections. Null (the default) sets no limit; otherwise at least 1 MiB.
+    /// idle series are evicted early. Near it the engine forces garbage collections. At least 1 MiB, or null for no limit. Default: 3/4 of the
+    /// memory.
     /// </summary>
-    public long? NewSeriesHeapLimit { get; init; }
+    public long? NewSeriesHeapLimit { get; init; } = MemoryBudget.Guest.NewSeriesHeapBytes;
 
     /// <summary>The longest retention of any series; null means forever.</summary>
     public TimeSpan? LongestRetention => RetentionPolicy.LongestOf(Retention, RetentionRules);
@@ -156,7 +158,7 @@ public sealed record StorageOptions
         EnforceRetentionPolicies);
 
     /// <summary>The resources that determine the defaults of <see cref="ShardCount"/> and <see cref="MemtableBytes"/>.</summary>
-    internal MemtableBudget Budget { get; init; } = MemtableBudget.OfProcess;
+    internal MemtableBudget Budget { get; init; } = MemtableBudget.Of(MemoryBudget.Guest);
 
     /// <summary>
     /// The settings for an existing data directory. If the default shard count is limited by memory and within a factor of 2 of the existing count, the

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Time.Testing;
+using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Labels;
 using Tsdb.Query.Results;
@@ -45,6 +46,40 @@ public sealed class DependencyInjectionTests
         Assert.That((await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Status, Is.EqualTo(HealthStatus.Healthy));
         await host.StopAsync();
         Assert.That((Directory.Exists(_directory["data"]), Directory.Exists(_directory["data2"])), Is.EqualTo((false, true)));
+    }
+
+    [Test]
+    public async Task Write_BeforeTheHostStarts_OpensTheDatabase()
+    {
+        using IHost host = Builder().Build();
+        var database = host.Services.GetRequiredService<ITsdb>();
+        database.Write("early", 7);
+        await host.StartAsync();
+        Assert.That((await database.QueryAsync("early")).Series.Single().Value, Is.EqualTo(7));
+    }
+
+    [Test]
+    public async Task Dispose_ContainerWithoutAHost_ClosesTheDatabaseAndKeepsItsWrites()
+    {
+        IServiceCollection services = new ServiceCollection().AddTimeSeriesDatabase(options => options.DataDirectory = _directory["data"]);
+        using (ServiceProvider first = services.BuildServiceProvider())
+        {
+            first.GetRequiredService<ITsdb>().Write("kept", 7);
+        }
+
+        using ServiceProvider second = services.BuildServiceProvider();
+        Assert.That((await second.GetRequiredService<ITsdb>().QueryAsync("kept")).Series.Single().Value, Is.EqualTo(7));
+    }
+
+    [Test]
+    public async Task Start_LockedDirectoryWithoutRetryOpen_Fails()
+    {
+        await using TimeSeriesDatabase other = await TimeSeriesDatabase.OpenAsync(_directory["data"]);
+        using IHost host = Builder().Build();
+        Assert.That(
+            () => host.Services.GetRequiredService<ITsdb>().Write("early", 7),
+            Throws.InstanceOf<UnavailableException>().With.InnerException.InstanceOf<DataFolderException>());
+        await Assert.ThatAsync(() => host.StartAsync(), Throws.InstanceOf<DataFolderException>());
     }
 
     [Test]

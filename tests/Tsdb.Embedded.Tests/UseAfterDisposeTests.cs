@@ -1,4 +1,5 @@
 using Tsdb.Model.Labels;
+using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Query.Results;
@@ -113,6 +114,6 @@ public sealed class UseAfterDisposeTests : OpenDatabaseFixture
     private static (LabelSet Labels, double Value) ReadOnlySample(ISeriesCursor cursor)
     {
         Assert.That(cursor.MoveNext(), Is.True);
-        return (LabelSet.FromCanonical(cursor.Labels), new SampleCollector().Collect(cursor.Columns).Single().Value);
+        return (LabelSet.FromCanonical(cursor.Labels), new SampleCollector(MemoryBudget.Guest).Collect(cursor.Columns).Single().Value);
     }
 }

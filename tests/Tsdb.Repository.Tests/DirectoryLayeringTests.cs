@@ -50,7 +50,7 @@ public sealed class DirectoryLayeringTests
             "Syntax/Tree", "Syntax/Lexing", "Syntax/Grammar", "Syntax", "Values", "Time", "Storage", "Schema", "Analysis", "Scanning", "Windows", "Rows",
             "Results", "Statements", TypeUse.Root,
         ],
-        ["Tsdb.Embedded"] = [TypeUse.Root, "DependencyInjection"],
+        ["Tsdb.Embedded"] = [TypeUse.Root, "Configuration", "DependencyInjection"],
         ["Tsdb.Client"] = ["Configuration", "Errors", "Transport", "Reading", "Writing", TypeUse.Root, "DependencyInjection"],
         ["Tsdb.Rules"] = ["Yaml", "Templates", "Alerts", "Files", "Evaluation", "Scheduling", TypeUse.Root, "DependencyInjection"],
         ["Tsdb.Monitoring"] =

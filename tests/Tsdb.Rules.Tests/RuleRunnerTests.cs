@@ -54,6 +54,23 @@ public sealed class RuleRunnerTests
         await host.StopAsync();
     }
 
+    [Test]
+    public async Task AddTimeSeriesRules_DatabaseOpensLate_StartsThen()
+    {
+        (Sink sink, InMemoryFileSystem files) = (new(), new());
+        await using TimeSeriesDatabase owner = await TimeSeriesDatabase.OpenAsync("/data", new() { FileSystem = files });
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services
+            .AddSingleton<IAlertSink>(sink)
+            .AddTimeSeriesDatabase(options => (options.DataDirectory, options.FileSystem, options.RetryOpen) = ("/data", files, true))
+            .AddTimeSeriesRules(Groups);
+        using IHost host = builder.Build();
+        await host.StartAsync();
+        await owner.DisposeAsync();
+        await RuleHarness.UntilAsync(() => sink.Last is { IsResolved: false });
+        await host.StopAsync();
+    }
+
     private sealed class Sink : IAlertSink
     {
         public AlertNotification? Last { get; private set; }

@@ -2,7 +2,6 @@ using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.Embedded;
-using Tsdb.Model.Errors;
 
 namespace Tsdb.AspNetCore.Application;
 
@@ -13,7 +12,7 @@ internal sealed class ApplicationDatabase(TimeSeriesDatabase database, EndpointO
     public bool IsReady => database.IsOpen;
 
     /// <inheritdoc/>
-    public TimeSeriesDatabase Database => IsReady ? database : throw new UnavailableException("The database is not open.", TimeSpan.FromSeconds(1));
+    public TimeSeriesDatabase Database => IsReady ? database : throw database.State.Unavailable();
 
     /// <inheritdoc/>
     public EndpointOptions Options => options;

@@ -12,6 +12,7 @@ using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Placement;
 using Tsdb.Storage.StateFiles.Formats;
 
@@ -30,7 +31,8 @@ internal sealed class ApplicationEndpoints
     private ApplicationEndpoints(TimeSeriesDatabase database, IServiceProvider application)
     {
         TimeSeriesDatabaseOptions engine = database.Options;
-        EndpointOptions options = new ApplicationSettings(application.GetRequiredService<IConfiguration>()).Read(engine);
+        ConfigurationReader reader = application.GetService<ConfigurationReader>() ?? new(application.GetService<IConfiguration>());
+        EndpointOptions options = ApplicationSettings.Read(reader, engine);
         var host = new ApplicationDatabase(database, options);
         var access = new ApplicationAccess(application.GetRequiredService<IHostEnvironment>());
         IHostApplicationLifetime lifetime = application.GetRequiredService<IHostApplicationLifetime>();

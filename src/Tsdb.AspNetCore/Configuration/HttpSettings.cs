@@ -1,3 +1,5 @@
+using Tsdb.Embedded.Configuration;
+
 namespace Tsdb.AspNetCore.Configuration;
 
 /// <summary>The settings of HTTP.</summary>

@@ -1,3 +1,4 @@
+using Tsdb.Embedded.Configuration;
 using Tsdb.InfluxQL;
 using Tsdb.Query;
 using Tsdb.Query.Syntax;

@@ -1,3 +1,5 @@
+using Tsdb.Embedded.Configuration;
+
 namespace Tsdb.AspNetCore.Configuration;
 
 /// <summary>Settings of live queries; <see cref="StreamSettings"/> describes them.</summary>

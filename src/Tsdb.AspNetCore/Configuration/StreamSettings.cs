@@ -1,3 +1,5 @@
+using Tsdb.Embedded.Configuration;
+
 namespace Tsdb.AspNetCore.Configuration;
 
 /// <summary>The settings that limit live queries.</summary>

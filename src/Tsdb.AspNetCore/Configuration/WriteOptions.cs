@@ -1,4 +1,6 @@
+using Tsdb.Embedded.Configuration;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Placement;
 using Tsdb.Model.Writing;
 
 namespace Tsdb.AspNetCore.Configuration;
@@ -38,9 +40,7 @@ internal sealed record WriteOptions(
             MaxLabelValueBytes = (int)reader.Get(WriteSettings.MaxLabelValueBytes),
             MaxStringBytes = (int)reader.Get(WriteSettings.MaxStringBytes),
             StoreStrings = reader.Get(WriteSettings.StoreStrings),
-
-            // A protocol that is no longer used keeps its cache, which must leave memory for the series of the others.
-            SeriesCacheBytes = MemorySettings.ShareOfMemory(4),
+            SeriesCacheBytes = MemoryBudget.Server.SeriesCacheBytes,
         },
         reader.Get(WriteSettings.DetectPrecision),
         reader.Get(WriteSettings.AddDatabaseLabel))

@@ -3,6 +3,7 @@ using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Time;

@@ -1,6 +1,6 @@
 using System.Globalization;
-using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.AspNetCore.Tenants;

@@ -1,8 +1,9 @@
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Tsdb;
 using Tsdb.Embedded;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Embedded.DependencyInjection;
 
 #pragma warning disable IDE0130 // by convention, DI extension methods use the container's namespace
@@ -13,48 +14,57 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class TimeSeriesDatabaseServiceCollectionExtensions
 {
     /// <summary>
-    /// Adds a <see cref="TimeSeriesDatabase"/> that the host opens before it starts its other services and closes after it stopped them, with a health
-    /// check "tsdb". Logging and clock come from the container unless <paramref name="configure"/> sets them. It is also the <see cref="Tsdb.ITsdb"/>.
+    /// Adds a <see cref="TimeSeriesDatabase"/>, which is also the <see cref="ITsdb"/>, and a health check "tsdb". It opens before the host starts its other
+    /// services, or at its first use if that is earlier, and closes after they have stopped.
     /// </summary>
-    /// <remarks>Further calls configure the same database, in order.</remarks>
+    /// <remarks>
+    /// Logging and the clock come from the container, and settings from the section <c>Tsdb</c> of its configuration. A relative data directory is under the
+    /// content root, unless it already exists in the working directory.
+    /// </remarks>
+    /// <param name="services">The container's services.</param>
+    /// <returns>The same service collection, for chaining.</returns>
+    public static IServiceCollection AddTimeSeriesDatabase(this IServiceCollection services)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        var common = ServiceDescriptor.Singleton<ITsdb>(provider => provider.GetRequiredService<TimeSeriesDatabase>());
+        if (services.Any(service => service.ServiceType == typeof(DatabaseConfiguration)))
+        {
+            services.Add(common);
+            return services;
+        }
+
+        services.AddOptions().AddSingleton<ConfigurationReader>().AddSingleton<DatabaseConfiguration>().Add(common);
+        services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<TimeSeriesDatabaseOptions>>(
+            provider => provider.GetRequiredService<DatabaseConfiguration>()));
+        services.TryAddSingleton(CreateDatabase);
+        services.AddHealthChecks().AddCheck<DatabaseHealthCheck>("tsdb");
+        return services.AddSingleton<IHostedService>(provider =>
+        {
+            // A container disposes in reverse order of resolution, once per registration. Resolved later, ITsdb would close the database under its users.
+            if (services.LastOrDefault(service => service.ServiceType == typeof(ITsdb) && !service.IsKeyedService) is { } last
+                && last.ImplementationFactory == common.ImplementationFactory)
+            {
+                _ = provider.GetRequiredService<ITsdb>();
+            }
+
+            return new DatabaseLifetime(provider.GetRequiredService<TimeSeriesDatabase>(), provider.GetRequiredService<DatabaseConfiguration>());
+        });
+    }
+
+    /// <summary>Like the other overload, with options that take precedence over the configuration.</summary>
+    /// <remarks>Further calls, and later calls of <c>services.Configure&lt;TimeSeriesDatabaseOptions&gt;</c>, configure the same database, in order.</remarks>
     /// <param name="services">The container's services.</param>
     /// <param name="configure">Sets the options.</param>
     /// <returns>The same service collection, for chaining.</returns>
     public static IServiceCollection AddTimeSeriesDatabase(this IServiceCollection services, Action<TimeSeriesDatabaseOptions> configure)
     {
-        ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(configure);
-        services.PostConfigure(configure);
-        services.TryAddSingleton(provider => new TimeSeriesDatabase(CreateOptions(provider)));
-        services.AddSingleton<Tsdb.ITsdb>(provider => provider.GetRequiredService<TimeSeriesDatabase>());
-        if (!services.Any(service => service.ImplementationType == typeof(DatabaseLifetime)))
-        {
-            services.AddSingleton<IHostedService, DatabaseLifetime>();
-            services.AddHealthChecks().AddCheck<DatabaseHealthCheck>("tsdb");
-        }
-
-        return services;
+        return services.AddTimeSeriesDatabase().Configure(configure);
     }
 
-    private static TimeSeriesDatabaseOptions CreateOptions(IServiceProvider provider)
+    private static TimeSeriesDatabase CreateDatabase(IServiceProvider provider)
     {
-        var options = new TimeSeriesDatabaseOptions
-        {
-            TimeProvider = provider.GetService<TimeProvider>() ?? TimeProvider.System,
-            LoggerFactory = provider.GetRequiredService<ILoggerFactory>(),
-        };
-
-        // The defaults of other registrations, which the application may override.
-        foreach (IConfigureOptions<TimeSeriesDatabaseOptions> defaults in provider.GetServices<IConfigureOptions<TimeSeriesDatabaseOptions>>())
-        {
-            defaults.Configure(options);
-        }
-
-        foreach (IPostConfigureOptions<TimeSeriesDatabaseOptions> settings in provider.GetServices<IPostConfigureOptions<TimeSeriesDatabaseOptions>>())
-        {
-            settings.PostConfigure(Options.Options.DefaultName, options);
-        }
-
-        return options;
+        TimeSeriesDatabaseOptions options = provider.GetRequiredService<IOptions<TimeSeriesDatabaseOptions>>().Value;
+        return new TimeSeriesDatabase(provider.GetRequiredService<DatabaseConfiguration>().Complete(options)) { State = { OpensOnUse = true } };
     }
 }

@@ -1,3 +1,5 @@
+using Tsdb.Model.Placement;
+
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>Line protocol limits and callbacks. No stored data depends on them, so all may change between runs.</summary>
@@ -37,11 +39,11 @@ public sealed record LineProtocolOptions
     /// <summary>The maximum number of rejected lines described in a report; the rest are only counted. At least 0. Default 100.</summary>
     public int MaxReportedErrors { get; init; } = 100;
 
-    /// <summary>The memory limit of the series cache in bytes. At least 1 MiB. Default 512 MiB.</summary>
+    /// <summary>The memory limit of the series cache in bytes. At least 1 MiB. Default: 1/8 of the process's memory, from 32 to 512 MiB.</summary>
     /// <remarks>
     /// A series uses about 170 bytes if it has its own line, or 30 bytes as a field of a wide line. At the limit, idle series are evicted first.
     /// </remarks>
-    public long SeriesCacheBytes { get; init; } = 512L << 20;
+    public long SeriesCacheBytes { get; init; } = Math.Min(512L << 20, MemoryBudget.Guest.SeriesCacheBytes);
 
     /// <summary>Called on the writing thread the first time each string field is skipped (<see cref="StoreStrings"/>), for at most 1,000 fields.</summary>
     public Action<StringField>? StringFieldSkipped { get; init; }

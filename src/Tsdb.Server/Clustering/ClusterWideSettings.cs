@@ -1,7 +1,7 @@
-using Tsdb.AspNetCore.Configuration;
 using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Placement;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Server.Configuration;
 using Tsdb.Storage.Retention;
 

@@ -8,6 +8,7 @@ using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Sharding;
 using Tsdb.Cluster.Upgrade;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Server.Access.Registering;
@@ -167,7 +168,8 @@ internal sealed partial class NodeRuntime(
         {
             throw new DataFolderException(
                 options.DataDirectory,
-                $"Cannot use the data directory {options.DataDirectory}: {error.Message.TrimEnd('.')}. Choose another with {Settings.DataDirectory.Option}.",
+                $"Cannot use the data directory {options.DataDirectory}: {error.Message.TrimEnd('.')}. "
+                + $"Choose another with {StorageSettings.DataDirectory.Option}.",
                 error);
         }
     }

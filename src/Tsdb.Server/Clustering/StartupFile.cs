@@ -1,5 +1,5 @@
 using System.Net;
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;

@@ -1,7 +1,7 @@
-using Tsdb.AspNetCore.Configuration;
 using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Security;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Server.Configuration;

@@ -1,4 +1,4 @@
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Hashing;
 using Tsdb.Storage.StateFiles.Formats;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Storage.Files;
 
 namespace Tsdb.Server.Configuration;

@@ -2,7 +2,7 @@ using System.Collections;
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 
 namespace Tsdb.Server.Configuration;
 

@@ -1,4 +1,4 @@
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 
 namespace Tsdb.Server.Configuration;
 

@@ -1,4 +1,4 @@
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Model.Elections;
 using Tsdb.Model.Labels;

@@ -1,4 +1,4 @@
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Ingest.Otlp;
 
 namespace Tsdb.Server.Configuration;
@@ -10,9 +10,10 @@ internal sealed record OtlpReceiverOptions(ListenAddress? Listen, OtlpOptions Tr
 {
     /// <summary>Reads the OTLP settings.</summary>
     /// <param name="reader">The source of the settings.</param>
+    /// <param name="translation">How metrics are translated to series.</param>
     /// <param name="allowsNonLoopback">Whether access control is configured, which non-loopback addresses require.</param>
     /// <exception cref="SettingException">The address is not a loopback address, and access control is not configured.</exception>
-    public static OtlpReceiverOptions Read(SettingReader reader, bool allowsNonLoopback)
+    public static OtlpReceiverOptions Read(SettingReader reader, OtlpOptions translation, bool allowsNonLoopback)
     {
         ListenAddress? listen = reader.Get(OtlpSettings.Listen);
         if (listen is { IsLoopback: false } && !allowsNonLoopback)
@@ -23,17 +24,6 @@ internal sealed record OtlpReceiverOptions(ListenAddress? Listen, OtlpOptions Tr
                 $"{Settings.AllowAnonymous.Option}.");
         }
 
-        return new OtlpReceiverOptions(listen, new OtlpOptions
-        {
-            Translation = reader.Get(OtlpSettings.TranslationStrategy),
-            PromoteResourceAttributes = [.. reader.GetAll(OtlpSettings.PromoteResourceAttributes).OfType<string>()],
-            PromoteAllResourceAttributes = reader.Get(OtlpSettings.PromoteAllResourceAttributes),
-            IgnoreResourceAttributes = [.. reader.GetAll(OtlpSettings.IgnoreResourceAttributes).OfType<string>()],
-            KeepIdentifyingResourceAttributes = reader.Get(OtlpSettings.KeepIdentifyingResourceAttributes),
-            PromoteScopeMetadata = reader.Get(OtlpSettings.PromoteScopeMetadata),
-            ConvertHistogramsToNhcb = reader.Get(OtlpSettings.ConvertHistogramsToNhcb),
-            KeepStartTimes = reader.Get(OtlpSettings.KeepStartTimes),
-            KeepCollidingAttributes = reader.Get(OtlpSettings.KeepCollidingAttributes),
-        });
+        return new OtlpReceiverOptions(listen, translation);
     }
 }

@@ -1,4 +1,4 @@
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Time;
 using Tsdb.Storage.StateFiles.Formats;
 
@@ -79,7 +79,7 @@ internal sealed class PrometheusCommandLine
         IEnumerable<SettingLayer> flags = _settings.Select(entry => SettingLayer.Of([(entry.Key.Key, entry.Value.Values)], $"from {entry.Value.Source}"));
         ServerOptions options = PrometheusFile.Apply(ServerOptions.Read([Defaults(isDebian), .. layers.SkipLast(1), .. flags, layers[^1]]));
         RequireWebConfig(options);
-        if (options.Storage is { Retention: null, RetentionBytes: null } && !new SettingReader(options.Layers).IsSet(Settings.StorageRetention))
+        if (options.Storage is { Retention: null, RetentionBytes: null } && !new SettingReader(options.Layers).IsSet(StorageSettings.Retention))
         {
             _notes.Add("No retention is set, so samples are kept forever, whereas Prometheus deletes them after 15d. Set --storage.tsdb.retention.time");
         }
@@ -116,9 +116,9 @@ internal sealed class PrometheusCommandLine
             Set(setting, value);
         }
 
-        if (time > TimeSpan.Zero && time < Settings.MinRetention)
+        if (time > TimeSpan.Zero && time < StorageSettings.MinRetention)
         {
-            Note($"is raised to the minimum of {PrometheusDuration.Format(Settings.MinRetention)}");
+            Note($"is raised to the minimum of {PrometheusDuration.Format(StorageSettings.MinRetention)}");
         }
     }
 
@@ -128,7 +128,7 @@ internal sealed class PrometheusCommandLine
     private SettingLayer Defaults(bool isDebian) => SettingLayer.Of(
         [
             (MonitoringSettings.Config.Key, [isDebian ? "/etc/prometheus/prometheus.yml" : "prometheus.yml"]),
-            (Settings.DataDirectory.Key, [isDebian ? "/var/lib/prometheus/metrics2" : "data"]),
+            (StorageSettings.DataDirectory.Key, [isDebian ? "/var/lib/prometheus/metrics2" : "data"]),
             (Settings.Listen.Key, [PrometheusFlags.ListenUrl(this, ":9090")]),
             (OtlpSettings.Listen.Key, ["none"]), // a collector on the same host may own these ports
             (MonitoringSettings.ApplyRetention.Key, ["true"]),

@@ -1,4 +1,4 @@
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Files;
 using Tsdb.Model.Time;
 using Tsdb.Monitoring.Configuration;
@@ -30,12 +30,12 @@ internal static class PrometheusFile
     {
         if (time > TimeSpan.Zero)
         {
-            yield return (Settings.StorageRetention, PrometheusDuration.Format(time > Settings.MinRetention ? time : Settings.MinRetention));
+            yield return (StorageSettings.Retention, PrometheusDuration.Format(time > StorageSettings.MinRetention ? time : StorageSettings.MinRetention));
         }
 
         if (bytes > 0)
         {
-            yield return (Settings.StorageRetentionBytes, Quantity.SizeText(Math.Max(bytes, Settings.MinRetentionBytes)));
+            yield return (StorageSettings.RetentionBytes, Quantity.SizeText(Math.Max(bytes, StorageSettings.MinRetentionBytes)));
         }
     }
 

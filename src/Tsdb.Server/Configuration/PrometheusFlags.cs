@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Time;
 using Tsdb.Monitoring.Configuration;
 
@@ -50,11 +51,11 @@ internal static partial class PrometheusFlags
         .. Ignore(OwnPages, "web.console.templates", "web.console.libraries", "web.user-assets", "web.local-assets", "web.page-title"),
         .. Ignore("the server has its own limits for connections", "web.read-timeout", "web.max-notifications-subscribers"),
 
-        Map("storage.tsdb.path", Settings.DataDirectory),
+        Map("storage.tsdb.path", StorageSettings.DataDirectory),
         new("storage.tsdb.retention", (line, value) => line.SetRetention(Duration(value), 0)), // of Prometheus 2
         new("storage.tsdb.retention.time", (line, value) => line.SetRetention(Duration(value), 0)),
         new("storage.tsdb.retention.size", (line, value) => line.SetRetention(default, ByteSize.Parse(value) ?? throw new FormatException(ByteSize.Expected))),
-        .. Ignore($"the data directory is locked unless {Settings.StorageAllowUnlockedFolder.Option} is set", "storage.tsdb.no-lockfile").Select(Switch),
+        .. Ignore($"the data directory is locked unless {StorageSettings.AllowUnlockedFolder.Option} is set", "storage.tsdb.no-lockfile").Select(Switch),
         .. Ignore(NoBlocks, "storage.tsdb.min-block-duration", "storage.tsdb.max-block-duration", "storage.tsdb.delay-compact-file.path"),
         .. Ignore(OwnEngine, "storage.tsdb.wal-compression", "storage.tsdb.allow-overlapping-blocks", "storage.tsdb.allow-overlapping-compaction")
             .Select(Switch),

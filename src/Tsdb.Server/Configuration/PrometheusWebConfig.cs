@@ -1,4 +1,4 @@
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Rules;
 using Tsdb.Rules.Yaml;

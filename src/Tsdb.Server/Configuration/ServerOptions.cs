@@ -1,6 +1,10 @@
 using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Placement;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.StateFiles.Formats;
 
@@ -74,7 +78,7 @@ internal sealed record ServerOptions : EndpointOptions
         AccessToken[] staticTokens = AccessSettings.ReadStaticTokens(reader);
         bool allowsNonLoopback = reader.Get(Settings.AllowAnonymous) || reader.Get(AccessSettings.Anonymous) is not null
             || reader.Get(ProviderSettings.Authority) is not null
-            || staticTokens.Length > 0 || HasTokens(reader.Get(Settings.DataDirectory));
+            || staticTokens.Length > 0 || HasTokens(reader.Get(StorageSettings.DataDirectory));
         if (!allowsNonLoopback && listen.FirstOrDefault(address => !address.IsLoopback) is { } open)
         {
             throw new SettingException(
@@ -83,9 +87,10 @@ internal sealed record ServerOptions : EndpointOptions
                 $"or allow all access with {Settings.AllowAnonymous.Option} (in the environment, {Settings.AllowAnonymous.Variable}=true).");
         }
 
+        TimeSeriesDatabaseOptions database = ReadDatabase(reader);
         return new ServerOptions
         {
-            DataDirectory = reader.Get(Settings.DataDirectory),
+            DataDirectory = reader.Get(StorageSettings.DataDirectory),
             Listen = listen,
             AllowAnonymous = reader.Get(Settings.AllowAnonymous),
             AllowsNonLoopback = allowsNonLoopback,
@@ -97,7 +102,7 @@ internal sealed record ServerOptions : EndpointOptions
             Http = HttpOptions.Read(reader),
             Write = WriteOptions.Read(reader),
             Udp = UdpOptions.Read(reader, allowsNonLoopback),
-            Otlp = OtlpReceiverOptions.Read(reader, allowsNonLoopback),
+            Otlp = OtlpReceiverOptions.Read(reader, database.Otlp, allowsNonLoopback),
             Query = QueryOptions.Read(reader) with { AllowsPartial = reader.Get(ShardingSettings.PartialResults) == PartialResults.Allow },
             Push = PushOptions.Read(reader),
             Ingest = IngestOptions.Read(reader),
@@ -105,41 +110,31 @@ internal sealed record ServerOptions : EndpointOptions
             Stream = StreamOptions.Read(reader),
             DashboardsDirectory = DashboardSettings.ReadDirectory(reader),
             Telemetry = TelemetryOptions.Read(reader),
-            Storage = WithMemtables(ReadStorage(reader), reader),
+            Storage = database.Storage,
             InEffect = [.. Settings.All.Select(setting => (setting, reader.TextsOf(setting)))],
             Layers = layers,
         };
     }
 
-    // If only one of shard count and memtable size is set, the other is derived from it.
-    private static Storage.StorageOptions WithMemtables(Storage.StorageOptions options, SettingReader reader)
+    // A server has its process to itself, so some of its defaults differ from the library's.
+    private static TimeSeriesDatabaseOptions ReadDatabase(SettingReader reader)
     {
-        options = reader.IsSet(Settings.StorageShardCount) ? options with { ShardCount = (int)reader.Get(Settings.StorageShardCount) } : options;
-        options = reader.IsSet(Settings.StorageMaxReplayBytes) ? options with { MaxReplayBytes = reader.Get(Settings.StorageMaxReplayBytes) } : options;
-        return reader.IsSet(Settings.StorageMemtableBytes) ? options with { MemtableBytes = reader.Get(Settings.StorageMemtableBytes) } : options;
+        var database = new TimeSeriesDatabaseOptions
+        {
+            Storage = new()
+            {
+                Budget = MemtableBudget.Of(MemoryBudget.Server),
+                NewSeriesHeapLimit = MemorySettings.NewSeriesHeapLimit.Default,
+                CollectGarbage = true,
+                ScrubBytesPerSecond = StorageSettings.ScrubRate.Default,
+                LabelsDatabasesWhenNew = true,
+                RetentionBytes = reader.Get(StorageSettings.RetentionBytes),
+                Tier = TierSettings.Read(reader),
+            },
+        };
+        DatabaseBindings.Read(reader).ForEach(binding => binding.Apply(database));
+        return database;
     }
-
-    private static Storage.StorageOptions ReadStorage(SettingReader reader) => new()
-    {
-        MemtableAge = reader.Get(Settings.StorageMemtableAge),
-        WalSegmentBytes = reader.Get(Settings.StorageWalSegmentBytes),
-        WalSyncInterval = reader.Get(Settings.StorageWalSyncInterval),
-        Retention = reader.Get(Settings.StorageRetention),
-        RetentionGrace = reader.Get(Settings.StorageRetentionGrace),
-        ScrubBytesPerSecond = reader.Get(Settings.StorageScrubRate),
-        ScrubInterval = reader.Get(Settings.StorageScrubInterval),
-        RetentionRules = [.. reader.GetAll(Settings.StorageRetentionRules).Select(rule => rule!)],
-        RollupRules = [.. reader.GetAll(Settings.StorageRollupRules).Select(rule => rule!)],
-        RetentionBytes = reader.Get(Settings.StorageRetentionBytes),
-        EnforceRetentionPolicies = reader.Get(Settings.StorageEnforceRetentionPolicies),
-        MaxFields = (int)reader.Get(Settings.WriteMaxFields),
-        MaxExemplars = (int)reader.Get(Settings.StorageMaxExemplars),
-        AllowUnlockedFolder = reader.Get(Settings.StorageAllowUnlockedFolder),
-        LabelsDatabasesWhenNew = reader.Get(WriteSettings.AddDatabaseLabel) ?? true,
-        Tier = TierSettings.Read(reader),
-        CollectGarbage = true,
-        NewSeriesHeapLimit = reader.Get(MemorySettings.NewSeriesHeapLimit),
-    };
 
     private static bool HasTokens(string directory)
     {

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 
 namespace Tsdb.Server.Configuration;
 

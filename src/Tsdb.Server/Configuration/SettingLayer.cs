@@ -1,5 +1,5 @@
 using System.Collections;
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 
 namespace Tsdb.Server.Configuration;
 

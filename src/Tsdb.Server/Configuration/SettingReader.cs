@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Monitoring.Http;
 
 namespace Tsdb.Server.Configuration;
@@ -24,7 +24,7 @@ internal sealed class SettingReader : ISettingReader
         }
     }
 
-    /// <summary>Returns true if any layer sets the setting.</summary>
+    /// <inheritdoc/>
     public bool IsSet(Setting setting) => Find(setting).Layer is not null;
 
     /// <inheritdoc/>

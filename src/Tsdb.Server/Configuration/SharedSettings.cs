@@ -1,4 +1,4 @@
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 
 namespace Tsdb.Server.Configuration;
 
@@ -7,14 +7,15 @@ internal static class SharedSettings
 {
     public static IReadOnlyList<Setting> All { get; } =
     [
-        Settings.StorageRetention, Settings.StorageRetentionRules, Settings.StorageRollupRules, Settings.StorageRetentionBytes, Settings.StorageRetentionGrace,
-        Settings.StorageEnforceRetentionPolicies, Settings.WriteMaxFields, TierSettings.Url, TierSettings.After, TierSettings.Grace,
+        StorageSettings.Retention, StorageSettings.RetentionRules, StorageSettings.RollupRules, StorageSettings.RetentionBytes, StorageSettings.RetentionGrace,
+        StorageSettings.EnforceRetentionPolicies, StorageSettings.MaxFields, TierSettings.Url, TierSettings.After, TierSettings.Grace,
         WriteSettings.AddDatabaseLabel, WriteSettings.MaxLineBytes, WriteSettings.MaxLabels, WriteSettings.MaxLabelNameBytes, WriteSettings.MaxLabelValueBytes,
         WriteSettings.MaxStringBytes, WriteSettings.StoreStrings,
         IngestSettings.HaReplicaLabel, IngestSettings.HaClusterLabel, IngestSettings.HaFailoverTimeout, IngestSettings.HaMaxClusters,
-        OtlpSettings.TranslationStrategy, OtlpSettings.PromoteResourceAttributes, OtlpSettings.PromoteAllResourceAttributes,
-        OtlpSettings.IgnoreResourceAttributes, OtlpSettings.KeepIdentifyingResourceAttributes, OtlpSettings.ConvertHistogramsToNhcb,
-        OtlpSettings.KeepStartTimes, OtlpSettings.PromoteScopeMetadata, OtlpSettings.KeepCollidingAttributes,
+        OtlpTranslationSettings.TranslationStrategy, OtlpTranslationSettings.PromoteResourceAttributes, OtlpTranslationSettings.PromoteAllResourceAttributes,
+        OtlpTranslationSettings.IgnoreResourceAttributes, OtlpTranslationSettings.KeepIdentifyingResourceAttributes,
+        OtlpTranslationSettings.ConvertHistogramsToNhcb, OtlpTranslationSettings.KeepStartTimes, OtlpTranslationSettings.PromoteScopeMetadata,
+        OtlpTranslationSettings.KeepCollidingAttributes,
     ];
 
     /// <summary>Finds a setting by its key, its option or their last part: <c>Storage:Retention</c>, <c>storage-retention</c>, <c>retention</c>.</summary>

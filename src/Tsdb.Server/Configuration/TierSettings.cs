@@ -1,4 +1,4 @@
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Objects;
 using Tsdb.ObjectStorage;
 using Tsdb.Storage.Files;
@@ -77,7 +77,7 @@ internal static class TierSettings
             return null;
         }
 
-        string directory = Path.TrimEndingDirectorySeparator(Path.GetFullPath(reader.Get(Settings.DataDirectory)));
+        string directory = Path.TrimEndingDirectorySeparator(Path.GetFullPath(reader.Get(StorageSettings.DataDirectory)));
         if (Path.IsPathFullyQualified(url) && $"{Path.GetFullPath(url)}{Path.DirectorySeparatorChar}"
             .StartsWith($"{directory}{Path.DirectorySeparatorChar}", StringComparison.Ordinal))
         {

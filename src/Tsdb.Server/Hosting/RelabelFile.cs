@@ -1,4 +1,4 @@
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Files;
 using Tsdb.Model.Labels;

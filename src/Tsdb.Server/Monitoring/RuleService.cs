@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Tenants;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Placement;
 using Tsdb.Monitoring.Configuration;
 using Tsdb.Monitoring.Sources;

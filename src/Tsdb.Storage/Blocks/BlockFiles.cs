@@ -21,12 +21,13 @@ namespace Tsdb.Storage.Blocks;
 /// <param name="time">The clock, for ids.</param>
 /// <param name="random">The random source, for ids.</param>
 /// <param name="log">Logs corruption, once per block.</param>
-internal sealed class BlockFiles(DataDirectory dataDirectory, IFileSystem files, TimeProvider time, Random random, ILogger log)
+/// <param name="memoryBytes">The memory that the database may use; null for the library's share.</param>
+internal sealed class BlockFiles(DataDirectory dataDirectory, IFileSystem files, TimeProvider time, Random random, ILogger log, long? memoryBytes = null)
 {
     private const int DecodedShare = 64; // cache for decoded values: 1/64 of memory
 
     private readonly Lock _gate = new(); // guards random
-    private readonly DecodeCacheBudget _decodedBudget = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / DecodedShare);
+    private readonly DecodeCacheBudget _decodedBudget = new((memoryBytes ?? MemoryBudget.Guest.Bytes) / DecodedShare);
 
     /// <summary>Deletes blocks that the MANIFEST no longer lists.</summary>
     public ObsoleteBlocks Obsolete { get; } = new(files, log);

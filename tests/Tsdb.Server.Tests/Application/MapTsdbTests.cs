@@ -159,7 +159,7 @@ public sealed class MapTsdbTests
     }
 
     [TestCase("Tsdb:Query:QueueLength", "many", "must be 0 to 100000")]
-    [TestCase("Tsdb:Query:Timeout", "5s", "AddTimeSeriesDatabase")]
+    [TestCase("Tsdb:Http:AllowedOrigin", "none", "no effect")]
     public async Task MapTsdb_BadSetting_NamesIt(string key, string value, string expected) => await Assert.ThatAsync(
         () => TestApplication.StartAsync(builder => builder.Configuration[key] = value, app => app.MapTsdb()),
         Throws.InvalidOperationException.With.Message.Contain(key).And.Message.Contain(expected));

@@ -1,5 +1,5 @@
 using System.Collections;
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Tests.Configuration;

@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Server.Configuration;
 using Tsdb.Testing.Files;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Tests.Configuration;
@@ -57,7 +57,7 @@ public sealed class SettingFileTests
     public void Read_EmptyRuleList_ClearsRules()
     {
         using var file = new TemporaryFile("""{ "Tsdb": { "Storage": { "RetentionRules": [] } } }"""u8.ToArray());
-        SettingLayer lowerPriority = SettingLayer.OfOptions([(Settings.StorageRetentionRules, ["{env=\"dev\"} 7d"])]);
+        SettingLayer lowerPriority = SettingLayer.OfOptions([(StorageSettings.RetentionRules, ["{env=\"dev\"} 7d"])]);
         Assert.That(ServerOptions.Read([lowerPriority, SettingLayer.OfFile(SettingFile.Read(file.Path))]).Storage.RetentionRules, Is.Empty);
     }
 

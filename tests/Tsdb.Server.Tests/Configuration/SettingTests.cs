@@ -1,4 +1,5 @@
 using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Writing;
 using Tsdb.Server.Configuration;
 
@@ -11,7 +12,7 @@ public sealed class SettingTests
     {
         Assert.That(QuerySettings.MaxPointsPerSeries.Option, Is.EqualTo("--query-max-points-per-series"));
         Assert.That(QuerySettings.MaxPointsPerSeries.Variable, Is.EqualTo("TSDB__Query__MaxPointsPerSeries"));
-        Assert.That(Settings.DataDirectory.Option, Is.EqualTo("--data-dir"));
+        Assert.That(StorageSettings.DataDirectory.Option, Is.EqualTo("--data-dir"));
     }
 
     [Test]
@@ -20,7 +21,7 @@ public sealed class SettingTests
         Type[] lists = [typeof(Settings), typeof(AccessSettings), typeof(ProviderSettings), typeof(OtlpSettings),
             typeof(MemorySettings), typeof(PushSettings), typeof(IngestSettings), typeof(StreamSettings), typeof(TelemetrySettings), typeof(ShardingSettings),
             typeof(UdpSettings), typeof(MonitoringSettings), typeof(InfluxSettings), typeof(TierSettings), typeof(HttpSettings), typeof(WriteSettings),
-            typeof(QuerySettings), typeof(DashboardSettings)];
+            typeof(QuerySettings), typeof(DashboardSettings), typeof(StorageSettings), typeof(OtlpTranslationSettings)];
         int declared = lists.SelectMany(list => list.GetProperties()).Count(property => typeof(Setting).IsAssignableFrom(property.PropertyType));
         Assert.That(Settings.All.Distinct().Count(), Is.EqualTo(declared));
     }
@@ -44,7 +45,7 @@ public sealed class SettingTests
     [TestCase("1GiB", 1 << 30)]
     [TestCase("1.5 MiB", 3 << 19)]
     public void Size_WithOrWithoutUnit_IsParsed(string text, long bytes) =>
-        Assert.That(Read((Settings.StorageMemtableBytes.Key, text)).Storage.MemtableBytes, Is.EqualTo(bytes));
+        Assert.That(Read((StorageSettings.MemtableBytes.Key, text)).Storage.MemtableBytes, Is.EqualTo(bytes));
 
     [TestCase("Storage:MemtableBytes", "1KiB")]
     [TestCase("Storage:MemtableBytes", "9999999999999999999TiB")]
@@ -98,13 +99,13 @@ public sealed class SettingTests
         Assert.That(Read((WriteSettings.Durability.Key, "Interval")).Write.Durability, Is.EqualTo(Durability.Interval));
 
     [Test]
-    public void Read_Forever_MeansNoRetention() => Assert.That(Read((Settings.StorageRetention.Key, "forever")).Storage.Retention, Is.Null);
+    public void Read_Forever_MeansNoRetention() => Assert.That(Read((StorageSettings.Retention.Key, "forever")).Storage.Retention, Is.Null);
 
     [Test]
     public void Read_RetentionRules_AreSelectorsWithDurations()
     {
         SettingLayer layer = SettingLayer.OfOptions(
-            [(Settings.StorageRetentionRules, ["{env=~\"dev|test\", host!=\"a b\"}\u00A07d", "up{keep=\"yes\"}  forever"])]);
+            [(StorageSettings.RetentionRules, ["{env=~\"dev|test\", host!=\"a b\"}\u00A07d", "up{keep=\"yes\"}  forever"])]);
         IReadOnlyList<Storage.RetentionRule> rules = ServerOptions.Read([layer]).Storage.RetentionRules;
 
         Assert.That(rules.Select(rule => rule.Retention), Is.EqualTo(new TimeSpan?[] { TimeSpan.FromDays(7), null }));
@@ -120,13 +121,13 @@ public sealed class SettingTests
     [TestCase("rate(up[1m]) 7d", "series selector")]
     [TestCase("{} 7d", "matcher")]
     public void Read_InvalidRetentionRule_ReportsCause(string text, string expected) => Assert.That(
-        () => Read((Settings.StorageRetentionRules.Key, text)),
+        () => Read((StorageSettings.RetentionRules.Key, text)),
         Throws.TypeOf<SettingException>().With.Message.Contains(expected).And.Message.Contains("Storage:RetentionRules"));
 
     [Test]
     public void Read_RollupRules_AreSelectorsWithResolutionAndRetention()
     {
-        SettingLayer layer = SettingLayer.OfOptions([(Settings.StorageRollupRules, ["{env=\"prod\"} 5m 2y", "{env=\"prod\"} 1h forever"])]);
+        SettingLayer layer = SettingLayer.OfOptions([(StorageSettings.RollupRules, ["{env=\"prod\"} 5m 2y", "{env=\"prod\"} 1h forever"])]);
         IReadOnlyList<Storage.RollupRule> rules = ServerOptions.Read([layer]).Storage.RollupRules;
 
         Assert.That(rules.Select(rule => rule.Resolution), Is.EqualTo(new[] { TimeSpan.FromMinutes(5), TimeSpan.FromHours(1) }));
@@ -138,18 +139,18 @@ public sealed class SettingTests
     [TestCase("{env=\"prod\"} 1s 2y", "10s to 1d")]
     [TestCase("{env=~\"(\"} 5m 2y", "missing closing )")]
     public void Read_InvalidRollupRule_ReportsCause(string text, string expected) => Assert.That(
-        () => Read((Settings.StorageRollupRules.Key, text)),
+        () => Read((StorageSettings.RollupRules.Key, text)),
         Throws.TypeOf<SettingException>().With.Message.Contains(expected).And.Message.Contains("Storage:RollupRules"));
 
     [TestCase("unlimited", null)]
     [TestCase("10GiB", 10L << 30)]
     public void Read_RetentionBytes_IsSizeOrUnlimited(string text, long? bytes) =>
-        Assert.That(Read((Settings.StorageRetentionBytes.Key, text)).Storage.RetentionBytes, Is.EqualTo(bytes));
+        Assert.That(Read((StorageSettings.RetentionBytes.Key, text)).Storage.RetentionBytes, Is.EqualTo(bytes));
 
     [Test]
     public void Read_SingleValueGivenTwice_Throws()
     {
-        SettingLayer layer = SettingLayer.OfOptions([(Settings.DataDirectory, ["a", "b"])]);
+        SettingLayer layer = SettingLayer.OfOptions([(StorageSettings.DataDirectory, ["a", "b"])]);
         Assert.That(() => ServerOptions.Read([layer]), Throws.TypeOf<SettingException>().With.Message.Contains("takes one value, but has 2"));
     }
 

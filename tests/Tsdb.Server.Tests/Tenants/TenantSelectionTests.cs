@@ -1,3 +1,4 @@
+using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Placement;
 using Tsdb.Server.Configuration;
 using Tsdb.Storage;

@@ -3,6 +3,7 @@ using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
 

@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;

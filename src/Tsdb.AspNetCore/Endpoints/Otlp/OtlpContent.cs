@@ -1,6 +1,6 @@
 using Microsoft.Net.Http.Headers;
-using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Ingest.Otlp;
 
 namespace Tsdb.AspNetCore.Endpoints.Otlp;

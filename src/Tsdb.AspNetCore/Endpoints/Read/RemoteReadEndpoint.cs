@@ -7,6 +7,7 @@ using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Ingest.RemoteRead;
 using Tsdb.Model.Reading;
 

@@ -6,6 +6,7 @@ using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Ingest.RemoteWrite;
 
 namespace Tsdb.AspNetCore.Endpoints.RemoteWrite;

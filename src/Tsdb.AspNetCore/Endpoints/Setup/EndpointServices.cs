@@ -18,6 +18,7 @@ using Tsdb.AspNetCore.Live;
 using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Files;
 using Tsdb.Query;
 using Tsdb.Query.Analysis;

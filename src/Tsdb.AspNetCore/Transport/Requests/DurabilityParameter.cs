@@ -1,4 +1,5 @@
 using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Writing;
 
 namespace Tsdb.AspNetCore.Transport.Requests;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Ingest;
 using Tsdb.Ingest.RemoteWrite;
 using ZstdSharp;

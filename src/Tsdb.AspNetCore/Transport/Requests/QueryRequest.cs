@@ -1,5 +1,5 @@
 using System.Globalization;
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Query;
 
 namespace Tsdb.AspNetCore.Transport.Requests;

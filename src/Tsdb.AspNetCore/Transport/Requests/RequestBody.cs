@@ -1,7 +1,7 @@
 using System.IO.Pipelines;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http.Features;
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Ingest;
 using ZstdSharp;
 using ZstdSharp.Unsafe;

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Numerics;
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 

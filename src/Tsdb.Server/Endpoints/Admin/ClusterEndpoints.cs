@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Endpoints;
 using Tsdb.AspNetCore.Endpoints.Admin;
 using Tsdb.AspNetCore.Endpoints.Documentation;
@@ -7,6 +6,7 @@ using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Membership;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;

@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Text.Unicode;
-using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Labels;
 

@@ -1,7 +1,7 @@
-using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Embedded.Configuration;
 using Tsdb.InfluxQL;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.Server.Endpoints.Influx3.Tables;

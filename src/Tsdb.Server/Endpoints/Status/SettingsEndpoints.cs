@@ -3,11 +3,11 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Tsdb.AspNetCore.Access;
-using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Endpoints;
 using Tsdb.AspNetCore.Endpoints.Documentation;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Json;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Monitoring;
 

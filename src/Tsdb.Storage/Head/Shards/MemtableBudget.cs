@@ -1,9 +1,10 @@
+using Tsdb.Model.Placement;
 using Tsdb.Storage.Head.Memtable;
 
 namespace Tsdb.Storage.Head.Shards;
 
 /// <summary>Derives the default shard count and memtable size, so that all memtables together use at most 25% of the memory.</summary>
-/// <param name="MemoryBytes">The memory the process may use.</param>
+/// <param name="MemoryBytes">The memory the database may use.</param>
 /// <param name="CpuCount">The number of CPUs it may use.</param>
 internal readonly record struct MemtableBudget(long MemoryBytes, int CpuCount)
 {
@@ -16,11 +17,11 @@ internal readonly record struct MemtableBudget(long MemoryBytes, int CpuCount)
     private const int Share = 4;               // queries get another 25% of the memory
     private const int MemtablesOfShard = Shard.MaxFrozenMemtables + 1;
 
-    /// <summary>The resources of this process, respecting container limits.</summary>
-    public static MemtableBudget OfProcess { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, Environment.ProcessorCount);
-
     /// <summary>The maximum useful shard count.</summary>
     public int MaxShards => Math.Clamp(CpuCount, 1, 64);
+
+    /// <summary>Returns the budget for a share of this process's memory, and all its CPUs.</summary>
+    public static MemtableBudget Of(MemoryBudget memory) => new(memory.Bytes, Environment.ProcessorCount);
 
     /// <summary>The default shard count: one per CPU, limited by memory.</summary>
     /// <param name="memtableBytes">The configured memtable size, if any.</param>

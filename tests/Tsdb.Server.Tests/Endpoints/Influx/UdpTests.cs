@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Server.Endpoints.Influx;
 using Tsdb.Server.Tests.Clustering;
 using Tsdb.Server.Tests.Configuration;

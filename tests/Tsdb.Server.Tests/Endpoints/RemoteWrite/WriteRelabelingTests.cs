@@ -1,6 +1,6 @@
 using System.Net.Http.Headers;
 using Microsoft.Extensions.DependencyInjection;
-using Tsdb.AspNetCore.Configuration;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Tests.Configuration;
 using Tsdb.Testing.Files;

@@ -1,6 +1,6 @@
 using Tsdb.Model.Writing;
 
-namespace Tsdb.AspNetCore.Configuration;
+namespace Tsdb.Embedded.Configuration;
 
 /// <summary>The settings of the write endpoints.</summary>
 internal static class WriteSettings

@@ -7,7 +7,7 @@ using Tsdb.Query.Syntax.Tree;
 using Tsdb.Storage;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
-namespace Tsdb.Server.Configuration;
+namespace Tsdb.Embedded.Configuration;
 
 /// <summary>Parses per-series rules: a selector followed by space-separated values.</summary>
 internal static class SeriesRule

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Tsdb.Model.Time;
 
-namespace Tsdb.AspNetCore.Configuration;
+namespace Tsdb.Embedded.Configuration;
 
 /// <summary>Factories for each type of setting, with its syntax and validation.</summary>
 internal static class SettingTypes

@@ -1,4 +1,4 @@
-namespace Tsdb.AspNetCore.Configuration;
+namespace Tsdb.Embedded.Configuration;
 
 /// <summary>Describes one setting: its names, allowed values and <c>--help</c> text. Immutable.</summary>
 /// <param name="Key">The key below <c>Tsdb</c> in a configuration file, such as <c>Query:Timeout</c>. The other names are derived from it.</param>

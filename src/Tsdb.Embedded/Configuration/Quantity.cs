@@ -1,7 +1,7 @@
 using System.Globalization;
 using Tsdb.Model.Time;
 
-namespace Tsdb.AspNetCore.Configuration;
+namespace Tsdb.Embedded.Configuration;
 
 /// <summary>Parses durations and sizes. Ambiguous input is rejected with a message that suggests the correct form.</summary>
 internal static class Quantity

@@ -1,4 +1,6 @@
-namespace Tsdb.AspNetCore.Configuration;
+using Tsdb.Model.Placement;
+
+namespace Tsdb.Embedded.Configuration;
 
 /// <summary>The settings of PromQL queries.</summary>
 internal static class QuerySettings
@@ -32,7 +34,7 @@ internal static class QuerySettings
         "Query:MaxBytes", QueryDefaults.MaxBytesPerQuery, 1L << 20, 1L << 40, "Maximum memory per query.");
 
     public static Setting<long> MaxTotalBytes { get; } = SettingTypes.Size(
-        "Query:MaxTotalBytes", MemorySettings.ShareOfMemory(4), 1L << 20, 1L << 40,
+        "Query:MaxTotalBytes", MemoryBudget.Server.QueryBytes, 1L << 20, 1L << 40,
         "Maximum memory of all queries. A query that would exceed it gets 503.") with
     {
         DefaultRule = "1/4 of memory",

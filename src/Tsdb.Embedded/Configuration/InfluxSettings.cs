@@ -1,6 +1,6 @@
 using Tsdb.InfluxQL;
 
-namespace Tsdb.AspNetCore.Configuration;
+namespace Tsdb.Embedded.Configuration;
 
 /// <summary>The settings of InfluxQL.</summary>
 internal static class InfluxSettings
