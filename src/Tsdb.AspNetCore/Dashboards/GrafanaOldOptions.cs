@@ -84,16 +84,23 @@ internal static class GrafanaOldOptions
 
     public static Panel OfTable(Panel panel, JsonElement source, List<string> notes)
     {
-        if (source.Member("sort", "col").Number() is > 0 and var column)
-        {
-            notes.Add($"skipped sorting by column number {column + 1}");
-        }
+        double? sorted = source.Member("sort", "col").Number() is > 0 and var column ? column : null; // column 0 is the time
 
         // Only the first style that matches applies, so each resets what those after it have set.
         JsonElement[] styles = [.. source.Member("styles").Items().DistinctBy(style => style.Member("pattern").Text()).Reverse()];
         if (source.Member("transform").Text() is null or "table")
         {
-            return panel with { Overrides = [.. styles.SelectMany(OverridesOf)] };
+            return panel with
+            {
+                Overrides = [.. styles.SelectMany(OverridesOf)],
+                SortBy = sorted is null ? null : $"#{(int)sorted}",
+                Descending = sorted is not null && source.Member("sort", "desc").IsTrue() ? true : null,
+            };
+        }
+
+        if (sorted is not null)
+        {
+            notes.Add("skipped the sort order");
         }
 
         // The other transforms name their columns differently, so only the style of the values applies.

@@ -89,12 +89,12 @@ public sealed class GrafanaOptionsTests
                       {'name': 'RAM',
         """ + Converted + "}]")]
     [TestCase(
-        "'type': 'table-old', " + Tables + """
+        "'type': 'table-old', 'sort': {'col': 3, 'desc': true}, " + Tables + """
         , 'styles': [{'pattern': 'Time', 'type': 'date'}, {'pattern': 'Value #Mem', 'alias': 'RAM', 'type': 'number', 'unit': 'percent', 'colorMode': 'cell',
                       'thresholds': ['80'], 'colors': ['green', 'red', 'blue']}, {'pattern': '/.*/', 'type': 'hidden'}]
         """,
         """
-        'type': 'table', 'queries': [{'query': 'a', 'legend': 'Value #A'}, {'query': 'b', 'legend': 'Value #Mem'}],
+        'type': 'table', 'queries': [{'query': 'a', 'legend': 'Value #A'}, {'query': 'b', 'legend': 'Value #Mem'}], 'sortBy': '#3', 'descending': true,
         'overrides': [{'pattern': '.*', 'hidden': true}, {'pattern': '^Value #Mem$', 'rename': 'RAM', 'hidden': false, 'unit': 'percent', 'mappings': [],
         """ + Converted + "}]")]
     public void Parse_GrafanaOptions_AreConvertedWithoutNotes(string members, string options)

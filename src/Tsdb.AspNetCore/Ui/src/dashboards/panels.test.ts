@@ -9,7 +9,7 @@ import { checkedOptions } from "./checkedOptions";
 import { themedColor } from "./colors";
 import { distinctNames, namesOf } from "./legends";
 import { fieldResolver, invalidPatterns, withoutQuery } from "./overrides";
-import { rowsOf } from "./rows";
+import { numberedColumn, rowsOf } from "./rows";
 import { traceOf } from "./traces";
 import { displayOf, displayOfLabel, gaugeRange, reduced } from "./values";
 
@@ -120,6 +120,11 @@ test("one series joins many, but many do not join many", () => {
 
 test("the columns of an InfluxQL statement share a row", () => {
   expect(table(["used", "free"].map((column, i) => ({ ...line(0, { __name__: `disk.${column}`, host: "a" }, i), column })))).toEqual(["a 0 1"]);
+});
+
+test("columns are numbered by query", () => {
+  const lines = [line(0, { host: "a" }, 1), line(1, { disk: "d", host: "a" }, 2)];
+  expect(["#2", "#3", "#5", "2"].map((name) => numberedColumn(lines, name))).toEqual(["value 0 ", "label disk", undefined, undefined]);
 });
 
 test("labels that are not keys may differ", () => {

@@ -1,4 +1,4 @@
-import { type Labels, nameLabel, without } from "../promql/labels";
+import { countValues, type Labels, nameLabel, without } from "../promql/labels";
 import { groupBy } from "../series/groupBy";
 import type { Line } from "../series/lines";
 
@@ -12,6 +12,17 @@ type Pair = [row: Row, added: Row];
 
 /** Identifies the value column of a line. A PromQL query has one, and an InfluxQL statement may have several. */
 export const columnKeyOf = ({ position, column = "" }: Pick<Line, "position" | "column">) => `value ${position} ${column}`;
+
+export const labelKeyOf = (name: string) => `label ${name}`;
+
+/** Returns the key of the column `#1`, `#2` and so on. They are counted by query, its new labels before its values, as in Grafana's old tables. */
+export function numberedColumn(lines: Line[], name = ""): string | undefined {
+  const keys = [...groupBy(lines, ({ position }) => String(position)).values()].flatMap((own) => [
+    ...[...countValues(own.map(({ labels, column }) => (column === undefined ? labels : without(labels, nameLabel)))).keys()].map(labelKeyOf),
+    ...own.map(columnKeyOf),
+  ]);
+  return name.startsWith("#") ? [...new Set(keys)][Number(name.slice(1)) - 1] : undefined;
+}
 
 /** Joins the lines of several queries on the labels that they share, or only on those in `keys`. Every line is in at least one row. */
 export function rowsOf(lines: Line[], keys?: string[]): Row[] {

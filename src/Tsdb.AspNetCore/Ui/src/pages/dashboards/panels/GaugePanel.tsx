@@ -23,7 +23,7 @@ export function GaugePanel(props: BodyProps) {
             ))}
             <path class="track" d={arc(40, 0, 1)} />
             <path class="level" d={arc(40, 0, fraction)} style={style} />
-            <text y="7" font-size={Math.min(18, 104 / text.length)} style={style}>
+            <text y="7" font-size={Math.min(18, 90 / text.length)} style={style}>
               {text}
             </text>
           </svg>

@@ -63,7 +63,7 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
   };
   return (
     <div class="card panel" aria-busy={!data && !error}>
-      <div class="row tight panel-head">
+      <div class={widthOf(panel) < 4 ? "row tight panel-head narrow" : "row tight panel-head"}>
         {title ? (
           <h3 title={title}>
             <bdi>{title}</bdi>

@@ -1,6 +1,6 @@
 import { useMemo } from "preact/hooks";
 import { type Field, fieldResolver, isCalled } from "../../../dashboards/overrides";
-import { columnKeyOf, type Row, rowsOf } from "../../../dashboards/rows";
+import { columnKeyOf, labelKeyOf, numberedColumn, type Row, rowsOf } from "../../../dashboards/rows";
 import { type Display, displayOfLabel, displayOfLine, reduced } from "../../../dashboards/values";
 import { interpolateText } from "../../../dashboards/variables";
 import { countValues, labelTitle } from "../../../promql/labels";
@@ -39,7 +39,7 @@ export function TablePanel(props: BodyProps) {
     const labelColumns = [...countValues(rows.map(({ labels }) => labels)).keys()].map((name): FieldColumn => {
       const field = resolve({ name });
       const sortBy = ({ labels }: Row) => labels.get(name) ?? "";
-      return { ...columnOf(`label ${name}`, field, rows, (row) => displayOfLabel(sortBy(row), field)), sortBy };
+      return { ...columnOf(labelKeyOf(name), field, rows, (row) => displayOfLabel(sortBy(row), field)), sortBy };
     });
     const valueColumns = queries.flatMap(({ legend = "" }, position) => {
       const title = interpolateText(legend.replace(/\{\{[^{}]*\}\}/g, ""), bindings).trim();
@@ -60,7 +60,8 @@ export function TablePanel(props: BodyProps) {
     });
     const rank = ({ field }: FieldColumn) => [...order, field.name].findIndex((name) => isCalled(field, name));
     const all = [...labelColumns, ...valueColumns].sort((a, b) => rank(a) - rank(b));
-    const sorted = all.find(({ field }) => isCalled(field, panel.sortBy));
+    const numbered = numberedColumn(lines, panel.sortBy);
+    const sorted = all.find(({ key, field }) => key === numbered || isCalled(field, panel.sortBy));
     return { rows, columns: all.filter(({ field }) => !field.hidden), sort: sorted && { ...sorted, direction: panel.descending ? -1 : 1 } };
   }, [lines, utc.value]);
   return <VirtualTable label={panel.title || "Values"} rows={rows} columns={columns} defaultSort={sort} />;

@@ -24,7 +24,9 @@ export function TimeSeriesPanel(props: BodyProps) {
   const assignments = useRef<string[]>([]);
   const [only, setOnly] = useState<string>();
   const styled = useMemo(() => {
-    assignments.current = assignStyles(lines, assignments.current);
+    // A line with its own color must not be among the gray ones.
+    const ranked = lines.map(({ id, prominence, field }) => ({ id, prominence: prominence + (field.color ? 1 : 0) }));
+    assignments.current = assignStyles(ranked, assignments.current);
     return lines.map((line) => ({
       ...traceOf(line, line.field, panel, utc.value),
       name: line.name,
