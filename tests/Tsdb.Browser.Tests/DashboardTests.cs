@@ -88,7 +88,7 @@ public sealed class DashboardTests : WebPageTest
                 type,
                 title = Hostile,
                 description = Hostile,
-                targets = new[] { new { expr = type == "heatmap" ? buckets : cpu, legendFormat = "{{html}} <b>{{mode}}</b>" } },
+                targets = new[] { new { expr = type == "heatmap" ? buckets : cpu, instant = type == "table", legendFormat = "{{html}} <b>{{mode}}</b>" } },
             }),
         });
         await OpenAsync("?page=dashboards");
