@@ -25,7 +25,8 @@ public sealed class GrafanaOptionsTests
         """
         'type': 'bargauge', 'fieldConfig': {'defaults': {'min': 100, 'max': 300, 'displayName': 'On ${__field.labels.host}',
           'thresholds': {'mode': 'percentage', 'steps': [{'color': 'blue'}, {'color': '#EAB839', 'value': 50}]},
-          'mappings': [{'type': 'value', 'options': {'1': {'text': 'Up', 'color': 'green'}}}, {'type': 'range', 'options': {'to': 0, 'result': {'text': 'Low'}}},
+          'mappings': [{'type': 'value', 'options': {'1': {'text': 'Up', 'color': 'green'}}},
+                       {'type': 'range', 'options': {'to': 0, 'result': {'text': 'Low'}}},
                        {'type': 'special', 'options': {'match': 'null', 'result': {'text': 'N/A'}}}, {'type': 1, 'value': '2', 'text': 'Old'}]}}
         """,
         """
@@ -63,7 +64,8 @@ public sealed class GrafanaOptionsTests
         'fieldConfig': {'defaults': {'custom': {'stacking': {'mode': 'normal', 'group': 'A'}}}, 'overrides': [
           {'matcher': {'id': 'byName', 'options': 'Total'}, 'properties': [{'id': 'custom.stacking', 'value': {'group': false, 'mode': 'normal'}}]},
           {'matcher': {'id': 'byName', 'options': 'Limit'}, 'properties': [{'id': 'custom.drawStyle', 'value': 'points'}]},
-          {'matcher': {'id': 'byFrameRefID', 'options': 'B'}, 'properties': [{'id': 'custom.axisPlacement', 'value': 'right'}, {'id': 'unit', 'value': 'volt'}]},
+          {'matcher': {'id': 'byFrameRefID', 'options': 'B'},
+           'properties': [{'id': 'custom.axisPlacement', 'value': 'right'}, {'id': 'unit', 'value': 'volt'}]},
           {'matcher': {'id': 'byRegexp', 'options': '.*out'}, 'properties': [{'id': 'custom.transform', 'value': 'negative-Y'}]},
           {'matcher': {'id': 'byValue'}, 'properties': [{'id': 'custom.hideFrom', 'value': {'legend': true, 'viz': false}}]},
           {'matcher': {'id': 'byNames', 'options': {'names': ['a.b']}}, 'properties': [{'id': 'custom.hideFrom', 'value': {'viz': true}}]}]}
