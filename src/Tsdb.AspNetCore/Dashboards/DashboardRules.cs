@@ -62,7 +62,8 @@ internal static class DashboardRules
         Require(panel.Interval is null || IsInterval(panel.Interval), $"{path}.interval", "must be a duration, such as 1m, or a variable");
         Require(panel.Repeat is null || IsVariableName(panel.Repeat), $"{path}.repeat", "must be the name of a variable");
         bool isSection = panel.Type == Panel.Section;
-        Require(isSection != panel.Queries?.Count > 0, $"{path}.queries", isSection ? "must be omitted for a section" : "must have a query");
+        Require(!isSection || panel.Queries is null or [], $"{path}.queries", "must be omitted for a section");
+        Require(isSection || panel.Queries?.Count > 0 || panel.Notes?.Count > 0, $"{path}.queries", "must have a query");
         CheckEach(panel.Queries, $"{path}.queries", Panel.MaxQueries, (query, at) => Require(query.Query.Trim() != "", $"{at}.query", "must not be empty"));
         var defaults = new Override(Unit: panel.Unit, Scale: panel.Scale, Min: panel.Min, Max: panel.Max, Color: panel.Color);
         Check(defaults with { Thresholds = panel.Thresholds, Mappings = panel.Mappings }, panel, path);

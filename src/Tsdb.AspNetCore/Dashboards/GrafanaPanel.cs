@@ -28,6 +28,20 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
         string? type = GrafanaOptions.TypeOf(source, notes);
         (PanelQuery Query, JsonElement Target)[] converted = QueriesOf(source, notes);
         PanelQuery[] queries = [.. converted.Select(one => one.Query)];
+        var placed = new Panel(type ?? "", title, source.Member("description").Text())
+        {
+            Width = (int)Math.Clamp(width ?? 12, 1, Panel.Columns),
+            Height = (int)Math.Clamp(height ?? 8, Panel.MinHeight, Panel.MaxHeight),
+        };
+
+        // The panel keeps its place, because its query can be rewritten in InfluxQL.
+        if (type is not null && queries.Length == 0
+            && source.Member("targets").Items().Select(GrafanaInfluxQuery.OtherLanguageOf).FirstOrDefault(name => name is not null) is { } language)
+        {
+            skipped.Add($"Panel \"{title}\" is empty: {language} is not supported.");
+            return [placed with { Notes = [$"{language} is not supported. Edit the panel to enter InfluxQL or PromQL."] }];
+        }
+
         if (type is null || queries.Length == 0)
         {
             string reason = type is not null ? "it has no PromQL or InfluxQL query"
@@ -38,7 +52,7 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
         }
 
         string? interval = IntervalOf(source) ?? GrafanaInfluxQuery.DefaultInterval(queries);
-        var panel = new Panel(type, title, source.Member("description").Text(), interval, RepeatOf(source), Queries: queries);
+        Panel panel = placed with { Interval = interval, Repeat = RepeatOf(source), Queries = queries };
         panel = new GrafanaOptions(source, [.. converted.Select(one => one.Target)], notes).AddTo(panel);
         panel = panel with { Notes = notes.Count > 0 ? [.. notes.Distinct().Select(note => $"{char.ToUpperInvariant(note[0])}{note[1..]}.")] : null };
         notes.AddRange(source.Member("targets").Items().Where(IsHidden).Select(target => $"skipped query {target.Member("refId").Text()}, which is hidden"));
@@ -52,7 +66,7 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
             skipped.Add($"Panel \"{title}\": {string.Join("; ", notes.Distinct())}.");
         }
 
-        return [panel with { Width = (int)Math.Clamp(width ?? 12, 1, Panel.Columns), Height = (int)Math.Clamp(height ?? 8, Panel.MinHeight, Panel.MaxHeight) }];
+        return [panel];
     }
 
     private static bool? Flag(bool value) => value ? true : null;
@@ -73,7 +87,8 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
             string? sourceType = SourceTypeOf(target) ?? SourceTypeOf(source);
             string? promQL = sourceType is "loki" or "__expr__" or "influxdb" ? null : target.Member("expr").Text(); // others have no member expr
             string? query = promQL ?? (sourceType is null or "influxdb" ? GrafanaInfluxQuery.Of(target) : null);
-            string? reason = query is null ? GrafanaInfluxQuery.OtherLanguageOf(target) is { } language ? $"is {language}" : "is not PromQL or InfluxQL"
+            string? language = GrafanaInfluxQuery.OtherLanguageOf(target);
+            string? reason = query is null ? language is null ? "is not PromQL or InfluxQL" : $"is {language} and not supported"
                 : queries.Count == Panel.MaxQueries ? $"exceeds the limit of {Panel.MaxQueries}"
                 : null;
             if (reason is null)

@@ -63,6 +63,19 @@ public sealed class GrafanaInfluxImportTests
         () => Parse("`panels`: [{`type`: `row`}, {`type`: `graph`, `title`: `P`, `targets`: [{" + members + "}]}]"),
         Throws.TypeOf<DashboardException>().With.Message.StartsWith("No panel can be imported. Panel \"P\""));
 
+    [Test]
+    public void Parse_FluxAndSql_AreNamedOnTheirPanels()
+    {
+        IReadOnlyList<Panel> panels = Parse($$"""
+            `panels`: [{`type`: `stat`, `targets`: [{`query`: `from(bucket: b) |> last()`}]},
+                       {`type`: `stat`, `targets`: [{{Raw}}, {`refId`: `B`, `rawSql`: `SELECT 1`}]}]
+            """).Dashboard.Panels;
+
+        Assert.That(panels[0].Queries, Is.Null);
+        Assert.That(panels[0].Notes!.Single(), Does.StartWith("Flux is not supported."));
+        Assert.That(panels[1].Notes!.Single(), Is.EqualTo("Skipped query B, which is SQL and not supported."));
+    }
+
     private static string Quoted(string text) => text.Replace('`', '"');
 
     private static Panel PanelOf(string members) => Parse("`panels`: [{`type`: `graph`, " + members + "}]").Dashboard.Panels.Single();

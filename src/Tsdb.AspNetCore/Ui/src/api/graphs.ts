@@ -15,9 +15,11 @@ const keyOf = ({ labels }: Series) => labelsText(without(labels, nameLabel));
  * expression has no samples but its values at the steps.
  */
 export async function queryGraph(query: string, grid: Grid, signal: AbortSignal): Promise<QueryResponse> {
-  const [selector] = selectorsOf(query);
   const response = await queryRange(query, grid, limit, signal);
-  if (!selector?.name || selector.text !== query.trim() || !response.series.some(({ values }) => values.length) || grid.end === grid.start) return response;
+  const selector = selectorsOf(query).find(({ name, text }) => name && text === query.trim());
+
+  // The limit cuts only the response: these requests would read all series.
+  if (!selector || response.isTruncated || !response.series.some(({ values }) => values.length) || grid.end === grid.start) return response;
   return withSkippedSamples(response, selector.text, grid, signal).catch((error: Error) => {
     if (signal.aborted) throw error;
     return { ...response, warnings: [...response.warnings, `Only the last sample of each step is shown, without the extremes: ${error.message}`] };

@@ -1,4 +1,4 @@
-import type { Dashboard, Panel } from "../api/dashboards";
+import type { Panel } from "../api/dashboards";
 import { queryGraph } from "../api/graphs";
 import { queryInflux } from "../api/influx";
 import { queryInstant, queryRange } from "../api/queries";
@@ -96,10 +96,6 @@ export async function loadPanel({ queries, aliases, database, range, end, step, 
   };
   return { grid, responses: responses.map(fitted) };
 }
-
-/** The InfluxQL that uses the dashboard's database. */
-export const statementsOf = ({ panels, variables = [] }: Pick<Dashboard, "panels" | "variables">) =>
-  [...variables, ...panels.flatMap((panel) => (panel.database ? [] : (panel.queries ?? [])))].map(({ query = "" }) => query).filter(isInfluxQL);
 
 /** The selectors whose samples determine `$__rate_interval`: those of the first query that uses it. One measurement serves all panels. */
 export function sampledSelectors(panels: Panel[], bindings: Bindings): string[] {

@@ -16,7 +16,6 @@ import { PromQLExtension } from "@prometheus-io/codemirror-promql";
 import { isInfluxQL } from "../influxql/statements";
 import { queryHistory } from "../state/preferences";
 import { influxLanguage } from "./influxLanguage";
-import { suggestInflux } from "./influxSuggestions";
 import { suggest } from "./suggestions";
 
 interface Options {
@@ -83,7 +82,10 @@ export class Editor {
         language.of(languageOf(text)),
         languageSwitch,
         autocompletion({
-          override: [(context) => (startsStatement(context.state.doc.toString()) ? suggestInflux(context, database()) : suggest(context))],
+          override: [
+            async (context) =>
+              startsStatement(context.state.doc.toString()) ? (await import("./influxSuggestions")).suggestInflux(context, database()) : suggest(context),
+          ],
           selectOnOpen: false,
           activateOnTypingDelay: 150,
           interactionDelay: 0,

@@ -3,6 +3,7 @@ import { linesOf } from "../series/lines";
 import type { TargetResponse } from "../series/response";
 import { expectationAt } from "./completion";
 import { gridOf, newest, resampled } from "./drawing";
+import { hasRows, mergedRows } from "./rows";
 import { expandMacros, isInfluxQL } from "./statements";
 import { seriesOf, TableCollector } from "./tables";
 import { measurementsOf } from "./text";
@@ -72,6 +73,14 @@ test("a series with fewer rows than steps is connected, except across an outage"
 test("the newest value may be a string, and may come first", () => {
   const { lines } = linesOf([newest(responseOf("", '"values":[[9,1,"new"],[5,2,"old"]]'))], { start: 99, end: 99, step: 1 });
   expect(lines.map(({ last, text }) => text ?? last)).toEqual([1, "new"]);
+});
+
+test("the rows of several queries are joined by time and tags, and rows with equal times are kept", () => {
+  const first = responseOf("", '"tags":{"k":"x"},"values":[[1,1,"a"],[1,2,"b"]]');
+  const second = { ...responseOf("", '"tags":{"k":"x"},"values":[[1,3,null]]', '"tags":{"k":"y"},"values":[[1,4,null]]'), position: 1 };
+  const { columns, rows } = mergedRows([first, second]);
+  expect([hasRows([first]), hasRows([second]), columns.map(({ name }) => name).join()]).toEqual([true, false, "Time,k,f,s,f,s"]);
+  expect(rows.map((row) => columns.map(({ key }) => row.get(key)).join())).toEqual(["1,x,1,a,3,", "1,x,2,b,,", "1,y,,,4,"]);
 });
 
 test("measurements are found without their qualifiers", () =>

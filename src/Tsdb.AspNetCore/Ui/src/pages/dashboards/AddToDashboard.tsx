@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { createDashboard, type Dashboard, isStored, listDashboards, type Panel, readDashboard, replaceDashboard } from "../../api/dashboards";
 import { defaultDatabase, listDatabases } from "../../api/influx";
-import { statementsOf } from "../../dashboards/loading";
+import { statementsOf } from "../../dashboards/statementsOf";
 import { isInfluxQL } from "../../influxql/statements";
 import { navigate, view } from "../../state/url";
 import { formatDuration } from "../../text/duration";

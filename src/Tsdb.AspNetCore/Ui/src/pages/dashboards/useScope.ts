@@ -1,8 +1,9 @@
 import { useMemo } from "preact/hooks";
 import type { Dashboard } from "../../api/dashboards";
 import { findDatabase } from "../../api/schema";
-import { loadSampleInterval, minSampleInterval, type Scope, sampledSelectors, statementsOf } from "../../dashboards/loading";
+import { loadSampleInterval, minSampleInterval, type Scope, sampledSelectors } from "../../dashboards/loading";
 import { loadOptions } from "../../dashboards/options";
+import { statementsOf } from "../../dashboards/statementsOf";
 import { bind } from "../../dashboards/variables";
 import { view } from "../../state/url";
 import { second } from "../../text/duration";

@@ -5,6 +5,7 @@ import { columns, heightOf, widthOf } from "../../../dashboards/layout";
 import { loadPanel, requestOf, type Scope } from "../../../dashboards/loading";
 import { invalidPatterns } from "../../../dashboards/overrides";
 import { interpolateQuery, interpolateText } from "../../../dashboards/variables";
+import { hasRows } from "../../../influxql/rows";
 import { stepFor } from "../../../series/grid";
 import { maxLines } from "../../../series/lines";
 import { isWide } from "../../../state/preferences";
@@ -15,6 +16,7 @@ import { useRequest } from "../../../widgets/hooks";
 import { Menu } from "../../../widgets/Menu";
 import { BarGaugePanel, GaugePanel } from "./GaugePanel";
 import { HeatmapPanel } from "./HeatmapPanel";
+import { RowsPanel } from "./RowsPanel";
 import { StatPanel } from "./StatPanel";
 import { TablePanel } from "./TablePanel";
 import { TimeSeriesPanel } from "./TimeSeriesPanel";
@@ -41,15 +43,17 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
 
   // After a change of the panel's type, the values of one instant cannot be graphed while the range loads.
   const data = request.step && last?.grid.start === last?.grid.end ? undefined : last;
-  const Body = bodies[panel.type];
-  const hasSeries = data?.responses.some((response) => response.series.length);
+  const listsRows = panel.type === "table" && !panel.reduce && data?.responses.every(({ tables }) => tables) && hasRows(data.responses);
+  const Body = listsRows ? RowsPanel : bodies[panel.type];
+  const hasSeries = listsRows || data?.responses.some((response) => response.series.length);
   const body = useMemo(() => data && hasSeries && <Body panel={panel} bindings={bindings} data={data} />, [panel, bindings, data]);
 
+  const hasQueries = Boolean(panel.queries?.length);
   const title = interpolateText(panel.title, bindings);
   const notes = [...(panel.notes ?? []), ...invalidPatterns(panel).map((pattern) => `An override is ignored: ${pattern} is not a regular expression.`)];
   const warnings = new Set([...notes, ...(data?.responses.flatMap((response) => response.warnings) ?? [])]);
   const count = data?.responses.reduce((sum, { series, isTruncated }) => sum + series.length + Number(isTruncated), 0) ?? 0;
-  if (count > maxLines) warnings.add(`Only ${maxLines} series are shown. Aggregate the query, or narrow it.`);
+  if (count > maxLines && !listsRows) warnings.add(`Only ${maxLines} series are shown. Aggregate the query, or narrow it.`);
   const explore = () => {
     const queries = (panel.queries ?? []).slice(0, maxQueries).map(({ query }) => interpolateQuery(query, bindings));
     navigate({
@@ -74,7 +78,7 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
         <span class="grow" />
         {tools ?? <Button class="quiet explore" icon="open" title={`Open ${title} on the query page`} onClick={explore} />}
       </div>
-      {notes.length > 0 && heightOf(panel) >= minHeightForNotes && (
+      {notes.length > 0 && hasQueries && heightOf(panel) >= minHeightForNotes && (
         <p class="panel-notes" title={notes.join("\n")}>
           <bdi>{notes.join(" ")}</bdi>
         </p>
@@ -86,7 +90,7 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
             <bdi>Error: {error.message}</bdi>
           </p>
         ) : (
-          body || (data && <p class="panel-message muted">{panel.noValue ?? "No data"}</p>)
+          body || (data && <p class="panel-message muted">{hasQueries || !notes.length ? (panel.noValue ?? "No data") : notes.join(" ")}</p>)
         )}
       </div>
     </div>

@@ -2,8 +2,8 @@ import { signal } from "@preact/signals";
 import { isInfluxQL } from "../../../influxql/statements";
 import { view } from "../../../state/url";
 import { Button } from "../../../widgets/Button";
+import { useRequest } from "../../../widgets/hooks";
 import { MetricList } from "./MetricList";
-import { SchemaBrowser } from "./SchemaBrowser";
 
 /** On a narrow screen the sidebar is a dialog. */
 export const sidebarIsOpen = signal(false);
@@ -33,9 +33,15 @@ export function Sidebar() {
         {tab("Metrics")}
         {tab("Databases")}
       </div>
-      {shown === "Metrics" ? <MetricList onOpen={closeSidebar} /> : <SchemaBrowser onOpen={closeSidebar} />}
+      {shown === "Metrics" ? <MetricList onOpen={closeSidebar} /> : <Databases />}
     </section>
   );
+}
+
+/** Its code loads lazily. */
+function Databases() {
+  const { data, error } = useRequest(() => import("./SchemaBrowser"), []);
+  return data ? <data.SchemaBrowser onOpen={closeSidebar} /> : <p class="muted">{error?.message}</p>;
 }
 
 /** The lists are navigated with the arrow keys. */

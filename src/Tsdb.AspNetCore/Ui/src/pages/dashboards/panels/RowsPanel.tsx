@@ -1,0 +1,52 @@
+import { useMemo } from "preact/hooks";
+import { fieldResolver } from "../../../dashboards/overrides";
+import { displayOf, displayOfLabel } from "../../../dashboards/values";
+import { mergedRows, timeKey } from "../../../influxql/rows";
+import { isNumber } from "../../../influxql/tables";
+import type { Cell } from "../../../series/response";
+import { utc } from "../../../state/url";
+import { formatCount } from "../../../text/numbers";
+import { formatTime } from "../../../text/time";
+import { VirtualTable } from "../../../widgets/VirtualTable";
+import { maxRows } from "../../query/model/evaluate";
+import { arranged, columnOf } from "./columns";
+import type { BodyProps } from "./useLines";
+
+type Row = Map<string, Cell>;
+
+/** A table of the rows of InfluxQL. */
+export function RowsPanel({ panel, bindings, data }: BodyProps) {
+  const { rows, columns, sort, count } = useMemo(() => {
+    const merged = mergedRows(data.responses);
+    const rows = merged.rows.slice(0, maxRows);
+    const resolve = fieldResolver(panel, bindings);
+    const columns = merged.columns.map(({ key, name, position }) => {
+      const field = resolve({ name, position });
+      const cellOf = (row: Row) => row.get(key) ?? null;
+      const isNumeric = rows.every((row) => cellOf(row) === null || isNumber(cellOf(row)));
+      const display = (row: Row) => {
+        const cell = cellOf(row);
+        if (cell === null) return { text: field.noValue ?? "" };
+        if (key === timeKey) return { text: formatTime(Number(cell), utc.value) };
+
+        // Without a unit, a number may be an identifier, so it is not rounded.
+        if (typeof cell !== "number") return displayOfLabel(String(cell), field);
+        const shown = displayOf(cell, field, undefined, utc.value);
+        return field.unit || field.scale || field.mappings ? shown : { ...shown, text: String(cell) };
+      };
+      const sortBy = (row: Row) => (isNumeric ? Number(cellOf(row) ?? NaN) : String(cellOf(row) ?? ""));
+      return { ...columnOf(key, field, rows, display), isNumber: isNumeric && key !== timeKey, sortBy };
+    });
+    return { rows, count: merged.rows.length, ...arranged(columns, panel, columns.find((_, i) => panel.sortBy === `#${i + 1}`)?.key) };
+  }, [panel, bindings, data, utc.value]);
+  return (
+    <>
+      {count > maxRows && (
+        <p class="muted">
+          Showing the first {formatCount(maxRows)} of {formatCount(count)} rows.
+        </p>
+      )}
+      <VirtualTable label={panel.title || "Rows"} rows={rows} columns={columns} defaultSort={sort} />
+    </>
+  );
+}
