@@ -5,7 +5,7 @@ import { queryInstant, queryRange } from "../api/queries";
 import { measureSampleInterval } from "../api/sampling";
 import { findDatabase } from "../api/schema";
 import { gridOf, newest, resampled } from "../influxql/drawing";
-import { isInfluxQL } from "../influxql/statements";
+import { isInfluxQL, usesTimeFilter } from "../influxql/statements";
 import { expandMacros, usesRateInterval } from "../promql/macros";
 import { selectorsOf } from "../promql/selectors";
 import { type Grid, gridFor, stepFor } from "../series/grid";
@@ -86,7 +86,11 @@ export async function loadPanel({ queries, aliases, database, range, end, step, 
     return use === "sums" ? queryRange(query, requested, { limit: maxLines }, signal) : queryGraph(query, requested, signal);
   };
   const responses = await Promise.all(queries.map(async (query, position) => ({ query, position, ...(await limited(() => send(query))) })));
-  const grid = step ? gridOf(responses, requested, true, () => step) : requested;
+
+  // A statement that ignores the time range, and has no rows in it, is drawn where its rows are.
+  const isInRange = ({ times }: Series) => times.some((at) => at >= requested.start && at <= requested.end);
+  const keepsRange = responses.some(({ query, series }) => usesTimeFilter(query) || series.some(isInRange));
+  const grid = step ? gridOf(responses, requested, keepsRange, (extent) => (keepsRange ? step : stepFor(extent, innerWidth / 2))) : requested;
   const fitted = (response: TargetResponse): TargetResponse => {
     if (!response.tables) return response;
     const drawn = step ? resampled(response, grid) : newest(response);
