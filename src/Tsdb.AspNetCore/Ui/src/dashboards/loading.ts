@@ -20,6 +20,8 @@ import { type Bindings, interpolateQuery, interpolateText } from "./variables";
 /** Assumed until it is measured, and the least that is used. */
 export const minSampleInterval = 15 * second;
 
+const minSearchStep = 5 * second;
+
 /** Browsers open 6 connections to a server. One is left for what the user does meanwhile. */
 const limited = createLimiter(5);
 
@@ -67,8 +69,20 @@ export function requestOf(panel: Panel, { bindings, range, end, sampleInterval, 
     const text = interpolateQuery(query, bindings);
     return isInfluxQL(text) ? text : expandMacros(text, { step, range, sampleInterval });
   });
+
+  // An expression has values only at the steps, so its extremes are searched at more of them.
+  const searchStep = reduce === "min" || reduce === "max" || reduce === "range" ? Math.max(minStep, minSearchStep, stepFor(range / 10, Infinity)) : step;
   const aliases = queries.map(({ legend = "" }) => interpolateText(legend, bindings));
-  return { queries: expanded, aliases, database: panel.database ?? database, range, end, step: isInstant ? undefined : step, interval: step, use };
+  return {
+    queries: expanded,
+    aliases,
+    database: panel.database ?? database,
+    range,
+    end,
+    step: isInstant ? undefined : use === "figures" ? Math.min(step, searchStep) : step,
+    interval: step,
+    use,
+  };
 }
 
 export async function loadPanel({ queries, aliases, database, range, end, step, interval, use }: PanelRequest, signal: AbortSignal): Promise<PanelData> {

@@ -14,7 +14,7 @@ import { type BodyProps, useLines } from "./useLines";
 
 /** A column for each label and for each query. */
 export function TablePanel(props: BodyProps) {
-  const { panel, bindings } = props;
+  const { panel, bindings, data } = props;
   const lines = useLines(props);
   const { rows, columns, sort } = useMemo(() => {
     const { queries = [] } = panel;
@@ -27,7 +27,7 @@ export function TablePanel(props: BodyProps) {
     });
     const valueColumns = queries.flatMap(({ legend = "" }, position) => {
       const title = interpolateText(legend.replace(/\{\{[^{}]*\}\}/g, ""), bindings).trim();
-      const own = [...new Set(lines.filter((line) => line.position === position).map(({ column }) => column))];
+      const own = [...new Set(data.responses.at(position)?.series.map(({ source }) => source?.column))];
       return (own.length ? own : [undefined]).map((column): FieldColumn<Row> => {
         const isAlias = column === undefined || (own.length === 1 && !/\$|\[\[/.test(title));
         const field = resolve({ name: (isAlias && title) || column || (queries.length > 1 ? `Value ${queryLetter(position)}` : "Value"), position });
