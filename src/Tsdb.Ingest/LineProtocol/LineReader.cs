@@ -106,7 +106,9 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
             LineFault fault = PrefixParser.Parse(text, Prefix, prefixTokens, out int faultAt);
             if (fault != LineFault.None)
             {
-                return Reject(text, isFinal, fault, faultAt);
+                return fault == LineFault.TooManyLabels
+                    ? RejectWhole(text, isFinal, fault, faultAt, prefixEnd, group)
+                    : Reject(text, isFinal, fault, faultAt);
             }
         }
 
@@ -308,6 +310,15 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
 
         Consumed = at;
         return LineStatus.PointBeforeMark;
+    }
+
+    // A line that only exceeds a limit is read to its end, or the rest of a multiline string would be taken for lines.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private LineStatus RejectWhole(ReadOnlySpan<byte> text, bool isFinal, LineFault fault, int at, int prefixEnd, SeriesGroup group)
+    {
+        LineStatus status = ReadFields(text, isFinal, LineScanner.SkipSpaces(text, prefixEnd), group);
+        (Fault, FaultAt) = (fault, at);
+        return status == LineStatus.Incomplete ? status : LineStatus.Refused;
     }
 
     // A fault in an incomplete line may be spurious, so wait for more text.

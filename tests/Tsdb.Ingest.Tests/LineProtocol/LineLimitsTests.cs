@@ -95,6 +95,17 @@ public sealed class LineLimitsTests
         Assert.That(report.Errors.Single().Reason, Does.Contain("more labels than the limit of 128 (setting MaxLabels)"));
     }
 
+    [Test]
+    public void Write_TooManyTagsBeforeAMultilineString_StoresNothingOfThatString()
+    {
+        using var fixture = new WriterFixture();
+        string tags = string.Concat(Enumerable.Range(0, 500).Select(i => $",t{i}=x"));
+
+        WriteReport report = fixture.Write($"m{tags} note=\"a\ninside v=1 1\n\" 1\nafter v=1 1");
+
+        Assert.That((report.WrittenLines, report.RefusedLines), Is.EqualTo((1, 1)));
+    }
+
     [TestCase("m,{0}=x v=1", 1024)]
     [TestCase("m,x={0} v=1", 16 << 10)]
     [TestCase("{0} value=1", 16 << 10)]
