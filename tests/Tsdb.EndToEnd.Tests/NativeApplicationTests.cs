@@ -4,13 +4,14 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Compiles an application with the embedded database and its endpoints to native code, with trim warnings as errors, and runs it.</summary>
+/// <summary>Publishes an application with the embedded database and its endpoints, native or trimmed, with trim warnings as errors, and runs it.</summary>
 [Platform("Linux")]
 public sealed class NativeApplicationTests
 {
     private const string Program = """
         var builder = WebApplication.CreateSlimBuilder(args);
         builder.Logging.ClearProviders();
+        builder.Configuration["Tsdb:Write:Durability"] = "interval";
         builder.Services.AddTimeSeriesDatabase(o => o.DataDirectory = "data").AddTsdbMetrics();
         await using var app = builder.Build();
         app.MapTsdb("/tsdb");
@@ -25,8 +26,9 @@ public sealed class NativeApplicationTests
         await app.StopAsync();
         """;
 
-    [Test]
-    public async Task Publish_ApplicationWithMapTsdb_HasNoWarningsAndServesQueries()
+    [TestCase("PublishAot")]
+    [TestCase("PublishTrimmed")]
+    public async Task Publish_ApplicationWithMapTsdb_HasNoWarningsAndServesQueries(string mode)
     {
         LongForm.Require();
         using var directory = new TemporaryDirectory();
@@ -38,7 +40,7 @@ public sealed class NativeApplicationTests
                 <TargetFramework>net10.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <InvariantGlobalization>true</InvariantGlobalization>
-                <PublishAot>true</PublishAot>
+                <{mode}>true</{mode}>
                 <TrimmerSingleWarn>false</TrimmerSingleWarn>
                 <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
                 <NuGetAudit>false</NuGetAudit>
