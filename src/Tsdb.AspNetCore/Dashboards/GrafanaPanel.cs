@@ -42,6 +42,12 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
             return [placed with { Notes = [$"{language} is not supported. Edit the panel to enter InfluxQL or PromQL."] }];
         }
 
+        if (type is null && original is not (null or "text") && queries.Length > 0)
+        {
+            skipped.Add($"Panel \"{title}\" is empty: the type {original} is not supported.");
+            return [placed with { Type = Panel.Stat, Notes = [$"The type {original} is not supported."] }];
+        }
+
         if (type is null || queries.Length == 0)
         {
             string reason = type is not null ? "it has no PromQL or InfluxQL query"
