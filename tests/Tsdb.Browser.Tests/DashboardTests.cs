@@ -95,7 +95,7 @@ public sealed class DashboardTests : WebPageTest
         await Button("Import").ClickAsync();
         await Field("Or paste its JSON").FillAsync(grafana);
         await Button("Import dashboard").ClickAsync();
-        await Expect(Dialog.Locator("li")).ToHaveTextAsync($"Panel \"{Hostile}\" was skipped: the type {Hostile} is not supported.");
+        await Expect(Dialog.Locator("li")).ToHaveTextAsync($"Panel \"{Hostile}\" is empty: the type {Hostile} is not supported.");
         await Expect(Page.Locator("main :is(img, script, b)")).ToHaveCountAsync(0);
         await Dialog.GetByRole(AriaRole.Link).ClickAsync();
         await TimeRange.FillAsync("2026-11-24 10:30 to 10:50");
