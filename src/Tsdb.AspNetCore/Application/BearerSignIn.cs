@@ -43,7 +43,7 @@ internal static class BearerSignIn
         response.Body = rejection;
         try
         {
-            await new AuthorizationMiddleware(_ => Task.FromResult(isAuthorized = true), policies).Invoke(context);
+            await new AuthorizationMiddleware(Admit, policies).Invoke(context);
             await response.BodyWriter.FlushAsync(context.RequestAborted);
         }
         finally
@@ -64,5 +64,11 @@ internal static class BearerSignIn
         }
 
         return isAuthorized;
+
+        Task Admit(HttpContext _)
+        {
+            isAuthorized = true;
+            return Task.CompletedTask;
+        }
     }
 }

@@ -65,7 +65,7 @@ internal static class GrafanaDashboard
     private static IEnumerable<Panel> PanelsOf(JsonElement list, GrafanaPanel panels) => Originals(list)
         .OrderBy(panel => panel.Member("gridPos", "y").Number()).ThenBy(panel => panel.Member("gridPos", "x").Number())
         .SelectMany(panel => panel.Member("type").Text() == "row"
-            ? PanelsOf(panel.Member("panels"), panels).Prepend(panels.Section(panel))
+            ? PanelsOf(panel.Member("panels"), panels).Prepend(GrafanaPanel.Section(panel))
             : panels.Convert(panel, panel.Member("gridPos", "w").Number(), panel.Member("gridPos", "h").Number()));
 
     // Before Grafana 5, a row had a height in pixels and 12 columns.
@@ -76,6 +76,6 @@ internal static class GrafanaDashboard
         IEnumerable<Panel> content = Originals(row.Member("panels"))
             .SelectMany(panel => panels.Convert(panel, 2 * (panel.Member("span").Number() ?? 4), Math.Ceiling(pixels / RowPixels)));
         bool hasHeading = row.Member("showTitle").IsTrue() || row.Member("collapse").IsTrue() || row.Member("repeat").Text() is not null;
-        return hasHeading ? content.Prepend(panels.Section(row)) : content;
+        return hasHeading ? content.Prepend(GrafanaPanel.Section(row)) : content;
     }
 }

@@ -8,7 +8,7 @@ namespace Tsdb.AspNetCore.Dashboards;
 internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
 {
     /// <summary>Converts a row, without its panels.</summary>
-    public Panel Section(JsonElement row)
+    public static Panel Section(JsonElement row)
     {
         string title = row.Member("title").Text() ?? "";
         return new Panel(Panel.Section, title, Repeat: RepeatOf(row), Collapsed: Flag(row.Member("collapsed").IsTrue() || row.Member("collapse").IsTrue()));
