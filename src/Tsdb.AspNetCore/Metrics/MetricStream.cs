@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using OpenTelemetry.Metrics;
 using Tsdb.Ingest.Otlp;
 using Tsdb.Storage.Records;
@@ -7,9 +8,11 @@ namespace Tsdb.AspNetCore.Metrics;
 /// <summary>What the exporter remembers of one instrument between exports. Not thread-safe.</summary>
 /// <param name="metric">The instrument's metric.</param>
 /// <param name="tags">The tags that distinguish its series from those of earlier instruments with the same name.</param>
-internal sealed class MetricStream(Metric metric, KeyValuePair<string, object?>[] tags)
+/// <param name="escapesNames">True if the names of tags are escaped to form labels.</param>
+internal sealed class MetricStream(Metric metric, KeyValuePair<string, object?>[] tags, bool escapesNames)
 {
-    private readonly Dictionary<byte[], long> _lastExports = new(BytesComparer.Instance); // by encoded attributes
+    private readonly Dictionary<byte[], TagSet> _tagSets = new(BytesComparer.Instance); // by encoded attributes; the SDK limits their number
+    private readonly Dictionary<ulong, int> _countsByLabels = [];
 
     public Metric Metric => metric;
 
@@ -27,15 +30,42 @@ internal sealed class MetricStream(Metric metric, KeyValuePair<string, object?>[
         _ => MetricKind.UpDownCounter,
     };
 
-    /// <summary>Records that an export has a point.</summary>
-    public void Note(ReadOnlySpan<byte> attributes, long export)
+    /// <summary>Records that an export has a point. Returns 1, or a higher number if other tag sets have had the same labels before.</summary>
+    /// <param name="attributes">The point's encoded attributes.</param>
+    /// <param name="field">Their field number.</param>
+    /// <param name="export">The number of the export.</param>
+    public int Note(ReadOnlySpan<byte> attributes, uint field, long export)
     {
-        Dictionary<byte[], long>.AlternateLookup<ReadOnlySpan<byte>> lookup = _lastExports.GetAlternateLookup<ReadOnlySpan<byte>>();
-        lookup[attributes] = export;
+        if (!_tagSets.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(attributes, out TagSet? known))
+        {
+            int number = ++CollectionsMarshal.GetValueRefOrAddDefault(_countsByLabels, HashOfLabels(attributes, field), out _);
+            _tagSets.Add(attributes.ToArray(), known = new TagSet(number));
+        }
+
+        known.LastExport = export;
+        return known.Number;
     }
 
-    /// <summary>Returns the attributes of the earlier points that an export lacks.</summary>
-    public IEnumerable<byte[]> VanishedIn(long export) => _lastExports.Where(entry => entry.Value != export).Select(entry => entry.Key);
+    /// <summary>Returns the attributes and numbers of the earlier points that an export lacks.</summary>
+    public IEnumerable<(byte[] Attributes, int Number)> VanishedIn(long export) =>
+        _tagSets.Where(entry => entry.Value.LastExport is { } last && last != export).Select(entry => (entry.Key, entry.Value.Number));
 
-    public void ForgetVanishedIn(long export) => Array.ForEach([.. VanishedIn(export)], attributes => _lastExports.Remove(attributes));
+    public void ForgetVanishedIn(long export)
+    {
+        foreach (TagSet set in _tagSets.Values.Where(set => set.LastExport != export))
+        {
+            set.LastExport = null;
+        }
+    }
+
+    // A label is text, and an empty one is absent. The sum does not depend on the order, which escaping may change.
+    private ulong HashOfLabels(ReadOnlySpan<byte> attributes, uint field) => (new AttributeReader().Read(attributes, (field << 3) | 2) ?? [])
+        .Where(tag => tag.Value.Length > 0)
+        .Aggregate(0UL, (sum, tag) => unchecked(sum + AttributeReader.Hash([(escapesNames ? AttributeNames.Escape(tag.Name) : tag.Name, tag.Value)], seed: 0)));
+
+    private sealed record TagSet(int Number)
+    {
+        /// <summary>Null once it is marked as stale.</summary>
+        public long? LastExport { get; set; }
+    }
 }

@@ -81,7 +81,7 @@ internal sealed class MetricViews(string[] excluded, IMeterFactory? factory)
 
     // With the buckets of .NET, a latency of 110 ms has a p95 of 242 ms. These are 4.4 % wide. The name differs, as queries cannot mix both forms.
     private Base2ExponentialBucketHistogramConfiguration? FineOf(Instrument instrument) =>
-        IsRequestDuration(instrument) && !IsOmitted(instrument) && !HasOwnView(instrument)
+        (IsRequestDuration(instrument) || BucketsOf(instrument) is not null) && !IsOmitted(instrument) && !HasOwnView(instrument)
             ? new() { Name = $"{instrument.Name}.native", MaxScale = 4, MaxSize = 400, RecordMinMax = false }
             : null;
 

@@ -14,10 +14,11 @@ internal sealed class OtlpPointWriter
     private readonly ProtobufWriter _part = new(); // bounds, buckets or an exemplar
 
     /// <summary>Returns the message of a number point without a value, which ends its series. It is valid until the next call.</summary>
-    public ReadOnlySpan<byte> WriteStale(ReadOnlySpan<byte> attributes, DateTimeOffset time)
+    public ReadOnlySpan<byte> WriteStale(ReadOnlySpan<byte> attributes, int tagSet, DateTimeOffset time)
     {
         _point.Clear();
         _point.Raw(attributes);
+        WriteTagSet(7, tagSet);
         _point.Fixed(3, (ulong)Timestamps.FromDateTimeOffset(time));
         _point.Integer(8, 1);
         return _point.Written;
@@ -27,8 +28,8 @@ internal sealed class OtlpPointWriter
     /// <param name="stream">Its instrument.</param>
     /// <param name="point">The point.</param>
     /// <param name="earliestStart">Replaces an earlier start time.</param>
-    /// <param name="attributeBytes">The length of the attributes, with which the message begins.</param>
-    public ReadOnlySpan<byte> Write(MetricStream stream, in MetricPoint point, DateTimeOffset earliestStart, out int attributeBytes)
+    /// <param name="export">The number of the export.</param>
+    public ReadOnlySpan<byte> Write(MetricStream stream, in MetricPoint point, DateTimeOffset earliestStart, long export)
     {
         MetricType type = stream.Metric.MetricType;
         _point.Clear();
@@ -48,7 +49,7 @@ internal sealed class OtlpPointWriter
             _attributes.Write(_point, attributeField, tag);
         }
 
-        attributeBytes = _point.Length;
+        WriteTagSet(attributeField, stream.Note(_point.Written, attributeField, export));
         _point.Fixed(2, (ulong)Timestamps.FromDateTimeOffset(point.StartTime > earliestStart ? point.StartTime : earliestStart));
         _point.Fixed(3, (ulong)Timestamps.FromDateTimeOffset(point.EndTime));
         if (type is MetricType.Histogram or MetricType.ExponentialHistogram)
@@ -73,6 +74,14 @@ internal sealed class OtlpPointWriter
         }
 
         return _point.Written;
+    }
+
+    private void WriteTagSet(uint field, int number)
+    {
+        if (number > 1)
+        {
+            _attributes.Write(_point, field, new("otel_tag_set", number));
+        }
     }
 
     private void WriteHistogram(MetricType type, in MetricPoint point)

@@ -41,12 +41,7 @@ internal sealed class OtlpRequestWriter(OtlpOptions options)
             _data.Clear();
             foreach (ref readonly MetricPoint point in metric.GetMetricPoints())
             {
-                ReadOnlySpan<byte> message = _points.Write(stream, point, earliestStart, out int attributeBytes);
-                _data.Bytes(1, message);
-                if (stream.GoesStale)
-                {
-                    stream.Note(message[..attributeBytes], _export);
-                }
+                _data.Bytes(1, _points.Write(stream, point, earliestStart, _export));
             }
 
             WriteMetric(metric);
@@ -56,9 +51,9 @@ internal sealed class OtlpRequestWriter(OtlpOptions options)
         foreach (MetricStream stream in _streams.All.Where(stream => stream.GoesStale))
         {
             _data.Clear();
-            foreach (byte[] attributes in stream.VanishedIn(_export))
+            foreach ((byte[] attributes, int tagSet) in stream.VanishedIn(_export))
             {
-                _data.Bytes(1, _points.WriteStale(attributes, now));
+                _data.Bytes(1, _points.WriteStale(attributes, tagSet, now));
             }
 
             WriteMetric(stream.Metric);

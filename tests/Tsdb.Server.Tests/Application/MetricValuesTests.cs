@@ -22,6 +22,7 @@ public sealed class MetricValuesTests
         meter.CreateHistogram<double>("pay", unit).Record(value);
 
         await ExpectAsync(app, $"histogram_quantile(0.95, pay{suffix}_bucket)", value, 1.7 * value);
+        await ExpectAsync(app, $"histogram_quantile(0.95, pay_native{suffix})", 0.95 * value, 1.05 * value);
         await ExpectAsync(app, $"count(pay{suffix}_bucket{{le=~'0|75|500|7500'}})", 4, 4);
     }
 
@@ -54,6 +55,24 @@ public sealed class MetricValuesTests
         await ExpectAsync(app, "sum(shop_runs_total{job='shop'})", 111_111, 111_111);
         await ExpectAsync(app, "shop_runs_total{exported_job='backup'}", 10, 10);
         await ExpectAsync(app, "sum(shop_runs_total{otel_scope_name='Shop.Collisions.Billing'})", 110_000, 110_000);
+        Assert.That(app.Messages, Is.Empty);
+    }
+
+    [Test]
+    public async Task Counter_WithTagSetsOfEqualLabels_LosesNothing()
+    {
+        await using TestApplication app = await StartAsync("Shop.TagSets");
+        using var meter = new Meter("Shop.TagSets");
+        Counter<int> runs = meter.CreateCounter<int>("runs");
+        runs.Add(1);
+        foreach ((int count, string name, object? value) in ((int, string, object?)[])[(2, "k", ""), (4, "k", null), (8, "a.b", 1), (16, "a.b", "1")])
+        {
+            runs.Add(count, KeyValuePair.Create(name, value));
+        }
+
+        runs.Add(32, KeyValuePair.Create("a_b", (object?)1));
+
+        await ExpectAsync(app, "sum(runs_total)", 63, 63);
         Assert.That(app.Messages, Is.Empty);
     }
 
