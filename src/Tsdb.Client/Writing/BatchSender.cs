@@ -34,7 +34,7 @@ internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer
 
             foreach (LineBatch lines in batch.Lines)
             {
-                string path = $"write?precision=ns&db={Uri.EscapeDataString(lines.Database)}";
+                string path = $"write?precision=ns&separate=true&db={Uri.EscapeDataString(lines.Database)}";
                 ApiRequest request = Request(path, "text/plain", lines.Body) with { IsInflux = true };
                 rejected = PartialWriteException.Combine(
                     rejected, await WriteAsync(request, lines.Count, response => Rejections.Of(lines, response), stop).ConfigureAwait(false));

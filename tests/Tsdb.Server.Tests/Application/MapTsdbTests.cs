@@ -90,6 +90,17 @@ public sealed class MapTsdbTests
     }
 
     [Test]
+    public async Task Write_ToDatabasesThatShareTheirSeries_IsRejectedOnRequestAndOtherwiseLogged()
+    {
+        await using TestApplication app = await TestApplication.StartAsync(_ => { }, host => host.MapTsdb("/tsdb", options => options.AllowWrites = true));
+
+        Assert.That(await app.SendAsync("POST /tsdb/write?db=a&separate=true", "m v=1"), Does.StartWith("400").And.Contain("AddDatabaseLabel"));
+        Assert.That(await app.SendAsync("POST /tsdb/write?db=tsdb&separate=true", "m v=1"), Is.EqualTo("204 "));
+        Assert.That(await app.SendAsync("POST /tsdb/write?db=b", "m v=1"), Is.EqualTo("204 "));
+        Assert.That(app.Messages, Has.Exactly(1).Contain("tsdb and b share their series"));
+    }
+
+    [Test]
     public async Task Read_NotLocalInDevelopment_IsServed()
     {
         await using TestApplication app = await TestApplication.StartAsync(_ => { }, host => host.MapTsdb(), "Development");

@@ -7,6 +7,7 @@ using Tsdb.Embedded.Configuration;
 using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx;
@@ -17,6 +18,8 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
     private const long MaxBufferedBytes = 256 << 20; // an all-or-nothing body is buffered in memory
 
     private int _loggedPrecisions; // one bit per precision
+    private string? _firstDatabase; // of the writes without a database label
+    private bool _hasLoggedSecondDatabase;
 
     /// <summary>Writes the valid lines of the body and completes once they have the requested durability.</summary>
     /// <param name="context">The request.</param>
@@ -35,6 +38,11 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
         if (dialect.HasBuckets)
         {
             (database, policy) = await InfluxBucket.ResolveAsync(database, open.Open.Data, addsLabel, context.RequestAborted);
+        }
+
+        if (!addsLabel && database.Length > 0)
+        {
+            CheckUnseparated(context.Request, database, isChosen: write.AddDatabaseLabel is not null);
         }
 
         bool keepsDuplicates = KeepsDuplicates(context.Request);
@@ -98,6 +106,23 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
             : check;
     }
 
+    private void CheckUnseparated(HttpRequest request, string database, bool isChosen)
+    {
+        if (IsFlag(request, "separate", "true") && database != SchemaNames.DefaultDatabase)
+        {
+            throw new RequestException(
+                StatusCodes.Status400BadRequest,
+                $"Nothing was written: this data directory does not separate databases, so points in \"{database}\" would overwrite those in others " +
+                $"(setting {WriteSettings.AddDatabaseLabel.Key}).");
+        }
+
+        if (!isChosen && Interlocked.CompareExchange(ref _firstDatabase, database, null) is { } first && first != database
+            && !Interlocked.Exchange(ref _hasLoggedSecondDatabase, true))
+        {
+            LogUnseparated(logger, first, database, WriteSettings.AddDatabaseLabel.Key);
+        }
+    }
+
     // Logs once per precision, because such a client sends it on every write.
     private void LogOnce(LineProtocolPrecision detected)
     {
@@ -112,4 +137,8 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
         "A write has no precision parameter; interpreting its timestamps as {Unit}, which puts the first one between 2000 and tomorrow. " +
         "The setting {Setting} disables this detection. This is logged once per unit")]
     private static partial void LogDetectedPrecision(ILogger logger, string unit, string setting);
+
+    [LoggerMessage(2, LogLevel.Warning,
+        "The databases {First} and {Second} share their series, so equal points overwrite each other. The setting {Setting} separates them. Logged once")]
+    private static partial void LogUnseparated(ILogger logger, string first, string second, string setting);
 }
