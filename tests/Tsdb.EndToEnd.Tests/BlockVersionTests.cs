@@ -15,7 +15,7 @@ public sealed class BlockVersionTests
         await using (ServerProcess primary = await ServerProcess.StartAsync(directory["primary"], "--cluster-listen", address))
         {
             await using ServerProcess standby = await ServerProcess.StartAsync(
-                directory["standby"], "--cluster-listen", "127.0.0.1:0", "--follow", address, "--cluster-token", await TokenAsync(primary));
+                directory["standby"], "--cluster-listen", PeerProcess.FreeClusterAddress(), "--follow", address, "--cluster-token", await TokenAsync(primary));
             await Eventually.HoldsAsync(async () => await CompactAsync(primary, primary, directory["primary"]) == 7, Eventually.MaxWait, () => primary.Output);
             await Eventually.HoldsAsync(async () => await CompactAsync(primary, standby, directory["standby"]) == 7, Eventually.MaxWait, () => standby.Output);
         }

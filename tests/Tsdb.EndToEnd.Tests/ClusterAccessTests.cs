@@ -55,7 +55,7 @@ public sealed class ClusterAccessTests
         string adminToken = await CreateAsync(first, null, "name=boss&allow=read,write,admin");
         string token = DataMember(await SendAsync(first, adminToken, "POST /api/v1/admin/cluster/token"), "token");
         await using ServerProcess standby = await ServerProcess.StartAsync(
-            directory["2"], "--cluster-listen", "127.0.0.1:0", "--follow", address, "--cluster-token", token);
+            directory["2"], "--cluster-listen", PeerProcess.FreeClusterAddress(), "--follow", address, "--cluster-token", token);
         string shop = await CreateAsync(first, adminToken, "name=shop&allow=read,write&tenant=shop");
         await SendAsync(first, shop, Import, Metrics);
         await WaitForTextAsync(standby, shop, Names, "sold");

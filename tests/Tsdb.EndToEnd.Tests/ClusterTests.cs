@@ -57,7 +57,7 @@ public sealed class ClusterTests
         string address = new Uri((await StatusAsync(first))[0].GetProperty("clusterAddress").GetString()!).Authority;
         string token = (await RunToolAsync(first, "token")).Trim();
         await using (ServerProcess joined = await ServerProcess.StartAsync(
-            _directory.Path, "--cluster-listen", "127.0.0.1:0", "--cluster-join", address, "--cluster-token", token))
+            _directory.Path, "--cluster-listen", PeerProcess.FreeClusterAddress(), "--cluster-join", address, "--cluster-token", token))
         {
             Assert.That(await joined.QueryNumberAsync("m", 1_700_000_000), Is.EqualTo(2));
             Assert.That(await joined.QueryNumberAsync("own", 1_700_000_000), Is.NaN);

@@ -12,7 +12,8 @@ public sealed class NativeApplicationTests
         var builder = WebApplication.CreateSlimBuilder(args);
         builder.Logging.ClearProviders();
         builder.Configuration["Tsdb:Write:Durability"] = "interval";
-        builder.Services.AddTimeSeriesDatabase(o => o.DataDirectory = "data").AddTsdbMetrics();
+        builder.Services.AddTimeSeriesDatabase(o => o.DataDirectory = "data")
+            .AddTsdbMetrics(o => (o.Interval, o.ConfigureProvider) = (TimeSpan.FromMilliseconds(100), _ => { }));
         await using var app = builder.Build();
         app.MapTsdb("/tsdb");
         await app.StartAsync();
@@ -23,7 +24,24 @@ public sealed class NativeApplicationTests
             Console.WriteLine(await client.GetStringAsync(path));
         }
 
+        var db = app.Services.GetRequiredService<Tsdb.ITsdb>();
+        db.WriteRecord(new Trade("ACME", DateTimeOffset.UtcNow, 9007199254740993, null));
+        await foreach (Trade trade in db.QueryRecordsAsync<Trade>("SELECT * FROM trade"))
+        {
+            Console.WriteLine($"{trade.Symbol} {trade.Id} {trade.Price is null}");
+        }
+
+        using var meter = new System.Diagnostics.Metrics.Meter("Shop");
+        meter.CreateHistogram<double>("pay", "s").Record(0.02);
+        while ((await db.QueryAsync("pay_seconds_count")).Series.Count == 0)
+        {
+            await Task.Delay(100);
+        }
+
+        Console.WriteLine(await db.QueryAsync("pay_seconds_bucket{le='0.025'}"));
         await app.StopAsync();
+
+        record struct Trade([property: Tsdb.TsdbTag] string Symbol, DateTimeOffset Time, long Id, double? Price);
         """;
 
     [TestCase("PublishAot")]
@@ -57,5 +75,6 @@ public sealed class NativeApplicationTests
 
         Assert.That(exitCode, Is.Zero, output);
         Assert.That(output, Does.Contain("</html>").And.Contain("\"21.5\"").And.Contain("[\"room\"]"));
+        Assert.That(output, Does.Contain("ACME 9007199254740993 True").And.Contain("le=\"0.025\""));
     }
 }

@@ -17,7 +17,8 @@ public sealed partial class MonitoringFilesTests
     public async Task WorkAndScrapeAsync()
     {
         _directory = new TemporaryDirectory();
-        _server = await ServerProcess.StartAsync(_directory["data"], "--otlp-listen", "none", "--cluster-init", "--cluster-listen", "127.0.0.1:0");
+        _server = await ServerProcess.StartAsync(
+            _directory["data"], "--otlp-listen", "none", "--cluster-init", "--cluster-listen", PeerProcess.FreeClusterAddress());
         for (int i = 0; i < 2; i++)
         {
             Assert.That(await _server.WriteAsync($"room value=1 {ScrapedSeconds + i}000000000\nroom value=oops"), Is.EqualTo(400));

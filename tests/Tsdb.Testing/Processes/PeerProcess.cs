@@ -59,6 +59,9 @@ public sealed class PeerProcess : IAsyncDisposable
     /// <summary>Returns the first of two consecutive free ports; a cluster member uses the second one for Raft.</summary>
     public static int FreePortPair() => ReservedPorts.TakePair();
 
+    /// <summary>Returns a value for <c>--cluster-listen</c>. With port 0, the next port, which Raft takes, may belong to any other socket.</summary>
+    public static string FreeClusterAddress() => $"127.0.0.1:{FreePortPair()}";
+
     /// <summary>Starts a program and waits until its readiness path returns a success status.</summary>
     public static Task<PeerProcess> StartAsync(string path, int port, string readyPath, params string[] arguments) =>
         StartInAsync(directory: "", path, port, readyPath, arguments);
