@@ -141,6 +141,7 @@ test("a template whose label is missing does not hide the labels that exist", ()
 
 test("extreme colors become visible in both themes", () => {
   expect(["#ffffff", "#000000", "#0000ff", "red"].map(themedColor)).toEqual(["rgb(145 145 145)", "rgb(104 104 104)", "rgb(78 78 255)", "--red"]);
+  expect(themedColor("#052b51")).toBe("--muted");
 });
 
 test("the editor sorts thresholds and rejects a mapping without a condition", () => {

@@ -6,7 +6,7 @@ import { lineScene } from "../../../chart/scene";
 import { traceOf } from "../../../dashboards/traces";
 import { factorOf } from "../../../dashboards/units";
 import { nameLabel } from "../../../promql/labels";
-import { assignStyles, colorCount, gray } from "../../../series/styles";
+import { assignStyles, colorCount, gray, styleCount } from "../../../series/styles";
 import { utc } from "../../../state/url";
 import { formatCount } from "../../../text/numbers";
 import { zoomBack, zoomTo } from "../../query/model/zoom";
@@ -27,11 +27,19 @@ export function TimeSeriesPanel(props: BodyProps) {
     // A line with its own color must not be among the gray ones.
     const ranked = lines.map(({ id, prominence, field }) => ({ id, prominence: prominence + (field.color ? 1 : 0) }));
     assignments.current = assignStyles(ranked, assignments.current);
-    return lines.map((line) => ({
+    const styleOf = ({ id, field }: (typeof lines)[number], index: number) => {
+      const style = assignments.current.indexOf(id);
+      if (!field.color || style === gray) return style;
+
+      // Lines of one color differ in their dashes.
+      const earlier = lines.slice(0, index).filter((other) => other.field.color === field.color).length;
+      return ((style % colorCount) + earlier * colorCount) % styleCount;
+    };
+    return lines.map((line, index) => ({
       ...traceOf(line, line.field, panel, utc.value),
       name: line.name,
       isHidden: line.field.hidden,
-      style: assignments.current.indexOf(line.id),
+      style: styleOf(line, index),
       title: new Map([[nameLabel, line.name]]),
     }));
   }, [lines, utc.value]);
@@ -50,7 +58,7 @@ export function TimeSeriesPanel(props: BodyProps) {
     <>
       <Chart scene={scene} interval={data.grid} onZoom={zoomTo} onBack={zoomBack} />
       <div class="panel-legend">
-        {entries.map(({ line, name, style, color, isHidden }) => (
+        {entries.map(({ line, name, style, color, isHidden, isNegative }) => (
           <button
             key={line.id}
             type="button"
@@ -63,6 +71,7 @@ export function TimeSeriesPanel(props: BodyProps) {
           >
             <Swatch style={style} color={color} />
             <bdi>{name}</bdi>
+            {isNegative && <span class="muted">(negated)</span>}
             {(isHidden ? line !== isolated?.line : onRight.has(line.id)) && <span class="muted">{isHidden ? "(hidden)" : "(right)"}</span>}
           </button>
         ))}
