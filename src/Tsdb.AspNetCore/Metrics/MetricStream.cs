@@ -8,8 +8,8 @@ namespace Tsdb.AspNetCore.Metrics;
 /// <summary>What the exporter remembers of one instrument between exports. Not thread-safe.</summary>
 /// <param name="metric">The instrument's metric.</param>
 /// <param name="tags">The tags that distinguish its series from those of earlier instruments with the same name.</param>
-/// <param name="escapesNames">True if the names of tags are escaped to form labels.</param>
-internal sealed class MetricStream(Metric metric, KeyValuePair<string, object?>[] tags, bool escapesNames)
+/// <param name="options">How the receiver translates names.</param>
+internal sealed class MetricStream(Metric metric, KeyValuePair<string, object?>[] tags, OtlpOptions options)
 {
     private readonly Dictionary<byte[], TagSet> _tagSets = new(BytesComparer.Instance); // by encoded attributes; the SDK limits their number
     private readonly Dictionary<ulong, int> _countsByLabels = [];
@@ -61,7 +61,7 @@ internal sealed class MetricStream(Metric metric, KeyValuePair<string, object?>[
     // A label is text, and an empty one is absent. The sum does not depend on the order, which escaping may change.
     private ulong HashOfLabels(ReadOnlySpan<byte> attributes, uint field) => (new AttributeReader().Read(attributes, (field << 3) | 2) ?? [])
         .Where(tag => tag.Value.Length > 0)
-        .Aggregate(0UL, (sum, tag) => unchecked(sum + AttributeReader.Hash([(escapesNames ? AttributeNames.Escape(tag.Name) : tag.Name, tag.Value)], seed: 0)));
+        .Aggregate(0UL, (sum, tag) => unchecked(sum + AttributeReader.Hash([(options.LabelOf(tag.Name), tag.Value)], seed: 0)));
 
     private sealed record TagSet(int Number)
     {

@@ -20,8 +20,7 @@ internal sealed class MetricStreams(OtlpOptions options)
         {
             string name = MetricNames.Translate(metric.Name, metric.Unit ?? "", MetricStream.KindOf(metric.MetricType), options.Translation);
             List<MetricStream> earlier = _byName.GetValueOrDefault(name) ?? (_byName[name] = []);
-            bool escapesNames = options.Translation is not (OtlpTranslation.NoTranslation or OtlpTranslation.NoUtf8EscapingWithSuffixes);
-            earlier.Add(_streams[key] = stream = new MetricStream(metric, [.. Distinguishing(metric, earlier)], escapesNames));
+            earlier.Add(_streams[key] = stream = new MetricStream(metric, [.. Distinguishing(metric, earlier)], options));
         }
 
         return stream;

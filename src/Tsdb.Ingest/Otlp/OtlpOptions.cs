@@ -33,4 +33,8 @@ public sealed record OtlpOptions
 
     /// <summary>Whether an attribute that a label such as <c>job</c> would replace is kept, with the prefix <c>exported_</c>. Default false.</summary>
     public bool KeepCollidingAttributes { get; init; }
+
+    /// <summary>Translates the name of an attribute.</summary>
+    internal byte[] LabelOf(byte[] attribute) =>
+        Translation is OtlpTranslation.NoTranslation or OtlpTranslation.NoUtf8EscapingWithSuffixes ? attribute : AttributeNames.Escape(attribute);
 }

@@ -28,10 +28,8 @@ internal sealed class ResourceLabels(OtlpOptions options)
     public bool IsOverLimit => _reader.IsOverLimit;
 
     /// <summary>Whether names may have any characters.</summary>
-    private bool KeepsNames => options.Translation is OtlpTranslation.NoTranslation or OtlpTranslation.NoUtf8EscapingWithSuffixes;
-
     /// <summary>The label of an attribute.</summary>
-    public byte[] LabelOf(byte[] attribute) => KeepsNames ? attribute : AttributeNames.Escape(attribute);
+    public byte[] LabelOf(byte[] attribute) => options.LabelOf(attribute);
 
     /// <summary>Notes that the next points may belong to another resource.</summary>
     public void Invalidate() => _isCurrent = false;

@@ -10,7 +10,7 @@ internal readonly record struct RowRange(InfluxSeries Series, int Start, int Cou
 /// <param name="IsPartial">True if the series continues.</param>
 internal sealed record Chunk(IReadOnlyList<RowRange> Rows, bool IsPartial);
 
-/// <summary>Cuts the pieces of a statement's series into chunks. It buffers the last one, since a chunk says whether more follow. Not thread-safe.</summary>
+/// <summary>Splits a statement's series into response chunks. It buffers the last one, since a chunk says whether more follow. Not thread-safe.</summary>
 /// <param name="maxRows">The rows of a full chunk.</param>
 internal sealed class ChunkCutter(int maxRows)
 {
