@@ -10,7 +10,7 @@ export DOTNET_TieredPGO=0 # tests are too short to benefit from PGO; disabling i
 export DOTNET_EnableWriteXorExecute=0 # speeds up JIT compilation, which dominates the hundreds of short-lived processes
 export DOTNET_TC_CallCountThreshold=0x800 # by default, methods are optimized after 30 calls, which for most of them costs more than it saves
 
-previous_release=ef5e1cae # 0.3.0
+previous_release=98a8312f # 0.4.0
 form=${1:-default} solution=TsdbServer.sln analyze=true parallel=4 hang_timeout=8min
 case $form in
     default) ;;
