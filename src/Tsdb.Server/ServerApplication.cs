@@ -70,6 +70,7 @@ internal static class ServerApplication
         do
         {
             exitCode = await RunOnceAsync(options, configFile, adjust);
+            options = exitCode is null && options.Monitoring.ConfigPath is not null ? PrometheusFile.Apply(options) : options; // it may have been reloaded
         }
         while (exitCode is null);
 

@@ -169,7 +169,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             published, shards, removable, deleted, tombstones, obsolete, retention, grace, decider, options.RetentionBytes, sequence,
             services.Time, metrics, _log);
         var digester = new ContentDigester(
-            series, published.Samples, shards, masks, retention, tenantRetention, policies, hasSizeLimit: options.RetentionBytes is not null);
+            series, published.Samples, shards, masks, retention, tenantRetention, policies, () => decider.HasSizeLimit);
         var deleter = new SampleDeleter(shards, stored, deletedSeries, tombstones, sequence, _changes);
         var recovered = new RecoveredWal(replayed, rebuild?.Gone.Count ?? 0) { StateLoss = losses.StateDamage, LostFiles = losses.Replicated };
         TierHolder? holder = published.Files.Tier is null ? null : Own(new TierHolder(published.Files, directory, manifest, services.Time, _log));
@@ -181,7 +181,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         return new StorageEngine(
             new StoredData(
                 appender, series, _state, new MetadataStore(_state), exemplars, new DatabaseList(_state, areLabels), schema, tenantRetention, policies,
-                losses),
+                losses, new RetentionChanger(retention, compaction, _changes)),
             shards,
             flushing,
             compaction,

@@ -21,7 +21,7 @@ public sealed class OtlpWriter
 
     private readonly WriteTarget _target;
     private readonly IngestMetrics _metrics;
-    private readonly IdleSessions<OtlpSession> _sessions;
+    private readonly OtlpSessions _sessions;
 
     /// <summary>Creates a writer.</summary>
     /// <param name="appender">The storage appender; its series handles are cached while in use.</param>
@@ -43,18 +43,17 @@ public sealed class OtlpWriter
         limits.Validate();
         _target = new WriteTarget(appender, metadata);
         _metrics = metrics;
-        var known = new CacheGenerations<KeyTable>(appender, limits.SeriesCacheBytes);
         var ledgers = new DeltaLedgers();
         var owners = new SeriesOwners(appender.ShardCount);
         StartTimes? starts = options.KeepStartTimes ? new StartTimes() : null;
         SenderExports? exports = options.KeepStartTimes ? new SenderExports() : null;
-        _sessions = new IdleSessions<OtlpSession>(() =>
+        _sessions = new OtlpSessions(options, () => new CacheGenerations<KeyTable>(appender, limits.SeriesCacheBytes), (translation, known) =>
         {
             var tree = new SeriesTree(known);
             var sink = new SampleSink(_target, limits.Limits, tree) { Starts = starts };
-            return new OtlpSession(options, limits.Limits, tree, sink, new StoredTotals(series, sink), ledgers, owners, exports);
+            return new OtlpSession(translation, limits.Limits, tree, sink, new StoredTotals(series, sink), ledgers, owners, exports);
         });
-        metrics.ObserveCache(Protocol, () => known.SizeBytes);
+        metrics.ObserveCache(Protocol, () => _sessions.CacheBytes);
     }
 
     /// <summary>Creates a writer for another tenant of the same engine, which shares the buffers and the limit of the cache.</summary>
@@ -83,7 +82,8 @@ public sealed class OtlpWriter
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public async ValueTask<OtlpReport> WriteAsync(ReadOnlyMemory<byte> message, Durability durability, CancellationToken cancellationToken)
     {
-        OtlpSession session = _sessions.Rent();
+        IdleSessions<OtlpSession> idle = _sessions.Idle;
+        OtlpSession session = idle.Rent();
         try
         {
             session.Write(message.Span, _target);
@@ -93,23 +93,27 @@ public sealed class OtlpWriter
         finally
         {
             _metrics.Record(Protocol, session.Sink.Tally);
-            _sessions.Return(session, message.Length);
+            idle.Return(session, message.Length);
         }
     }
+
+    /// <summary>Changes the names and labels of later requests, for all tenants. The totals of deltas continue.</summary>
+    internal void ChangeTranslation(OtlpOptions options) => _sessions.Change(options);
 
     /// <summary>Applies <see cref="DeferredPoints"/> of one tenant. The samples are visible on return, but not yet durable.</summary>
     /// <param name="appender">The tenant's appender, which resolved the series.</param>
     /// <param name="operations">The operations, with the labels of their series as the tenant wrote them.</param>
     internal RoutedWrite Apply(IAppender appender, IEnumerable<(SeriesHandle Series, LabelSet Labels, byte[] Operation)> operations)
     {
-        OtlpSession session = _sessions.Rent();
+        IdleSessions<OtlpSession> idle = _sessions.Idle;
+        OtlpSession session = idle.Rent();
         try
         {
             return session.Apply(operations, _target with { Appender = appender });
         }
         finally
         {
-            _sessions.Return(session);
+            idle.Return(session);
         }
     }
 }

@@ -13,7 +13,7 @@ namespace Tsdb.Server.Clustering;
 internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings settings, RequestProxy proxy, PrimaryRequests primaries) : IClusterHost
 {
     /// <inheritdoc/>
-    public ServerOptions Options => settings.Options;
+    public ServerOptions Options { get => settings.Options; set => settings.Options = value; }
 
     /// <inheritdoc/>
     public bool HasSamples { get; private set; } = true;

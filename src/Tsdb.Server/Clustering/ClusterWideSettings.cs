@@ -14,7 +14,7 @@ internal sealed partial class ClusterWideSettings(ServerOptions options, NodeRun
     private volatile bool _hasRole;
 
     /// <inheritdoc cref="IClusterHost.Options"/>
-    public ServerOptions Options => _adopted ?? options;
+    public ServerOptions Options { get => _adopted ?? options; set => _adopted = value; }
 
     /// <summary>Replaces this server's values with the committed ones, which a member knows once it is prepared.</summary>
     /// <exception cref="ClusterException">A committed value is invalid on this server.</exception>
@@ -61,7 +61,7 @@ internal sealed partial class ClusterWideSettings(ServerOptions options, NodeRun
 
     // An empty change asks the Raft leader, and also brings the limits of tenants up to date.
     private async Task<RetentionSettings?> ReadRetentionAsync(CancellationToken cancellationToken) => !_hasRole ? null
-        : runtime.Role is not ClusterMember member ? options.Storage.RetentionSettings
+        : runtime.Role is not ClusterMember member ? Options.Storage.RetentionSettings
         : With(await member.Commands.SetAsync([], [], cancellationToken)).Storage.RetentionSettings;
 
     [LoggerMessage(1, LogLevel.Warning,

@@ -16,7 +16,7 @@ namespace Tsdb.Server.Clustering;
 internal interface IClusterHost : IClusterView, IHostedService
 {
     /// <summary>The server's settings, including the committed cluster-wide values.</summary>
-    new ServerOptions Options { get; }
+    new ServerOptions Options { get; set; }
 
     /// <inheritdoc/>
     EndpointOptions IClusterView.Options => Options;

@@ -12,7 +12,7 @@ namespace Tsdb.Server.Clustering;
 internal sealed class SingleNodeHost(ServerOptions options) : IClusterHost
 {
     /// <inheritdoc/>
-    public ServerOptions Options => options;
+    public ServerOptions Options { get; set; } = options;
 
     /// <inheritdoc/>
     public bool HasSamples => true;

@@ -31,7 +31,7 @@ internal static class MonitoringSettings
         "Prometheus:Ignore", "KEY", "a key such as consul_sd_configs, or none", "Unsupported key to ignore with a warning, instead of failing to start.", true);
 
     public static Setting<bool> ApplyRetention { get; } = SettingTypes.Flag(
-        "Prometheus:ApplyRetention", false, "Delete data by `storage.tsdb.retention` in the file. It is read at startup. On with the flags of Prometheus.");
+        "Prometheus:ApplyRetention", false, "Delete data by `storage.tsdb.retention` in the file, also after a reload. On with the flags of Prometheus.");
 
     public static Setting<bool> LocalReload { get; } = SettingTypes.Flag(
         "Prometheus:LocalReload", false, "Allow `POST /-/reload` from this machine without a token, as a sidecar sends it.");

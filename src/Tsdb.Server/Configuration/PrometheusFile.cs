@@ -39,24 +39,37 @@ internal static class PrometheusFile
         }
     }
 
-    /// <summary>Checks the file. Adds its <c>otlp</c> section as the lowest layer, and its retention below the last, the server's own flags.</summary>
+    /// <summary>Checks the file, and applies its settings.</summary>
     /// <exception cref="SettingException">The file is invalid.</exception>
     public static ServerOptions Apply(ServerOptions options)
     {
         try
         {
-            PrometheusConfig config = LoaderOf(options, PhysicalFileSystem.Instance).Load().Main;
-            IEnumerable<(string, IReadOnlyList<string>)> values =
-                config.OtlpDefaults.Select(entry => ($"otlp_{entry.Key}", (IReadOnlyList<string>)entry.Value));
-            IEnumerable<(string, IReadOnlyList<string>)> retention =
-                RetentionOf(config.Retention.Time, config.Retention.Bytes).Select(limit => (limit.Setting.Key, (IReadOnlyList<string>)[limit.Value]));
-            string origin = $"in {options.Monitoring.ConfigPath}";
-            return ServerOptions.Read(
-                [SettingLayer.Of(values, origin), .. options.Layers.SkipLast(1), SettingLayer.Of(retention, origin), .. options.Layers.TakeLast(1)]);
+            return Apply(options, LoaderOf(options, PhysicalFileSystem.Instance).Load().Main);
         }
         catch (ConfigurationException error)
         {
             throw new SettingException(error.Message);
         }
+    }
+
+    /// <summary>Makes the <c>otlp</c> section the lowest layer, and puts the retention below the last, the server's own flags.</summary>
+    /// <exception cref="SettingException">A value is invalid.</exception>
+    public static ServerOptions Apply(ServerOptions options, PrometheusConfig config)
+    {
+        string origin = $"in {options.Monitoring.ConfigPath}";
+        var otlp = SettingLayer.Of(config.OtlpDefaults.Select(entry => ($"otlp_{entry.Key}", (IReadOnlyList<string>)entry.Value)), origin);
+        var retention = SettingLayer.Of(
+            RetentionOf(config.Retention.Time, config.Retention.Bytes).Select(limit => (limit.Setting.Key, (IReadOnlyList<string>)[limit.Value])), origin);
+        SettingLayer[] others = [.. options.Layers.Except(options.FileLayers)];
+        var read = ServerOptions.Read([otlp, .. others.SkipLast(1), retention, .. others.TakeLast(1)]);
+        return options with
+        {
+            Storage = options.Storage with { Retention = read.Storage.Retention, RetentionBytes = read.Storage.RetentionBytes },
+            Otlp = read.Otlp,
+            InEffect = read.InEffect,
+            Layers = read.Layers,
+            FileLayers = [otlp, retention],
+        };
     }
 }

@@ -57,6 +57,9 @@ internal sealed record ServerOptions : EndpointOptions
     /// <summary>The configuration sources, lowest precedence first.</summary>
     public required IReadOnlyList<SettingLayer> Layers { get; init; }
 
+    /// <summary>Those of <see cref="Layers"/> that come from the Prometheus configuration, which a reload replaces.</summary>
+    public IReadOnlyList<SettingLayer> FileLayers { get; init; } = [];
+
     /// <summary>The lowest level that is logged; null to leave it to the section Logging.</summary>
     public LogLevel? LogLevel { get; init; }
 

@@ -138,14 +138,9 @@ internal sealed partial class MonitoringHost(
             LogWarning(logger, warning);
         }
 
-        if (_config is not null && !Flatten(_config).SequenceEqual(Flatten(config)))
+        foreach (IMonitoringPart part in parts)
         {
-            LogWarning(logger, $"{options.Monitoring.ConfigPath}: the changes of the otlp section take effect at the next start");
-        }
-
-        if (_config is not null && _config.Main.Retention != config.Main.Retention)
-        {
-            LogWarning(logger, $"{options.Monitoring.ConfigPath}: the changed retention takes effect at the next start; until then the former one applies");
+            part.Check(config);
         }
 
         Apply(config);
@@ -155,8 +150,6 @@ internal sealed partial class MonitoringHost(
             cluster.PublishConfigChecksum(_loader.Checksum);
             LogLoaded(logger, path, config.Jobs.Count, config.RuleGroups.Count);
         }
-
-        static IEnumerable<string> Flatten(LoadedConfig config) => config.Main.OtlpDefaults.SelectMany(setting => setting.Value.Prepend(setting.Key));
     }
 
     private void Apply(LoadedConfig config)

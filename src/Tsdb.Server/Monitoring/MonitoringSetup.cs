@@ -36,6 +36,7 @@ internal static class MonitoringSetup
         services.AddSingleton<ExternalUrl>();
 
         // They start in this order and stop in reverse, so each may use those before it.
+        AddPart<ReloadedSettings>(services);
         AddPart<RemoteWriteService>(services);
         AddPart<AlertingService>(services);
         AddPart<ScrapeService>(services);

@@ -22,15 +22,16 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
     private const long LargeBytes = 4L << 30;
 
     /// <summary>The size from which blocks are not compacted further. Size-based retention should delete at most 10% of the data at a time.</summary>
-    public long MaxBytes { get; } = Math.Min(LargeBytes, retentionBytes / 10 ?? long.MaxValue);
+    public long MaxBytes { get; private set; } = MaxBytesFor(retentionBytes);
 
     /// <summary>The tier of the longest window of dense data. A long block must not delay the expiry of its samples much beyond the retention.</summary>
-    public int LongestTier { get; } = retention is { } kept && kept.Ticks * 100 / 10 < CompactionTiers.LengthNsOf(CompactionTiers.Longest)
-        ? CompactionTiers.Day
-        : CompactionTiers.Longest;
+    public int LongestTier { get; private set; } = LongestTierFor(retention);
 
     /// <summary>Returns true for the blocks that the <see cref="TierPicker"/> compacts.</summary>
     public Func<BlockMeta, bool> IsLeftOut { private get; set; } = _ => false;
+
+    /// <summary>Adapts later compactions to another retention.</summary>
+    public void Adapt(TimeSpan? period, long? totalBytes) => (LongestTier, MaxBytes) = (LongestTierFor(period), MaxBytesFor(totalBytes));
 
     /// <summary>Returns the next background compaction, or null.</summary>
     /// <param name="blocks">The eligible blocks, which must contain every write up to their last one.</param>
@@ -112,4 +113,9 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
         IReadOnlyList<BlockMeta> inputs = SequenceClosure.Of(chosen, all);
         return new CompactionJob(inputs, OutputWindows.Of(inputs, keptFromNs, tier), Math.Max(level, inputs.Max(input => input.Level)));
     }
+
+    private static long MaxBytesFor(long? totalBytes) => Math.Min(LargeBytes, totalBytes / 10 ?? long.MaxValue);
+
+    private static int LongestTierFor(TimeSpan? period) =>
+        period?.Ticks * 100 / 10 < CompactionTiers.LengthNsOf(CompactionTiers.Longest) ? CompactionTiers.Day : CompactionTiers.Longest;
 }

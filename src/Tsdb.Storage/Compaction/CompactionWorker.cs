@@ -82,7 +82,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
         _log = log;
         (Grace, Decider) = (grace, decider);
         _hidden = new HiddenBlocks(published, masks, deleted, tombstones, decider.Logged);
-        var picker = new CompactionPicker(retention.Longest, maxBytes);
+        CompactionPicker picker = Picker = new CompactionPicker(retention.Longest, maxBytes);
         if (published.Files.Tier is { } tier)
         {
             TierWindows = new TierWindows(tier.Options.After, picker.LongestTier, picker.MaxBytes, time);
@@ -100,6 +100,9 @@ internal sealed class CompactionWorker : IAsyncDisposable
 
     /// <summary>The grace periods of shortened retentions.</summary>
     public RetentionGrace Grace { get; }
+
+    /// <summary>Picks the compactions of local blocks.</summary>
+    public CompactionPicker Picker { get; }
 
     /// <summary>Decides what retention removes.</summary>
     public RetentionDecider Decider { get; }

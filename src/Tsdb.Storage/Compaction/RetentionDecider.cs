@@ -18,7 +18,9 @@ internal sealed class RetentionDecider(
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromHours(1);
     private static readonly TimeSpan RefreshTimeout = TimeSpan.FromSeconds(5);
 
-    private RetentionSettings? _refreshed;
+    private readonly Lock _gate = new(); // orders changes of the settings; taken before the history's lock
+    private volatile RetentionSettings _own = own;
+    private volatile RetentionSettings? _refreshed;
     private object? _decidedLimits;
     private bool _hadLimits;
     private bool _isFailing;
@@ -35,10 +37,24 @@ internal sealed class RetentionDecider(
     /// <summary>Returns true if a cluster member counts its disk as full, which it does before writes fail.</summary>
     public Func<bool> IsDiskFull { private get; set; } = () => false;
 
+    public bool HasSizeLimit => _own.MaxBytes < long.MaxValue;
+
     private RetentionHistory History => grace.History;
 
     /// <summary>Makes the next decision due. Safe for concurrent use.</summary>
     public void Request() => _isRequested = true;
+
+    /// <summary>Replaces this node's settings. Safe for concurrent use.</summary>
+    public void Change(RetentionSettings settings)
+    {
+        lock (_gate)
+        {
+            (_own, _refreshed) = (settings, null);
+            History.Set(settings);
+        }
+
+        Request();
+    }
 
     /// <summary>Logs a decision if one is due and possible.</summary>
     /// <param name="isOrdered">True if an operator has ordered this node to delete what it hides.</param>
@@ -88,8 +104,10 @@ internal sealed class RetentionDecider(
                 return;
             }
 
-            _refreshed = own.Union(committed);
-            History.Set(_refreshed);
+            lock (_gate)
+            {
+                History.Set(_refreshed = _own.Union(committed));
+            }
         }
 
         bool hasPolicies = RefreshPolicies is null || await RefreshPolicies(linked.Token).ConfigureAwait(false);
@@ -103,7 +121,7 @@ internal sealed class RetentionDecider(
 
     private RetentionDecision Draft(RemovalPolicy policy, bool hasPolicies)
     {
-        RetentionSettings settings = _refreshed ?? own;
+        RetentionSettings settings = _refreshed ?? _own;
         IEnumerable<RetentionScope> omitted = hasPolicies && settings.EnforcesPolicies ? [] : policy.Limits.Keys.OfType<PolicyScope>();
         long oversizeNs = Oversize(settings.MaxBytes).Select(block => block.Range.MaxTimeNs).Append(logged.Last.OversizeThroughNs).Max();
         return new RetentionDecision(

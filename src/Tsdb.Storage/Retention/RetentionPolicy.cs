@@ -11,16 +11,18 @@ internal sealed class RetentionPolicy(TimeSpan? retention, IReadOnlyList<Retenti
 {
     private const int MaxRules = 250; // a block's rows refer to their rules by one byte
 
+    private volatile Periods _periods = new(retention, rules);
+
     public TimeProvider Clock => time;
 
     /// <summary>Per-series overrides. The first matching rule applies.</summary>
-    public IReadOnlyList<RetentionRule> Rules => rules;
+    public IReadOnlyList<RetentionRule> Rules { get; } = rules;
 
     /// <summary>The longest retention period of any series; null for unlimited.</summary>
-    public TimeSpan? Longest { get; } = LongestOf(retention, rules);
+    public TimeSpan? Longest => _periods.Longest;
 
     /// <summary>The shortest retention period of any series; null for unlimited.</summary>
-    public TimeSpan? Shortest => rules.Select(rule => rule.Retention).Append(retention).Min();
+    public TimeSpan? Shortest => _periods.Shortest;
 
     /// <summary>
     /// The oldest timestamp currently retained for any series. Older samples are rejected on write and omitted from reads.
@@ -28,7 +30,7 @@ internal sealed class RetentionPolicy(TimeSpan? retention, IReadOnlyList<Retenti
     public long OldestKeptTimestampNs => OldestKept(Longest);
 
     /// <summary>True if samples are kept forever.</summary>
-    public bool NeverExpires => Rules.Count == 0 && retention is null;
+    public bool NeverExpires => Rules.Count == 0 && _periods.Default is null;
 
     /// <summary>The latest timestamp at which samples of any series may have expired.</summary>
     public long LatestExpiredNs => NeverExpires ? long.MinValue : OldestKeptByRule().Max() - 1;
@@ -46,7 +48,7 @@ internal sealed class RetentionPolicy(TimeSpan? retention, IReadOnlyList<Retenti
         retention is null || rules.Any(rule => rule.Retention is null) ? null : rules.Select(rule => rule.Retention).Append(retention).Max();
 
     /// <summary>Returns the oldest retained timestamp by rule index. The extra last element is for the default retention.</summary>
-    public long[] OldestKeptByRule() => [.. Rules.Select(rule => OldestKept(rule.Retention)), OldestKept(retention)];
+    public long[] OldestKeptByRule() => [.. Rules.Select(rule => OldestKept(rule.Retention)), OldestKept(_periods.Default)];
 
     /// <summary>Returns the index of the rule that applies to a series, or the rule count if none does.</summary>
     public int RuleOf(ReadOnlySpan<byte> canonicalLabels)
@@ -62,11 +64,23 @@ internal sealed class RetentionPolicy(TimeSpan? retention, IReadOnlyList<Retenti
 
     /// <summary>Returns the oldest retained timestamp of a series.</summary>
     public long OldestKeptNsOf(ReadOnlySpan<byte> canonicalLabels) =>
-        OldestKept(RuleOf(canonicalLabels) is var rule && rule < Rules.Count ? Rules[rule].Retention : retention);
+        OldestKept(RuleOf(canonicalLabels) is var rule && rule < Rules.Count ? Rules[rule].Retention : _periods.Default);
+
+    /// <summary>Replaces the default retention period.</summary>
+    public void SetDefault(TimeSpan? period) => _periods = new Periods(period, Rules);
 
     /// <summary>Clamps a range to the longest retention period.</summary>
     public TimeRange Clamp(TimeRange range) => range with { MinTimeNs = Math.Max(range.MinTimeNs, OldestKeptTimestampNs) };
 
     private long OldestKept(TimeSpan? kept) =>
         kept is { } span ? Timestamps.AddSaturating(Timestamps.FromDateTimeOffset(time.GetUtcNow()), -(span.Ticks * 100)) : long.MinValue;
+
+    private sealed class Periods(TimeSpan? period, IReadOnlyList<RetentionRule> rules)
+    {
+        public TimeSpan? Default { get; } = period;
+
+        public TimeSpan? Longest { get; } = LongestOf(period, rules);
+
+        public TimeSpan? Shortest { get; } = rules.Select(rule => rule.Retention).Append(period).Min();
+    }
 }

@@ -1,6 +1,6 @@
 namespace Tsdb.Storage.Retention;
 
-/// <summary>The retention settings that a node adopts only at startup.</summary>
+/// <summary>The retention settings of a node.</summary>
 /// <param name="Limits">The limits of samples and rollups. Other scopes are unlimited.</param>
 /// <param name="MaxBytes">The limit of the size of all blocks.</param>
 /// <param name="EnforcesPolicies">True if InfluxQL's retention policies expire data.</param>

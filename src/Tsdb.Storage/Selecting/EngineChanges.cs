@@ -12,8 +12,6 @@ internal sealed class EngineChanges(
     ChangeJournal journal, RetentionPolicy retention, RetentionClock clock, TenantRetention tenants, PolicyRetention policies, RollupSet rollups)
     : ISourceChanges
 {
-    private readonly TimeSpan? _shortest = retention.Shortest;
-
     /// <inheritdoc/>
     public long Mark() => journal.Mark();
 
@@ -23,7 +21,7 @@ internal sealed class EngineChanges(
     /// <inheritdoc/>
     public long RetentionHorizonNs(TenantId tenant)
     {
-        if (Shorter(_shortest, Shorter(tenants.Of(tenant), policies.ShortestOf(tenant))) is not { } kept)
+        if (Shorter(retention.Shortest, Shorter(tenants.Of(tenant), policies.ShortestOf(tenant))) is not { } kept)
         {
             return long.MinValue;
         }

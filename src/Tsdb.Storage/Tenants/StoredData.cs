@@ -1,3 +1,4 @@
+using Tsdb.Storage.Compaction;
 using Tsdb.Storage.Databases;
 using Tsdb.Storage.Elections;
 using Tsdb.Storage.Exemplars;
@@ -22,9 +23,10 @@ namespace Tsdb.Storage.Tenants;
 /// <param name="Retention">The per-tenant retention limits.</param>
 /// <param name="Policies">The durations of retention policies.</param>
 /// <param name="Losses">What is known to be missing.</param>
+/// <param name="DefaultRetention">Changes the retention of all tenants.</param>
 internal sealed record StoredData(
     EngineAppender Appender, EngineSeriesSource Series, StateLog State, MetadataStore Metadata, ExemplarStore Exemplars, DatabaseList Databases,
-    SchemaStore Schema, TenantRetention Retention, PolicyRetention Policies, LossTracker Losses)
+    SchemaStore Schema, TenantRetention Retention, PolicyRetention Policies, LossTracker Losses, RetentionChanger DefaultRetention)
 {
     /// <summary>Whether the tenant views accept writes and deletions.</summary>
     public DirectWrites Direct { get; } = new();
