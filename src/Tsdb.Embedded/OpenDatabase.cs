@@ -7,6 +7,7 @@ using Tsdb.Ingest.Otlp;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Schema;
 using Tsdb.Query;
 using Tsdb.Storage;
 
@@ -38,6 +39,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
             Exemplars = data.Exemplars,
             Relabeling = options.Relabeling,
             Points = WritePointsAsync,
+            Locate = LocateAsync,
         };
         Samples = new SampleWriter(Tenant, data.Appender, options.LineProtocol, options.Storage.LongestRetention);
         Reader = new RawSampleReader(storage.Series);
@@ -57,7 +59,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         LineProtocol = new LineProtocolWriter(root.LineProtocol, LinesTo(data));
         RemoteWrite = new RemoteWriter(root.RemoteWrite, target) { Claims = ClaimsOf(data) };
         Otlp = new OtlpWriter(root.Otlp, target);
-        Import = new ImportWriter(root.Import, target) { Points = WritePointsAsync };
+        Import = new ImportWriter(root.Import, target) { Points = WritePointsAsync, Locate = LocateAsync };
         Samples = root.Samples.For(tenant, data.Appender);
         Reader = new RawSampleReader(data.Series);
     }
@@ -171,7 +173,44 @@ internal sealed class OpenDatabase : IAsyncDisposable
         return await LineProtocol.WriteAsync(lines, request, cancellationToken).ConfigureAwait(false);
     }
 
-    private LineProtocolTarget LinesTo(ITenantData data) => new(data.Appender, data.TypedAppender, data.Schema, Options.Relabeling);
+    // Imported series go where a line with the same parameters would.
+    private async ValueTask<ImportRequest> LocateAsync(ImportRequest request, CancellationToken cancellationToken)
+    {
+        request = request with { DatabasesAreLabels = DatabasesAreLabels };
+        if (string.IsNullOrEmpty(request.Database) && string.IsNullOrEmpty(request.RetentionPolicy))
+        {
+            return request;
+        }
+
+        string name = request.Database is null or SchemaNames.DefaultDatabase ? "" : request.Database;
+        (string label, string? unlabeled) = DatabasesAreLabels ? (name, null) : ("", name);
+        long generation = await Data.Schema.BeginWriteAsync(cancellationToken).ConfigureAwait(false);
+        var context = new LineContext();
+        LineProtocolRequest line = Options.Request(LineProtocolPrecision.Nanoseconds);
+        context.Begin(line with { DatabaseLabel = label, UnlabeledDatabase = unlabeled, RetentionPolicy = request.RetentionPolicy }, LinesTo(Data));
+        CacheScope scope = context.CurrentScope();
+        if (context.LacksPolicy)
+        {
+            throw new MalformedMessageException("The database has no default retention policy: name one with the parameter rp.");
+        }
+
+        if (name.Length > 0)
+        {
+            await Data.Databases.AddAsync(name).ConfigureAwait(false);
+        }
+
+        LineContext.DeclareFirstPolicy(Data.Schema, label);
+        await Data.Schema.SaveAsync(generation, cancellationToken).ConfigureAwait(false);
+        return request with { Destination = new Destination(scope.Database, scope.Policy) };
+    }
+
+    private DivertedLines CommentsOf(LineProtocolRequest request) => new(
+        (lines, destination, stop) =>
+            Import.WriteAsync(lines, new() { Format = ImportFormat.JsonLines, Destination = destination, Durability = request.Durability }, stop),
+        Options.LineProtocol.MaxReportedErrors,
+        request.ReserveMemory);
+
+    private LineProtocolTarget LinesTo(ITenantData data) => new(data.Appender, data.TypedAppender, data.Schema, Options.Relabeling) { Comments = CommentsOf };
 
     private ClaimCache? ClaimsOf(ITenantData data) => Options.Ha is null ? null : new ClaimCache(data.Elections);
 

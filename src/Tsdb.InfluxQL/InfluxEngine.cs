@@ -120,11 +120,11 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
     /// <summary>Streams a database, or all of them, as line protocol. There is no timeout, and corrupt samples are an error.</summary>
     /// <exception cref="StatementException">The database does not exist.</exception>
     public IEnumerable<ReadOnlyMemory<byte>> ExportLines(
-        string? database, TimeRange range, InfluxQueryParameters parameters, CancellationToken cancellationToken)
+        string? database, TimeRange range, InfluxQueryParameters parameters, LineExport.Supplement supplement, CancellationToken cancellationToken)
     {
         StatementContext context = Open(parameters, cancellationToken) with { ToleratesCorruption = false };
         using QueryBudget budget = context.Budget;
-        foreach (ReadOnlyMemory<byte> lines in new LineExport(context).Export(database, range))
+        foreach (ReadOnlyMemory<byte> lines in new LineExport(context, supplement).Export(database, range))
         {
             yield return lines;
         }

@@ -21,6 +21,7 @@ using Tsdb.AspNetCore.Endpoints.Status;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Transport;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
 using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Errors;
@@ -218,6 +219,11 @@ internal static class ServerApplication
         application.UseMiddleware<FlightStatusMiddleware>();
         application.UseAccess();
         application.UseMiddleware<CsrfMiddleware>();
+        application.Use((context, next) =>
+        {
+            DataParameters.Check(context, context.Request.Query);
+            return next(context);
+        });
         if (application.Services.GetRequiredService<ServerOptions>().Cluster.Listen is not null)
         {
             application.UseMiddleware<ClusterMiddleware>();

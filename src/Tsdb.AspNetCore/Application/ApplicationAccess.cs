@@ -31,7 +31,7 @@ internal sealed class ApplicationAccess(IHostEnvironment environment) : IAccessP
         }
 
         // As on a server without tenants, Grafana's header is ignored except for deletions.
-        if ((policy.Permission == AccessRights.Admin || context.Request.Headers.ContainsKey(TenantRequests.OwnHeader))
+        if ((policy.Permission == AccessRights.Admin || context.Request.RequiresTenant())
             && context.Request.NamedTenant() is { } named && named != context.Tenant().Name)
         {
             throw new RequestException(StatusCodes.Status404NotFound, $"Unknown tenant {named}: an application serves only the default tenant.");

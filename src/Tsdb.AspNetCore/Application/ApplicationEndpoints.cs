@@ -79,6 +79,7 @@ internal sealed class ApplicationEndpoints
         {
             context.Features.Set(_tenant);
             context.Features.Set(budget);
+            context.Features.Set(new UrlOnlyParameter(TenantRequests.Parameter));
             if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size)
             {
                 size.MaxRequestBodySize = maxRequestBytes;
@@ -90,6 +91,7 @@ internal sealed class ApplicationEndpoints
         Task AuthorizeAsync(HttpContext context)
         {
             access.Check(context);
+            DataParameters.Check(context, context.Request.Query);
             return csrf.InvokeAsync(context);
         }
     }

@@ -23,6 +23,9 @@ internal static class TenantRequests
     public static string? NamedTenant(this HttpRequest request) =>
         Reconcile(Reconcile(request.Headers[Header], request.Headers[OwnHeader]), request.Query[Parameter]) is { Length: > 0 } name ? name : null;
 
+    /// <summary>Returns true if a request names its tenant in a way that applies even where there are no tenants.</summary>
+    public static bool RequiresTenant(this HttpRequest request) => request.Headers.ContainsKey(OwnHeader) || request.Query.ContainsKey(Parameter);
+
     /// <summary>Returns the error for a tenant that does not exist.</summary>
     public static RequestException Unknown(string name) =>
         new(StatusCodes.Status404NotFound, $"Unknown tenant {name}: create it with tsdb tenant create.");

@@ -5,18 +5,22 @@ using Tsdb.InfluxQL.Schema;
 using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Values;
+using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
 namespace Tsdb.InfluxQL.Statements;
 
 /// <summary>Writes databases as line protocol, in the layout of InfluxDB's dumps.</summary>
-/// <remarks>Skips what <see cref="LineSyntax"/> rejects. The caller counts that beforehand, because its report precedes the lines.</remarks>
-internal sealed class LineExport(StatementContext context)
+/// <remarks>Skips what <see cref="LineSyntax"/> rejects, and values that are not finite. The supplement adds those.</remarks>
+internal sealed class LineExport(StatementContext context, LineExport.Supplement supplement)
 {
     private const int FieldsPerPass = 256; // a pass holds each of its fields for each series, even if most have only one
 
     private readonly SchemaReader _schema = new(context);
+
+    /// <summary>Returns further text for the series of one database and policy, which the matchers select.</summary>
+    public delegate IEnumerable<ReadOnlyMemory<byte>> Supplement(IReadOnlyList<LabelMatcher> matchers);
 
     /// <param name="database">The database; null for all.</param>
     /// <param name="range">The range.</param>
@@ -40,14 +44,18 @@ internal sealed class LineExport(StatementContext context)
                     .. _schema.Listed(scope with { Policy = policy.Label }, range, _ => true).OrderBy(measurement => measurement.Name, Utf8Order.Instance)
                         .Select(all => all.Only(all.Fields.Values.Where(field => IsShadowed(field) == isShadowed).Select(field => field.Name))),
                 ];
-                if (measurements.Length > 0 || !policies.SequenceEqual([PolicyEntry.Autogen]))
+                string named = (scope.Database ?? database) is { Length: > 0 } name ? $"# CONTEXT-DATABASE:{name}\n" : "";
+                byte[] heading = Text($"{named}# CONTEXT-RETENTION-POLICY:{policy.Name}\n");
+                IEnumerable<ReadOnlyMemory<byte>> parts = measurements.SelectMany(Plans).SelectMany(plan => Lines(plan, range))
+                    .Concat(isShadowed ? [] : supplement([.. (scope with { Policy = policy.Label }).Matchers()]));
+                bool isNamedIfEmpty = measurements.Length > 0 || !policies.SequenceEqual([PolicyEntry.Autogen]);
+                foreach ((int index, ReadOnlyMemory<byte> lines) in (isNamedIfEmpty ? parts.DefaultIfEmpty() : parts).Index())
                 {
-                    string named = (scope.Database ?? database) is { Length: > 0 } name ? $"# CONTEXT-DATABASE:{name}\n" : "";
-                    yield return Text($"{named}# CONTEXT-RETENTION-POLICY:{policy.Name}\n");
-                }
+                    if (index == 0)
+                    {
+                        yield return heading;
+                    }
 
-                foreach (ReadOnlyMemory<byte> lines in measurements.SelectMany(Plans).SelectMany(plan => Lines(plan, range)))
-                {
                     yield return lines;
                 }
             }

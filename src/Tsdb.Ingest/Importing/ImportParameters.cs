@@ -78,6 +78,10 @@ internal static class ImportParameters
             : default;
     }
 
+    /// <summary>Returns those parameters that still apply after a conversion to another format.</summary>
+    public static Dictionary<string, string> DestinationOf(IReadOnlyDictionary<string, string> parameters) =>
+        parameters.Where(parameter => parameter.Key is Database or RetentionPolicy).ToDictionary();
+
     /// <summary>Parses a value of <see cref="Duplicates"/>; null if it is invalid.</summary>
     public static bool? ParseKeepsDuplicates(string? text) => text switch
     {

@@ -73,6 +73,9 @@ public sealed class ImportWriter
     /// <summary>Writes the typed points of annotated CSV. Without it, such a file needs <see cref="ImportRequest.Columns"/>.</summary>
     internal PointWriter? Points { get; init; }
 
+    /// <summary>Adds to a request what depends on the database: <see cref="ImportRequest.Destination"/>, and whether databases are labels.</summary>
+    internal Func<ImportRequest, CancellationToken, ValueTask<ImportRequest>>? Locate { get; init; }
+
     /// <summary>Reads the whole body, writes the valid lines, and waits for the requested durability.</summary>
     /// <param name="body">The decompressed body; read to its end, not completed.</param>
     /// <param name="request">Format, labels to add and so on.</param>
@@ -109,10 +112,15 @@ public sealed class ImportWriter
 
             if (request is { Format: ImportFormat.Csv, Columns: null or "" } && Points is not null && CsvHeaders.DetectAnnotated(text.Sample, null) is not null)
             {
-                request = request with { Points = new PointBuffer(Points, request, _options.MaxReportedErrors) };
+                request = request with { IsAnnotated = true };
+            }
+            else if (Locate is not null)
+            {
+                request = await Locate(request, cancellationToken).ConfigureAwait(false);
             }
 
-            if (request is not { KeepsDuplicates: true, Points: null })
+            request = request with { Points = Points is null ? null : PointBuffer.For(Points, request, _options.MaxReportedErrors) };
+            if (request is not { KeepsDuplicates: true, IsAnnotated: false })
             {
                 return await WriteLinesAsync(text, request, null, cancellationToken).ConfigureAwait(false);
             }
@@ -157,19 +165,14 @@ public sealed class ImportWriter
             while (!isCompleted);
 
             session.Finish();
-            if (request.Points is { } points)
-            {
-                await points.FlushAsync(cancellationToken).ConfigureAwait(false);
-                return points.Plus(session.Report());
-            }
-
             if (held is not null)
             {
                 await held.ReleaseAsync(session.Sink.Batch, _options.SamplesPerAppend, request.Durability, cancellationToken).ConfigureAwait(false);
             }
 
             await session.Sink.WaitAsync(request.Durability, cancellationToken).ConfigureAwait(false);
-            return session.Report();
+            await (request.Points?.FlushAsync(cancellationToken) ?? default).ConfigureAwait(false);
+            return request.Points?.Plus(session.Report()) ?? session.Report();
         }
         finally
         {
@@ -193,11 +196,11 @@ public sealed class ImportWriter
                 throw new RequestTooLargeException(request.MaxBodyBytes, request.MaxBodySetting);
             }
 
-            int step = request.Points is null ? segment.Length : PointSliceBytes;
+            int step = request.IsAnnotated ? PointSliceBytes : segment.Length;
             for (int at = 0; at < segment.Length; at += step)
             {
                 session.Feed(segment.Span.Slice(at, Math.Min(step, segment.Length - at)));
-                if (request.Points is { IsFull: true } points)
+                if (request is { KeepsDuplicates: false, Points: { IsFull: true } points }) // duplicates are found only within one write
                 {
                     await points.FlushAsync(cancellationToken).ConfigureAwait(false);
                 }
@@ -238,7 +241,7 @@ public sealed class ImportWriter
                 ImportFormat.PrometheusText => new ExpositionLineReader(series, sink, isOpenMetrics: false),
                 ImportFormat.OpenMetrics => new ExpositionLineReader(series, sink, isOpenMetrics: true),
                 ImportFormat.Csv => new CsvLineReader(series, sink, results),
-                _ => new JsonLineReader(series, sink),
+                _ => new JsonLineReader(series, sink, results),
             };
             return new ImportSession(sink, reader, results);
         });

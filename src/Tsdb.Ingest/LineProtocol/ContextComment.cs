@@ -9,6 +9,9 @@ internal static class ContextComment
 
     public static ReadOnlySpan<byte> Policy => "# CONTEXT-RETENTION-POLICY:"u8;
 
+    /// <summary>Precedes a JSON line with samples that line protocol cannot express. They belong to the current database and policy.</summary>
+    public static ReadOnlySpan<byte> Samples => "# TSDB-SAMPLES:"u8;
+
     /// <summary>Returns the name in a comment, or null if the line is not such a comment or the name is empty.</summary>
     /// <param name="line">One line.</param>
     /// <param name="prefix"><see cref="Database"/> or <see cref="Policy"/>.</param>

@@ -53,11 +53,7 @@ internal sealed class FieldRegistry(SeriesMapper mapper)
         if (!_registered.TryGetValue(digest, out var known) || !known.Coverage.Contains(timestampNs))
         {
             string database = mapper.Scope.Database;
-            if (_catalog.ReadCached(database).DeclaredPolicies.IsEmpty && !_catalog.PredatesPolicies(database))
-            {
-                _catalog.RegisterPolicy(database, PolicyEntry.Autogen); // which records that all of its data has a known policy
-            }
-
+            LineContext.DeclareFirstPolicy(_catalog, database);
             var period = TypePeriod.From(mapper.Scope.Policy, TypeOf(field.Kind), timestampNs);
             FieldEntry? entry = _catalog.Register(database, Encoding.UTF8.GetString(mapper.Measurement), NameOf(key), period.Type, period);
             if (_registered.Count == MaxRemembered)

@@ -22,6 +22,11 @@ internal sealed class LineContext
     private int _declaredCount;
     private Place _place;
     private string? _policy;
+    private LineProtocolRequest? _request;
+    private Func<LineProtocolRequest, DivertedLines>? _newComments;
+
+    /// <summary>The samples in the request's comments; null if it had none so far.</summary>
+    public DivertedLines? Comments { get; private set; }
 
     /// <summary>The databases that the body has named.</summary>
     public IReadOnlyList<string> Databases => _databases.Count == 0 ? (IReadOnlyList<string>)[] : _databases;
@@ -29,9 +34,20 @@ internal sealed class LineContext
     /// <summary>True if the lines of the last <see cref="CurrentScope"/> name no policy, and their database's default policy was dropped.</summary>
     public bool LacksPolicy { get; private set; }
 
-    /// <summary>Starts a request.</summary>
-    public void Begin(LineProtocolRequest request, ISchemaCatalog? catalog)
+    /// <summary>Records that all data of a new database has a known policy. Call before its samples are written.</summary>
+    public static void DeclareFirstPolicy(ISchemaCatalog catalog, string database)
     {
+        if (catalog.ReadCached(database).DeclaredPolicies.IsEmpty && !catalog.PredatesPolicies(database))
+        {
+            catalog.RegisterPolicy(database, PolicyEntry.Autogen);
+        }
+    }
+
+    /// <summary>Starts a request.</summary>
+    public void Begin(LineProtocolRequest request, LineProtocolTarget target)
+    {
+        ISchemaCatalog? catalog = target.Schema;
+        (_request, _newComments) = (request, target.Comments);
         (_catalog, _policy, _declaredCount, _isDerived) = (catalog, request.RetentionPolicy, 0, request.IsDerived);
         _place = new Place(request.DatabaseLabel ?? "", PolicyEntry.OwnerFor(request.UnlabeledDatabase));
         _takesDatabases = request.TakesDatabasesFromComments && _place.Database.Length == 0;
@@ -40,19 +56,22 @@ internal sealed class LineContext
         _listed.Clear();
     }
 
+    /// <summary>Releases what belongs to the request.</summary>
+    public void End() => (_request, Comments) = (null, null);
+
     /// <summary>Returns the scope of the next lines, according to the catalog as it is now.</summary>
     public CacheScope CurrentScope()
     {
         long generation = _catalog?.Generation ?? 0; // first, so that a concurrent change invalidates the scope
-        PolicyEntry? policy = _catalog is null ? PolicyEntry.Autogen : FindPolicy(_catalog);
-        (string database, string label, LacksPolicy) = (_place.Database, policy?.Label ?? "", policy is null);
+        string? policy = _request?.PolicyLabel ?? (_catalog is null ? "" : FindPolicy(_catalog)?.Label);
+        (string database, string label, LacksPolicy) = (_place.Database, policy ?? "", policy is null);
         return (_scope.Database, _scope.Policy, _scope.Generation, _scope.IsDerived) == (database, label, generation, _isDerived)
             ? _scope
             : _scope = new(database, label, generation, _isDerived);
     }
 
     /// <summary>Applies a line that is not a point, and returns true if it is a context comment or a statement.</summary>
-    public bool TryApply(ReadOnlySpan<byte> line, out LineFault fault)
+    public bool TryApply(ReadOnlySpan<byte> line, long number, out LineFault fault)
     {
         fault = LineFault.None;
         if (ContextComment.TryRead(line, ContextComment.Database) is { } database)
@@ -64,6 +83,10 @@ internal sealed class LineContext
         {
             fault = List(_place, _policy = policy, isDefault: false);
             DeclareListed();
+        }
+        else if (_newComments is not null && line.StartsWith(ContextComment.Samples))
+        {
+            fault = Divert(line[ContextComment.Samples.Length..].TrimEnd("\r\n"u8), number);
         }
         else if (DefinitionStatement.TryRead(line) is var (created, listed))
         {
@@ -116,6 +139,18 @@ internal sealed class LineContext
             : string.IsNullOrEmpty(_policy) ? null
             : catalog.LossWarning is null && PredatesPolicies(catalog, _place) ? schema.FindPolicy(_place.Owner, null)
             : PolicyEntry.Undeclared(_place.Owner, _policy);
+    }
+
+    private LineFault Divert(ReadOnlySpan<byte> json, long number)
+    {
+        CacheScope scope = CurrentScope();
+        if (LacksPolicy)
+        {
+            return LineFault.NoDefaultPolicy;
+        }
+
+        (Comments ??= _newComments!(_request!)).Add(json, number, new Destination(scope.Database, scope.Policy));
+        return LineFault.None;
     }
 
     // The request's own database takes precedence over those in the body.

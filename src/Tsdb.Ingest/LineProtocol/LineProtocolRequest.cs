@@ -60,4 +60,7 @@ public sealed record LineProtocolRequest
 
     /// <summary>True for the results of a query, which are not relabeled.</summary>
     internal bool IsDerived { get; init; }
+
+    /// <summary>The value of the policy label, whatever policies the database has; null to determine it from <see cref="RetentionPolicy"/>.</summary>
+    internal string? PolicyLabel { get; init; }
 }

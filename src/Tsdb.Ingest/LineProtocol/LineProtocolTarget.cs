@@ -14,6 +14,9 @@ namespace Tsdb.Ingest.LineProtocol;
 /// <param name="Relabeling">Changes or drops series; null for none. It is the same for all tenants.</param>
 internal sealed record LineProtocolTarget(IAppender Appender, IAppender? TypedAppender = null, ISchemaCatalog? Schema = null, Relabeling? Relabeling = null)
 {
+    /// <summary>Creates the writer of a request's <see cref="ContextComment.Samples"/>; null to treat them as other comments.</summary>
+    public Func<LineProtocolRequest, DivertedLines>? Comments { get; init; }
+
     /// <summary>Returns this target with its samples held back.</summary>
     public LineProtocolTarget Through(HeldRows held) =>
         this with { Appender = held, TypedAppender = TypedAppender is null ? null : held.Beside(TypedAppender) };

@@ -86,6 +86,11 @@ public sealed class LineProtocolWriter
                     body.AdvanceTo(result.Buffer.End);
                 }
 
+                if (session.Context.Comments is { IsFull: true } full)
+                {
+                    await full.FlushAsync(cancellationToken).ConfigureAwait(false);
+                }
+
                 isCompleted = result.IsCompleted;
                 if (!isCompleted && held is null && _target.Appender is IRoutingAppender router)
                 {
@@ -112,7 +117,8 @@ public sealed class LineProtocolWriter
             }
 
             await _target.Appender.WaitAsync(session.Batch, request.Durability, cancellationToken).ConfigureAwait(false);
-            return session.Report();
+            await (session.Context.Comments?.FlushAsync(cancellationToken) ?? default).ConfigureAwait(false);
+            return ReportOf(session);
         }
         finally
         {
@@ -132,13 +138,16 @@ public sealed class LineProtocolWriter
         {
             session.Finish(text);
             held?.Release(session.Batch, _options.SamplesPerAppend);
-            return session.Report();
+            session.Context.Comments?.FlushAsync(CancellationToken.None).AsTask().GetAwaiter().GetResult();
+            return ReportOf(session);
         }
         finally
         {
             Return(session, held);
         }
     }
+
+    private static WriteReport ReportOf(LineSession session) => session.Context.Comments?.Plus(session.Report()) ?? session.Report();
 
     private static void Feed(LineSession session, in ReadOnlySequence<byte> buffer, LineProtocolRequest request)
     {
@@ -170,6 +179,7 @@ public sealed class LineProtocolWriter
     {
         _metrics.Record(Protocol, held is { IsReleased: false } ? default : session.Tally);
         session.End();
+        session.Context.End();
         if (held is not null)
         {
             return; // its cache serves one request

@@ -65,7 +65,7 @@ internal sealed class LineSession
         _cache.SelectTenant(target.Appender.Tenant);
         _scale = new TimestampScale(request);
         _cache.CheckEvictions();
-        Context.Begin(request, target.Schema);
+        Context.Begin(request, target);
         UpdateScope();
         _reader.StoresOpaque = _options.StoreStrings && target.TypedAppender is not null;
         _opaque = default;
@@ -220,7 +220,7 @@ internal sealed class LineSession
         {
             Reject(LineFault.MissingLineFeeds, window, 0);
         }
-        else if (Context.TryApply(line, out LineFault contextFault))
+        else if (Context.TryApply(line, _line, out LineFault contextFault))
         {
             UpdateScope();
             if (contextFault != LineFault.None)

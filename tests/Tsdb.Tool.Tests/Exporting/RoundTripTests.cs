@@ -56,22 +56,63 @@ public sealed class RoundTripTests
     }
 
     [Test]
-    public async Task Lines_RandomNames_AreRestoredOrCounted()
+    public async Task Lines_RandomNames_AreRestored()
     {
         var random = new Random(1);
         string Next() => random.GetString("aaabbé\\\\ ,=\"#\n\r\t", random.Next(1, 4));
         await WriteAsync("1", [.. Enumerable.Range(0, 400).Select(_ => ("odd", Next(), Next(), Next()))]);
         await WriteAsync("\"Infinity\"", ("odd", "infinite", "l", "a"));
 
-        Assert.That(await ExportAsync("odd.lp", "--db", "odd"), Is.EqualTo(1));
+        Assert.That(await ExportAsync("odd.lp", "--db", "odd"), Is.Zero);
         await ImportAsync("odd.lp");
 
-        (string[] all, string[] restored) = (await StoredAsync(_source, "odd"), await StoredAsync(_target, "odd"));
-        Assert.That(restored, Is.SubsetOf(all).And.Length.GreaterThan(40));
-        Assert.That(
-            await File.ReadAllTextAsync(_directory["odd.lp"]),
-            Does.Contain($"cannot express: {all.Length - restored.Length - 1};").And.Contain("# NaN and infinite values omitted: 1;"));
+        Assert.That(await StoredAsync(_target, "odd"), Is.EquivalentTo(await StoredAsync(_source, "odd")));
     }
+
+    [Test]
+    public async Task Lines_DatabaseThatNoCommentCanName_ExitsWith1()
+    {
+        await WriteAsync("1", (" padded", "m", "l", "a"));
+
+        Assert.That(await ExportAsync("padded.lp", "--db", " padded"), Is.EqualTo(1));
+    }
+
+    [TestCase("json", 301)]
+    [TestCase("csv", 302)]
+    [TestCase("victoriametrics", 303)]
+    [TestCase("parquet", 304)]
+    public async Task Series_StringsAndWideIntegers_AreRestored(string format, int second)
+    {
+        string database = $"all_{format}";
+        await PostAsync($"/write?db={database}&precision=ns", $"m,db=x,t=a\\ b f=0.5,n=9007199254740993i {second}000000000");
+        await PostAsync($"/write?db={database}&precision=ns", $"m,only=1 s=\"a,\\\"\r\n\\\\\",e=\"\" {second}000000001");
+        await PostAsync($"/write?db={database}&precision=ns&rp=year", $"m,only=1 s=\"other\" {second}000000001");
+
+        Assert.That(await ExportAsync(database, "--format", format, "--start", $"{second}", "--end", $"{second}"), Is.Zero);
+        await ImportAsync(database);
+
+        string query = $"/query?db={database}&q=SELECT f, n, s, e, t, only FROM m; SELECT s FROM year.m";
+        Assert.That(await _target.Client.GetStringAsync(query), Is.EqualTo(await _source.Client.GetStringAsync(query)).And.Contain("other"));
+    }
+
+    [TestCase("inUrl", "m value=1 1700000000\n", "?db=inUrl")]
+    [TestCase("textInUrl", "m 1 1700000000\n", "?db=textInUrl")]
+    [TestCase("option", "m 1 1700000000\n", " --db option")]
+    [TestCase("moved", "m 1 1700000000\nm 2 1700000000\n", " --db moved --duplicates keep")]
+    public async Task Import_Database_IsHonored(string database, string text, string suffix)
+    {
+        await File.WriteAllTextAsync(_directory[database], text);
+
+        await ImportVerb.Create().Parse([_directory[database], .. $"--to {_target.Client.BaseAddress}{suffix}".Split(' ')]).InvokeAsync();
+
+        Assert.That(await StoredAsync(_target, database), Has.Length.EqualTo(1));
+    }
+
+    [TestCase("?tenant=a")]
+    [TestCase(" --end 5")]
+    [TestCase(" --start 1 --end 9 --at 5")]
+    public async Task Query_OptionWithoutEffect_Fails(string suffix) =>
+        Assert.That(await QueryVerb.Create().Parse($"1 --server {_source.Client.BaseAddress}{suffix}").InvokeAsync(), Is.Not.Zero);
 
     [Test]
     public async Task Lines_SharedMetricNameLongStringsAndEarlyTimes_AreRestored()
@@ -96,7 +137,7 @@ public sealed class RoundTripTests
         ExportWarnings warnings = await ExportWarnings.ReadAsync(
             new ExportDownload(_source.Client, new FileInfo(_directory["typed"])), [new("match[]", "{db='typed'}"), new("end", "101")], CancellationToken.None);
 
-        Assert.That(await ExportAsync("typed", "--format", format, "--start", "99", "--end", "101"), Is.EqualTo(1));
+        Assert.That(await ExportAsync("typed", "--format", format, "--start", "99", "--end", "101"), Is.Zero);
         Assert.That(await ExportAsync("typed", "--format", format, "--start", "200", "--end", "201"), Is.Zero);
         Assert.That(warnings.Sentences, Is.EqualTo((string[])
         [

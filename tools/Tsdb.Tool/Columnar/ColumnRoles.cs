@@ -1,4 +1,5 @@
 using Parquet.Schema;
+using Tsdb.Ingest.Importing.JsonLines;
 using Tsdb.Model.Labels;
 
 namespace Tsdb.Tool.Columnar;
@@ -27,6 +28,9 @@ internal sealed class ColumnRoles
 
     /// <summary>The column of native histograms, if any.</summary>
     public DataField? Histogram { get; private set; }
+
+    /// <summary>The column of strings and wide integers, if any.</summary>
+    public DataField? Typed { get; private set; }
 
     /// <summary>Determines the roles.</summary>
     /// <param name="fields">The file's columns.</param>
@@ -83,6 +87,9 @@ internal sealed class ColumnRoles
                     break;
                 case ColumnKind.Text when isExport && field.Name == ExportSchema.Histogram:
                     Histogram = (DataField)field;
+                    break;
+                case ColumnKind.Text when isExport && field.Name == TypedLine.Column:
+                    Typed = (DataField)field;
                     break;
                 case ColumnKind.Text:
                     Labels.Add(((DataField)field, isExport && field.Name == ExportSchema.Metric ? LabelNames.MetricName : field.Name));

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using Parquet;
 using Parquet.Schema;
+using Tsdb.Ingest.Importing.JsonLines;
 using Tsdb.Model.Labels;
 
 namespace Tsdb.Tool.Columnar;
@@ -17,6 +18,7 @@ internal sealed class ParquetSampleWriter
     private readonly DataField _label = new DataField<string>("value");
     private readonly DataField _value = new DataField<double?>(ExportSchema.Value);
     private readonly DataField _histogram = new DataField<string>(ExportSchema.Histogram);
+    private readonly DataField? _typed;
 
     // Parquet.Net maps timestamps to DateTime, which has no nanoseconds. The file declares a timestamp, and its integers are written through this field.
     private readonly DataField _time = new ParquetSchema(new DataField<long>(ExportSchema.Time)).DataFields[0];
@@ -25,28 +27,30 @@ internal sealed class ParquetSampleWriter
     private readonly List<string?> _metrics = [];
     private readonly List<double?> _values = [];
     private readonly List<string?> _histograms = [];
+    private readonly List<string?> _typedLines = [];
     private readonly List<KeyValuePair<string, string>[]> _labels = [];
     private readonly Stream _file;
     private ParquetWriter _writer = null!; // set by CreateAsync; disposed only when complete, because that writes the footer
     private (string? Metric, KeyValuePair<string, string>[] Labels, long Bytes) _series = (null, [], 0);
     private long _textBytes;
 
-    private ParquetSampleWriter(Stream file) => _file = file;
+    private ParquetSampleWriter(Stream file, bool hasTyped) => (_file, _typed) = (file, hasTyped ? new DataField<string>(TypedLine.Column) : null);
 
     /// <summary>Whether <see cref="FlushAsync"/> is due.</summary>
     public bool IsFull => _timesNs.Count >= MaxRows || _textBytes >= MaxTextBytes;
 
     /// <summary>Starts a file.</summary>
     /// <param name="file">Empty, readable and seekable; owned by the caller.</param>
+    /// <param name="hasTyped">True to add the column of strings and wide integers.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    public static async Task<ParquetSampleWriter> CreateAsync(Stream file, CancellationToken cancellationToken)
+    public static async Task<ParquetSampleWriter> CreateAsync(Stream file, bool hasTyped, CancellationToken cancellationToken)
     {
-        var samples = new ParquetSampleWriter(file);
+        var samples = new ParquetSampleWriter(file, hasTyped);
 
         // Without a zone: DuckDB truncates timestamps with a zone to microseconds.
         var time = new DateTimeDataField(ExportSchema.Time, DateTimeFormat.Timestamp, isAdjustedToUTC: false, DateTimeTimeUnit.Nanos);
-        var schema = new ParquetSchema(
-            time, samples._metric, new MapField(ExportSchema.Labels, samples._key, samples._label), samples._value, samples._histogram);
+        Field[] fields = [time, samples._metric, new MapField(ExportSchema.Labels, samples._key, samples._label), samples._value, samples._histogram];
+        var schema = new ParquetSchema(samples._typed is null ? fields : [.. fields, samples._typed]);
         var options = new ParquetOptions { CompressionMethod = CompressionMethod.Zstd, CompressionLevel = CompressionLevel.Fastest };
         foreach (DataField text in (DataField[])[samples._metric, samples._key, samples._label])
         {
@@ -66,15 +70,16 @@ internal sealed class ParquetSampleWriter
         _series = (metric, [.. labels], labels.Sum(label => EntryBytes + (long)label.Key.Length + label.Value.Length));
     }
 
-    /// <summary>Adds a sample, which has either a value or a histogram.</summary>
-    public void Add(long timestampNs, double? value, string? histogram)
+    /// <summary>Adds a sample, which has a value, a histogram or a typed line.</summary>
+    public void Add(long timestampNs, double? value, string? histogram, string? typed = null)
     {
         _timesNs.Add(timestampNs);
         _metrics.Add(_series.Metric);
         _labels.Add(_series.Labels);
         _values.Add(value);
         _histograms.Add(histogram);
-        _textBytes += _series.Bytes + (sizeof(char) * (histogram?.Length ?? 0));
+        _typedLines.Add(typed);
+        _textBytes += _series.Bytes + (sizeof(char) * ((histogram ?? typed)?.Length ?? 0));
     }
 
     /// <summary>Writes the added samples as a row group.</summary>
@@ -93,6 +98,7 @@ internal sealed class ParquetSampleWriter
             await WriteLabelsAsync(group, _label, label => label.Value, cancellationToken);
             await group.WriteAsync(_value, new ReadOnlyMemory<double?>([.. _values]), cancellationToken: cancellationToken);
             await group.WriteAsync(_histogram, _histograms);
+            await (_typed is null ? Task.CompletedTask : group.WriteAsync(_typed, _typedLines));
         }
 
         _timesNs.Clear();
@@ -100,6 +106,7 @@ internal sealed class ParquetSampleWriter
         _labels.Clear();
         _values.Clear();
         _histograms.Clear();
+        _typedLines.Clear();
         _textBytes = 0;
     }
 

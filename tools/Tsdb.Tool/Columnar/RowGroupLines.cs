@@ -25,6 +25,7 @@ internal sealed class RowGroupLines
     private readonly Dictionary<string, string> _pathLabels;
     private readonly long[] _timesNs;
     private ReadOnlyMemory<char>[] _histograms = [];
+    private ReadOnlyMemory<char>[] _typed = [];
 
     private RowGroupLines(long[] timesNs, Dictionary<string, string> pathLabels) => (_timesNs, _pathLabels) = (timesNs, pathLabels);
 
@@ -54,6 +55,7 @@ internal sealed class RowGroupLines
         }
 
         rows._histograms = roles.Histogram is null ? [] : await columns.ReadTextsAsync(roles.Histogram);
+        rows._typed = roles.Typed is null ? [] : await columns.ReadTextsAsync(roles.Typed);
         return rows;
     }
 
@@ -92,6 +94,7 @@ internal sealed class RowGroupLines
         for (long chars = 0; end < Count && end - start < MaxRowsPerLine && chars < MaxHistogramCharsPerLine && HaveSameLabels(start, end); end++)
         {
             chars += _histograms.Length == 0 ? 0 : _histograms[end].Length;
+            chars += _typed.Length == 0 ? 0 : _typed[end].Length;
         }
 
         using var json = new Utf8JsonWriter(output, Options);
@@ -104,6 +107,23 @@ internal sealed class RowGroupLines
         if (_histograms.Length > 0)
         {
             WriteLine(null, "histograms", row => !_histograms[row].IsEmpty, row => json.WriteRawValue(_histograms[row].ToString().ReplaceLineEndings(" ")));
+        }
+
+        foreach (ReadOnlyMemory<char> typed in _typed.Take(start..end).Where(cell => !cell.IsEmpty))
+        {
+            // Its own labels are replaced by those of the row, which include the partitions.
+            json.WriteStartObject();
+            WriteLabels(json, null, start);
+            foreach ((string name, JsonElement value) in JsonSerializer.Deserialize<Dictionary<string, JsonElement>>(typed.Span) ?? [])
+            {
+                if (name != "metric")
+                {
+                    json.WritePropertyName(name);
+                    value.WriteTo(json);
+                }
+            }
+
+            EndLine(1);
         }
 
         return (end, lines, samples);
@@ -125,11 +145,16 @@ internal sealed class RowGroupLines
             Array.ForEach(rows, row => json.WriteNumberValue(_timesNs[row]));
             json.WriteEndArray();
             json.WriteString("precision"u8, "ns"u8);
+            EndLine(rows.Length);
+        }
+
+        void EndLine(int count)
+        {
             json.WriteEndObject();
             json.Flush();
             json.Reset();
             output.Write("\n"u8);
-            (lines, samples) = (lines + 1, samples + rows.Length);
+            (lines, samples) = (lines + 1, samples + count);
         }
     }
 

@@ -16,6 +16,9 @@ internal sealed record ExportRequest(IReadOnlyList<string> Selectors, string? St
     /// <summary>The times as typed, so that a relative time such as <c>-1h</c> still identifies the same export later.</summary>
     public string TypedTimes { get; init; } = $"{Start} {End}";
 
+    /// <summary>Whether strings and wide integers are included.</summary>
+    public bool HasTyped { get; init; }
+
     /// <summary>The parameters that name the series and the time.</summary>
     /// <param name="metrics">Of these metrics alone; empty for all.</param>
     /// <exception cref="FormatException">A selector is invalid.</exception>

@@ -16,7 +16,7 @@ internal sealed record OmittedSamples(long Histograms, string[] HistogramMetrics
     /// <summary>Nothing is omitted.</summary>
     public static OmittedSamples None { get; } = new(0, [], 0, 0, Exact: true);
 
-    /// <summary>NaN and infinite values that are missing.</summary>
+    /// <summary>NaN and infinite values that are missing from the line protocol of release 0.4.0.</summary>
     public long NonFiniteValues { get; init; }
 
     /// <summary>Series that are missing, or that an import would give other labels.</summary>
@@ -24,6 +24,9 @@ internal sealed record OmittedSamples(long Histograms, string[] HistogramMetrics
 
     /// <summary>String fields that are missing. Not summed, because a batch of metrics does not select them all.</summary>
     public long StringFields { get; init; }
+
+    /// <summary>Fields whose integers are rounded. Not summed either.</summary>
+    public long RoundedFields { get; init; }
 
     /// <summary>Returns true if PromQL would miss values after an import.</summary>
     public bool LosesValues() => Histograms + NonFiniteValues + InexpressibleSeries > 0;

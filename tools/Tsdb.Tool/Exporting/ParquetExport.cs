@@ -15,6 +15,7 @@ internal sealed class ParquetExport(HttpClient client, ExportRequest request, Fi
 {
     private readonly JsonArrays _arrays = new();
     private readonly List<string> _histograms = [];
+    private long? _typedTimeNs; // if the line has a typed value
     private long _samples;
 
     /// <summary>Samples received.</summary>
@@ -29,13 +30,14 @@ internal sealed class ParquetExport(HttpClient client, ExportRequest request, Fi
     {
         var download = new ExportDownload(client, file);
         using HttpResponseMessage response = await download.PostAsync(
-            "api/v1/export", [.. request.Parameters([]), new("lossless", "true"), new("stale", "true")], cancellationToken);
+            "api/v1/export", [.. request.Parameters([]), new("lossless", "true"), new("stale", "true"), new("typed", request.HasTyped ? "true" : "")],
+            cancellationToken);
         Omitted = OmittedSamples.Of(response);
         try
         {
             await using (FileStream output = download.Part.Create())
             {
-                ParquetSampleWriter writer = await ParquetSampleWriter.CreateAsync(output, cancellationToken);
+                ParquetSampleWriter writer = await ParquetSampleWriter.CreateAsync(output, request.HasTyped, cancellationToken);
                 await CopyAsync(await response.Content.ReadAsStreamAsync(cancellationToken), writer, cancellationToken);
                 await writer.CompleteAsync(cancellationToken);
                 output.Flush(flushToDisk: true);
@@ -60,6 +62,12 @@ internal sealed class ParquetExport(HttpClient client, ExportRequest request, Fi
             {
                 ReadOnlySequence<byte> line = rest.Slice(0, end);
                 writer.BeginSeries(Parse(line.IsSingleSegment ? line.FirstSpan : line.ToArray()));
+                if (_typedTimeNs is { } timeNs)
+                {
+                    writer.Add(timeNs, value: null, histogram: null, System.Text.Encoding.UTF8.GetString(line.ToArray()));
+                    await (writer.IsFull ? writer.FlushAsync(cancellationToken) : Task.CompletedTask);
+                }
+
                 for (int i = 0; i < _arrays.Timestamps.Length; i++)
                 {
                     Add(writer, i);
@@ -93,6 +101,7 @@ internal sealed class ParquetExport(HttpClient client, ExportRequest request, Fi
     {
         _arrays.Clear();
         _histograms.Clear();
+        ReadOnlySpan<byte> typed = [];
         ReadOnlySpan<byte> metric = [];
         var cursor = new JsonCursor(line);
         Expect(cursor.TryTake((byte)'{'));
@@ -104,10 +113,12 @@ internal sealed class ParquetExport(HttpClient client, ExportRequest request, Fi
                 : name.SequenceEqual("timestamps"u8) ? _arrays.TryTakeTimestamps(ref cursor)
                 : name.SequenceEqual("nanos"u8) ? _arrays.TryTakeNanos(ref cursor)
                 : name.SequenceEqual("histograms"u8) ? TryTakeHistograms(ref cursor)
+                : name.SequenceEqual("typed"u8) ? cursor.TryTakeValue(out typed)
                 : cursor.TrySkipValue()); // the precision of an export is always milliseconds
         }
         while (cursor.TryTake((byte)','));
         Expect(_arrays.Values.Length + _histograms.Count == _arrays.Timestamps.Length);
+        _typedTimeNs = typed.IsEmpty ? null : JsonElement.Parse(typed).GetProperty("time").GetInt64();
         return JsonSerializer.Deserialize<Dictionary<string, string>>(metric)!;
     }
 

@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json;
+using Tsdb.Ingest.Importing.JsonLines;
 using Tsdb.Tool.Http;
 
 namespace Tsdb.Tool.Exporting;
@@ -38,6 +39,7 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
     public async Task<OmittedSamples> RunAsync(CancellationToken cancellationToken)
     {
         string identity = JsonSerializer.Serialize(new { client.BaseAddress, Caller, request.Selectors, request.TypedTimes, request.Format });
+        identity += request is { HasTyped: true, Format: ExportFormat.Csv } ? TypedLine.Column : "";
         ExportProgress? saved = _download.Part.Exists ? ExportProgress.Read(_progressFile, identity) : null;
         ExportRequest effective = saved is null ? request : request with { Start = saved.Start, End = saved.End };
         string[] metrics = await ListAsync("api/v1/label/__name__/values", effective, cancellationToken);
@@ -51,11 +53,16 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
             output.Seek(0, SeekOrigin.End);
             foreach (string[] batch in remaining.Chunk(MetricsPerRequest))
             {
-                OmittedSamples omitted = await AppendAsync(output, effective, batch, progress, cancellationToken);
+                OmittedSamples omitted = await AppendAsync(output, effective.Parameters(batch), progress, cancellationToken);
                 await output.FlushAsync(cancellationToken);
                 progress = progress with { LengthBytes = output.Length, LastMetric = batch[^1], Omitted = progress.Omitted.Plus(omitted) };
                 progress.Write(_progressFile);
                 Interlocked.Add(ref _done, batch.Length);
+            }
+
+            if (request.HasTyped)
+            {
+                await AppendAsync(output, [.. effective.Parameters([]), new("typed", "only")], progress, cancellationToken); // their names are not metrics
             }
         }
 
@@ -65,7 +72,7 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
     }
 
     private Task<OmittedSamples> AppendAsync(
-        Stream output, ExportRequest effective, string[] metrics, ExportProgress progress, CancellationToken cancellationToken)
+        Stream output, IEnumerable<KeyValuePair<string, string>> selection, ExportProgress progress, CancellationToken cancellationToken)
     {
         KeyValuePair<string, string>[] options = request.Format switch
         {
@@ -78,7 +85,7 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
             _ => [new("count_omitted", "true"), new("stale_as_null", "true")],
         };
         string path = request.Format == ExportFormat.Csv ? "api/v1/export/csv" : "api/v1/export";
-        return _download.AppendAsync(output, path, [.. effective.Parameters(metrics), .. options], cancellationToken);
+        return _download.AppendAsync(output, path, [.. selection, .. options], cancellationToken);
     }
 
     private async Task<string?> ColumnsAsync(ExportRequest effective, CancellationToken cancellationToken)
@@ -91,7 +98,7 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
         string[] labels = await ListAsync("api/v1/labels", effective, cancellationToken);
         return labels.FirstOrDefault(label => label.Contains(',', StringComparison.Ordinal)) is { } ambiguous
             ? throw new FormatException($"The label name \"{ambiguous}\" contains a comma and cannot be a CSV column: use --format json.")
-            : string.Join(',', [.. labels, "__value__", "__timestamp__:rfc3339"]);
+            : string.Join(',', [.. labels, "__value__", "__timestamp__:rfc3339"]) + (effective.HasTyped ? $",{TypedLine.Column}" : "");
     }
 
     private async Task<string[]> ListAsync(string path, ExportRequest effective, CancellationToken cancellationToken)

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Collections.ObjectModel;
 using System.Collections.Specialized;
 using System.Diagnostics.Metrics;
 using System.Globalization;
@@ -77,7 +76,12 @@ internal sealed class ChunkRows(Uri? address, long nowNs) : IDisposable
         else
         {
             _errors.AddRange(await ImportAsync(_parsers, chunk, format, cancellationToken));
-            retimed = retimed with { IsConverted = true, Format = ImportFormat.JsonLines, Parameters = ReadOnlyDictionary<string, string>.Empty };
+            retimed = retimed with { IsConverted = true, Format = ImportFormat.JsonLines, Parameters = ImportParameters.DestinationOf(origin.Parameters) };
+            if (retimes && _parsers.HasTypedLines)
+            {
+                throw new InvalidDataException("it has both equal times and typed values; post it with the parameter duplicates=keep instead");
+            }
+
             if (_points.WrittenCount > 0)
             {
                 retimed = retimed with { Format = null, Database = origin.Parameters.GetValueOrDefault(ImportParameters.Database) };
@@ -235,8 +239,14 @@ internal sealed class ChunkRows(Uri? address, long nowNs) : IDisposable
             Lines = new LineProtocolWriter(new LineProtocolTarget(Rows, TypedAppender: Rows), Widest, metrics);
             Imports = new ImportWriter(Rows, Series, Widest, metrics)
             {
-                Points = async (lines, _, cancellationToken) =>
+                Points = async (lines, request, cancellationToken) =>
                 {
+                    if (request.PolicyLabel is not null)
+                    {
+                        HasTypedLines = true;
+                        return new WriteReport();
+                    }
+
                     foreach (ReadOnlyMemory<byte> part in (await lines.ReadAsync(cancellationToken)).Buffer)
                     {
                         points.Write(part.Span);
@@ -246,6 +256,9 @@ internal sealed class ChunkRows(Uri? address, long nowNs) : IDisposable
                 },
             };
         }
+
+        /// <summary>True once the strings of an export were read, which a rewritten chunk would lack.</summary>
+        public bool HasTypedLines { get; private set; }
 
         public LocalSeries Series { get; }
 

@@ -13,8 +13,6 @@ namespace Tsdb.Tool.Sending;
 /// </summary>
 internal sealed class FormattedFile
 {
-    public const string OnlyForAnnotated = "--db and --rp apply only to annotated CSV without --columns; for line protocol, use --to URL/write?db=NAME";
-
     private const int ChunkBytes = 4 << 20;
 
     private readonly string _name;
@@ -38,11 +36,6 @@ internal sealed class FormattedFile
         _parameters.Remove(ImportParameters.Duplicates); // applied here, to the whole file
         ImportRequest request = ImportParameters.Read(format, _parameters.GetValueOrDefault);
         _headers = format == ImportFormat.Csv ? CsvHeaders.DetectAnnotated(sample, request.Csv.Delimiter) : null;
-        if ((request.Database ?? request.RetentionPolicy) is not null && (_headers is null || request.Columns is not null))
-        {
-            throw new InvalidDataException(OnlyForAnnotated);
-        }
-
         CsvTable? table = format == ImportFormat.Csv && _headers is null ? CsvLayoutDetector.Detect(sample, request) : null;
         _headers ??= table is null ? null : new CsvHeaders(table, CsvColumns.Parse(request.Columns));
         DetectedUnit = request.Precision is not null ? null : format == ImportFormat.Csv ? table?.DetectedUnit : FileFormat.DetectUnit(sample, format);

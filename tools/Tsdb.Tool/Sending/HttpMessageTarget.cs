@@ -13,7 +13,7 @@ internal sealed class HttpMessageTarget(HttpClient client, Uri uri, SendStats st
 {
     private const string DefaultPath = "/api/v1/write";
 
-    private readonly Uri _endpoint = uri.AbsolutePath == "/" ? new Uri(uri, DefaultPath) : uri;
+    private readonly Uri _endpoint = uri.AbsolutePath == "/" ? new Uri(uri, DefaultPath + uri.Query) : uri;
 
     /// <inheritdoc/>
     public async Task WriteAsync(ReadOnlyMemory<byte> message, CancellationToken cancellationToken)

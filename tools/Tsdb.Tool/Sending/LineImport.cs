@@ -186,7 +186,7 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
         if (IsLineProtocol || (Format ?? FileFormat.Detect(sample, name, Parameters.ContainsKey(ImportParameters.Columns))) is not { } format)
         {
             return Parameters.ContainsKey(ImportParameters.Database) || Parameters.ContainsKey(ImportParameters.RetentionPolicy)
-                ? throw new InvalidDataException(FormattedFile.OnlyForAnnotated)
+                ? throw new InvalidDataException("--db and --rp do not apply to line protocol; use --to URL/write?db=NAME")
                 : null;
         }
 

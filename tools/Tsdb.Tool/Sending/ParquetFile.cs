@@ -19,11 +19,13 @@ internal sealed class ParquetFile(string name, IReadOnlyDictionary<string, strin
     private const int ChunkBytes = 4 << 20;
     private const long MaxValuesPerRowGroup = 50_000_000; // at about 40 bytes each in memory
 
+    private readonly Dictionary<string, string> _destination = ImportParameters.DestinationOf(parameters);
+
     /// <summary>Reads the rows.</summary>
     /// <exception cref="InvalidDataException">The file is corrupt or ambiguous.</exception>
     public async IAsyncEnumerable<TextChunk> ReadAsync(Stream file, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        if (parameters.Keys.Except([ImportParameters.Columns, ImportParameters.Precision, ImportParameters.Duplicates]).Any())
+        if (parameters.Keys.Except([ImportParameters.Columns, ImportParameters.Precision, ImportParameters.Duplicates, .. _destination.Keys]).Any())
         {
             throw new InvalidDataException("of the options that describe a file, only --columns and --precision apply to Parquet");
         }
@@ -106,7 +108,12 @@ internal sealed class ParquetFile(string name, IReadOnlyDictionary<string, strin
         }
 
         var chunk = TextChunk.Copy(text.WrittenSpan, firstRows.Count, samples);
-        chunk.Origin = new ChunkOrigin(name, 0, LineProtocolPrecision.Nanoseconds, null) { Format = ImportFormat.JsonLines, FirstRows = firstRows };
+        chunk.Origin = new ChunkOrigin(name, 0, LineProtocolPrecision.Nanoseconds, null)
+        {
+            Format = ImportFormat.JsonLines,
+            Parameters = _destination,
+            FirstRows = firstRows,
+        };
         return chunk;
     }
 }

@@ -1,3 +1,4 @@
+using System.Web;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
 
@@ -37,10 +38,10 @@ internal sealed class WriteAddress(Uri baseUri)
 
         LineProtocolPrecision unit = origin?.Unit ?? LineProtocolPrecision.Nanoseconds;
         bool isOnlyV1 = unit is LineProtocolPrecision.Minutes or LineProtocolPrecision.Hours;
-        var address = new UriBuilder(baseUri.AbsolutePath == "/" ? new Uri(baseUri, isOnlyV1 ? V1 : V2) : baseUri);
+        var address = new UriBuilder(baseUri.AbsolutePath == "/" ? new Uri(baseUri, (isOnlyV1 ? V1 : V2) + baseUri.Query) : baseUri);
         bool isV2 = address.Path.EndsWith(V2, StringComparison.Ordinal);
         Add(address, "precision", unit == LineProtocolPrecision.Microseconds && !isV2 ? "u" : FormatUnit(unit));
-        if (origin?.Database is { Length: > 0 } database)
+        if (origin?.Database is { Length: > 0 } database && HttpUtility.ParseQueryString(baseUri.Query)[isV2 ? "db" : "bucket"] is null)
         {
             Add(address, isV2 ? "bucket" : "db", database);
         }
@@ -56,7 +57,7 @@ internal sealed class WriteAddress(Uri baseUri)
             ImportFormat.Csv => "/api/v1/import/csv",
             _ => Import,
         };
-        var address = new UriBuilder(baseUri.AbsolutePath == "/" ? new Uri(baseUri, path) : baseUri);
+        var address = new UriBuilder(baseUri.AbsolutePath == "/" ? new Uri(baseUri, path + baseUri.Query) : baseUri);
         foreach ((string name, string value) in parameters)
         {
             Add(address, name, value);

@@ -57,7 +57,7 @@ internal static class ExportVerb
             "Export samples to a file that tsdb import can read.\n"
             + "Metadata, exemplars and rollups are not exported; use tsdb backup for those.\n"
             + "The victoriametrics and csv formats omit native histograms and truncate timestamps to milliseconds.\n"
-            + "Only lp keeps strings, field names, types and policies; it omits native histograms, NaN, infinities and staleness markers.\n"
+            + "Only lp keeps the names and types of all fields, and policies. With --match, only json keeps strings.\n"
             + "Run the command again to resume an interrupted export, except of lp and parquet.\n"
             + "Prints what it omits. Exits with 1 if that includes series, histograms or numbers, or, without --match, strings.")
         {
@@ -95,6 +95,7 @@ internal static class ExportVerb
             {
                 TypedTimes = $"{from} {to}",
             };
+            (request, ExportWarnings typed) = await AddTypedAsync(download, request, chosen == "json", parsed.GetResult(match) is null, cancellationToken);
             OmittedSamples? omitted = await (chosen == Parquet
                 ? ExportParquetAsync(client, request, target, cancellationToken)
                 : ExportSeriesAsync(client, request, target, cancellationToken));
@@ -103,12 +104,27 @@ internal static class ExportVerb
                 return 1;
             }
 
-            // What even the lossless format omits is what only InfluxQL sees.
-            ExportWarnings typed = await ExportWarnings.ReadAsync(download, [.. request.Parameters([]), new("lossless", "true")], cancellationToken);
             bool losesStrings = typed.Counts.StringFields > 0 && parsed.GetResult(match) is null;
             return Report([.. omitted.Describe(), .. typed.Sentences], omitted.LosesValues() || losesStrings);
         });
         return command;
+    }
+
+    // Only JSON lines hold typed values unnoticed. The other formats get them only if an export of everything would otherwise fail.
+    private static async Task<(ExportRequest Request, ExportWarnings Omitted)> AddTypedAsync(
+        ExportDownload download, ExportRequest request, bool isJson, bool isEverything, CancellationToken cancellationToken)
+    {
+        KeyValuePair<string, string>[] form = [.. request.Parameters([]), new("lossless", "true")];
+        ExportWarnings without = await ExportWarnings.ReadAsync(download, form, cancellationToken);
+        if (isJson ? FieldsOf(without) == 0 : !isEverything || without.Counts.StringFields == 0)
+        {
+            return (request, without);
+        }
+
+        ExportWarnings remaining = await ExportWarnings.ReadAsync(download, [.. form, new("typed", "true")], cancellationToken);
+        return FieldsOf(remaining) < FieldsOf(without) ? (request with { HasTyped = true }, remaining) : (request, without); // 0.4.0 lacks the parameter
+
+        static long FieldsOf(ExportWarnings warnings) => warnings.Counts.StringFields + warnings.Counts.RoundedFields;
     }
 
     private static int Report(IEnumerable<string> losses, bool isFailure)

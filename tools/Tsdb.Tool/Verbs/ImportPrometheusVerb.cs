@@ -19,7 +19,7 @@ internal static class ImportPrometheusVerb
     public static Command Create()
     {
         var directory = new Argument<string>("directory") { Description = "--storage.tsdb.path of a stopped Prometheus, or a snapshot" };
-        Option<Uri?> to = ServerOption.Create("--to", "Server to send to, such as http://127.0.0.1:9201");
+        Option<Uri?> to = ServerOption.Create("--to", "Server to send to, such as http://127.0.0.1:9201", takesParameters: true);
         var dataDirectory = new Option<string?>("--data-dir") { Description = "Data directory to write to without a server; created if missing" };
         var strict = new Option<bool>("--strict") { Description = "Fail on corrupt data instead of skipping it" };
         Option<int> connections = SendOptions.Positive("--connections", 4, "Number of concurrent requests");

@@ -48,6 +48,11 @@ internal static partial class QueryVerb
                     : $"{unusable.Name} applies only to InfluxQL, such as SELECT or SHOW. In PromQL, use a matcher such as {{db=\"telegraf\"}}.");
             }
 
+            if (parsed.GetValue(parsed.GetValue(start) is null ? end : at) != "now")
+            {
+                throw new FormatException("Specify either --at, for an instant query, or --start with an optional --end, for a range query.");
+            }
+
             var parameters = new Dictionary<string, string> { [isInfluxQL ? "q" : "query"] = query };
             string path = "api/v1/query";
             if (isInfluxQL)

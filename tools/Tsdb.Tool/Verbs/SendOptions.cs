@@ -27,7 +27,7 @@ internal sealed class SendOptions
 
     /// <summary>The server.</summary>
     public Option<Uri?> To { get; } =
-        ServerOption.Create("--to", "Server URL, such as http://127.0.0.1:9201, or the URL of a write endpoint");
+        ServerOption.Create("--to", "Server URL, such as http://127.0.0.1:9201, or the URL of a write endpoint", takesParameters: true);
 
     /// <summary>Requests in flight.</summary>
     public Option<int> Connections { get; } = Positive("--connections", 4, "Number of concurrent requests");

@@ -12,7 +12,8 @@ internal static class ServerOption
     /// <param name="name">The option's name.</param>
     /// <param name="description">What the server is for.</param>
     /// <param name="defaultValue">The address when none is given; null for none.</param>
-    public static Option<Uri?> Create(string name, string description, Uri? defaultValue = null)
+    /// <param name="takesParameters">True if the verb sends the parameters of the address. Otherwise they are rejected.</param>
+    public static Option<Uri?> Create(string name, string description, Uri? defaultValue = null, bool takesParameters = false)
     {
         var option = new Option<Uri?>(name)
         {
@@ -23,6 +24,11 @@ internal static class ServerOption
                 string text = result.Tokens[0].Value;
                 if (Uri.TryCreate(text, UriKind.Absolute, out Uri? uri) && uri.Scheme is "http" or "https")
                 {
+                    if (uri.Query.Length > 1 && !takesParameters)
+                    {
+                        result.AddError($"The URL of {name} cannot have parameters: remove {uri.Query.Split('=')[0]}.");
+                    }
+
                     return uri;
                 }
 

@@ -25,8 +25,8 @@ internal sealed class TextOptions
         ("--decimal", ImportParameters.DecimalSeparator, "Decimal separator: point or comma [default: detected]"),
         ("--duplicates", ImportParameters.Duplicates,
             "Rows of a file with the same series and time: overwrite, or keep them at successive nanoseconds [default: overwrite]"),
-        ("--db", ImportParameters.Database, "Database for InfluxDB's annotated CSV [default: none]"),
-        ("--rp", ImportParameters.RetentionPolicy, "Retention policy for InfluxDB's annotated CSV [default: that of the database]"),
+        ("--db", ImportParameters.Database, "Database, except for line protocol [default: none]"),
+        ("--rp", ImportParameters.RetentionPolicy, "Retention policy, except for line protocol [default: that of the database]"),
     ];
 
     private readonly Dictionary<string, Option<string?>> _options = []; // by parameter
@@ -62,8 +62,16 @@ internal sealed class TextOptions
     {
         NameValueCollection query = HttpUtility.ParseQueryString(server?.Query ?? "");
         query.Remove(ImportParameters.TextEncoding); // the server applies that one, so the file must not be converted here too
-        query.Remove(ImportParameters.Database); // in an address, these two also apply to line protocol
-        query.Remove(ImportParameters.RetentionPolicy);
+        foreach (string name in (string[])[ImportParameters.Database, ImportParameters.RetentionPolicy])
+        {
+            if (query[name] is { } inAddress && parsed.GetValue(_options[name]) is { } given && given != inAddress)
+            {
+                throw new FormatException($"{_options[name].Name} is \"{given}\", but the URL has {name}={inAddress}.");
+            }
+
+            query.Remove(name); // in an address, these two also apply to line protocol
+        }
+
         return _options.Select(option => (option.Key, Value: query[option.Key] ?? parsed.GetValue(option.Value) ?? ""))
             .Where(parameter => parameter.Value.Length > 0)
             .ToDictionary();

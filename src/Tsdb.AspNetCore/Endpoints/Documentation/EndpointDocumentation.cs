@@ -1,3 +1,5 @@
+using Tsdb.AspNetCore.Transport.Requests;
+
 namespace Tsdb.AspNetCore.Endpoints.Documentation;
 
 /// <summary>Endpoint metadata: the parameters listed in the OpenAPI document.</summary>
@@ -54,7 +56,7 @@ internal static class EndpointDocumentationExtensions
         .WithTags(tag)
         .WithSummary(summary)
         .WithDescription(description)
-        .WithMetadata(new EndpointDocumentation(parameters))
+        .WithMetadata(new EndpointDocumentation(parameters), new AcceptedParameters([.. parameters.Select(parameter => parameter.Name)]))
         .Described();
 
     /// <summary>Documents an endpoint's request body.</summary>

@@ -2,6 +2,7 @@ using System.Globalization;
 using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Ingest.Importing.Csv;
+using Tsdb.Ingest.Importing.JsonLines;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Time;
 using Tsdb.Query.Results;
@@ -44,7 +45,7 @@ internal sealed class CsvWriter : ISampleWriter
         new([.. labelNames.Append(Value).Select(name => (name, (TimeFormat?)null)), Column(Timestamp + ":rfc3339")], hasHeader: true, isForSpreadsheet);
 
     /// <inheritdoc/>
-    public bool CanExpress(LabelSet series) => series.All(label => label.Name is not (Value or Timestamp)
+    public bool CanExpress(LabelSet series) => series.All(label => label.Name is not (Value or Timestamp or TypedLine.Column)
         && label.Name == CsvFields.ToName(label.Name) && !label.Value.Contains("\r\n", StringComparison.Ordinal));
 
     /// <inheritdoc/>
@@ -64,7 +65,7 @@ internal sealed class CsvWriter : ISampleWriter
     }
 
     /// <inheritdoc/>
-    public void Write(JsonOutput output, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values)
+    public void Write(JsonText output, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values)
     {
         for (int i = 0; i < values.Length; i++)
         {
@@ -90,6 +91,18 @@ internal sealed class CsvWriter : ISampleWriter
         }
     }
 
+    /// <inheritdoc/>
+    public void WriteTyped(JsonText output, long timestampNs, ReadOnlySpan<byte> line)
+    {
+        string cell = Quoted(System.Text.Encoding.UTF8.GetString(line));
+        IEnumerable<string> cells = _columns.Select(column => column.Time?.Format(timestampNs) ?? (column.Name == TypedLine.Column ? cell : ""));
+        output.Raw(System.Text.Encoding.UTF8.GetBytes(string.Join(',', cells) + "\n"));
+    }
+
+    /// <summary>Returns a writer that has the column of typed values.</summary>
+    public CsvWriter WithTypedColumn() =>
+        _columns.Any(column => column.Name == TypedLine.Column) ? this : new([.. _columns, Column(TypedLine.Column)], _hasHeader, _isForSpreadsheet);
+
     private static (string Name, TimeFormat? Time) Column(string text)
     {
         if (text.Split(':') is not [Timestamp, .. var format])
@@ -114,7 +127,7 @@ internal sealed class CsvWriter : ISampleWriter
     private static string DateText(long timestampNs) =>
         Timestamps.ToDateTimeOffset(timestampNs).ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture);
 
-    private static void WriteAscii(JsonOutput output, string text)
+    private static void WriteAscii(JsonText output, string text)
     {
         Span<byte> buffer = output.GetSpan(MaxCellBytes);
         System.Text.Encoding.ASCII.TryGetBytes(text, buffer, out int length);

@@ -31,6 +31,7 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
     private const string StaleName = "stale";
     private const string StaleAsNullName = "stale_as_null";
     private const string SpreadsheetName = "spreadsheet";
+    private const string TypedName = "typed";
     private const string DryRunName = "dry_run";
     private const int SamplesPerLine = 10_000;
     private const int MaxSamplesPerLine = 500_000; // at up to 47 bytes each, they fit the longest line that an import accepts
@@ -50,7 +51,6 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
                 : WriteSamplesAsync(context, parameters, query, (_, _) => JsonWriterFor(parameters)),
             DocumentedParameters.Match with { Description = $"{DocumentedParameters.Match.Description} Required, unless format={LineProtocol}." },
             new DocumentedParameter("format", $"{LineProtocol} for line protocol, with strings, field types, nanoseconds, databases and retention policies."),
-            new DocumentedParameter("db", $"The database to export with format={LineProtocol}. Default: all databases."),
             new DocumentedParameter(LosslessName, "true to include native histograms, nanoseconds, staleness markers and NaN payloads."),
             new DocumentedParameter(LineLengthName, $"Maximum samples per line; longer series span several lines. Default: {SamplesPerLine}."),
             new DocumentedParameter(StaleName, "true to include staleness markers, as \"stale\", which only this server can import."),
@@ -89,6 +89,8 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
             $"{description} The Warning and {ExportLosses.HeaderName} headers report data that the format omits. The response is streamed, with no size limit.",
             [
                 .. parameters, DocumentedParameters.Start, DocumentedParameters.End,
+                new DocumentedParameter("db", "The only database to export. Default: all databases."),
+                new DocumentedParameter(TypedName, "true to add strings and exact integers of 2^53 or more to JSON lines or CSV; only for nothing else."),
                 new DocumentedParameter(
                     ExportLosses.CountAllName,
                     $"true for exact counts of omitted data, which reads the series twice. Default: {ExportLosses.DefaultMaxChecked} samples are checked."),
@@ -125,14 +127,10 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         TimeRange range = MetadataRange.Read(parameters);
         CancellationToken stop = context.RequestAborted;
         (OpenDatabase open, string? database) = (host.For(context.Tenant()).Open, parameters.Find("db"));
-        LabelMatcher matcher = database is null || !open.DatabasesAreLabels ? new(MatchType.Matches, SchemaNames.DatabaseLabel, ".*")
-            : database == SchemaNames.DefaultDatabase ? new(MatchType.Matches, SchemaNames.DatabaseLabel, $"|{database}")
-            : new(MatchType.Equal, SchemaNames.DatabaseLabel, database);
-        SeriesSelection[] selections = [new([matcher], range) { Memory = query.Memory, AsWritten = true }];
+        SeriesSelection[] selections = [new([MatcherOf(database, open)], range) { Memory = query.Memory, AsWritten = true }];
         var losses = new ExportLosses([.. new InfluxOmissions(open, selections, stop).OfLines(database)]);
-        IEnumerable<ISeriesCursor> series =
-            SelectedSeries.Of(open.Data.Series, selections, stop).Concat(SelectedSeries.Of(open.Data.TypedSeries, selections, stop));
-        losses.Count(series, new LineFormat(open.DatabasesAreLabels), MaxChecked(parameters), stop);
+        var comments = new SampleComments(open, selections[0], stop);
+        losses.CountInexpressible(comments.Missing());
         losses.Report(context.Response);
         if (parameters.Flag(DryRunName))
         {
@@ -142,7 +140,7 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         var request = new InfluxQueryParameters { Memory = context.Tenant().QueryMemory, Progress = query.Progress };
         context.Response.ContentType = "text/plain; charset=utf-8";
         var output = new JsonOutput(context.Response);
-        foreach (ReadOnlyMemory<byte> lines in open.InfluxQL.ExportLines(database, range, request, stop))
+        foreach (ReadOnlyMemory<byte> lines in open.InfluxQL.ExportLines(database, range, request, comments.Of, stop))
         {
             output.Raw(lines.Span);
             await output.FlushIfLargeAsync(stop);
@@ -159,12 +157,17 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         int lineLength = LineLength(parameters);
         CancellationToken stop = context.RequestAborted;
         ISeriesSource source = host.For(context).RecordedSource;
-        SeriesSelection[] selections = [.. selectors.Select(matchers => new SeriesSelection(matchers, range) { Memory = query.Memory, AsWritten = true })];
+        OpenDatabase open = host.For(context).Open;
+        LabelMatcher[] scope = parameters.Find("db") is { } database ? [MatcherOf(database, open)] : [];
+        SeriesSelection[] selections =
+            [.. selectors.Select(matchers => new SeriesSelection([.. matchers, .. scope], range) { Memory = query.Memory, AsWritten = true })];
+        IEnumerable<ISeriesCursor> series = IsTypedOnly(parameters) ? [] : SelectedSeries.Of(source, selections, stop);
+        TypedValues? typed = HasTyped(parameters) ? new TypedValues(open) : null;
         ISampleWriter writer = writerFor(parameters, () => MetadataRange.Union(selections, selection => source.LabelNames(selection, stop)));
-        var losses = new ExportLosses([.. new InfluxOmissions(host.For(context).Open, selections, stop).OfSeries()]);
+        var losses = new ExportLosses([.. new InfluxOmissions(open, selections, stop).OfSeries(typed)]);
         if (writer is not JsonLineWriter { IsLossless: true })
         {
-            losses.Count(SelectedSeries.Of(source, selections, stop), writer, MaxChecked(parameters), stop);
+            losses.Count(series, writer, MaxChecked(parameters), stop);
         }
 
         losses.Report(context.Response);
@@ -176,7 +179,8 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         context.Response.ContentType = writer.ContentType;
         var output = new JsonOutput(context.Response);
         writer.Begin(output);
-        await WriteAsync(output, SelectedSeries.Of(source, selections, stop), writer, lineLength, stop);
+        await WriteAsync(output, series, writer, lineLength, stop);
+        await (typed?.WriteAsync(output, selections, writer, stop) ?? Task.CompletedTask);
         await output.EndAsync(stop);
     }
 
@@ -200,6 +204,15 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         }
     }
 
+    private static LabelMatcher MatcherOf(string? database, OpenDatabase open) =>
+        database is null || !open.DatabasesAreLabels ? new(MatchType.Matches, SchemaNames.DatabaseLabel, ".*")
+        : database == SchemaNames.DefaultDatabase ? new(MatchType.Matches, SchemaNames.DatabaseLabel, $"|{database}")
+        : new(MatchType.Equal, SchemaNames.DatabaseLabel, database);
+
+    private static bool IsTypedOnly(RequestParameters parameters) => parameters.Find(TypedName) == "only";
+
+    private static bool HasTyped(RequestParameters parameters) => IsTypedOnly(parameters) || parameters.Flag(TypedName);
+
     private static long MaxChecked(RequestParameters parameters) => parameters.Flag(ExportLosses.CountAllName) ? long.MaxValue : ExportLosses.DefaultMaxChecked;
 
     private static JsonLineWriter JsonWriterFor(RequestParameters parameters)
@@ -209,10 +222,13 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         return new JsonLineWriter(new JsonValues(isLossless, writesStaleAsText)) { WritesMarkers = writesStaleAsText || parameters.Flag(StaleAsNullName) };
     }
 
-    private static CsvWriter CsvWriterFor(RequestParameters parameters, Func<IReadOnlyList<string>> labelNames) =>
-        parameters.Find("format") is { } format
+    private static CsvWriter CsvWriterFor(RequestParameters parameters, Func<IReadOnlyList<string>> labelNames)
+    {
+        CsvWriter writer = parameters.Find("format") is { } format
             ? CsvWriter.Of(format, parameters.Flag("header"), parameters.Flag(SpreadsheetName))
             : CsvWriter.Of(labelNames(), parameters.Flag(SpreadsheetName));
+        return HasTyped(parameters) ? writer.WithTypedColumn() : writer;
+    }
 
     private static int LineLength(RequestParameters parameters)
     {

@@ -3,7 +3,6 @@ using Tsdb.AspNetCore.Transport;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
-using Tsdb.Model.Schema;
 
 namespace Tsdb.AspNetCore.Endpoints.Export;
 
@@ -30,7 +29,6 @@ internal sealed class ExportLosses(IReadOnlyList<Omission> others)
     private readonly Omission _histograms = new("histograms", "Native histogram samples omitted", Remedy);
     private readonly Omission _truncatedTimestamps = new("truncatedTimestamps", "Timestamps truncated", Remedy);
     private readonly Omission _stalenessMarkers = new("stalenessMarkers", "Staleness markers omitted", Remedy);
-    private readonly Omission _nonFinite = new("nonFiniteValues", "NaN and infinite values omitted", Remedy);
     private readonly Omission _inexpressible = new("inexpressibleSeries", "Series whose names or labels this format cannot express", Remedy);
     private long _checked;
     private bool _isExact = true;
@@ -53,7 +51,7 @@ internal sealed class ExportLosses(IReadOnlyList<Omission> others)
                 Count(samples.TimestampsNs, samples.Values, format);
             }
 
-            if (cursor.MayHaveHistograms && cursor.Histograms is var histograms && histograms.MoveNext() && !OpaqueValue.IsFieldValue(histograms.Encoded))
+            if (cursor.MayHaveHistograms && cursor.Histograms is var histograms && histograms.MoveNext())
             {
                 _histograms.Add(labels[LabelNames.MetricName]);
                 for (_checked++; IsWithin(maxChecked, cancellationToken) && histograms.MoveNext(); _checked++)
@@ -63,6 +61,9 @@ internal sealed class ExportLosses(IReadOnlyList<Omission> others)
             }
         }
     }
+
+    /// <summary>Counts series that are missing entirely.</summary>
+    public void CountInexpressible(IEnumerable<LabelSet> series) => _inexpressible.Add(series.Select(labels => labels.ToString()));
 
     /// <summary>Adds <see cref="HeaderName"/>, and a <c>Warning</c> for each kind of loss.</summary>
     public void Report(HttpResponse response)
@@ -75,7 +76,7 @@ internal sealed class ExportLosses(IReadOnlyList<Omission> others)
             json.WriteStartArray("histogramMetrics");
             _histograms.Examples.ToList().ForEach(json.WriteStringValue);
             json.WriteEndArray();
-            Omission[] optional = [_nonFinite, _inexpressible, .. others];
+            Omission[] optional = [_inexpressible, .. others];
             foreach (Omission omission in (Omission[])[_truncatedTimestamps, _stalenessMarkers, .. optional.Where(omission => omission.Count > 0)])
             {
                 json.WriteNumber(omission.Member, omission.Count);
@@ -95,7 +96,7 @@ internal sealed class ExportLosses(IReadOnlyList<Omission> others)
     /// <summary>A sentence for each kind of loss.</summary>
     public IEnumerable<string> Warnings()
     {
-        Omission[] ofSamples = [_histograms, _truncatedTimestamps, _stalenessMarkers, _nonFinite];
+        Omission[] ofSamples = [_histograms, _truncatedTimestamps, _stalenessMarkers];
         foreach (Omission omission in ofSamples.Append(_inexpressible).Concat(others).Where(omission => omission.Count > 0))
         {
             yield return omission.Describe(_isExact || !ofSamples.Contains(omission));
@@ -116,17 +117,13 @@ internal sealed class ExportLosses(IReadOnlyList<Omission> others)
 
     private void Count(ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values, IExportFormat format)
     {
-        (long resolutionNs, bool keepsMarkers, bool keepsNonFinite) = (format.ResolutionNs, format.WritesMarkers, format.WritesNonFinite);
+        (long resolutionNs, bool keepsMarkers) = (format.ResolutionNs, format.WritesMarkers);
         _checked += values.Length;
         for (int i = 0; i < values.Length; i++)
         {
             if (!keepsMarkers && StalenessMarker.Is(values[i]))
             {
                 _stalenessMarkers.Count++;
-            }
-            else if (!keepsNonFinite && !double.IsFinite(values[i]))
-            {
-                _nonFinite.Count++;
             }
             else if (timestampsNs[i] % resolutionNs != 0)
             {

@@ -8,9 +8,6 @@ internal interface IExportFormat
     /// <summary>Whether staleness markers are written.</summary>
     bool WritesMarkers => false;
 
-    /// <summary>Whether NaN and infinities are written.</summary>
-    bool WritesNonFinite => true;
-
     /// <summary>Timestamps are truncated to a multiple of this.</summary>
     long ResolutionNs { get; }
 

@@ -20,5 +20,8 @@ internal interface ISampleWriter : IExportFormat
     /// <param name="output">The destination.</param>
     /// <param name="timestampsNs">The samples' times, ascending.</param>
     /// <param name="values">One value per timestamp.</param>
-    void Write(JsonOutput output, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values);
+    void Write(JsonText output, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values);
+
+    /// <summary>Writes a string or a wide integer, given as a JSON line without its line feed.</summary>
+    void WriteTyped(JsonText output, long timestampNs, ReadOnlySpan<byte> line);
 }

@@ -12,7 +12,8 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
     private const string Remedy = "use /api/v1/export?format=lp";
 
     /// <summary>For the formats that hold PromQL's series.</summary>
-    public IEnumerable<Omission> OfSeries()
+    /// <param name="typed">Adds strings and wide integers to the export; null if nothing does.</param>
+    public IEnumerable<Omission> OfSeries(TypedValues? typed)
     {
         (HashSet<string> strings, HashSet<string> integers) = ([], []);
         foreach (ISeriesCursor cursor in SelectedSeries.Of(database.Data.TypedSeries, selections, cancellationToken))
@@ -20,9 +21,14 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
             var labels = LabelSet.FromTrusted(cursor.Labels);
             string key = labels[SchemaNames.FieldLabel];
             string field = Name(labels[SchemaNames.DatabaseLabel], SchemaNames.MeasurementOf(labels[LabelNames.MetricName], key), key);
+            (bool Strings, bool Integers) covered = typed?.Covers(labels) ?? default;
             for (IHistogramReader values = cursor.Histograms; !strings.Contains(field) && values.MoveNext();)
             {
-                (values.Encoded[0] == OpaqueValue.TextTag ? strings : integers).Add(field);
+                bool isString = values.Encoded[0] == OpaqueValue.TextTag;
+                if (!(isString ? covered.Strings : covered.Integers))
+                {
+                    (isString ? strings : integers).Add(field);
+                }
             }
         }
 

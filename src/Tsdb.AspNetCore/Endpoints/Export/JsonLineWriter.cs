@@ -55,7 +55,7 @@ internal sealed class JsonLineWriter : ISampleWriter
     }
 
     /// <inheritdoc/>
-    public void Write(JsonOutput output, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values)
+    public void Write(JsonText output, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values)
     {
         output.Raw(_head.WrittenSpan);
         output.Raw(",\"values\":"u8);
@@ -68,20 +68,35 @@ internal sealed class JsonLineWriter : ISampleWriter
     {
         for (bool hasMore = histograms.MoveNext(); hasMore;)
         {
-            output.Raw(_head.WrittenSpan);
-            _histogramTimesNs.Clear();
-            for (int bytes = 0; hasMore && bytes < HistogramBytesPerLine && _histogramTimesNs.Count < maxPerLine; hasMore = histograms.MoveNext())
-            {
-                output.Raw(_histogramTimesNs.Count == 0 ? ",\"histograms\":["u8 : ","u8);
-                JsonHistogramWriter.Write(output, histograms.Read());
-                _histogramTimesNs.Add(histograms.TimestampNs);
-                bytes += histograms.Encoded.Length;
-            }
-
-            output.Raw("]"u8);
-            EndLine(output, CollectionsMarshal.AsSpan(_histogramTimesNs));
+            hasMore = WriteHistogramLine(output, histograms, maxPerLine);
             await output.FlushIfLargeAsync(cancellationToken);
         }
+    }
+
+    /// <summary>Writes one line, from the current histogram on. Returns true if the reader is at another one.</summary>
+    public bool WriteHistogramLine(JsonText output, IHistogramReader histograms, int maxCount)
+    {
+        bool hasMore = true;
+        output.Raw(_head.WrittenSpan);
+        _histogramTimesNs.Clear();
+        for (int bytes = 0; hasMore && bytes < HistogramBytesPerLine && _histogramTimesNs.Count < maxCount; hasMore = histograms.MoveNext())
+        {
+            output.Raw(_histogramTimesNs.Count == 0 ? ",\"histograms\":["u8 : ","u8);
+            JsonHistogramWriter.Write(output, histograms.Read());
+            _histogramTimesNs.Add(histograms.TimestampNs);
+            bytes += histograms.Encoded.Length;
+        }
+
+        output.Raw("]"u8);
+        EndLine(output, CollectionsMarshal.AsSpan(_histogramTimesNs));
+        return hasMore;
+    }
+
+    /// <inheritdoc/>
+    public void WriteTyped(JsonText output, long timestampNs, ReadOnlySpan<byte> line)
+    {
+        output.Raw(line);
+        output.Raw("\n"u8);
     }
 
     private static long NanosOf(long timestampNs) => unchecked(timestampNs - (Timestamps.ToMilliseconds(timestampNs) * Timestamps.NsPerMillisecond));
@@ -99,7 +114,7 @@ internal sealed class JsonLineWriter : ISampleWriter
         return false;
     }
 
-    private void EndLine(JsonOutput output, ReadOnlySpan<long> timestampsNs)
+    private void EndLine(JsonText output, ReadOnlySpan<long> timestampsNs)
     {
         output.Raw(",\"timestamps\":"u8);
         _times.Write(output, timestampsNs);

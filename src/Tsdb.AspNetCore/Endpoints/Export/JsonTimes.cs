@@ -22,7 +22,7 @@ internal sealed class JsonTimes
     private int _upperBytes;
 
     /// <summary>Writes ascending timestamps.</summary>
-    public void Write(JsonOutput output, ReadOnlySpan<long> timestampsNs)
+    public void Write(JsonText output, ReadOnlySpan<long> timestampsNs)
     {
         byte separator = (byte)'[';
         while (!timestampsNs.IsEmpty)

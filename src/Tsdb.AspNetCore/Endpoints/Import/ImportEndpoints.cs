@@ -31,6 +31,8 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time
             ImportParameters.DefaultPrecision,
             "The unit if it cannot be detected from the first timestamp, as in a later part of a file. Default: ms; s for OpenMetrics; none for CSV."),
         new(ImportParameters.TextEncoding, "The encoding of a body without a byte order mark, such as windows-1252. Default: UTF-8; UTF-16 is detected."),
+        new(ImportParameters.Database, "The database, as for /write. A label db with another value is renamed to exported_db. Default: none."),
+        new(ImportParameters.RetentionPolicy, "The retention policy. Default: that of the database."),
         DocumentedParameters.Duplicates,
     ];
 
@@ -41,8 +43,6 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time
             "Comma-separated column mappings: COLUMN:time:FORMAT, COLUMN:label:NAME, COLUMN:metric:NAME. COLUMN is a 1-based position or a " +
             "name in the header; :NAME and :FORMAT are optional. Several time columns, such as date and time of day, are joined with a space. " +
             "Default: the header names labels, __value__ and __timestamp__, as in exports, or the body is InfluxDB's annotated CSV."),
-        new(ImportParameters.Database, "The database for the points of annotated CSV without format. Default: none, as for /write."),
-        new(ImportParameters.RetentionPolicy, "Their retention policy. Default: that of the database."),
         new(
             ImportParameters.TimeFormat,
             "The FORMAT of time columns without one: unix_s, unix_ms, unix_us, unix_ns, rfc3339, a .NET pattern such as dd.MM.yy HH:mm, or a Go layout " +
@@ -90,7 +90,7 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time
 
     private ImportRequest Read(HttpRequest request, ImportFormat format)
     {
-        ImportRequest import = ImportParameters.Read(format, name => request.Query[name]);
+        ImportRequest import = ImportParameters.Read(format, RequestParameters.Of(request.HttpContext).Find);
         return import with { ExtraLabels = ExtraLabelParameter.Read(request), TimestampMs = TimestampMs(request, import.Precision) };
     }
 

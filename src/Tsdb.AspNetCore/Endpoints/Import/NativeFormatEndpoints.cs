@@ -15,10 +15,10 @@ internal sealed class NativeFormatEndpoints : IEndpoint
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapPost("/api/v1/import/native", Reject)
-            .WithMetadata(RoutePolicy.TenantWrite, ErrorForm.Prometheus, MutatingEndpoint.Instance)
+            .WithMetadata(RoutePolicy.TenantWrite, ErrorForm.Prometheus, MutatingEndpoint.Instance, DataParameters.Any)
             .ExcludeFromDescription();
         routes.MapMethods("/api/v1/export/native", ReadMethods.GetAndPost, Reject)
-            .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
+            .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, DataParameters.Any)
             .ExcludeFromDescription();
     }
 

@@ -1,3 +1,4 @@
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Schema;
 using Tsdb.Storage;
 
@@ -8,6 +9,26 @@ namespace Tsdb.AspNetCore.Endpoints.Influx;
 /// <param name="Policy">The policy; null for the database's default policy.</param>
 internal readonly record struct InfluxBucket(string Database, string? Policy)
 {
+    /// <summary>The parameters of <see cref="ReadAsync"/>.</summary>
+    public static AcceptedParameters Parameters { get; } = new("db", "rp", "bucket");
+
+    /// <summary>Reads the destination of a write from its URL, in the spelling of any version of InfluxDB.</summary>
+    /// <exception cref="RequestException">The parameters contradict each other.</exception>
+    public static async ValueTask<InfluxBucket> ReadAsync(HttpContext context, ITenantData data, bool areLabels)
+    {
+        var parameters = RequestParameters.Of(context);
+        (string? database, string? policy) = (parameters.Find("db"), parameters.Find("rp"));
+        if (parameters.Find("bucket") is not { } name)
+        {
+            return new InfluxBucket(database ?? "", policy);
+        }
+
+        InfluxBucket bucket = await ResolveAsync(name, data, areLabels, context.RequestAborted);
+        return (database is null || database == name || database == bucket.Database) && (policy ?? bucket.Policy) == (bucket.Policy ?? policy)
+            ? bucket with { Policy = bucket.Policy ?? policy }
+            : throw RequestException.InvalidParameter("bucket", "it contradicts db or rp");
+    }
+
     /// <summary>Splits <c>database/policy</c>, as InfluxDB 1.8 does, if the policy is empty or exists. Any other bucket is a database.</summary>
     /// <remarks>
     /// Buckets such as <c>home/kitchen</c> and <c>home/garage</c> must not overwrite each other. A name that is already listed stays whole too, so that the

@@ -20,8 +20,6 @@ internal sealed record InfluxDialect
         Errors = InfluxErrorForm.V1,
         TryParsePrecision = LineProtocolPrecisions.TryParseV1,
         Precisions = LineProtocolPrecisions.V1Spellings,
-        DatabaseParameter = "db",
-        PolicyParameter = "rp",
         NamesFirstLine = false,
         Parameters =
         [
@@ -44,8 +42,6 @@ internal sealed record InfluxDialect
         Errors = InfluxErrorForm.V2,
         TryParsePrecision = LineProtocolPrecisions.TryParseV2,
         Precisions = LineProtocolPrecisions.V2Spellings,
-        DatabaseParameter = "bucket",
-        HasBuckets = true,
         NamesFirstLine = true,
         Parameters =
         [
@@ -66,7 +62,6 @@ internal sealed record InfluxDialect
         Errors = InfluxErrorForm.V1,
         TryParsePrecision = TryParseV3Precision,
         Precisions = "auto, second, millisecond, microsecond or nanosecond",
-        DatabaseParameter = "db",
         NamesFirstLine = false,
         ListsRejectedLines = true,
         HasWriteModes = true,
@@ -101,15 +96,6 @@ internal sealed record InfluxDialect
 
     /// <summary>The supported precisions, for error messages.</summary>
     public required string Precisions { get; init; }
-
-    /// <summary>The parameter that names the database.</summary>
-    public required string DatabaseParameter { get; init; }
-
-    /// <summary>The parameter that names the retention policy; null for none.</summary>
-    public string? PolicyParameter { get; init; }
-
-    /// <summary>Whether the database parameter is an <see cref="InfluxBucket"/>.</summary>
-    public bool HasBuckets { get; init; }
 
     /// <summary>Whether a partial-write response includes the number of the first rejected line.</summary>
     public required bool NamesFirstLine { get; init; }

@@ -24,7 +24,7 @@ internal sealed class InfluxQueryEndpoint(
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapMethods("/query", ReadMethods.GetAndPost, HandleAsync)
-            .WithMetadata(RoutePolicy.TenantStatements, InfluxErrorForm.Query)
+            .WithMetadata(RoutePolicy.TenantStatements, InfluxErrorForm.Query, new AcceptedParameters("precision")) // clients send that of writes
             .Documented(
                 "Influx",
                 "Runs InfluxQL statements",
@@ -43,7 +43,7 @@ internal sealed class InfluxQueryEndpoint(
                 DocumentedParameters.Timeout,
                 DocumentedParameters.Partial);
         routes.MapPost("/api/v2/query", _ => throw new RequestException(StatusCodes.Status400BadRequest, NoFlux))
-            .WithMetadata(RoutePolicy.TenantRead, InfluxErrorForm.V2)
+            .WithMetadata(RoutePolicy.TenantRead, InfluxErrorForm.V2, DataParameters.Any)
             .ExcludeFromDescription();
     }
 

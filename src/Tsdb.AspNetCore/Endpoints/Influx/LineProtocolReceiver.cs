@@ -33,13 +33,7 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
         WriteOptions write = cluster.Options.Write;
         Embedded.TimeSeriesDatabase open = host.For(context);
         bool addsLabel = write.AddDatabaseLabel ?? open.Databases.AreLabels;
-        string database = context.Request.Query[dialect.DatabaseParameter].ToString();
-        string? policy = dialect.PolicyParameter is { } parameter ? (string?)context.Request.Query[parameter] : null;
-        if (dialect.HasBuckets)
-        {
-            (database, policy) = await InfluxBucket.ResolveAsync(database, open.Open.Data, addsLabel, context.RequestAborted);
-        }
-
+        (string database, string? policy) = await InfluxBucket.ReadAsync(context, open.Open.Data, addsLabel);
         if (!addsLabel && database.Length > 0)
         {
             CheckUnseparated(context.Request, database, isChosen: write.AddDatabaseLabel is not null);

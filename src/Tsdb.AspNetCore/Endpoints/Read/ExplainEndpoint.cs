@@ -42,7 +42,7 @@ internal sealed class ExplainEndpoint(IDatabaseHost host, QueryGate gate, IClust
             AllowsPartial = host.AllowsPartial(context),
         };
         bool isInstant = parameters.Find("start") is null;
-        long timestampMs = isInstant ? parameters.Time("time", time.GetUtcNow().ToUnixTimeMilliseconds()) : 0;
+        long timestampMs = isInstant ? QueryRequest.InstantMs(parameters, time) : 0;
         var grid = isInstant
             ? (timestampMs, timestampMs, 0)
             : QueryRequest.Grid(parameters, options.Query.MaxPointsPerSeries);

@@ -15,7 +15,7 @@ internal sealed class InstantQueryEndpoint(IDatabaseHost host, QueryGate gate, T
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/query", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, new AcceptedParameters("start", "end"))
         .Documented(
             "Query",
             "Evaluates an instant query",
@@ -37,7 +37,7 @@ internal sealed class InstantQueryEndpoint(IDatabaseHost host, QueryGate gate, T
             BypassCache = QueryRequest.BypassesCache(parameters, context.Request),
             AllowsPartial = host.AllowsPartial(context),
         };
-        long timestampMs = parameters.Time("time", time.GetUtcNow().ToUnixTimeMilliseconds());
+        long timestampMs = QueryRequest.InstantMs(parameters, time);
         string query = parameters.Find("query") ?? "";
         await gate.RunPromQlAsync(
             context, host.ReadableFor(context), query, (timestampMs, timestampMs, 0), queryParameters,

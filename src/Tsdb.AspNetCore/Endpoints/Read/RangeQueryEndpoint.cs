@@ -18,7 +18,7 @@ internal sealed class RangeQueryEndpoint(IDatabaseHost host, QueryGate gate, End
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/query_range", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, new AcceptedParameters("time")) // some clients send the times of both kinds of query
         .Documented(
             "Query",
             "Evaluates a range query",

@@ -46,11 +46,12 @@ internal sealed partial class RequestParameters
     }
 
     /// <summary>Adds the parameters that were read from a request's body.</summary>
-    /// <exception cref="RequestException">One of them must be in the URL.</exception>
+    /// <exception cref="RequestException">One of them must be in the URL, or is not supported.</exception>
     public static RequestParameters WithBody(HttpContext context, IFormCollection? fields)
     {
         var parameters = new RequestParameters(context.Request.Query, fields);
         context.Features.Set(parameters);
+        DataParameters.Check(context, fields ?? FormCollection.Empty);
         return context.Features.Get<UrlOnlyParameter>() is { } urlOnly && fields?.ContainsKey(urlOnly.Name) == true
             ? throw RequestException.InvalidParameter(urlOnly.Name, "must be in the URL, not in the body")
             : parameters;

@@ -81,7 +81,7 @@ internal sealed class AnnotatedRows : ICsvRows
             : AppendSeries(row) ?? AppendFields(row) ?? AppendTime(row) ?? "";
         if (Fault.Length == 0 && _line.Length > 0)
         {
-            _request.Points!.Add(_line.ToString(), line);
+            _request.Points!.Add(Encoding.UTF8.GetBytes(_line.ToString()), line);
         }
 
         return Fault.Length > 0 ? ImportStatus.Rejected : ImportStatus.Blank; // a point is counted when it is written

@@ -77,6 +77,6 @@ internal sealed class CsvLineReader(ImportedSeries series, SampleSink sink, Line
             Unit.Begin(unit, byDefault: null);
         }
 
-        return new CsvRowWriter(table, new CsvTimeReader(table, _request!, Unit), series, sink);
+        return new CsvRowWriter(table, new CsvTimeReader(table, _request!, Unit), series, sink, _request!);
     }
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Unicode;
+using Tsdb.Ingest.Importing.JsonLines;
 using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
@@ -12,9 +13,11 @@ namespace Tsdb.Ingest.Importing.Csv;
 /// <param name="times">Reads their times.</param>
 /// <param name="series">Resolves series.</param>
 /// <param name="sink">Receives the samples.</param>
-internal sealed class CsvRowWriter(CsvTable table, CsvTimeReader times, ImportedSeries series, SampleSink sink) : ICsvRows
+/// <param name="request">The request.</param>
+internal sealed class CsvRowWriter(CsvTable table, CsvTimeReader times, ImportedSeries series, SampleSink sink, ImportRequest request) : ICsvRows
 {
     private readonly ArrayBufferWriter<byte> _key = new(256);
+    private readonly int? _typedIndex = table.Labels.FirstOrDefault(label => label.Name == TypedLine.Column)?.Index;
 
     /// <inheritdoc/>
     public string Fault { get; private set; } = "";
@@ -35,6 +38,11 @@ internal sealed class CsvRowWriter(CsvTable table, CsvTimeReader times, Imported
             return Reject(row.Count < table.Width
                 ? $"the row has {row.Count} cells, but {expected}; leave a missing value empty and keep its delimiter"
                 : $"the row has {row.Count} cells, but {expected}; put quotes around a cell that contains '{(char)table.Delimiter}'");
+        }
+
+        if (_typedIndex is { } typed && !row[typed].IsEmpty)
+        {
+            return TypedLine.Import(row[typed], line, request, series) is { } reason ? Reject(reason) : ImportStatus.Blank;
         }
 
         if (!times.TryRead(row, out long timestampNs))

@@ -23,7 +23,7 @@ internal sealed class CsvTables(CsvHeaders headers, CsvColumns columns, CsvTable
             try
             {
                 _rows = Array.FindAll(_names, name => name.Length > 0) is ["error", "reference"] ? new RejectedRows("the query that wrote the file failed")
-                    : request.Points is not null ? new AnnotatedRows(headers, request)
+                    : request.IsAnnotated ? new AnnotatedRows(headers, request)
                     : rowsOf(Described());
             }
             catch (MalformedMessageException invalid)

@@ -14,7 +14,8 @@ namespace Tsdb.Ingest.Importing.JsonLines;
 /// </summary>
 /// <param name="series">Resolves series.</param>
 /// <param name="sink">Receives the samples.</param>
-internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : ILineReader
+/// <param name="results">Knows the number of the line.</param>
+internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink, LineResults results) : ILineReader
 {
     private const int MaxLabelBytesKept = 64 << 10;
     private const int MaxHistogramBytesPerLine = 12 << 20; // of text, which takes up to 4 times as much when encoded
@@ -25,6 +26,7 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
     private readonly TimestampUnit _lineUnit = new(); // for a line that specifies its own precision
     private ArrayBufferWriter<byte> _name = new(64);
     private ArrayBufferWriter<byte> _value = new(64);
+    private ImportRequest? _request;
     private Members _members;
     private int _histogramCount;
     private long _histogramBytes; // read since the last append
@@ -39,6 +41,7 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
         Histograms = 8,
         Nanos = 16,
         Precision = 32,
+        Typed = 64,
     }
 
     /// <inheritdoc/>
@@ -50,7 +53,7 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
     /// <inheritdoc/>
     public void Begin(ImportRequest request)
     {
-        series.Begin(request);
+        series.Begin(_request = request);
         Unit.Begin(request.Precision, LineProtocolPrecision.Milliseconds);
         _histogramBytes = 0;
     }
@@ -58,6 +61,7 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
     /// <inheritdoc/>
     public void End()
     {
+        _request = null;
         series.End();
         _arrays.Trim();
         if (_name.Capacity + _value.Capacity > MaxLabelBytesKept)
@@ -124,7 +128,7 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
 
         cursor.SkipSpace();
         return cursor.Position == line.Length
-            ? Take(metric, known, histograms)
+            ? Take(line, metric, known, histograms)
             : Reject(
                 $"text follows the object (at byte {cursor.Position + 1}); use one object per line (curl -d strips line feeds, --data-binary keeps them)");
     }
@@ -136,6 +140,7 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
         : name.SequenceEqual("histograms"u8) ? Members.Histograms
         : name.SequenceEqual("nanos"u8) ? Members.Nanos
         : name.SequenceEqual("precision"u8) ? Members.Precision
+        : name.SequenceEqual("typed"u8) ? Members.Typed
         : Members.None;
 
     private static string Expected(Members member) => member switch
@@ -214,7 +219,7 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
         return true;
     }
 
-    private ImportStatus Take(ReadOnlySpan<byte> metric, SeriesHandle? known, ReadOnlySpan<byte> histograms)
+    private ImportStatus Take(ReadOnlySpan<byte> line, ReadOnlySpan<byte> metric, SeriesHandle? known, ReadOnlySpan<byte> histograms)
     {
         if (metric.IsEmpty)
         {
@@ -240,7 +245,7 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink) : I
 
         if (count == 0)
         {
-            return ImportStatus.Blank;
+            return (_members & Members.Typed) != 0 && TypedLine.Import(line, results.Line, _request!, series) is { } fault ? Reject(fault) : ImportStatus.Blank;
         }
 
         if (known is not { } handle && !TryResolve(metric, out handle))

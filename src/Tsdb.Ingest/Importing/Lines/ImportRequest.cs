@@ -1,5 +1,4 @@
 using System.Text;
-using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Writing;
@@ -53,14 +52,23 @@ public sealed record ImportRequest
     /// <summary>The fallback unit if detection fails on the first timestamp. Carries the unit of a file over to its later parts.</summary>
     internal LineProtocolPrecision? DefaultPrecision { get; init; }
 
-    /// <summary>The database of the points of annotated CSV; null or empty for none.</summary>
+    /// <summary>The database; null or empty for none.</summary>
     internal string? Database { get; init; }
 
-    /// <summary>Their retention policy; null or empty for the default one.</summary>
+    /// <summary>The retention policy; null or empty for the default one.</summary>
     internal string? RetentionPolicy { get; init; }
 
-    /// <summary>Receives the rows if the body is annotated CSV without <see cref="Columns"/>; otherwise null.</summary>
-    internal PointBuffer? Points { get; init; }
+    /// <summary>The labels of that database and policy; null to keep those of the series.</summary>
+    internal Destination? Destination { get; init; }
+
+    /// <summary>Whether the label <c>db</c> of a typed value names its database, rather than being a tag.</summary>
+    internal bool DatabasesAreLabels { get; init; }
+
+    /// <summary>Whether the body is annotated CSV without <see cref="Columns"/>, whose rows all go to <see cref="Points"/>.</summary>
+    internal bool IsAnnotated { get; init; }
+
+    /// <summary>Receives typed values as line protocol; null if they cannot be stored.</summary>
+    internal DivertedLines? Points { get; init; }
 
     /// <summary>Called with the bytes by which a buffer is about to grow; throws to reject the request. Null: no budget.</summary>
     internal Action<long>? ReserveMemory { get; init; }

@@ -3,6 +3,7 @@ using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.Ingest.Importing.Lines;
 
@@ -18,6 +19,8 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
     private readonly LabelChecker _labels = new(limits);
     private (byte[] Name, byte[] Value)[] _extra = [];
     private byte[] _extraScope = [];
+    private byte[] _database = [];
+    private byte[] _defaultPolicy = [];
     private byte _variant;
     private SeriesHandleCursor _cursor;
 
@@ -41,12 +44,15 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
         _cursor = default;
         _extraScope = [];
         _extra = [];
-        if (request.ExtraLabels.Count > 0)
+        _database = Encoding.UTF8.GetBytes(request.Destination?.Database ?? "");
+        _defaultPolicy = string.IsNullOrEmpty(request.RetentionPolicy) ? Encoding.UTF8.GetBytes(request.Destination?.Policy ?? "") : [];
+        if (request.ExtraLabels.Count > 0 || request.Destination is not null)
         {
-            _extra = [.. request.ExtraLabels.Select(label => (Encoding.UTF8.GetBytes(label.Name), Encoding.UTF8.GetBytes(label.Value)))];
+            _extra = [.. request.ExtraLabels.Union(DestinationOf(request)).Select(label => (Encoding.UTF8.GetBytes(label.Name), Encoding.UTF8.GetBytes(label.Value)))];
 
             // A label never contains the terminator, which is invalid UTF-8.
             _extraScope = [.. _extra.SelectMany(label => (byte[])[CanonicalLabels.Terminator, .. label.Name, CanonicalLabels.Terminator, .. label.Value])];
+            _extraScope = [.. _database, .. _defaultPolicy, .. _extraScope];
         }
 
         cache.Scope = KeyDigest.ScopeOf(_extraScope);
@@ -73,6 +79,18 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
     /// <summary>Adds a label, unless an extra label of the request overrides it.</summary>
     public SeriesFault AddLabel(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
+        // As in line protocol: series that differ only in this label must not merge.
+        if (_database.Length > 0 && name.SequenceEqual("db"u8) && !value.SequenceEqual(_database))
+        {
+            return _labels.Add("exported_db"u8, value);
+        }
+
+        // Only a policy that the request names replaces that of a series. With a default policy, the label is reported as a duplicate.
+        if (_defaultPolicy.Length > 0 && name.SequenceEqual("__rp__"u8) && !value.SequenceEqual(_defaultPolicy))
+        {
+            return _labels.Add(name, value);
+        }
+
         foreach ((byte[] extra, _) in _extra)
         {
             if (name.SequenceEqual(extra))
@@ -118,4 +136,17 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
 
     /// <summary>Formats the message for a fault.</summary>
     public string Reason(SeriesFault fault) => fault == SeriesFault.InvalidUtf8 ? $"{sink.Reason(fault)}; {ImportText.EncodingRemedy}" : sink.Reason(fault);
+
+    private static IEnumerable<Label> DestinationOf(ImportRequest request)
+    {
+        if (request.Destination is { Database: { Length: > 0 } database })
+        {
+            yield return new Label(SchemaNames.DatabaseLabel, database);
+        }
+
+        if (request.Destination is { Policy: var policy } && (policy.Length > 0 || !string.IsNullOrEmpty(request.RetentionPolicy)))
+        {
+            yield return new Label(SchemaNames.PolicyLabel, policy);
+        }
+    }
 }

@@ -19,9 +19,9 @@ internal sealed class TenantMiddleware(RequestDelegate next, AccessPolicy access
         {
             // Clients configured for Mimir always send a tenant. A server without tenants ignores it, except for deletions.
             bool honorNames = tenants.AreInUse || RoutePolicy.Of(context).Permission == AccessRights.Admin
-                || context.Request.Headers.ContainsKey(TenantRequests.OwnHeader);
+                || context.Request.RequiresTenant();
             context.Features.Set(honorNames || access.IsEnforced ? Choose(context, honorNames ? context.Request.NamedTenant() : null) : tenants.Default);
-            context.Features.Set(honorNames ? InUrl : null);
+            context.Features.Set(InUrl);
             if (tenants.AreInUse)
             {
                 context.Features.Set(context.Tenant().RequestShare);

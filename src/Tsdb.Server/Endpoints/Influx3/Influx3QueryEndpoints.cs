@@ -42,14 +42,14 @@ internal sealed class Influx3QueryEndpoints(
                 DocumentedParameters.Timeout,
                 DocumentedParameters.Partial);
         routes.MapPost(Path, PostAsync)
-            .WithMetadata(RoutePolicy.TenantRead, InfluxErrorForm.V1)
+            .WithMetadata(RoutePolicy.TenantRead, InfluxErrorForm.V1, new AcceptedParameters("db", "rp"))
             .Documented("Influx", Summary, Description)
             .WithBody(new DocumentedBody(["application/json"], "The parameters of GET as a JSON object, regardless of the content type."));
         routes.MapMethods("/api/v3/query_sql", ReadMethods.GetAndPost, _ => throw new RequestException(StatusCodes.Status400BadRequest, NoSql))
-            .WithMetadata(RoutePolicy.TenantRead, InfluxErrorForm.V1)
+            .WithMetadata(RoutePolicy.TenantRead, InfluxErrorForm.V1, DataParameters.Any)
             .ExcludeFromDescription();
         routes.MapPost("/arrow.flight.protocol.FlightService/{method}", CallAsync)
-            .WithMetadata(RoutePolicy.TenantRead, FlightErrorForm.Instance)
+            .WithMetadata(RoutePolicy.TenantRead, FlightErrorForm.Instance, new AcceptedParameters("db", "rp"))
             .ExcludeFromDescription();
     }
 

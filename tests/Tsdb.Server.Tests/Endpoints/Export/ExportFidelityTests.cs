@@ -60,6 +60,27 @@ public sealed class ExportFidelityTests
         Assert.That(await ReadAsync(target), Is.EqualTo(expected));
     }
 
+    [Test]
+    public async Task Export_LineProtocol_RoundTripsBitForBit()
+    {
+        await using RunningServer target = await RunningServer.StartAsync();
+
+        Response import = await target.WriteAsync("/write?precision=ns", (await _source.GetAsync("/api/v1/export?format=lp")).Text);
+
+        Assert.That((import.Status, import.Text), Is.EqualTo((204, "")));
+        Assert.That(await ReadAsync(target), Is.EqualTo(await ReadAsync(_source)));
+    }
+
+    [TestCase("/write", "# TSDB-SAMPLES:{")]
+    [TestCase("/api/v1/import", """{"metric":{"__name__":"m_f","__field__":"f"},"values":[],"timestamps":[],"typed":{"time":1,"integer":"1"}}""")]
+    [TestCase("/api/v1/import", """{"metric":{"__name__":"m_f","__field__":"f","t":"\n"},"values":[],"timestamps":[],"typed":{"time":1,"string":""}}""")]
+    public async Task Import_InvalidAddition_IsReportedByItsLine(string path, string line)
+    {
+        Response import = await _source.WriteAsync(path, $"\n\n{line}\n");
+
+        Assert.That($"{import.Status} {import.Text}", Does.StartWith("400").And.Contain("\"line\":3"));
+    }
+
     [TestCase("", "")]
     [TestCase("&stale=false", "")]
     [TestCase("&stale=true", ",\"stale\"")]

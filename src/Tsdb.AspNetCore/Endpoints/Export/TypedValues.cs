@@ -1,0 +1,67 @@
+using System.Buffers;
+using Tsdb.AspNetCore.Json;
+using Tsdb.Embedded;
+using Tsdb.Ingest.Importing.JsonLines;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
+
+namespace Tsdb.AspNetCore.Endpoints.Export;
+
+/// <summary>Exports strings and wide integers, each as a <see cref="TypedLine"/>. Used by one request.</summary>
+internal sealed class TypedValues(OpenDatabase database)
+{
+    private readonly Dictionary<string, DatabaseSchema> _schemas = [];
+
+    /// <summary>Returns which values of a typed series are exported.</summary>
+    /// <remarks>An imported integer gives its field the metric name and its type, which must be right for all float samples of that name.</remarks>
+    public (bool Strings, bool Integers) Covers(LabelSet series)
+    {
+        string name = database.DatabasesAreLabels ? series[SchemaNames.DatabaseLabel] : "";
+        DatabaseSchema schema = _schemas.TryGetValue(name, out DatabaseSchema? known) ? known : _schemas[name] = database.Data.Schema.Read(name);
+        return TypedLine.CanHold(series)
+            ? (true, schema.Owners.GetValueOrDefault(series.MetricName) is { Types.Length: 1 } owner && owner.Name == series[SchemaNames.FieldLabel])
+            : default;
+    }
+
+    public async Task WriteAsync(JsonOutput output, SeriesSelection[] selections, ISampleWriter writer, CancellationToken cancellationToken)
+    {
+        var line = new ArrayBufferWriter<byte>();
+        var json = new JsonText(line);
+        foreach (ISeriesCursor cursor in SelectedSeries.Of(database.Data.TypedSeries, selections, cancellationToken))
+        {
+            (bool strings, bool integers) = Covers(LabelSet.FromTrusted(cursor.Labels));
+            for (IHistogramReader values = cursor.Histograms; values.MoveNext();)
+            {
+                if (values.Encoded[0] == OpaqueValue.TextTag ? strings : integers)
+                {
+                    line.ResetWrittenCount();
+                    Format(json, cursor.Labels, values.TimestampNs, OpaqueValue.Decode(values.Encoded));
+                    writer.WriteTyped(output, values.TimestampNs, line.WrittenSpan);
+                    await output.FlushIfLargeAsync(cancellationToken);
+                }
+            }
+        }
+    }
+
+    private static void Format(JsonText json, ReadOnlySpan<byte> labels, long timestampNs, FieldValue value)
+    {
+        json.Raw("{\"metric\":"u8);
+        LabelsWriter.Write(json, labels);
+        json.Raw(",\"values\":[],\"timestamps\":[],\"typed\":{\"time\":"u8);
+        json.Integer(timestampNs);
+        if (value.Type == FieldType.Text)
+        {
+            json.Raw(",\"string\":"u8);
+            json.Text(value.AsString());
+        }
+        else
+        {
+            json.Raw(value.Type == FieldType.Signed64 ? ",\"integer\":"u8 : ",\"unsigned\":"u8);
+            json.Raw(System.Text.Encoding.ASCII.GetBytes(value.ToString()));
+        }
+
+        json.Raw("}}"u8);
+        json.Commit();
+    }
+}

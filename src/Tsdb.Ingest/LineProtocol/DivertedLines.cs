@@ -1,0 +1,65 @@
+using System.Buffers;
+using System.IO.Pipelines;
+
+namespace Tsdb.Ingest.LineProtocol;
+
+/// <summary>Lines of a request that the writer of another format stores. Errors are reported by the lines of the request. Not thread-safe.</summary>
+/// <param name="write">Writes lines to a destination.</param>
+/// <param name="maxErrors">The most errors of a report.</param>
+/// <param name="reserveMemory">Is told by how many bytes the buffer grows; null for no budget.</param>
+internal sealed class DivertedLines(
+    Func<PipeReader, Destination?, CancellationToken, ValueTask<WriteReport>> write, int maxErrors, Action<long>? reserveMemory)
+{
+    private const int BatchBytes = 1 << 20;
+
+    private readonly ArrayBufferWriter<byte> _text = new();
+    private readonly List<(Destination? Destination, int Start, List<long> SourceLines)> _runs = [];
+    private WriteReport _report = new();
+
+    public bool IsFull => _text.WrittenCount >= BatchBytes;
+
+    /// <summary>Adds a line, without its line feed. Without a destination, it goes to that of the request.</summary>
+    public void Add(ReadOnlySpan<byte> line, long sourceLine, Destination? destination = null)
+    {
+        if (_runs.Count == 0 || _runs[^1].Destination != destination)
+        {
+            _runs.Add((destination, _text.WrittenCount, []));
+        }
+
+        int capacity = _text.Capacity;
+        _text.Write(line);
+        _text.Write("\n"u8);
+        _runs[^1].SourceLines.AddRange(Enumerable.Repeat(sourceLine, line.Count((byte)'\n') + 1));
+        if (_text.Capacity > capacity)
+        {
+            reserveMemory?.Invoke(_text.Capacity - capacity);
+        }
+    }
+
+    public async ValueTask FlushAsync(CancellationToken cancellationToken)
+    {
+        for (int i = 0; i < _runs.Count; i++)
+        {
+            (Destination? destination, int start, List<long> sourceLines) = _runs[i];
+            var lines = new ReadOnlySequence<byte>(_text.WrittenMemory[start..(i + 1 < _runs.Count ? _runs[i + 1].Start : _text.WrittenCount)]);
+            WriteReport part = await write(PipeReader.Create(lines), destination, cancellationToken).ConfigureAwait(false);
+            _report = Plus(part with { Errors = [.. part.Errors.Select(error => error with { Line = sourceLines.ElementAtOrDefault((int)error.Line - 1) })] });
+        }
+
+        _text.ResetWrittenCount();
+        _runs.Clear();
+    }
+
+    /// <summary>Returns the sum of a report and that of the flushed lines.</summary>
+    public WriteReport Plus(WriteReport other) => other with
+    {
+        WrittenSamples = _report.WrittenSamples + other.WrittenSamples,
+        WrittenStrings = _report.WrittenStrings + other.WrittenStrings,
+        WrittenLines = _report.WrittenLines + other.WrittenLines,
+        RefusedLines = _report.RefusedLines + other.RefusedLines,
+        RefusedSeries = _report.RefusedSeries + other.RefusedSeries,
+        SkippedStringFields = _report.SkippedStringFields + other.SkippedStringFields,
+        RoundedIntegers = _report.RoundedIntegers + other.RoundedIntegers,
+        Errors = _report.Errors.Count == 0 ? other.Errors : [.. _report.Errors.Concat(other.Errors).OrderBy(error => error.Line).Take(maxErrors)],
+    };
+}
