@@ -10,8 +10,8 @@ using Tsdb.Model.Schema;
 namespace Tsdb.Ingest.Importing.JsonLines;
 
 /// <summary>
-/// A JSON line with a value that no float can hold: <c>{"metric":{…},"values":[],"timestamps":[],"typed":{"time":1,"string":"a"}}</c>. Readers that do not know
-/// the member see a series without samples.
+/// A JSON line with a value that no float can hold: <c>{"metric":{…},"values":[],"timestamps":[],"typed":{"time":1,"string":"a"}}</c>.
+/// Readers that do not know the member see a series without samples.
 /// </summary>
 internal static class TypedLine
 {

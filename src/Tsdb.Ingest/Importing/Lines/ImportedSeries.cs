@@ -48,7 +48,8 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
         _defaultPolicy = string.IsNullOrEmpty(request.RetentionPolicy) ? Encoding.UTF8.GetBytes(request.Destination?.Policy ?? "") : [];
         if (request.ExtraLabels.Count > 0 || request.Destination is not null)
         {
-            _extra = [.. request.ExtraLabels.Union(DestinationOf(request)).Select(label => (Encoding.UTF8.GetBytes(label.Name), Encoding.UTF8.GetBytes(label.Value)))];
+            IEnumerable<Label> labels = request.ExtraLabels.Union(DestinationOf(request));
+            _extra = [.. labels.Select(label => (Encoding.UTF8.GetBytes(label.Name), Encoding.UTF8.GetBytes(label.Value)))];
 
             // A label never contains the terminator, which is invalid UTF-8.
             _extraScope = [.. _extra.SelectMany(label => (byte[])[CanonicalLabels.Terminator, .. label.Name, CanonicalLabels.Terminator, .. label.Value])];
