@@ -14,7 +14,7 @@ namespace Tsdb.Differential.Tests.InfluxQL;
 public sealed class UpgradedHistoryTests
 {
     [Test]
-    public async Task RandomHistories_LoseOrHideNoPointOfARelease([Values("0.1.0", "0.2.0", "0.3.0")] string release)
+    public async Task RandomHistories_LoseOrHideNoPointOfARelease([Values("0.1.0", "0.2.0", "0.3.0", "0.4.0")] string release)
     {
         using var directory = new TemporaryDirectory();
         await using (var archive = new GZipStream(File.OpenRead(ArchiveOf(release)), CompressionMode.Decompress))
@@ -23,6 +23,7 @@ public sealed class UpgradedHistoryTests
         }
 
         var sequences = HistoryRunner.Seeds.Select(seed => (Seed: seed, History: new RandomHistory(seed, "1w"), Points: PointsOf(seed))).ToArray();
+        bool hasPolicies = release is not ("0.1.0" or "0.2.0");
         (int returned, int explained) = (0, 0);
         await HistoryRunner.RunRoundsAsync(directory.Path, async server =>
         {
@@ -33,14 +34,14 @@ public sealed class UpgradedHistoryTests
                     HistoryStep step = history.Next();
                     InfluxResponse response = await HistoryRunner.SendAsync(server.Client, history.Database, step);
                     Assert.That(response.Status, Is.LessThan(500), response.Text);
-                    bool knowsPolicies = release == "0.3.0" && Declares(seed);
+                    bool knowsPolicies = hasPolicies && Declares(seed);
                     points.RemoveAll(point => !response.IsError
                         && (step.Deletes?.Invoke(point.Measurement, point.Host, point.Time) ?? (knowsPolicies && step.NamedPolicy == point.Policy)));
                 }
 
                 foreach (Point point in points)
                 {
-                    string label = release == "0.3.0" && Declares(seed) && point.Policy == "q" ? "q" : "";
+                    string label = hasPolicies && Declares(seed) && point.Policy == "q" ? "q" : "";
                     JsonElement stored = await server.QueryAsync($"{point.Measurement}_v{{host='{point.Host}',__rp__='{label}'}}[1s]", point.Time);
                     InfluxResponse read =
                         await InfluxResponse.OfAsync(server.Client, history.Database, $"SELECT v FROM {point.Policy}.{point.Measurement}", "s");

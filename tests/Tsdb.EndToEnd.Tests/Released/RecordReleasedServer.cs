@@ -36,6 +36,7 @@ public sealed partial class RecordReleasedServer
                $"/query?db={writer}_plant&q=SHOW FIELD KEYS; SHOW RETENTION POLICIES; SHOW CONTINUOUS QUERIES",
                $"/query?db={writer}_plant&q=SELECT * FROM valve; SELECT * FROM century.valve",
                "/api/v1/dashboards/pumps",
+               "/api/v1/dashboards/valves",
            ]
            select $"{writer} {path}",
     ];
@@ -59,7 +60,7 @@ public sealed partial class RecordReleasedServer
             }
 
             await SendAsync(server, tokens["boss"], "DELETE /api/v1/admin/tokens?name=revoked");
-            await SendAsync(server, tokens["boss"], "PUT /api/v1/admin/tenants?name=shop&series=5000");
+            await SendAsync(server, tokens["boss"], "PUT /api/v1/admin/tenants?name=shop&series=5000&retention=100y");
             await DefineAsync(server, tokens);
             await WriteAsync(server, tokens, [0, 1, 2, 3]);
             await SendAsync(server, tokens["boss"], "POST /api/v1/admin/tsdb/compact");
@@ -70,12 +71,11 @@ public sealed partial class RecordReleasedServer
         var responses = new JsonObject();
         await using (ServerProcess server = await release.StartAsync(directory["data"]))
         {
-            // The last samples are in the WAL only. Usage and exemplars are saved periodically, so wait for both before the kill.
-            DateTime[] before = SaveTimes();
+            // The last samples are in the WAL only. Usage is saved periodically, so wait for that before the kill.
+            DateTime before = SaveTime();
             await WriteAsync(server, tokens, [4]);
             await SendAsync(server, tokens["shop"], $"POST /query?db=shop_plant&q=DELETE FROM valve WHERE time = {Start + 60}s");
-            await Eventually.HoldsAsync(
-                () => Task.FromResult(SaveTimes().Zip(before).All(time => time.First > time.Second)), Eventually.MaxWait, () => server.Output);
+            await Eventually.HoldsAsync(() => Task.FromResult(SaveTime() > before), Eventually.MaxWait, () => server.Output);
             foreach (string read in Reads)
             {
                 (int status, JsonNode? body) = await ReleasedServer.SendAsync(server, tokens[read.Split(' ')[0]], $"GET {read.Split(' ', 2)[1]}");
@@ -95,7 +95,7 @@ public sealed partial class RecordReleasedServer
 
         await File.WriteAllTextAsync(release.RecordPath, JsonSerializer.Serialize(new { tokens, responses }) + "\n");
 
-        DateTime[] SaveTimes() => [File.GetLastWriteTimeUtc(directory["data/USAGE"]), File.GetLastWriteTimeUtc(directory["data/EXEMPLARS"])];
+        DateTime SaveTime() => File.GetLastWriteTimeUtc(directory["data/USAGE"]);
     }
 
     private static async Task DefineAsync(ServerProcess server, Dictionary<string, string> tokens)
@@ -109,6 +109,8 @@ public sealed partial class RecordReleasedServer
             await SendAsync(server, tokens[writer], $"POST /query?q={statements}");
             string dashboard = $$"""{"formatVersion":1,"title":"Pumps","panels":[{"type":"stat","title":"{{writer}}","queries":[{"query":"pump_on"}]}]}""";
             await SendAsync(server, tokens[writer], "POST /api/v1/dashboards", new StringContent(dashboard));
+            const string Version2 = """{"formatVersion":2,"title":"Valves","panels":[{"type":"gauge","noValue":"off","queries":[{"query":"valve_open"}]}]}""";
+            await SendAsync(server, tokens[writer], "POST /api/v1/dashboards", new StringContent(Version2));
         }
     }
 

@@ -9,7 +9,7 @@ namespace Tsdb.EndToEnd.Tests.Released;
 
 /// <summary>The data directory of a released server after a kill, with a record of its access tokens and responses.</summary>
 /// <param name="Version">The release; the name of a directory next to this file.</param>
-/// <param name="Role"><c>single</c>, <c>member</c> for the only member of a cluster, or <see cref="Backup"/>.</param>
+/// <param name="Role"><c>single</c>, <c>member</c> for the only member, <see cref="Backup"/>, or a layout of <see cref="ReleasedNodes"/>.</param>
 public sealed record ReleasedServer(string Version, string Role)
 {
     /// <summary>The role of a backup of the single server, recorded since 0.3.0.</summary>
@@ -22,7 +22,9 @@ public sealed record ReleasedServer(string Version, string Role)
     public static IEnumerable<ReleasedServer> All =>
         from path in Directory.GetDirectories(Source)
         from archive in Directory.GetFiles(path, "*.tar.gz")
-        select new ReleasedServer(Path.GetFileName(path), Path.GetFileName(archive).Split('.')[0]);
+        let role = Path.GetFileName(archive).Split('.')[0]
+        where role == Backup || Roles.Contains(role)
+        select new ReleasedServer(Path.GetFileName(path), role);
 
     /// <summary>The command-line tool of this build.</summary>
     internal static string Tool => RepositoryPaths.ProgramOf("tools/Tsdb.Tool", "tsdb.dll");
@@ -30,7 +32,7 @@ public sealed record ReleasedServer(string Version, string Role)
     /// <summary>The JSON file with <c>tokens</c> by name, and <c>responses</c> by <c>TOKEN-NAME PATH</c>.</summary>
     internal string RecordPath => Path.Combine(Source, Version, Role == Backup ? "single.json" : $"{Role}.json");
 
-    private static string Source => Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.EndToEnd.Tests", "Released");
+    internal static string Source => Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.EndToEnd.Tests", "Released");
 
     private string ArchivePath => Path.Combine(Source, Version, $"{Role}.tar.gz");
 
