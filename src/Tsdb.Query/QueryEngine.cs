@@ -136,7 +136,7 @@ public sealed class QueryEngine
             LookbackMs = request.LookbackMs,
             DefaultSubqueryStepMs = request.DefaultSubqueryStepMs,
             DetectsResets = request.DetectsResets,
-            SendsLoneSeries = request.AcceptsLoneSeries,
+            SendsLoneSeries = true,
             Thresholds = _options.Thresholds.ForPart(),
         };
         var result = new PartResult(context.Budget) { IsEarly = request.IsEarly };

@@ -235,7 +235,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var blockFiles = new BlockFiles(directory, files, services.Time, services.Random, _log, options.Budget.MemoryBytes)
         {
             Tier = tier,
-            SealsFieldValues = () => options.HasOldPeer?.Invoke() is not true,
+            SealsFieldValues = options.SealsFieldValues,
         };
         BlockSet samples = BlockRecovery.Open(directory, manifest.State.Blocks, blockFiles, _log);
         BlockSet rollups = samples.Split(block => block.RollupNs > 0);

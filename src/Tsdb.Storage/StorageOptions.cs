@@ -148,8 +148,8 @@ public sealed record StorageOptions
     /// <inheritdoc cref="Compaction.RetentionDecider.ReadCommitted"/>
     internal Func<CancellationToken, Task<RetentionSettings?>>? ReadCommittedRetention { get; init; }
 
-    /// <summary>Returns true while another node may run a release that cannot read blocks of version 7. Goes in release 0.5.0.</summary>
-    internal Func<bool>? HasOldPeer { get; init; }
+    /// <summary>False compacts strings as releases before 0.4.0 did, for tests of their blocks.</summary>
+    internal bool SealsFieldValues { get; init; } = true;
 
     internal RetentionSettings RetentionSettings => new(
         RollupSet.PeriodsOf(RollupRules).Select(kept => ((RetentionScope)new RollupScope(kept.Key), new RetentionLimit(kept.Value)))

@@ -193,7 +193,7 @@ internal sealed class ClusterHarness(PrivateNetwork? network = null) : IAsyncDis
         _directory.Dispose();
     }
 
-    // Release 0.2.0 has no isInSync, and neither has a gateway.
+    // A gateway has no isInSync.
     private static bool IsInSync(JsonElement node) => !node.TryGetProperty("trouble", out _) && (node.TryGetProperty("isInSync", out JsonElement isInSync)
         ? isInSync.GetBoolean()
         : node.GetProperty("copiesInSync").GetInt32() == 1024 || node.GetProperty("role").GetString() == "gateway");

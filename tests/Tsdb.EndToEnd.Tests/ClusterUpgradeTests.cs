@@ -12,24 +12,24 @@ public sealed class ClusterUpgradeTests
     private static readonly string[] StatePaths =
     [
         "/query?q=SHOW DATABASES", "/query?q=SHOW RETENTION POLICIES ON d", "/query?q=SHOW FIELD KEYS ON d", "/api/v1/metadata",
-        "/api/v1/query_exemplars?query={l='a'}",
+        "/api/v1/query_exemplars?query={l='a'}", "/config/v1/rules", "/api/v1/query?query=pushed",
     ];
 
     private static string OldServer => Environment.GetEnvironmentVariable("TSDB_OLD_SERVER_DIR") is { Length: > 0 } directory
         ? directory
-        : throw new IgnoreException("TSDB_OLD_SERVER_DIR does not name the directory of an earlier release's server.");
+        : throw new IgnoreException("TSDB_OLD_SERVER_DIR does not name the directory of the previous release's server.");
 
     [Test]
     public async Task RollingUpgrade_UnderLoad_FailsNoWriteAndLosesNothing([Values] bool primaryFirst, [Values(1, 2)] int groups)
     {
         await using var cluster = new ClusterHarness { ProgramDirectory = OldServer };
         List<int> remaining = [1, 2, 3];
-        await cluster.StartAsync(remaining);
+        await cluster.StartAsync(remaining, "--rules-api", "true");
         await cluster.WaitUntilInSyncAsync();
         if (groups == 2)
         {
             remaining.AddRange(4, 5, 6);
-            await cluster.StartAsync(remaining[3..], "--cluster-group", "b");
+            await cluster.StartAsync(remaining[3..], "--rules-api", "true", "--cluster-group", "b");
             await cluster.WaitUntilInSyncAsync();
             await cluster.MoveAsync(1, "rebalance");
         }
@@ -47,7 +47,7 @@ public sealed class ClusterUpgradeTests
                 int next = remaining.OrderBy(server => (server == primary) != primaryFirst).First();
                 remaining.Remove(next);
                 await ChangeStateAsync(cluster.Servers[next], $"state{next}");
-                await Task.Delay(MixedVersionTime); // in which a primary of 0.3.0 also sends its metadata, with a heartbeat
+                await Task.Delay(MixedVersionTime);
                 await UpgradeAsync(cluster, clients, next);
                 TestContext.Out.WriteLine($"Upgraded server {next} while {primary} was the primary: writes paused {clients.LongestPause.TotalSeconds:0.0} s");
             }
@@ -77,7 +77,7 @@ public sealed class ClusterUpgradeTests
     }
 
     [Test]
-    public async Task SecondGroup_WithMemberOfEarlierRelease_JoinsUnlessThatHasNoGroups()
+    public async Task SecondGroup_WithMemberOfPreviousRelease_Joins()
     {
         string oldServer = OldServer;
         await using var cluster = new ClusterHarness();
@@ -87,17 +87,7 @@ public sealed class ClusterUpgradeTests
         await cluster.WaitUntilInSyncAsync();
         cluster.ProgramDirectory = null;
 
-        if ((await cluster.StatusAsync(2)).TryGetProperty("group", out _))
-        {
-            await cluster.StartAsync(3, "--cluster-group", "b");
-        }
-        else
-        {
-            string refusal = $"at {cluster.AddressOf(2)} runs an older one"; // release 0.2.0
-            await Assert.ThatAsync(() => cluster.StartAsync(3, "--cluster-group", "b"), Throws.InvalidOperationException.With.Message.Contains(refusal));
-            await cluster.StopAsync(2);
-            await cluster.StartAsync([2, 3]);
-        }
+        await cluster.StartAsync(3, "--cluster-group", "b");
 
         Assert.That((await cluster.StatusAsync(3)).GetProperty("group").GetString(), Is.EqualTo("b"));
     }
@@ -108,6 +98,8 @@ public sealed class ClusterUpgradeTests
         await server.SendAsync("POST /write?db=d", ShardedCluster.Lines(1, _ => $"typed {name}=\"text\""));
         await server.SendAsync($"POST /query?q=CREATE DATABASE {name}; CREATE RETENTION POLICY {name} ON d DURATION INF REPLICATION 1");
         await server.SendAsync("POST /api/v1/import/prometheus", ShardedCluster.Lines(1, _ => family, "application/openmetrics-text"));
+        await server.SendAsync("POST /config/v1/rules/team", new StringContent($"{{name: {name}, rules: [{{alert: Never, expr: missing}}]}}"));
+        await server.SendAsync($"PUT /metrics/job/{name}", new StringContent("pushed 1\n"));
     }
 
     // A node's errors are ignored from SIGTERM until it is ready again; a drained node must still forward writes.

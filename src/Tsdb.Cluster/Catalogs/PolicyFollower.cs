@@ -31,7 +31,7 @@ internal sealed partial class PolicyFollower(CatalogClient client, StoredData st
                 }
             }
 
-            return revision.Length > 0;
+            return true;
         }
         catch (Exception failure) when (failure is UnavailableException or OperationCanceledException)
         {
@@ -39,10 +39,9 @@ internal sealed partial class PolicyFollower(CatalogClient client, StoredData st
         }
     }
 
-    // An authority of release 0.3.0 sends no revision.
     private void Adopt(SchemaState schema, byte[] revision, byte[]? seen)
     {
-        bool isHeld = PolicyRevisions.LastSeen(stored.State) is [] || (seen is not [] && revision.Length > 0 && !PolicyRevisions.Follows(revision, seen));
+        bool isHeld = PolicyRevisions.LastSeen(stored.State) is [] || (seen is not [] && !PolicyRevisions.Follows(revision, seen));
         if (isHeld && !_isHeld)
         {
             LogHeld(log);
@@ -50,10 +49,7 @@ internal sealed partial class PolicyFollower(CatalogClient client, StoredData st
 
         _isHeld = isHeld;
         stored.Policies.Set(isHeld ? SchemaState.Empty : schema, isLocal: false);
-        if (revision.Length > 0)
-        {
-            PolicyRevisions.Record(stored.State, isHeld ? [] : revision);
-        }
+        PolicyRevisions.Record(stored.State, isHeld ? [] : revision);
     }
 
     [LoggerMessage(12, LogLevel.Warning,

@@ -8,7 +8,4 @@ internal enum MessageKind : byte
 
     /// <summary>A shard map that is newer than the receiver's.</summary>
     ShardMap = 2,
-
-    /// <summary>The sender is alive. Sent only to a Raft leader of release 0.2.0, which has no other failure detection.</summary>
-    Heartbeat = 3,
 }

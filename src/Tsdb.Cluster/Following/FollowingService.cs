@@ -1,5 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Tsdb.Cluster.Joining;
+using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Security;
 using Tsdb.Cluster.Upgrade;
@@ -10,7 +12,6 @@ using Tsdb.Storage;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.State;
 using Tsdb.Storage.Tenants;
-using Tsdb.Storage.Tombstones;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
@@ -59,6 +60,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
     {
         ReplicationSource source = RequirePrimary();
         NodeId replicaId = NodeOf(context);
+        RejectOldCallerIf(!request.LogsState, context);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, source.InSync?.Ended ?? default);
         var last = new CopyPart { Log = replica.Role.OwnWalId(identity.Id) };
         StateLineage.Ensure(source.Database.Storage.Stored.State);
@@ -67,11 +69,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         await source.Database.Storage.FlushAsync(ended.Token).ConfigureAwait(false);
         last.IsCorrupt = await replica.ScrubAsync(ended.Token).ConfigureAwait(false) || replica.Role.IsForced;
         source.Retention.Retain(replicaId, places: null);
-        var sender = new SnapshotSender(source.Database, files, responseStream, time)
-        {
-            Progress = () => source.Retention.Touch(replicaId),
-            LogsState = request.LogsState,
-        };
+        var sender = new SnapshotSender(source.Database, files, responseStream, time) { Progress = () => source.Retention.Touch(replicaId) };
         await sender.RunAsync(last, ended.Token).ConfigureAwait(false);
     });
 
@@ -123,12 +121,12 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
             while (await requestStream.MoveNext(context.CancellationToken).ConfigureAwait(false))
             {
                 ReturnPart part = requestStream.Current;
+                RejectOldCallerIf(part.Catalog is not null || !replica.IsMember, context); // a standby calls Merge
                 StorageEngine storage = RequirePrimary().Database.Storage;
-                returned ??= new ReturnedSamples(storage.UnreplicatedAppender, storage.Stored.Series.Retained, () => DeletionsOf(storage), (int)part.Shards)
+                returned ??= new ReturnedSamples(storage.UnreplicatedAppender, storage.Stored.Series.Retained, () => storage.Log.Deletions, (int)part.Shards)
                 {
                     Shards = replica.ReturnableShards,
                 };
-                LegacyStateReceiver.Merge(storage.Stored, replica.ReturnableShards()?.Contains(default) == false ? null : part.Catalog);
                 if (part.Deletion is { } deletion && await storage.TryRewriteAsync(
                     Messages.ToMatchers(deletion), Messages.ToRange(deletion), context.CancellationToken).ConfigureAwait(false))
                 {
@@ -165,13 +163,19 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         return Task.FromResult(new LossReply());
     }
 
-    // A member's tail may be older than any local deletion. A standby of release 0.2.0 returns acknowledged writes, which may be newer than the deletions.
-    private IReadOnlyList<Tombstone> DeletionsOf(StorageEngine storage) => replica.InSync is null ? [] : storage.Log.Deletions;
+    private void RejectOldCallerIf(bool isOld, ServerCallContext context)
+    {
+        if (isOld)
+        {
+            throw new ClusterException(PeerRelease.Describe(NodeOf(context).ToString()));
+        }
+    }
 
     private async Task SendAsync(IAsyncStreamReader<Followed> requestStream, IServerStreamWriter<Step> responseStream, ServerCallContext context)
     {
         await requestStream.MoveNext(context.CancellationToken).ConfigureAwait(false);
         Followed first = requestStream.Current;
+        RejectOldCallerIf(!first.LogsState, context);
         NodeId replicaId = NodeOf(context);
         ReplicationSource source = replica.Source;
         NodeRole role = replica.Role;
@@ -193,10 +197,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         try
         {
             var sender = new WalSender(
-                source.Database, responseStream, role.Term, () => source.InSync?.IsAwaited(replicaId) ?? false, () => source.InSync?.Committed, time)
-            {
-                Legacy = first.LogsState ? null : LegacyStateSender.Start(source.Database.Storage.Stored),
-            };
+                source.Database, responseStream, role.Term, () => source.InSync?.IsAwaited(replicaId) ?? false, () => source.InSync?.Committed, time);
             await sender.RunAsync(Messages.ToPositions(first.Places), ended.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!context.CancellationToken.IsCancellationRequested)

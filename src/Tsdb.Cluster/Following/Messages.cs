@@ -39,9 +39,7 @@ internal static class Messages
     public static Family ToMessage(MetricMetadata family) => new() { Name = family.Family, Type = (uint)family.Type, Help = family.Help, Unit = family.Unit };
 
     /// <summary>Converts a selection to a deletion message.</summary>
-    /// <remarks>
-    /// Release 0.2.0 would ignore a shard set and delete from every shard, so the legacy fields hold an empty range and the scope holds the real one.
-    /// </remarks>
+    /// <remarks>With a shard set, the scope holds the range, and the outer one is empty. The deletion journal stores this form.</remarks>
     public static Deletion ToMessage(SeriesSelection selection)
     {
         if (selection.Shards is not { } shards)

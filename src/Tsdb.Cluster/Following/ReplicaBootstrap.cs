@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Security;
 using Tsdb.Cluster.Transport;
@@ -83,6 +84,11 @@ internal sealed partial class ReplicaBootstrap(
     {
         var client = new Protocol.Following.FollowingClient(channels.To(primary));
         RoleReply source = await client.ShowRoleAsync(new ShowRoleRequest(), cancellationToken: cancellationToken).ConfigureAwait(false);
+        if (!source.LogsState)
+        {
+            throw new RpcException(new Status(StatusCode.FailedPrecondition, PeerRelease.Describe(primary.Authority)));
+        }
+
         LogStarted(log, primary.Authority);
         using AsyncServerStreamingCall<CopyPart> call = client.Copy(new CopyRequest { LogsState = true }, cancellationToken: cancellationToken);
         using var receiver = new SnapshotReceiver(files, installer.Incoming);

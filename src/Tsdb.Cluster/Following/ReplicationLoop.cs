@@ -1,5 +1,7 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using Tsdb.Cluster.Joining;
+using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Threads;
@@ -41,7 +43,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
     {
         try
         {
-            RoleReply other = await ConnectAsync(cancellationToken).ConfigureAwait(false);
+            await ConnectAsync(cancellationToken).ConfigureAwait(false);
             NodeRole role = replica.Role;
             IReadOnlyList<WalPosition> own = role.Trail is [.., var last] && last.Source == role.Source && last.Theirs.SequenceEqual(role.Places)
                 ? last.Own // the WAL may already extend past the saved positions, so its end cannot be used
@@ -55,7 +57,6 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
                 _source.Database, node.Channels.To(primary), primary, node.Local, role.Source!, from, Save, time, logging.CreateLogger<WalFollower>())
             {
                 CaughtUp = replica.MarkCaughtUp,
-                LogsState = other.LogsState,
             };
             await _follower.RunAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -70,14 +71,14 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
     }
 
     // Waits until the primary serves this node's source WAL, or a newer one to which the node can switch.
-    private async Task<RoleReply> ConnectAsync(CancellationToken cancellationToken)
+    private async Task ConnectAsync(CancellationToken cancellationToken)
     {
         for (int attempt = 0; ; attempt++)
         {
             RoleReply? other = await _roleClient.GetRoleAsync(primary.ToString(), cancellationToken).ConfigureAwait(false);
             if (other is not null && await TryConnectAsync(other, cancellationToken).ConfigureAwait(false))
             {
-                return other;
+                return;
             }
 
             if (attempt == RetryDelay / PollInterval)
@@ -91,6 +92,11 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
 
     private async Task<bool> TryConnectAsync(RoleReply other, CancellationToken cancellationToken)
     {
+        if (!other.LogsState)
+        {
+            throw new ClusterException(PeerRelease.Describe(primary.Authority));
+        }
+
         string? loss = other.DataLoss.Length > 0 ? other.DataLoss : null;
         if (loss is not null && replica.PrimaryLoss is null)
         {
@@ -106,9 +112,9 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
     private async Task<bool> TryChangeSourceAsync(RoleReply other, CancellationToken cancellationToken)
     {
         CallInvoker calls = node.Channels.To(primary);
-        var tail = new TailReturn(_source.Database.Storage, primary, calls, other.LogsState, _log);
+        var tail = new TailReturn(_source.Database.Storage, primary, calls, _log);
         var truncation = new TailTruncation(_source.Database.Storage, replica.Roles, calls, tail, _log);
-        var merge = new TailMerge(replica, primary, calls, tail, _log);
+        var merge = new TailMerge(replica, primary, calls, _log);
         try
         {
             (WalPosition[]? from, IReadOnlyList<WalMapping> history) = replica.IsMember

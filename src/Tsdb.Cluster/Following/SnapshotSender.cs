@@ -3,7 +3,6 @@ using Grpc.Core;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Embedded;
 using Tsdb.Model.Files;
-using Tsdb.Storage.State;
 using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.Wal.Format;
 
@@ -21,9 +20,6 @@ internal sealed class SnapshotSender(TimeSeriesDatabase database, IFileSystem fi
     /// <summary>Called after each part is sent.</summary>
     public required Action Progress { private get; init; }
 
-    /// <summary>False for a replica of release 0.3.0, whose copy of STATE would become outdated.</summary>
-    public required bool LogsState { private get; init; }
-
     /// <summary>Creates the snapshot, sends it, and deletes it.</summary>
     /// <param name="last">The last message; the snapshot's WAL positions and time are added to it.</param>
     /// <param name="cancellationToken">Cancels the transfer.</param>
@@ -33,7 +29,7 @@ internal sealed class SnapshotSender(TimeSeriesDatabase database, IFileSystem fi
         (string snapshot, WalPosition[] ends) = await database.Storage.Log.SnapshotAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            foreach (string path in List(snapshot, "").Where(path => IsSent(path) && (LogsState || path != StateFormat.General.Name)))
+            foreach (string path in List(snapshot, "").Where(IsSent))
             {
                 await SendAsync(snapshot, path, cancellationToken).ConfigureAwait(false);
             }
@@ -48,7 +44,7 @@ internal sealed class SnapshotSender(TimeSeriesDatabase database, IFileSystem fi
         }
     }
 
-    // Blocks and the WAL have no row. Check files stay behind, because a replica of an earlier release would not keep them current.
+    // Blocks and the WAL have no row. Check files stay behind.
     private static bool IsSent(string path) => StateFileTable.Find(path) is null or { IsCopied: true, IsNodeLocal: false };
 
     private async Task SendAsync(string snapshot, string path, CancellationToken cancellationToken)

@@ -99,6 +99,7 @@ public sealed partial class Standby : IClusterRole
     /// <inheritdoc/>
     public async Task<bool> PrepareAsync(CancellationToken cancellationToken)
     {
+        await _node.Peers.ThrowIfAnyIsTooOldAsync(_follow is null ? [] : [_follow]).ConfigureAwait(false);
         await _replica.PrepareAsync(
             role => _follow is { } followed ? ChooseRoleAsync(role, followed, cancellationToken) : Task.FromResult(role ?? new NodeRole()),
             () => _node.Local.Follows,
@@ -125,6 +126,21 @@ public sealed partial class Standby : IClusterRole
 
         _watching = Task.Run(WatchAsync);
         _node.Peers.PrimaryReplied += (_, _) => _node.Settings.StartRefresh(_stopping.Token); // clients keep their tokens after a promotion
+    }
+
+    /// <summary>Probes the standbys, and returns the address of one that has not caught up since a time; null if there is none.</summary>
+    internal async Task<string?> FindLaggingAsync(DateTimeOffset since)
+    {
+        foreach (Uri standby in Followers.Select(address => new Uri(address)))
+        {
+            if ((await _node.Peers.ProbeAsync(standby, PeerMonitor.Timeout).ConfigureAwait(false)).Reply is not { } reply
+                || reply.CompleteThroughMs <= since.ToUnixTimeMilliseconds())
+            {
+                return standby.Authority;
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Makes a standby the primary, or makes a primary continue although it has lost data or was replaced.</summary>

@@ -16,9 +16,8 @@ namespace Tsdb.Cluster.Following;
 /// <param name="replica">This node's data.</param>
 /// <param name="primary">The primary's address.</param>
 /// <param name="invoker">The channel to the primary.</param>
-/// <param name="fallback">Sends the tail to a primary of release 0.2.0.</param>
 /// <param name="log">The server log.</param>
-internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoker invoker, TailReturn fallback, ILogger log)
+internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoker invoker, ILogger log)
 {
     private readonly Protocol.Following.FollowingClient _primary = new(invoker);
     private readonly StorageEngine _storage = replica.Source.Database.Storage;
@@ -121,11 +120,6 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
         {
             throw new WalGoneException(failure.Status.Detail);
         }
-        catch (RpcException failure) when (failure.StatusCode == StatusCode.Unimplemented)
-        {
-            await fallback.ReturnAsync(_tailStart, cancellationToken).ConfigureAwait(false);
-            return new MergeReply { Unapplied = { first.Deletions }, Reason = "it runs release 0.2.0" };
-        }
 
         // Deletions that matched nothing on the primary are not in its WAL. The writes that followed them are replayed later.
         foreach (Deletion deletion in reply.Later)
@@ -134,7 +128,7 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
                 [Messages.ToMatchers(deletion)], Messages.ToRange(deletion), Messages.ToShards(deletion), cancellationToken).ConfigureAwait(false);
         }
 
-        await StateTail.RestoreAsync(_storage.Stored.State, fallback.LogsState ? tail.State : [], _primary, cancellationToken).ConfigureAwait(false);
+        await StateTail.RestoreAsync(_storage.Stored.State, tail.State, _primary, cancellationToken).ConfigureAwait(false);
         await _storage.SyncAsync(cancellationToken).ConfigureAwait(false);
         LogMerged(log, primary.Authority, reply.Samples, first.Deletions.Count - reply.Unapplied.Count);
         return reply;
@@ -145,11 +139,6 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
         using WalFeed feed = _storage.Log.Read(_tailStart);
         using AsyncClientStreamingCall<MergePart, MergeReply> call = _primary.Merge(cancellationToken: cancellationToken);
         await call.RequestStream.WriteAsync(first, cancellationToken).ConfigureAwait(false);
-        foreach (CatalogPart catalog in fallback.LegacyCatalog)
-        {
-            await call.RequestStream.WriteAsync(new MergePart { Catalog = catalog }, cancellationToken).ConfigureAwait(false);
-        }
-
         while (feed.TryRead() is { } part)
         {
             var message = new MergePart { Records = { Messages.ToStep(part).Records }, IsDeletion = part.Deletion is not null };

@@ -1,7 +1,8 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using Tsdb.Cluster.Joining;
+using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Protocol;
-using Tsdb.Cluster.Upgrade;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
@@ -63,7 +64,11 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
         var samples = new ReturnedSamples(storage.UnreplicatedAppender, storage.Stored.Series.Retained, () => later, (int)first.Shards);
         while (await parts.MoveNext(cancellationToken).ConfigureAwait(false))
         {
-            LegacyStateReceiver.Merge(storage.Stored, parts.Current.Catalog);
+            if (parts.Current.Catalog is not null)
+            {
+                throw new ClusterException(PeerRelease.Describe("that sends this WAL tail"));
+            }
+
             deletionsSeen += parts.Current.IsDeletion ? 1 : 0;
             foreach (Records records in parts.Current.Records)
             {

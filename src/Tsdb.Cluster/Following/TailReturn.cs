@@ -1,7 +1,6 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Protocol;
-using Tsdb.Cluster.Transport;
 using Tsdb.Storage;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Replication;
@@ -9,41 +8,27 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Sends the samples of this node's WAL tail to the primary, which undoes the tail's deletions. Compatible with release 0.2.0.</summary>
+/// <summary>Sends the samples of this node's WAL tail to the primary, which undoes the tail's deletions.</summary>
 /// <param name="storage">This node's data.</param>
 /// <param name="primary">The primary's address, for messages.</param>
 /// <param name="invoker">The channel to the primary.</param>
-/// <param name="logsState">False if the primary runs release 0.3.0.</param>
 /// <param name="log">The server log.</param>
-internal sealed partial class TailReturn(StorageEngine storage, Uri primary, CallInvoker invoker, bool logsState, ILogger log)
+internal sealed partial class TailReturn(StorageEngine storage, Uri primary, CallInvoker invoker, ILogger log)
 {
     private readonly Protocol.Following.FollowingClient _primary = new(invoker);
 
-    public bool LogsState => logsState;
-
-    /// <summary>What a primary of release 0.3.0 needs instead of the tail's state records.</summary>
-    public IEnumerable<CatalogPart> LegacyCatalog => logsState ? [] : Catalog.Of(storage.Stored).PartsSince(Catalog.Empty);
-
     /// <summary>Sends this node's WAL from the given positions.</summary>
-    /// <returns>False if the tail has a deletion on which the two nodes still differ.</returns>
     /// <exception cref="WalGoneException">The WAL no longer contains those positions.</exception>
-    public async Task<bool> ReturnAsync(IReadOnlyList<WalPosition> from, CancellationToken cancellationToken)
+    public async Task ReturnAsync(IReadOnlyList<WalPosition> from, CancellationToken cancellationToken)
     {
-        int deletions = 0;
         using WalFeed feed = storage.Log.Read(from);
         using AsyncClientStreamingCall<ReturnPart, ReturnReply> call = _primary.Return(cancellationToken: cancellationToken);
-        foreach (CatalogPart catalog in LegacyCatalog)
-        {
-            await call.RequestStream.WriteAsync(new ReturnPart { Shards = (uint)from.Count, Catalog = catalog }, cancellationToken).ConfigureAwait(false);
-        }
-
         while (feed.TryRead() is { } part)
         {
             var message = new ReturnPart { Shards = (uint)from.Count, Records = { Messages.ToStep(part).Records } };
             if (part.Deletion is { } deletion)
             {
-                deletions++;
-                message.Deletion = Messages.ToMessage(deletion.Matchers, deletion.Range); // all shards: with a scope, 0.2.0 would rewrite nothing
+                message.Deletion = Messages.ToMessage(deletion.Matchers, deletion.Range); // the primary rewrites all shards
                 string scope = deletion.Shards is { } shards ? $" in shards {shards}" : "";
                 LogDeletion(log, primary.Authority, $"{{{string.Join(", ", deletion.Matchers.Select(SeriesNamespace.InMain))}}}{scope}");
             }
@@ -57,8 +42,6 @@ internal sealed partial class TailReturn(StorageEngine storage, Uri primary, Cal
         {
             LogReturned(log, reply.Samples, primary.Authority);
         }
-
-        return reply.Deletions == deletions;
     }
 
     [LoggerMessage(11, LogLevel.Warning, "Sent {Samples} samples that only this node had to the primary {Address}")]

@@ -80,21 +80,10 @@ internal sealed partial class TailTruncation(StorageEngine storage, RoleStore ro
             throw new WalGoneException("an unacknowledged deletion may have removed rollups");
         }
 
-        await StateTail.RestoreAsync(storage.Stored.State, merge.LogsState ? tail.State : [], _primary, cancellationToken).ConfigureAwait(false);
-        try
+        await StateTail.RestoreAsync(storage.Stored.State, tail.State, _primary, cancellationToken).ConfigureAwait(false);
+        foreach (SeriesSelection selection in tail.Selections)
         {
-            foreach (SeriesSelection selection in tail.Selections)
-            {
-                await RestoreAsync(selection, cancellationToken).ConfigureAwait(false);
-            }
-        }
-        catch (RpcException failure) when (failure.StatusCode == StatusCode.Unimplemented)
-        {
-            // A primary of release 0.2.0, during a rolling upgrade, can only merge the tail.
-            if (!await merge.ReturnAsync(from, cancellationToken).ConfigureAwait(false))
-            {
-                throw new WalGoneException("the primary cannot undo an unacknowledged deletion");
-            }
+            await RestoreAsync(selection, cancellationToken).ConfigureAwait(false);
         }
 
         await storage.SyncAsync(cancellationToken).ConfigureAwait(false);

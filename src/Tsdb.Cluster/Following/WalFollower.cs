@@ -45,7 +45,6 @@ internal sealed partial class WalFollower(
     private readonly PositionMarkers _markers = database.Storage.Log.MarkPositions(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)) >> 1);
     private AppliedPosition _position = from;
     private AppliedPosition _saved = from;
-    private LegacyStateReceiver? _legacy;
     private long _savedAt;
     private volatile bool _isAwaited;
     private bool _isUnreachable;
@@ -53,9 +52,6 @@ internal sealed partial class WalFollower(
 
     /// <summary>Called whenever the replica has caught up to a heartbeat of the primary.</summary>
     public required Action CaughtUp { private get; init; }
-
-    /// <summary>False if the primary runs release 0.3.0.</summary>
-    public required bool LogsState { private get; init; }
 
     /// <summary>The id of the primary's WAL.</summary>
     public string Source => source;
@@ -116,7 +112,7 @@ internal sealed partial class WalFollower(
 
     private async Task FollowAsync(CancellationToken cancellationToken)
     {
-        await StateLineage.AdoptAsync(database.Storage.Stored.State, _primary, LogsState, cancellationToken).ConfigureAwait(false);
+        await StateLineage.AdoptAsync(database.Storage.Stored.State, _primary, cancellationToken).ConfigureAwait(false);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using AsyncDuplexStreamingCall<Followed, Step> call = _primary.Follow(cancellationToken: ended.Token);
         await SyncAsync(cancellationToken).ConfigureAwait(false); // the first message is also an acknowledgment
@@ -127,9 +123,7 @@ internal sealed partial class WalFollower(
         Task acknowledging = Task.Run(() => AcknowledgeAsync(call.RequestStream, ended.Token), CancellationToken.None);
         try
         {
-            var applier =
-                new WalApplier(database.Storage.UnreplicatedAppender, Position.Positions.Count) { State = LogsState ? database.Storage.Stored.State : null };
-            _legacy = LogsState ? null : new LegacyStateReceiver(database.Storage.Stored);
+            var applier = new WalApplier(database.Storage.UnreplicatedAppender, Position.Positions.Count) { State = database.Storage.Stored.State };
             while (await call.ResponseStream.MoveNext(ended.Token).ConfigureAwait(false))
             {
                 await ApplyAsync(call.ResponseStream.Current, applier, ended.Token).ConfigureAwait(false);
@@ -222,7 +216,6 @@ internal sealed partial class WalFollower(
     // Idempotent.
     private async Task WriteAsync(Step step, WalApplier applier, CancellationToken cancellationToken)
     {
-        _legacy?.Apply(step, step.Deletion is null ? null : Messages.ToSelection(step.Deletion));
         if (step.Deletion is { } deletion)
         {
             await database.Storage.DeleteLocalAsync(

@@ -1,6 +1,5 @@
 using Grpc.Core;
 using Tsdb.Cluster.Protocol;
-using Tsdb.Cluster.Upgrade;
 using Tsdb.Embedded;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Wal.Format;
@@ -22,9 +21,6 @@ internal sealed class WalSender(
 
     private WalPosition[] _sent = [];
     private (DateTimeOffset Time, WalPosition[] Ends)? _heartbeat; // sent once the stream reaches these ends
-
-    /// <summary>Set for a replica of release 0.3.0.</summary>
-    public LegacyStateSender? Legacy { private get; init; }
 
     /// <summary>Streams until canceled.</summary>
     /// <param name="from">The start position.</param>
@@ -73,12 +69,6 @@ internal sealed class WalSender(
     private async Task SendAsync(Step step, CancellationToken cancellationToken)
     {
         step.IsAwaited = isAwaited();
-        foreach (Step before in Legacy?.Changes() ?? [])
-        {
-            before.MergeFrom(new Step { Places = { _sent.Select(Messages.ToMessage) }, IsAwaited = step.IsAwaited });
-            await steps.WriteAsync(before, cancellationToken).ConfigureAwait(false);
-        }
-
         _sent = Messages.ToPositions(step.Places);
         await steps.WriteAsync(step, cancellationToken).ConfigureAwait(false);
     }

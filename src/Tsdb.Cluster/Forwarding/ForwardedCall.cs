@@ -154,7 +154,7 @@ internal sealed class ForwardedCall(Uri node, CallInvoker invoker, IResponseWrit
                 response.Start(new ForwardedResponse(
                     (int)part.Status,
                     [.. part.Headers.Select(header => KeyValuePair.Create(header.Name, header.Value))],
-                    part.HasIsFailover ? part.IsFailover : null));
+                    part.IsFailover));
                 _hasStarted = true;
             }
 

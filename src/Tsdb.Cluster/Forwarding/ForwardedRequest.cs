@@ -11,9 +11,9 @@ public sealed record ForwardedRequest(string Method, string Target, IReadOnlyLis
     /// <summary>The length of the body; null if it is unknown.</summary>
     public long? ContentLength { get; init; }
 
-    /// <summary>The time at which the forwarding node received the request, in Unix nanoseconds; null from release 0.2.0.</summary>
+    /// <summary>The time at which the forwarding node received the request, in Unix nanoseconds.</summary>
     public long? ReceivedNs { get; init; }
 
-    /// <summary>The client's address; null for a Unix socket, and from release 0.2.0.</summary>
+    /// <summary>The client's address; null for a Unix socket.</summary>
     public IPAddress? Client { get; init; }
 }

@@ -43,7 +43,7 @@ internal sealed class RequestsService(IRequestDispatcher dispatcher) : Requests.
         }
     }
 
-    // Ending the call during the upload would reset its stream, which can break the connection, and which release 0.2.0 treats as a failover.
+    // Ending the call during the upload would reset its stream, which can break the connection.
     private static async Task DrainAsync(IAsyncStreamReader<RequestPart> parts, IServerStreamWriter<AnswerPart>? sender, CancellationToken cancellationToken)
     {
         try
@@ -82,7 +82,7 @@ internal sealed class RequestsService(IRequestDispatcher dispatcher) : Requests.
         {
             Status = (uint)head.Status,
             Headers = { head.Headers.Select(header => new Header { Name = header.Key, Value = header.Value }) },
-            IsFailover = head.IsFailover ?? false,
+            IsFailover = head.IsFailover,
         };
 
         public async ValueTask WriteAsync(ReadOnlyMemory<byte> body, CancellationToken cancellationToken)

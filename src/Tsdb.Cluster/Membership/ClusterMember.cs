@@ -37,7 +37,6 @@ public sealed partial class ClusterMember : IClusterRole
     private volatile bool _hasStarted;
     private Task _steps = Task.CompletedTask;
     private MapGossip? _gossip;
-    private MemberLink? _link;
 
     /// <summary>Creates the member, which is inactive until <see cref="PrepareAsync"/>.</summary>
     /// <param name="node">This node, which has not started yet.</param>
@@ -148,8 +147,8 @@ public sealed partial class ClusterMember : IClusterRole
         ShardMap map = await _registration.StartAsync(_stopping.Token, cancellationToken).ConfigureAwait(false);
         Settings = map.Settings;
         Member self = _member.SelfIn(map)!;
-        _link = new MemberLink(_member.Latest, () => self.Number, _member.Node.Channels);
-        _gossip = new MapGossip(self.Number, _member.Latest, _link, _member.Time, _member.Options.Random);
+        var link = new MemberLink(_member.Latest, () => self.Number, _member.Node.Channels);
+        _gossip = new MapGossip(self.Number, _member.Latest, link, _member.Time, _member.Options.Random);
         _member.Latest.Changed += Wake;
         _member.Latest.Changed += _member.Peers.ProbePrimary; // a lease needs a reply in the new epoch
         _member.Peers.ProbePrimary();
@@ -218,7 +217,7 @@ public sealed partial class ClusterMember : IClusterRole
     internal void Receive(MemberNumber from, MessageKind kind, ReadOnlySpan<byte> body)
     {
         _status.RecordContact(from);
-        if (kind is MessageKind.KnownVersion or MessageKind.ShardMap) // members of release 0.2.0 also send other kinds
+        if (kind is MessageKind.KnownVersion or MessageKind.ShardMap)
         {
             _gossip?.Receive(from, kind, body);
         }
@@ -282,12 +281,12 @@ public sealed partial class ClusterMember : IClusterRole
     private async Task RunStepsAsync(CancellationToken stopping)
     {
         string? logged = null;
-        for (long step = 0; !stopping.IsCancellationRequested; step++)
+        while (!stopping.IsCancellationRequested)
         {
             Task woken = _woken.Task;
             try
             {
-                await StepAsync(Map, step, stopping).ConfigureAwait(false);
+                await StepAsync(Map, stopping).ConfigureAwait(false);
                 logged = null;
             }
             catch (Exception failure) when (!stopping.IsCancellationRequested)
@@ -302,15 +301,9 @@ public sealed partial class ClusterMember : IClusterRole
         }
     }
 
-    private async Task StepAsync(ShardMap map, long step, CancellationToken stopping)
+    private async Task StepAsync(ShardMap map, CancellationToken stopping)
     {
         _readiness.Poll();
-        if (step % 2 == 0 && Voter?.Leader is { } leader && map.Find(leader) is { } other && other != _member.SelfIn(map)
-            && other.PredatesRelease030)
-        {
-            _link!.Send(leader, MessageKind.Heartbeat, default);
-        }
-
         if (!_registration.IsRegistered)
         {
             return;

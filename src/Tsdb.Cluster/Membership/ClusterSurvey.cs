@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Joining;
+using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Placement;
@@ -14,11 +15,9 @@ internal sealed class ClusterSurvey
 
     private readonly List<(Survivor Node, Surveyed Reply)> _replies = [];
     private ShardMap _newest = ShardMap.Empty;
+    private string? _outdated; // a running member that is too old to reply, and must not be removed as lost
 
     public bool HasLeader => _replies.Exists(one => one.Reply.IsRaftLeader);
-
-    /// <summary>The address of a member whose release cannot take part; null if there is none.</summary>
-    public string? Outdated { get; private set; }
 
     /// <summary>Asks this member, some further addresses, and the members of the newest map that any of them knows.</summary>
     public static async Task<ClusterSurvey> TakeAsync(MemberContext member, IEnumerable<string> addresses, CancellationToken cancellationToken)
@@ -44,7 +43,7 @@ internal sealed class ClusterSurvey
     /// <exception cref="ClusterException">A survivor cannot take part.</exception>
     public (ShardMap Map, RecoveryPlan Plan) PlanRecovery(Member founder)
     {
-        string? obstacle = Outdated is not null ? $"The member at {Outdated} runs a release before 0.4.0. Upgrade it, or stop it to have it removed."
+        string? obstacle = _outdated is not null ? PeerRelease.Describe(_outdated)
             : _replies.Find(one => one.Reply.IsOpening).Node is { } opening ? $"The member at {opening.Address} is still opening its data. Retry later."
             : !_replies.Exists(one => one.Node.Id == founder.Id) ? "This node cannot reach its own cluster address."
             : _newest.Find(founder.Id) is null ? MemberChanges.RemovedMessage
@@ -112,7 +111,7 @@ internal sealed class ClusterSurvey
             cancellationToken.ThrowIfCancellationRequested();
             if (failure.StatusCode == StatusCode.Unimplemented)
             {
-                Outdated = address;
+                _outdated = address;
             }
 
             return null;

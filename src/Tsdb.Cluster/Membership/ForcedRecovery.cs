@@ -63,7 +63,7 @@ internal sealed partial class ForcedRecovery(ClusterMember cluster, MemberContex
                 survey = await ClusterSurvey.TakeAsync(member, _callers.Values, cancellationToken).ConfigureAwait(false);
             }
 
-            return await (survey.HasLeader || (hasMajority && survey.Outdated is not null)
+            return await (survey.HasLeader
                 ? ElectAsync(self, acceptsLoss, cancellationToken)
                 : RefoundAsync(survey, self, acceptsLoss)).ConfigureAwait(false);
         }

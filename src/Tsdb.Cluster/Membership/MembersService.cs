@@ -109,7 +109,6 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
     /// <inheritdoc/>
     public override Task<Decided> ReportCopy(CopyReport request, ServerCallContext context)
     {
-        // A deposed primary of release 0.2.0 reports with the newest epoch it knows, so check the caller's identity too.
         var copy = new MemberNumber((ushort)request.Copy);
         return ProposeAsync(
             map => IsCalledByPrimary(map.GroupOf(copy), context) ? map.SetSync(copy, request.IsInSync, request.Epoch) : map, context.CancellationToken);
@@ -129,7 +128,7 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
         {
             HasData = request.HasData,
             Restored = request.Restored.IsEmpty ? null : ShardSet.FromBitmap(request.Restored.Span),
-            LabelsDatabases = addsSecondGroup ? await CheckReleasesAsync(map).ConfigureAwait(false) : request.LabelsDatabases,
+            LabelsDatabases = addsSecondGroup ? await CheckMembersAsync(map).ConfigureAwait(false) : request.LabelsDatabases,
         };
         return await JoinAsync(request.Member, group, context.CancellationToken).ConfigureAwait(false);
     }
@@ -158,13 +157,13 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
         ?? throw Reject($"Unknown member {address}; the members are {string.Join(", ", member.Map.Members.Select(other => other.Address))}.");
 
     // A second group changes the format of the map. Returns the first group's default for the db label, which all groups then share.
-    private async Task<bool> CheckReleasesAsync(ShardMap map)
+    private async Task<bool> CheckMembersAsync(ShardMap map)
     {
         (Member Member, MemberState? State, bool IsUp)[] members = await memberContext.ProbeAllAsync(map).ConfigureAwait(false);
-        foreach ((Member other, _, bool isUp) in members.Where(other => other.State is not { SupportsGroups: true }))
+        if (Array.Find(members, other => !other.IsUp).Member is { } down)
         {
-            throw Reject($"A second shard group needs every member on release 0.3.0 or later, but member {other.Number.Value} at {other.Address} "
-                + (isUp ? "runs an older one. Upgrade it first." : "is unreachable. Start it, or remove it with tsdb cluster remove."));
+            throw Reject($"A second shard group needs every member, but member {down.Number.Value} at {down.Address} "
+                + "is unreachable. Start it, or remove it with tsdb cluster remove.");
         }
 
         return Array.Find(members, other => other.Member == map.Home.Primary).State is { HasLabelsDatabases: true } primary
@@ -174,6 +173,11 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
 
     private async Task<Decided> JoinAsync(JoinMember request, GroupRequest? group, CancellationToken cancellationToken)
     {
+        if (PeerRelease.FindRejection(request.Address, request.Version) is { } rejection)
+        {
+            throw Reject(rejection);
+        }
+
         var newcomer = new Member
         {
             Id = NodeId.TryParse(request.Id, out NodeId id) ? id.Value : throw Reject($"\"{request.Id}\" is not a valid member id."),

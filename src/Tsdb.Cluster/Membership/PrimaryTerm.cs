@@ -154,7 +154,7 @@ internal sealed partial class PrimaryTerm
         return _member.Time.GetElapsedTime(join.At) <= JoinTimeout || !_joining.Remove(replica.Number);
     }
 
-    // A replica serves reads without a warning until it learns of its removal or its lease expires. Replicas of release 0.2.0 hold no lease.
+    // A replica serves reads without a warning until it learns of its removal or its lease expires.
     private bool HoldsLease(Member replica)
     {
         if (!_leaving.TryGetValue(replica.Number, out (uint Epoch, long At) removal))
@@ -163,7 +163,7 @@ internal sealed partial class PrimaryTerm
         }
 
         bool isOver = _member.Peers.IsDown(replica.Url) || _member.Time.GetElapsedTime(removal.At) > PeerMonitor.Timeout
-            || (_member.Peers.Find(replica.Url)?.Last is { } last && (last.Member?.Epoch ?? uint.MaxValue) >= removal.Epoch);
+            || _member.Peers.Find(replica.Url)?.Last?.Member?.Epoch >= removal.Epoch;
         return !isOver || !_leaving.Remove(replica.Number);
     }
 
@@ -229,7 +229,7 @@ internal sealed partial class PrimaryTerm
             }
             else
             {
-                Interlocked.CompareExchange(ref _proposal, null, proposal); // a Raft leader of release 0.2.0 declined it
+                Interlocked.CompareExchange(ref _proposal, null, proposal); // it changed nothing
             }
         }
         catch (Exception failure) when (failure is RpcException or OperationCanceledException or ObjectDisposedException)

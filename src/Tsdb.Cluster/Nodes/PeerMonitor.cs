@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 using Grpc.Core;
+using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Transport;
 
@@ -61,8 +62,14 @@ internal sealed class PeerMonitor(ClusterChannels channels, LocalNode local, Kno
     public void Reset(Uri node) => _peers[node] = new PeerState(null, time.GetTimestamp(), IsRefused: false);
 
     /// <summary>Records a probe that another node sent.</summary>
+    /// <exception cref="ClusterException">Its release is too old.</exception>
     public void Receive(Node request)
     {
+        if (PeerRelease.FindRejection(request.ClusterAddress, request.Version) is { } rejection)
+        {
+            throw new ClusterException(rejection);
+        }
+
         known.RecordStatus(request);
         if (Uri.TryCreate(request.ClusterAddress, UriKind.Absolute, out Uri? node))
         {
@@ -99,8 +106,12 @@ internal sealed class PeerMonitor(ClusterChannels channels, LocalNode local, Kno
             if (node != local.ClusterAddress)
             {
                 reply.AwaitSettings = awaitSettings;
-                var options = new CallOptions(deadline: (time.GetUtcNow() + timeout).UtcDateTime);
-                reply = await new Protocol.Nodes.NodesClient(channels.To(node)).GreetAsync(reply, options).ConfigureAwait(false);
+                reply = await GreetAsync(node, reply, timeout).ConfigureAwait(false);
+                if (PeerRelease.FindRejection(node.Authority, reply.Version) is { } rejection)
+                {
+                    throw new RpcException(new Status(StatusCode.FailedPrecondition, rejection));
+                }
+
                 known.RecordStatus(reply, node);
             }
 
@@ -121,8 +132,29 @@ internal sealed class PeerMonitor(ClusterChannels channels, LocalNode local, Kno
         }
     }
 
+    /// <summary>Checks the releases of the nodes that respond. Called before the data is opened, so that this node can go back to its old release.</summary>
+    /// <exception cref="ClusterException">A release is too old.</exception>
+    public Task ThrowIfAnyIsTooOldAsync(IEnumerable<Uri> nodes) => Task.WhenAll(nodes.Where(node => node != local.ClusterAddress).Select(async node =>
+    {
+        try
+        {
+            Node reply = await GreetAsync(node, local.Describe(), Timeout).ConfigureAwait(false);
+            if (PeerRelease.FindRejection(node.Authority, reply.Version) is { } rejection)
+            {
+                throw new ClusterException(rejection);
+            }
+        }
+        catch (RpcException)
+        {
+            // A stopped node is checked when it starts.
+        }
+    }));
+
     /// <inheritdoc/>
     public void Dispose() => _timer?.Dispose();
+
+    private Task<Node> GreetAsync(Uri node, Node request, TimeSpan timeout) =>
+        new Protocol.Nodes.NodesClient(channels.To(node)).GreetAsync(request, deadline: (time.GetUtcNow() + timeout).UtcDateTime).ResponseAsync;
 
     private void ProbeAll()
     {

@@ -13,13 +13,6 @@ internal sealed class SettingsService(SettingsSync settings, ISettingsHost host)
     private readonly ConditionalWeakTable<IReadOnlyList<ClusterSetting>, ShownSettings> _shown = []; // cached, since a standby polls them
 
     /// <inheritdoc/>
-    public override Task<Posted> Post(Notice request, ServerCallContext context)
-    {
-        settings.Apply(ShardMapFormat.Read(request.Map.Span, "a settings update from another member"));
-        return Task.FromResult(new Posted());
-    }
-
-    /// <inheritdoc/>
     public override Task<ShownSettings> ShowSettings(KnownSettings request, ServerCallContext context)
     {
         if (!settings.AreIntact())

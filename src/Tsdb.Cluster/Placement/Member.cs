@@ -26,12 +26,6 @@ internal sealed record Member
     /// <summary>Its program version.</summary>
     public string Version { get; init; } = "";
 
-    /// <summary>True if it last ran release 0.2.0, which reports the version 0.1.</summary>
-    public bool PredatesRelease030 => Version.StartsWith("0.1.", StringComparison.Ordinal);
-
-    /// <summary>True if it last ran a release that can neither stop voting nor resume a fenced move.</summary>
-    public bool PredatesRelease040 => IsBeforeRelease040(Version);
-
     /// <summary>True if it is about to be stopped, and should not be the primary.</summary>
     public bool IsDrained { get; init; }
 
@@ -40,6 +34,4 @@ internal sealed record Member
 
     /// <summary>True if it is a Raft voter.</summary>
     public bool IsVoter => Role != MemberRole.Gateway && !IsNonVoter;
-
-    public static bool IsBeforeRelease040(string version) => version is "" or ['0', '.', < '4', '.', ..];
 }

@@ -43,7 +43,6 @@ internal static class MoveChanges
     /// <summary>Lifts the fence of a move, whose destination keeps its copy and follows the source again.</summary>
     public static ShardMap Unfence(this ShardMap map, uint id) =>
         map.FindMove(id) is not { Phase: MovePhase.Fenced } move ? map
-        : map.Members.Any(member => member.PredatesRelease040) ? map.Advance(id, MovePhase.Aborted)
         : map with { Moves = map.Moves.Replace(move, move with { Phase = MovePhase.Following }) };
 
     /// <summary>Removes a committed or aborted move, whose leftover copy has been deleted.</summary>

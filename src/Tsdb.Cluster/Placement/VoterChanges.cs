@@ -24,13 +24,12 @@ internal static class VoterChanges
             return map;
         }
 
-        bool canDemote = !map.Members.Any(member => member.PredatesRelease040);
-        if (voters.Length < MaxVoters + (canDemote ? 1 : 0) && Array.Find(best, member => !member.IsVoter) is { } promoted)
+        if (voters.Length <= MaxVoters && Array.Find(best, member => !member.IsVoter) is { } promoted)
         {
             return map.Update(promoted with { IsNonVoter = false });
         }
 
-        return canDemote && voters.Except(best).MinBy(isUp) is { } demoted && 2 * voters.Except([demoted]).Count(isUp) > voters.Length - 1
+        return voters.Except(best).MinBy(isUp) is { } demoted && 2 * voters.Except([demoted]).Count(isUp) > voters.Length - 1
             ? map.Update(demoted with { IsNonVoter = true })
             : map;
 

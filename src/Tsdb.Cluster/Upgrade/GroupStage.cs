@@ -1,6 +1,6 @@
 namespace Tsdb.Cluster.Upgrade;
 
-/// <summary>The progress of the <see cref="GroupUpgrade"/>, as stored in its marker. Goes in release 0.5.0.</summary>
+/// <summary>The progress of the <see cref="GroupUpgrade"/>, as stored in its marker.</summary>
 internal enum GroupStage : byte
 {
     /// <summary>The samples are authoritative. Any records are those of an interrupted copy.</summary>

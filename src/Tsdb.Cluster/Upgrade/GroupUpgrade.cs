@@ -12,10 +12,7 @@ using Tsdb.Storage.Threads;
 
 namespace Tsdb.Cluster.Upgrade;
 
-/// <summary>
-/// Keeps rule groups and pushed groups in the samples of release 0.3.0 while a node may need them, and then copies them to state records, once. Thread-safe.
-/// Goes in release 0.5.0.
-/// </summary>
+/// <summary>Converts the rule groups and pushed groups of release 0.3.0 to state records, once, and reads the samples until then. Thread-safe.</summary>
 /// <param name="state">The records.</param>
 /// <param name="host">The server.</param>
 #pragma warning disable CA1001 // the semaphore has no wait handle
@@ -23,6 +20,7 @@ internal sealed partial class GroupUpgrade(IHomeState state, GroupUpgradeHost ho
 #pragma warning restore CA1001
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StandbyWait = TimeSpan.FromMinutes(10); // bounded, because the samples expire
     private static readonly StateKind[] Kinds = [StateKind.RuleGroup, StateKind.PushedGroup];
     private static readonly StateRecord Marker = new(StateKind.Upgrade, TenantId.Default, [.. "groups"u8], null);
 
@@ -49,43 +47,16 @@ internal sealed partial class GroupUpgrade(IHomeState state, GroupUpgradeHost ho
     /// <inheritdoc/>
     public async Task WriteAsync(string tenant, StateKind kind, StateRecord[] records, CancellationToken cancellationToken)
     {
-        if (!await TryOnSamplesAsync(WriteSamplesAsync, cancellationToken).ConfigureAwait(false))
-        {
-            await state.WriteAsync(tenant, kind, records, cancellationToken).ConfigureAwait(false);
-        }
-
-        async Task WriteSamplesAsync()
-        {
-            await state.WriteAsync(tenant, kind, [], cancellationToken).ConfigureAwait(false); // checks the tenant and this node's role
-            if (kind == StateKind.RuleGroup)
-            {
-                await _rules.WriteAsync(tenant, records, cancellationToken).ConfigureAwait(false);
-                return;
-            }
-
-            (_, GroupId id, Dictionary<LabelSet, PushedValue> series) = PushedRecords.Decode(records).ToArray() is [var pushed]
-                ? pushed
-                : (default, new GroupId(tenant, LabelSet.FromCanonical(records[0].Key)), new Dictionary<LabelSet, PushedValue>());
-            await _pushed.AppendAsync([(id, series)], host.NowNs, cancellationToken).ConfigureAwait(false);
-        }
+        await ConvertAsync(cancellationToken).ConfigureAwait(false);
+        await state.WriteAsync(tenant, kind, records, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
-    public async Task SaveAsync(StateKind kind, CancellationToken cancellationToken)
-    {
-        await (_isFinished ? Task.CompletedTask : SyncAsync(cancellationToken)).ConfigureAwait(false);
-        await state.SaveAsync(kind, cancellationToken).ConfigureAwait(false);
-    }
+    public Task SaveAsync(StateKind kind, CancellationToken cancellationToken) => state.SaveAsync(kind, cancellationToken);
 
-    /// <summary>Deletes the samples of a tenant that no longer accepts requests.</summary>
-    public Task DeleteTenantAsync(string tenant, CancellationToken cancellationToken) => TryOnSamplesAsync(
-        async () =>
-        {
-            _generation++;
-            await _pushed.DeleteTenantAsync(tenant, cancellationToken).ConfigureAwait(false);
-            await _rules.WriteAsync(tenant, [], cancellationToken).ConfigureAwait(false);
-        },
-        cancellationToken);
+    /// <summary>Makes the records authoritative now. Must precede every change of a group.</summary>
+    /// <exception cref="UnavailableException">This node is not the home primary, or cannot read all samples.</exception>
+    public Task ConvertAsync(CancellationToken cancellationToken) => TryOnSamplesAsync(() => CopyAsync(cancellationToken), cancellationToken);
 
     /// <summary>Repeats <see cref="StepAsync"/> until the upgrade is finished.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -113,15 +84,17 @@ internal sealed partial class GroupUpgrade(IHomeState state, GroupUpgradeHost ho
     /// <summary>Advances as far as possible, and returns what it waits for. It may be interrupted anywhere.</summary>
     public async Task<string?> StepAsync(CancellationToken cancellationToken)
     {
-        string? obstacle = null;
         if (host.IsHomePrimary() && await ReadStageAsync(cancellationToken).ConfigureAwait(false) == GroupStage.Samples)
         {
-            obstacle = host.Files.FileExists(Path.Combine(host.DataDirectory, ShardsFile.Name)) ? "This directory holds only one restored shard group."
-                : await FindLaggingNodeAsync(GroupStage.Samples, cancellationToken).ConfigureAwait(false) is { } node
-                    ? $"{node} is not known to be upgraded and caught up."
-                : null;
-            await TryOnSamplesAsync(() => obstacle is null ? CopyAsync(cancellationToken) : RenewAsync(cancellationToken), cancellationToken)
-                .ConfigureAwait(false);
+            // A former primary first returns its last samples.
+            if (await FindLaggingNodeAsync(GroupStage.Samples, cancellationToken).ConfigureAwait(false) is { } standby
+                && host.Time.GetUtcNow() - _savedAt[GroupStage.Samples] < StandbyWait)
+            {
+                return $"The standby {standby} has not caught up. After the next change of a group, or {StandbyWait.TotalMinutes} min, "
+                    + "changes of groups that only it holds are ignored.";
+            }
+
+            await ConvertAsync(cancellationToken).ConfigureAwait(false);
         }
 
         if (host.IsHomePrimary() && await ReadStageAsync(cancellationToken).ConfigureAwait(false) == GroupStage.Copied
@@ -138,7 +111,7 @@ internal sealed partial class GroupUpgrade(IHomeState state, GroupUpgradeHost ho
         }
 
         await LockedAsync(GroupStage.Finished, () => DedicatedThread.RunAsync(Finish), cancellationToken).ConfigureAwait(false);
-        return obstacle;
+        return null;
 
         void Finish()
         {
@@ -186,18 +159,24 @@ internal sealed partial class GroupUpgrade(IHomeState state, GroupUpgradeHost ho
         }
     }
 
-    // Saves the present stage, and returns a node that is old or lacks it.
+    // Saves the present stage, and returns a standby that lacks it.
     private async Task<string?> FindLaggingNodeAsync(GroupStage stage, CancellationToken cancellationToken)
     {
         await MarkAsync(stage, cancellationToken).ConfigureAwait(false);
         await state.SaveAsync(Marker.Kind, cancellationToken).ConfigureAwait(false);
         _savedAt.TryAdd(stage, host.Time.GetUtcNow());
-        return await host.FindOldNodeAsync(_savedAt[stage]).ConfigureAwait(false);
+        return await host.FindLaggingStandbyAsync(_savedAt[stage]).ConfigureAwait(false);
     }
 
     private async Task CopyAsync(CancellationToken cancellationToken)
     {
+        if (host.RoutingVersion() == 0 && ShardsFile.TryRead(host.Files, host.DataDirectory)?.Shards.Count < VirtualShard.Count)
+        {
+            throw new UnavailableException("This directory holds only one restored shard group. Join the others to change rules or pushed groups.", Interval);
+        }
+
         (object?, long) term = host.Term;
+        await MarkAsync(GroupStage.Samples, cancellationToken).ConfigureAwait(false); // without a marker, an interrupted copy would count as complete
         _generation++;
         foreach (StateKind kind in Kinds)
         {
@@ -210,28 +189,16 @@ internal sealed partial class GroupUpgrade(IHomeState state, GroupUpgradeHost ho
         await MarkAsync(GroupStage.Copied, cancellationToken).ConfigureAwait(false);
     }
 
-    // Keeps the pushed groups ahead of retention.
-    private async Task RenewAsync(CancellationToken cancellationToken)
-    {
-        if (_pushed.IsCheckpointDue(host.NowNs))
-        {
-            (object?, long) term = host.Term;
-            var groups = await DedicatedThread.RunAsync(() => LoadPushed(cancellationToken)).ConfigureAwait(false);
-            ThrowIfEnded(term);
-            await _pushed.CheckpointAsync(groups, host.NowNs, () => SyncAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
-        }
-    }
-
     private void ThrowIfEnded((object?, long) term)
     {
         if (host.Term != term || !host.IsHomePrimary())
         {
-            throw new UnavailableException("The cluster changed while they were read.", Interval);
+            throw new UnavailableException("The cluster changed while the groups were converted.", Interval) { IsFailover = true };
         }
     }
 
     private Task<StateRecord[]> ReadSamplesAsync(StateKind kind, CancellationToken cancellationToken) => kind == StateKind.RuleGroup
-        ? _rules.ReadAsync(cancellationToken)
+        ? DedicatedThread.RunAsync(() => _rules.Read(cancellationToken))
         : DedicatedThread.RunAsync(() => LoadPushed(cancellationToken)
             .SelectMany(group => PushedRecords.Encode(host.IdOf(group.Id.Tenant), group.Id, group.Series)).ToArray());
 
@@ -245,12 +212,6 @@ internal sealed partial class GroupUpgrade(IHomeState state, GroupUpgradeHost ho
         }
 
         return groups;
-    }
-
-    private async Task SyncAsync(CancellationToken cancellationToken)
-    {
-        await host.Engine.SyncAsync(cancellationToken).ConfigureAwait(false);
-        await (host.Engine.Replicas?.WaitAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
     [LoggerMessage(1, LogLevel.Information, "Rule groups and pushed groups keep the format of release 0.3.0 for now: {Reason}")]

@@ -1,12 +1,11 @@
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Files;
 using Tsdb.Model.Placement;
-using Tsdb.Model.Time;
 using Tsdb.Storage;
 
 namespace Tsdb.Cluster.Upgrade;
 
-/// <summary>What the <see cref="GroupUpgrade"/> needs of its server. Goes in release 0.5.0.</summary>
+/// <summary>What the <see cref="GroupUpgrade"/> needs of its server.</summary>
 internal sealed record GroupUpgradeHost(StorageEngine Engine, string DataDirectory, IFileSystem Files, TimeProvider Time, ILogger Log)
 {
     /// <summary>Returns the data of the reserved tenant in all shard groups.</summary>
@@ -20,13 +19,11 @@ internal sealed record GroupUpgradeHost(StorageEngine Engine, string DataDirecto
     /// <summary>Returns the version of the shard map of a sharded cluster; otherwise 0.</summary>
     public required Func<long> RoutingVersion { get; init; }
 
-    /// <summary>Returns the address of an old node, or of a standby that lacks the writes before a time; null if there is none.</summary>
-    public required Func<DateTimeOffset, Task<string?>> FindOldNodeAsync { get; init; }
+    /// <summary>Returns the address of a standby that lacks the writes before a time; null if there is none.</summary>
+    public required Func<DateTimeOffset, Task<string?>> FindLaggingStandbyAsync { get; init; }
 
     /// <summary>Changes when another node may have been the home primary.</summary>
     public (object?, long) Term => (Engine.Replicas, RoutingVersion());
-
-    public long NowNs => Timestamps.FromDateTimeOffset(Time.GetUtcNow());
 
     /// <summary>Returns the ID of a tenant, of which this node may not have learned yet.</summary>
     public TenantId IdOf(string tenant) => FindTenant(tenant) ?? TenantId.OfName(tenant);

@@ -4,14 +4,13 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
-using Tsdb.Model.Writing;
 using Tsdb.Storage;
 using Tsdb.Storage.Groups;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Cluster.Upgrade;
 
-/// <summary>Stores pushed groups as samples, as release 0.3.0 does. Not thread-safe. Goes in release 0.5.0.</summary>
+/// <summary>Reads the pushed groups that release 0.3.0 stored as samples. Reads block.</summary>
 /// <remarks>
 /// Each version of a group is one sample per member and then one of its header, all at one timestamp. They differ only in the metric name, so they share a
 /// shard, and a header that survives a crash commits the whole version. Format: docs/formats.md#pushed-groups-of-030.
@@ -25,13 +24,7 @@ internal sealed class PushedSeries(Func<ITenantData> store)
     private const string TenantLabel = "tenant";
     private const string KeyLabel = "key";
 
-    // Bounds what a load has to read, and keeps every group ahead of retention.
-    private const long CheckpointIntervalNs = 10 * 60 * 1000 * Timestamps.NsPerMillisecond;
-
-    private long _lastNs;
-    private long? _checkpointNs;
-
-    /// <summary>Reads the groups that exist. To be called in each term, before anything is appended.</summary>
+    /// <summary>Reads the groups that exist.</summary>
     /// <param name="notes">Receives warnings about corrupt data.</param>
     /// <param name="cancellationToken">Cancels reading.</param>
     /// <exception cref="UnavailableException">The groups are stored in a newer format.</exception>
@@ -45,12 +38,10 @@ internal sealed class PushedSeries(Func<ITenantData> store)
         }
 
         long fromNs = checkpoints is [var older, _] ? older.TimestampNs : long.MinValue;
-        _lastNs = Math.Max(_lastNs, checkpoints.LastOrDefault().TimestampNs);
         var found = new Dictionary<GroupId, (long TimestampNs, Dictionary<LabelSet, PushedValue> Series)>();
         foreach ((LabelSet labels, IEnumerable<Sample> samples) in Read(MatchType.Equal, Header, new TimeRange(fromNs, long.MaxValue)))
         {
             Sample header = samples.LastOrDefault();
-            _lastNs = Math.Max(_lastNs, header.TimestampNs);
             if (header.Value > 0)
             {
                 found.Add(IdOf(labels), (header.TimestampNs, []));
@@ -97,62 +88,8 @@ internal sealed class PushedSeries(Func<ITenantData> store)
         return cursor.MoveNext();
     }
 
-    /// <summary>Appends a new version of each group; one without series is deleted. They are durable when the local WAL is.</summary>
-    public Task AppendAsync(IEnumerable<(GroupId Id, Dictionary<LabelSet, PushedValue> Series)> groups, long nowNs, CancellationToken cancellationToken) =>
-        AppendSamplesAsync(groups.SelectMany(group => SamplesOf(group.Id, group.Series)), NextTimestamp(nowNs), cancellationToken);
-
-    public bool IsCheckpointDue(long nowNs) => nowNs - _checkpointNs is not (>= 0 and < CheckpointIntervalNs);
-
-    /// <summary>Appends all groups again, and records this once <paramref name="sync"/> has made them durable.</summary>
-    public async Task CheckpointAsync(
-        List<(GroupId, Dictionary<LabelSet, PushedValue>)> groups, long nowNs, Func<Task> sync, CancellationToken cancellationToken)
-    {
-        if (groups.Count > 0)
-        {
-            long timestampNs = NextTimestamp(nowNs);
-            foreach (var some in groups.Chunk(100))
-            {
-                await AppendAsync(some, nowNs, cancellationToken).ConfigureAwait(false);
-            }
-
-            await sync().ConfigureAwait(false);
-            await AppendSamplesAsync([(LabelSet.OfMetric(Checkpoint), FormatVersion)], timestampNs, cancellationToken).ConfigureAwait(false);
-        }
-
-        _checkpointNs = nowNs;
-    }
-
-    /// <summary>Deletes every version of a tenant's groups, durably.</summary>
-    public Task DeleteTenantAsync(string tenant, CancellationToken cancellationToken) =>
-        store().DeleteAsync([[new LabelMatcher(MatchType.Equal, TenantLabel, tenant)]], TimeRange.All, cancellationToken);
-
-    private static IEnumerable<(LabelSet, double)> SamplesOf(GroupId id, Dictionary<LabelSet, PushedValue> series)
-    {
-        (string, string)[] labels = [(KeyLabel, Encode(id.Key)), (TenantLabel, id.Tenant)];
-        return series.Select(one => (LabelSet.OfMetric($"{Encode(one.Key)} {one.Value.Family}", labels), one.Value.Value))
-            .Append((LabelSet.OfMetric(Header, labels), series.Count > 0 ? 1 : 0));
-    }
-
     private static GroupId IdOf(LabelSet labels) => new(labels[TenantLabel], Decode(labels[KeyLabel]));
 
     // Canonical labels are not valid UTF-8, which a label value must be.
-    private static string Encode(LabelSet labels) => Convert.ToBase64String(labels.Canonical);
-
     private static LabelSet Decode(string text) => LabelSet.FromCanonical(Convert.FromBase64String(text));
-
-    // Versions are ordered by their timestamps, even if the clock steps back or the new primary's clock is behind.
-    private long NextTimestamp(long nowNs) => _lastNs = Math.Max(nowNs, _lastNs + 1);
-
-    private Task AppendSamplesAsync(IEnumerable<(LabelSet, double)> samples, long timestampNs, CancellationToken cancellationToken)
-    {
-        IAppender appender = store().Appender;
-        var batch = new WriteBatch(appender.ShardCount);
-        foreach ((LabelSet labels, double value) in samples)
-        {
-            batch.Add(appender.Resolve(labels.Canonical), timestampNs, value);
-        }
-
-        appender.Append(batch);
-        return appender is IRoutingAppender ? appender.WaitAsync(batch, Durability.Always, cancellationToken).AsTask() : Task.CompletedTask;
-    }
 }

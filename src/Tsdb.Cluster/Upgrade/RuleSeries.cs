@@ -5,14 +5,13 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
-using Tsdb.Model.Writing;
 using Tsdb.Storage;
 using Tsdb.Storage.StateFiles.Formats;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Cluster.Upgrade;
 
-/// <summary>Stores versions of each tenant's rule groups as samples, as release 0.3.0 does. Reads block. Goes in release 0.5.0.</summary>
+/// <summary>Reads the versions of each tenant's rule groups that release 0.3.0 stored as samples. Reads block.</summary>
 /// <remarks>
 /// A version is a compressed <see cref="RulesFile"/> in samples at consecutive nanoseconds, and then a header sample that commits it. Format:
 /// docs/formats.md#rules.
@@ -65,41 +64,6 @@ internal sealed class RuleSeries(ITenantData store)
         using var decoder = new BrotliStream(new MemoryStream(packed, 0, (int)header.Value), CompressionMode.Decompress);
         decoder.CopyTo(file);
         return RulesFile.Decode(file.ToArray(), $"the rules of tenant {tenant}") is (var groups, true) ? groups : null;
-    }
-
-    /// <summary>Writes a version, and completes once it is durable and replicated.</summary>
-    /// <param name="tenant">The tenant.</param>
-    /// <param name="groups">All its groups.</param>
-    /// <param name="afterNs">A time that is not before its previous version.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
-    public async Task WriteAsync(string tenant, IEnumerable<StoredGroup> groups, long afterNs, CancellationToken cancellationToken)
-    {
-        using var compressed = new MemoryStream();
-        using (var encoder = new BrotliStream(compressed, CompressionLevel.Optimal, leaveOpen: true))
-        {
-            await encoder.WriteAsync(RulesFile.Encode(groups), cancellationToken).ConfigureAwait(false);
-        }
-
-        byte[] packed = [.. compressed.ToArray(), .. new byte[sizeof(long)]];
-        int count = CountOf((int)compressed.Length);
-        var header = new Sample(afterNs + count + 1, compressed.Length);
-        await AppendAsync(Body, Enumerable.Range(0, count).Select(index => new Sample(
-            afterNs + 1 + index, BinaryPrimitives.ReadInt64LittleEndian(packed.AsSpan(index * BytesPerSample)) & ((1L << (8 * BytesPerSample)) - 1))))
-            .ConfigureAwait(false);
-        await AppendAsync(Header, [header]).ConfigureAwait(false);
-
-        async Task AppendAsync(string name, IEnumerable<Sample> samples)
-        {
-            var batch = new WriteBatch(store.Appender.ShardCount);
-            Model.Placement.SeriesHandle series = store.Appender.Resolve(LabelSet.OfMetric(name, (TenantLabel, tenant)).Canonical);
-            foreach (Sample sample in samples)
-            {
-                batch.Add(series, sample.TimestampNs, sample.Value);
-            }
-
-            store.Appender.Append(batch);
-            await store.Appender.WaitAsync(batch, Durability.Always, cancellationToken).ConfigureAwait(false);
-        }
     }
 
     private static int CountOf(int lengthBytes) => (lengthBytes + BytesPerSample - 1) / BytesPerSample;

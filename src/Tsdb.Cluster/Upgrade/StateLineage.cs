@@ -7,7 +7,7 @@ using Tsdb.Storage.State;
 
 namespace Tsdb.Cluster.Upgrade;
 
-/// <summary>Copies the primary's whole state once to a replica whose own came from release 0.3.0, and so may differ. Goes in release 0.5.0.</summary>
+/// <summary>Copies the primary's whole state once to a replica whose own came from release 0.3.0, and so may differ.</summary>
 /// <remarks>The lineage is a random record. Nodes with the same one started from the same state, and have had every change from the WAL since.</remarks>
 internal static class StateLineage
 {
@@ -24,19 +24,9 @@ internal static class StateLineage
         }
     }
 
-    /// <summary>On the primary: replaces the lineage, so that a node that skips the next records no longer has it.</summary>
-    public static void Renew(StateLog state) => state.Apply(None with { Value = RandomNumberGenerator.GetBytes(16) });
-
     /// <summary>On a replica, before each stream.</summary>
-    public static async Task AdoptAsync(StateLog state, Protocol.Following.FollowingClient primary, bool logsState, CancellationToken cancellationToken)
+    public static async Task AdoptAsync(StateLog state, Protocol.Following.FollowingClient primary, CancellationToken cancellationToken)
     {
-        if (!logsState)
-        {
-            // That primary moves shards and deletes tenants without updating their records.
-            state.Apply([None, .. state.List(StateKind.HeldShards).Concat(state.List(StateKind.Incarnation)).Select(record => record.AsRemoval())]);
-            return;
-        }
-
         var records = new HashSet<StateRecord>(StateRecord.ByKey);
         using AsyncServerStreamingCall<StateBatch> call =
             primary.ReadState(new StateRequest { UnlessLineage = ByteString.CopyFrom(Of(state) ?? []) }, cancellationToken: cancellationToken);

@@ -49,9 +49,6 @@ internal sealed record PartRequest(string QueryText, TextSpan Span, StepGrid Gri
     /// <summary>True if the coordinator does not need the result yet. The part then gets only a fraction of the memory.</summary>
     public bool IsEarly { get; init; }
 
-    /// <summary>False from release 0.3.0, which neither sends nor reads this last field. See <see cref="QueryContext.SendsLoneSeries"/>.</summary>
-    public bool AcceptsLoneSeries { get; init; } = true;
-
     /// <summary>The labels that the coordinator needs; null for all.</summary>
     public IReadOnlyList<string>? KeptLabels { get; init; }
 
@@ -95,7 +92,6 @@ internal sealed record PartRequest(string QueryText, TextSpan Span, StepGrid Gri
             IsEarly = reader.ReadBoolean(),
             KeptLabels = reader.ReadBoolean() ? reader.ReadList(reader.ReadString) : null,
             MemoryShare = reader.ReadBoolean() ? (reader.ReadInt64(), reader.ReadString()) : null,
-            AcceptsLoneSeries = reader.BaseStream.ReadByte() > 0,
         };
 
         QueryTime ReadTime() => new(reader.ReadInt64(), reader.ReadInt32());
@@ -132,7 +128,7 @@ internal sealed record PartRequest(string QueryText, TextSpan Span, StepGrid Gri
             writer.Write(setting);
         }
 
-        writer.Write(AcceptsLoneSeries);
+        writer.Write(true); // asks release 0.4.0 to send a lone series unaggregated
         return bytes.ToArray();
 
         void WriteTime(QueryTime time)

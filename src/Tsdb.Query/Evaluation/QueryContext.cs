@@ -25,7 +25,7 @@ internal sealed record QueryContext
     /// <summary>True in a part that compares series: dropping a type or unit label then throws <see cref="Errors.TypeLabelsException"/>.</summary>
     public bool RejectsTypeLabels { get; init; }
 
-    /// <summary>True in a part whose coordinator accepts the only series of an aggregation group in place of its state.</summary>
+    /// <summary>True in a part, which sends the only series of an aggregation group in place of its state.</summary>
     public bool SendsLoneSeries { get; init; }
 
     /// <summary>True at a coordinator once a part has rejected such labels: it then compares series itself.</summary>

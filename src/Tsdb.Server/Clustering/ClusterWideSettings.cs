@@ -57,7 +57,7 @@ internal sealed partial class ClusterWideSettings(ServerOptions options, NodeRun
     }
 
     private ServerOptions WithClusterState(ServerOptions own) =>
-        own with { Storage = own.Storage with { ReadCommittedRetention = ReadRetentionAsync, HasOldPeer = () => runtime.HasOldPeer } };
+        own with { Storage = own.Storage with { ReadCommittedRetention = ReadRetentionAsync } };
 
     // An empty change asks the Raft leader, and also brings the limits of tenants up to date.
     private async Task<RetentionSettings?> ReadRetentionAsync(CancellationToken cancellationToken) => !_hasRole ? null

@@ -7,7 +7,6 @@ using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Sharding;
-using Tsdb.Cluster.Upgrade;
 using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
@@ -68,14 +67,6 @@ internal sealed partial class NodeRuntime(
         (ClusterMember { Map: var map }, _) => [$"generation {map.Generation}, {map.LastNumber.Value - map.Members.Length} removed"],
         (not null, { } node) => [.. node.Known.List().Select(known => known.Id).Where(id => id.Length > 0)],
         _ => _lastRoster,
-    };
-
-    /// <summary>False only if every other node is known to run release 0.4.0 or later. Goes in release 0.5.0.</summary>
-    public bool HasOldPeer => (_role, _node) switch
-    {
-        (ClusterMember { Map: { Members.Length: > 0 } map }, _) => OldNodes.Find(map) is not null,
-        (Standby pair, { } node) => OldNodes.Find(pair.Followers.Select(address => new Uri(address)).Append(node.Local.Follows), node.Peers) is not null,
-        _ => true,
     };
 
     /// <inheritdoc cref="IClusterHost.MustRestart"/>

@@ -1,11 +1,9 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http.Features;
-using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Cluster.Forwarding;
 using Tsdb.Server.Clustering.Forwarding;
-using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Clustering;
 
@@ -80,7 +78,7 @@ internal sealed class ProxiedRequest : IDisposable
     {
         LiftSizeLimit();
         _isFirstAttempt = false;
-        var response = new ClientResponse(_context.Response, isWrite: RoutePolicy.Of(_context).Permission != AccessRights.Read, CanRetry);
+        var response = new ClientResponse(_context.Response, CanRetry);
         return forwarder.SendAsync(primary, RequestHead.Of(_context), _body.ReadFromStartAsync(), response, isReplaced, _context.RequestAborted);
     }
 

@@ -18,7 +18,7 @@ using Tsdb.Storage.Threads;
 
 namespace Tsdb.Server.Upgrade;
 
-/// <summary>Puts a <see cref="GroupUpgrade"/> in front of the <see cref="HomeState"/>, and runs it. Thread-safe. Goes in release 0.5.0.</summary>
+/// <summary>Puts a <see cref="GroupUpgrade"/> in front of the <see cref="HomeState"/>, and runs it. Thread-safe.</summary>
 /// <remarks>It is not in Tsdb.Cluster, because a single server without groups of release 0.3.0 must not load that assembly.</remarks>
 internal sealed class GroupUpgradeService(
     HomeState home, DatabaseHost host, IClusterHost cluster, TenantTable tenants, ServerOptions options, IFileSystem files, TimeProvider time,
@@ -41,9 +41,8 @@ internal sealed class GroupUpgradeService(
     /// <inheritdoc/>
     public Task SaveAsync(StateKind kind, CancellationToken cancellationToken) => Chosen.SaveAsync(kind, cancellationToken);
 
-    /// <inheritdoc cref="GroupUpgrade.DeleteTenantAsync"/>
-    public Task DeleteTenantAsync(string tenant, CancellationToken cancellationToken) =>
-        IfUpgrading(() => ((GroupUpgrade)Chosen).DeleteTenantAsync(tenant, cancellationToken));
+    /// <inheritdoc cref="GroupUpgrade.ConvertAsync"/>
+    public Task ConvertAsync(CancellationToken cancellationToken) => IfUpgrading(() => ((GroupUpgrade)Chosen).ConvertAsync(cancellationToken));
 
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -66,7 +65,7 @@ internal sealed class GroupUpgradeService(
     private bool HasOldGroups()
     {
         StorageEngine engine = host.Database.Storage;
-        return files.TryReadWhole(Path.Combine(options.DataDirectory, RulesFile.Name))?.Length > RulesFile.Encode([]).Length
+        return files.TryReadWhole(Path.Combine(options.DataDirectory, RulesFile.Name))?.Length > RulesFile.Empty.Length
             || engine.Stored.State.Find(StateKind.Upgrade, TenantId.Default, [.. "groups"u8]) switch
             {
                 [var stage, ..] => stage != (byte)GroupStage.Finished,
@@ -90,11 +89,7 @@ internal sealed class GroupUpgradeService(
         FindTenant = name => tenants.Find(name)?.Id,
         IsHomePrimary = () => cluster.AcceptsWrites,
         RoutingVersion = () => cluster.RoutingVersion,
-        FindOldNodeAsync = since => services.GetService<NodeRuntime>() switch
-        {
-            null => Task.FromResult<string?>(null),
-            { Role: Standby pair } runtime => OldNodes.FindAsync(pair.Followers, since, runtime.Node.Peers),
-            var runtime => Task.FromResult(OldNodes.Find(runtime.Member.Map)),
-        },
+        FindLaggingStandbyAsync = since =>
+            services.GetService<NodeRuntime>()?.Role is Standby pair ? pair.FindLaggingAsync(since) : Task.FromResult<string?>(null),
     });
 }

@@ -35,8 +35,8 @@ internal sealed class BlockFiles(DataDirectory dataDirectory, IFileSystem files,
     /// <summary>The storage tier; null if there is none.</summary>
     public StorageTier? Tier { get; init; }
 
-    /// <summary>Returns true if compactions may write dictionary chunks. By default they do not, so that an older release can read what it is sent.</summary>
-    public Func<bool> SealsFieldValues { get; init; } = () => false;
+    /// <summary>True if compactions write dictionary chunks.</summary>
+    public bool SealsFieldValues { get; init; }
 
     /// <summary>Creates a block with a new id, in a temporary directory.</summary>
     public BlockWriter Create(

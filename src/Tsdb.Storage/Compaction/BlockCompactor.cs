@@ -59,7 +59,7 @@ internal sealed class BlockCompactor : IDisposable
         _masks = [.. inputs.Select(input => SampleMasks.Join(masks.Of(input), BlockDeletions.Of(input).Mask))];
         _deletionsThrough = deletionsThrough;
         _files = files;
-        _opaque = new OpaqueRewriter(files.SealsFieldValues());
+        _opaque = new OpaqueRewriter(files.SealsFieldValues);
         _pages = new InputPages(_inputs);
         _rollups = job.RollUp is { } plan ? new RollupRewriter(plan.ResolutionNs) : null;
     }

@@ -78,7 +78,7 @@ internal static class StateFileTable
         {
             IsCopied = true,
             NeedsContentCheck = true,
-            Empty = () => RulesFile.Encode([]),
+            Empty = () => RulesFile.Empty,
             Advice = "Rule groups that have not changed within the retention period may be missing",
         },
         new(ShardsFile.Name, LossPolicy.Refuse, (bytes, path) => ShardsFile.Decode(bytes, path))

@@ -221,9 +221,7 @@ internal sealed class TierWorker : IAsyncDisposable
             if (_deleted.MaskOf(block) is null && !await _evictor.TryAdoptAsync(block, holders, cancellationToken).ConfigureAwait(false)
                 && (Tier.Options.Role is not { IsPrimary: false } || !IsPatient(block)))
             {
-                await (Tier.Options.Role?.UploadObstacle is { } obstacle
-                    ? throw new UnavailableException(obstacle, MaxInterval)
-                    : _evictor.UploadAsync(block, cancellationToken)).ConfigureAwait(false);
+                await _evictor.UploadAsync(block, cancellationToken).ConfigureAwait(false);
                 await Holder.PublishAsync(cancellationToken).ConfigureAwait(false); // offers it to the replicas
             }
         }

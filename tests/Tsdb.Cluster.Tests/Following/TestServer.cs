@@ -33,7 +33,8 @@ internal sealed class TestServer : IAsyncDisposable
     public Uri Address => Node.Listener.Address;
 
     public static async Task<TestServer> StartAsync(
-        string directory, ILoggerFactory logging, Uri? follow = null, string? token = null, int port = 0, CancellationToken cancellationToken = default)
+        string directory, ILoggerFactory logging, Uri? follow = null, string? token = null, int port = 0, string version = "1.2.3",
+        CancellationToken cancellationToken = default)
     {
         var settings = new FileSettingsHost(directory);
         var options = new ClusterOptions
@@ -43,7 +44,7 @@ internal sealed class TestServer : IAsyncDisposable
             Follow = follow,
             Token = token,
             Host = settings,
-            Version = "1.2.3",
+            Version = version,
         };
         ClusterNode node = await ClusterNode.OpenAsync(options, PhysicalFileSystem.Instance, TimeProvider.System, logging, cancellationToken);
         var standby = new Standby(node, directory, follow, PhysicalFileSystem.Instance, TimeProvider.System, logging);

@@ -42,7 +42,8 @@ internal sealed class TestMember : IAsyncDisposable
     }
 
     public static async Task<TestMember> StartAsync(
-        string directory, int port, ILoggerFactory logging, Uri? join = null, string? token = null, bool isWitness = false, int? minCopies = null)
+        string directory, int port, ILoggerFactory logging, Uri? join = null, string? token = null, bool isWitness = false, int? minCopies = null,
+        string version = "1.2.3")
     {
         var options = new ClusterOptions
         {
@@ -50,19 +51,28 @@ internal sealed class TestMember : IAsyncDisposable
             Listen = new IPEndPoint(IPAddress.Loopback, port),
             Join = join,
             Token = token,
-            Version = "1.2.3",
+            Version = version,
         };
         ClusterNode node = await ClusterNode.OpenAsync(options, PhysicalFileSystem.Instance, TimeProvider.System, logging);
         var member = new ClusterMember(
             node,
-            new MemberOptions { DataDirectory = directory, Join = join, IsWitness = isWitness, MinCopies = minCopies, Version = "1.2.3" },
+            new MemberOptions { DataDirectory = directory, Join = join, IsWitness = isWitness, MinCopies = minCopies, Version = version },
             PhysicalFileSystem.Instance,
             TimeProvider.System,
             logging);
-        await node.StartAsync();
-        if (!await member.PrepareAsync(new CancellationTokenSource(TimeSpan.FromSeconds(30)).Token))
+        var withoutData = new TestMember(node, member, null);
+        try
         {
-            return new TestMember(node, member, null);
+            await node.StartAsync();
+            if (!await member.PrepareAsync(new CancellationTokenSource(TimeSpan.FromSeconds(30)).Token))
+            {
+                return withoutData;
+            }
+        }
+        catch
+        {
+            await withoutData.DisposeAsync();
+            throw;
         }
 
         TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory);

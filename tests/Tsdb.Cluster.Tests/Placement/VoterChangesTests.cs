@@ -34,14 +34,6 @@ public sealed class VoterChangesTests
     }
 
     [Test]
-    public void SpreadVoters_MemberOfAnEarlierRelease_DemotesNobody()
-    {
-        ShardMap map = Map("a1 a2 a3 b1 c2").Join(A.Member("old") with { Zone = "b", Version = "0.3.0" }, new GroupRequest("3"));
-
-        Assert.That(map.SpreadVoters(_ => true), Is.SameAs(map));
-    }
-
-    [Test]
     public void SinglePoints_NameEachZoneAndGroupWithItsCost() => Assert.That(
         SinglePoint.In(Map("a1 b1 b1' b2").Rebalance(acceptsLoss: false).Settle(), group => group.Name == "1" ? 2 : 1).Select(point => $"{point}"),
         Is.EqualTo((string[])[
@@ -52,7 +44,7 @@ public sealed class VoterChangesTests
 
     private static ShardMap Map(string members) => members.Split(' ').Aggregate(ShardMap.Empty, Join);
 
-    private static ShardMap Join(ShardMap map, string name) => map.Join(A.Member(name) with { Zone = name[..1], Version = "0.4.0" }, new(name[1..2]));
+    private static ShardMap Join(ShardMap map, string name) => map.Join(A.Member(name) with { Zone = name[..1] }, new(name[1..2]));
 
     private static ShardMap Spread(ShardMap map, Func<Member, bool> isUp)
     {

@@ -35,7 +35,6 @@ internal sealed class ShardedSource(ISeriesSource source) : ISeriesSource, IRemo
 
         Stream? ResultOf(PartRequest part, ShardSet shards)
         {
-            part = part with { AcceptsLoneSeries = shards != Groups[1] }; // one group responds like release 0.3.0
             try
             {
                 using PartResult result = _member.EvaluatePart(part, shards, new QueryParameters { Tenant = tenant }, cancellationToken);

@@ -5,20 +5,17 @@ using Tsdb.Server.Clustering.Forwarding;
 
 namespace Tsdb.Server.Tests.Clustering;
 
-/// <summary>A 0.2.0 primary does not flag a 503 as caused by a failover.</summary>
 public sealed class ClientResponseTests
 {
-    [TestCase(503, null, true, true, ExpectedResult = true)]
-    [TestCase(503, null, false, true, ExpectedResult = false)]
-    [TestCase(503, true, false, true, ExpectedResult = true)]
-    [TestCase(503, false, true, true, ExpectedResult = false)]
-    [TestCase(503, true, true, false, ExpectedResult = false)]
-    [TestCase(429, null, true, true, ExpectedResult = false)]
-    public bool Start_ErrorResponse_IsRetriedOnlyOnFailover(int status, bool? isFailover, bool isWrite, bool canRetry)
+    [TestCase(503, true, true, ExpectedResult = true)]
+    [TestCase(503, false, true, ExpectedResult = false)]
+    [TestCase(503, true, false, ExpectedResult = false)]
+    [TestCase(429, true, true, ExpectedResult = false)]
+    public bool Start_ErrorResponse_IsRetriedOnlyOnFailover(int status, bool isFailover, bool canRetry)
     {
         try
         {
-            new ClientResponse(new DefaultHttpContext().Response, isWrite, () => canRetry).Start(new ForwardedResponse(status, [], isFailover));
+            new ClientResponse(new DefaultHttpContext().Response, () => canRetry).Start(new ForwardedResponse(status, [], isFailover));
             return false;
         }
         catch (UnavailableException retry)

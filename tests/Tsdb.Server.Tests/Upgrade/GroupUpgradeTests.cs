@@ -1,14 +1,19 @@
+using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Tsdb.Cluster.Upgrade;
 using Tsdb.Model.Files;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
+using Tsdb.Model.Writing;
 using Tsdb.Server.Tests.Push;
 using Tsdb.Storage;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Groups;
+using Tsdb.Storage.Records;
 using Tsdb.Storage.State;
+using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
@@ -18,16 +23,15 @@ namespace Tsdb.Server.Tests.Upgrade;
 public sealed class GroupUpgradeTests
 {
     [Test]
-    public async Task Step_InterruptedAfterAnyRecord_LosesAndRevivesNothing([Range(0, 8)] int records)
+    public async Task Step_InterruptedAfterAnyRecord_LosesAndRevivesNothing([Range(0, 9)] int records)
     {
         await using Node node = await Node.OpenAsync(new InMemoryFileSystem(), "/data");
-        await node.SetAsync("a");
-        await node.SetAsync("b");
+        node.StoreOld(("default", "a"), ("default", "b"));
         await node.Upgrade.StepAsync(default);
-        Assert.That(await NamesAsync(node), Is.Empty, "a node still needs the samples");
+        Assert.That((await NamesAsync(node), await NamesAsync(node.Upgrade)), Is.EqualTo(("", "a b a b")), "a standby may still return samples");
 
-        (node.OldNode, node.RecordsLeft) = (null, records);
-        Assert.That(() => node.Upgrade.StepAsync(default), records < 8 ? Throws.TypeOf<IOException>() : Throws.Nothing);
+        (node.Lagging, node.RecordsLeft) = (null, records);
+        Assert.That(() => node.Upgrade.StepAsync(default), records < 9 ? Throws.TypeOf<IOException>() : Throws.Nothing);
         node.Restart();
         await node.SetAsync("a", exists: false);
         await node.SetAsync("c");
@@ -48,17 +52,40 @@ public sealed class GroupUpgradeTests
     public async Task Step_SamplesExpiredOrTenantDeleted_KeepsOnlyTheRulesOfTheFile()
     {
         await using Node node = await Node.OpenAsync(new InMemoryFileSystem(), "/data");
-        await node.SetAsync("a");
+        node.StoreOld(("default", "a"), ("shop", "b"));
         await node.Reserved.DeleteAsync([[]], TimeRange.All, default);
-        await node.SetAsync("b", tenant: "shop");
-        node.Deleted = "shop";
-        await node.Upgrade.DeleteTenantAsync("shop", default);
 
-        (node.Deleted, node.OldNode) = (null, null);
-        node.Restart();
+        (node.Deleted, node.Lagging) = ("shop", null);
         await node.Upgrade.StepAsync(default);
 
         Assert.That(await NamesAsync(node), Is.EqualTo("a"));
+    }
+
+    [Test]
+    public async Task Write_BeforeTheFirstStep_ConvertsFirstAndSurvivesAnInterruption([Range(0, 6)] int records)
+    {
+        await using Node node = await Node.OpenAsync(new InMemoryFileSystem(), "/data");
+        node.StoreOld(("default", "a"), ("default", "b"));
+        node.RecordsLeft = records;
+        Assert.That(() => node.SetAsync("c"), Throws.TypeOf<IOException>());
+
+        node.Restart();
+        await node.SetAsync("c");
+
+        Assert.That(await NamesAsync(node), Is.EqualTo("a b c a b c"));
+    }
+
+    [Test]
+    public async Task Step_StandbyStaysAway_ConvertsBeforeTheSamplesExpire()
+    {
+        await using Node node = await Node.OpenAsync(new InMemoryFileSystem(), "/data");
+        node.StoreOld(("default", "a"));
+        Assert.That(await node.Upgrade.StepAsync(default), Does.Contain("standby:9202"));
+
+        node.Time.Advance(TimeSpan.FromMinutes(10));
+        await node.Upgrade.StepAsync(default);
+
+        Assert.That(await NamesAsync(node), Is.EqualTo("a a"));
     }
 
     [Test]
@@ -67,14 +94,13 @@ public sealed class GroupUpgradeTests
         using var directory = new TemporaryDirectory();
         await using (Node node = await Node.OpenAsync(PhysicalFileSystem.Instance, directory["old"]))
         {
-            await node.SetAsync("a");
-            await node.SetAsync("b");
+            node.StoreOld(("default", "a"), ("default", "b"));
         }
 
         await using PushHarness harness = await PushHarness.StartAsync(("Rules:Api", "true"));
         await harness.RestartAsync(directory["old"]);
         await Eventually.HoldsAsync(
-            () => Task.FromResult(new FileInfo(Path.Combine(directory["old"], RulesFile.Name)).Length == RulesFile.Encode([]).Length),
+            () => Task.FromResult(new FileInfo(Path.Combine(directory["old"], RulesFile.Name)).Length == RulesFile.Empty.Length),
             Eventually.MaxWait,
             () => "The upgrade has not finished.");
         await harness.SucceedAsync("DELETE /metrics/job/a");
@@ -94,7 +120,9 @@ public sealed class GroupUpgradeTests
     {
         public GroupUpgrade Upgrade { get; private set; } = null!;
 
-        public string? OldNode { get; set; } = "old:9202";
+        public string? Lagging { get; set; } = "standby:9202";
+
+        public FakeTimeProvider Time { get; } = new();
 
         public string? Deleted { get; set; }
 
@@ -115,14 +143,34 @@ public sealed class GroupUpgradeTests
         public void Restart()
         {
             RecordsLeft = int.MaxValue;
-            Upgrade = new GroupUpgrade(this, new GroupUpgradeHost(engine, directory, files, TimeProvider.System, NullLogger.Instance)
+            Upgrade = new GroupUpgrade(this, new GroupUpgradeHost(engine, directory, files, Time, NullLogger.Instance)
             {
                 Reserved = () => Reserved,
                 FindTenant = name => name == Deleted ? null : TenantId.OfName(name),
                 IsHomePrimary = () => true,
                 RoutingVersion = () => 0,
-                FindOldNodeAsync = _ => Task.FromResult<string?>(OldNode),
+                FindLaggingStandbyAsync = _ => Task.FromResult<string?>(Lagging),
             });
+        }
+
+        /// <summary>Stores each as a rule group in the file RULES, and as the samples of a pushed group.</summary>
+        public void StoreOld(params (string Tenant, string Name)[] groups)
+        {
+            byte[] file = RulesFile.Empty;
+            var batch = new WriteBatch(Reserved.Appender.ShardCount);
+            foreach ((string tenant, string name) in groups)
+            {
+                byte[] json = JsonSerializer.SerializeToUtf8Bytes(new { tenant, @namespace = "team", name, yaml = $"name: {name}" });
+                file = [.. file, .. RecordFormat.EncodeRecord(json, file.Length)];
+                (string, string)[] labels = [("key", Convert.ToBase64String(LabelSet.Of(("job", name)).Canonical)), ("tenant", tenant)];
+                foreach (string metric in (string[])[$"{Convert.ToBase64String(LabelSet.OfMetric("up", ("job", name)).Canonical)} up", "group"])
+                {
+                    batch.Add(Reserved.Appender.Resolve(LabelSet.OfMetric(metric, labels).Canonical), 1, 1);
+                }
+            }
+
+            Reserved.Appender.Append(batch);
+            StateFileTable.Find(RulesFile.Name)!.Replace(files, directory, file);
         }
 
         /// <summary>Stores or deletes a rule group and a pushed group.</summary>

@@ -6,12 +6,11 @@ namespace Tsdb.Server.Tests.Upgrade;
 public sealed class RulesFileTests
 {
     [Test]
-    public void Example_IsWrittenAndRead()
+    public void Example_IsRead()
     {
         StoredGroup[] groups = [new("shop", "team", "g", "name: g")];
         byte[] example = FormatDocument.Bytes("hex RULES");
 
-        Assert.That(Convert.ToHexStringLower(RulesFile.Encode(groups)), Is.EqualTo(Convert.ToHexStringLower(example)));
         Assert.That(RulesFile.Decode(example, RulesFile.Name), Is.EqualTo((groups, true)));
     }
 }

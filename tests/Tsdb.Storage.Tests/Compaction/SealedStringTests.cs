@@ -114,25 +114,18 @@ public sealed class SealedStringTests
     }
 
     [Test]
-    public async Task Compact_WithoutStringsOrWithAnOldPeer_KeepsTheEarlierVersion()
+    public async Task Compact_WithoutStrings_KeepsTheEarlierVersion()
     {
         var disk = new InMemoryFileSystem();
-        bool hasOldPeer = false;
-        await using EngineHarness harness = await EngineHarness.OpenAsync(disk, options: new StorageOptions { HasOldPeer = () => hasOldPeer });
+        await using EngineHarness harness = await EngineHarness.OpenAsync(disk);
         await harness.WriteAsync((TieredEngine.Cpu(0), 1, 1));
         await harness.Engine.CompactAsync(None);
-        List<int> versions = [Metas(disk).Single().FormatVersion];
+        Assert.That(Metas(disk).Single().FormatVersion, Is.EqualTo(2));
 
-        foreach (bool isOld in (bool[])[true, false, true])
-        {
-            hasOldPeer = isOld;
-            await TenantOf(harness).WriteTextsAsync((Status, versions.Count, "ok"));
-            await harness.Engine.CompactAsync(None);
-            versions.Add(Metas(disk).Single().FormatVersion);
-        }
+        await TenantOf(harness).WriteTextsAsync((Status, 1, "ok"));
+        await harness.Engine.CompactAsync(None);
 
-        Assert.That(versions, Is.EqualTo((int[])[2, 2, 7, 2]));
-        Assert.That(Read(harness, TimeRange.All), Has.Count.EqualTo(3));
+        Assert.That(Metas(disk).Single().FormatVersion, Is.EqualTo(7));
     }
 
     [Test]
@@ -164,8 +157,8 @@ public sealed class SealedStringTests
     public async Task Tier_UploadedAndAdopted_HasTheVersionOfTheSharedFiles([Values] bool isUploadSealed)
     {
         var store = new MemoryObjectStore();
-        await using var first = new TieredEngine(store) { Options = new StorageOptions { HasOldPeer = () => !isUploadSealed } };
-        await using var second = new TieredEngine(store) { Options = new StorageOptions { HasOldPeer = () => isUploadSealed } };
+        await using var first = new TieredEngine(store) { Options = new StorageOptions { SealsFieldValues = isUploadSealed } };
+        await using var second = new TieredEngine(store) { Options = new StorageOptions { SealsFieldValues = !isUploadSealed } };
         Texts texts = Events(new Random(1), 3000, i => $"text {i % 7}");
         foreach (TieredEngine engine in (TieredEngine[])[first, second])
         {

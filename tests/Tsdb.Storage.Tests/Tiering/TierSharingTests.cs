@@ -229,8 +229,6 @@ public sealed class TierSharingTests
     {
         public bool IsPrimary { get; init; }
 
-        public string? UploadObstacle => null;
-
         public string? Removed { get; set; }
 
         public bool IsRemoved(string node) => node == Removed;

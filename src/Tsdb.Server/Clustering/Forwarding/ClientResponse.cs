@@ -6,9 +6,8 @@ namespace Tsdb.Server.Clustering.Forwarding;
 
 /// <summary>Relays the primary's response to the client, unless it is a failover error and the request can be retried.</summary>
 /// <param name="response">The response to the client.</param>
-/// <param name="isWrite">True to retry any 503 from release 0.2.0, which does not mark failovers.</param>
 /// <param name="canRetry">Returns true if there is time for a retry, and the body can be replayed.</param>
-internal sealed class ClientResponse(HttpResponse response, bool isWrite, Func<bool> canRetry) : IResponseWriter
+internal sealed class ClientResponse(HttpResponse response, Func<bool> canRetry) : IResponseWriter
 {
     private static readonly HashSet<string> ConnectionHeaders =
         new(StringComparer.OrdinalIgnoreCase) { "Transfer-Encoding", "Connection", "Keep-Alive", "Date", "Server" };
@@ -17,7 +16,7 @@ internal sealed class ClientResponse(HttpResponse response, bool isWrite, Func<b
     /// <exception cref="UnavailableException">The request must be retried.</exception>
     public void Start(ForwardedResponse head)
     {
-        if (head.Status == StatusCodes.Status503ServiceUnavailable && (head.IsFailover ?? isWrite) && canRetry())
+        if (head.Status == StatusCodes.Status503ServiceUnavailable && head.IsFailover && canRetry())
         {
             throw new UnavailableException("The primary is unavailable. Retry the request.", TimeSpan.FromSeconds(1)) { IsFailover = true };
         }

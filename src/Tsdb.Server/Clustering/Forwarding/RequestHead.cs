@@ -54,15 +54,14 @@ internal static class RequestHead
         // The target must reach the route that the other node matched, so it is decoded once and not normalized.
         int queryAt = head.Target.IndexOf('?', StringComparison.Ordinal) is >= 0 and int at ? at : head.Target.Length;
 
-        // This node's prefix is added, or the pipeline would strip it from a route that starts like it. Release 0.2.0 sends the prefix itself.
-        string prefix = head.ReceivedNs is null ? "" : pathPrefix;
+        // This node's prefix is added, or the pipeline would strip it from a route that starts like it.
         var request = new HttpRequestFeature
         {
             Protocol = HttpProtocol.Http11,
             Scheme = scheme,
             Method = head.Method,
             RawTarget = head.Target,
-            Path = prefix + PathString.FromUriComponent(head.Target[..queryAt]).Value,
+            Path = pathPrefix + PathString.FromUriComponent(head.Target[..queryAt]).Value,
             QueryString = head.Target[queryAt..],
         };
         foreach ((string name, string value) in head.Headers)

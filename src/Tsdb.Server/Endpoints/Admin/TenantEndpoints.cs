@@ -120,7 +120,7 @@ internal sealed class TenantEndpoints(
         string name = (await RequestParameters.ReadAsync(context)).Text("name");
         TimeSeriesDatabase database = host.Database;
         await changes.ApplyAsync(present => present.BeginDeleting(name), context.RequestAborted);
-        await upgrade.DeleteTenantAsync(name, context.RequestAborted);
+        await upgrade.ConvertAsync(context.RequestAborted); // its groups are deleted as records
         var id = TenantId.OfName(name);
         await (cluster.IsSharded
             ? host.DataOf(database.Storage.Tenant(id)).DeleteAsync([[]], TimeRange.All, context.RequestAborted) // each primary removes the rest with it

@@ -1,11 +1,10 @@
 using System.Text.Json;
 using Tsdb.Model.Errors;
 using Tsdb.Storage.Records;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Storage.StateFiles.Formats;
 
-/// <summary>Encodes the RULES file of release 0.3.0: docs/formats.md#rules. Goes in release 0.5.0, with its row in the table of state files.</summary>
+/// <summary>Decodes the RULES file of release 0.3.0: docs/formats.md#rules.</summary>
 internal static class RulesFile
 {
     public const string Name = "RULES";
@@ -13,17 +12,8 @@ internal static class RulesFile
     private const ulong Magic = 0x454C5552_42445354; // "TSDBRULE"
     private const uint Version = 1;
 
-    public static byte[] Encode(IEnumerable<StoredGroup> groups)
-    {
-        using var file = new MemoryStream();
-        file.Write(RecordFormat.EncodeHeader(Magic, Version));
-        foreach (StoredGroup group in groups)
-        {
-            file.Write(RecordFormat.EncodeRecord(Text.UTF8.GetBytes(JsonLine.Write(json => Write(json, group))), file.Length));
-        }
-
-        return file.ToArray();
-    }
+    /// <summary>A file without groups.</summary>
+    public static byte[] Empty => RecordFormat.EncodeHeader(Magic, Version);
 
     /// <summary>Decodes the groups, skipping corrupt records.</summary>
     /// <exception cref="DataFolderException">A newer version wrote the file.</exception>
@@ -48,15 +38,5 @@ internal static class RulesFile
         {
             throw new CorruptionException(path, 0, "the header or a record is invalid");
         }
-    }
-
-    private static void Write(Utf8JsonWriter json, StoredGroup group)
-    {
-        json.WriteStartObject();
-        json.WriteString("tenant", group.Tenant);
-        json.WriteString("namespace", group.Namespace);
-        json.WriteString("name", group.Name);
-        json.WriteString("yaml", group.Yaml);
-        json.WriteEndObject();
     }
 }

@@ -9,9 +9,6 @@ internal interface ITierRole
     /// <summary>True if the node uploads. The others adopt what it has uploaded.</summary>
     bool IsPrimary { get; }
 
-    /// <summary>Why no node may upload yet; null if nothing prevents it.</summary>
-    string? UploadObstacle { get; }
-
     /// <summary>Returns true if a node has been removed from the cluster.</summary>
     bool IsRemoved(string node);
 }

@@ -1,0 +1,20 @@
+namespace Tsdb.Cluster.Nodes;
+
+/// <summary>Rejects the nodes of releases before the previous one.</summary>
+/// <remarks>Only what a running node reports counts: the shard map of a stopped cluster may name any release.</remarks>
+internal static class PeerRelease
+{
+    private static readonly Version Oldest = new(0, 4, 0);
+
+    /// <summary>Returns why a node is rejected; null if it is not.</summary>
+    public static string? FindRejection(string address, string version) => Version.TryParse(version.Split('-')[0], out Version? release) && release < Oldest
+        ? Describe(address, $"release {(version == "0.1.0" ? "0.2.0" : version)}") // 0.2.0 reports 0.1.0, which had no clusters
+        : null;
+
+    /// <summary>Returns why a node is rejected whose message has no version, but lacks a field that all supported releases set.</summary>
+    public static string Describe(string address) => Describe(address, $"a release before {Oldest}");
+
+    private static string Describe(string address, string release) =>
+        $"The node {address} runs {release}, but a rolling upgrade goes one release at a time. "
+        + $"Upgrade every node to {Oldest} first, or stop all nodes and upgrade them together.";
+}

@@ -1,0 +1,70 @@
+using Grpc.Core;
+using Microsoft.Extensions.Logging.Abstractions;
+using Tsdb.Cluster.Joining;
+using Tsdb.Cluster.Nodes;
+using Tsdb.Cluster.Protocol;
+using Tsdb.Cluster.Tests.Following;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.Cluster.Tests.Membership;
+
+public sealed class PeerReleaseTests
+{
+    private static readonly NullLoggerFactory Log = NullLoggerFactory.Instance;
+
+    [Test]
+    public void FindRejection_AcceptsThePreviousReleaseAndNoEarlierOne()
+    {
+        Version own = typeof(PeerRelease).Assembly.GetName().Version!;
+
+        Assert.That(PeerRelease.FindRejection("a:1", $"{own.Major}.{own.Minor - 1}.0"), Is.Null);
+        Assert.That(PeerRelease.FindRejection("a:1", $"{own.Major}.{own.Minor + 10}.0"), Is.Null);
+        Assert.That(PeerRelease.FindRejection("a:1", $"{own.Major}.{own.Minor - 2}.7-rc.1"), Is.Not.Null);
+        Assert.That(PeerRelease.FindRejection("a:1", "0.1.0"), Does.Contain("a:1 runs release 0.2.0"));
+    }
+
+    [Test]
+    public async Task Join_OldNode_IsRejectedByName()
+    {
+        using var directory = new TemporaryDirectory();
+        await using TestMember first = await TestMember.StartAsync(directory["first"], PeerProcess.FreePortPair(), Log);
+        int port = PeerProcess.FreePortPair();
+
+        await Assert.ThatAsync(
+            () => TestMember.StartAsync(directory["old"], port, Log, first.Node.Listener.Address, first.Node.CreateToken(), version: "0.3.0"),
+            Throws.TypeOf<ClusterException>().With.Message.Contains($"127.0.0.1:{port} runs release 0.3.0"));
+        Assert.That(first.Member.Map.Members, Has.Length.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Start_BesideAnOldNode_FailsByName([Values] bool isMember)
+    {
+        using var directory = new TemporaryDirectory();
+        await using TestServer old = await TestServer.StartAsync(directory["old"], Log, version: "0.3.0");
+
+        await Assert.ThatAsync(StartAsync, Throws.TypeOf<ClusterException>().With.Message.Contains($"{old.Address.Authority} runs release 0.3.0"));
+
+        Task StartAsync() => isMember
+            ? TestMember.StartAsync(directory["new"], PeerProcess.FreePortPair(), Log, old.Address, old.Node.CreateToken())
+            : TestServer.StartAsync(directory["new"], Log, old.Address, old.Node.CreateToken());
+    }
+
+    [Test]
+    public async Task Calls_OfAnOldStandby_AreRejected()
+    {
+        using var directory = new TemporaryDirectory();
+        await using TestServer primary = await TestServer.StartAsync(directory["primary"], Log);
+        CallInvoker calls = primary.Node.Channels.To(primary.Address);
+        var client = new Protocol.Following.FollowingClient(calls);
+        using AsyncServerStreamingCall<CopyPart> copy = client.Copy(new CopyRequest());
+        using AsyncDuplexStreamingCall<Followed, Step> follow = client.Follow();
+        await follow.RequestStream.WriteAsync(new Followed());
+        using AsyncUnaryCall<Node> probe = new Protocol.Nodes.NodesClient(calls).GreetAsync(new Node { Version = "0.3.0" });
+
+        foreach (Task call in (Task[])[copy.ResponseStream.MoveNext(), follow.ResponseStream.MoveNext(), probe.ResponseAsync])
+        {
+            await Assert.ThatAsync(() => call, Throws.TypeOf<RpcException>().With.Message.Contains("one release at a time"));
+        }
+    }
+}
