@@ -2,7 +2,7 @@
 # Builds with assertions, runs tests and prints a one-line summary. Requires only the .NET SDK.
 #   tests/run.sh          the linters and all tests in their short form, which includes quick
 #   tests/run.sh quick    the unit tests of the libraries (quick.slnf)
-#   tests/run.sh long     also the gated tests, the native executable, and a rolling upgrade from the previous release; takes hours
+#   tests/run.sh long     also the gated tests, the native executable, the previous release's tests, and a rolling upgrade; takes hours
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 1
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
@@ -10,7 +10,6 @@ export DOTNET_TieredPGO=0 # tests are too short to benefit from PGO; disabling i
 export DOTNET_EnableWriteXorExecute=0 # speeds up JIT compilation, which dominates the hundreds of short-lived processes
 export DOTNET_TC_CallCountThreshold=0x800 # by default, methods are optimized after 30 calls, which for most of them costs more than it saves
 
-previous_release=98a8312f # 0.4.0
 form=${1:-default} solution=TsdbServer.sln analyze=true parallel=4 hang_timeout=8min
 case $form in
     default) ;;
@@ -111,14 +110,13 @@ finish_background
 
 if [ "$form" = long ]; then
     # From a copy, so that the tested build keeps its assertions.
-    mkdir "$logs/current" "$logs/previous"
+    mkdir "$logs/current"
     git ls-files -z | tar -c --null -T - | tar -x -C "$logs/current" || status=1
     run dotnet publish "$logs/current/src/Tsdb.Server" --runtime "$(dotnet msbuild src/Tsdb.Model -getProperty:NETCoreSdkPortableRuntimeIdentifier)" \
         --output "$logs/server" -p:PublishAot=true
-    git archive "$previous_release" | tar -x -C "$logs/previous" || status=1
-    run dotnet build "$logs/previous/src/Tsdb.Server" --configuration Release -p:WebPage=plain -p:RunAnalyzers=false -p:NuGetAudit=false
     export TSDB_LONG=1 TSDB_SERVER_DIR=$logs/server TSDB_OLD_SERVER_DIR=$logs/previous/src/Tsdb.Server/bin/Release/net10.0
     export TSDB_MOVE_FAULTS=${TSDB_MOVE_FAULTS:-20} TSDB_CLUSTER_FAULTS=${TSDB_CLUSTER_FAULTS:-40}
+    run tests/previous-release.sh "$logs/previous" # also builds its server
 fi
 
 # Tests one project and prints its output without interleaving. With a filter, runs the matching tests with SIMD disabled.
