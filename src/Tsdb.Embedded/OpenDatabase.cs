@@ -43,7 +43,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         };
         Samples = new SampleWriter(Tenant, data.Appender, options.LineProtocol, options.Storage.LongestRetention);
         Reader = new RawSampleReader(storage.Series);
-        Reports = new UnreadReports(options);
+        Rejections = new RejectedLines(options);
     }
 
     /// <summary>Creates a view scoped to one tenant. The view owns nothing and is not disposed.</summary>
@@ -53,7 +53,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
     /// <param name="queries">Evaluates queries over that data.</param>
     public OpenDatabase(OpenDatabase root, TenantStore tenant, ITenantData data, QueryEngine queries)
     {
-        (Storage, Options, Telemetry, Reports) = (root.Storage, root.Options, root.Telemetry, root.Reports);
+        (Storage, Options, Telemetry, Rejections) = (root.Storage, root.Options, root.Telemetry, root.Rejections);
         (Tenant, Data, Queries) = (tenant, data, queries);
         var target = new WriteTarget(data.Appender, data.Metadata, data.Exemplars, Options.Relabeling);
         LineProtocol = new LineProtocolWriter(root.LineProtocol, LinesTo(data));
@@ -99,7 +99,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
 
     public DatabaseTelemetry Telemetry { get; }
 
-    public UnreadReports Reports { get; }
+    public RejectedLines Rejections { get; }
 
     /// <summary>Opens the data directory and creates the components on top of it.</summary>
     /// <param name="options">The settings.</param>
@@ -141,7 +141,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
     {
         WriteReport report = LineProtocol.Write(text, Options.Request(precision) with { DatabaseLabel = databaseLabel });
         Data.Schema.SaveAsync(CancellationToken.None).AsTask().GetAwaiter().GetResult(); // samples must not outlive their types in a crash
-        return Reports.Track(report);
+        return Rejections.Log(report);
     }
 
     public async ValueTask<WriteReport> WriteLinesAsync(Stream stream, LineProtocolPrecision precision, CancellationToken cancellationToken)
@@ -151,7 +151,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         LineProtocolRequest request = Options.Request(precision) with { MaxBodyBytes = long.MaxValue };
         WriteReport report = await LineProtocol.WriteAsync(body, request, cancellationToken).ConfigureAwait(false);
         await body.CompleteAsync().ConfigureAwait(false);
-        return Reports.Track(report);
+        return Rejections.Log(report);
     }
 
     /// <inheritdoc/>

@@ -180,20 +180,20 @@ public sealed class TimeSeriesDatabase : ITsdb, IDisposable
     /// </summary>
     /// <param name="text">Whole lines, UTF-8; lines without a timestamp get the time of the call.</param>
     /// <param name="precision">The unit of the timestamps.</param>
-    /// <returns>A report of the written and rejected lines. If it has rejected lines and is not read, the next <see cref="SyncAsync"/> throws.</returns>
+    /// <returns>A report of the written and rejected lines. Check it, or set <see cref="TimeSeriesDatabaseOptions.ThrowOnRejectedLines"/>.</returns>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public WriteReport WriteLineProtocol(ReadOnlySpan<byte> text, LineProtocolPrecision precision = LineProtocolPrecision.Nanoseconds) =>
-        Open.WriteLines(text, precision);
+        Open.Rejections.Deliver(Open.WriteLines(text, precision));
 
     /// <summary>Reads line protocol to the end of a stream, writes the valid lines, and waits for the configured durability.</summary>
     /// <param name="stream">The text, UTF-8; not disposed.</param>
     /// <param name="precision">The unit of the timestamps.</param>
     /// <param name="cancellationToken">Cancels reading or waiting; appended samples are kept.</param>
-    /// <returns>A report of the written and rejected lines. If it has rejected lines and is not read, the next <see cref="SyncAsync"/> throws.</returns>
+    /// <returns>A report of the written and rejected lines. Check it, or set <see cref="TimeSeriesDatabaseOptions.ThrowOnRejectedLines"/>.</returns>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public async ValueTask<WriteReport> WriteLineProtocolAsync(
         Stream stream, LineProtocolPrecision precision = LineProtocolPrecision.Nanoseconds, CancellationToken cancellationToken = default) =>
-        await Open.WriteLinesAsync(stream, precision, cancellationToken).ConfigureAwait(false);
+        Open.Rejections.Deliver(await Open.WriteLinesAsync(stream, precision, cancellationToken).ConfigureAwait(false));
 
     /// <summary>Reads line protocol to the end of a pipe, with explicit request settings; see the other overload.</summary>
     /// <param name="body">The text; read to its end, not completed.</param>
@@ -238,8 +238,7 @@ public sealed class TimeSeriesDatabase : ITsdb, IDisposable
 
     /// <summary>Completes when every earlier write is on disk.</summary>
     /// <exception cref="UnavailableException">The WAL could not be written or synced.</exception>
-    /// <exception cref="RejectedLinesException">Lines were rejected, and nothing has read their report. The other writes are on disk.</exception>
-    public ValueTask SyncAsync(CancellationToken cancellationToken = default) => Open.Reports.ThrowAfterAsync(Open.Storage.SyncAsync(cancellationToken));
+    public ValueTask SyncAsync(CancellationToken cancellationToken = default) => Open.Storage.SyncAsync(cancellationToken);
 
     /// <summary>
     /// Deletes the existing samples in a time range from the series that match any selector. The deletion is durable on completion. Later writes are

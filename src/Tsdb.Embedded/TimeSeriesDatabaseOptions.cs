@@ -29,6 +29,9 @@ public sealed record TimeSeriesDatabaseOptions
     /// </summary>
     public bool RetryOpen { get; set; }
 
+    /// <summary>Whether writing line protocol from text or a stream throws <see cref="RejectedLinesException"/> if it rejects lines. Default false.</summary>
+    public bool ThrowOnRejectedLines { get; set; }
+
     /// <summary>Storage engine settings: memory, WAL, retention.</summary>
     public StorageOptions Storage { get; set; } = new();
 
@@ -58,6 +61,9 @@ public sealed record TimeSeriesDatabaseOptions
 
     /// <summary>Overrides whether the data directory keeps databases as labels.</summary>
     internal bool? AddDatabaseLabel { get; set; }
+
+    /// <summary>Whether every write of line protocol lists its database, as in a server. An application's own writes do not.</summary>
+    internal bool ListsWrittenDatabases { get; set; }
 
     /// <summary>Changes or drops the series of the write protocols; null for none.</summary>
     internal Relabeling? Relabeling { get; set; }

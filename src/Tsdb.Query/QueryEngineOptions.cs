@@ -7,6 +7,9 @@ namespace Tsdb.Query;
 /// <summary>The limits and defaults of a query engine. None affects stored data, so all may change between runs.</summary>
 public sealed record QueryEngineOptions
 {
+    private readonly QueryMemory _memory = new(MemoryBudget.Guest.QueryBytesFor(bytesPerQuery: 0));
+    private readonly bool _isMemorySet;
+
     /// <summary>The maximum number of steps in a range query. At least 1. Default 11,000, which covers a week at 1-minute resolution.</summary>
     public int MaxPointsPerSeries { get; init; } = 11_000;
 
@@ -14,13 +17,22 @@ public sealed record QueryEngineOptions
     public long MaxSamplesPerQuery { get; init; } = 50_000_000;
 
     /// <summary>The maximum number of bytes that a query may hold in memory, including results. At least 1 MiB. Default 1 GiB.</summary>
-    public long MaxBytesPerQuery { get; init; } = 1L << 30;
+    public long MaxBytesPerQuery
+    {
+        get;
+        init
+        {
+            field = value;
+            long totalBytes = MemoryBudget.Guest.QueryBytesFor(value);
+            _memory = _isMemorySet || _memory.MaxBytes == totalBytes ? _memory : new QueryMemory(totalBytes);
+        }
+    } = 1L << 30;
 
     /// <summary>
     /// The memory budget of all queries, shared by every engine that uses the same instance. Default: a new budget of 1/8 of the process's memory, from 32 MiB
-    /// to 2 GiB.
+    /// to 2 GiB, or more if <see cref="MaxBytesPerQuery"/> is set and needs it.
     /// </summary>
-    public QueryMemory Memory { get; init; } = new(Math.Min(2L << 30, MemoryBudget.Guest.QueryBytes));
+    public QueryMemory Memory { get => _memory; init => (_memory, _isMemorySet) = (value, true); }
 
     /// <summary>
     /// The memory for cached results of range queries over a storage engine, so that a repeated query evaluates only its new or changed steps. Default 0, which

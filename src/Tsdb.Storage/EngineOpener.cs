@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
+using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks;
 using Tsdb.Storage.Changes;
@@ -148,7 +149,10 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var flusher = new ShardFlusher(published, tombstones, checkpointer, services.Time, metrics, _log);
         var obsolete = new ObsoleteTombstones(tombstones, deleted, shards, published, directory);
         var snapshots = new SnapshotWriter(directory, published, shards, stateFiles, sequence, services.Time, _log);
-        SeriesAdmission? admission = options.NewSeriesHeapLimit is { } limit ? new SeriesAdmission(limit, services.Time, _log) : null;
+        SeriesAdmission? admission = options.NewSeriesHeapLimit is not { } limit ? null : new SeriesAdmission(limit, services.Time, _log)
+        {
+            Guest = options.IsHeapLimitSet ? null : (MemoryBudget.Guest.ProcessBytes, () => shards.Sum(shard => (long)shard.Series.Count)),
+        };
         var appender = new EngineAppender(shards, () => retention.OldestKeptTimestampNs, manifest.Admit, _changes) { Admission = admission };
         _state.Start(appender, new StateOverflow(files, directory.Path));
         metrics.ObserveRejectedWrites(() => admission?.Rejections ?? 0);

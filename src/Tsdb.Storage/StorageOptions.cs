@@ -129,9 +129,12 @@ public sealed record StorageOptions
     /// <summary>
     /// Size in bytes of the process's managed heap above which a write that creates a series fails with <see cref="Model.Errors.UnavailableException"/>, and
     /// idle series are evicted early. Near it the engine forces garbage collections. At least 1 MiB, or null for no limit. Default: 3/4 of the
-    /// memory.
+    /// memory, which applies only once the series may take more than is still free, since the heap includes the application's.
     /// </summary>
-    public long? NewSeriesHeapLimit { get; init; } = MemoryBudget.Guest.NewSeriesHeapBytes;
+    public long? NewSeriesHeapLimit { get; init => (field, IsHeapLimitSet) = (value, true); } = MemoryBudget.Guest.NewSeriesHeapBytes;
+
+    /// <summary>False while <see cref="NewSeriesHeapLimit"/> is the derived default.</summary>
+    internal bool IsHeapLimitSet { get; private init; }
 
     /// <summary>The longest retention of any series; null means forever.</summary>
     public TimeSpan? LongestRetention => RetentionPolicy.LongestOf(Retention, RetentionRules);

@@ -17,6 +17,22 @@ public sealed class GuestMemoryTests
         Assert.That((budget.QueryBytes >> 20, budget.RequestBytes >> 20, budget.NewSeriesHeapBytes >> 20), Is.EqualTo((queries, requests, heap)));
     }
 
+    [TestCase(0, 48)]
+    [TestCase(16, 96)]
+    [TestCase(128, 288)]
+    [TestCase(4096, 4096)]
+    public void MemoryBudget_LimitPerQuery_FitsTheTotal(long perQuery, long total) =>
+        Assert.That(new MemoryBudget(384 << 20, 2).QueryBytesFor(perQuery << 20) >> 20, Is.EqualTo(total));
+
+    [Test]
+    public void QueryOptions_LimitPerQuery_RaisesOnlyTheDefaultTotal()
+    {
+        var own = new QueryMemory(1 << 20);
+        Assert.That(new QueryEngineOptions { MaxBytesPerQuery = long.MaxValue }.Memory.MaxBytes, Is.EqualTo(long.MaxValue));
+        Assert.That(new QueryEngineOptions { Memory = own, MaxBytesPerQuery = long.MaxValue }.Memory, Is.SameAs(own));
+        Assert.That(new QueryEngineOptions { MaxBytesPerQuery = long.MaxValue, Memory = own }.Memory, Is.SameAs(own));
+    }
+
     [Test]
     public async Task CommonApi_ResultFitsButItsCopyDoesNot_IsRejectedAndReleased()
     {

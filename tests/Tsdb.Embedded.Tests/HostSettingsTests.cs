@@ -64,6 +64,29 @@ public sealed class HostSettingsTests
         await Assert.ThatAsync(() => host.StartAsync(), Throws.InvalidOperationException.With.Message.Contain("Tsdb:Storage:Retention is \"30\""));
     }
 
+    [TestCase("Tsdb:Storage:Retention", "30")]
+    [TestCase("Tsdb:Storage:RetentionRules", "all")]
+    [TestCase("Tsdb:Query:Timeout", "120")]
+    [TestCase("Tsdb:Query:MaxBytes", "1024")]
+    [TestCase("Tsdb:Write:Durability", "safe")]
+    [TestCase("Tsdb:Write:StoreStrings", "never")]
+    public async Task Configuration_InvalidValue_FailsUnlessCodeOverridesIt(string key, string value)
+    {
+        using IHost failing = Build(services => services.AddTimeSeriesDatabase(), $"{key}={value}");
+        await Assert.ThatAsync(() => failing.StartAsync(), Throws.InvalidOperationException.With.Message.Contain(key));
+
+        using IHost host = Build(services => services.AddTimeSeriesDatabase(Override), $"{key}={value}");
+        await host.StartAsync();
+        Assert.That(Warnings, Has.One.Contain($"{key} has no effect"));
+
+        static void Override(TimeSeriesDatabaseOptions o)
+        {
+            o.Storage = o.Storage with { Retention = null, RetentionRules = [] };
+            o.Query = o.Query with { Timeout = TimeSpan.FromMinutes(2), MaxBytesPerQuery = 1L << 30 };
+            (o.Durability, o.LineProtocol) = (Model.Writing.Durability.Always, o.LineProtocol with { StoreStrings = false });
+        }
+    }
+
     [Test]
     public void Bindings_StorageAndOtlpSettings_AreComplete()
     {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Tsdb.Ingest;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Logging;
 
@@ -10,27 +11,19 @@ public sealed class RejectedLinesTests
         System.Text.Encoding.UTF8.GetBytes($"hall temp=20\ndoor temp={21.5.ToString(new NumberFormatInfo { NumberDecimalSeparator = "," })}");
 
     [Test]
-    public async Task SyncAsync_ReportIgnored_ThrowsOnceAndKeepsTheValidLines([Values] bool isStream)
+    public async Task Write_RejectedLine_ReachesItsCallerAndTheLogButNoSync([Values] bool isStream, [Values] bool throws)
     {
         var logs = new ListLoggerFactory();
-        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync("data", new() { FileSystem = new InMemoryFileSystem(), LoggerFactory = logs });
-        _ = isStream ? await db.WriteLineProtocolAsync(new MemoryStream(Lines)) : db.WriteLineProtocol(Lines);
+        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(
+            "data", new() { FileSystem = new InMemoryFileSystem(), LoggerFactory = logs, ThrowOnRejectedLines = throws });
 
-        await Assert.ThatAsync(() => db.SyncAsync().AsTask(), Throws.InstanceOf<RejectedLinesException>().With.Message.Contain("line 2"));
+        WriteReport report = throws ? (await Assert.ThrowsAsync<RejectedLinesException>(WriteAsync))!.Report : await WriteAsync();
         await db.SyncAsync();
+
+        Assert.That(report.Message, Does.Contain("line 2"));
         Assert.That(await db.LabelValuesAsync("__name__"), Is.EqualTo(new[] { "hall_temp" }));
         Assert.That(logs.Logger.Messages.Select(entry => entry.Message), Has.One.Contain("line 2"));
-    }
 
-    [Test]
-    public async Task SyncAsync_ReportsRead_ThrowsOnlyForAnIgnoredOne()
-    {
-        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync("data", new() { FileSystem = new InMemoryFileSystem() });
-        Assert.That(db.WriteLineProtocol(Lines).IsComplete, Is.False);
-        await db.SyncAsync();
-
-        Assert.That(Enumerable.Range(0, 100).Sum(_ => db.WriteLineProtocol(Lines).Errors.Count), Is.EqualTo(100));
-        db.WriteLineProtocol(Lines);
-        await Assert.ThatAsync(() => db.SyncAsync().AsTask(), Throws.InstanceOf<RejectedLinesException>());
+        async Task<WriteReport> WriteAsync() => isStream ? await db.WriteLineProtocolAsync(new MemoryStream(Lines)) : db.WriteLineProtocol(Lines);
     }
 }

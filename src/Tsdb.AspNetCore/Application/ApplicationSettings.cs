@@ -10,6 +10,7 @@ namespace Tsdb.AspNetCore.Application;
 internal static class ApplicationSettings
 {
     private static readonly Setting[] OfWebServer = [HttpSettings.ShutdownTimeout, HttpSettings.AllowedOrigin, HttpSettings.PathPrefix];
+    private static readonly Setting<long>[] OfBufferedBodies = [HttpSettings.MaxRequestBytes, WriteSettings.MaxRemoteWriteBytes, WriteSettings.MaxOtlpBytes];
 
     /// <summary>Combines the configuration with the options of the database.</summary>
     /// <exception cref="InvalidOperationException">A setting is invalid, or has no effect in an application.</exception>
@@ -27,7 +28,7 @@ internal static class ApplicationSettings
             IsApplication = true,
             DataDirectory = database.DataDirectory,
             Storage = database.Storage,
-            Http = reader.IsSet(MemorySettings.MaxTotalRequestBytes) ? http : http with { MaxTotalRequestBytes = MemoryBudget.Guest.RequestBytes },
+            Http = reader.IsSet(MemorySettings.MaxTotalRequestBytes) ? http : http with { MaxTotalRequestBytes = TotalRequestBytes(reader) },
             Stream = StreamOptions.Read(reader),
             DashboardsDirectory = DashboardSettings.ReadDirectory(reader),
             Write = WriteOptions.Read(reader) with { Durability = database.Durability, Lines = database.LineProtocol },
@@ -44,4 +45,8 @@ internal static class ApplicationSettings
             },
         };
     }
+
+    // The default leaves room for a body of a size that the application has allowed, both compressed and decoded.
+    private static long TotalRequestBytes(ConfigurationReader reader) =>
+        OfBufferedBodies.Where(reader.IsSet).Select(setting => 2 * reader.Get(setting)).Append(MemoryBudget.Guest.RequestBytes).Max();
 }

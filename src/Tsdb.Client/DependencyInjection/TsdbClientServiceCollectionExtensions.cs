@@ -72,8 +72,9 @@ public static class TsdbClientServiceCollectionExtensions
         services.AddKeyedSingleton<ITsdb>(key, (provider, _) => ClientOf(provider));
         services.AddSingleton(ClientOf);
         services.AddSingleton<ITsdb>(ClientOf);
-        services.Configure<HealthCheckServiceOptions>(
-            checks => ClientHealthCheck.Register(checks, key is string name ? $"tsdb-client-{name}" : "tsdb-client", ClientOf));
+        services.AddKeyedSingleton(key, (provider, _) => new ClientHealthCheck(ClientOf(provider)));
+        services.Configure<HealthCheckServiceOptions>(checks => ClientHealthCheck.Register(
+            checks, key is string name ? $"tsdb-client-{name}" : "tsdb-client", provider => provider.GetRequiredKeyedService<ClientHealthCheck>(key)));
         return services.AddSingleton<IHostedService>(provider => new ClientLifetime(ClientOf(provider)));
 
         TsdbClient ClientOf(IServiceProvider provider) => provider.GetRequiredKeyedService<TsdbClient>(key);

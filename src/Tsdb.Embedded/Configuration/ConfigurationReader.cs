@@ -9,6 +9,7 @@ namespace Tsdb.Embedded.Configuration;
 internal sealed class ConfigurationReader(IConfiguration? configuration = null) : ISettingReader
 {
     private readonly ConcurrentDictionary<string, bool> _read = new(StringComparer.OrdinalIgnoreCase);
+    private readonly ConcurrentDictionary<Setting, bool> _ignored = new();
 
     /// <summary>The full keys that have a value, but belong to no setting that was read.</summary>
     public IEnumerable<string> UnreadKeys =>
@@ -19,6 +20,9 @@ internal sealed class ConfigurationReader(IConfiguration? configuration = null) 
 
     /// <summary>Returns the full key of a setting.</summary>
     public static string KeyOf(Setting setting) => $"{Setting.Section}:{setting.Key}";
+
+    /// <summary>Treats a setting as unset from now on.</summary>
+    public void Ignore(Setting setting) => _ignored[setting] = true;
 
     /// <inheritdoc/>
     public bool IsSet(Setting setting) => ItemsOf(setting).Any();
@@ -56,7 +60,8 @@ internal sealed class ConfigurationReader(IConfiguration? configuration = null) 
         }
     }
 
-    private IEnumerable<IConfigurationSection> ItemsOf(Setting setting) => configuration?.GetSection(KeyOf(setting)) is { } section
-        ? section.GetChildren().Prepend(section).Where(item => item.Value is { Length: > 0 })
-        : [];
+    private IEnumerable<IConfigurationSection> ItemsOf(Setting setting) =>
+        !_ignored.ContainsKey(setting) && configuration?.GetSection(KeyOf(setting)) is { } section
+            ? section.GetChildren().Prepend(section).Where(item => item.Value is { Length: > 0 })
+            : [];
 }

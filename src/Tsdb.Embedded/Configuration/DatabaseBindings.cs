@@ -55,7 +55,7 @@ internal static class DatabaseBindings
         Bind(QuerySettings.MaxBytes, (o, value) => o.Query = o.Query with { MaxBytesPerQuery = value });
         Bind(QuerySettings.CacheBytes, (o, value) => o.Query = o.Query with { CacheBytes = value });
         Bind(QuerySettings.MaxTotalBytes, (o, value) =>
-            o.Query = o.Query.Memory.MaxBytes == value ? o.Query : o.Query with { Memory = new QueryMemory(value) });
+            o.Query = o.Query with { Memory = o.Query.Memory.MaxBytes == value ? o.Query.Memory : new QueryMemory(value) });
         Bind(QuerySettings.MaxPointsPerSeries, (o, value) => o.Query = o.Query with { MaxPointsPerSeries = (int)value + 1 }); // counts intervals
         Bind(QuerySettings.MaxLength, (o, value) => o.Query = o.Query with { Syntax = o.Query.Syntax with { MaxLength = (int)value } });
         Bind(QuerySettings.MaxNesting, (o, value) => o.Query = o.Query with { Syntax = o.Query.Syntax with { MaxNesting = (int)value } });
@@ -85,7 +85,7 @@ internal static class DatabaseBindings
         {
             if (reader.IsSet(setting))
             {
-                T[] values = [.. reader.GetAll(setting).OfType<T>()];
+                List<T> values = [.. reader.GetAll(setting).OfType<T>()]; // a new instance even if empty, so that an override shows
                 bindings.Add((setting, options => apply(options, values)));
             }
         }

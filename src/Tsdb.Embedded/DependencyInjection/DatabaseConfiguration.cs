@@ -12,27 +12,35 @@ internal sealed partial class DatabaseConfiguration(
     ConfigurationReader reader, ILoggerFactory? logging = null, TimeProvider? time = null, IHostEnvironment? environment = null)
     : IConfigureOptions<TimeSeriesDatabaseOptions>
 {
-    private readonly List<(Setting Setting, Action<TimeSeriesDatabaseOptions> Apply)> _bindings = DatabaseBindings.Read(reader);
+    private readonly DeferringReader _values = new(reader);
     private readonly ILogger _log = logging?.CreateLogger<DatabaseConfiguration>() ?? NullLogger<DatabaseConfiguration>.Instance;
+
+    private List<(Setting Setting, Action<TimeSeriesDatabaseOptions> Apply)> Bindings => field ??= DatabaseBindings.Read(_values);
 
     /// <inheritdoc/>
     public void Configure(TimeSeriesDatabaseOptions options)
     {
         options.TimeProvider = time ?? options.TimeProvider;
         options.LoggerFactory = logging ?? options.LoggerFactory;
-        _bindings.ForEach(binding => binding.Apply(options));
+        Bindings.ForEach(binding => binding.Apply(options));
     }
 
     /// <summary>Returns the options to open the database with, after all code has configured them. Reports the keys that the code overrides.</summary>
+    /// <exception cref="InvalidOperationException">A key has an invalid value, and no code overrides it.</exception>
     public TimeSeriesDatabaseOptions Complete(TimeSeriesDatabaseOptions options)
     {
-        foreach ((Setting setting, Action<TimeSeriesDatabaseOptions> apply) in _bindings)
+        foreach ((Setting setting, Action<TimeSeriesDatabaseOptions> apply) in Bindings)
         {
             TimeSeriesDatabaseOptions configured = options with { };
             apply(configured);
             if (configured != options)
             {
                 LogOverridden(_log, ConfigurationReader.KeyOf(setting));
+            }
+
+            if (_values.Errors.TryGetValue(setting, out string? error))
+            {
+                reader.Ignore(configured != options ? setting : throw new InvalidOperationException(error)); // the routes read some of these keys too
             }
         }
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Time;
 
 namespace Tsdb.Embedded.DependencyInjection;
 
@@ -10,20 +11,30 @@ namespace Tsdb.Embedded.DependencyInjection;
 /// </summary>
 internal sealed class DatabaseHealthCheck(TimeSeriesDatabase database) : IHealthCheck
 {
+    private static readonly HealthCheckResult Open = HealthCheckResult.Healthy("The database is open.");
+
+    private readonly BackgroundProbe<HealthCheckResult> _sync =
+        new(stop => SyncAsync(database, stop), Open, HealthCheckResult.Degraded("The disk does not complete a sync of the WAL."));
+
     /// <inheritdoc/>
-    public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
-        bool isOptional = database.Options.RetryOpen;
-        if (!database.IsOpen)
+        if (database.IsOpen)
         {
-            UnavailableException error = database.State.Unavailable();
-            return Failed(error, isDegraded: isOptional && error.InnerException is not null);
+            return _sync.ReadAsync(cancellationToken);
         }
 
+        UnavailableException error = database.State.Unavailable();
+        return Task.FromResult(Failed(error, isDegraded: database.Options.RetryOpen && error.InnerException is not null));
+    }
+
+    private static async Task<HealthCheckResult> SyncAsync(TimeSeriesDatabase database, CancellationToken cancellationToken)
+    {
+        bool isOptional = database.Options.RetryOpen;
         try
         {
             await database.Storage.SyncAsync(cancellationToken).ConfigureAwait(false);
-            return database.Outage is { } outage ? Failed(outage, isOptional) : HealthCheckResult.Healthy("The database is open.");
+            return database.Outage is { } outage ? Failed(outage, isOptional) : Open;
         }
         catch (UnavailableException error)
         {

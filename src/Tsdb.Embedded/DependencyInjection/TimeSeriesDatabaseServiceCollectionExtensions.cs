@@ -37,7 +37,7 @@ public static class TimeSeriesDatabaseServiceCollectionExtensions
         services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<TimeSeriesDatabaseOptions>>(
             provider => provider.GetRequiredService<DatabaseConfiguration>()));
         services.TryAddSingleton(CreateDatabase);
-        services.AddHealthChecks().AddCheck<DatabaseHealthCheck>("tsdb");
+        services.AddSingleton<DatabaseHealthCheck>().AddHealthChecks().AddCheck<DatabaseHealthCheck>("tsdb", tags: ["tsdb"]);
         return services.AddSingleton<IHostedService>(provider =>
         {
             // A container disposes in reverse order of resolution, once per registration. Resolved later, ITsdb would close the database under its users.

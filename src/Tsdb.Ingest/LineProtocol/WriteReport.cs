@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Writing;
 
@@ -8,16 +7,16 @@ namespace Tsdb.Ingest;
 public sealed record WriteReport
 {
     /// <summary>The number of samples appended: numbers, booleans and histograms.</summary>
-    public long WrittenSamples { get => Read(field); init; }
+    public long WrittenSamples { get; init; }
 
     /// <summary>The number of string fields appended.</summary>
     public long WrittenStrings { get; init; }
 
     /// <summary>The number of accepted lines, excluding empty lines and comments.</summary>
-    public long WrittenLines { get => Read(field); init; }
+    public long WrittenLines { get; init; }
 
     /// <summary>The number of rejected lines, including those not in <see cref="Errors"/>.</summary>
-    public long RefusedLines { get => Read(field); init; }
+    public long RefusedLines { get; init; }
 
     /// <summary>
     /// In a sharded cluster, the number of series that their shard group rejected after the lines were read. Their <see cref="Errors"/> have line number 0.
@@ -37,10 +36,10 @@ public sealed record WriteReport
     public long RoundedIntegers { get; init; }
 
     /// <summary>The first rejected lines, in order.</summary>
-    public IReadOnlyList<WriteError> Errors { get => Read(field); init; } = [];
+    public IReadOnlyList<WriteError> Errors { get; init; } = [];
 
     /// <summary>If no line was accepted because the body is not line protocol, a message that identifies its format; otherwise null.</summary>
-    public string? Misconception { get => Read(field); init; }
+    public string? Misconception { get; init; }
 
     /// <summary>True if nothing was rejected.</summary>
     public bool IsComplete => RefusedLines + RefusedSeries == 0;
@@ -76,19 +75,10 @@ public sealed record WriteReport
         }
     }
 
-    /// <summary>Set when the outcome is read, so that the library can tell an ignored report; null if that is not tracked.</summary>
-    internal StrongBox<bool>? WasRead { get; init; }
-
     /// <summary>Adds the series that their owners rejected.</summary>
     internal WriteReport With(RoutedWrite? routed) => routed is not { RejectedSeries: > 0 } ? this : this with
     {
         RefusedSeries = routed.RejectedSeries,
         Errors = [.. Errors, .. routed.Errors.Select(error => new WriteError(Line: 0, error.Series, error.Reason))],
     };
-
-    private T Read<T>(T value)
-    {
-        WasRead?.Value = true;
-        return value;
-    }
 }

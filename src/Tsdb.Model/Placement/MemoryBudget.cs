@@ -28,5 +28,14 @@ internal readonly record struct MemoryBudget(long ProcessBytes, int Divisor)
     /// <summary>The heap size above which new series are rejected, so that memory remains for queries and requests. The heap includes the host's.</summary>
     public long NewSeriesHeapBytes => Math.Max(MinShareBytes, (ProcessBytes - (Bytes / 2)) >> 20 << 20);
 
+    /// <summary>Returns the library's limit of all queries, which leaves room for a limit per query that the application has set.</summary>
+    /// <remarks>The plain copy of a result takes up to 5 times as much as the result.</remarks>
+    public long QueryBytesFor(long bytesPerQuery)
+    {
+        const long MaxDerivedBytes = 2L << 30;
+        long withCopy = Math.Min(6 * Math.Min(bytesPerQuery, MaxDerivedBytes), NewSeriesHeapBytes);
+        return Math.Max(bytesPerQuery, Math.Min(MaxDerivedBytes, Math.Max(QueryBytes, withCopy)));
+    }
+
     private long Share(int divisor) => Math.Max(MinShareBytes / Divisor, Bytes / divisor >> 20 << 20);
 }

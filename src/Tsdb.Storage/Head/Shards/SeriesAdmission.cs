@@ -17,6 +17,7 @@ internal sealed class SeriesAdmission(long limitBytes, TimeProvider time, ILogge
 {
     private const int BytesBetweenChecks = 256 << 10;
     private const int SeriesOverheadBytes = 200; // approximate, excluding its labels
+    private const int CopiesOfSeries = 4; // in the head, in the caches of the protocols, and in tables that are growing
     private const int PauseFactor = 20;
     private const int ReserveDivisor = 16;
 
@@ -31,7 +32,11 @@ internal sealed class SeriesAdmission(long limitBytes, TimeProvider time, ILogge
     private long _nextCollection; // a timestamp of the clock; guarded by _gate
     private long _rejections;
     private long _lastRejection; // a timestamp of the clock
+    private int _maxLabelBytes; // an estimate, so updates may race
     private volatile bool _isFull;
+
+    /// <summary>Set if an application may have filled the heap. The limit then applies only once the series may take more memory than is free.</summary>
+    public (long ProcessBytes, Func<long> CountSeries)? Guest { get; init; }
 
     /// <summary>The number of rejected writes.</summary>
     public long Rejections => Volatile.Read(ref _rejections);
@@ -42,13 +47,18 @@ internal sealed class SeriesAdmission(long limitBytes, TimeProvider time, ILogge
     /// <summary>Returns true if there is memory for one more new series.</summary>
     public bool HasMemoryFor(int labelBytes)
     {
+        if (labelBytes > _maxLabelBytes)
+        {
+            _maxLabelBytes = labelBytes;
+        }
+
         if (!_isFull && Interlocked.Add(ref _uncheckedBytes, labelBytes + SeriesOverheadBytes) < BytesBetweenChecks)
         {
             return true;
         }
 
         Volatile.Write(ref _uncheckedBytes, 0);
-        bool isFull = _isFull = GC.GetTotalMemory(forceFullCollection: false) > limitBytes && IsFullWithoutGarbage();
+        bool isFull = _isFull = IsAboveLimit() && IsFullWithoutGarbage();
         if (!isFull && Volatile.Read(ref _reservedBytes) > 0)
         {
             lock (_gate)
@@ -93,6 +103,13 @@ internal sealed class SeriesAdmission(long limitBytes, TimeProvider time, ILogge
         return new UnavailableException(reason, RetryAfter);
     }
 
+    private bool IsAboveLimit()
+    {
+        long heapBytes = GC.GetTotalMemory(forceFullCollection: false);
+        return heapBytes > limitBytes
+            && (Guest is not { } guest || guest.CountSeries() * CopiesOfSeries * (_maxLabelBytes + SeriesOverheadBytes) > guest.ProcessBytes - heapBytes);
+    }
+
     private bool IsFullWithoutGarbage()
     {
         lock (_gate)
@@ -105,7 +122,7 @@ internal sealed class SeriesAdmission(long limitBytes, TimeProvider time, ILogge
                 _nextCollection = ended + Math.Max((ended - started) * PauseFactor, (long)(MinCollectionInterval.TotalSeconds * time.TimestampFrequency));
             }
 
-            return GC.GetTotalMemory(forceFullCollection: false) > limitBytes;
+            return IsAboveLimit();
         }
     }
 }

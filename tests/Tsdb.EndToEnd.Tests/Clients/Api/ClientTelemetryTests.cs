@@ -23,7 +23,13 @@ public sealed class ClientTelemetryTests
         services.AddTsdbClient(Closed).AddTsdbClient(new Uri($"{SharedServer.Address}/elsewhere"));
         await using ServiceProvider provider = services.BuildServiceProvider();
 
-        HealthReport report = await provider.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+        var health = provider.GetRequiredService<HealthCheckService>();
+        HealthReport report = await health.CheckHealthAsync();
+        while (report.Entries.Values.Any(entry => entry.Description == "The server has not responded yet.")) // until a probe's timeout at most
+        {
+            await Task.Delay(50);
+            report = await health.CheckHealthAsync();
+        }
 
         Assert.That(
             report.Entries.Select(entry => $"{entry.Key} {entry.Value.Status}"),
