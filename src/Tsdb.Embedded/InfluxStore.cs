@@ -25,6 +25,8 @@ internal sealed class InfluxStore(ITenantData data, TenantId tenant, LineProtoco
 
     public bool DatabasesAreLabels => options.AddDatabaseLabel ?? data.Databases.AreLabels;
 
+    public bool ListsWrittenDatabases => options.ListsWrittenDatabases;
+
     public bool EnforcesDurations => options.Storage.EnforceRetentionPolicies;
 
     public IReadOnlyCollection<string> Databases => data.Databases.All;

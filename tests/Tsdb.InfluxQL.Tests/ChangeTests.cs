@@ -68,6 +68,20 @@ public sealed class ChangeTests
     }
 
     [Test]
+    public async Task Delete_BesideMetricsWithItsPrefix_LeavesThem(
+        [Values(null, "", "tsdb")] string? label, [Values] bool isMetricOlder, [Values("job", "host")] string tag)
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync(configure: options => label is null ? options with { Storage = new() } : options);
+        await test.WriteAsync(isMetricOlder ? "" : "process v=1 1", database: label ?? "");
+        test.Database.Write("process_open_fds", DateTimeOffset.UnixEpoch, 12, (tag, "shop"));
+        await test.WriteAsync("process v=2 2", database: label ?? "");
+
+        string result = await test.RunAsync("DELETE FROM process; SELECT * FROM /./; DROP MEASUREMENT process", new() { Database = "tsdb" });
+
+        Assert.That(result, Is.EqualTo("; process_open_fds: 0 shop 12; "));
+    }
+
+    [Test]
     public async Task DropField_ThenAnotherType_ResetsTheType()
     {
         await using TestDatabase test = await TestDatabase.OpenAsync("m v=1.5,w=1 10");

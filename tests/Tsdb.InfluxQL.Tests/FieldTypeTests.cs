@@ -41,6 +41,22 @@ public sealed class FieldTypeTests
         }
     }
 
+    [TestCase("'a' 1, 0 2, 'b' 3", "3 b")]
+    [TestCase("'a' 1, 'b' 2, 9007199254740993i 3", "2 b")]
+    [TestCase("'a' 1, 0 2, 1 3, 'b' 4", "4 b")]
+    [TestCase("true 1, 'a' 2, false 3", "3 false")]
+    [TestCase("'a' 1, 5 2", "2 5")]
+    [TestCase("'a' 1, 5 2, 6 3, 7 4, 'a' 5", "4 7")]
+    [TestCase("'a' -900000, 'b' -800000, 5 1", "1 5")]
+    [TestCase("5 1, 'a' 2, 'a' 3", "1 5")]
+    public async Task Select_StraysOfAnotherType_DoNotHideTheField(string points, string last)
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync(string.Concat(points.Replace('\'', '"').Split(", ").Select(point => $"m v={point}\n")));
+
+        Assert.That(await test.RunAsync("SELECT last(v) FROM m; SELECT * FROM m ORDER BY time DESC LIMIT 1"), Is.EqualTo($"m: {last}; m: {last}"));
+        Assert.That(await test.WarningsAsync("SELECT v FROM m"), Has.One.Contains("left out"));
+    }
+
     [Test]
     public async Task Select_TypesMixedInOneHour_KeepsWideIntegersAndWarnsOfBooleans()
     {

@@ -133,6 +133,7 @@ internal sealed class SelectPlanner(StatementContext context)
             foreach (Scope scope in _policies.InPolicy(_schema.DatabaseName(source.Database), source.Policy ?? context.Policy))
             {
                 _policies.WarnOfUnassigned(scope, range, other => _schema.Find(other, source, fields));
+                _policies.WarnOfUndeclared(scope, range, other => _schema.Find(other, source, fields));
                 Measurement[] found = [.. _schema.Find(scope, source, fields)];
                 if (source.Name is { } name && scope.MayHoldEarlierLines)
                 {

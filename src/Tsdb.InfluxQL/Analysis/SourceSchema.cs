@@ -91,7 +91,7 @@ internal sealed class SourceSchema(
         IEnumerable<FieldType> compared = _compared.Where(other => other.Name == name).Select(other => other.Type);
         IEnumerable<FieldType>[] choices =
             suits is null ? [compared, held, known] : [compared.Where(suits), held.Where(suits), known.Where(suits), held, known];
-        FieldType type = choices.First(types => types.Any()).Aggregate(FieldType.None, FieldTypes.Combine);
+        FieldType type = Choose(name, [.. choices.First(types => types.Any())], held);
         foreach (FieldType other in held.Where(other => other != type && !(other.IsNumber && type.IsNumber)))
         {
             string fate = other == FieldType.Bool && type.IsNumber && EntriesOf(name).All(entry => entry.NumericType != FieldType.Bool) && columns is []
@@ -110,6 +110,19 @@ internal sealed class SourceSchema(
         _ when other is Literal || op is { IsArithmetic: true, IsBitwise: false } => type => type.IsNumber,
         _ => null,
     };
+
+    // By precedence alone, one stray number would hide a field of strings, and one stray string a field of Booleans.
+    private FieldType Choose(string name, FieldType[] candidates, FieldType[] held)
+    {
+        FieldType preceding = candidates.Aggregate(FieldType.None, FieldTypes.Combine);
+        FieldType hidden = preceding.IsNumber ? FieldType.Text : preceding == FieldType.Text ? FieldType.Bool : FieldType.None;
+        return candidates.Contains(hidden) && held.Contains(hidden) && !_columns.Contains(name)
+            && measurements.Where(source => source.Fields.ContainsKey(name)).All(Prevails) ? hidden : preceding;
+
+        bool Prevails(Measurement source) => source.Fields[name].Types.IndexOf(hidden) == 0 && Tally(source, hidden).Outweighs(Tally(source, preceding));
+
+        ValueTally Tally(Measurement source, FieldType type) => schema.Tally(source, name, type == FieldType.Text, TagMatchers(source), condition.Range);
+    }
 
     private IEnumerable<FieldEntry> EntriesOf(string name) => measurements.Select(source => source.Fields.GetValueOrDefault(name)).OfType<FieldEntry>();
 

@@ -86,6 +86,24 @@ internal sealed class PolicyReader(StatementContext context)
         }
     }
 
+    /// <summary>Warns if a read of the default policy misses points whose writes named an undeclared one, which up to 0.3.0 meant the default.</summary>
+    public void WarnOfUndeclared(Scope scope, TimeRange range, Func<Scope, IEnumerable<Measurement>> find)
+    {
+        if (scope.Policy != scope.Schema.FindPolicy(scope.Owner, null)?.Label)
+        {
+            return;
+        }
+
+        foreach (PolicyEntry policy in Undeclared(scope).Where(policy => !policy.IsBase && scope.Schema.FindPolicy(scope.Owner, policy.Name) is null))
+        {
+            if (find(scope with { Policy = policy.Label }).Any(found => _schema.HasSeries(found, [], range)))
+            {
+                context.Notes.Warn($"points that were written to the undeclared retention policy {policy.Name} are left out: name it in FROM to read "
+                    + "them, and correct the writer, or declare it with CREATE RETENTION POLICY");
+            }
+        }
+    }
+
     private static StatementException NotFound(string? name) =>
         new($"retention policy not found: {(string.IsNullOrEmpty(name) ? "the database has no default policy" : name)}");
 

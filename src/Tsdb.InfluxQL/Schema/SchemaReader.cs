@@ -174,6 +174,18 @@ internal sealed class SchemaReader(StatementContext context)
         SeriesSelection Of(bool isTyped, TimeRange part) => Selection([.. measurement.Selector(field, isTyped), .. matchers], part);
     }
 
+    /// <summary>Reads a field's strings, or its other values, to count them.</summary>
+    public ValueTally Tally(Measurement measurement, string field, bool ofStrings, LabelMatcher[] matchers, TimeRange range)
+    {
+        SeriesSelection selection = Selection([.. measurement.Selector(measurement.Fields[field], ofStrings), .. matchers], range);
+        using ISeriesCursor cursor = (ofStrings ? Store.TypedSeries : Store.Series).Select(selection, context.Stop);
+        return ofStrings ? ValueTally.OfStrings(cursor) : ValueTally.OfFloats(cursor);
+    }
+
+    /// <summary>Returns true if a selector matches a sample or a string in a range.</summary>
+    public bool HasSample(LabelMatcher[] selector, TimeRange range) =>
+        HasSample(Store.Series, Selection(selector, range)) || HasSample(Store.TypedSeries, Selection(selector, range));
+
     /// <summary>Returns true if a series of a measurement has a tag. Fast if no series has such a label.</summary>
     public bool HasTag(Measurement measurement, string tag, TimeRange range) =>
         new LabelMatcher(MatchType.NotEqual, measurement.LabelOf(tag), "") is var present && HasSeries(measurement.Scope, present)
@@ -211,7 +223,7 @@ internal sealed class SchemaReader(StatementContext context)
             from name in fields
             where metrics.Contains(SchemaNames.MetricName(measurement, name)) && MayBeUnowned(scope, measurement, name)
             let types = known.GetValueOrDefault(name)?.Types ?? []
-            select KeyValuePair.Create(name, new FieldEntry(measurement, name, types.Add(FieldType.Float64), OwnsMetricName: true)));
+            select KeyValuePair.Create(name, new FieldEntry(measurement, name, types.Insert(0, FieldType.Float64), OwnsMetricName: true)));
     }
 
     // A list of labels would also count a chunk that only spans the range.

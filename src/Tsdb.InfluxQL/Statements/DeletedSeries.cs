@@ -17,6 +17,9 @@ namespace Tsdb.InfluxQL.Statements;
 internal sealed class DeletedSeries(DeleteStatement statement, TimeRange range, StatementContext context)
 {
     private const int MaxListedMetrics = 10;
+    private const string JobLabel = "job";
+
+    private static readonly LabelMatcher WithoutJob = new(MatchType.Equal, JobLabel, "");
 
     private readonly SchemaReader _schema = new(context) { IncludesRetained = true, IncludesRollups = true };
     private readonly Variable[] _variables = [.. statement.Condition?.Walk().OfType<Variable>().Distinct() ?? []];
@@ -65,15 +68,38 @@ internal sealed class DeletedSeries(DeleteStatement statement, TimeRange range, 
             context.Notes.Warn($"{name} is not a measurement, but the metric name of the field {owner.Name} of {owner.Measurement}");
         }
 
-        if (statement.Field is null && TagsOf(scope, name).SelectMany(tags => _schema.UnrecordedFields(scope, name, tags, range)).Distinct()
-            .Where(metric => !statement.Sources.Any(other => other.Pattern?.IsMatch(metric) ?? other.Name == metric)).ToArray() is [_, ..] metrics)
+        if (statement.Field is not null)
         {
-            // Outside of a database, a metric such as http_requests is a whole measurement as SHOW lists it, whatever other metrics start with its name.
-            bool isMetric = found is [_] && scope.CatalogName is "" && !scope.Schema.Measurements.ContainsKey(name);
-            context.Notes.Warn(isMetric ? Unrecorded(name, metrics) : throw new StatementException(Unrecorded(name, metrics)));
+            return found.Select(measurement => measurement.Only([statement.Field]));
         }
 
-        return statement.Field is null ? found : found.Select(measurement => measurement.Only([statement.Field]));
+        ReportUnrecordedFields(scope, name, found.FirstOrDefault());
+        return found;
+    }
+
+    // A metric m_f without a recorded field is either a field of m from before 0.3.0, or unrelated, as process_open_fds is to process.
+    private void ReportUnrecordedFields(Scope scope, string name, Measurement? found)
+    {
+        bool isRecorded = found is not null && scope.Schema.Measurements.ContainsKey(name);
+        if (isRecorded && scope.CatalogName is "" && scope.Schema.DeclaredPolicies.Values.SequenceEqual([PolicyEntry.Autogen]))
+        {
+            return; // the first line declared this policy, because there was no earlier data
+        }
+
+        // Scraped and OpenTelemetry metrics have a job, so they are not part of a measurement that never had one.
+        string[] metrics = isRecorded && !_schema.HasTag(found!, JobLabel, TimeRange.All) ? Metrics(WithoutJob) : Metrics();
+        if (metrics is [_, ..])
+        {
+            // Series without a database are mostly those of other protocols, which must not block the deletion.
+            bool areLikelyLines = scope.CatalogName is not "" || (scope.Database is null && found is null && Metrics(WithoutJob) is [_, ..]);
+            context.Notes.Warn(areLikelyLines ? throw new StatementException(Unrecorded(name, metrics)) : Unrecorded(name, metrics));
+        }
+
+        string[] Metrics(params LabelMatcher[] matchers) =>
+        [
+            .. TagsOf(scope, name).SelectMany(tags => _schema.UnrecordedFields(scope, name, [.. tags, .. matchers], range)).Distinct()
+                .Where(metric => !statement.Sources.Any(other => other.Pattern?.IsMatch(metric) ?? other.Name == metric)),
+        ];
     }
 
     private void RejectFields(Measurement measurement)

@@ -32,11 +32,14 @@ internal sealed class Deletions(StatementContext context)
 
         var series = new DeletedSeries(statement with { Condition = condition.Rest }, condition.Range, context);
         (Scope Scope, Measurement[] Found)[] scopes = [.. RequestScopes().Select(scope => (scope, series.Measurements(scope)))];
+        var shared = new SharedSeries(scopes[0].Scope, context.Database, context);
         Apply(
-            scopes.SelectMany(own => series.Selectors(own.Scope, own.Found)),
+            shared.Confine(scopes.SelectMany(own => series.Selectors(own.Scope, own.Found)), condition.Range),
             condition.Range,
             condition.Rest is not null ? [] : scopes.SelectMany(own => PeriodRemovals(
-                own.Scope, own.Found.Select(found => found.Name), period => condition.Range.Intersect(period.Range) == period.Range)));
+                own.Scope,
+                own.Found.Select(found => found.Name),
+                period => shared.Owns(period.Policy) && condition.Range.Intersect(period.Range) == period.Range)));
     }
 
     /// <summary>Returns the selectors of a deletion from one policy, for a caller whose response cannot carry warnings.</summary>
@@ -49,6 +52,8 @@ internal sealed class Deletions(StatementContext context)
 
         Scope scope = _schema.ScopesOf(database)[^1];
         PolicyEntry named = _policies.Get(scope, policy);
+        var shared = new SharedSeries(scope, database, context);
+        shared.RequireOwn(named);
         Scope[] parts = [.. _policies.LabeledPartOf(scope, named).Prepend(named).Select(part => scope with { Policy = part.Label })];
         var series = new DeletedSeries(statement, range, context);
         if (policy is not null)
@@ -56,7 +61,7 @@ internal sealed class Deletions(StatementContext context)
             _policies.WarnOfUnassigned(parts[0], range, series.Measurements);
         }
 
-        LabelMatcher[][] selectors = [.. parts.SelectMany(part => series.Selectors(part, series.Measurements(part)))];
+        LabelMatcher[][] selectors = shared.Confine(parts.SelectMany(part => series.Selectors(part, series.Measurements(part))), range);
         return context.Notes.Warnings is [var warning, ..] ? throw new StatementException(warning) : selectors;
     }
 
@@ -66,7 +71,11 @@ internal sealed class Deletions(StatementContext context)
         foreach (Measurement found in RequestScopes().SelectMany(new DeletedSeries(deletion, TimeRange.All, context).Measurements).ToArray())
         {
             IEnumerable<SchemaEntry> tag = found.Scope.Schema.DatabaseTags.Values.Where(entry => statement.Field is null && entry.Measurement == found.Name);
-            Apply(found.DeletionSelectors(), TimeRange.All, Removals(found.Scope, found.Fields.Values.Concat(tag)));
+            var shared = new SharedSeries(found.Scope, context.Database, context);
+            Apply(
+                shared.Confine(found.DeletionSelectors(), TimeRange.All),
+                TimeRange.All,
+                shared.IsUsedByOthers(found) ? [] : Removals(found.Scope, found.Fields.Values.Concat(tag)));
         }
     }
 
@@ -101,12 +110,16 @@ internal sealed class Deletions(StatementContext context)
             return;
         }
 
+        var shared = new SharedSeries(scope, statement.Database, context);
+        shared.RequireOwn(dropped);
+        LabelMatcher[][] all = [DeletedSeries.All(scope with { Policy = dropped.Label })];
+
         // A database without any policy would count as one of an earlier release.
         SchemaChange[] replacement = scope.Schema.DeclaredPolicies.Count == 1 && declared.Contains(dropped)
             ? [new(scope.CatalogName, PolicyEntry.Autogen with { IsBase = !_policies.Undeclared(scope).Any(own => own.Name == PolicyEntry.Autogen.Name) })]
             : [];
         IEnumerable<SchemaChange> periods = PeriodRemovals(scope, scope.Schema.Measurements.Keys, period => period.Policy == dropped.Label);
-        Apply([DeletedSeries.All(scope with { Policy = dropped.Label })], TimeRange.All, Removals(scope, [dropped]).Concat(replacement).Concat(periods));
+        Apply(dropped.IsBase ? shared.Confine(all, TimeRange.All) : all, TimeRange.All, Removals(scope, [dropped]).Concat(replacement).Concat(periods));
     }
 
     private static SchemaChange[] Removals(Scope scope, IEnumerable<SchemaEntry> entries) =>

@@ -77,6 +77,11 @@ internal sealed class Policies(StatementContext context)
                 context.RequireAdmin();
             }
 
+            if (options.DurationNs > 0 && options.DurationNs != policy.DurationNs)
+            {
+                new SharedSeries(scope, statement.Database, context).RequireOwn(policy);
+            }
+
             Store(scope, policies, policy, With(policy, options), options.Adopts);
         }
         else if (scope.MayHoldEarlierLines || policies.Any(other => other.Data == BaseData.Unassigned) || _policies.Find(scope, options.Name) is not null)
@@ -144,7 +149,8 @@ internal sealed class Policies(StatementContext context)
         PolicyEntry? written = _policies.Undeclared(scope).FirstOrDefault(found => found.Name == options.Name);
         PolicyEntry policy = written ?? PolicyEntry.Undeclared(scope.Owner, options.Name!) with
         {
-            IsQualified = scope.Owner.Length > 0 && (options.IsDefault || scope.Schema.DeclaredPolicies.ContainsKey(options.Name!)),
+            IsQualified = scope.Owner.Length > 0 && (options.IsDefault || scope.Schema.DeclaredPolicies.ContainsKey(options.Name!)
+                || _policies.HasData(scope, PolicyEntry.Undeclared("", options.Name!))),
             IsBase = options.IsDefault && policies.All(other => !other.IsBase || (other.Name, other.Data) == (PolicyEntry.Autogen.Name, BaseData.Own))
                 && !_policies.HasData(scope, PolicyEntry.Autogen),
         };

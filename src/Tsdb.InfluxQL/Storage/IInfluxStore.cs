@@ -19,6 +19,9 @@ internal interface IInfluxStore
     /// <summary>Whether series carry their database in a label. Otherwise all databases hold the same series.</summary>
     bool DatabasesAreLabels { get; }
 
+    /// <summary>True if <see cref="Databases"/> includes each database that has written to shared series.</summary>
+    bool ListsWrittenDatabases { get; }
+
     /// <summary>Whether the durations of retention policies expire data.</summary>
     bool EnforcesDurations { get; }
 

@@ -216,6 +216,7 @@ internal sealed partial class DatabaseHost(
         Query = options.Query.ToEngineOptions(queryMemory) with { Reads = reads },
         InfluxQL = options.Query.InfluxQL,
         AddDatabaseLabel = cluster.Options.Write.AddDatabaseLabel,
+        ListsWrittenDatabases = true,
         Relabeling = _relabeling,
         Ha = cluster.Options.Ingest.ToHaOptions(time),
         FileSystem = files,

@@ -60,7 +60,8 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
         WriteReport report = dialect.HasWriteModes && IsFlag(context.Request, InfluxDialect.AcceptPartialName, "false")
             ? await WriteAllOrNothingAsync(context, open, body.Reader, request)
             : await open.WriteLineProtocolAsync(body.Reader, request, context.RequestAborted);
-        foreach (string name in report.WrittenLines > 0 && database.Length > 0 ? report.Databases.Prepend(database) : report.Databases)
+        string written = database.Length > 0 || addsLabel ? database : SchemaNames.DefaultDatabase; // a deletion must know who shares the series
+        foreach (string name in report.WrittenLines > 0 && written.Length > 0 ? report.Databases.Prepend(written) : report.Databases)
         {
             await open.Databases.TryAddAsync(name); // beyond the limit, a database is stored but not listed
         }

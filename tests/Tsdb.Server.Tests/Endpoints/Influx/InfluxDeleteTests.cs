@@ -83,6 +83,29 @@ public sealed class InfluxDeleteTests
         Assert.That(((await DeleteAsync("", bucket: bucket)).Status, await RemainingAsync()), Is.EqualTo((status, remaining)));
     }
 
+    [TestCase("/write?db=b", "b", 204)]
+    [TestCase("/write?db=b", "c", 400)]
+    [TestCase("/write?db=b", "tsdb", 400)]
+    [TestCase("/write?db=c", "b", 400)]
+    [TestCase("/write", "b", 400)]
+    public async Task Delete_WhereDatabasesShareTheirSeries_IsOnlyForTheSoleDatabase(string otherWrite, string bucket, int status)
+    {
+        await _server.DisposeAsync();
+        _server = await RunningServer.StartAsync(("Write:AddDatabaseLabel", "false"));
+        await _server.WriteAsync("/write?db=b", "m,host=x v=1 1000000000");
+        await _server.WriteAsync(otherWrite, "m,host=y v=2 1000000000");
+        await _server.WriteAsync("/api/v1/import/prometheus?precision=s", "up 3 1\n");
+
+        Assert.That((await DeleteAsync("""_measurement="up" """, bucket: bucket)).Status, Is.EqualTo(400));
+        await _server.PostFormAsync("/query", ("q", "DELETE FROM up"));
+        Assert.That((await DeleteAsync("""_measurement="m" """, bucket: bucket)).Status, Is.EqualTo(status));
+        await _server.PostFormAsync("/query", ("db", bucket), ("q", "DROP MEASUREMENT m"));
+        Assert.That(await RemainingAsync(), Is.EqualTo(status == 204 ? "" : "1 2"));
+
+        await _server.PostFormAsync("/query", ("q", "DROP MEASUREMENT m"));
+        Assert.That(await RemainingAsync(), Is.Empty);
+    }
+
     [Test]
     public async Task Delete_Range_KeepsSamplesOutsideIt()
     {

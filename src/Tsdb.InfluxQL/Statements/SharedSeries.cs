@@ -1,0 +1,68 @@
+using Tsdb.InfluxQL.Schema;
+using Tsdb.InfluxQL.Storage;
+using Tsdb.InfluxQL.Values;
+using Tsdb.Model.Matching;
+using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
+
+namespace Tsdb.InfluxQL.Statements;
+
+/// <summary>Keeps a statement from deleting the rows of another database where databases are not labels. Elsewhere it has no effect.</summary>
+/// <remarks>The series of a policy with an owner are that database's. All others are shared, and do not record which database wrote them.</remarks>
+/// <param name="scope">The statement's scope.</param>
+/// <param name="database">The database that the request names, if any.</param>
+/// <param name="context">The statement's context.</param>
+internal sealed class SharedSeries(Scope scope, string? database, StatementContext context)
+{
+    private readonly SchemaReader _schema = new(context) { IncludesRetained = true, IncludesRollups = true };
+
+    private bool IsDefault => scope.Owner.Length == 0;
+
+    // An application writes to its default database, and its statements name that one implicitly.
+    private bool OwnsShared => context.Store.ListsWrittenDatabases
+        ? database is null || context.Store.Databases.DefaultIfEmpty(SchemaNames.DefaultDatabase).SequenceEqual([database])
+        : IsDefault;
+
+    private string[] Labels => field ??= scope.Database is not null ? [] : [.. _schema.ValuesOf(scope, SchemaNames.PolicyLabel, []).Union([""])];
+
+    /// <summary>Returns true if the database may delete the series with a value of the policy label.</summary>
+    public bool Owns(string label) => scope.Database is not null || (OwnerOf(label) is { Length: > 0 } owner ? owner == scope.Owner : OwnsShared);
+
+    /// <summary>Restricts selectors to the database's own series.</summary>
+    /// <exception cref="StatementException">They match shared rows, which may be the database's or not.</exception>
+    public LabelMatcher[][] Confine(IEnumerable<LabelMatcher[]> selectors, TimeRange range)
+    {
+        LabelMatcher[][] all = [.. selectors];
+        if (In(all, label => OwnerOf(label) is "" && !OwnsShared).Any(selector => _schema.HasSample(selector, range))
+            || In(all, label => label is "" && !IsDefault).Any(selector => _schema.UnownedMetrics(scope, selector, range).Any()))
+        {
+            throw new StatementException($"all databases share their series in this data directory, so the rows may not be those of {database}: "
+                + "to delete them from all databases, send an InfluxQL statement without a database");
+        }
+
+        return Labels.All(Owns) ? all : [.. In(all, Owns)];
+    }
+
+    /// <summary>Returns true if a measurement has rows that the database cannot delete.</summary>
+    public bool IsUsedByOthers(Measurement measurement) =>
+        In(measurement.DeletionSelectors(), label => !Owns(label)).Any(selector => _schema.HasSample(selector, TimeRange.All));
+
+    /// <summary>Fails for a labeled policy that the database can read, but must not drop or shorten.</summary>
+    public void RequireOwn(PolicyEntry policy)
+    {
+        string owner = OwnerOf(policy.Label);
+        if (!policy.IsBase && owner != scope.Owner && !Owns(policy.Label))
+        {
+            throw new StatementException(
+                $"the retention policy {policy.Name} belongs to the database {(owner is "" ? SchemaNames.DefaultDatabase : owner)}: name that one after ON");
+        }
+    }
+
+    // The label of an undeclared policy is owner/name.
+    private string OwnerOf(string label) => scope.Schema.DeclaredPolicies.GetValueOrDefault(label)?.Owner ?? label[..Math.Max(0, label.LastIndexOf('/'))];
+
+    private IEnumerable<LabelMatcher[]> In(IEnumerable<LabelMatcher[]> selectors, Func<string, bool> isWanted) =>
+        Labels.Where(isWanted).ToArray() is [_, ..] labels
+            ? selectors.Select(selector => (LabelMatcher[])[.. selector, LabelMatcher.OneOf(SchemaNames.PolicyLabel, labels)])
+            : [];
+}
