@@ -95,7 +95,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var periods = new GracePeriods(options.RetentionGrace, options.Tier?.Grace, options.Tier?.After);
         var history = new RetentionHistory(files, directory.Path, periods, clock, services.Time, _log);
         var sequence = new SequenceCounter();
-        var logged = new LoggedRetention(_state, sequence, history);
+        var logged = new LoggedRetention(_state, sequence, history, new RollupHold(options.RollupRules));
         var tenantRetention = new TenantRetention(history, _changes);
         var policies = new PolicyRetention(options.EnforceRetentionPolicies, history, _changes, _log);
         PublishedBlocks published = Own(

@@ -104,6 +104,62 @@ public sealed class RollupTests
         Assert.That(result.Statistics.SamplesRead, Is.LessThan(5000), "one day of samples, plus a few per step");
     }
 
+    [Test]
+    public async Task Expiry_WritesHaveStopped_RollsUpFirst([Values(1, 72)] int retentionHours, [Values] bool isStoppedMeanwhile)
+    {
+        var files = new InMemoryFileSystem();
+        _time.Advance(TimeSpan.FromHours(6));
+        TimeSeriesDatabase db = await OpenAsync(files, TimeSpan.FromHours(retentionHours), Hourly);
+        await WriteAsync(db, minutesAgo: [40, 30, 20]);
+        await (isStoppedMeanwhile ? db.DisposeAsync() : ValueTask.CompletedTask);
+        for (int step = 0; step < 9; step++)
+        {
+            _time.Advance(TimeSpan.FromHours(11));
+            await (isStoppedMeanwhile ? Task.CompletedTask : db.CompactAsync());
+        }
+
+        await using TimeSeriesDatabase later = isStoppedMeanwhile ? await OpenAsync(files, TimeSpan.FromHours(retentionHours), Hourly) : db;
+        for (int step = 0; step < 3; step++)
+        {
+            await later.CompactAsync();
+            _time.Advance(TimeSpan.FromHours(13)); // a jump of the clock is trusted after a day
+        }
+
+        Assert.That(Count(later), Is.EqualTo(3));
+        Assert.That(files.List("/data/blocks"), Has.Count.EqualTo(1), "only the rollups remain");
+    }
+
+    [Test]
+    public async Task Expiry_LateSampleInPartlyExpiredDay_KeepsTheExpiredOnesInItsRollup()
+    {
+        await using TimeSeriesDatabase db = await OpenAsync(new InMemoryFileSystem(), TimeSpan.FromDays(3), Hourly);
+        const int horizon = 3 * 24 * 60;
+        await WriteAsync(db, minutesAgo: [horizon - 10, horizon - 20, horizon - 50, 0]);
+        await db.CompactAsync();
+        _time.Advance(TimeSpan.FromMinutes(30));
+        await db.CompactAsync();
+
+        await WriteAsync(db, minutesAgo: [horizon - 10]);
+        await db.CompactAsync();
+
+        Assert.That(Count(db), Is.EqualTo(5));
+    }
+
+    private static double Count(TimeSeriesDatabase db)
+    {
+        using QueryResult result = db.Query("count_over_time(m[10d])", (FirstDay + DayCount + 1) * DayNs / 1_000_000);
+        ResultSeries.PointEnumerator points = result.Series.Single().GetEnumerator();
+        points.MoveNext();
+        return points.Current.Value;
+    }
+
+    private async Task WriteAsync(TimeSeriesDatabase db, int[] minutesAgo)
+    {
+        var batch = new SampleBatch();
+        Array.ForEach(minutesAgo, minutes => batch.Add(Series[0], (_time.GetUtcNow().ToUnixTimeMilliseconds() * 1_000_000) - (minutes * MinuteNs), 1));
+        await db.WriteAsync(batch);
+    }
+
     // A counter that grows by 1 per minute. Only hourly rollups remain of its first days.
     private async Task<TimeSeriesDatabase> OpenWithExpiredSamplesAsync()
     {

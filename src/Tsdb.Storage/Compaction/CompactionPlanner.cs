@@ -20,13 +20,14 @@ namespace Tsdb.Storage.Compaction;
 /// <param name="masks">The samples that compaction drops.</param>
 /// <param name="hidden">Finds heavily masked blocks.</param>
 /// <param name="retention">Decides what has expired.</param>
+/// <param name="backlog">Keeps samples until they are rolled up.</param>
 /// <param name="picker">Picks the compactions of local blocks.</param>
 /// <param name="tierWindows">What is due for the storage tier; null if there is none.</param>
 /// <param name="time">The clock.</param>
 /// <param name="log">Logs blocks that are excluded from compaction.</param>
 internal sealed class CompactionPlanner(
-    PublishedBlocks published, Shard[] shards, SampleMasks masks, HiddenBlocks hidden, LoggedRetention retention, CompactionPicker picker,
-    TierWindows? tierWindows, TimeProvider time, ILogger log)
+    PublishedBlocks published, Shard[] shards, SampleMasks masks, HiddenBlocks hidden, LoggedRetention retention, RollupBacklog backlog,
+    CompactionPicker picker, TierWindows? tierWindows, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan RetryTierAfter = TimeSpan.FromMinutes(1);
 
@@ -57,7 +58,8 @@ internal sealed class CompactionPlanner(
 
         // A replica whose clock is behind must roll up what the primary expires.
         long nowNs = Math.Max(Timestamps.FromDateTimeOffset(time.GetUtcNow()), Timestamps.FromDateTimeOffset(retention.Last.Policy.Time));
-        return _rollups.Next([.. eligible.Select(block => block.Meta)], corrupt, nowNs) is { } job
+        backlog.Review(_rollups, nowNs);
+        return _rollups.Next([.. eligible.Select(block => block.Meta)], corrupt, nowNs, backlog.UrgentBeforeNs) is { } job
             ? new PlannedCompaction(job, InputsOf(job, eligible), published.Rollups.Removable, [], published.Rollups.Blocks)
             : null;
     }
@@ -156,7 +158,7 @@ internal sealed class CompactionPlanner(
         // Rollups expire by whole blocks, so hidden ones would reappear in a block with later ones.
         foreach (IReadOnlyList<Block> run in CompactableRuns.Of(blocks, block => IsCorrupt(block) || published.Rollups.IsHidden(block), set.Excluded))
         {
-            long keptFromNs = run.Min(block => set == published.Samples ? retention.Of(block.Meta).OldestKeptNs : (long?)null) ?? long.MinValue;
+            long keptFromNs = run.Min(block => set == published.Samples ? retention.OldestKeptNs(block.Meta) : (long?)null) ?? long.MinValue;
             if (pick([.. run.Select(block => block.Meta)], keptFromNs) is { } job)
             {
                 IReadOnlyList<Block> inputs = InputsOf(job, run);

@@ -89,7 +89,8 @@ internal sealed class CompactionWorker : IAsyncDisposable
             picker.IsLeftOut = TierWindows.Includes;
         }
 
-        _planner = new CompactionPlanner(published, shards, masks, _hidden, decider.Logged, picker, TierWindows, time, log);
+        var backlog = new RollupBacklog(published, shards, retention, decider.Logged.Hold, sequence);
+        _planner = new CompactionPlanner(published, shards, masks, _hidden, decider.Logged, backlog, picker, TierWindows, time, log);
         _expiry = new BlockExpiry(published, decider.Logged, grace.History.Clock, log);
         _throttle = new CompactionThrottle(sequence, time);
         _idleDecoders = new IdleDecoders(published.Samples, time);
@@ -265,9 +266,19 @@ internal sealed class CompactionWorker : IAsyncDisposable
     {
         _tombstones.Record(); // retries an earlier failed write
         CommitPending();
-        CompactAll(_planner.NextToRollUp, cancellationToken); // before the samples expire
-        _expiry.DropExpired(keepsTiered: _planner.AvoidsTier && _published.Rollups.Rules.Count > 0); // they may not be rolled up yet
-        _expiry.DropHidden(_hidden.FullyHidden());
+        try
+        {
+            CompactAll(_planner.NextToRollUp, cancellationToken);
+        }
+        finally
+        {
+            // A rollup that has no room must not keep the other days from expiring.
+            if (_pending is null && !cancellationToken.IsCancellationRequested)
+            {
+                _expiry.DropExpired();
+                _expiry.DropHidden(_hidden.FullyHidden());
+            }
+        }
     }
 
     private void Reclaim(Func<PlannedCompaction?> next, CancellationToken cancellationToken)

@@ -50,16 +50,17 @@ internal sealed class HiddenBlocks(PublishedBlocks published, SampleMasks masks,
     private Finding? Find(Block block)
     {
         ExpiryHorizons horizons = retention.Of(block.Meta); // before the mask, so that a concurrent change invalidates the finding
+        long heldFromNs = retention.Hold.FromNs(block.Meta, horizons);
         if ((block.Meta.RollupNs > 0 ? published.Rollups.Removable : masks).Of(block) is not { } mask)
         {
             return null;
         }
 
-        if (!_found.TryGetValue(block, out Finding? known) || known.Deletions != tombstones.Last || known.Horizons != horizons)
+        if (!_found.TryGetValue(block, out Finding? known) || known.Deletions != tombstones.Last || known.Horizons != horizons || known.HeldFromNs != heldFromNs)
         {
             // The rows of virtual shards that have moved stay in the tier anyway, for the shard group that has them now.
             long moved = block.IsTiered && deleted.In(block) is { Shards.IsEmpty: false } deletions ? Count(block, deletions.Shards) : 0;
-            known = new Finding(Count(block, mask), moved, tombstones.Last, horizons);
+            known = new Finding(Count(block, mask), moved, tombstones.Last, horizons, heldFromNs);
             _found.AddOrUpdate(block, known);
         }
 
@@ -106,5 +107,5 @@ internal sealed class HiddenBlocks(PublishedBlocks published, SampleMasks masks,
         return hidden.Overlaps(entry.Range) ? Math.Clamp((long)(entry.Column.Count * share), 1, Math.Max(1, entry.Column.Count - 1)) : 0;
     }
 
-    private sealed record Finding(long HiddenCount, long MovedCount, SequenceNumber Deletions, ExpiryHorizons Horizons);
+    private sealed record Finding(long HiddenCount, long MovedCount, SequenceNumber Deletions, ExpiryHorizons Horizons, long HeldFromNs);
 }

@@ -21,24 +21,25 @@ internal sealed class RollupPicker(RollupSet set)
     /// <param name="blocks">The eligible blocks of raw samples, which must contain every write up to their last one.</param>
     /// <param name="corrupt">Time ranges that cannot be rolled up because of unreadable samples.</param>
     /// <param name="nowNs">The current time. Days complete according to the latest sample, capped at this time.</param>
-    public CompactionJob? Next(IReadOnlyList<BlockMeta> blocks, IReadOnlyList<TimeRange> corrupt, long nowNs)
+    /// <param name="urgentBeforeNs">A day that starts before this time waits neither for later samples nor for a compaction, which may never come.</param>
+    public CompactionJob? Next(IReadOnlyList<BlockMeta> blocks, IReadOnlyList<TimeRange> corrupt, long nowNs, long urgentBeforeNs)
     {
         if (blocks.Count == 0)
         {
             return null;
         }
 
-        // Allow for slightly late samples.
-        long latestNs = Timestamps.AddSaturating(Math.Min(blocks.Max(block => block.Range.MaxTimeNs), nowNs), -TimeWindow.LengthNs);
-        long openDay = Days.StartOf(latestNs);
+        long openDay = OpenDayAt(Math.Min(blocks.Max(block => block.Range.MaxTimeNs), nowNs));
+        urgentBeforeNs = Math.Min(urgentBeforeNs, OpenDayAt(nowNs));
         foreach (IGrouping<long, RollupRule> resolution in set.Rules.GroupBy(rule => rule.ResolutionNs))
         {
             Block[] rollups = RollupsOf(resolution.Key);
-            foreach (BlockMeta block in blocks.Where(block => block.Level > 0).OrderBy(block => block.Range.MinTimeNs))
+            foreach (BlockMeta block in blocks.OrderBy(block => block.Range.MinTimeNs))
             {
+                long dueBeforeNs = block.Level > 0 ? Math.Max(openDay, urgentBeforeNs) : urgentBeforeNs;
                 foreach (RollupRule rule in resolution.Where(rule => !block.RolledUp.Contains(rule.Name)))
                 {
-                    long[] days = [.. Days.In(block.Range).TakeWhile(day => day < openDay).SkipWhile(IsKnown).TakeWhile(day => !IsKnown(day))];
+                    long[] days = [.. Days.In(block.Range).TakeWhile(day => day < dueBeforeNs).SkipWhile(IsKnown).TakeWhile(day => !IsKnown(day))];
                     if (days.Length > 0)
                     {
                         return JobOf(blocks, [.. resolution], rollups, days);
@@ -52,6 +53,19 @@ internal sealed class RollupPicker(RollupSet set)
 
         return null;
     }
+
+    /// <summary>Returns the first day that is not complete at a time, allowing for slightly late samples.</summary>
+    public static long OpenDayAt(long timeNs) => Days.StartOf(Timestamps.AddSaturating(timeNs, -TimeWindow.LengthNs));
+
+    /// <summary>Returns the days for which some blocks have samples that are not rolled up by every rule, with repetitions.</summary>
+    public IEnumerable<long> PendingDays(IReadOnlyList<BlockMeta> blocks) =>
+        from rule in set.Rules
+        let rollups = RollupsOf(rule.ResolutionNs)
+        from block in blocks
+        where !block.RolledUp.Contains(rule.Name)
+        from day in Days.In(block.Range)
+        where set.WatermarkOf(rollups, rule.Name, day) < block.MaxSequence
+        select day;
 
     /// <summary>The rules by which all samples of some blocks are rolled up, by name.</summary>
     public IReadOnlyList<string> RolledUpIn(IReadOnlyList<BlockMeta> blocks) => [.. set.Rules

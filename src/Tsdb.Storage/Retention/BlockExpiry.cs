@@ -19,13 +19,12 @@ internal sealed class BlockExpiry(PublishedBlocks published, LoggedRetention ret
         published.Sets.SelectMany(set => set.All.Select(block => block.Meta).Concat(set.Excluded.Select(block => block.Meta).OfType<BlockMeta>()));
 
     /// <summary>Retries failed deletions, deletes expired blocks, and then deletes the oldest blocks while the size limit is exceeded.</summary>
-    /// <param name="keepsTiered">True to keep the tiered blocks that have expired.</param>
-    public void DropExpired(bool keepsTiered)
+    public void DropExpired()
     {
         clock.Save();
         published.Files.Obsolete.Retry();
         published.Rollups.HideExpired(clock);
-        BlockMeta[] old = [.. MetasOf(published).Where(block => (block.Tier is null || !keepsTiered) && retention.Of(block).IsExpired(block))];
+        BlockMeta[] old = [.. MetasOf(published).Where(retention.MayRemove)];
         if (old.Length > 0)
         {
             Drop(old);

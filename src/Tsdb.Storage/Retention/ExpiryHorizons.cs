@@ -43,6 +43,9 @@ internal sealed class ExpiryHorizons
     /// <summary>The raw samples of all series have expired before this time.</summary>
     public long OldestKeptNs => _samples.Length == 0 ? long.MinValue : _samples.Min(policy => policy.OldestKeptTimestampNs);
 
+    /// <summary>The oldest kept time of each finite limit of raw samples.</summary>
+    public IEnumerable<long> OfSamples => _samples.SelectMany(policy => policy.OldestKeptByRule()).Where(keptNs => keptNs != long.MinValue);
+
     /// <summary>No raw sample has expired from this time on.</summary>
     public long AllKeptFromNs => _samples.Concat(_policies).SelectMany(policy => policy.OldestKeptByRule()).Append(_tenants.AllKeptFromNs).Max();
 
@@ -70,9 +73,12 @@ internal sealed class ExpiryHorizons
         : _periods.TryGetValue(new RollupScope(block.RollupNs), out TimeSpan kept)
             && RollupSet.IsExpired(block, kept, Timestamps.FromDateTimeOffset(_clock.GetUtcNow()));
 
-    /// <summary>Masks the expired data of a block.</summary>
-    public ISeriesMask? MaskOf(Block block) =>
-        SampleMasks.Join(WithRollups.Of(block), block.Meta.RollupNs > 0 ? null : Intersect(Array.ConvertAll(_sampleMasks, origin => origin.MaskOf(block))));
+    /// <summary>Masks the expired data of a block, except for the samples that wait for their rollups.</summary>
+    public ISeriesMask? MaskOf(Block block, RollupHold? hold = null)
+    {
+        ISeriesMask? samples = block.Meta.RollupNs > 0 ? null : Intersect(Array.ConvertAll(_sampleMasks, origin => origin.MaskOf(block)));
+        return SampleMasks.Join(WithRollups.Of(block), hold is null ? samples : hold.Apply(samples, block, this));
+    }
 
     private static ISeriesMask? Intersect(ISeriesMask?[] masks) =>
         masks.Length == 0 ? null : masks.Aggregate((left, right) => left is null || right is null ? null : new EarlierMask(left, right));

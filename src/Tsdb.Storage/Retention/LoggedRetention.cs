@@ -18,13 +18,16 @@ namespace Tsdb.Storage.Retention;
 /// <param name="state">Holds the decision.</param>
 /// <param name="sequence">Numbers the local writes.</param>
 /// <param name="history">Voids a decision when a limit is extended.</param>
-internal sealed class LoggedRetention(StateLog state, SequenceCounter sequence, RetentionHistory history) : IMaskOrigin
+/// <param name="hold">Keeps the samples that wait for their rollups.</param>
+internal sealed class LoggedRetention(StateLog state, SequenceCounter sequence, RetentionHistory history, RollupHold hold) : IMaskOrigin
 {
     private volatile Adopted _adopted = new(RetentionDecision.None, default, 0);
     private (SequenceNumber Earlier, SequenceNumber Last) _heartbeats; // the last write at each; guarded by the state log's lock
 
     /// <summary>Masks only what may be removed together with its rollups.</summary>
     public IMaskOrigin WithRollups => new RollupOrigin(this);
+
+    public RollupHold Hold => hold;
 
     /// <summary>The decision in force.</summary>
     public RetentionDecision Last => Covering(default);
@@ -71,11 +74,21 @@ internal sealed class LoggedRetention(StateLog state, SequenceCounter sequence, 
     public RetentionDecision Covering(SequenceNumber write) =>
         _adopted is var adopted && write <= adopted.Through && adopted.Extensions == history.Extensions ? adopted.Decision : RetentionDecision.None;
 
-    /// <summary>Returns what may be removed from a block. Another decision gives another object.</summary>
+    /// <summary>Returns what has expired in a block. Another decision gives another object.</summary>
     public ExpiryHorizons Of(BlockMeta block) => Covering(block.MaxSequence).Of(block);
 
+    /// <summary>Returns the time before which all raw samples of a block may be removed.</summary>
+    public long OldestKeptNs(BlockMeta block)
+    {
+        ExpiryHorizons horizons = Of(block);
+        return Math.Min(horizons.OldestKeptNs, hold.FromNs(block, horizons));
+    }
+
+    /// <summary>Returns true if a whole block may be removed.</summary>
+    public bool MayRemove(BlockMeta block) => block.RollupNs > 0 ? Of(block).IsExpired(block) : block.Range.MaxTimeNs < OldestKeptNs(block);
+
     /// <inheritdoc/>
-    public ISeriesMask? MaskOf(Block block) => Of(block.Meta).MaskOf(block);
+    public ISeriesMask? MaskOf(Block block) => Of(block.Meta).MaskOf(block, hold);
 
     /// <inheritdoc/>
     public ISeriesMask? MaskOf(SeriesTable series, TimeRange held) => null;

@@ -20,13 +20,13 @@ internal sealed class RuleRows
     /// <summary>Returns the index of the rule that applies to a series.</summary>
     public int RuleOf(uint row) => _ruleOfRow.Length == 0 ? Present[0] : _ruleOfRow[row];
 
-    /// <summary>Finds the rule of every row of a block.</summary>
-    public static RuleRows Of(Block block, IReadOnlyList<RetentionRule> rules)
+    /// <summary>Finds the rule of every row of a block. Typed series that are not included get the default.</summary>
+    public static RuleRows Of(Block block, IReadOnlyList<RetentionRule> rules, bool includesTyped = true)
     {
         byte[] ruleOfRow = new byte[block.SeriesCount];
         ruleOfRow.AsSpan().Fill((byte)rules.Count);
         var matches = new PostingBuffer();
-        foreach (SeriesNamespace labels in SeriesNamespace.In(block).Append(SeriesNamespace.Default))
+        foreach (SeriesNamespace labels in SeriesNamespace.In(block).Append(SeriesNamespace.Default).Where(labels => includesTyped || !labels.IsTyped))
         {
             foreach ((int index, RetentionRule rule) in rules.Index().Reverse().Where(entry => (entry.Item.Tenant ?? labels.Tenant) == labels.Tenant))
             {

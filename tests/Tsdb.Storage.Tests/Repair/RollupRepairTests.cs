@@ -43,14 +43,14 @@ public sealed class RollupRepairTests
     {
         BlockMeta before = OldestBlock(ofRollups: false);
         await _pair.CorruptAsync($"/data/blocks/{before.Id}", wholeBlock: true);
-        _time.Advance(TimeSpan.FromHours(2));
+        _time.Advance(TimeSpan.FromHours(26)); // series with rollups are removed by whole days
         await _pair.Peer.Engine.ReclaimAsync(CancellationToken.None); // the peer omits only what a logged decision has expired
 
         await _pair.HealAsync();
 
         BlockMeta after = OldestBlock(ofRollups: false);
         Assert.That(after.RolledUp, Is.EqualTo(before.RolledUp));
-        Assert.That((after.Range, after.SampleCount), Is.EqualTo((before.Range with { MinTimeNs = 2 * HourNs }, before.SampleCount - 1)));
+        Assert.That((after.Range, after.SampleCount), Is.EqualTo((before.Range with { MinTimeNs = 25 * HourNs }, before.SampleCount - 24)));
         await _pair.AssertRepairedAsync();
     }
 

@@ -105,7 +105,7 @@ public sealed class RollupSourceTests
         Assert.That(CountsOf(harness, HourNs).Take(4 * 24), Is.EqualTo(Enumerable.Repeat(60.0, 4 * 24)));
 
         await harness.Engine.DeleteAsync([Prod], new TimeRange((FirstDay * DayNs) + HourNs + 1, (FirstDay * DayNs) + HourNs + 1), CancellationToken.None);
-        Assert.That(CountsOf(harness, HourNs), Has.Count.EqualTo((4 * 24) - 1), "a rollup with deleted samples is dropped if it cannot be rebuilt");
+        Assert.That(CountsOf(harness, HourNs), Has.Count.EqualTo((5 * 24) - 1), "a rollup with deleted samples is dropped if it cannot be rebuilt");
 
         _time.Advance(TimeSpan.FromDays(20));
         await harness.Engine.CompactAsync(CancellationToken.None);
@@ -147,7 +147,7 @@ public sealed class RollupSourceTests
         await harness.WriteAsync((LabelSet.OfMetric("other"), (FirstDay * DayNs) + 2, 0));
         await harness.Engine.CompactAsync(CancellationToken.None);
 
-        Assert.That(CountsOf(harness, HourNs), Is.EqualTo(Enumerable.Repeat(60.0, 4 * 24)));
+        Assert.That(CountsOf(harness, HourNs), Is.EqualTo(Enumerable.Repeat(60.0, 5 * 24)));
     }
 
     [Test]
