@@ -27,6 +27,7 @@ using Tsdb.Storage.Selecting;
 using Tsdb.Storage.Snapshots;
 using Tsdb.Storage.State;
 using Tsdb.Storage.StateFiles;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Statistics;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Tenants;
@@ -211,6 +212,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
     // Returns whether databases are labels. That is decided before the first MANIFEST commit, after which the directory no longer counts as new.
     private bool Initialize(IFileSystem files, ManifestKeeper manifest)
     {
+        Lineage.TryAddRun(files, directory, manifest.State, services.Time.GetUtcNow());
         if (manifest.State.ShardCount == 0)
         {
             if (options.LabelsDatabasesWhenNew && !DatabaseFile.AreLabelsIn(files, directory.Path))

@@ -107,6 +107,7 @@ internal static class StateFileTable
         new(BootstrapSecret.FileName, LossPolicy.Ignore),
         new("RESTORE", LossPolicy.Ignore),
         new("BACKED_UP-*", LossPolicy.Ignore),
+        new(Lineage.Name, LossPolicy.Ignore),
         new("CLOCK-*", LossPolicy.Ignore),
         new("*.reserve", LossPolicy.Ignore),
         new("*.tmp", LossPolicy.Ignore) { IsNodeLocal = true }, // the server may be writing one during a resync

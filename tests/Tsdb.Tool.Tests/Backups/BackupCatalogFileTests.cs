@@ -1,4 +1,5 @@
 using Tsdb.Model.Errors;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Testing.Files;
 using Tsdb.Tool.Backups;
 
@@ -35,6 +36,20 @@ public sealed class BackupCatalogFileTests
 
         Assert.That((catalog.Origin!.Source, catalog.Origin.Quarantine.Single(), catalog.HasCorruption), Is.EqualTo(("7c1e90b2a4f3", "SCHEMA-1", true)));
         Assert.That(BackupCatalogFile.Encode(catalog), Is.EqualTo(example));
+    }
+
+    [Test]
+    public void Lineage_DocumentedExample_RoundTrips()
+    {
+        byte[] example = System.Text.Encoding.UTF8.GetBytes(FormatDocument.Fenced("```json lineage\n"));
+        var disk = new Testing.Files.InMemoryFileSystem();
+        disk.CreateDirectory("/data");
+        disk.WriteAllBytes("/data/LINEAGE", example);
+
+        Lineage lineage = Lineage.TryRead(disk, "/data")!;
+
+        Assert.That(lineage.Runs[^1], Is.EqualTo(("5be0c19d44a7f203", 812UL)));
+        Assert.That(lineage.Encode(), Is.EqualTo(example));
     }
 
     [TestCase("MANIFEST", "../../etc/passwd")]

@@ -121,6 +121,66 @@ public sealed class BackupKeepTests
     }
 
     [Test]
+    public async Task Keep_NightlyCopies_ContinueOneSourceUntilTheOriginalIsReverted([Values] bool isSamePath)
+    {
+        Copy("data", "image");
+        string last = "";
+        for (int night = 0; night < 3; night++)
+        {
+            last = await BackUpCopyAsync();
+            AssertBackups(_first, last);
+        }
+
+        Array.ForEach(Directory.GetFiles(_directory["data"], "*", SearchOption.AllDirectories), File.Delete);
+        Copy("image", "data");
+        for (int run = 0; run < 4; run++)
+        {
+            await WriteAsync("data");
+        }
+
+        AssertBackups(_first, last, await BackUpCopyAsync());
+
+        async Task<string> BackUpCopyAsync()
+        {
+            await WriteAsync("data");
+            string copy = isSamePath ? "copy" : $"copy{_writes}";
+            Copy("data", copy);
+            string name = await KeepOneAsync(copy);
+            Directory.Delete(_directory[copy], recursive: true);
+            return name;
+        }
+    }
+
+    [Test]
+    public async Task Restore_AfterEarlierRestores_ChoosesTheNewest([Values] bool isSamePath)
+    {
+        string data = "data";
+        for (int loss = 0; loss < 3; loss++)
+        {
+            string[] expected = await ReadAsync(data);
+            Directory.Delete(_directory[data], recursive: true);
+            data = isSamePath ? data : $"data{loss}";
+            Assert.That(await RunAsync("restore", Store, _directory[data]), Is.Zero);
+            Assert.That(await ReadAsync(data), Is.EqualTo(expected));
+            await KeepOneAsync(data);
+            await WriteAsync(data);
+            await KeepOneAsync(data);
+        }
+
+        Assert.That(Names, Has.Length.EqualTo(isSamePath ? 1 : 4));
+    }
+
+    [Test]
+    public async Task Restore_OriginalAndRestoredBothContinue_NeedsAChoice()
+    {
+        await RunAsync("restore", Store, _directory["staging"]);
+        await KeepOneAsync("staging");
+        await KeepOneAsync("data");
+
+        await AssertRejectedAsync("several sources", "restore", Store, _directory["restored"]);
+    }
+
+    [Test]
     public async Task Keep_NamedSource_SpansDirectories()
     {
         await WriteAsync("other");

@@ -117,7 +117,8 @@ public sealed class BackupVerbTests
 
     // The lock file, clock markers and space reservation files are not backed up; the database recreates them when it opens the directory.
     private static bool IsBackedUp(string path) =>
-        Path.GetFileName(path) != "LOCK" && !Path.GetFileName(path).StartsWith("CLOCK-", StringComparison.Ordinal) && Path.GetExtension(path) != ".reserve";
+        Path.GetFileName(path) is not ("LOCK" or "LINEAGE") && !Path.GetFileName(path).StartsWith("CLOCK-", StringComparison.Ordinal)
+        && Path.GetExtension(path) != ".reserve";
 
     private static Task<int> RunAsync(Command verb, params string[] arguments) =>
         verb.Parse(arguments).InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false });

@@ -65,6 +65,19 @@ internal static partial class BackupCatalogFile
         }
 
         json.WriteEndArray();
+        if (origin.Point is { } point)
+        {
+            json.WriteString("run"u8, point.Run);
+            json.WriteNumber("sequence"u8, point.Sequence);
+            json.WriteString("fingerprint"u8, point.Fingerprint);
+            json.WriteBoolean("copy"u8, point.IsCopy);
+        }
+
+        if (origin.Predecessor is { } predecessor)
+        {
+            json.WriteString("predecessor"u8, predecessor);
+        }
+
         json.WriteEndObject();
     }
 
@@ -72,7 +85,13 @@ internal static partial class BackupCatalogFile
         Text(member, "name"),
         Text(member, "location"),
         member.GetProperty("asOf"u8).GetDateTimeOffset(),
-        [.. member.GetProperty("quarantine"u8).EnumerateArray().Select(entry => entry.ToString())]);
+        [.. member.GetProperty("quarantine"u8).EnumerateArray().Select(entry => entry.ToString())])
+    {
+        Point = member.TryGetProperty("run"u8, out JsonElement run)
+            ? new(run.ToString(), member.GetProperty("sequence"u8).GetUInt64(), Text(member, "fingerprint"), member.GetProperty("copy"u8).GetBoolean())
+            : null,
+        Predecessor = member.TryGetProperty("predecessor"u8, out JsonElement predecessor) ? predecessor.ToString() : null,
+    };
 
     private static void WriteFile(Utf8JsonWriter json, BackupFile file)
     {

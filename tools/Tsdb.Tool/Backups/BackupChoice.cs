@@ -25,6 +25,10 @@ internal static class BackupChoice
                group backup by backup.Origin?.Source into ofSource
                select ofSource.Last(),
         ];
+
+        // A source that another one continues from its last backup is the earlier part of the same history.
+        ListedBackup[] continued = [.. newest.Where(backup => newest.Any(other => other.Origin?.Predecessor == backup.Name))];
+        newest = newest.Length - continued.Length == 1 ? [.. newest.Except(continued)] : newest;
         if (newest.Length > 1)
         {
             throw new ObjectStoreException(
@@ -38,6 +42,11 @@ internal static class BackupChoice
         {
             throw new ObjectStoreException(
                 $"Backup {unreadable.Name} may be the newest, but its catalog is unreadable: choose another with --backup. {unreadable.Error!.Message}");
+        }
+
+        foreach (ListedBackup backup in continued)
+        {
+            warn($"A restored or copied directory continued source {backup.Origin?.Source}. For the state before that, use --backup {backup.Name}.");
         }
 
         if (source is null && all.Count > current.Length)

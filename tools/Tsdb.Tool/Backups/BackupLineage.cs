@@ -1,21 +1,22 @@
-using System.IO.Hashing;
+using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Objects;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Retention;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Tool.Backups;
 
 /// <summary>Decides whether the next backup of a data directory continues a source, and so may delete its backups, or starts a new one.</summary>
 /// <remarks>
 /// The evidence is a receipt: an empty file in the data directory whose name holds the directory's fingerprint, the source and its last backup
-/// (docs/formats.md#backup). A copy has another fingerprint, and a reverted disk has an outdated receipt. Rationale: docs/decisions/0036.
+/// (docs/formats.md#backup). A reverted disk has an outdated receipt. A copied, restored or read-only directory has none, and is recognized by
+/// its <see cref="Lineage"/>. Rationale: docs/decisions/0036.
 /// </remarks>
 internal sealed class BackupLineage
 {
     private const string ReceiptPrefix = "BACKED_UP-";
-    private const string MachineIdPath = "/etc/machine-id"; // unlike the host name, it is not new for each run of a container
 
     private readonly IFileSystem _files;
     private readonly DataDirectory _directory;
@@ -24,25 +25,33 @@ internal sealed class BackupLineage
     private BackupLineage(IFileSystem files, string path, IReadOnlyList<ListedBackup> earlier, DateTimeOffset asOf)
     {
         (_files, _directory) = (files, new DataDirectory(path));
-
-        // Of blocks/, because the data directory itself is often a mount point, which survives the deletion of the data.
-        byte[] identity = System.Text.Encoding.UTF8.GetBytes(files.FingerprintOf(_directory.Blocks));
-        _prefix = $"{ReceiptPrefix}{XxHash3.HashToUInt64([.. identity, .. ReadMachineId()]):x16}-";
+        string fingerprint = Lineage.FingerprintOf(files, _directory);
+        _prefix = $"{ReceiptPrefix}{fingerprint}-";
+        var lineage = Lineage.TryRead(files, path);
+        LineagePoint? point = lineage is null ? null : PointOf(lineage, fingerprint);
         IReadOnlyList<string> quarantine = files.DirectoryExists(_directory.Quarantine) ? files.List(_directory.Quarantine) : [];
-        Origin = new BackupOrigin($"{Random.Shared.NextInt64(1L << 48):x12}", $"{Environment.MachineName}:{path}", asOf, quarantine);
+        Origin = new BackupOrigin($"{Random.Shared.NextInt64(1L << 48):x12}", $"{Environment.MachineName}:{path}", asOf, quarantine) { Point = point };
 
         // Each destination has a source of its own, and so a receipt.
         (string? source, string? last) = Receipts()
             .Where(receipt => earlier.Any(backup => backup.Name == receipt.Backup || backup.Origin?.Source == receipt.Source))
             .OrderBy(receipt => receipt.Backup, StringComparer.Ordinal).LastOrDefault();
+        ListedBackup[] ancestors = [.. earlier.Where(backup => point is not null && Precedes(backup, lineage!, point))];
+        if (source is null && ancestors.LastOrDefault(backup => TakesPlaceOf(backup.Origin!)) is { } replaced)
+        {
+            (source, last) = (replaced.Origin!.Source, replaced.Name);
+        }
+
         Previous = earlier.LastOrDefault(backup => source is not null && backup.Origin?.Source == source)?.Origin;
         ListedBackup[] later = [.. earlier.Where(backup => string.CompareOrdinal(backup.Name, last) > 0)];
-        WhyNew = source is null ? "this directory has no earlier backup with a source here, or was copied, moved or restored since"
+        WhyNew = source is null ? "this directory has no earlier backup with a source here, or was copied, moved or restored to another place"
             : later.Any(backup => backup.Origin?.Source == source) ? $"source {source} has a later backup, so this directory was reverted or cloned"
             : later.Any(backup => backup.Error is ObjectStoreException) ? $"the catalog of a backup that may be of source {source} cannot be read"
             : quarantine.Except(Previous?.Quarantine ?? []).Any() ? $"files were quarantined, whose data may now be only in the backups of source {source}"
             : null;
-        Origin = WhyNew is null ? Origin with { Source = source! } : Origin;
+        Origin = WhyNew is null
+            ? Origin with { Source = source!, Predecessor = Previous?.Predecessor }
+            : Origin with { Predecessor = source is null ? ancestors.LastOrDefault()?.Name : null };
     }
 
     /// <summary>The origin of the next backup.</summary>
@@ -93,15 +102,23 @@ internal sealed class BackupLineage
         where fields.Length == 2
         select (fields[0], fields[1]);
 
-    private byte[] ReadMachineId()
+    private static bool Precedes(ListedBackup backup, Lineage lineage, LineagePoint current) => backup.Origin is { } origin
+        && (lineage.Runs[0].Id == backup.Name || (origin.Point is { } point && lineage.Includes(point.Run, point.Sequence, current.Sequence)));
+
+    // A descendant in another place may be a staging copy, whose original still needs its backups. A named source is continued only by name.
+    private bool TakesPlaceOf(BackupOrigin other) => other.Source.Length == Origin.Source.Length && other.Source.All(char.IsAsciiHexDigitLower)
+        && (other.Location == Origin.Location || (other.Point?.Fingerprint == Origin.Point!.Fingerprint && other.Point.IsCopy == Origin.Point.IsCopy));
+
+    private LineagePoint? PointOf(Lineage lineage, string fingerprint)
     {
         try
         {
-            return _files.ReadWhole(MachineIdPath);
+            ulong sequence = Manifest.Read(_files, _directory.Path).LastSequence.Value;
+            return new LineagePoint(lineage.Runs[^1].Id, sequence, lineage.Fingerprint, IsCopy: lineage.Fingerprint != fingerprint);
         }
-        catch (IOException)
+        catch (CorruptionException)
         {
-            return []; // only Linux has the file
+            return null; // the verification reports it
         }
     }
 }

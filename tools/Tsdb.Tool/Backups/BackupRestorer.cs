@@ -3,7 +3,9 @@ using Tsdb.Model.Files;
 using Tsdb.Model.Objects;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Repair;
+using Tsdb.Storage.Files;
 using Tsdb.Storage.Manifests;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Tool.Tiering;
 
 namespace Tsdb.Tool.Backups;
@@ -50,6 +52,7 @@ internal sealed class BackupRestorer(IFileSystem files, string dataDirectory, IO
             Publish();
         }
 
+        new Lineage(Lineage.FingerprintOf(files, new DataDirectory(dataDirectory)), [(catalog.Name, 0)]).Write(files, dataDirectory);
         marker.End();
     }
 
