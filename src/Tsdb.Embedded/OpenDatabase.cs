@@ -21,6 +21,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         (Storage, Data, Queries, Options, Telemetry) = (storage, data, queries, options, telemetry);
         Tenant = storage.Tenant(TenantId.Default);
         var metrics = new IngestMetrics(telemetry.Meter);
+        options.Relabeling?.Merges.Observe(telemetry.Meter);
         RemoteWriteOptions limits = RemoteWriteOptions(options.LineProtocol) with { Ha = options.Ha };
         LineProtocol = new LineProtocolWriter(LinesTo(data), options.LineProtocol, metrics);
         RemoteWrite = new RemoteWriter(data.Appender, data.Metadata, limits, metrics)
@@ -212,7 +213,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
 
     private LineProtocolTarget LinesTo(ITenantData data) => new(data.Appender, data.TypedAppender, data.Schema, Options.Relabeling) { Comments = CommentsOf };
 
-    private ClaimCache? ClaimsOf(ITenantData data) => Options.Ha is null ? null : new ClaimCache(data.Elections);
+    private ClaimCache? ClaimsOf(ITenantData data) => Options.Ha is null ? null : new ClaimCache(data.Elections, data.Series, Options.Ha);
 
     // The label limits apply to every write protocol.
     private static RemoteWriteOptions RemoteWriteOptions(LineProtocolOptions limits) => new()

@@ -29,6 +29,7 @@ internal sealed class ElectionRouter(GroupContext context)
             Replica = claim.Replica,
             OldestMs = claim.OldestMs,
             NewestMs = claim.NewestMs,
+            Kind = (int)claim.Kind,
         }));
         ElectionReply? reply = null;
         await new ShardFanOut(context, AttemptAsync, cancellationToken).RunAsync(Home).ConfigureAwait(false);
@@ -105,7 +106,7 @@ internal sealed class ElectionRouter(GroupContext context)
             storage.Stored.Incarnations.ThrowIfForeign(tenant);
             return storage.Stored.Elections.Decide(
                 tenant,
-                [.. request.Claims.Select(claim => new ReplicaClaim(claim.Cluster, claim.Replica, claim.OldestMs, claim.NewestMs))],
+                [.. request.Claims.Select(claim => new ReplicaClaim(claim.Cluster, claim.Replica, claim.OldestMs, claim.NewestMs, (ClaimKind)claim.Kind))],
                 new ElectionRules(request.TimeoutMs, request.MaxClusters, context.Time));
         }
     }

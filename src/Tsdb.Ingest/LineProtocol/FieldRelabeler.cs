@@ -1,6 +1,7 @@
 using System.Text;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
 
 namespace Tsdb.Ingest.LineProtocol;
@@ -18,8 +19,9 @@ internal sealed class FieldRelabeler(Relabeling relabeling, LineProtocolOptions 
     /// <param name="canonical">Its labels; on return valid until the next call, and empty if it is dropped.</param>
     /// <param name="field">Its token, whose <see cref="FieldToken.IsUnlisted"/> is set.</param>
     /// <param name="scope">The scope of its line.</param>
+    /// <param name="tenant">The tenant of its line.</param>
     /// <returns>Why the result is rejected; null if it is not.</returns>
-    public string? Apply(scoped ref ReadOnlySpan<byte> canonical, ref FieldToken field, CacheScope scope)
+    public string? Apply(scoped ref ReadOnlySpan<byte> canonical, ref FieldToken field, CacheScope scope, TenantId tenant)
     {
         // The rules do not see the internal labels, which differ between an integer and its exact copy.
         _builder.Clear();
@@ -41,7 +43,9 @@ internal sealed class FieldRelabeler(Relabeling relabeling, LineProtocolOptions 
         _builder.Clear();
         Add(changed, name => !IsKept(name));
         Add(canonical, name => IsKept(name) && !(isRenamed && Ascii.Equals(name, SchemaNames.FieldLabel)));
+        ReadOnlySpan<byte> input = canonical;
         _builder.TryBuildCanonical(out canonical, out _);
+        relabeling.Merges.Add(tenant, input, canonical);
         return null;
 
         bool IsKept(ReadOnlySpan<byte> name) => IsInternal(name)

@@ -128,7 +128,7 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
             IAppender appender = field.Kind >= FieldKind.String ? target.TypedAppender! : target.Appender;
             ReadOnlySpan<byte> labels = mapper.LabelsOf(field.KeyIn(text), field.OwnsMetricName);
             (field.IsUnlisted, reader.Fields.Series[i]) = (false, NoSeries.Dropped);
-            string? rejection = reader.Scope.IsDerived ? null : relabeler?.Apply(ref labels, ref field, reader.Scope);
+            string? rejection = reader.Scope.IsDerived ? null : relabeler?.Apply(ref labels, ref field, reader.Scope, appender.Tenant);
             if (rejection is null && (labels.IsEmpty || appender.TryResolve(labels, out reader.Fields.Series[i], out rejection)))
             {
                 tally.SeriesLookups++;

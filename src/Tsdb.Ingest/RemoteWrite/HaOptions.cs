@@ -6,4 +6,5 @@ namespace Tsdb.Ingest.RemoteWrite;
 /// <param name="ReplicaLabel">The label that tells the replicas of a cluster apart. It is not stored.</param>
 /// <param name="ClusterLabel">The label that the replicas share.</param>
 /// <param name="Rules">The settings of the elections.</param>
-internal sealed record HaOptions(string ReplicaLabel, string ClusterLabel, ElectionRules Rules);
+/// <param name="Warn">Logs a warning.</param>
+internal sealed record HaOptions(string ReplicaLabel, string ClusterLabel, ElectionRules Rules, Action<string> Warn);

@@ -22,6 +22,16 @@ internal sealed class HaReplica(ulong id, string cluster, string name, long nowM
 
     public string Cluster => cluster;
 
+    public string Name => name;
+
+    public ReplicaStanding Standing { get; set; }
+
+    /// <summary>Its last check, which may be outdated.</summary>
+    public TwinVerdict? Verdict { get; set; }
+
+    /// <summary>The series that were held back while it was unchecked.</summary>
+    public SeriesSurvey Survey => field ??= new SeriesSurvey(nowMs);
+
     /// <summary>True if its clock is known to agree with the server's. A timestamp in the future is then that of a target.</summary>
     public bool HasRightClock { get; set; }
 
@@ -40,6 +50,12 @@ internal sealed class HaReplica(ulong id, string cluster, string name, long nowM
     public ReplicaClaim? Claim => _held is var (oldestMs, newestMs) && Math.Clamp(newestMs, SampleSink.EarliestMs, HorizonMs) is var untilMs
         ? new ReplicaClaim(cluster, name, Math.Clamp(oldestMs, SampleSink.EarliestMs, untilMs), untilMs)
         : null;
+
+    /// <summary>Applies a verdict. Without one, it is a member for this request only.</summary>
+    public void Judge(TwinVerdict? verdict) => (Verdict, Standing) = (verdict ?? Verdict, verdict?.Standing ?? ReplicaStanding.Member);
+
+    /// <summary>Forgets the claim, before the series that were held back are read again.</summary>
+    public void Release() => (_held, _onTimeSurplus) = (null, 0);
 
     public void Adopt(ClaimResult? result)
     {

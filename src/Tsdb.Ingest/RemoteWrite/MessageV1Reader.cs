@@ -127,7 +127,12 @@ internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, 
 
         HaReplica? replica = null;
         SeriesFault fault = replicas is null ? SeriesFault.None : Identify(key, isKnown, out replica);
-        if (replica is not null)
+        bool isUnrelated = replica?.Standing == ReplicaStanding.Unrelated; // which can change, so the cache keeps its replica and not its handle
+        if (isUnrelated)
+        {
+            (replica, isKnown) = (null, false);
+        }
+        else if (replica is not null)
         {
             if (!_samples.TryMeasure(rest, exemplarCount, replica.HorizonMs, out SeriesContent content))
             {
@@ -136,6 +141,12 @@ internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, 
 
             if (!replicas!.Admits(replica, content, place, out fault) && fault == SeriesFault.None)
             {
+                if (replica.Standing == ReplicaStanding.Unchecked && content.Samples > 0
+                    && CheckLabels(key, replica, out ReadOnlySpan<byte> canonical) == SeriesFault.None)
+                {
+                    replicas.Survey(replica, canonical);
+                }
+
                 return true;
             }
         }
@@ -150,7 +161,7 @@ internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, 
             return true; // exemplars alone do not create a series
         }
 
-        fault = fault == SeriesFault.None && (!isKnown || handle == NoSeries.Unresolved) ? Resolve(key, replica, out handle) : fault;
+        fault = fault == SeriesFault.None && (!isKnown || handle == NoSeries.Unresolved) ? Resolve(key, replica, caches: !isUnrelated, out handle) : fault;
         if (fault != SeriesFault.None)
         {
             sink.Reject(new LabelFields(key), fault, sampleCount);
@@ -179,12 +190,12 @@ internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, 
         return fault;
     }
 
-    private SeriesFault Resolve(ReadOnlySpan<byte> key, HaReplica? replica, out SeriesHandle handle)
+    private SeriesFault Resolve(ReadOnlySpan<byte> key, HaReplica? replica, bool caches, out SeriesHandle handle)
     {
         handle = default;
         SeriesFault fault = CheckLabels(key, replica, out ReadOnlySpan<byte> canonical);
         fault = fault == SeriesFault.None ? sink.Resolve(canonical, out handle) : fault;
-        if (fault == SeriesFault.None)
+        if (fault == SeriesFault.None && caches)
         {
             cache.Add(key, handle, replica?.Id ?? 0);
             sink.Tally.SeriesLookups++;

@@ -139,7 +139,12 @@ internal sealed class MessageV2Reader
         bool isKnown = fault == SeriesFault.None && IsKnown(message, out handle);
         HaReplica? replica = null;
         fault = _replicas is null || fault != SeriesFault.None ? fault : Identify(message, isKnown, out replica);
-        if (replica is not null)
+        bool isUnrelated = replica?.Standing == ReplicaStanding.Unrelated; // which can change, so the cache keeps its replica and not its handle
+        if (isUnrelated)
+        {
+            (replica, isKnown) = (null, false);
+        }
+        else if (replica is not null)
         {
             if (!_samples.TryMeasure(series, _series.ExemplarCount, replica.HorizonMs, out SeriesContent content))
             {
@@ -148,6 +153,12 @@ internal sealed class MessageV2Reader
 
             if (!_replicas!.Admits(replica, content, (end - series.Length)..end, out fault) && fault == SeriesFault.None)
             {
+                if (replica.Standing == ReplicaStanding.Unchecked && content.Samples > 0
+                    && CheckLabels(message, replica, out ReadOnlySpan<byte> canonical) == SeriesFault.None)
+                {
+                    _replicas.Survey(replica, canonical);
+                }
+
                 return true;
             }
         }
@@ -164,7 +175,7 @@ internal sealed class MessageV2Reader
 
         if (fault == SeriesFault.None && (!isKnown || handle == NoSeries.Unresolved))
         {
-            fault = Resolve(message, replica, out handle);
+            fault = Resolve(message, replica, caches: !isUnrelated, out handle);
         }
 
         var labels = new LabelSymbols(message, _symbols, _series.References);
@@ -259,12 +270,12 @@ internal sealed class MessageV2Reader
         return fault;
     }
 
-    private SeriesFault Resolve(ReadOnlySpan<byte> message, HaReplica? replica, out SeriesHandle handle)
+    private SeriesFault Resolve(ReadOnlySpan<byte> message, HaReplica? replica, bool caches, out SeriesHandle handle)
     {
         handle = default;
         SeriesFault fault = CheckLabels(message, replica, out ReadOnlySpan<byte> canonical);
         fault = fault == SeriesFault.None ? _sink.Resolve(canonical, out handle) : fault;
-        if (fault == SeriesFault.None)
+        if (fault == SeriesFault.None && caches)
         {
             _cache.Add(KeyOf(_keyLength), handle, replica?.Id ?? 0);
             _sink.Tally.SeriesLookups++;

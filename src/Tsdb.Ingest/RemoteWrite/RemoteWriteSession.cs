@@ -38,10 +38,9 @@ internal sealed class RemoteWriteSession
 
     /// <summary>Reads the series that were held back, once their replicas have made their claims.</summary>
     /// <exception cref="MalformedMessageException">One of them is malformed.</exception>
-    public void WriteHeld(ReadOnlySpan<byte> message, RemoteWriteVersion version)
+    public void WriteHeld(ReadOnlySpan<byte> message, RemoteWriteVersion version, Range[] held)
     {
         Sink.CheckEvictions();
-        IReadOnlyList<Range> held = Replicas!.Held;
         bool isRead = version == RemoteWriteVersion.V1 ? _v1.TryReadAgain(message, held, out int position) : _v2.TryReadAgain(message, held, out position);
         Finish(isRead, version, position);
     }

@@ -79,13 +79,14 @@ public sealed class RemoteWriter
         try
         {
             session.Write(message.Span, request.Version, _target, Claims);
-            if (session.Replicas is { Held.Count: > 0 } replicas)
+            while (session.Replicas is { HasHeld: true } replicas)
             {
-                await replicas.ClaimAsync(cancellationToken).ConfigureAwait(false);
-                session.WriteHeld(message.Span, request.Version);
+                Range[] held = await replicas.ClaimAsync(cancellationToken).ConfigureAwait(false);
+                session.WriteHeld(message.Span, request.Version, held);
             }
 
             await session.Sink.WaitAsync(request.Durability, cancellationToken).ConfigureAwait(false);
+            session.Replicas?.ThrowIfUndecided();
             return session.Report();
         }
         finally

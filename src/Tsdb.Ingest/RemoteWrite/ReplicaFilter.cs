@@ -15,6 +15,7 @@ internal sealed class ReplicaFilter(HaOptions options, SampleSink sink)
 {
     private const int MaxNameBytes = 256;
     private const int MaxReplicas = 4096; // per request
+    private const int MaxRounds = 3; // a claim can show that a check is outdated
 
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
@@ -24,15 +25,15 @@ internal sealed class ReplicaFilter(HaOptions options, SampleSink sink)
     private readonly List<Range> _held = [];
     private ClaimCache _claims = null!; // set by Begin
     private HaReplica? _last;
-    private bool _hasClaimed;
+    private int _rounds;
+    private string? _retryReason;
 
-    /// <summary>Where the series that are held back are in the message.</summary>
-    public IReadOnlyList<Range> Held => _held;
+    public bool HasHeld => _held.Count > 0;
 
     /// <summary>Starts a request.</summary>
     public void Begin(ClaimCache claims)
     {
-        (_claims, _last, _hasClaimed) = (claims, null, false);
+        (_claims, _last, _rounds, _retryReason) = (claims, null, 0, null);
         _replicas.Clear();
         _held.Clear();
     }
@@ -66,7 +67,7 @@ internal sealed class ReplicaFilter(HaOptions options, SampleSink sink)
 
             long nowMs = options.Rules.Time.GetUtcNow().ToUnixTimeMilliseconds();
             replica = new HaReplica(id, Encoding.UTF8.GetString(cluster), Encoding.UTF8.GetString(name), nowMs, options.Rules.ToleranceMs);
-            _claims.Recall(replica, options.Rules);
+            _claims.Recall(replica);
             _replicas.Add(id, replica);
         }
 
@@ -80,7 +81,6 @@ internal sealed class ReplicaFilter(HaOptions options, SampleSink sink)
     /// <param name="content">What it holds.</param>
     /// <param name="place">Where it is in the message.</param>
     /// <param name="fault">Why it is rejected.</param>
-    /// <exception cref="UnavailableException">It is not known yet whether the samples are duplicates.</exception>
     public bool Admits(HaReplica replica, in SeriesContent content, Range place, out SeriesFault fault)
     {
         fault = SeriesFault.None;
@@ -90,11 +90,7 @@ internal sealed class ReplicaFilter(HaOptions options, SampleSink sink)
         }
         else if (!IsDecided(replica, content.NewestMs))
         {
-            replica.Hold(content.OldestMs, content.NewestMs);
-            _held.Add(!_hasClaimed ? place : throw new UnavailableException(
-                $"The HA cluster {replica.Cluster} may need a failover: its elected replica {replica.Result!.Election!.Current.Replica} has sent nothing " +
-                "since the server restarted or failed over.",
-                RetryAfter));
+            Hold(replica, content, place);
         }
         else if (replica.IsElected || replica.OwnsAny(content.OldestMs, content.NewestMs))
         {
@@ -110,12 +106,51 @@ internal sealed class ReplicaFilter(HaOptions options, SampleSink sink)
         return false;
     }
 
-    /// <summary>Makes the claims for the series that are held back.</summary>
-    /// <exception cref="UnavailableException">The elections cannot be decided now.</exception>
-    public Task ClaimAsync(CancellationToken cancellationToken)
+    /// <summary>Adds a series that is held back to the survey of its replica.</summary>
+    /// <param name="replica">Its replica, which is unchecked.</param>
+    /// <param name="canonical">Its labels, without the replica label.</param>
+    public void Survey(HaReplica replica, ReadOnlySpan<byte> canonical)
     {
-        _hasClaimed = true;
-        return _claims.ClaimAsync([.. _replicas.Values.Where(replica => replica.Claim is not null)], options.Rules, cancellationToken);
+        if (sink.Relabel(ref canonical) == SeriesFault.None && !canonical.IsEmpty)
+        {
+            replica.Survey.Add(canonical);
+        }
+    }
+
+    /// <summary>Makes the claims for the series that are held back, and returns where those are in the message.</summary>
+    /// <exception cref="UnavailableException">The elections cannot be decided now.</exception>
+    public async Task<Range[]> ClaimAsync(CancellationToken cancellationToken)
+    {
+        _rounds++;
+        await _claims.ClaimAsync(_replicas.Values, cancellationToken).ConfigureAwait(false);
+        Range[] held = [.. _held];
+        _held.Clear();
+        return held;
+    }
+
+    /// <summary>Ends a request whose other series are written, since they may be the twins that another sender waits for.</summary>
+    /// <exception cref="UnavailableException">It is not known yet whether some samples are duplicates.</exception>
+    public void ThrowIfUndecided()
+    {
+        if (_retryReason is not null)
+        {
+            throw new UnavailableException(_retryReason, RetryAfter);
+        }
+    }
+
+    private void Hold(HaReplica replica, in SeriesContent content, Range place)
+    {
+        if (_rounds == 0 || (replica.Standing == ReplicaStanding.Unchecked && _rounds < MaxRounds))
+        {
+            replica.Hold(content.OldestMs, content.NewestMs);
+            _held.Add(place);
+            return;
+        }
+
+        _retryReason ??= replica.Result?.Election is { } election
+            ? $"The HA cluster {replica.Cluster} may need a failover: its elected replica {election.Current.Replica} has sent nothing " +
+              "since the server restarted or failed over."
+            : $"The HA cluster {replica.Cluster} has just elected a replica, which has not sent the series of replica {replica.Name} yet.";
     }
 
     // A failover may discard one timeout of samples. After the server's own outage there is a longer backlog, which may be the only copy.

@@ -7,8 +7,11 @@ namespace Tsdb.Ingest.Writing;
 
 /// <summary>Applies the server's relabeling to pushed series. Thread-safe.</summary>
 /// <param name="rules">Returns the new labels, or null to drop the series. The results are cached, so they may depend only on the labels.</param>
-internal sealed class Relabeling(Func<LabelSet, LabelSet?> rules)
+/// <param name="merges">Reports series that become equal.</param>
+internal sealed class Relabeling(Func<LabelSet, LabelSet?> rules, MergeDetector merges)
 {
+    public MergeDetector Merges => merges;
+
     /// <summary>Adds samples that share a timestamp to a batch, and returns how many were left out because their series is dropped.</summary>
     public static int AddKept(WriteBatch batch, ReadOnlySpan<SeriesHandle> series, long timestampNs, ReadOnlySpan<double> values)
     {

@@ -94,6 +94,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         series = NoSeries.Dropped;
         relabeled = canonicalLabels;
         SeriesFault fault = Relabel(ref relabeled);
+        _target.Relabeling?.Merges.Add(Tenant, canonicalLabels, relabeled);
         return fault != SeriesFault.None || relabeled.IsEmpty || _target.Appender.TryResolve(relabeled, out series, out string? rejection)
             ? fault
             : Refuse(rejection);

@@ -21,8 +21,9 @@ internal sealed record IngestOptions(string? ReplicaLabel, string ClusterLabel, 
     }
 
     /// <summary>Returns the settings of HA deduplication; null if it is off.</summary>
-    public HaOptions? ToHaOptions(TimeProvider time) =>
-        ReplicaLabel is null ? null : new HaOptions(ReplicaLabel, ClusterLabel, new ElectionRules((long)FailoverTimeout.TotalMilliseconds, MaxClusters, time));
+    public HaOptions? ToHaOptions(TimeProvider time, Action<string> warn) => ReplicaLabel is null
+        ? null
+        : new HaOptions(ReplicaLabel, ClusterLabel, new ElectionRules((long)FailoverTimeout.TotalMilliseconds, MaxClusters, time), warn);
 
     private static string? UnlessNone(string value) => value == IngestSettings.None ? null : value;
 }

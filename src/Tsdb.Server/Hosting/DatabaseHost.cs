@@ -39,7 +39,10 @@ internal sealed partial class DatabaseHost(
 
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stopping = new(); // needs no disposal: it has no timer or wait handle
-    private readonly Relabeling? _relabeling = options.Ingest.RelabelFile is { } path ? RelabelFile.Read(path, files) : null;
+    private readonly Relabeling? _relabeling = options.Ingest.RelabelFile is { } path
+        ? RelabelFile.Read(path, files, new ThrottledWarning(message => LogIngestWarning(logger, message), time))
+        : null;
+
     private Task? _work; // set once, by the thread that starts the server
     private volatile TimeSeriesDatabase? _opening; // set while opening; cleared on failure and on close
     private volatile TimeSeriesDatabase? _database;
@@ -218,7 +221,7 @@ internal sealed partial class DatabaseHost(
         AddDatabaseLabel = cluster.Options.Write.AddDatabaseLabel,
         ListsWrittenDatabases = true,
         Relabeling = _relabeling,
-        Ha = cluster.Options.Ingest.ToHaOptions(time),
+        Ha = cluster.Options.Ingest.ToHaOptions(time, message => LogIngestWarning(logger, message)),
         FileSystem = files,
         TimeProvider = time,
         LoggerFactory = logging,
@@ -230,6 +233,9 @@ internal sealed partial class DatabaseHost(
     [LoggerMessage(4, LogLevel.Warning,
         "Skipping string field {Field} of {Measurement}: Write:StoreStrings is off (logged once per field)")]
     private static partial void LogStringFieldSkipped(ILogger logger, string field, string measurement);
+
+    [LoggerMessage(11, LogLevel.Warning, "{Message}")]
+    private static partial void LogIngestWarning(ILogger logger, string message);
 
     [LoggerMessage(10, LogLevel.Warning, "This data directory is that of one shard group: results lack the series of any other group")]
     private static partial void LogOneGroup(ILogger logger);

@@ -17,14 +17,14 @@ internal static class RelabelFile
     private static LabelSetBuilder? _builder; // its buffers would cost more than the steps
 
     /// <exception cref="SettingException">The file is unreadable or invalid.</exception>
-    public static Relabeling? Read(string path, IFileSystem files)
+    public static Relabeling? Read(string path, IFileSystem files, ThrottledWarning warning)
     {
         try
         {
             byte[] content = files.TryReadWhole(path) ?? throw new FileNotFoundException($"{path} does not exist");
             string text = System.Text.Encoding.UTF8.GetString(content);
             var relabeler = Relabeler.Read(YamlValue.Parse(text, path, warning => throw new ConfigurationException(warning)));
-            return relabeler.IsEmpty ? null : new Relabeling(labels => Apply(relabeler, labels));
+            return relabeler.IsEmpty ? null : new Relabeling(labels => Apply(relabeler, labels), new MergeDetector(warning));
         }
         catch (Exception error) when (error is ConfigurationException or IOException or UnauthorizedAccessException)
         {

@@ -30,6 +30,12 @@ internal sealed class ElectionStore(StateLog state)
             lock (state.Gate) // per claim, since other tenants wait for it
             {
                 Watch? watch = Table.Find(tenant, key) is { } record ? WatchOf(record, rules.Time) : null;
+                if (claims[i].Kind == ClaimKind.Observe)
+                {
+                    results[i] = new ClaimResult(watch?.Election, watch?.IsHeard == true, TimeSpan.Zero);
+                    continue;
+                }
+
                 isFull = isFull || (watch is null && !TryMakeRoom(tenant, rules));
                 results[i] = watch is null && isFull
                     ? new ClaimResult(null, IsConfirmed: false, rules.ReportInterval)
@@ -61,7 +67,7 @@ internal sealed class ElectionStore(StateLog state)
     private ClaimResult Decide(TenantId tenant, byte[] key, Watch? watch, ReplicaClaim claim, ElectionRules rules)
     {
         bool isElected = watch?.Election.Current.Replica == claim.Replica;
-        if (watch is not null && !isElected)
+        if (watch is not null && !isElected && claim.Kind != ClaimKind.Replace)
         {
             // The other nodes may have heard from the elected replica for one more interval.
             TimeSpan left = TimeSpan.FromMilliseconds(rules.TimeoutMs) + rules.ReportInterval - rules.Time.GetElapsedTime(watch.Since);
@@ -74,6 +80,7 @@ internal sealed class ElectionStore(StateLog state)
         long nowMs = rules.Time.GetUtcNow().ToUnixTimeMilliseconds();
         Election election = watch is null ? Election.First(claim, rules, nowMs)
             : isElected ? watch.Election.Extend(claim, rules)
+            : claim.Kind == ClaimKind.Replace ? watch.Election.Replace(claim, rules, nowMs)
             : watch.Election.FailOver(claim, rules, nowMs);
         if (election != watch?.Election)
         {

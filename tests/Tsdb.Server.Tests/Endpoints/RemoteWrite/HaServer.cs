@@ -2,9 +2,11 @@ using System.Globalization;
 using System.Net.Http.Headers;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Snappier;
 using Tsdb.Server.Hosting;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Logging;
 using Tsdb.Testing.RemoteWrite;
 
 namespace Tsdb.Server.Tests.Endpoints.RemoteWrite;
@@ -15,9 +17,12 @@ internal sealed class HaServer(bool isV2, params (string Key, string Value)[] se
     public const long StartMs = 1_700_000_000_000;
 
     private readonly TemporaryDirectory _directory = new();
+    private readonly ListLoggerFactory _logging = new();
     private RunningServer? _server;
 
     public long Now { get; set; }
+
+    public IEnumerable<string> Log => _logging.Logger.Messages.Select(line => line.Message);
 
     public RunningServer Server => _server!;
 
@@ -32,7 +37,8 @@ internal sealed class HaServer(bool isV2, params (string Key, string Value)[] se
     {
         await (_server?.DisposeAsync() ?? ValueTask.CompletedTask);
         _server = await RunningServer.StartAsync(
-            services => services.AddSingleton<TimeProvider>(this), [("DataDirectory", _directory["data"]), ("Write:HaReplicaLabel", "replica"), .. settings]);
+            services => services.AddSingleton<TimeProvider>(this).AddSingleton<ILoggerFactory>(_logging),
+            [("DataDirectory", _directory["data"]), ("Write:HaReplicaLabel", "replica"), .. settings]);
         await _server.Services.GetRequiredService<DatabaseHost>().WhenReady;
         return this;
     }
@@ -83,5 +89,6 @@ internal sealed class HaServer(bool isV2, params (string Key, string Value)[] se
     {
         await Server.DisposeAsync();
         _directory.Dispose();
+        _logging.Dispose();
     }
 }

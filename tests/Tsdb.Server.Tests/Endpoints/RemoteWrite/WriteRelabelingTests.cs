@@ -128,6 +128,21 @@ public sealed class WriteRelabelingTests(bool isV2)
         Assert.That(await InfluxAsync("SELECT junk FROM \"into\""), Does.Contain("[[1,1.5],[2,1.5]]"));
     }
 
+    [TestCase("/api/v1/import/prometheus", "hits{pod=\"POD\"} 1\n")]
+    [TestCase("/write?db=d", "hits,pod=POD value=1\n")]
+    public async Task Write_SeriesBecomeEqual_IsCountedAndLogged(string path, string body)
+    {
+        await using HaServer ha = await new HaServer(isV2, ("Write:RelabelConfig", _directory["relabel.yml"])).StartAsync();
+        await ha.Server.WriteAsync("/write?db=elsewhere", "hits,pod=c value=1\n");
+        foreach ((string pod, int merges) in new[] { ("a", 0), ("a", 0), ("b", 1) })
+        {
+            await ha.Server.WriteAsync(path, body.Replace("POD", pod, StringComparison.Ordinal));
+            Assert.That(ha.Log, Has.Exactly(merges).Contains("Relabeling merges"));
+        }
+
+        Assert.That((await ha.Server.GetAsync("/metrics")).Text, Does.Match(@"\ningest_series_merged_total\S* 1\b"));
+    }
+
     [TestCase("- action: explode", "relabel-bad.yml:1: [0].action: unknown relabel action")]
     [TestCase("action: drop", "expected a list")]
     public async Task Start_InvalidFile_NamesTheLine(string text, string message)
