@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text.RegularExpressions;
 using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Server.Tests.Tenants;
 
 namespace Tsdb.Server.Tests.Access;
@@ -73,14 +74,18 @@ public sealed partial class RouteMatrixTests
         return owner;
     }
 
-    // Requests all data, passing the parameters of every route at once.
+    // Requests all data, passing the parameters of every route at once, except those that this one rejects.
     private static Task<Response> CallAsync(TenantHarness harness, string? secret, string method, string path, string? tenant = null)
     {
         long now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
         string target = RouteParameter().Replace(path, part => part.Value == "{name}" ? "__name__" : part.Value[1] == '*' ? "" : "v1");
         string parameters = path.StartsWith("/api/v1/admin", StringComparison.Ordinal)
             ? $"match[]={Everything}"
-            : $"match[]={Everything}&query={Everything}&start={now - 600}&end={now + 60}&step=1&bucket=b&q=SHOW DATABASES;SHOW MEASUREMENTS";
+            : $"match[]={Everything}&query={Everything}&start={now - 600}&end={now + 60}&time={now + 1}&step=1&bucket=b"
+                + "&q=SHOW DATABASES;SHOW MEASUREMENTS";
+        IEnumerable<string> accepted = harness.Server.Endpoints.Where(route => route.RoutePattern.RawText == path)
+            .SelectMany(route => route.Metadata.GetOrderedMetadata<AcceptedParameters>()).SelectMany(list => list.Names);
+        parameters = string.Join('&', parameters.Split('&').ExceptBy(DataParameters.Names.Except(accepted), pair => pair.Split('=')[0]));
         return harness.SendAsync(secret, $"{method} {target}?{parameters}", BodyOf(path), tenant);
     }
 
