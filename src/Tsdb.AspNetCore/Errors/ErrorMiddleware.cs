@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Connections.Features;
 using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Transport;
+using Tsdb.Ingest.Writing;
 using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.AspNetCore.Errors;
@@ -58,7 +59,7 @@ internal sealed partial class ErrorMiddleware(RequestDelegate next, ILogger<Erro
             Array.ForEach(StaleData.WarningsOf(context), warning => WarningHeader.Add(context.Response, warning));
         }
 
-        await ErrorForm.Of(context).WriteAsync(context, failure);
+        await ErrorForm.Of(context).WriteAsync(context, failure with { Message = InterruptedWrite.Complete(failure.Message, error) });
     }
 
     [LoggerMessage(4, LogLevel.Error, "{Method} {Path} failed")]

@@ -152,7 +152,7 @@ public sealed class ClusterListener(NodeIdentity identity, ILoggerFactory loggin
     {
         context.Response.ContentType = "application/grpc";
         context.Response.Headers["grpc-status"] = ((int)StatusCode.FailedPrecondition).ToString(CultureInfo.InvariantCulture);
-        context.Response.Headers["grpc-message"] = Uri.EscapeDataString(MemberChanges.RemovedMessage);
+        context.Response.Headers[GrpcStatusText.Header] = GrpcStatusText.Encode(MemberChanges.RemovedMessage);
         return Task.CompletedTask;
     }
 

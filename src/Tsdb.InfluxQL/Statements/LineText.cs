@@ -57,7 +57,8 @@ internal sealed class LineText(IReadOnlyList<Column> columns)
     // Labels from other protocols may hold what a line cannot. Written as they are, they would turn into other tags or lines.
     private static (string Text, bool IsValid) CheckedKey(string measurement, IReadOnlyList<Label> tags) => (
         SeriesKey(measurement, tags),
-        LineSyntax.IsMeasurement(measurement) && tags.All(tag => tag.Value.Length == 0 || (LineSyntax.IsKey(tag.Name) && LineSyntax.IsTagValue(tag.Value))));
+        LineSyntax.IsMeasurement(measurement)
+            && tags.All(tag => tag.Value.Length == 0 || (LineSyntax.IsTagKey(tag.Name) && LineSyntax.IsTagValue(tag.Value))));
 
     private static string? TextOf(FieldValue value) => value.Type switch
     {

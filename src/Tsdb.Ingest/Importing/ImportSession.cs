@@ -75,7 +75,12 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, LineRes
     {
         long number = ++results.Line;
         LongestLineBytes = Math.Max(LongestLineBytes, line.Length);
-        if (_cutter.IsTruncated)
+        if (_cutter.HasDroppedQuote && reader.QuotesSpanLines)
+        {
+            throw new RemoteWrite.MalformedMessageException($"Line {number} has quotes beyond the limit of {MaxLineBytes} bytes, so its end is unknown.");
+        }
+
+        if (_cutter.IsTruncated && !reader.QuotesSpanLines)
         {
             results.Reject(number, line, $"the line is longer than {MaxLineBytes} bytes; split the series across multiple lines");
             return;

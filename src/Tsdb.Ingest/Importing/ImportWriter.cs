@@ -83,7 +83,7 @@ public sealed class ImportWriter
     /// <returns>A report of the written and rejected lines.</returns>
     /// <exception cref="RequestTooLargeException">The body is larger than the request allows. Lines before the limit may have been written.</exception>
     /// <exception cref="MalformedMessageException">
-    /// The body does not match its format, the column description is invalid, or the layout is ambiguous. Nothing was written.
+    /// The body does not match its format, the column description is invalid, or the layout is ambiguous. The message says if anything was written.
     /// </exception>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public async ValueTask<WriteReport> WriteAsync(PipeReader body, ImportRequest request, CancellationToken cancellationToken)
@@ -173,6 +173,11 @@ public sealed class ImportWriter
             await session.Sink.WaitAsync(request.Durability, cancellationToken).ConfigureAwait(false);
             await (request.Points?.FlushAsync(cancellationToken) ?? default).ConfigureAwait(false);
             return request.Points?.Plus(session.Report()) ?? session.Report();
+        }
+        catch (Exception error)
+            when (((held?.HasAppended ?? !_isTransient) ? session.Sink.Tally.ValuesWritten : 0) + (request.Points?.ValuesWritten ?? 0) is > 0 and long written)
+        {
+            throw InterruptedWrite.Describe(error, written, session.Sink.Batch);
         }
         finally
         {

@@ -18,6 +18,8 @@ internal sealed class DivertedLines(
 
     public bool IsFull => _text.WrittenCount >= BatchBytes;
 
+    public long ValuesWritten => _report.WrittenSamples + _report.WrittenStrings;
+
     /// <summary>Adds a line, without its line feed. Without a destination, it goes to that of the request.</summary>
     public void Add(ReadOnlySpan<byte> line, long sourceLine, Destination? destination = null)
     {

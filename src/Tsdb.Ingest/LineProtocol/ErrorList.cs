@@ -30,6 +30,15 @@ internal sealed class ErrorList(LineProtocolOptions options)
         _errors.Add(new WriteError(line, Excerpt(text[lineStart..]), reason));
     }
 
+    /// <summary>Adds to an error, if it is listed, which further lines were rejected with it.</summary>
+    public void SetLastLine(long index, long lastLine)
+    {
+        if (index < _errors.Count && _errors[(int)index] is var error && lastLine > error.Line)
+        {
+            _errors[(int)index] = error with { Reason = $"{error.Reason}; a quote extends the rejected text through line {lastLine}" };
+        }
+    }
+
     /// <summary>Returns the list and starts a new one.</summary>
     public IReadOnlyList<WriteError> Take()
     {

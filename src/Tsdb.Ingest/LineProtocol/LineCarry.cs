@@ -1,10 +1,11 @@
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>Buffers an incomplete line until its end arrives. Not thread-safe.</summary>
-internal sealed class LineCarry(int maxBytes)
+internal sealed class LineCarry(int maxLineBytes)
 {
     private const int KeptBytes = 64 << 10;
 
+    private readonly int _maxBytes = Math.Max(maxLineBytes, LineEnd.MaxLookaheadBytes) + 1; // one more byte shows that a limit is exceeded
     private byte[] _bytes = [];
     private int _retryAt; // do not parse again until the buffer has this many bytes
 
@@ -14,10 +15,14 @@ internal sealed class LineCarry(int maxBytes)
     /// <summary>The buffered text; valid until the next call.</summary>
     public ReadOnlySpan<byte> Text => _bytes.AsSpan(0, Count);
 
+    /// <summary>Called before the buffer grows to hold more than a line; reset by <see cref="Clear"/>.</summary>
+    public Action<long>? ReserveMemory { get; set; }
+
     /// <summary>Empties the buffer, and releases it if oversized.</summary>
     public void Clear()
     {
         Count = 0;
+        ReserveMemory = null;
         if (_bytes.Length > KeptBytes)
         {
             _bytes = [];
@@ -42,7 +47,7 @@ internal sealed class LineCarry(int maxBytes)
     {
         int first = Math.Clamp(_retryAt - Count, 0, piece.Length);
         int length = piece[first..].IndexOf((byte)'\n');
-        int taken = Math.Min(length < 0 ? piece.Length : first + length + 1, maxBytes - Count);
+        int taken = Math.Min(length < 0 ? piece.Length : first + length + 1, _maxBytes - Count);
         Append(piece[..taken]);
         _retryAt = Count * 2;
         return taken;
@@ -63,7 +68,13 @@ internal sealed class LineCarry(int maxBytes)
     {
         if (_bytes.Length - Count < piece.Length)
         {
-            Array.Resize(ref _bytes, (int)Math.Max((uint)(Count + piece.Length), Math.Min((uint)maxBytes, 2 * (uint)_bytes.Length)));
+            int capacity = (int)Math.Max((uint)(Count + piece.Length), Math.Min((uint)_maxBytes, 2 * (uint)_bytes.Length));
+            if (Count > maxLineBytes)
+            {
+                ReserveMemory?.Invoke(capacity - _bytes.Length);
+            }
+
+            Array.Resize(ref _bytes, capacity);
         }
 
         piece.CopyTo(_bytes.AsSpan(Count));

@@ -55,7 +55,7 @@ public sealed record LineProtocolRequest
     /// <summary>The database if it does not become a label. It then only selects the retention policies.</summary>
     internal string? UnlabeledDatabase { get; init; }
 
-    /// <summary>Called with the bytes that held samples take; throws to reject the request. Null: no budget.</summary>
+    /// <summary>Called with the bytes that held samples or text take; throws to reject the request. Null: no budget.</summary>
     internal Action<long>? ReserveMemory { get; init; }
 
     /// <summary>True for the results of a query, which are not relabeled.</summary>

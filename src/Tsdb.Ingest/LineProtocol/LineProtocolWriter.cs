@@ -10,7 +10,7 @@ namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>Writes InfluxDB line protocol to a storage engine. Thread-safe; one instance serves all requests, which share its series cache.</summary>
 /// <remarks>
-/// An invalid line is reported and does not affect valid lines. Parsing resumes after the first line feed following the start of the invalid part.
+/// An invalid line is reported and does not affect valid lines. Parsing resumes after the whole line, including its multiline strings.
 /// </remarks>
 public sealed class LineProtocolWriter
 {
@@ -120,6 +120,10 @@ public sealed class LineProtocolWriter
             await (session.Context.Comments?.FlushAsync(cancellationToken) ?? default).ConfigureAwait(false);
             return ReportOf(session);
         }
+        catch (Exception error) when (CountWritten(session, held) is > 0 and long written)
+        {
+            throw InterruptedWrite.Describe(error, written, session.Batch);
+        }
         finally
         {
             Return(session, held);
@@ -141,6 +145,10 @@ public sealed class LineProtocolWriter
             session.Context.Comments?.FlushAsync(CancellationToken.None).AsTask().GetAwaiter().GetResult();
             return ReportOf(session);
         }
+        catch (Exception error) when (CountWritten(session, held) is > 0 and long written)
+        {
+            throw InterruptedWrite.Describe(error, written, session.Batch);
+        }
         finally
         {
             Return(session, held);
@@ -148,6 +156,9 @@ public sealed class LineProtocolWriter
     }
 
     private static WriteReport ReportOf(LineSession session) => session.Context.Comments?.Plus(session.Report()) ?? session.Report();
+
+    private static long CountWritten(LineSession session, HeldRows? held) =>
+        (held is { HasAppended: false } ? 0 : session.Tally.ValuesWritten) + (session.Context.Comments?.ValuesWritten ?? 0);
 
     private static void Feed(LineSession session, in ReadOnlySequence<byte> buffer, LineProtocolRequest request)
     {

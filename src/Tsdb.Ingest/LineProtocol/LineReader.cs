@@ -22,7 +22,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
     private int _generalLines; // remaining lines that skip the fast path
     private int _matched; // the template index of an unexpected key; -1 for none
 
-    /// <summary>The length of the last line, including its line ending; also set if the line was rejected.</summary>
+    /// <summary>The length of the last line, including its line ending. For a rejected line, use <see cref="LineEnd"/>.</summary>
     public int Consumed { get; private set; }
 
     /// <summary>The last line's measurement and tags as written.</summary>
@@ -106,9 +106,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
             LineFault fault = PrefixParser.Parse(text, Prefix, prefixTokens, out int faultAt);
             if (fault != LineFault.None)
             {
-                return fault == LineFault.TooManyLabels
-                    ? RejectWhole(text, isFinal, fault, faultAt, prefixEnd, group)
-                    : Reject(text, isFinal, fault, faultAt);
+                return Reject(text, isFinal, fault, faultAt);
             }
         }
 
@@ -119,14 +117,6 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
 
     /// <summary>Releases the cache cursor, so that an idle reader does not keep an evicted generation alive.</summary>
     public void ReleaseCursor() => _cursor = default;
-
-    /// <summary>Finds where to resume after an invalid line: past the first line feed at or after the part that failed.</summary>
-    /// <returns>Bytes to skip, or -1 when <paramref name="text"/> holds no such line feed.</returns>
-    public int FindResumption(ReadOnlySpan<byte> text)
-    {
-        int length = text[_partStart..].IndexOf((byte)'\n');
-        return length < 0 ? -1 : _partStart + length + 1;
-    }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool TryReadExpected(ReadOnlySpan<byte> text, int at, SeriesGroup group, out int end)
@@ -312,26 +302,17 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
         return LineStatus.PointBeforeMark;
     }
 
-    // A line that only exceeds a limit is read to its end, or the rest of a multiline string would be taken for lines.
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private LineStatus RejectWhole(ReadOnlySpan<byte> text, bool isFinal, LineFault fault, int at, int prefixEnd, SeriesGroup group)
-    {
-        LineStatus status = ReadFields(text, isFinal, LineScanner.SkipSpaces(text, prefixEnd), group);
-        (Fault, FaultAt) = (fault, at);
-        return status == LineStatus.Incomplete ? status : LineStatus.Refused;
-    }
-
     // A fault in an incomplete line may be spurious, so wait for more text.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private LineStatus Reject(ReadOnlySpan<byte> text, bool isFinal, LineFault fault, int at)
     {
-        int resumption = FindResumption(text);
-        if (resumption < 0 && !isFinal)
+        int length = text[_partStart..].IndexOf((byte)'\n');
+        if (length < 0 && !isFinal)
         {
             return LineStatus.Incomplete;
         }
 
-        Consumed = resumption < 0 ? text.Length : resumption;
+        Consumed = length < 0 ? text.Length : _partStart + length + 1;
         if (DefinitionStatement.IsAt(text, Prefix.Start))
         {
             return LineStatus.Blank;

@@ -28,7 +28,9 @@ internal sealed class LineSession
     private long _oldestNs;
     private long _line;         // number of the line to read next, 1-based
     private (int Values, int Strings, int Bytes) _opaque; // in the batch
-    private bool _isDiscarding; // in an oversized line: discard up to the next line feed
+    private bool _isDiscarding; // in a rejected line
+    private LineEnd _rejected;  // finds its end
+    private bool _isAfterLineFeed; // the last byte discarded
     private LineFault _bodyFault; // the suspected format of the whole body, from its first line
     private IngestTally _tally;
 
@@ -42,7 +44,7 @@ internal sealed class LineSession
         FieldRelabeler? relabeler = relabeling is null ? null : new FieldRelabeler(relabeling, options);
         _resolver = new FieldResolver(_reader, prefixTokens, new SeriesMapper(options, prefixTokens), cache, relabeler);
         _errors = new ErrorList(options);
-        _carry = new LineCarry(options.MaxLineBytes + 1); // one byte over the limit is enough to detect an oversized line
+        _carry = new LineCarry(options.MaxLineBytes);
         Batch = new WriteBatch(appender.ShardCount);
     }
 
@@ -73,7 +75,7 @@ internal sealed class LineSession
         _isDiscarding = false;
         _bodyFault = LineFault.None;
         _tally = default;
-        _carry.Clear();
+        _carry.ReserveMemory = request.ReserveMemory;
         _errors.Take();
         StringFields?.Clear();
         Batch.Reset();
@@ -119,6 +121,7 @@ internal sealed class LineSession
     {
         _reader.ReleaseCursor();
         _encoder.Trim();
+        _carry.Clear();
     }
 
     /// <summary>Builds the request's report.</summary>
@@ -158,19 +161,16 @@ internal sealed class LineSession
     private int ReadLines(ReadOnlySpan<byte> text, bool isFinal)
     {
         int at = 0;
-        while (at < text.Length)
+        while (at < text.Length || _isDiscarding)
         {
             if (_isDiscarding)
             {
-                int length = text[at..].IndexOf((byte)'\n');
-                if (length < 0)
+                at += Discard(text[at..], isFinal);
+                if (_isDiscarding)
                 {
-                    return text.Length;
+                    return at;
                 }
 
-                _isDiscarding = false;
-                _line++;
-                at += length + 1;
                 continue;
             }
 
@@ -179,14 +179,16 @@ internal sealed class LineSession
             bool isCut = rest.Length > _options.MaxLineBytes;
             ReadOnlySpan<byte> window = isCut ? rest[.._options.MaxLineBytes] : rest;
             LineStatus status = _reader.Read(window, isFinal && !isCut);
-            if (status == LineStatus.Incomplete)
+            if (status is LineStatus.Incomplete or LineStatus.Refused)
             {
-                if (!isCut)
+                if (status == LineStatus.Incomplete && !isCut)
                 {
                     return at;
                 }
 
-                at += RejectTooLong(window);
+                (LineFault fault, int faultAt) = status == LineStatus.Refused ? (_reader.Fault, _reader.FaultAt) : (LineFault.LineTooLong, 0);
+                Reject(fault, window, faultAt);
+                (_isDiscarding, _rejected) = (true, default);
                 continue;
             }
 
@@ -208,10 +210,6 @@ internal sealed class LineSession
                 Reject(fault, window, faultAt);
             }
         }
-        else if (status == LineStatus.Refused)
-        {
-            Reject(_reader.Fault, window, _reader.FaultAt);
-        }
         else if (WrongFormatDetector.HasCarriageReturnLines(line))
         {
             Reject(LineFault.CarriageReturns, window, 0);
@@ -229,7 +227,7 @@ internal sealed class LineSession
             }
         }
 
-        // Only a string can contain a line feed, and a rejected line is skipped to the first one after its fault.
+        // Only a string can contain a line feed.
         _line += status == LineStatus.Point && !_reader.Fields.HasOpaque ? 1 : line.Count((byte)'\n');
     }
 
@@ -364,14 +362,17 @@ internal sealed class LineSession
         }
     }
 
-    private int RejectTooLong(ReadOnlySpan<byte> window)
+    private int Discard(ReadOnlySpan<byte> text, bool isFinal)
     {
-        Reject(LineFault.LineTooLong, window, 0);
-        int resumption = _reader.FindResumption(window);
-        int skipped = resumption < 0 ? window.Length : resumption;
-        _isDiscarding = resumption < 0;
-        _line += window[..skipped].Count((byte)'\n');
-        return skipped;
+        _isDiscarding = !_rejected.TrySkip(text, isFinal, out int length);
+        _line += text[..length].Count((byte)'\n');
+        _isAfterLineFeed = length > 0 ? text[length - 1] == '\n' : _isAfterLineFeed;
+        if (!_isDiscarding)
+        {
+            _errors.SetLastLine(_tally.LinesRejected - 1, _isAfterLineFeed ? _line - 1 : _line);
+        }
+
+        return length;
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]

@@ -83,7 +83,7 @@ internal static class PrefixParser
             {
                 at++;
             }
-            else if (b is < (byte)' ' or (byte)' ' or (byte)',' or Delete || (b == '=' && !isMeasurement))
+            else if (b is (<= (byte)' ' and not (byte)'\r') or (byte)',' or Delete || b == (isMeasurement ? '\r' : '='))
             {
                 break;
             }
@@ -103,7 +103,7 @@ internal static class PrefixParser
             {
                 at++;
             }
-            else if (b is (byte)' ' or (byte)',' or (byte)'=' or (byte)'\r' or (byte)'\n')
+            else if (b is (byte)' ' or (byte)',' or (byte)'=' or (byte)'\n')
             {
                 break;
             }

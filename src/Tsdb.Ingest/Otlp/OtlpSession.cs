@@ -52,7 +52,7 @@ internal sealed class OtlpSession
             {
                 throw new MalformedMessageException(
                     "The body is not a valid OTLP ExportMetricsServiceRequest: " +
-                    $"malformed protobuf at or before byte {position} of {message.Length}. {Sink.Tally.SamplesWritten} samples were written.");
+                    $"malformed protobuf at or before byte {position} of {message.Length}. {Sink.Tally.ValuesWritten} samples were written.");
             }
 
             _totals.Flush();

@@ -90,6 +90,10 @@ public sealed class OtlpWriter
             await session.Sink.WaitAsync(durability, cancellationToken).ConfigureAwait(false);
             return session.Finish();
         }
+        catch (Exception error) when (error is not MalformedMessageException && session.Sink.Tally.ValuesWritten > 0)
+        {
+            throw InterruptedWrite.Describe(error, session.Sink.Tally.ValuesWritten, session.Sink.Batch);
+        }
         finally
         {
             _metrics.Record(Protocol, session.Sink.Tally);

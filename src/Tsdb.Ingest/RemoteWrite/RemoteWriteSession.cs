@@ -66,7 +66,7 @@ internal sealed class RemoteWriteSession
         {
             throw new MalformedMessageException(
                 $"The body is not a valid Prometheus remote write {(version == RemoteWriteVersion.V1 ? "1.0" : "2.0")} message: " +
-                $"malformed protobuf at or before byte {position} of {Sink.Tally.BytesRead}. {Sink.Tally.SamplesWritten} samples were written.");
+                $"malformed protobuf at or before byte {position} of {Sink.Tally.BytesRead}. {Sink.Tally.ValuesWritten} samples were written.");
         }
 
         Sink.Append();

@@ -89,6 +89,10 @@ public sealed class RemoteWriter
             session.Replicas?.ThrowIfUndecided();
             return session.Report();
         }
+        catch (Exception error) when (error is not MalformedMessageException && session.Sink.Tally.ValuesWritten > 0)
+        {
+            throw InterruptedWrite.Describe(error, session.Sink.Tally.ValuesWritten, session.Sink.Batch);
+        }
         finally
         {
             _metrics.Record(Protocol, session.Sink.Tally);

@@ -40,6 +40,9 @@ internal sealed class HeldRows(IAppender engine, Action<long>? reserveMemory = n
     /// <summary>True if no row remains to be appended.</summary>
     public bool IsReleased => _appendedRows == _rows.Count;
 
+    /// <summary>Whether any row was passed on.</summary>
+    public bool HasAppended => _appendedRows > 0;
+
     /// <inheritdoc/>
     public TenantId Tenant => engine.Tenant;
 

@@ -22,6 +22,9 @@ internal struct IngestTally
     public long HistogramsDiscarded; // those among both
     public long ExemplarsDiscarded;  // for either reason
 
+    /// <summary>The appended values of all types.</summary>
+    public readonly long ValuesWritten => SamplesWritten + StringsWritten + HistogramsWritten;
+
     /// <summary>Corrects the counts by what the owners of the series have reported.</summary>
     public void Correct(RoutedWrite routed)
     {

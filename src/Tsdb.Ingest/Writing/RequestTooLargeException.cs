@@ -11,6 +11,9 @@ public sealed class RequestTooLargeException : TsdbException
     public RequestTooLargeException(long limitBytes, string setting)
         : base($"The request body is larger than the limit of {limitBytes} bytes (setting {setting}).") => LimitBytes = limitBytes;
 
+    internal RequestTooLargeException(string message, long limitBytes)
+        : base(message) => LimitBytes = limitBytes;
+
     /// <summary>The maximum body size in bytes.</summary>
     public long LimitBytes { get; }
 }

@@ -41,7 +41,9 @@ internal sealed class RecordLine : IDisposable
     }
 
     public bool Tag(byte[] key, string? value) => string.IsNullOrEmpty(value)
-        || (value.AsSpan().ContainsAny(TagSpecials) ? LineSyntax.IsTagValue(value) && Encode(key, LineSyntax.EscapeName(value)) : Encode(key, value));
+        || (value.AsSpan().ContainsAny(TagSpecials)
+            ? LineSyntax.IsTagValue(value) && !value.Contains('\r', StringComparison.Ordinal) && Encode(key, LineSyntax.EscapeName(value))
+            : Encode(key, value));
 
     public bool Field(byte[] key, string? value)
     {

@@ -61,7 +61,7 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
         line.StartFieldsAt(fieldsAt);
         line.End(writer._time(record) is { } time ? Timestamps.FromDateTimeOffset(time) : clock.NextNs());
 
-        // The parser resumes at the next line feed when it rejects a line for its length, and would take the rest of a string for lines.
+        // A server up to 0.4.0 resumes at the next line feed when it rejects a line for its length, and would take the rest of a string for lines.
         return line.Text.Length <= MaxMultilineBytes || !line.Text[..^1].Contains((byte)'\n') ? line : throw new ArgumentException(
             $"The {typeof(T).Name} has a string with a line break, and is longer than the limit of {MaxMultilineBytes} bytes.", nameof(record));
     }

@@ -1,12 +1,14 @@
 namespace Tsdb.Model.Schema;
 
 /// <summary>How line protocol spells names and strings, and which names it cannot express.</summary>
-/// <remarks>Names have no escape for a line break or a backslash, so a final backslash would escape the separator after it.</remarks>
+/// <remarks>Names have no escape for a line feed or a backslash, so a final backslash would escape the separator after it.</remarks>
 internal static class LineSyntax
 {
-    public static bool IsTagValue(string text) => !text.EndsWith('\\') && !text.AsSpan().ContainsAny('\r', '\n');
+    public static bool IsTagValue(string text) => !text.EndsWith('\\') && !text.Contains('\n', StringComparison.Ordinal);
 
-    /// <summary>Returns true for a possible tag key or field key.</summary>
+    public static bool IsTagKey(string text) => IsKey(text.Replace('\r', ' '));
+
+    /// <summary>Returns true for a name that can be both a tag key and a field key.</summary>
     public static bool IsKey(string text) =>
         text is [.., not '\\'] && !text.AsSpan().ContainsAnyInRange('\0', '\u001F') && !text.Contains('\u007F', StringComparison.Ordinal);
 

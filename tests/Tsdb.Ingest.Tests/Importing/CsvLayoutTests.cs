@@ -67,7 +67,7 @@ public sealed class CsvLayoutTests
     }
 
     [TestCase("1699999990,\"hall,1\n" + Rows, 2L)]
-    [TestCase("1699999990,\",1\n" + Rows + "1700000120,\",2\n", 2L, 5L)]
+    [TestCase("1699999990,\"hall,1\n" + Rows + "1700000120,\"hall,2\n", 2L, 5L)]
     public void Write_StrayQuotes_SwallowNoRows(string rows, params long[] rejected)
     {
         using var fixture = new ImportFixture();

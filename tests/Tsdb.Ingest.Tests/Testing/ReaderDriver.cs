@@ -46,7 +46,9 @@ internal sealed class ReaderDriver(SeriesKeyCache cache)
                 Assert.That(status, Is.EqualTo(LineStatus.Blank));
             }
 
-            at += reader.Consumed;
+            int end = LineEnd.Find(rest, isFinal: true);
+            Assert.That(status != LineStatus.Point || end == reader.Consumed, Is.True, "the parser and the splitter disagree");
+            at += status == LineStatus.Refused ? end : reader.Consumed;
         }
 
         return results;

@@ -16,7 +16,7 @@ internal sealed class ReferenceReader(byte[] text, LineProtocolPrecision precisi
 
     private sealed class BadLineException : Exception;
 
-    /// <summary>Every point, or "refused", in order. After a fault, parsing resumes past the first line feed from the start of the invalid part.</summary>
+    /// <summary>Every point, or "refused", in order. The grammar does not say where an invalid line ends: <see cref="LineEnd"/> does.</summary>
     public List<object> ReadAll()
     {
         var results = new List<object>();
@@ -36,6 +36,8 @@ internal sealed class ReferenceReader(byte[] text, LineProtocolPrecision precisi
                 if (!Regex.IsMatch(DecodedPoint.Text(text.AsSpan(_pointStart..)), @"\ACREATE (DATABASE|RETENTION POLICY) ", RegexOptions.IgnoreCase))
                 {
                     results.Add("refused");
+                    _at = _pointStart + LineEnd.Find(text.AsSpan(_pointStart), isFinal: true);
+                    continue;
                 }
 
                 int feed = Array.IndexOf(text, (byte)'\n', _partStart);
@@ -87,8 +89,8 @@ internal sealed class ReferenceReader(byte[] text, LineProtocolPrecision precisi
         while (Peek() == ',')
         {
             _at++;
-            string key = TakeKey();
-            string value = Take(" ,=", b => b is not (' ' or ',' or '=' or '\r' or '\n'), mayBeEmpty: true);
+            string key = TakeKey(isTag: true);
+            string value = Take(" ,=", b => b is not (' ' or ',' or '=' or '\n'), mayBeEmpty: true);
             if (value.Length > 0)
             {
                 Require(tags.TrueForAll(t => t.Key != key));
@@ -121,9 +123,9 @@ internal sealed class ReferenceReader(byte[] text, LineProtocolPrecision precisi
         return true;
     }
 
-    private string TakeKey()
+    private string TakeKey(bool isTag = false)
     {
-        string key = Take(" ,=", b => b is not (' ' or ',' or '=') && !IsControl(b));
+        string key = Take(" ,=", b => b is not (' ' or ',' or '=') && (!IsControl(b) || (isTag && b == '\r')));
         Require(Peek() == '=');
         _at++;
         return key;

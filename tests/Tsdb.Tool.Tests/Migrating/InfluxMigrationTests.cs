@@ -58,6 +58,7 @@ public sealed class InfluxMigrationTests
             # d\\",t=-0 -9223372036854775806
             types f=1.7976931348623157e308,i=-9223372036854775808i,s="" -1
             types,db=x f=5e-324,i=-200i,b=false 0
+            types,t=a{'\r'}b,k{'\r'}=c{'\r'} f=2 7
             types f=0.1,i=200i 9223372036854775806
             o\ d\,d"\é,k\\\ \==v\\\,'y a"b=1,c\\d=2,e\\\ f=3 5
             mixed v=1.5 0
@@ -69,7 +70,7 @@ public sealed class InfluxMigrationTests
 
         string output = await _servers.ImportAsync(0, "");
 
-        Assert.That(output, Does.Contain("4 databases, 1 continuous queries, 143 values in 132 fields; all counts are equal"));
+        Assert.That(output, Does.Contain("4 databases, 1 continuous queries, 144 values in 132 fields; all counts are equal"));
         Assert.That((await QueryAsync(Target, "", "SHOW DATABASES")).Text, Does.Contain("empty").And.Not.Contain("_internal"));
         Assert.That((await QueryAsync(Target, "", "SHOW CONTINUOUS QUERIES")).Text, Does.Contain("RESAMPLE FOR 104w"));
         await _servers.AssertEqualAsync("p", "SHOW RETENTION POLICIES", "SELECT * FROM m", "SELECT * FROM ever.m");

@@ -10,7 +10,7 @@ public sealed class LineChunkerTests
     [TestCase("a", 1, new[] { "a" })]
     [TestCase("a s=\"x\ny\"\nb\n", 1, new[] { "a s=\"x\ny\"\n", "b\n" })]
     [TestCase("a s=\"x\\\"\ny\"\nb\n", 1, new[] { "a s=\"x\\\"\ny\"\n", "b\n" })]
-    [TestCase("a s=\"never closed\nb\n", 1, new[] { "a s=\"never closed\nb\n" })]
+    [TestCase("a s=\"never closed\nb\n", 1, new[] { "a s=\"never closed\n", "b\n" })]
     [TestCase("# 5\" wide\na v=1\nb\n", 1, new[] { "# 5\" wide\n", "a v=1\n", "b\n" })]
     [TestCase("disk,size=5\",t=\"x\\ y v=1\na,\\ b=\" s=\"x\n=\"\nb\n", 1, new[] { "disk,size=5\",t=\"x\\ y v=1\n", "a,\\ b=\" s=\"x\n=\"\n", "b\n" })]
     public async Task ReadAsync_Text_SplitsAtLineEnds(string text, int linesPerChunk, string[] expected)

@@ -19,7 +19,18 @@ internal static class LoadProgress
     /// <param name="work">The work.</param>
     public static async Task RunAsync(string title, double total, Func<double> done, SendStats stats, Func<Task> work)
     {
-        TimeSpan elapsed = await WorkProgress.RunAsync(title, () => total, done, took => Rate(stats, took), work);
+        TimeSpan elapsed;
+        try
+        {
+            elapsed = await WorkProgress.RunAsync(title, () => total, done, took => Rate(stats, took), work);
+        }
+        catch when (stats.Bytes > 0)
+        {
+            Console.WriteLine($"Delivered before the interruption: {Quantity(stats)}");
+            ShowErrors(stats);
+            throw;
+        }
+
         string retries = stats.Retries > 0 ? $", {stats.Retries} requests retried" : "";
         Console.WriteLine($"{Quantity(stats)} in {elapsed.TotalSeconds:F1} s: {Rate(stats, elapsed)}{retries}");
         ShowErrors(stats);

@@ -73,7 +73,7 @@ internal sealed class RowLines(Slice slice, MigrationLog log)
     private void Start(SeriesHeader series)
     {
         bool isWritable = LineSyntax.IsMeasurement(slice.Measurement) && series.Tags.Chunk(2)
-            .All(tag => tag[1] is "" || (tag is [string key, string value] && LineSyntax.IsKey(key) && LineSyntax.IsTagValue(value)));
+            .All(tag => tag[1] is "" || (tag is [string key, string value] && LineSyntax.IsTagKey(key) && LineSyntax.IsTagValue(value)));
         (_series, _key) = (series, isWritable ? KeyOf(series) : null);
         _columns =
         [

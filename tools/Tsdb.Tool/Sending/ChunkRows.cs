@@ -184,7 +184,7 @@ internal sealed class ChunkRows(Uri? address, long nowNs) : IDisposable
         RowVisitor place = (group, timeNs, series) => placedNs = visit(group, timeNs, series);
         while (!text.IsEmpty)
         {
-            ReadOnlySpan<byte> line = text[..FindEnd(text)];
+            ReadOnlySpan<byte> line = text[..LineEnd.Find(text, isFinal: true)];
             text = text[line.Length..];
             WriteReport report = parsers.Lines.Write(line, request);
             parsers.Rows.Visit(place);
@@ -207,8 +207,6 @@ internal sealed class ChunkRows(Uri? address, long nowNs) : IDisposable
                 throw new InvalidDataException("a stray quote or byte order mark joins lines, so that they cannot be given other times");
             }
         }
-
-        static int FindEnd(ReadOnlySpan<byte> text) => LineEnd.Find(text, 0) is >= 0 and int end ? end : text.IndexOf((byte)'\n') + 1;
     }
 
     // It might be valid in nanoseconds, so it is reported here. Its line feeds keep the numbers of the next lines.

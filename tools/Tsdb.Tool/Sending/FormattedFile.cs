@@ -74,7 +74,7 @@ internal sealed class FormattedFile
             {
                 if (bytes.Length > ImportSession.MaxLineBytes)
                 {
-                    throw new InvalidDataException($"the next line is longer than {ImportSession.MaxLineBytes >> 20} MiB");
+                    throw new InvalidDataException($"the next line is longer than {ImportSession.MaxLineBytes >> 20} MiB, or has an unclosed quote");
                 }
 
                 Array.Resize(ref bytes, bytes.Length * 2);
@@ -138,11 +138,12 @@ internal sealed class FormattedFile
         while (!text.IsEmpty)
         {
             ReadOnlySpan<byte> record = text = ByteOrderMark.IsAt(text, 0) ? text[ByteOrderMark.Length..] : text;
-            if (row.Take(ref text) != CsvSplit.Complete)
+            CsvSplit split = row.Take(ref text);
+            if (split == CsvSplit.OpenQuote)
             {
                 text = record[(record.IndexOf((byte)'\n') + 1)..]; // like the server, read the lines after a stray quote on their own
             }
-            else if (!row.IsBlank)
+            else if (split == CsvSplit.Complete && !row.IsBlank)
             {
                 headers.TryTake(row, record[..^text.Length].TrimEnd("\r\n"u8));
             }

@@ -1,8 +1,10 @@
+using Tsdb.Ingest.LineProtocol;
+
 namespace Tsdb.Tool.Sending;
 
 /// <summary>Cuts a stream of line protocol into chunks of whole lines.</summary>
 /// <param name="stream">The text.</param>
-/// <param name="linesPerChunk">Lines per chunk, at least 1; more at the end of a text whose last string is never closed.</param>
+/// <param name="linesPerChunk">Lines per chunk, at least 1.</param>
 internal sealed class LineChunker(Stream stream, int linesPerChunk)
 {
     /// <summary>Beyond this a chunk ends after its last whole line.</summary>
@@ -39,28 +41,22 @@ internal sealed class LineChunker(Stream stream, int linesPerChunk)
     private bool TryCut(out TextChunk? chunk)
     {
         ReadOnlySpan<byte> text = _bytes.AsSpan(0, _count);
-        while (_lines < linesPerChunk && LineEnd.Find(text, _end) is >= 0 and int end)
+        while (_lines < linesPerChunk && LineEnd.Find(text[_end..], _isAtEnd) is > 0 and <= MaxChunkBytes and int length)
         {
-            _end = end;
+            _end += length;
             _lines++;
         }
 
-        bool isFull = _lines == linesPerChunk || _count >= MaxChunkBytes;
+        bool isFull = _lines == linesPerChunk || _count >= MaxChunkBytes + (_end == 0 ? LineEnd.MaxLookaheadBytes : 0);
         if (!isFull && !_isAtEnd)
         {
             chunk = null;
             return false;
         }
 
-        if (!isFull && _end < _count)
-        {
-            _lines++; // the last line needs no line feed
-            _end = _count;
-        }
-
         if (_end == 0 && _count > 0)
         {
-            throw new InvalidDataException($"the next line is longer than {MaxChunkBytes >> 20} MiB");
+            throw new InvalidDataException($"the next line is longer than {MaxChunkBytes >> 20} MiB, or has a string without a closing quote");
         }
 
         chunk = _count == 0 ? null : TextChunk.Copy(text[.._end], _lines, 0);

@@ -50,7 +50,7 @@ internal sealed class LineFile(string name, LineProtocolPrecision? specifiedUnit
         string? inherited = _policy;
         for (bool hasOtherLines = false; length < text.Length; lineCount++)
         {
-            ReadOnlySpan<byte> line = text[length..(LineEnd.Find(text, length) is >= 0 and int end ? end : text.Length)];
+            ReadOnlySpan<byte> line = text.Slice(length, LineEnd.Find(text[length..], isFinal: true));
             if (!DumpComments.IsContext(line))
             {
                 hasOtherLines = true;

@@ -45,12 +45,13 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
     /// <param name="name">Its name, for messages.</param>
     /// <param name="progress">The resume state; null for none.</param>
     /// <param name="cancellationToken">Cancels the import; lines already sent remain.</param>
-    /// <exception cref="IOException">It cannot be read to its end. What comes before is sent.</exception>
+    /// <exception cref="IOException">It cannot be read to its end. What comes before is sent, unless its compression is damaged.</exception>
     public async Task ReadAsync(Stream bytes, string name, ImportProgress? progress, CancellationToken cancellationToken)
     {
         double before = ReadBytes;
         bool keepsDuplicates = ImportParameters.ParseKeepsDuplicates(Parameters.GetValueOrDefault(ImportParameters.Duplicates)) == true;
-        await using Stream? copy = keepsDuplicates && !bytes.CanSeek ? await CopyAsync(bytes, cancellationToken) : null;
+        (bool isCompressed, bytes) = await PlainText.InspectAsync(bytes, cancellationToken);
+        await using Stream? copy = (keepsDuplicates || isCompressed) && !bytes.CanSeek ? await CopyAsync(bytes, cancellationToken) : null;
         bytes = copy ?? bytes;
         var file = new LineFile(name, specifiedUnit, TimeProvider.System);
         bool isParquet = IsParquet || (Format is null && !IsLineProtocol && FileFormat.IsParquet(bytes, name));
@@ -63,6 +64,11 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
         long lines = 0;
         try
         {
+            if (isCompressed)
+            {
+                await PlainText.VerifyAsync(bytes, cancellationToken);
+            }
+
             if (times is not null)
             {
                 // A row may move only to a time that no later row has, so all times are read first.

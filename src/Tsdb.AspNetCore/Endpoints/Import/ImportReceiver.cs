@@ -36,7 +36,7 @@ internal sealed class ImportReceiver(IDatabaseHost host, EndpointOptions options
             MaxBodySetting = WriteSettings.MaxLineProtocolBytes.Key,
             ReserveMemory = RequestMemory.Of(context).Reserve,
         };
-        await using var body = RequestBody.Open(context, write.MaxLineProtocolBytes, WriteSettings.MaxLineProtocolBytes);
+        await using RequestBody body = await RequestBody.OpenAsync(context, write.MaxLineProtocolBytes, WriteSettings.MaxLineProtocolBytes);
         return await writer.WriteAsync(body.Reader, request, context.RequestAborted);
     }
 

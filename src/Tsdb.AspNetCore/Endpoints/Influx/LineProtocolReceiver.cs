@@ -52,11 +52,11 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
             TakesPoliciesFromComments = true,
             Durability = DurabilityOf(context.Request, dialect, write),
             KeepsDuplicates = keepsDuplicates,
-            ReserveMemory = keepsDuplicates ? RequestMemory.Of(context).Reserve : null,
+            ReserveMemory = RequestMemory.Of(context).Reserve,
             MaxBodyBytes = write.MaxLineProtocolBytes,
             MaxBodySetting = WriteSettings.MaxLineProtocolBytes.Key,
         };
-        await using var body = RequestBody.Open(context, write.MaxLineProtocolBytes, WriteSettings.MaxLineProtocolBytes);
+        await using RequestBody body = await RequestBody.OpenAsync(context, write.MaxLineProtocolBytes, WriteSettings.MaxLineProtocolBytes);
         WriteReport report = dialect.HasWriteModes && IsFlag(context.Request, InfluxDialect.AcceptPartialName, "false")
             ? await WriteAllOrNothingAsync(context, open, body.Reader, request)
             : await open.WriteLineProtocolAsync(body.Reader, request, context.RequestAborted);

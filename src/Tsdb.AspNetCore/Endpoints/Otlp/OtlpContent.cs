@@ -66,7 +66,7 @@ internal static class OtlpContent
 
     private static async Task<PooledBytes> ReadDecodedAsync(HttpContext context, long limitBytes)
     {
-        await using var body = RequestBody.Open(context, limitBytes, WriteSettings.MaxOtlpBytes);
+        await using RequestBody body = await RequestBody.OpenAsync(context, limitBytes, WriteSettings.MaxOtlpBytes);
         return await PooledBytes.ReadAsync(context, body.Reader, limitBytes)
             ?? throw new Ingest.RequestTooLargeException(limitBytes, WriteSettings.MaxOtlpBytes.Key);
     }

@@ -4,7 +4,7 @@ using ZstdSharp;
 namespace Tsdb.AspNetCore.Transport.Requests;
 
 /// <summary>Wraps a decompression stream and converts its errors to 400 responses. Owns the stream. Read-only.</summary>
-internal class DecoderStream(Stream decoder, string encoding) : SequentialStream
+internal sealed class DecoderStream(Stream decoder, string encoding) : SequentialStream
 {
     /// <inheritdoc/>
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
@@ -15,7 +15,7 @@ internal class DecoderStream(Stream decoder, string encoding) : SequentialStream
         }
         catch (Exception error) when (error is InvalidDataException or ZstdException or EndOfStreamException)
         {
-            throw new RequestException(StatusCodes.Status400BadRequest, $"The {encoding} body is corrupt: {error.Message}");
+            throw new RequestException(StatusCodes.Status400BadRequest, $"The {encoding} body is corrupt: {error.Message.TrimEnd('.')}. Nothing was written.");
         }
     }
 

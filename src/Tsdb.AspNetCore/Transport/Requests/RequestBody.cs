@@ -3,62 +3,54 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http.Features;
 using Tsdb.Embedded.Configuration;
 using Tsdb.Ingest;
-using ZstdSharp;
-using ZstdSharp.Unsafe;
 
 namespace Tsdb.AspNetCore.Transport.Requests;
 
-/// <summary>A request's body, decoded while it is read. Dispose it when the request is served.</summary>
-/// <remarks>The reader must count decoded bytes and stop at the limit. Bodies are streamed, so a decompression bomb costs no memory.</remarks>
+/// <summary>A request's decoded body. Dispose it when the request is served.</summary>
+/// <remarks>The reader must count decoded bytes and stop at the limit. A compressed body is verified before it can be read.</remarks>
 internal sealed class RequestBody : IAsyncDisposable
 {
-    private const int DecodedChunkBytes = 128 << 10;
-
-    // RFC 8878 recommends supporting 8 MiB windows and allows rejecting larger ones, with which a small body could demand much memory.
-    private const int MaxZstdWindowLog = 23;
-
     // Covers the connection's read-ahead buffer and the parser's batch.
     private const long StreamingBytes = 2 << 20;
 
     private readonly MeteredReader _reader;
-    private readonly Stream? _decoder;
+    private readonly CompressedBody? _compressed;
 
-    private RequestBody(MeteredReader reader, Stream? decoder)
+    private RequestBody(MeteredReader reader, CompressedBody? compressed)
     {
         _reader = reader;
-        _decoder = decoder;
+        _compressed = compressed;
     }
 
-    /// <summary>The decoded bytes. Reading throws <see cref="RequestException"/> if the encoding is corrupt.</summary>
+    /// <summary>The decoded bytes.</summary>
     public PipeReader Reader => _reader;
 
     /// <summary>Opens a request's body.</summary>
     /// <param name="context">The request; its Content-Encoding may be gzip, zstd, identity or missing.</param>
     /// <param name="limitBytes">The largest decoded size.</param>
     /// <param name="limit">The setting that configures the limit.</param>
-    /// <exception cref="RequestTooLargeException">The declared size is over the limit.</exception>
-    /// <exception cref="RequestException">The encoding is unsupported.</exception>
-    public static RequestBody Open(HttpContext context, long limitBytes, Setting limit)
+    /// <exception cref="RequestTooLargeException">The declared or decoded size is over the limit.</exception>
+    /// <exception cref="RequestException">The encoding is unsupported or corrupt.</exception>
+    public static async ValueTask<RequestBody> OpenAsync(HttpContext context, long limitBytes, Setting limit)
     {
         Admit(context, limitBytes, limitBytes, limit);
         string encoding = context.Request.Headers.ContentEncoding.ToString();
-        Stream? decoder = encoding.ToLowerInvariant() switch
-        {
-            "" or "identity" => null,
-            "gzip" or "x-gzip" => StrictGzipStream.Open(context.Request.Body),
-            "zstd" => OpenZstd(context.Request.Body),
-            _ => throw new RequestException(
-                StatusCodes.Status415UnsupportedMediaType, $"The Content-Encoding \"{encoding}\" is not supported; use gzip, zstd or identity."),
-        };
-        if (decoder is null)
+        if (encoding.ToLowerInvariant() is "" or "identity")
         {
             return new RequestBody(new MeteredReader(context.Request.BodyReader, RequestMemory.Of(context), StreamingBytes), null);
         }
 
-        var wrapped = new DecoderStream(decoder, encoding);
-        var decoded = PipeReader.Create(wrapped, new StreamPipeReaderOptions(bufferSize: DecodedChunkBytes));
-        long windowBytes = decoder is DecompressionStream ? 1 << MaxZstdWindowLog : 0;
-        return new RequestBody(new MeteredReader(decoded, RequestMemory.Of(context), StreamingBytes + windowBytes), wrapped);
+        var compressed = new CompressedBody(context, encoding, limitBytes);
+        try
+        {
+            PipeReader decoded = await compressed.VerifyAsync() ?? throw new RequestTooLargeException(limitBytes, limit.Key);
+            return new RequestBody(new MeteredReader(decoded, RequestMemory.Of(context), Math.Max(0, StreamingBytes - compressed.ReservedBytes)), compressed);
+        }
+        catch
+        {
+            await compressed.DisposeAsync();
+            throw;
+        }
     }
 
     /// <summary>Reserves memory for a parser that buffers the entire body, until the request ends.</summary>
@@ -136,20 +128,12 @@ internal sealed class RequestBody : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _reader.Release();
-        if (_decoder is not null)
+        if (_compressed is not null)
         {
-            await Reader.CompleteAsync();
-            await _decoder.DisposeAsync();
+            await _compressed.DisposeAsync();
         }
     }
 
     private static IHttpMaxRequestBodySizeFeature? SizeLimit(HttpContext context) =>
         context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size ? size : null;
-
-    private static DecompressionStream OpenZstd(Stream body)
-    {
-        var stream = new DecompressionStream(body, DecodedChunkBytes, checkEndOfStream: true, leaveOpen: true);
-        stream.SetParameter(ZSTD_dParameter.ZSTD_d_windowLogMax, MaxZstdWindowLog);
-        return stream;
-    }
 }

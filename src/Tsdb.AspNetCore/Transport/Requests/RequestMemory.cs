@@ -21,7 +21,8 @@ internal sealed class RequestMemory(HttpContext context) : IDisposable
 
     private RequestBudget Budget => _budget ??= OpenBudget();
 
-    private long MaxBytes => _share is null ? Budget.LimitBytes : FairShare.MaxOf(Budget.LimitBytes);
+    /// <summary>The most that this request can reserve.</summary>
+    public long MaxBytes => _share is null ? Budget.LimitBytes : FairShare.MaxOf(Budget.LimitBytes);
 
     /// <summary>Returns the account of a request, creating it on first use.</summary>
     public static RequestMemory Of(HttpContext context)

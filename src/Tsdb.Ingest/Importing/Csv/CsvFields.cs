@@ -29,7 +29,7 @@ internal sealed class CsvFields(byte delimiter)
     /// <summary>The number of cells up to the last non-empty one.</summary>
     public int FilledCount => _cells.FindLastIndex(cell => !cell.Start.Equals(cell.End)) + 1;
 
-    private ReadOnlySpan<byte> Padding => delimiter switch { (byte)'\t' => " "u8, (byte)' ' => "\t"u8, _ => " \t"u8 };
+    private ReadOnlySpan<byte> Padding => CsvQuoting.PaddingOf(delimiter);
 
     /// <summary>A cell, without its quotes; valid until the next record is split.</summary>
     public ReadOnlySpan<byte> this[int index] => _text.WrittenSpan[_cells[index]];
@@ -61,17 +61,17 @@ internal sealed class CsvFields(byte delimiter)
 
     /// <summary>Splits a record.</summary>
     /// <param name="record">The record, without its line ending.</param>
-    /// <param name="start">How quotes are treated.</param>
-    public CsvSplit Split(ReadOnlySpan<byte> record, CsvQuotes start = CsvQuotes.Closed)
+    /// <param name="ignoresQuotes">Whether quotes are data.</param>
+    public CsvSplit Split(ReadOnlySpan<byte> record, bool ignoresQuotes = false)
     {
         _text.ResetWrittenCount();
         _cells.Clear();
-        for (bool isOpen = start == CsvQuotes.Open; _cells.Count < CsvColumns.MaxColumns; isOpen = false)
+        while (_cells.Count < CsvColumns.MaxColumns)
         {
             int cellStart = _text.WrittenCount;
-            record = isOpen ? record : record.TrimStart(Padding);
-            bool isQuoted = isOpen || (start != CsvQuotes.Literal && record.StartsWith((byte)'"'));
-            if (isQuoted && !TryTakeQuoted(ref record, isOpen ? 0 : 1))
+            record = record.TrimStart(Padding);
+            bool isQuoted = !ignoresQuotes && record.StartsWith((byte)'"');
+            if (isQuoted && !TryTakeQuoted(ref record))
             {
                 return CsvSplit.OpenQuote;
             }
@@ -98,24 +98,19 @@ internal sealed class CsvFields(byte delimiter)
     }
 
     /// <summary>Splits the record at the start of a text, which may take several lines, and removes it from the text.</summary>
-    /// <remarks>An unclosed quote consumes the lines up to the next malformed one, which may start a new record.</remarks>
+    /// <remarks>An unclosed quote consumes the lines up to the next one that has a quoted cell.</remarks>
     public CsvSplit Take(scoped ref ReadOnlySpan<byte> text)
     {
         ReadOnlySpan<byte> all = text;
-        CsvSplit split = Split(TakeLine(ref text));
-        if (split != CsvSplit.OpenQuote)
-        {
-            return split;
-        }
-
-        while (split == CsvSplit.OpenQuote && !text.IsEmpty)
+        CsvLineEnd end = CsvQuoting.Scan(TakeLine(ref text), delimiter, isOpen: false);
+        while (end is CsvLineEnd.Opened or CsvLineEnd.StillOpen && !text.IsEmpty)
         {
             ReadOnlySpan<byte> rest = text;
-            split = Split(TakeLine(ref rest), CsvQuotes.Open);
-            text = split == CsvSplit.StrayQuote ? text : rest;
+            end = CsvQuoting.Scan(TakeLine(ref rest), delimiter, isOpen: true);
+            text = end == CsvLineEnd.OtherRecord ? text : rest;
         }
 
-        return split == CsvSplit.Complete ? Split(all[..^text.Length].TrimEnd("\r\n"u8)) : split;
+        return end == CsvLineEnd.Closed ? Split(all[..^text.Length].TrimEnd("\r\n"u8)) : CsvSplit.OpenQuote;
     }
 
     /// <summary>The length of the complete records at the start of a partial text. A line break in a quoted cell does not end a record.</summary>
@@ -125,7 +120,7 @@ internal sealed class CsvFields(byte delimiter)
         ReadOnlySpan<byte> rest = text.Contains((byte)'"') ? text : [];
         while (rest.Length is > 0 and int left)
         {
-            if (Take(ref rest) == CsvSplit.OpenQuote && left <= MaxRecordBytes)
+            if (Take(ref rest) == CsvSplit.OpenQuote && rest.IsEmpty)
             {
                 return text.Length - left;
             }
@@ -142,9 +137,9 @@ internal sealed class CsvFields(byte delimiter)
         return line.TrimEnd((byte)'\r');
     }
 
-    private bool TryTakeQuoted(scoped ref ReadOnlySpan<byte> record, int start)
+    private bool TryTakeQuoted(scoped ref ReadOnlySpan<byte> record)
     {
-        record = record[start..];
+        record = record[1..];
         while (record.IndexOf((byte)'"') is >= 0 and int length)
         {
             bool isEscaped = record[(length + 1)..].StartsWith((byte)'"');
@@ -158,19 +153,6 @@ internal sealed class CsvFields(byte delimiter)
 
         return false;
     }
-}
-
-/// <summary>How quotes are treated when a record is split.</summary>
-internal enum CsvQuotes : byte
-{
-    /// <summary>The text starts outside of quotes.</summary>
-    Closed,
-
-    /// <summary>The text continues a quoted cell.</summary>
-    Open,
-
-    /// <summary>Quotes are data.</summary>
-    Literal,
 }
 
 /// <summary>The outcome of splitting a record.</summary>

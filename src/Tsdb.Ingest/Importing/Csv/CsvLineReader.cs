@@ -20,6 +20,9 @@ internal sealed class CsvLineReader(ImportedSeries series, SampleSink sink, Line
     public string Fault => "";
 
     /// <inheritdoc/>
+    public bool QuotesSpanLines => true;
+
+    /// <inheritdoc/>
     public TimestampUnit Unit { get; } = new();
 
     /// <inheritdoc/>
@@ -40,7 +43,7 @@ internal sealed class CsvLineReader(ImportedSeries series, SampleSink sink, Line
         headers ??= table is null ? null : new CsvHeaders(table, columns);
         if (headers is not null)
         {
-            _records = new CsvRecordReader(headers, new CsvTables(headers, columns, table, request, RowsOf).Current, results);
+            _records = new CsvRecordReader(headers, new CsvTables(headers, columns, table, request, RowsOf).Current, results, request.ReserveMemory);
             _skippedLines = headers.SkippedLines;
         }
     }

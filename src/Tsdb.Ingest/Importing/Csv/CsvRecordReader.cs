@@ -1,116 +1,124 @@
 using System.Buffers;
 using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Ingest.LineProtocol;
 
 namespace Tsdb.Ingest.Importing.Csv;
 
 /// <summary>Assembles the lines of one request into records and reports their outcomes. Not thread-safe.</summary>
 /// <remarks>
-/// A quoted cell may contain line breaks, so a stray quote would swallow the rows after it. Lines are therefore held back until their record is complete;
-/// if it does not fit the table, only its first line is rejected and the others are read on their own.
+/// A record is accepted or rejected with all lines of its quoted cells. A quote that is never closed must not swallow the rows after it, so lines are held
+/// back, and read on their own if it proves to be stray. Beyond <see cref="LineEnd.MaxLookaheadBytes"/> they count as a cell.
 /// </remarks>
 /// <param name="headers">Recognizes the records that are not rows.</param>
 /// <param name="rows">Returns the writer for the rows under the current header.</param>
 /// <param name="results">Records the outcomes.</param>
-internal sealed class CsvRecordReader(CsvHeaders headers, Func<ICsvRows> rows, LineResults results)
+/// <param name="reserveMemory">Called with the bytes that are held back beyond the limit of a record.</param>
+internal sealed class CsvRecordReader(CsvHeaders headers, Func<ICsvRows> rows, LineResults results, Action<long>? reserveMemory)
 {
     private readonly CsvFields _cells = new(headers.Delimiter) { KeepsTrailingBlanks = headers.IsAnnotated };
     private readonly ArrayBufferWriter<byte> _open = new();
     private long _openLine; // the first of the lines in _open
+    private (long Line, int Bytes) _certain; // the end of the lines that belong to the record even if its last quote is stray
 
     /// <summary>Reads the next line.</summary>
     public void Read(ReadOnlySpan<byte> line, long number)
     {
-        if (_open.WrittenCount > 0 && TryContinue(line, number))
+        bool isOpen = _open.WrittenCount > 0;
+        CsvLineEnd end = CsvQuoting.Scan(line, headers.Delimiter, isOpen);
+        if (end == CsvLineEnd.OtherRecord)
         {
-            return;
+            Flush();
+            Read(line, number);
         }
-
-        if (line.Length > CsvFields.MaxRecordBytes)
+        else if (end == CsvLineEnd.Closed && !isOpen)
         {
-            results.Reject(number, line, $"the row is longer than {CsvFields.MaxRecordBytes} bytes");
-            return;
-        }
-
-        CsvSplit split = _cells.Split(line);
-        if (split == CsvSplit.OpenQuote)
-        {
-            _open.Write(line);
-            _openLine = number;
+            Report(line, number, number);
         }
         else
         {
-            Report(split, line, number);
+            _openLine = isOpen ? _openLine : number;
+            if (!TryHold(line) || end != CsvLineEnd.StillOpen)
+            {
+                _certain = (number, _open.WrittenCount);
+            }
+
+            if (end == CsvLineEnd.Closed)
+            {
+                Flush();
+            }
         }
     }
 
-    /// <summary>Reads the lines that were held back, each on its own.</summary>
+    /// <summary>Ends the open record, and reads each line after an unclosed quote on its own.</summary>
     public void Flush()
     {
-        ReadOnlySpan<byte> lines = _open.WrittenSpan;
-        long number = _openLine;
+        if (_open.WrittenCount == 0)
+        {
+            return;
+        }
+
+        (long number, int length) = _certain;
+        Report(_open.WrittenSpan[..(length - 1)], _openLine, number);
+        ReadOnlySpan<byte> lines = _open.WrittenSpan[length..];
         foreach (Range line in lines.Split((byte)'\n'))
         {
-            Report(_cells.Split(lines[line]), lines[line], number++);
+            number++;
+            Report(lines[line], number, number);
         }
 
         _open.ResetWrittenCount();
     }
 
-    // Returns false if the line is not part of the open record, which has then been flushed.
-    private bool TryContinue(ReadOnlySpan<byte> line, long number)
+    private bool TryHold(ReadOnlySpan<byte> line)
     {
-        CsvSplit split = _open.WrittenCount + line.Length < CsvFields.MaxRecordBytes ? _cells.Split(line, CsvQuotes.Open) : CsvSplit.StrayQuote;
-        if (split == CsvSplit.OpenQuote)
+        if (_open.WrittenCount > LineEnd.MaxLookaheadBytes)
         {
-            _open.Write("\n"u8);
-            _open.Write(line);
-            return true;
-        }
-
-        byte[] record = split == CsvSplit.Complete ? [.. _open.WrittenSpan, (byte)'\n', .. line] : [];
-        bool isAmbiguous = record.Length > 0 && IsRowDespiteQuotes(FirstLine(_open.WrittenSpan)) && IsRowDespiteQuotes(line);
-        if (record.Length == 0 || _cells.Split(record) != CsvSplit.Complete || !rows().Fits(_cells))
-        {
-            Flush();
             return false;
         }
 
-        if (isAmbiguous)
+        int reserved = Math.Max(_open.Capacity, 2 * CsvFields.MaxRecordBytes);
+        _open.Write(line[..Math.Min(line.Length, CsvFields.MaxRecordBytes + 1)]);
+        _open.Write("\n"u8);
+        if (_open.Capacity > reserved)
         {
-            Flush();
-            results.Reject(number, line, $"lines {_openLine} to {number} are either rows with stray quotes or one row with line breaks in a cell; " +
-                "remove the quotes or the line breaks");
-        }
-        else
-        {
-            _open.ResetWrittenCount();
-            Report(CsvSplit.Complete, record, _openLine);
+            reserveMemory?.Invoke(_open.Capacity - reserved);
         }
 
         return true;
     }
 
-    private static ReadOnlySpan<byte> FirstLine(ReadOnlySpan<byte> text) => text.IndexOf((byte)'\n') is >= 0 and int end ? text[..end] : text;
-
     // Two stray quotes in one column make a valid record of all the rows between them.
-    private bool IsRowDespiteQuotes(ReadOnlySpan<byte> line) => _cells.Split(line, CsvQuotes.Literal) == CsvSplit.Complete && rows().Fits(_cells)
+    private bool IsRowDespiteQuotes(ReadOnlySpan<byte> line) => _cells.Split(line, ignoresQuotes: true) == CsvSplit.Complete && rows().Fits(_cells)
         && rows().IsData(_cells);
 
-    private void Report(CsvSplit split, ReadOnlySpan<byte> record, long number)
-    {
-        if (split != CsvSplit.Complete)
+    // Returns why the record is malformed, or null.
+    private string? Split(ReadOnlySpan<byte> record) => record.Length > CsvFields.MaxRecordBytes
+        ? $"the row is longer than {CsvFields.MaxRecordBytes} bytes"
+        : _cells.Split(record) switch
         {
-            results.Reject(number, record, split switch
-            {
-                CsvSplit.OpenQuote => $"unterminated quote in column {_cells.Count + 1}; escape a literal quote as \"\" and quote the cell",
-                CsvSplit.StrayQuote => $"unexpected text after the closing quote in column {_cells.Count + 1}; escape a literal quote as \"\"",
-                _ => $"the row has more than {CsvColumns.MaxColumns} cells",
-            });
+            CsvSplit.Complete => null,
+            CsvSplit.OpenQuote => $"unterminated quote in column {_cells.Count + 1}; escape a literal quote as \"\" and quote the cell",
+            CsvSplit.StrayQuote => $"unexpected text after the closing quote in column {_cells.Count + 1}; escape a literal quote as \"\"",
+            _ => $"the row has more than {CsvColumns.MaxColumns} cells",
+        };
+
+    private void Report(ReadOnlySpan<byte> record, long number, long last)
+    {
+        string extent = last > number ? $"; a quote extends the row through line {last}" : "";
+        if (last > number && Split(record) is null
+            && IsRowDespiteQuotes(record[..record.IndexOf((byte)'\n')]) && IsRowDespiteQuotes(record[(record.LastIndexOf((byte)'\n') + 1)..]))
+        {
+            results.Reject(number, record, $"lines {number} to {last} are either rows with stray quotes or one row with line breaks in a cell; " +
+                "remove the quotes or the line breaks");
+        }
+        else if (Split(record) is { } fault)
+        {
+            results.Reject(number, record, fault + extent);
         }
         else if (!_cells.IsBlank && !headers.TryTake(_cells, record))
         {
             ICsvRows writer = rows();
-            results.Add(writer.Write(_cells, number), number, record, writer.Fault);
+            results.Add(writer.Write(_cells, number), number, record, writer.Fault + extent);
         }
     }
 }

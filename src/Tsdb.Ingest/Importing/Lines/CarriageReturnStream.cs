@@ -1,3 +1,4 @@
+using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Files;
 
 namespace Tsdb.Ingest.Importing.Lines;
@@ -8,13 +9,13 @@ internal sealed class CarriageReturnStream(Stream text) : SequentialStream
 {
     private bool _followsCarriageReturn;
 
-    /// <summary>Returns true if a CR alone ends a line of the sample. Between double quotes it is data.</summary>
+    /// <summary>Returns true if a CR alone ends a line of the sample. Between double quotes, or in a tag of line protocol, it is data.</summary>
     public static bool IsNeededFor(ReadOnlySpan<byte> sample)
     {
         int quotes = 0;
         while (sample.IndexOf((byte)'\r') is >= 0 and int at && at + 1 < sample.Length)
         {
-            if (sample[at + 1] is not ((byte)'\n' or (byte)'\r') && (quotes + sample[..at].Count((byte)'"')) % 2 == 0)
+            if (sample[at + 1] is not ((byte)'\n' or (byte)'\r') && (quotes + sample[..at].Count((byte)'"')) % 2 == 0 && !TrySkipTags(sample, ref at))
             {
                 return true;
             }
@@ -49,6 +50,17 @@ internal sealed class CarriageReturnStream(Stream text) : SequentialStream
         }
 
         base.Dispose(disposing);
+    }
+
+    // Moves a position within the tags of a line to the space before its fields.
+    private static bool TrySkipTags(ReadOnlySpan<byte> text, ref int at)
+    {
+        int start = text[..at].LastIndexOf((byte)'\n') + 1;
+        int end = LineScanner.FindPrefixEnd(text, start);
+        bool isInTags = end > at && text[start..at].Contains((byte)',') && text[start..end].Contains((byte)'=') && text[start] != '#'
+            && text[end..].StartsWith((byte)' ') && text[LineScanner.FindKeyEnd(text, end + 1)..].StartsWith((byte)'=');
+        at = isInTags ? end : at;
+        return isInTags;
     }
 
     private int Replace(Span<byte> bytes)

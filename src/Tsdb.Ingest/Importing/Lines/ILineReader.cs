@@ -9,6 +9,9 @@ internal interface ILineReader
     /// <summary>Converts the numeric timestamps of the request.</summary>
     TimestampUnit Unit { get; }
 
+    /// <summary>Whether quoted text may continue on the next line. Such a reader also gets truncated lines, and must reject them.</summary>
+    bool QuotesSpanLines => false;
+
     /// <summary>Starts a request.</summary>
     void Begin(ImportRequest request);
 

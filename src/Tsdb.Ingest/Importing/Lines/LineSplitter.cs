@@ -13,6 +13,9 @@ internal sealed class LineSplitter(int maxLineBytes)
     /// <summary>Whether the last line was truncated.</summary>
     public bool IsTruncated { get; private set; }
 
+    /// <summary>Whether truncation has dropped a double quote since <see cref="Clear"/>.</summary>
+    public bool HasDroppedQuote { get; private set; }
+
     /// <summary>Called before the buffer grows; reset by <see cref="Clear"/>.</summary>
     public Action<long>? ReserveMemory { get; set; }
 
@@ -22,6 +25,7 @@ internal sealed class LineSplitter(int maxLineBytes)
         _count = 0;
         _isConsumed = false;
         IsTruncated = false;
+        HasDroppedQuote = false;
         ReserveMemory = null;
         if (_bytes.Length > KeptBytes)
         {
@@ -46,10 +50,9 @@ internal sealed class LineSplitter(int maxLineBytes)
 
         ReadOnlySpan<byte> end = piece[..length];
         piece = piece[(length + 1)..];
-        if (_count == 0 && !IsTruncated)
+        if (_count == 0 && length <= maxLineBytes)
         {
-            IsTruncated = length > maxLineBytes;
-            line = end[..Math.Min(length, maxLineBytes)];
+            line = end;
         }
         else
         {
@@ -84,6 +87,7 @@ internal sealed class LineSplitter(int maxLineBytes)
     {
         int kept = Math.Min(piece.Length, maxLineBytes - _count);
         IsTruncated |= kept < piece.Length;
+        HasDroppedQuote |= piece[kept..].Contains((byte)'"');
         if (_bytes.Length - _count < kept)
         {
             int capacity = Math.Max(_count + kept, Math.Min(maxLineBytes, 2 * _bytes.Length));

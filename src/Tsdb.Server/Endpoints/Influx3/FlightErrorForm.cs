@@ -1,6 +1,7 @@
 using System.Globalization;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Json;
+using Tsdb.Cluster.Transport;
 
 namespace Tsdb.Server.Endpoints.Influx3;
 
@@ -11,16 +12,13 @@ internal sealed class FlightErrorForm : ErrorForm
     public const string ContentType = "application/grpc";
     public const string StatusHeader = "grpc-status";
 
-    private const int MaxMessageLength = 600; // clients accept 8 KiB of headers, and a character may take 9 bytes
-
     public static FlightErrorForm Instance { get; } = new();
 
     /// <summary>Adds a failure to the headers or trailers of a response.</summary>
     public static void AddTo(IHeaderDictionary fields, Failure failure)
     {
         fields[StatusHeader] = CodeOf(failure).ToString(CultureInfo.InvariantCulture);
-        string message = failure.Message.Length > MaxMessageLength ? failure.Message[..MaxMessageLength] + "..." : failure.Message;
-        fields["grpc-message"] = Uri.EscapeDataString(message);
+        fields[GrpcStatusText.Header] = GrpcStatusText.Encode(failure.Message);
     }
 
     /// <summary>Leaves the response unsent, so that its headers end the stream. The HTTP status is for a node that forwarded the call.</summary>

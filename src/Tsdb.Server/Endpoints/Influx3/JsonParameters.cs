@@ -43,7 +43,7 @@ internal static class JsonParameters
 
     private static async Task<PooledBytes> ReadAsync(HttpContext context, long maxBytes)
     {
-        await using var body = RequestBody.Open(context, maxBytes, HttpSettings.MaxRequestBytes);
+        await using RequestBody body = await RequestBody.OpenAsync(context, maxBytes, HttpSettings.MaxRequestBytes);
         return await PooledBytes.ReadAsync(context, body.Reader, maxBytes) ?? throw new RequestTooLargeException(maxBytes, HttpSettings.MaxRequestBytes.Key);
     }
 

@@ -5,6 +5,7 @@ using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
 using Tsdb.AspNetCore.Endpoints.Otlp;
+using Tsdb.Cluster.Transport;
 
 namespace Tsdb.Server.Endpoints.Otlp;
 
@@ -113,7 +114,7 @@ internal static class OtlpGrpcCall
     {
         SetHeaders(response);
         response.AppendTrailer("grpc-status", OtlpMessages.CodeOf(status).ToString(CultureInfo.InvariantCulture));
-        response.AppendTrailer("grpc-message", Uri.EscapeDataString(reason));
+        response.AppendTrailer(GrpcStatusText.Header, GrpcStatusText.Encode(reason));
         return status;
     }
 

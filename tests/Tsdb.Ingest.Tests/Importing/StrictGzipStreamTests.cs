@@ -1,7 +1,7 @@
 using System.IO.Compression;
-using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Ingest.Writing;
 
-namespace Tsdb.Server.Tests.Application;
+namespace Tsdb.Ingest.Tests.Importing;
 
 public sealed class StrictGzipStreamTests
 {
@@ -22,7 +22,7 @@ public sealed class StrictGzipStreamTests
 
     private static async Task<int> CountAsync(byte[] body)
     {
-        await using var stream = new StrictGzipStream(new MemoryStream(body));
+        await using var stream = new StrictGzipStream(new MemoryStream(body)) { ChecksLength = true };
         return await stream.ReadAtLeastAsync(new byte[200_000], 200_000, throwOnEndOfStream: false);
     }
 }
