@@ -145,6 +145,8 @@ public sealed partial class ClusterMember : IClusterRole
     public async Task<bool> PrepareAsync(CancellationToken cancellationToken)
     {
         ShardMap map = await _registration.StartAsync(_stopping.Token, cancellationToken).ConfigureAwait(false);
+        IEnumerable<Member> lastRanOld = map.Members.Where(other => PeerRelease.FindRejection(other.Address, other.Version) is not null);
+        await _member.Peers.ThrowIfAnyIsTooOldAsync(lastRanOld.Select(other => other.Url)).ConfigureAwait(false);
         Settings = map.Settings;
         Member self = _member.SelfIn(map)!;
         var link = new MemberLink(_member.Latest, () => self.Number, _member.Node.Channels);

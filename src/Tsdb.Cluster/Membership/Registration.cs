@@ -62,17 +62,12 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     /// <param name="stopping">Cancels the background work.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The map to start with, including the settings.</returns>
-    /// <exception cref="ClusterException">The Raft leader rejects this node, or another member runs too old a release.</exception>
+    /// <exception cref="ClusterException">The Raft leader rejects this node, or the node to join runs too old a release.</exception>
     public async Task<ShardMap> StartAsync(CancellationToken stopping, CancellationToken cancellationToken)
     {
         string? stored = _folder.TryRead(NumberFile);
         _isFounder = stored is null && member.Options.Join is null;
-        if (member.SelfIn(maps.Last)?.Version != member.Options.Version) // its first start with this release
-        {
-            IEnumerable<Uri> others = maps.Last.Members.Select(other => other.Url).Union(member.Options.Join is { } seed ? [seed] : []);
-            await member.Peers.ThrowIfAnyIsTooOldAsync(others).ConfigureAwait(false);
-        }
-
+        await member.Peers.ThrowIfAnyIsTooOldAsync(stored is null && member.Options.Join is { } seed ? [seed] : []).ConfigureAwait(false);
         member.Latest.TryUpdate(maps.Last);
         await Voter.OpenAsync(_isFounder, cancellationToken).ConfigureAwait(false);
         Task<ShardMap> registering = RegisterAsync(uint.TryParse(stored, out uint number) ? number : 0, stopping);

@@ -23,6 +23,8 @@ internal sealed class PeerMonitor(ClusterChannels channels, LocalNode local, Kno
     /// <summary>A node without contact for this long is down, and a lease lasts as long.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2.5);
 
+    private static readonly TimeSpan StartupTimeout = TimeSpan.FromSeconds(10); // the first call of a process is slow
+
     private readonly ConcurrentDictionary<Uri, PeerState> _peers = [];
     private ITimer? _timer;
     private volatile Uri? _watched;
@@ -138,7 +140,7 @@ internal sealed class PeerMonitor(ClusterChannels channels, LocalNode local, Kno
     {
         try
         {
-            Node reply = await GreetAsync(node, local.Describe(), Timeout).ConfigureAwait(false);
+            Node reply = await GreetAsync(node, local.Describe(), StartupTimeout).ConfigureAwait(false);
             if (PeerRelease.FindRejection(node.Authority, reply.Version) is { } rejection)
             {
                 throw new ClusterException(rejection);
