@@ -124,9 +124,7 @@ internal sealed class ElectionRouter(GroupContext context)
         catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw failure.StatusCode == StatusCode.Unimplemented
-                ? new GroupDownException($"Its primary {primary.Address} runs a release without HA deduplication.", isTransient: false)
-                : new GroupDownException(CallFailure.Describe(primary.Url, failure), isTransient: true);
+            throw new GroupDownException(CallFailure.Describe(primary.Url, failure), isTransient: true);
         }
     }
 }
