@@ -154,7 +154,8 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         {
             Guest = options.IsHeapLimitSet ? null : (MemoryBudget.Guest.ProcessBytes, () => shards.Sum(shard => (long)shard.Series.Count)),
         };
-        var appender = new EngineAppender(shards, () => retention.OldestKeptTimestampNs, manifest.Admit, _changes) { Admission = admission };
+        var synthetic = new SyntheticFilter(published.Samples, new SampleMasks([deleted]));
+        var appender = new EngineAppender(shards, () => retention.OldestKeptTimestampNs, manifest.Admit, _changes, synthetic.Apply) { Admission = admission };
         _state.Start(appender, new StateOverflow(files, directory.Path));
         metrics.ObserveRejectedWrites(() => admission?.Rejections ?? 0);
         var flushing = new FlushWorker(shards, work, flusher, checkpointer, options.MemtableAge, options.CollectGarbage, services.Time, metrics, _log)

@@ -66,11 +66,9 @@ public sealed class OtlpStartTimeTests
     }
 
     // The first two requests have only another metric.
-    [TestCase(30, 90, 150, "m_total: 90=0 150=5 210=6")]
-    [TestCase(3000, 3060, 3120, "m_total: 3060=0 3120=5 3180=6")]
-    [TestCase(3000, 3060, 9000, "m_total: 8400=0 9000=5 9060=6")]
-    [TestCase(3060, 3060, 3120, "m_total: 3120=5 3180=6")] // one export may have been partly lost
-    public async Task Write_NewSeriesOfARunningProcess_HasItsZeroAtThePreviousExport(int first, int second, int third, string expected)
+    [TestCase(30, 90, 150, "m_total: 0=0 150=5 210=6")]
+    [TestCase(3000, 3060, 3120, "m_total: 3120=5 3180=6")]
+    public async Task Write_SeriesThatEarlierExportsLacked_HasNoZeroAtThem(int first, int second, int third, string expected)
     {
         await using TimeSeriesDatabase db = await OpenAsync();
         await db.WriteOtlpAsync(Request("'gauge':{", (0, first, "'asInt':1")));

@@ -30,20 +30,22 @@ internal sealed class MetricStream(Metric metric, KeyValuePair<string, object?>[
         _ => MetricKind.UpDownCounter,
     };
 
-    /// <summary>Records that an export has a point. Returns 1, or a higher number if other tag sets have had the same labels before.</summary>
+    /// <summary>Records that an export has a point.</summary>
     /// <param name="attributes">The point's encoded attributes.</param>
     /// <param name="field">Their field number.</param>
     /// <param name="export">The number of the export.</param>
-    public int Note(ReadOnlySpan<byte> attributes, uint field, long export)
+    /// <param name="start">The start time of the point's tag set, if it is new.</param>
+    /// <returns>The tag set's start time, and its number: 1, or more if other tag sets have had the same labels before.</returns>
+    public (int Number, DateTimeOffset Start) Note(ReadOnlySpan<byte> attributes, uint field, long export, DateTimeOffset start)
     {
         if (!_tagSets.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(attributes, out TagSet? known))
         {
             int number = ++CollectionsMarshal.GetValueRefOrAddDefault(_countsByLabels, HashOfLabels(attributes, field), out _);
-            _tagSets.Add(attributes.ToArray(), known = new TagSet(number));
+            _tagSets.Add(attributes.ToArray(), known = new TagSet(number, start));
         }
 
         known.LastExport = export;
-        return known.Number;
+        return (known.Number, known.Start);
     }
 
     /// <summary>Returns the attributes and numbers of the earlier points that an export lacks.</summary>
@@ -63,7 +65,7 @@ internal sealed class MetricStream(Metric metric, KeyValuePair<string, object?>[
         .Where(tag => tag.Value.Length > 0)
         .Aggregate(0UL, (sum, tag) => unchecked(sum + AttributeReader.Hash([(options.LabelOf(tag.Name), tag.Value)], seed: 0)));
 
-    private sealed record TagSet(int Number)
+    private sealed record TagSet(int Number, DateTimeOffset Start)
     {
         /// <summary>Null once it is marked as stale.</summary>
         public long? LastExport { get; set; }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using OpenTelemetry.Metrics;
 using Tsdb.Ingest.Protobuf;
+using Tsdb.Ingest.Writing;
 using Tsdb.Model.Time;
 
 namespace Tsdb.AspNetCore.Metrics;
@@ -27,7 +28,7 @@ internal sealed class OtlpPointWriter
     /// <summary>Returns the message of a point, which is valid until the next call.</summary>
     /// <param name="stream">Its instrument.</param>
     /// <param name="point">The point.</param>
-    /// <param name="earliestStart">Replaces an earlier start time.</param>
+    /// <param name="earliestStart">Replaces an earlier start time of a tag set that no earlier export had.</param>
     /// <param name="export">The number of the export.</param>
     public ReadOnlySpan<byte> Write(MetricStream stream, in MetricPoint point, DateTimeOffset earliestStart, long export)
     {
@@ -49,8 +50,10 @@ internal sealed class OtlpPointWriter
             _attributes.Write(_point, attributeField, tag);
         }
 
-        WriteTagSet(attributeField, stream.Note(_point.Written, attributeField, export));
-        _point.Fixed(2, (ulong)Timestamps.FromDateTimeOffset(point.StartTime > earliestStart ? point.StartTime : earliestStart));
+        (int tagSet, DateTimeOffset start) =
+            stream.Note(_point.Written, attributeField, export, Later(earliestStart, point.EndTime.AddMilliseconds(-StartTimes.MaxAgeMs)));
+        WriteTagSet(attributeField, tagSet);
+        _point.Fixed(2, (ulong)Timestamps.FromDateTimeOffset(Later(point.StartTime, start)));
         _point.Fixed(3, (ulong)Timestamps.FromDateTimeOffset(point.EndTime));
         if (type is MetricType.Histogram or MetricType.ExponentialHistogram)
         {
@@ -75,6 +78,8 @@ internal sealed class OtlpPointWriter
 
         return _point.Written;
     }
+
+    private static DateTimeOffset Later(DateTimeOffset left, DateTimeOffset right) => left > right ? left : right;
 
     private void WriteTagSet(uint field, int number)
     {

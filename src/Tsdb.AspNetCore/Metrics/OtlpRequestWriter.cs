@@ -19,6 +19,7 @@ internal sealed class OtlpRequestWriter(OtlpOptions options)
     private readonly ProtobufWriter _part = new(); // the resource, a scope or a metric
     private readonly ProtobufWriter _data = new();
     private long _export;
+    private DateTimeOffset _collectedAt; // of the last export
 
     /// <summary>Returns the request, which is valid until the next call.</summary>
     /// <param name="resource">The resource.</param>
@@ -26,6 +27,8 @@ internal sealed class OtlpRequestWriter(OtlpOptions options)
     /// <param name="earliestStart">In an overlapped restart, the other instance wrote the same series until then, so an earlier zero would be ignored.</param>
     public ReadOnlyMemory<byte> Write(Resource resource, in Batch<Metric> metrics, DateTimeOffset earliestStart)
     {
+        // The SDK gives all tag sets the start time of their instrument, but one that the last export lacked has started since.
+        earliestStart = _collectedAt > earliestStart ? _collectedAt : earliestStart;
         _export++;
         _part.Clear();
         foreach ((string name, object value) in resource.Attributes)
@@ -42,6 +45,7 @@ internal sealed class OtlpRequestWriter(OtlpOptions options)
             foreach (ref readonly MetricPoint point in metric.GetMetricPoints())
             {
                 _data.Bytes(1, _points.Write(stream, point, earliestStart, _export));
+                _collectedAt = point.EndTime;
             }
 
             WriteMetric(metric);

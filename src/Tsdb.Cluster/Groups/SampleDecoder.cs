@@ -24,12 +24,20 @@ internal sealed class SampleDecoder(int writers)
     public (int Floats, int Histograms) Read(Samples message, SeriesHandle?[] series)
     {
         Batch.ClearSamples();
+        foreach (StartZero zero in message.StartZeros)
+        {
+            if (HandleOf(zero.Writer, zero.Slot, series) is { } handle)
+            {
+                Batch.AddStartZero(handle, zero.StartNs, zero.FirstSampleNs, zero.Histogram.Span);
+            }
+        }
+
         (int floats, int histograms) = (0, 0);
         foreach (SampleRun run in message.Runs)
         {
             if (run.PayloadCase == SampleRun.PayloadOneofCase.Floats)
             {
-                floats += WalSamplesPayload.TryRead(run.Floats.Span, _floats) ? AddFloats(run.Writer, series) : throw Malformed();
+                floats += WalSamplesPayload.TryRead(run.Floats.Span, _floats) ? AddFloats(run.Writer, run.IfAbsent, series) : throw Malformed();
             }
             else
             {
@@ -48,7 +56,7 @@ internal sealed class SampleDecoder(int writers)
     private static SeriesHandle? HandleOf(uint writer, uint slot, SeriesHandle?[] series) =>
         writer == 0 ? series[slot] : new SeriesHandle((ushort)(writer - 1), new SeriesRef(slot));
 
-    private int AddFloats(uint writer, SeriesHandle?[] series)
+    private int AddFloats(uint writer, uint ifAbsent, SeriesHandle?[] series)
     {
         int before = Batch.Count;
         ReadOnlySpan<uint> slots = _floats.Slots;
@@ -56,7 +64,16 @@ internal sealed class SampleDecoder(int writers)
         ReadOnlySpan<double> values = _floats.Values;
         for (int i = 0; i < slots.Length; i++)
         {
-            if (HandleOf(writer, slots[i], series) is { } handle)
+            if (HandleOf(writer, slots[i], series) is not { } handle)
+            {
+                continue;
+            }
+
+            if (i < ifAbsent)
+            {
+                Batch.AddIfAbsent(handle, timestampsNs[i], values[i]);
+            }
+            else
             {
                 Batch.Add(handle, timestampsNs[i], values[i]);
             }

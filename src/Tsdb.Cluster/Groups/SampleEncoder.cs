@@ -16,8 +16,9 @@ internal sealed class SampleEncoder
 
     private readonly List<ShardColumns> _runs = [];
     private readonly PackedLabels _series = new();
+    private readonly List<StartZero> _startZeros = [];
     private int _count;
-    private int _histogramBytes;
+    private int _otherBytes; // of histograms and start zeros
     private bool _isLarge; // stored, because IsFull is read for each sample
 
     /// <summary>True if the message must be taken before more is added.</summary>
@@ -44,14 +45,38 @@ internal sealed class SampleEncoder
     {
         RunOf(series).WithOpaque().Add(series.Series, timestampNs, encoded);
         _count++;
-        _histogramBytes += encoded.Length;
+        _otherBytes += encoded.Length;
+        CheckSize();
+    }
+
+    /// <summary>Adds a synthetic sample. They must precede the other samples of the message.</summary>
+    public void AddSynthetic(SeriesHandle series, SyntheticSample sample, double value, ReadOnlySpan<byte> histogram)
+    {
+        if (sample.FirstSampleNs is not { } firstSampleNs)
+        {
+            RunOf(series).Synthetic.Add(sample with { Index = RunOf(series).Count, Slot = series.Series.Value });
+            Add(series, sample.TimestampNs, value);
+            return;
+        }
+
+        _startZeros.Add(new StartZero
+        {
+            Writer = series.Shard,
+            Slot = series.Series.Value,
+            StartNs = sample.TimestampNs,
+            FirstSampleNs = firstSampleNs,
+            Histogram = ByteString.CopyFrom(histogram),
+        });
+        _count++;
+        _otherBytes += _startZeros[^1].CalculateSize();
         CheckSize();
     }
 
     /// <summary>Returns the message, and starts the next. Samples of the receiver's slots come before those with labels.</summary>
     public Samples Take()
     {
-        var message = new Samples { Series = _series.Take() };
+        var message = new Samples { Series = _series.Take(), StartZeros = { _startZeros } };
+        _startZeros.Clear();
         for (int writer = _runs.Count - 1; writer >= 0; writer--)
         {
             ShardColumns run = _runs[writer];
@@ -59,7 +84,7 @@ internal sealed class SampleEncoder
             {
                 ByteString floats = Encode(
                     WalSamplesPayload.MaxBytes(run.Count), buffer => WalSamplesPayload.Write(run.Series, run.TimestampsNs, run.Values, buffer));
-                message.Runs.Add(new SampleRun { Writer = (uint)writer, Floats = floats });
+                message.Runs.Add(new SampleRun { Writer = (uint)writer, Floats = floats, IfAbsent = (uint)run.Synthetic.Count });
             }
 
             for (int first = 0, count; run.Histograms is { } histograms && first < histograms.Count; first += count)
@@ -72,7 +97,7 @@ internal sealed class SampleEncoder
             run.Clear();
         }
 
-        (_count, _histogramBytes, _isLarge) = (0, 0, false);
+        (_count, _otherBytes, _isLarge) = (0, 0, false);
         return message;
     }
 
@@ -84,7 +109,7 @@ internal sealed class SampleEncoder
         return encoded;
     }
 
-    private void CheckSize() => _isLarge = _series.SizeBytes + _histogramBytes >= MaxBytes;
+    private void CheckSize() => _isLarge = _series.SizeBytes + _otherBytes >= MaxBytes;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ShardColumns RunOf(SeriesHandle series)

@@ -20,6 +20,7 @@ internal sealed class PendingWrite : RoutedWrite
     private readonly List<RouteGeneration> _generations = []; // keeps the labels readable
     private readonly List<(uint Series, Route Route, long TimestampNs, byte[] Encoded)> _histograms = [];
     private readonly List<(uint Series, Route Route, byte[] Operation)> _operations = [];
+    private readonly List<(Route Route, SyntheticSample Sample, double Value, byte[] Histogram)> _synthetic = [];
     private readonly ulong[] _shards = new ulong[BucketCount];
     private readonly Bucket[] _floats = new Bucket[BucketCount];
 
@@ -36,12 +37,19 @@ internal sealed class PendingWrite : RoutedWrite
 
     public IReadOnlyList<(uint Series, Route Route, byte[] Operation)> Operations => _operations;
 
+    public IReadOnlyList<(Route Route, SyntheticSample Sample, double Value, byte[] Histogram)> Synthetic => _synthetic;
+
     public ReadOnlySpan<RoutedSample> FloatsIn(int bucket) => _floats[bucket].Samples.AsSpan(0, _floats[bucket].Count);
 
     /// <summary>Copies samples whose slots are series of a table.</summary>
     /// <exception cref="Model.Errors.UnavailableException">A series was resolved too long ago.</exception>
     public void Add(ShardColumns samples, RouteTable table)
     {
+        if (samples.Synthetic.Count > 0)
+        {
+            TakeSynthetic(samples, table);
+        }
+
         ReadOnlySpan<uint> series = samples.Series;
         ReadOnlySpan<long> timestampsNs = samples.TimestampsNs;
         ReadOnlySpan<double> values = samples.Values;
@@ -89,6 +97,8 @@ internal sealed class PendingWrite : RoutedWrite
     /// <summary>Counts the pending samples of some virtual shards as rejected.</summary>
     public void Reject(ShardSet shards)
     {
+        RejectedFloats += _synthetic.Count(one => !one.Sample.IsHistogram && shards.Contains(one.Route.Shard));
+        RejectedHistograms += _synthetic.Count(one => one.Sample.IsHistogram && shards.Contains(one.Route.Shard));
         RejectedHistograms += _histograms.Count(histogram => shards.Contains(histogram.Route.Shard));
         for (int bucket = 0; bucket < BucketCount; bucket++)
         {
@@ -110,9 +120,23 @@ internal sealed class PendingWrite : RoutedWrite
         SizeBytes = 0;
         _histograms.Clear();
         _operations.Clear();
+        _synthetic.Clear();
         _generations.Clear();
         Tenants.Clear();
         Array.Clear(_shards);
+    }
+
+    private void TakeSynthetic(ShardColumns samples, RouteTable table)
+    {
+        RouteGeneration? generation = null;
+        foreach (SyntheticSample sample in samples.Synthetic)
+        {
+            byte[] histogram = sample.IsHistogram ? samples.Histograms!.EncodedAt(sample.Index).ToArray() : [];
+            _synthetic.Add((RouteOf(sample.Slot, table, ref generation), sample, sample.IsHistogram ? 0 : samples.Values[sample.Index], histogram));
+            SizeBytes += RoutedSample.SizeBytes + histogram.Length;
+        }
+
+        samples.RemoveSynthetic(static _ => true);
     }
 
     private RouteGeneration GenerationOf(uint series)

@@ -5,6 +5,7 @@ using Google.Protobuf;
 using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Writing;
 using Tsdb.Storage.Postings;
 
 namespace Tsdb.Cluster.Routing;
@@ -29,6 +30,16 @@ internal sealed class WriteSplitter
         foreach (ShardWrite message in SplitOperations(pending, shards))
         {
             yield return (message, []);
+        }
+
+        // These come first, because the owner drops a start zero once it has the first sample.
+        foreach ((Route route, SyntheticSample sample, double value, byte[] histogram) in pending.Synthetic.Where(one => shards.Contains(one.Route.Shard)))
+        {
+            _encoder.AddSynthetic(HandleOf(pending, sample.Slot, route, owner), sample, value, histogram);
+            if (_encoder.IsFull)
+            {
+                yield return Take(owner);
+            }
         }
 
         for (int bucket = 0; bucket < PendingWrite.BucketCount; bucket++)

@@ -14,6 +14,7 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, LineRes
     public const int MaxLineBytes = 32 << 20;
 
     private readonly LineSplitter _cutter = new(MaxLineBytes);
+    private bool _awaitsStart; // the next line may have the start time of the last sample, and both must be in one batch
 
     public SampleSink Sink => sink;
 
@@ -89,7 +90,12 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, LineRes
         // Concatenated files have a byte order mark at the start of any line.
         line = line.TrimEnd((byte)'\r');
         line = ByteOrderMark.IsAt(line, 0) ? line[ByteOrderMark.Length..] : line;
-        results.Add(reader.Read(line), number, line, reader.Fault);
-        sink.AppendIfLarge();
+        ImportStatus status = reader.Read(line);
+        results.Add(status, number, line, reader.Fault);
+        _awaitsStart = sink.Starts is not null && status == ImportStatus.Accepted && !_awaitsStart;
+        if (!_awaitsStart)
+        {
+            sink.AppendIfLarge();
+        }
     }
 }

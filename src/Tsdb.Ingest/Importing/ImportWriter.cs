@@ -237,7 +237,8 @@ public sealed class ImportWriter
             var cache = new SeriesHandleCache(known);
             var sink = new SampleSink(_target, limits, cache)
             {
-                Starts = format == ImportFormat.OpenMetrics ? LazyInitializer.EnsureInitialized(ref starts) : null,
+                // As a held row, a start zero would compete with the received samples for its time.
+                Starts = format == ImportFormat.OpenMetrics && _target.Appender is not HeldRows ? LazyInitializer.EnsureInitialized(ref starts) : null,
             };
             var series = new ImportedSeries(sink, limits, cache);
             var results = new LineResults(sink, options.MaxReportedErrors);

@@ -6,13 +6,12 @@ using Tsdb.Model.Placement;
 namespace Tsdb.Ingest.Otlp;
 
 /// <summary>
-/// Deltas and start times depend on the stored samples of their series. In a sharded cluster the receiving node serializes them, and the owner of the series
-/// applies them. Not thread-safe.
+/// Deltas depend on the stored samples of their series. In a sharded cluster the receiving node serializes them, and the owner of the series applies them.
+/// Not thread-safe.
 /// </summary>
-/// <param name="sink">Receives the zeros of start times.</param>
+/// <param name="sink">Receives the zeros of start times, which only nodes up to release 0.4.0 defer.</param>
 /// <param name="totals">Accumulates deltas.</param>
-/// <param name="stored">Reads the stored samples.</param>
-internal sealed class DeferredPoints(SampleSink sink, DeltaTotals totals, StoredTotals stored)
+internal sealed class DeferredPoints(SampleSink sink, DeltaTotals totals)
 {
     private enum Kind : byte
     {
@@ -27,11 +26,6 @@ internal sealed class DeferredPoints(SampleSink sink, DeltaTotals totals, Stored
 
     /// <inheritdoc cref="Of(IEnumerable{Delta{double}})"/>
     public static byte[] Of(IEnumerable<Delta<IntegerHistogram>> deltas) => Write(Kind.HistogramDeltas, deltas, WriteHistogram);
-
-    /// <summary>Serializes the start time of a cumulative series, and its value if that is a native histogram.</summary>
-    public static byte[] OfStart(long startMs, long zeroMs, long timeMs, IntegerHistogram? histogram) => histogram is null
-        ? Write<double>(Kind.FloatStart, [new(startMs, timeMs, Fingerprint: (ulong)zeroMs, 0)], static (writer, value) => writer.Write(value))
-        : Write<IntegerHistogram>(Kind.HistogramStart, [new(startMs, timeMs, Fingerprint: (ulong)zeroMs, StartTimes.ZeroOf(histogram))], WriteHistogram);
 
     /// <summary>Applies a serialized operation. Deltas take effect when the totals are flushed.</summary>
     public void Apply(SeriesHandle series, LabelSet labels, byte[] operation)
@@ -52,9 +46,9 @@ internal sealed class DeferredPoints(SampleSink sink, DeltaTotals totals, Stored
             {
                 totals.Add(series, new Delta<IntegerHistogram>(startMs, timeMs, fingerprint, histogram!));
             }
-            else if (!stored.HasAny(labels, startMs, timeMs, isHistogram: histogram is not null))
+            else
             {
-                sink.AddStart(series, Math.Max(startMs, (long)fingerprint), timeMs, histogram); // the time of the zero; 0 from release 0.3.0
+                sink.AddStart(series, startMs, timeMs, histogram);
             }
         }
 

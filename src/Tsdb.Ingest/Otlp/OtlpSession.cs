@@ -22,17 +22,15 @@ internal sealed class OtlpSession
         SampleSink sink,
         StoredTotals stored,
         DeltaLedgers ledgers,
-        SeriesOwners owners,
-        SenderExports? exports)
+        SeriesOwners owners)
     {
         Sink = sink;
         _totals = new DeltaTotals(stored, sink, ledgers);
         _collisions = new StreamCollisions(owners);
         var creator = new SeriesCreator(sink, new LabelChecker(limits), _totals, options);
-        PointStarts? starts = sink.Starts is { } known ? new PointStarts(sink, known, creator, stored, exports!) : null;
-        _points = new PointSink(sink, tree, creator, _totals, _collisions, starts);
+        _points = new PointSink(sink, tree, creator, _totals, _collisions);
         _reader = new RequestReader(_points, Sink, options);
-        _deferred = new DeferredPoints(sink, _totals, stored);
+        _deferred = new DeferredPoints(sink, _totals);
     }
 
     /// <summary>Receives the decoded samples.</summary>
@@ -97,7 +95,6 @@ internal sealed class OtlpSession
     /// <summary>Ends a request that was stored, and builds its report.</summary>
     public OtlpReport Finish()
     {
-        _points.Starts?.Finish();
         long written = Sink.Tally.SamplesWritten + Sink.Tally.HistogramsWritten;
         long rejected = _points.RejectedPoints + _totals.RejectedPoints
             + (Sink.Batch.Routed is { } routed ? routed.RejectedFloats + routed.RejectedHistograms + routed.RejectedDeferred : 0);

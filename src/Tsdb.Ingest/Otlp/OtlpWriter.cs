@@ -46,12 +46,11 @@ public sealed class OtlpWriter
         var ledgers = new DeltaLedgers();
         var owners = new SeriesOwners(appender.ShardCount);
         StartTimes? starts = options.KeepStartTimes ? new StartTimes() : null;
-        SenderExports? exports = options.KeepStartTimes ? new SenderExports() : null;
         _sessions = new OtlpSessions(options, () => new CacheGenerations<KeyTable>(appender, limits.SeriesCacheBytes), (translation, known) =>
         {
             var tree = new SeriesTree(known);
             var sink = new SampleSink(_target, limits.Limits, tree) { Starts = starts };
-            return new OtlpSession(translation, limits.Limits, tree, sink, new StoredTotals(series, sink), ledgers, owners, exports);
+            return new OtlpSession(translation, limits.Limits, tree, sink, new StoredTotals(series, sink), ledgers, owners);
         });
         metrics.ObserveCache(Protocol, () => _sessions.CacheBytes);
     }

@@ -13,8 +13,7 @@ namespace Tsdb.Ingest.Otlp;
 /// <param name="creator">Resolves uncached series.</param>
 /// <param name="totals">Accumulates deltas.</param>
 /// <param name="collisions">Detects streams that share a series.</param>
-/// <param name="starts">Handles start times; null to ignore them.</param>
-internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator creator, DeltaTotals totals, StreamCollisions collisions, PointStarts? starts)
+internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator creator, DeltaTotals totals, StreamCollisions collisions)
 {
     private readonly PointExemplars _exemplars = new(sink, creator);
 
@@ -25,9 +24,6 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
 
     /// <summary>Creates series that are not known yet.</summary>
     public SeriesCreator Creator => creator;
-
-    /// <summary>Handles start times; null if they are ignored.</summary>
-    public PointStarts? Starts => starts;
 
     /// <summary>The number of points rejected since <see cref="Begin"/>.</summary>
     public long RejectedPoints { get; private set; }
@@ -45,7 +41,6 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         creator.Begin(messageBytes);
         totals.Begin();
         collisions.Begin();
-        starts?.Begin();
     }
 
     /// <summary>Appends samples and deltas if many have accumulated.</summary>
@@ -79,7 +74,6 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     public bool TryFindSeries(in MetricContext context, in PointFields point, ulong node, out ReadOnlySpan<SeriesHandle> series)
     {
         series = default;
-        starts?.IsUncached = false;
         return context.Metric.Temporality != Temporality.Delta && tree.TryFindSeries(point.Attributes, node, ref _series, out series, out _stream);
     }
 
@@ -87,7 +81,6 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     public void RememberSeries(in MetricContext context, in PointFields point, ulong node, ReadOnlySpan<SeriesHandle> series)
     {
         _stream = creator.Stream;
-        starts?.IsUncached = true;
         if (context.Metric.Temporality != Temporality.Delta && context.Metric.Kind != MetricKind.Summary)
         {
             tree.AddSeries(point.Attributes, node, series, _stream);
@@ -124,7 +117,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         }
         else
         {
-            starts?.Take(context, point, attributeTag, [known], histogram);
+            AddStarts(context, point, [known], histogram);
             sink.Add(known, point.TimeMs, histogram);
         }
 
@@ -155,7 +148,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
 
         if (context.Metric.Temporality != Temporality.Delta)
         {
-            starts?.Take(context, point, attributeTag, series);
+            AddStarts(context, point, series);
             sink.Add(series, point.TimeMs, values);
         }
         else
@@ -209,7 +202,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
             return true;
         }
 
-        starts?.Take(context, point, attributeTag, [series]);
+        AddStarts(context, point, [series]);
         sink.Add(series, point.TimeMs, value);
         return point.Exemplars.IsEmpty || _exemplars.TryTake(context, point, attributeTag);
     }
@@ -223,6 +216,21 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
 
         totals.Add(_stream with { Scope = Scope }, point, [series], [value]);
         return point.Exemplars.IsEmpty || _exemplars.TryTake(context, point, attributeTag);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void AddStarts(in MetricContext context, in PointFields point, scoped ReadOnlySpan<SeriesHandle> series, IntegerHistogram? histogram = null)
+    {
+        if (sink.Starts is null || point.IsStale || context.Metric.Kind is MetricKind.Gauge or MetricKind.UpDownCounter)
+        {
+            return;
+        }
+
+        // The quantiles of a summary, which follow its count and sum, are not cumulative.
+        foreach (SeriesHandle total in context.Metric.Kind == MetricKind.Summary ? series[..2] : series)
+        {
+            sink.AddStart(total, point.StartMs, point.TimeMs, histogram);
+        }
     }
 
     // A NaN or infinity would stay in the total permanently, and rate treats a decreasing counter as a reset.

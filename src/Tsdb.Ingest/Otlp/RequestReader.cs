@@ -63,7 +63,6 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
 
         points.NewestMs = 0;
         points.Creator.BeginResource();
-        points.Starts?.BeginResource(resource);
         ulong node = points.Node(resource, parent: 0, out _);
         reader = new ProtobufReader(message);
         while (isRead && !reader.IsAtEnd)
@@ -72,7 +71,6 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
                 && (tag == ScopeMetricsTag ? reader.TryReadBytes(out ReadOnlySpan<byte> scope) && TryTakeScope(scope, resource, node) : reader.TrySkip(tag));
         }
 
-        points.Starts?.EndResource(points.NewestMs);
         return isRead && (points.NewestMs == 0 || TryTakeInfo(resource, node + InfoSibling));
     }
 
@@ -207,7 +205,7 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
 
         if (!series.IsEmpty)
         {
-            sink.Add(series[0], points.NewestMs, 1);
+            sink.AddIfAbsent(series[0], points.NewestMs, 1);
         }
 
         return true;

@@ -37,13 +37,6 @@ internal sealed class StoredTotals(ISeriesSource source, SampleSink sink)
         }
     }
 
-    /// <summary>Returns true if the series has a sample of the given kind in [fromMs, beforeMs).</summary>
-    public bool HasAny(LabelSet labels, long fromMs, long beforeMs, bool isHistogram)
-    {
-        var range = new TimeRange(fromMs * Timestamps.NsPerMillisecond, (beforeMs * Timestamps.NsPerMillisecond) - 1);
-        return isHistogram ? Select(HistogramTotalKind.Instance, labels, range).Any() : Select(FloatTotalKind.Instance, labels, range).Any();
-    }
-
     // The history may be long, and in a storage tier. Only a staleness marker at its end makes it necessary to read more than the last chunk.
     private IEnumerable<(long TimeMs, T Total)> LastBefore<T>(ITotalKind<T> kind, LabelSet labels, long beforeNs)
     {

@@ -2,6 +2,7 @@ using Tsdb.Ingest.Protobuf;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Samples;
 
 namespace Tsdb.Ingest.RemoteWrite;
 
@@ -99,7 +100,7 @@ internal readonly struct SeriesSampleReader(SampleSink sink, uint sampleTag, uin
         {
             _sink.Reject(labels, fault, samples: 1);
         }
-        else if (startMs != 0 && replica?.Owns(startMs) != false)
+        else if (startMs != 0 && !StalenessMarker.Is(value) && replica?.Owns(startMs) != false)
         {
             _sink.AddStart(handle, startMs, timestampMs);
         }
@@ -129,7 +130,10 @@ internal readonly struct SeriesSampleReader(SampleSink sink, uint sampleTag, uin
             if (built is not null)
             {
                 _sink.Add(handle, _histogram.TimestampMs, built);
-                _sink.AddStart(handle, replica?.Owns(_histogram.StartMs) == false ? 0 : _histogram.StartMs, _histogram.TimestampMs, built);
+                if (!StalenessMarker.Is(built.Sum) && replica?.Owns(_histogram.StartMs) != false)
+                {
+                    _sink.AddStart(handle, _histogram.StartMs, _histogram.TimestampMs, built);
+                }
             }
         }
 

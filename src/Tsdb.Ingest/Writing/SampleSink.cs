@@ -21,15 +21,13 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     /// <summary>The minimum writable timestamp in milliseconds.</summary>
     public const long EarliestMs = Timestamps.EarliestNs / NsPerMs;
 
-    /// <summary>The maximum age of a start time relative to its sample. A longer gap has lost more than the start.</summary>
-    public const long MaxStartAgeMs = 10 * 60 * 1000;
-
     private const int HistogramBytesPerAppend = 2 << 20; // a stored bucket can take ten times the bytes of a sent one
     private const long NsPerMs = Timestamps.NsPerMillisecond;
 
     private readonly SeriesText _text = new();
     private readonly List<SeriesError> _errors = [];
     private readonly List<(SeriesHandle Series, long StartMs)> _starts = []; // in the batch
+    private readonly List<(SeriesHandle Series, long StartMs)> _appendedStarts = []; // cached once they are stored, so that a retry has its zeros
     private WriteTarget _target = target;
     private string? _rejection; // the reason for the last RejectedByEngine
     private long _oldestMs;
@@ -77,6 +75,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         RefusedSeries = 0;
         _histogramCount = 0;
         _starts.Clear();
+        _appendedStarts.Clear();
         _tally = default;
         _errors.Clear();
         _hasMetadata = false;
@@ -188,44 +187,40 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         return fault;
     }
 
-    /// <summary>Writes a zero sample at a counter's start time, so that the increase before its first sample is not lost.</summary>
+    /// <summary>Adds a zero at a counter's start time, so that its first sample is an increase. See <see cref="WriteBatch.AddStartZero"/>.</summary>
     /// <param name="series">The counter.</param>
     /// <param name="startMs">The start time; 0 if absent.</param>
     /// <param name="timestampMs">The time of its sample.</param>
     /// <param name="histogram">The sample, if it is a histogram; an empty histogram of the same schema is written.</param>
     public void AddStart(SeriesHandle series, long startMs, long timestampMs, NativeHistogram? histogram = null)
     {
-        if (!series.IsStored() || histogram?.ResetHint == CounterResetHint.Gauge || !IsNewStart(series, startMs, timestampMs))
+        if (startMs == timestampMs && startMs > 0)
         {
-            return;
+            Starts?.Remember(series, startMs); // this is how senders signal an unknown start, and their later samples repeat it
         }
 
-        if (histogram is null)
+        if (AcceptsStart(startMs, timestampMs) && series.IsStored() && histogram?.ResetHint != CounterResetHint.Gauge && !Starts!.IsKnown(series, startMs))
         {
-            Batch.Add(series, startMs * NsPerMs, 0);
+            Batch.AddStartZero(series, startMs * NsPerMs, timestampMs * NsPerMs, StartTimes.EncodeZeroOf(histogram));
+            _starts.Add((series, startMs));
+        }
+    }
+
+    /// <summary>Returns true if a start time qualifies for a zero sample.</summary>
+    public bool AcceptsStart(long startMs, long timestampMs) =>
+        Starts is not null && StartTimes.IsRecent(startMs, timestampMs) && CheckTime(startMs) == SeriesFault.None;
+
+    /// <summary>Adds a synthetic sample whose timestamp the caller has checked. See <see cref="WriteBatch.AddIfAbsent"/>.</summary>
+    public void AddIfAbsent(SeriesHandle series, long timestampMs, double value)
+    {
+        if (series.IsStored())
+        {
+            Batch.AddIfAbsent(series, timestampMs * NsPerMs, value);
         }
         else
         {
-            Batch.AddHistogram(series, startMs * NsPerMs, StartTimes.ZeroOf(histogram));
+            Drop(histograms: 0);
         }
-
-        _starts.Add((series, startMs));
-    }
-
-    /// <summary>Returns true if a start time qualifies for a zero sample: it must be shortly before the sample.</summary>
-    public bool AcceptsStart(long startMs, long timestampMs) =>
-        Starts is not null && startMs > 0 && startMs < timestampMs && timestampMs - startMs <= MaxStartAgeMs && CheckTime(startMs) == SeriesFault.None;
-
-    /// <summary>Returns true if a start time still needs its zero sample. A start equal to the sample's time is recorded as handled.</summary>
-    public bool IsNewStart(SeriesHandle series, long startMs, long timestampMs)
-    {
-        if (startMs == timestampMs && startMs > 0)
-        {
-            // This is how senders signal an unknown start. Their later samples repeat this time, and a zero there would overwrite this sample.
-            Starts?.Remember(series, startMs);
-        }
-
-        return AcceptsStart(startMs, timestampMs) && !Starts!.IsKnown(series, startMs);
     }
 
     /// <summary>Adds an exemplar.</summary>
@@ -309,11 +304,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
             _tally.SamplesWritten += count - _histogramCount - _starts.Count;
             _tally.HistogramsWritten += _histogramCount;
             _histogramCount = 0;
-            foreach ((SeriesHandle series, long startMs) in _starts)
-            {
-                Starts!.Remember(series, startMs);
-            }
-
+            _appendedStarts.AddRange(_starts.Take(limits.SamplesPerAppend - _appendedStarts.Count));
             _starts.Clear();
             CheckEvictions();
         }
@@ -322,7 +313,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     /// <summary>Waits until the appended samples, metadata and exemplars have the requested durability.</summary>
     /// <exception cref="Model.Errors.UnavailableException">The WAL could not be written or synced; treat the samples as not written.</exception>
     public ValueTask WaitAsync(Durability durability, CancellationToken cancellationToken) =>
-        _hasMetadata || _hasExemplars || Batch.Routed is not null
+        _hasMetadata || _hasExemplars || Batch.Routed is not null || _appendedStarts.Count > 0
             ? SaveAndWaitAsync(durability, cancellationToken)
             : _target.Appender.WaitAsync(Batch, durability, cancellationToken);
 
@@ -359,6 +350,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         }
 
         await _target.Appender.WaitAsync(Batch, durability, cancellationToken).ConfigureAwait(false);
+        _appendedStarts.ForEach(start => Starts!.Remember(start.Series, start.StartMs));
         if (Batch.Routed is { } routed)
         {
             RefusedSeries += routed.RejectedSeries;

@@ -5,10 +5,13 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Ingest.Writing;
 
-/// <summary>A cache of counter start times already written, since senders repeat them with every sample. Thread-safe.</summary>
-/// <remarks>On a slot collision the later series wins. An evicted start is written again, which is idempotent.</remarks>
+/// <summary>A cache of counter start times already passed to the engine, since senders repeat them with every sample. Thread-safe.</summary>
+/// <remarks>On a slot collision the later series wins. It only saves work: the engine drops a zero that comes again.</remarks>
 internal sealed class StartTimes
 {
+    /// <summary>The maximum age of a start time relative to its sample. A longer gap has lost more than the start.</summary>
+    public const long MaxAgeMs = 10 * 60 * 1000;
+
     private const int SlotBits = 18;
 
     private ulong[]? _starts; // 2 MiB, allocated lazily because few senders report start times
@@ -16,6 +19,12 @@ internal sealed class StartTimes
     /// <summary>Returns an empty histogram with the same schema and bounds.</summary>
     public static IntegerHistogram ZeroOf(NativeHistogram histogram) =>
         new() { Schema = histogram.Schema, ZeroThreshold = histogram.ZeroThreshold, CustomBounds = histogram.CustomBounds, Count = 0 };
+
+    /// <summary>Returns the zero that precedes a sample, encoded; empty for a float.</summary>
+    public static byte[] EncodeZeroOf(NativeHistogram? histogram) => histogram is null ? [] : HistogramCodec.Encode(ZeroOf(histogram));
+
+    /// <summary>Returns true if a start time qualifies for a zero sample: it must be shortly before the sample.</summary>
+    public static bool IsRecent(long startMs, long timestampMs) => startMs > 0 && startMs < timestampMs && timestampMs - startMs <= MaxAgeMs;
 
     public bool IsKnown(SeriesHandle series, long startMs) =>
         Volatile.Read(ref _starts) is { } starts && Volatile.Read(ref starts[SlotOf(series)]) == Fingerprint(series, startMs);

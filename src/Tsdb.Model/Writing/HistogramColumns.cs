@@ -62,6 +62,18 @@ public sealed class HistogramColumns
         }
     }
 
+    /// <summary>Returns a copy without the samples at some ascending indexes.</summary>
+    internal HistogramColumns Without(List<int> indexes)
+    {
+        var rest = new HistogramColumns();
+        foreach (int i in Enumerable.Range(0, Count).Where(i => indexes.BinarySearch(i) < 0))
+        {
+            rest.Add(new SeriesRef(_series[i]), _timestampsNs[i], EncodedAt(i));
+        }
+
+        return rest;
+    }
+
     private void Add(SeriesRef series, long timestampNs, int lengthBytes)
     {
         int at = Count;

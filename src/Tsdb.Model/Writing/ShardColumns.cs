@@ -34,6 +34,9 @@ public sealed class ShardColumns
     /// <summary>The WAL position at the end of the appended samples, or 0 if there are none. For engine use only.</summary>
     public long LogPosition { get; set; }
 
+    /// <summary>The samples in the columns that no client sent, in the order in which they were added.</summary>
+    internal List<SyntheticSample> Synthetic { get; private set; } = [];
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal void Add(SeriesRef series, long timestampNs, double value)
     {
@@ -70,8 +73,40 @@ public sealed class ShardColumns
 
     internal HistogramColumns WithOpaque() => Histograms ??= new HistogramColumns();
 
+    /// <summary>Removes some of the synthetic samples from the columns. Nothing changes if the predicate throws.</summary>
+    internal void RemoveSynthetic(Func<SyntheticSample, bool> isRemoved)
+    {
+        (List<int> floats, List<int> histograms, List<SyntheticSample> kept) = ([], [], []);
+        foreach (SyntheticSample sample in Synthetic)
+        {
+            List<int> removed = sample.IsHistogram ? histograms : floats;
+            if (isRemoved(sample))
+            {
+                removed.Add(sample.Index);
+            }
+            else
+            {
+                kept.Add(sample with { Index = sample.Index - removed.Count });
+            }
+        }
+
+        for (int i = 0; i < floats.Count; i++)
+        {
+            (int from, int to) = (floats[i] + 1, floats[i] - i);
+            int length = (i + 1 < floats.Count ? floats[i + 1] : Count) - from;
+            Array.Copy(_series, from, _series, to, length);
+            Array.Copy(_timestampsNs, from, _timestampsNs, to, length);
+            Array.Copy(_values, from, _values, to, length);
+        }
+
+        Count -= floats.Count;
+        Histograms = histograms.Count == 0 ? Histograms : Histograms!.Without(histograms);
+        Synthetic = kept;
+    }
+
     internal void Clear()
     {
+        Synthetic.Clear();
         Count = 0;
         Histograms?.Clear();
     }

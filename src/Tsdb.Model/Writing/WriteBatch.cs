@@ -108,6 +108,35 @@ public sealed class WriteBatch
         Count++;
     }
 
+    /// <summary>Adds a synthetic sample, such as a staleness marker, which is dropped if its series has a sample at that time.</summary>
+    internal void AddIfAbsent(SeriesHandle series, long timestampNs, double value)
+    {
+        ShardColumns columns = _shards[series.Shard];
+        columns.Synthetic.Add(new SyntheticSample(columns.Count, IsHistogram: false, series.Series.Value, timestampNs, FirstSampleNs: null));
+        Add(series, timestampNs, value);
+    }
+
+    /// <summary>Adds a zero at the start time of a counter, which is dropped if the series has a stored sample at or after that time.</summary>
+    /// <param name="series">The counter.</param>
+    /// <param name="startNs">Its start time.</param>
+    /// <param name="firstSampleNs">The time of the sample that came with it, which must not be in an earlier batch.</param>
+    /// <param name="histogram">The zero as an encoded histogram; empty for a float.</param>
+    internal void AddStartZero(SeriesHandle series, long startNs, long firstSampleNs, ReadOnlySpan<byte> histogram)
+    {
+        ShardColumns columns = _shards[series.Shard];
+        int index = histogram.IsEmpty ? columns.Count : columns.WithOpaque().Count;
+        if (histogram.IsEmpty)
+        {
+            Add(series, startNs, 0);
+        }
+        else
+        {
+            AddOpaque(series, startNs, histogram);
+        }
+
+        columns.Synthetic.Add(new SyntheticSample(index, !histogram.IsEmpty, series.Series.Value, startNs, firstSampleNs));
+    }
+
     /// <summary>Empties the columns but keeps the pending WAL positions.</summary>
     public void ClearSamples()
     {

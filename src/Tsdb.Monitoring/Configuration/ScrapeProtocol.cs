@@ -12,7 +12,7 @@ internal sealed record ScrapeProtocol(string Name, string MediaType, string Para
     public const string OpenMetricsType = "application/openmetrics-text";
     public const string TextType = "text/plain";
 
-    /// <summary>All of them, in the default order for native histograms. Otherwise the default omits the first.</summary>
+    /// <summary>All of them, in the default order for native histograms and start times. Otherwise the default omits the first.</summary>
     public static IReadOnlyList<ScrapeProtocol> All { get; } =
     [
         new("PrometheusProto", ProtobufType, "proto=io.prometheus.client.MetricFamily;encoding=delimited"),

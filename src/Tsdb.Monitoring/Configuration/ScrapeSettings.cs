@@ -42,6 +42,9 @@ internal sealed record ScrapeSettings
 
     public bool HasExtraMetrics { get; init; }
 
+    /// <summary>True to write a zero at the start time of counters, histograms and summaries. The file has no key for it.</summary>
+    public bool KeepsStartTimes { get; init; }
+
     /// <summary>Reads the keys of a mapping, with these settings as the defaults.</summary>
     public ScrapeSettings Override(YamlMap map)
     {
@@ -70,6 +73,7 @@ internal sealed record ScrapeSettings
             ConvertsClassicHistograms = map["convert_classic_histograms_to_nhcb"].Flag() ?? ConvertsClassicHistograms,
             AlwaysScrapesClassicHistograms = map["always_scrape_classic_histograms"].Flag() ?? AlwaysScrapesClassicHistograms,
             HasExtraMetrics = map["extra_scrape_metrics"].Flag() ?? HasExtraMetrics,
+            KeepsStartTimes = KeepsStartTimes,
         };
 
         long Limit(string key, long inherited) => map[key].Count() is > 0 and long limit ? limit : inherited;

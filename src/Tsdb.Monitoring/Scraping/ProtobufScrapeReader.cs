@@ -29,6 +29,16 @@ internal sealed class ProtobufScrapeReader(ScrapeConfig job, ScrapedSamples samp
 
     protected override void EndFamily() => _converter.Flush();
 
+    protected override void VisitStart(ReadOnlySpan<byte> message, int startField)
+    {
+        if (samples.Starts is { } starts && ProtobufFields.Find(message, startField).Bytes is { IsEmpty: false } time)
+        {
+            long timestampNs = job.HonorsTimestamps && TimestampMs is { } ownMs ? Timestamps.FromMilliseconds(ownMs) : samples.TimestampNs;
+            starts.HasWholeCounterNames = true;
+            starts.Add(SeriesOf(MetadataLine.Created), MillisecondsOf(time), timestampNs);
+        }
+    }
+
     protected override bool VisitHistogram(ReadOnlySpan<byte> message)
     {
         ScrapedHistogram? native = job.Settings.ScrapesNativeHistograms ? ReadNative(message) : null;
@@ -45,6 +55,10 @@ internal sealed class ProtobufScrapeReader(ScrapeConfig job, ScrapedSamples samp
 
     protected override void VisitSample(ReadOnlySpan<byte> series, double value, ReadOnlySpan<byte> message = default, int exemplarField = 0) =>
         Add(series, value, histogram: null, message, exemplarField);
+
+    // A Timestamp has seconds in field 1 and nanoseconds in 2.
+    private static long MillisecondsOf(ReadOnlySpan<byte> time) =>
+        ((long)ProtobufFields.Find(time, 1).Integer * 1000) + ((long)ProtobufFields.Find(time, 2).Integer / 1_000_000);
 
     private static void ReadBuckets(List<(long Offset, long Length)> spans, List<double> counts, bool areDeltas, List<(long, double)> into)
     {
@@ -111,7 +125,7 @@ internal sealed class ProtobufScrapeReader(ScrapeConfig job, ScrapedSamples samp
         }
     }
 
-    // An exemplar has labels in field 1, its value in 2, and its time (1 seconds, 2 nanoseconds) in 3.
+    // An exemplar has labels in field 1, its value in 2, and its time in 3.
     private void AddExemplars(ReadOnlySpan<byte> message, int number)
     {
         for (var exemplar = new ProtobufFields(message); exemplar.MoveNext();)
@@ -128,7 +142,7 @@ internal sealed class ProtobufScrapeReader(ScrapeConfig job, ScrapedSamples samp
             if (exemplar.Number == number && _exemplar.TryFinish(out ReadOnlySpan<byte> labels))
             {
                 ReadOnlySpan<byte> time = ProtobufFields.Find(exemplar.Bytes, 3).Bytes;
-                long timestampMs = ((long)ProtobufFields.Find(time, 1).Integer * 1000) + ((long)ProtobufFields.Find(time, 2).Integer / 1_000_000);
+                long timestampMs = MillisecondsOf(time);
                 samples.AddExemplar(labels, time.IsEmpty ? null : Timestamps.FromMilliseconds(timestampMs), ProtobufFields.Find(exemplar.Bytes, 2).Double);
             }
         }

@@ -1,6 +1,7 @@
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
+using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Monitoring.Relabeling;
@@ -43,7 +44,11 @@ internal sealed class ReportSeries(LabelSet target)
                 return $"the series {_series[i]} is rejected: {reason}";
             }
 
-            if (!scraped.Replaces(handle, timestampNs))
+            if (StalenessMarker.Is(values[i]))
+            {
+                batch.AddIfAbsent(handle, timestampNs, values[i]);
+            }
+            else if (!scraped.Replaces(handle, timestampNs))
             {
                 batch.Add(handle, timestampNs, values[i]);
             }

@@ -35,6 +35,9 @@ internal sealed class ScrapedSamples
 
     public List<(int Entry, byte[] Labels, long TimestampNs, double Value)> Exemplars { get; } = [];
 
+    /// <summary>The start times; null if the job ignores them.</summary>
+    public ScrapedStarts? Starts { get; private set; }
+
     /// <summary>The number of samples before relabeling.</summary>
     public int ScrapedCount { get; private set; }
 
@@ -51,6 +54,7 @@ internal sealed class ScrapedSamples
     {
         (_job, Cache, Labeler, TimestampNs, _oldestNs) = (job, cache, labeler, timestampNs, Math.Max(oldestNs, timestampNs - MaxAgeNs));
         (ScrapedCount, KeptCount, OutOfBoundsCount) = (0, 0, 0);
+        Starts = job.Settings.KeepsStartTimes ? new ScrapedStarts(labeler, oldestNs) : null;
     }
 
     /// <summary>Returns an empty batch, which is reused with this object.</summary>
@@ -67,6 +71,7 @@ internal sealed class ScrapedSamples
         Samples.Clear();
         Added.Clear();
         Exemplars.Clear();
+        Starts = null;
     }
 
     /// <summary>Finds or adds the entry of a series text; -1 beyond the sample limit.</summary>

@@ -1,4 +1,5 @@
 using Tsdb.Embedded;
+using Tsdb.Ingest.Writing;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
@@ -118,6 +119,12 @@ internal sealed class TargetSeries(LabelSet target, LabelLimits limits)
                 continue;
             }
 
+            if (samples.Starts?.FindNs(_cache.TextOf(index), entries[index].Type, histogram is not null, entry.Newest.TimestampNs, sample.TimestampNs)
+                is { } startNs)
+            {
+                batch.AddStartZero(entry.Handle, startNs, sample.TimestampNs, StartTimes.EncodeZeroOf(histogram));
+            }
+
             entry.Newest = sample;
             entry.IsTracked |= isTracked;
             if (histogram is null)
@@ -161,7 +168,7 @@ internal sealed class TargetSeries(LabelSet target, LabelLimits limits)
             else if (entry.IsLive && !entry.Newest.Blocks(timestampNs, timestampNs) && spared?.Add(entry.Handle) != false)
             {
                 entry.Newest = NewestSample.Of(timestampNs, StalenessMarker.Value);
-                batch.Add(entry.Handle, timestampNs, StalenessMarker.Value);
+                batch.AddIfAbsent(entry.Handle, timestampNs, StalenessMarker.Value);
             }
         }
 
@@ -169,7 +176,7 @@ internal sealed class TargetSeries(LabelSet target, LabelLimits limits)
         {
             if (series.IsLive && !series.Newest.Blocks(timestampNs, timestampNs) && HandleOf(series.Labels) is { } handle && !spared!.Contains(handle))
             {
-                batch.Add(handle, timestampNs, StalenessMarker.Value);
+                batch.AddIfAbsent(handle, timestampNs, StalenessMarker.Value);
             }
         }
     }

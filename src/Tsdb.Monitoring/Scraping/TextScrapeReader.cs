@@ -115,6 +115,13 @@ internal sealed class TextScrapeReader(ScrapeConfig job, ScrapedSamples samples,
             return length == 0 ? "expected a metric name" : _numbers.Fault;
         }
 
+        if (isOpenMetrics && samples.Starts is { } starts && _metadata.IsCreationTime(line[..length]))
+        {
+            long? ownNs = job.HonorsTimestamps ? _numbers.TimestampNs : null;
+            starts.Add(line[..length], long.CreateSaturating(Math.Round(value * 1000)), ownNs ?? samples.TimestampNs);
+            return null;
+        }
+
         try
         {
             if (classic?.Add(_metadata.Family, line[..length], _numbers.TimestampNs, value) == true && !job.Settings.AlwaysScrapesClassicHistograms)

@@ -146,7 +146,11 @@ internal sealed class RuleOutput(string name, RuleOutputs outputs)
             series.Handle = handle;
         }
 
-        if (histogram is null)
+        if (histogram is null && StalenessMarker.Is(value))
+        {
+            run.Batch.AddIfAbsent(handle, run.SampleMs * Timestamps.NsPerMillisecond, value);
+        }
+        else if (histogram is null)
         {
             run.Batch.Add(handle, run.SampleMs * Timestamps.NsPerMillisecond, value);
         }

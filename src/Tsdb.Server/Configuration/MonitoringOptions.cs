@@ -14,6 +14,8 @@ internal sealed record MonitoringOptions(
 
     public bool HasExtraMetrics { get; init; }
 
+    public bool KeepsStartTimes { get; init; }
+
     /// <summary>False if the server neither scrapes nor evaluates rules, and so loads none of that code.</summary>
     public bool IsEnabled => ConfigPath is not null || HasRulesApi;
 
@@ -29,5 +31,6 @@ internal sealed record MonitoringOptions(
         AllowsLocalReload = reader.Get(MonitoringSettings.LocalReload),
         ScrapesNativeHistograms = reader.Get(MonitoringSettings.NativeHistograms),
         HasExtraMetrics = reader.Get(MonitoringSettings.ExtraMetrics),
+        KeepsStartTimes = reader.Get(MonitoringSettings.KeepStartTimes),
     };
 }

@@ -22,6 +22,7 @@ internal static class PrometheusFile
         {
             ScrapesNativeHistograms = options.Monitoring.ScrapesNativeHistograms,
             HasExtraMetrics = options.Monitoring.HasExtraMetrics,
+            KeepsStartTimes = options.Monitoring.KeepsStartTimes,
         },
     };
 

@@ -93,6 +93,7 @@ internal static partial class PrometheusFlags
     public static IReadOnlyList<PrometheusFlag> Features { get; } =
     [
         new("auto-reload-config", EnableReload),
+        new("created-timestamp-zero-ingestion", KeepStartTimes),
         Map("native-histograms", MonitoringSettings.NativeHistograms),
         Map("extra-scrape-metrics", MonitoringSettings.ExtraMetrics),
         Map("promql-experimental-functions", QuerySettings.ExperimentalFunctions),
@@ -165,6 +166,12 @@ internal static partial class PrometheusFlags
             PrometheusFlag feature = Features.FirstOrDefault(known => known.Name == name) ?? Ignore("the server does not have this feature", name).Single();
             line.Apply($"--enable-feature={name}", feature, "true");
         }
+    }
+
+    private static void KeepStartTimes(PrometheusCommandLine line, string value)
+    {
+        line.Set(OtlpTranslationSettings.KeepStartTimes, value);
+        line.Set(MonitoringSettings.KeepStartTimes, value);
     }
 
     private static void EnableReload(PrometheusCommandLine line, string value) => line.Set(MonitoringSettings.ReloadInterval, "30s");

@@ -28,11 +28,15 @@ internal sealed class PushBody(TenantStore tenant, long receivedNs, long maxByte
     private readonly Dictionary<LabelSet, int> _slots = [];
     private readonly List<(LabelSet Labels, Sample? Newest)> _series = [];
     private readonly List<(LabelSet Labels, Sample Sample)> _timestamped = [];
+    private readonly List<(LabelSet Labels, long StartNs, long FirstSampleNs)> _starts = [];
     private readonly HashSet<string> _compoundFamilies = [];
     private long _sizeBytes;
 
     /// <summary>The samples that have a timestamp of their own.</summary>
     public IReadOnlyList<(LabelSet Labels, Sample Sample)> Timestamped => _timestamped;
+
+    /// <summary>The start times of counters.</summary>
+    public IReadOnlyList<(LabelSet Labels, long StartNs, long FirstSampleNs)> Starts => _starts;
 
     /// <inheritdoc/>
     public TenantId Tenant => tenant.Id;
@@ -88,6 +92,9 @@ internal sealed class PushBody(TenantStore tenant, long receivedNs, long maxByte
             throw new RequestException(StatusCodes.Status400BadRequest, "Native histograms cannot be pushed: use classic buckets, remote write or OTLP.");
         }
 
+        Grow((long)SampleBytes * columns.Synthetic.Count);
+        _starts.AddRange(columns.Synthetic.Select(zero => (_series[(int)zero.Slot].Labels, zero.TimestampNs, zero.FirstSampleNs!.Value)));
+        columns.RemoveSynthetic(static _ => true);
         for (int i = 0; i < columns.Count; i++)
         {
             Add((int)columns.Series[i], new Sample(columns.TimestampsNs[i], columns.Values[i]));

@@ -52,6 +52,11 @@ internal sealed partial class PushGateway(
                 Resolve(appender, series);
             }
 
+            foreach ((LabelSet series, long startNs, long firstSampleNs) in body.Starts)
+            {
+                batch.AddStartZero(Resolve(appender, series), startNs, firstSampleNs, histogram: []);
+            }
+
             foreach ((LabelSet series, Sample sample) in body.Timestamped)
             {
                 batch.Add(Resolve(appender, series), sample.TimestampNs, sample.Value);

@@ -31,9 +31,8 @@ internal sealed class ScrapeBench(TimeSeriesDatabase database, TimeProvider time
     }
 
     /// <summary>Reads a job from its YAML.</summary>
-    public static ScrapeConfig JobOf(string yaml) =>
-        PrometheusConfig.Read(YamlValue.Parse($"scrape_configs: [{yaml}]", "test.yml"), new ConfigSource(PhysicalFileSystem.Instance, Path.GetTempPath()))
-            .Jobs[0];
+    public static ScrapeConfig JobOf(string yaml, ScrapeSettings? defaults = null) => PrometheusConfig.Read(
+        YamlValue.Parse($"scrape_configs: [{yaml}]", "test.yml"), new ConfigSource(PhysicalFileSystem.Instance, Path.GetTempPath()), defaults).Jobs[0];
 
     public bool IsAssigned(ulong hash) => IsPrimary;
 

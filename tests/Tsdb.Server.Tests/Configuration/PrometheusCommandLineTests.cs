@@ -21,7 +21,7 @@ public sealed partial class PrometheusCommandLineTests
             "--storage.tsdb.retention.time=15d --storage.tsdb.path /data --web.console.libraries=/etc/prometheus/console_libraries --web.enable-lifecycle " +
             "--web.console.templates=/etc/prometheus/consoles --no-storage.tsdb.wal-compression --query.max-samples=5e6 --query.timeout=1m --log.level=warn " +
             "--enable-feature=native-histograms,future --enable-feature auto-reload-config --config.auto-reload-interval=5s --log.format=json " +
-            "--storage.tsdb.retention.size=1GB512MB");
+            "--storage.tsdb.retention.size=1GB512MB --enable-feature=created-timestamp-zero-ingestion");
 
         Assert.Multiple(() =>
         {
@@ -31,6 +31,7 @@ public sealed partial class PrometheusCommandLineTests
             Assert.That((options.Query.MaxSamples, options.Query.Timeout), Is.EqualTo((5_000_000, TimeSpan.FromMinutes(1))));
             Assert.That((options.LogLevel, options.LogsJson), Is.EqualTo((LogLevel.Warning, true)));
             Assert.That(options.Monitoring is { AllowsLocalReload: true, ScrapesNativeHistograms: true, ReloadInterval.TotalSeconds: 5 });
+            Assert.That(options is { Monitoring.KeepsStartTimes: true, Otlp.Translation.KeepStartTimes: true });
             Assert.That(options.Notes.Select(note => note.Split(' ')[0]), Is.EquivalentTo(
                 ["--web.console.libraries", "--web.console.templates", "--no-storage.tsdb.wal-compression", "--enable-feature=future"]));
         });

@@ -30,8 +30,6 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
     private bool _hidesLines; // the only line is a comment that has swallowed others
     private bool _isEnded; // the line # EOF was read
 
-    private static ReadOnlySpan<byte> Created => "_created"u8;
-
     /// <inheritdoc/>
     public string Fault { get; private set; } = "";
 
@@ -117,7 +115,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         if (!series.TryFindNext(line, (byte)' ', out int length, out SeriesHandle handle) || !HasValueAt(line, length + 1))
         {
             length = SeriesLabels.Measure(line);
-            if (IsCreationTime(line[..length]))
+            if (isOpenMetrics && _metadata.IsCreationTime(line[..length]))
             {
                 TakeStart(line, length);
                 return ImportStatus.Blank;
@@ -198,7 +196,7 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         _counter.ResetWrittenCount();
         _counter.Write(family);
         _counter.Write("_total"u8);
-        _counter.Write(line[(family.Length + Created.Length)..length]);
+        _counter.Write(line[(family.Length + MetadataLine.Created.Length)..length]);
         if (Math.Abs(seconds) < long.MaxValue / 1000 && TryFindCounter(_counter.WrittenSpan, out SeriesHandle handle))
         {
             sink.AddStart(handle, (long)Math.Round(seconds * 1000), Timestamps.ToMilliseconds(_lastNs));
@@ -226,19 +224,6 @@ internal sealed class ExpositionLineReader(ImportedSeries series, SampleSink sin
         }
 
         return isRead;
-    }
-
-    private bool IsCreationTime(ReadOnlySpan<byte> name)
-    {
-        if (!isOpenMetrics || _metadata.Type is not (MetricType.Counter or MetricType.Histogram or MetricType.Summary))
-        {
-            return false;
-        }
-
-        ReadOnlySpan<byte> family = _metadata.Family;
-        name = name.StartsWith("{\""u8) ? name[2..] : name;
-        int end = family.Length + Created.Length;
-        return name.StartsWith(family) && name[family.Length..].StartsWith(Created) && (name.Length == end || name[end] is (byte)'{' or (byte)'"');
     }
 
     private ImportStatus Reject(string fault)

@@ -24,6 +24,9 @@ internal sealed class MetadataLine(MetadataLine.Receiver receive)
     /// <summary>Takes the metadata of a family, which is borrowed for the call.</summary>
     public delegate void Receiver(ReadOnlySpan<byte> family, MetricType type, ReadOnlySpan<byte> help, ReadOnlySpan<byte> unit);
 
+    /// <summary>The suffix of an OpenMetrics series whose value is a start time.</summary>
+    public static ReadOnlySpan<byte> Created => "_created"u8;
+
     /// <summary>The type of the current family.</summary>
     public MetricType Type { get; private set; }
 
@@ -43,6 +46,15 @@ internal sealed class MetadataLine(MetadataLine.Receiver receive)
         _family.ResetWrittenCount();
         _help.ResetWrittenCount();
         _unit.ResetWrittenCount();
+    }
+
+    /// <summary>Returns true if the text of an OpenMetrics series is that of a start time in the current family.</summary>
+    public bool IsCreationTime(ReadOnlySpan<byte> series)
+    {
+        ReadOnlySpan<byte> name = series.StartsWith("{\""u8) ? series[2..] : series;
+        int end = Family.Length + Created.Length;
+        return Type is MetricType.Counter or MetricType.Histogram or MetricType.Summary
+            && name.StartsWith(Family) && name[Family.Length..].StartsWith(Created) && (name.Length == end || name[end] is (byte)'{' or (byte)'"');
     }
 
     /// <summary>Reads the text after the <c>#</c>. The Prometheus text format allows any other comment.</summary>

@@ -56,6 +56,11 @@ internal abstract class MetricFamilyReader
     {
     }
 
+    /// <summary>Visits the message of a counter, summary or histogram. Its start time, if any, is the Timestamp in the given field.</summary>
+    protected virtual void VisitStart(ReadOnlySpan<byte> message, int startField)
+    {
+    }
+
     /// <summary>Visits a Histogram message. Returns true to visit its classic series too.</summary>
     protected abstract bool VisitHistogram(ReadOnlySpan<byte> message);
 
@@ -137,6 +142,11 @@ internal abstract class MetricFamilyReader
         }
 
         int kind = value.Number == 0 ? declaredField : value.Number;
+        if (kind == declaredField && Type is MetricType.Counter or MetricType.Summary or MetricType.Histogram)
+        {
+            VisitStart(value.Bytes, kind switch { CounterField => 3, SummaryField => 4, _ => 15 });
+        }
+
         if (kind is not (SummaryField or HistogramField))
         {
             VisitSample(SeriesOf([]), ProtobufFields.Find(value.Bytes, 1).Double, kind == CounterField ? value.Bytes : [], exemplarField: 2);

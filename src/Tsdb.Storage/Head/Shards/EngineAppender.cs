@@ -14,7 +14,9 @@ namespace Tsdb.Storage.Head.Shards;
 /// <param name="oldestAcceptedNs">Returns the oldest accepted timestamp.</param>
 /// <param name="admit">Called before each series outside the default namespace.</param>
 /// <param name="changes">Records the time range of each batch.</param>
-internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs, Action<NamespaceKind> admit, ChangeJournal changes)
+/// <param name="filterSynthetic">Removes the synthetic samples that conflict with others. Called with the shard's lock held.</param>
+internal sealed class EngineAppender(
+    Shard[] shards, Func<long> oldestAcceptedNs, Action<NamespaceKind> admit, ChangeJournal changes, Action<Shard, ShardColumns> filterSynthetic)
     : IAppender, IStateWal
 {
     private int _writesInFlight;
@@ -38,7 +40,7 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
     public SeriesAdmission? Admission { get; init; }
 
     /// <summary>An appender for the same shards that does not wait for replicas.</summary>
-    public EngineAppender Unreplicated => new(shards, oldestAcceptedNs, admit, changes);
+    public EngineAppender Unreplicated => new(shards, oldestAcceptedNs, admit, changes, filterSynthetic);
 
     /// <inheritdoc/>
     public TenantId Tenant => TenantId.Default;
@@ -142,7 +144,7 @@ internal sealed class EngineAppender(Shard[] shards, Func<long> oldestAcceptedNs
                 ShardColumns columns = batch.Shards[i];
                 if (!columns.IsEmpty)
                 {
-                    shards[i].Append(batch.IsMoved ? new TenantId(WalFormat.MovedTenant) : Tenant, columns);
+                    shards[i].Append(batch.IsMoved ? new TenantId(WalFormat.MovedTenant) : Tenant, columns, filterSynthetic);
                 }
             }
         }

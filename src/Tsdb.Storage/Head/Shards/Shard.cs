@@ -149,11 +149,16 @@ internal sealed class Shard : IAsyncDisposable
     /// Nothing was applied: too many memtables await a flush, the WAL is not writable, or a handle refers to an evicted series.
     /// </exception>
     /// <exception cref="ArgumentException">Nothing was applied: a handle does not belong to this shard.</exception>
-    public void Append(TenantId tenant, ShardColumns columns)
+    public void Append(TenantId tenant, ShardColumns columns, Action<Shard, ShardColumns> filterSynthetic)
     {
         lock (_gate)
         {
             MakeRoom();
+            if (columns.Synthetic.Count > 0)
+            {
+                filterSynthetic(this, columns);
+            }
+
             SequenceNumber sequence = _sequence.Next();
             int loggedSeries = _seriesLog.Write(tenant, sequence, _series, columns.Series);
             if (columns.Histograms is { } opaque)

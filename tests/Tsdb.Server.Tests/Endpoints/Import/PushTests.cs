@@ -87,6 +87,18 @@ public sealed class PushTests
         Assert.That(found.Data.GetProperty("result")[0].GetProperty("value")[1].GetString(), Is.EqualTo("3"));
     }
 
+    [Test]
+    public async Task Push_CreatedAtAnEarlierSample_KeepsThatSample()
+    {
+        foreach (string lines in (string[])["m_total 5 1700000010\nm_created 1700000000", "m_total 6 1700000020\nm_created 1700000010"])
+        {
+            await SendAsync(HttpMethod.Post, "/metrics/job/a", $"# TYPE m counter\n{lines}\n# EOF\n", "application/openmetrics-text; version=1.0.0");
+        }
+
+        Response found = await _server.GetAsync("/api/v1/query?query=m_total[1m]&time=1700000020");
+        Assert.That(found.Result, Does.Contain("""[[1700000000,"0"],[1700000010,"5"],[1700000020,"6"]]"""));
+    }
+
     private async Task<string> QueryValuesAsync()
     {
         Response found = await _server.GetAsync("/api/v1/query?query={job='a',__name__!='push_time_seconds'}");
