@@ -221,6 +221,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
                 StateCheckpoints.Replace(files, directory.Path, DatabaseFile.FormatOf(areLabels: true), []);
             }
 
+            files.SyncAncestors(directory.Path);
             manifest.Commit(new ManifestEdit { ShardCount = options.ShardCount });
         }
 

@@ -56,7 +56,8 @@ internal sealed class HiddenBlocks(PublishedBlocks published, SampleMasks masks,
             return null;
         }
 
-        if (!_found.TryGetValue(block, out Finding? known) || known.Deletions != tombstones.Last || known.Horizons != horizons || known.HeldFromNs != heldFromNs)
+        if (!_found.TryGetValue(block, out Finding? known) || known.Deletions != tombstones.Last || known.Horizons != horizons
+            || known.HeldFromNs != heldFromNs)
         {
             // The rows of virtual shards that have moved stay in the tier anyway, for the shard group that has them now.
             long moved = block.IsTiered && deleted.In(block) is { Shards.IsEmpty: false } deletions ? Count(block, deletions.Shards) : 0;

@@ -23,6 +23,22 @@ internal static class FileReplacement
         file.Sync();
     }
 
+    /// <summary>Makes the name of a new directory durable, and those of its ancestors, which may be new too.</summary>
+    public static void SyncAncestors(this IFileSystem files, string directory)
+    {
+        try
+        {
+            for (string? parent = Path.GetDirectoryName(directory); parent is { Length: > 0 }; parent = Path.GetDirectoryName(parent))
+            {
+                files.SyncDirectory(parent);
+            }
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // Above the directories that this process can have created, some are unreadable or on a read-only file system.
+        }
+    }
+
     /// <summary>Reads a UTF-8 file; null if it does not exist.</summary>
     public static string? TryReadText(this IFileSystem files, string path)
     {

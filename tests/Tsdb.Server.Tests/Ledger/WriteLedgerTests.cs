@@ -18,12 +18,6 @@ public sealed class WriteLedgerTests
     {
         using var directory = new TemporaryDirectory();
         var files = new InMemoryFileSystem();
-        files.CreateDirectory(directory["data"]);
-        for (string? path = directory.Path; path is not null; path = Path.GetDirectoryName(path))
-        {
-            files.SyncDirectory(path);
-        }
-
         LedgerSequence[] sequences = [.. Enumerable.Range(firstSeed, SequencesPerServer).Select(seed => new LedgerSequence(seed))];
         for (int run = 0; run <= Restarts; run++)
         {

@@ -20,6 +20,7 @@ internal sealed class RestoreMarker(IFileSystem files, string directory)
     public void Begin(string backup)
     {
         files.CreatePrivateDirectory(directory);
+        files.SyncAncestors(directory);
         files.DeleteFile(_tempPath);
         if (files.FileExists(_path) && Read() == backup)
         {
