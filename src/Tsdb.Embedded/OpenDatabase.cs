@@ -174,40 +174,52 @@ internal sealed class OpenDatabase : IAsyncDisposable
         return await LineProtocol.WriteAsync(lines, request, cancellationToken).ConfigureAwait(false);
     }
 
-    // Imported series go where a line with the same parameters would.
-    private async ValueTask<ImportRequest> LocateAsync(ImportRequest request, CancellationToken cancellationToken)
+    private async ValueTask<ImportRequest> LocateAsync(ImportRequest request, CancellationToken cancellationToken) => request with
     {
-        request = request with { DatabasesAreLabels = DatabasesAreLabels };
-        if (string.IsNullOrEmpty(request.Database) && string.IsNullOrEmpty(request.RetentionPolicy))
+        DatabasesAreLabels = DatabasesAreLabels,
+        Destination = await FindDestinationAsync(request.Database, request.RetentionPolicy, registers: true, cancellationToken).ConfigureAwait(false)
+            ?? request.Destination,
+    };
+
+    /// <summary>Returns where a line with these parameters would go, and registers that database on request; null if both are absent.</summary>
+    public async ValueTask<Destination?> FindDestinationAsync(string? database, string? policy, bool registers, CancellationToken cancellationToken)
+    {
+        if (string.IsNullOrEmpty(database) && string.IsNullOrEmpty(policy))
         {
-            return request;
+            return null;
         }
 
-        string name = request.Database is null or SchemaNames.DefaultDatabase ? "" : request.Database;
+        string name = database is null or SchemaNames.DefaultDatabase ? "" : database;
         (string label, string? unlabeled) = DatabasesAreLabels ? (name, null) : ("", name);
         long generation = await Data.Schema.BeginWriteAsync(cancellationToken).ConfigureAwait(false);
         var context = new LineContext();
         LineProtocolRequest line = Options.Request(LineProtocolPrecision.Nanoseconds);
-        context.Begin(line with { DatabaseLabel = label, UnlabeledDatabase = unlabeled, RetentionPolicy = request.RetentionPolicy }, LinesTo(Data));
+        context.Begin(line with { DatabaseLabel = label, UnlabeledDatabase = unlabeled, RetentionPolicy = policy }, LinesTo(Data));
         CacheScope scope = context.CurrentScope();
         if (context.LacksPolicy)
         {
             throw new MalformedMessageException("The database has no default retention policy: name one with the parameter rp.");
         }
 
-        if (name.Length > 0)
+        if (registers)
         {
-            await Data.Databases.AddAsync(name).ConfigureAwait(false);
+            if (name.Length > 0)
+            {
+                await Data.Databases.TryAddAsync(name).ConfigureAwait(false); // beyond the limit, a database is stored but not listed
+            }
+
+            LineContext.DeclareFirstPolicy(Data.Schema, label);
+            await Data.Schema.SaveAsync(generation, cancellationToken).ConfigureAwait(false);
         }
 
-        LineContext.DeclareFirstPolicy(Data.Schema, label);
-        await Data.Schema.SaveAsync(generation, cancellationToken).ConfigureAwait(false);
-        return request with { Destination = new Destination(scope.Database, scope.Policy) };
+        return new Destination(scope.Database, scope.Policy);
     }
 
     private DivertedLines CommentsOf(LineProtocolRequest request) => new(
-        (lines, destination, stop) =>
-            Import.WriteAsync(lines, new() { Format = ImportFormat.JsonLines, Destination = destination, Durability = request.Durability }, stop),
+        (lines, destination, stop) => Import.WriteAsync(
+            lines,
+            new() { Format = ImportFormat.JsonLines, Destination = destination, ExtraLabels = request.ExtraTags.All, Durability = request.Durability },
+            stop),
         Options.LineProtocol.MaxReportedErrors,
         request.ReserveMemory);
 

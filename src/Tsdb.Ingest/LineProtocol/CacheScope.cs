@@ -1,10 +1,11 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using Tsdb.Ingest.SeriesKeys;
+using Tsdb.Ingest.Writing;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Separates cache entries by what determines a series besides its line: database, retention policy and catalog generation. Immutable.</summary>
+/// <summary>Separates cache entries by what determines a series besides its line: database, policy, extra tags and catalog generation. Immutable.</summary>
 internal sealed class CacheScope
 {
     private const byte Separator = 0xFF; // does not occur in UTF-8
@@ -14,11 +15,14 @@ internal sealed class CacheScope
     /// <param name="policy">The value of the policy label; empty for none.</param>
     /// <param name="generation">The generation of the catalog.</param>
     /// <param name="isDerived">True for lines that are not relabeled.</param>
-    public CacheScope(string database, string policy = "", long generation = 0, bool isDerived = false)
+    /// <param name="extraTags">The tags that the request adds to each line.</param>
+    public CacheScope(string database, string policy = "", long generation = 0, bool isDerived = false, RequestLabels? extraTags = null)
     {
+        ExtraTags = extraTags ?? RequestLabels.None;
         (Database, Policy, Generation, IsDerived) = (database, policy, generation, isDerived);
         (DatabaseUtf8, PolicyUtf8) = (Encoding.UTF8.GetBytes(database), Encoding.UTF8.GetBytes(policy));
-        Hash = KeyDigest.ScopeOf([.. DatabaseUtf8, Separator, .. PolicyUtf8, .. MemoryMarshal.AsBytes<long>([generation, isDerived ? 1 : 0])]);
+        Hash = KeyDigest.ScopeOf(
+            [.. DatabaseUtf8, Separator, .. PolicyUtf8, .. ExtraTags.Key, .. MemoryMarshal.AsBytes<long>([generation, isDerived ? 1 : 0])]);
     }
 
     /// <summary>The scope without labels, before any change of the catalog.</summary>
@@ -31,6 +35,8 @@ internal sealed class CacheScope
     public long Generation { get; }
 
     public bool IsDerived { get; }
+
+    public RequestLabels ExtraTags { get; }
 
     public byte[] DatabaseUtf8 { get; }
 

@@ -1,3 +1,4 @@
+using Tsdb.Ingest.Writing;
 using Tsdb.Model.Schema;
 
 namespace Tsdb.Ingest.LineProtocol;
@@ -65,9 +66,10 @@ internal sealed class LineContext
         long generation = _catalog?.Generation ?? 0; // first, so that a concurrent change invalidates the scope
         string? policy = _request?.PolicyLabel ?? (_catalog is null ? "" : FindPolicy(_catalog)?.Label);
         (string database, string label, LacksPolicy) = (_place.Database, policy ?? "", policy is null);
-        return (_scope.Database, _scope.Policy, _scope.Generation, _scope.IsDerived) == (database, label, generation, _isDerived)
+        RequestLabels tags = _request?.ExtraTags ?? RequestLabels.None;
+        return (_scope.Database, _scope.Policy, _scope.Generation, _scope.IsDerived, _scope.ExtraTags) == (database, label, generation, _isDerived, tags)
             ? _scope
-            : _scope = new(database, label, generation, _isDerived);
+            : _scope = new(database, label, generation, _isDerived, tags);
     }
 
     /// <summary>Applies a line that is not a point, and returns true if it is a context comment or a statement.</summary>

@@ -1,3 +1,4 @@
+using Tsdb.Ingest.Writing;
 using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.LineProtocol;
@@ -57,6 +58,9 @@ public sealed record LineProtocolRequest
 
     /// <summary>Called with the bytes that held samples or text take; throws to reject the request. Null: no budget.</summary>
     internal Action<long>? ReserveMemory { get; init; }
+
+    /// <summary>Tags to add to each line, overriding those of the same name.</summary>
+    internal RequestLabels ExtraTags { get; init; } = RequestLabels.None;
 
     /// <summary>True for the results of a query, which are not relabeled.</summary>
     internal bool IsDerived { get; init; }

@@ -40,6 +40,8 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
     /// <summary>The name that the current line's tag <c>db</c> has or would have; empty unless the line has it, or has <c>exported_db</c>.</summary>
     public ReadOnlySpan<byte> RenamedDatabaseTag => _renamed.Of(_text.WrittenSpan);
 
+    private int MaxTags => options.MaxLabels - (Scope.Database.Length > 0 ? 2 : 1);
+
     private static ReadOnlySpan<byte> RenamedPrefix => "exported_"u8;
 
     /// <summary>Loads the prefix from the tokens and checks its tags against the limits and reserved names.</summary>
@@ -53,7 +55,7 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
         _measurement = Unescape(tokens.Measurement.Of(text), isMeasurement: true);
         _labelCount = 0;
         faultAt = tokens.Measurement.Start;
-        if (tokens.TagCount + (scope.Database.Length > 0 ? 2 : 1) > options.MaxLabels)
+        if (tokens.TagCount > MaxTags)
         {
             return LineFault.TooManyLabels;
         }
@@ -68,20 +70,24 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
             faultAt = tokens.Keys[i].Start;
             TextRange name = Unescape(tokens.Keys[i].Of(text), isMeasurement: false);
             TextRange value = Unescape(tokens.Values[i].Of(text), isMeasurement: false);
-            if (RepeatsMeasurement(name, value))
+            if (RepeatsMeasurement(name, value) || scope.ExtraTags.Contains(name.Of(_text.WrittenSpan)))
             {
                 continue;
             }
 
-            LineFault fault = CheckLabel(name, value);
+            LineFault fault = AddTag(name, value);
             if (fault != LineFault.None)
             {
                 return fault;
             }
+        }
 
-            _labels[2 * _labelCount] = name;
-            _labels[(2 * _labelCount) + 1] = value;
-            _labelCount++;
+        foreach ((byte[] name, byte[] value) in scope.ExtraTags.Utf8)
+        {
+            if (value.Length > 0 && AddTag(Append([], name), Append([], value)) is not LineFault.None and var fault)
+            {
+                return fault;
+            }
         }
 
         _databaseTag = scope.Database.Length > 0 ? FindLabel(DatabaseName) : null;
@@ -148,6 +154,19 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
     {
         ReadOnlySpan<byte> text = _text.WrittenSpan;
         return name.Of(text).SequenceEqual(LabelNames.MetricNameUtf8) && value.Of(text).SequenceEqual(_measurement.Of(text));
+    }
+
+    private LineFault AddTag(TextRange name, TextRange value)
+    {
+        if (_labelCount == MaxTags)
+        {
+            return LineFault.TooManyLabels;
+        }
+
+        _labels[2 * _labelCount] = name;
+        _labels[(2 * _labelCount) + 1] = value;
+        _labelCount++;
+        return CheckLabel(name, value);
     }
 
     private LineFault CheckLabel(TextRange name, TextRange value)

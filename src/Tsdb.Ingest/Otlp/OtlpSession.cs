@@ -14,6 +14,7 @@ internal sealed class OtlpSession
     private readonly PointSink _points;
     private readonly RequestReader _reader;
     private readonly DeferredPoints _deferred;
+    private readonly LabelChecker _labels;
 
     public OtlpSession(
         OtlpOptions options,
@@ -27,7 +28,8 @@ internal sealed class OtlpSession
         Sink = sink;
         _totals = new DeltaTotals(stored, sink, ledgers);
         _collisions = new StreamCollisions(owners);
-        var creator = new SeriesCreator(sink, new LabelChecker(limits), _totals, options);
+        _labels = new LabelChecker(limits);
+        var creator = new SeriesCreator(sink, _labels, _totals, options);
         _points = new PointSink(sink, tree, creator, _totals, _collisions);
         _reader = new RequestReader(_points, Sink, options);
         _deferred = new DeferredPoints(sink, _totals);
@@ -38,15 +40,16 @@ internal sealed class OtlpSession
 
     /// <summary>Reads a message and appends its valid samples.</summary>
     /// <exception cref="MalformedMessageException">The message is malformed. If it is long, samples before the error may have been written.</exception>
-    public void Write(ReadOnlySpan<byte> message, WriteTarget target)
+    public void Write(ReadOnlySpan<byte> message, RequestLabels labels, WriteTarget target)
     {
+        _labels.Request = labels;
         Sink.Begin(target);
         Sink.Tally.BytesRead = message.Length;
         Sink.AwaitMetadata();
         _points.Begin(message.Length);
         try
         {
-            if (!_reader.TryRead(message, out int position))
+            if (!_reader.TryRead(message, labels.Key, out int position))
             {
                 throw new MalformedMessageException(
                     "The body is not a valid OTLP ExportMetricsServiceRequest: " +

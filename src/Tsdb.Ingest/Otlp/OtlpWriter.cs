@@ -79,13 +79,18 @@ public sealed class OtlpWriter
     /// <returns>A report of the written and rejected points.</returns>
     /// <exception cref="MalformedMessageException">The message is malformed. Nothing was written unless the exception states otherwise.</exception>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
-    public async ValueTask<OtlpReport> WriteAsync(ReadOnlyMemory<byte> message, Durability durability, CancellationToken cancellationToken)
+    public ValueTask<OtlpReport> WriteAsync(ReadOnlyMemory<byte> message, Durability durability, CancellationToken cancellationToken) =>
+        WriteAsync(message, RequestLabels.None, durability, cancellationToken);
+
+    /// <summary>Also adds labels to each series.</summary>
+    internal async ValueTask<OtlpReport> WriteAsync(
+        ReadOnlyMemory<byte> message, RequestLabels labels, Durability durability, CancellationToken cancellationToken)
     {
         IdleSessions<OtlpSession> idle = _sessions.Idle;
         OtlpSession session = idle.Rent();
         try
         {
-            session.Write(message.Span, _target);
+            session.Write(message.Span, labels, _target);
             await session.Sink.WaitAsync(durability, cancellationToken).ConfigureAwait(false);
             return session.Finish();
         }

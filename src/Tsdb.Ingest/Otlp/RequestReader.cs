@@ -25,18 +25,24 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
     /// <summary>The sibling offset of a resource's <c>target_info</c> node.</summary>
     private const ulong InfoSibling = SeriesTree.Siblings - 1;
 
+    /// <summary>The parent of the nodes for request labels: a sibling of the root, so that no resource can have their key.</summary>
+    private const ulong LabelsParent = 1;
+
     private readonly NumberPoints _numbers = new(points);
     private readonly HistogramPoints _histograms = new(points);
     private readonly CustomBucketPoints _customBuckets = new(points);
     private readonly ExponentialPoints _exponentials = new(points);
     private readonly SummaryPoints _summaries = new(points);
     private readonly ScatteredField _heads = new();
+    private ulong _root; // the parent of the request's resources
 
     /// <summary>Reads a message into the sink; false when it is malformed.</summary>
     /// <param name="message">The message.</param>
+    /// <param name="labelsKey">The <see cref="RequestLabels.Key"/> of the request.</param>
     /// <param name="position">The final offset; on failure, just past the malformed field.</param>
-    public bool TryRead(ReadOnlySpan<byte> message, out int position)
+    public bool TryRead(ReadOnlySpan<byte> message, ReadOnlySpan<byte> labelsKey, out int position)
     {
+        _root = labelsKey.IsEmpty ? 0 : points.Node(labelsKey, LabelsParent, out _);
         var reader = new ProtobufReader(message);
         bool isRead = true;
         while (isRead && !reader.IsAtEnd)
@@ -63,7 +69,7 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
 
         points.NewestMs = 0;
         points.Creator.BeginResource();
-        ulong node = points.Node(resource, parent: 0, out _);
+        ulong node = points.Node(resource, _root, out _);
         reader = new ProtobufReader(message);
         while (isRead && !reader.IsAtEnd)
         {

@@ -207,12 +207,12 @@ internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, 
     private SeriesFault CheckLabels(ReadOnlySpan<byte> key, HaReplica? replica, out ReadOnlySpan<byte> canonical)
     {
         canonical = default;
-        labels.Begin();
+        labels.Begin(omitted: replica is null ? null : replicas!.ReplicaLabel);
         var reader = new ProtobufReader(key);
         SeriesFault fault = SeriesFault.None;
         while (fault == SeriesFault.None && TryReadLabel(ref reader, out ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value))
         {
-            fault = replica is not null && replicas!.IsReplicaLabel(name) ? SeriesFault.None : labels.Add(name, value);
+            fault = labels.Add(name, value);
         }
 
         return fault == SeriesFault.None ? labels.Finish(out canonical) : fault;

@@ -287,13 +287,12 @@ internal sealed class MessageV2Reader
     private SeriesFault CheckLabels(ReadOnlySpan<byte> message, HaReplica? replica, out ReadOnlySpan<byte> canonical)
     {
         canonical = default;
-        _labels.Begin();
+        _labels.Begin(omitted: replica is null ? null : _replicas!.ReplicaLabel);
         ReadOnlySpan<uint> references = _series.References;
         for (int i = 0; i < references.Length; i += 2)
         {
             ReadOnlySpan<byte> name = _symbols.TextOf(message, references[i]);
-            bool isOmitted = replica is not null && _replicas!.IsReplicaLabel(name);
-            SeriesFault fault = isOmitted ? SeriesFault.None : _labels.Add(name, _symbols.TextOf(message, references[i + 1]));
+            SeriesFault fault = _labels.Add(name, _symbols.TextOf(message, references[i + 1]));
             if (fault != SeriesFault.None)
             {
                 return fault;

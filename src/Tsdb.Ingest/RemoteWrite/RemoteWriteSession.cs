@@ -8,15 +8,18 @@ internal sealed class RemoteWriteSession
 {
     private readonly MessageV1Reader _v1;
     private readonly MessageV2Reader _v2;
+    private readonly SeriesHandleCache _v1Cache;
+    private readonly SeriesHandleCache _v2Cache;
+    private readonly LabelChecker _labels;
 
     public RemoteWriteSession(WriteTarget target, StartTimes starts, RemoteWriteOptions options, SeriesHandleCache v1Cache, SeriesHandleCache v2Cache)
     {
         SeriesLimits limits = options.Limits;
         Sink = new SampleSink(target, limits, v1Cache, v2Cache) { Starts = starts };
-        var labels = new LabelChecker(limits);
+        (_v1Cache, _v2Cache, _labels) = (v1Cache, v2Cache, new LabelChecker(limits));
         Replicas = options.Ha is { } ha ? new ReplicaFilter(ha, Sink) : null;
-        _v1 = new MessageV1Reader(Sink, v1Cache, labels, Replicas);
-        _v2 = new MessageV2Reader(Sink, v2Cache, labels, options, Replicas);
+        _v1 = new MessageV1Reader(Sink, v1Cache, _labels, Replicas);
+        _v2 = new MessageV2Reader(Sink, v2Cache, _labels, options, Replicas);
     }
 
     /// <summary>Receives the decoded samples.</summary>
@@ -24,6 +27,9 @@ internal sealed class RemoteWriteSession
 
     /// <summary>Deduplicates HA replicas; null if that is off.</summary>
     public ReplicaFilter? Replicas { get; }
+
+    /// <summary>Sets the labels that the next request adds to its series.</summary>
+    public void Select(RequestLabels labels) => (_labels.Request, _v1Cache.Scope, _v2Cache.Scope) = (labels, labels.Scope, labels.Scope);
 
     /// <summary>Reads a message and appends its valid samples, except those that <see cref="Replicas"/> holds back.</summary>
     /// <exception cref="MalformedMessageException">The message is malformed. If it is long, samples before the error may have been written.</exception>

@@ -78,6 +78,7 @@ public sealed class RemoteWriter
         RemoteWriteSession session = _sessions.Rent();
         try
         {
+            session.Select(request.Labels);
             session.Write(message.Span, request.Version, _target, Claims);
             while (session.Replicas is { HasHeld: true } replicas)
             {

@@ -19,7 +19,6 @@ internal sealed class ReplicaFilter(HaOptions options, SampleSink sink)
 
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
-    private readonly byte[] _replicaLabel = Encoding.UTF8.GetBytes(options.ReplicaLabel);
     private readonly byte[] _clusterLabel = Encoding.UTF8.GetBytes(options.ClusterLabel);
     private readonly Dictionary<ulong, HaReplica> _replicas = [];
     private readonly List<Range> _held = [];
@@ -27,6 +26,8 @@ internal sealed class ReplicaFilter(HaOptions options, SampleSink sink)
     private HaReplica? _last;
     private int _rounds;
     private string? _retryReason;
+
+    public byte[] ReplicaLabel { get; } = Encoding.UTF8.GetBytes(options.ReplicaLabel);
 
     public bool HasHeld => _held.Count > 0;
 
@@ -46,7 +47,7 @@ internal sealed class ReplicaFilter(HaOptions options, SampleSink sink)
     {
         replica = null;
         ReadOnlySpan<byte> cluster = CanonicalLabels.ValueOf(canonical, _clusterLabel);
-        ReadOnlySpan<byte> name = CanonicalLabels.ValueOf(canonical, _replicaLabel);
+        ReadOnlySpan<byte> name = CanonicalLabels.ValueOf(canonical, ReplicaLabel);
         if (cluster.IsEmpty || name.IsEmpty)
         {
             return SeriesFault.None;
@@ -73,8 +74,6 @@ internal sealed class ReplicaFilter(HaOptions options, SampleSink sink)
 
         return SeriesFault.None;
     }
-
-    public bool IsReplicaLabel(ReadOnlySpan<byte> name) => name.SequenceEqual(_replicaLabel);
 
     /// <summary>Returns true if a series must be read now, with a check of each timestamp. Otherwise it is held back, discarded or rejected.</summary>
     /// <param name="replica">Its replica.</param>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Endpoints.Read;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Json;
@@ -11,10 +12,8 @@ using Tsdb.Embedded;
 using Tsdb.InfluxQL;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
-using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Storage.StateFiles.Formats;
-using MatchType = Tsdb.Model.Matching.MatchType;
 
 namespace Tsdb.AspNetCore.Endpoints.Export;
 
@@ -127,7 +126,7 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         TimeRange range = MetadataRange.Read(parameters);
         CancellationToken stop = context.RequestAborted;
         (OpenDatabase open, string? database) = (host.For(context.Tenant()).Open, parameters.Find("db"));
-        SeriesSelection[] selections = [new([MatcherOf(database, open)], range) { Memory = query.Memory, AsWritten = true }];
+        SeriesSelection[] selections = [new([new DatabaseScope(database, open).Matcher], range) { Memory = query.Memory, AsWritten = true }];
         var losses = new ExportLosses([.. new InfluxOmissions(open, selections, stop).OfLines(database)]);
         var comments = new SampleComments(open, selections[0], stop);
         losses.CountInexpressible(comments.Missing());
@@ -158,7 +157,7 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         CancellationToken stop = context.RequestAborted;
         ISeriesSource source = host.For(context).RecordedSource;
         OpenDatabase open = host.For(context).Open;
-        LabelMatcher[] scope = parameters.Find("db") is { } database ? [MatcherOf(database, open)] : [];
+        LabelMatcher[] scope = parameters.Find("db") is { } database ? [new DatabaseScope(database, open).Matcher] : [];
         SeriesSelection[] selections =
             [.. selectors.Select(matchers => new SeriesSelection([.. matchers, .. scope], range) { Memory = query.Memory, AsWritten = true })];
         IEnumerable<ISeriesCursor> series = IsTypedOnly(parameters) ? [] : SelectedSeries.Of(source, selections, stop);
@@ -203,11 +202,6 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
             }
         }
     }
-
-    private static LabelMatcher MatcherOf(string? database, OpenDatabase open) =>
-        database is null || !open.DatabasesAreLabels ? new(MatchType.Matches, SchemaNames.DatabaseLabel, ".*")
-        : database == SchemaNames.DefaultDatabase ? new(MatchType.Matches, SchemaNames.DatabaseLabel, $"|{database}")
-        : new(MatchType.Equal, SchemaNames.DatabaseLabel, database);
 
     private static bool IsTypedOnly(RequestParameters parameters) => parameters.Find(TypedName) == "only";
 

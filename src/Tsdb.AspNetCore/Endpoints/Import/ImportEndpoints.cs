@@ -2,6 +2,7 @@ using System.Globalization;
 using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Endpoints.Documentation;
 using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Ingest.Importing;
@@ -12,7 +13,7 @@ using Tsdb.Model.Time;
 namespace Tsdb.AspNetCore.Endpoints.Import;
 
 /// <summary><c>POST /api/v1/import</c>: the text formats that other databases export.</summary>
-internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time) : IEndpoint
+internal sealed class ImportEndpoints(ImportReceiver receiver, IDatabaseHost host, TimeProvider time) : IEndpoint
 {
     private const string ResponseDescription =
         "Writes the valid lines and returns 204 once they are durable. If any line is rejected, returns 400 with a JSON body that lists the rejected lines, " +
@@ -31,8 +32,6 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time
             ImportParameters.DefaultPrecision,
             "The unit if it cannot be detected from the first timestamp, as in a later part of a file. Default: ms; s for OpenMetrics; none for CSV."),
         new(ImportParameters.TextEncoding, "The encoding of a body without a byte order mark, such as windows-1252. Default: UTF-8; UTF-16 is detected."),
-        new(ImportParameters.Database, "The database, as for /write. A label db with another value is renamed to exported_db. Default: none."),
-        new(ImportParameters.RetentionPolicy, "The retention policy. Default: that of the database."),
         DocumentedParameters.Duplicates,
     ];
 
@@ -76,9 +75,8 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time
         Func<HttpRequest, ImportFormat> formatOf,
         params DocumentedParameter[] parameters) =>
         routes.MapPost(path, context => ReceiveAsync(context, formatOf(context.Request)))
-            .WithMetadata(RoutePolicy.TenantWrite, ErrorForm.Prometheus, MutatingEndpoint.Instance)
-            .Documented(
-                "Write", summary, ResponseDescription, [.. parameters, .. TextParameters, ExtraLabelParameter.Documented, DocumentedParameters.Durability])
+            .WithMetadata(RoutePolicy.TenantWrite, ErrorForm.Prometheus, MutatingEndpoint.Instance, WriteParameters.Accepted)
+            .Documented("Write", summary, ResponseDescription, [.. parameters, .. TextParameters, .. WriteParameters.Documented])
             .WithBody(body)
             .WithStatuses(
                 StatusCodes.Status204NoContent,
@@ -86,7 +84,12 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, TimeProvider time
                 StatusCodes.Status413PayloadTooLarge,
                 StatusCodes.Status503ServiceUnavailable);
 
-    private Task ReceiveAsync(HttpContext context, ImportFormat format) => receiver.ReceiveAsync(context, Read(context.Request, format));
+    private async Task ReceiveAsync(HttpContext context, ImportFormat format)
+    {
+        Embedded.OpenDatabase open = host.For(context).Open;
+        (string database, string? policy) = await InfluxBucket.ReadAsync(context, open.Data, open.DatabasesAreLabels);
+        await receiver.ReceiveAsync(context, Read(context.Request, format) with { Database = database.Length > 0 ? database : null, RetentionPolicy = policy });
+    }
 
     private ImportRequest Read(HttpRequest request, ImportFormat format)
     {

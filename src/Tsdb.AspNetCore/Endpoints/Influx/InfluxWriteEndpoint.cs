@@ -26,7 +26,7 @@ internal sealed partial class InfluxWriteEndpoint(LineProtocolReceiver receiver,
 
     private void Map(IEndpointRouteBuilder routes, InfluxDialect dialect) => routes
         .MapPost(dialect.Path, context => HandleAsync(context, dialect))
-        .WithMetadata(RoutePolicy.TenantWrite, dialect.Errors, MutatingEndpoint.Instance, InfluxBucket.Parameters)
+        .WithMetadata(RoutePolicy.TenantWrite, dialect.Errors, MutatingEndpoint.Instance, WriteParameters.Accepted)
         .Documented(
             "Write",
             $"Writes line protocol ({dialect.Name})",
@@ -58,7 +58,7 @@ internal sealed partial class InfluxWriteEndpoint(LineProtocolReceiver receiver,
         foreach (string name in query.Keys)
         {
             if (name != TenantRequests.Parameter && !dialect.Parameters.Any(known => known.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
-                && !InfluxBucket.Parameters.Names.Contains(name) && _loggedParameters.Count < MaxLoggedParameters && _loggedParameters.TryAdd(name, true))
+                && !WriteParameters.Accepted.Names.Contains(name) && _loggedParameters.Count < MaxLoggedParameters && _loggedParameters.TryAdd(name, true))
             {
                 LogUnknownParameter(logger, dialect.Path, name, string.Join(", ", dialect.Parameters.Select(known => known.Name)));
             }

@@ -7,6 +7,7 @@ using Tsdb.Embedded.Configuration;
 using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Ingest.Writing;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
 
@@ -49,6 +50,7 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
             UnlabeledDatabase = addsLabel ? null : database,
             TakesDatabasesFromComments = addsLabel && database.Length == 0,
             RetentionPolicy = policy,
+            ExtraTags = ExtraLabelParameter.Read(context.Request) is { Count: > 0 } extra ? new RequestLabels(extra) : RequestLabels.None,
             TakesPoliciesFromComments = true,
             Durability = DurabilityOf(context.Request, dialect, write),
             KeepsDuplicates = keepsDuplicates,

@@ -31,12 +31,13 @@ internal sealed partial class OtlpMetricsEndpoint(IDatabaseHost host, EndpointOp
         {
             routes.MapPost(path, HandleAsync)
                 .WithMetadata(RoutePolicy.TenantWrite, OtlpErrorForm.Instance, MutatingEndpoint.Instance)
+                .WithMetadata(WriteParameters.Accepted, WriteParameters.DefaultTimestamp)
                 .Documented(
                     "Write",
                     path == Path ? "Writes OpenTelemetry metrics (OTLP)" : $"Alias of {Path}",
                     "Writes the valid data points of an ExportMetricsServiceRequest and returns 200 once they are durable. The " +
                     "ExportMetricsServiceResponse reports how many points were rejected and why. Errors are returned as google.rpc.Status.",
-                    DocumentedParameters.Durability)
+                    WriteParameters.Documented)
                 .WithBody(DocumentedBody.Otlp)
                 .WithStatuses(
                     StatusCodes.Status200OK, StatusCodes.Status400BadRequest, StatusCodes.Status413PayloadTooLarge, StatusCodes.Status503ServiceUnavailable);
@@ -47,7 +48,9 @@ internal sealed partial class OtlpMetricsEndpoint(IDatabaseHost host, EndpointOp
     {
         TimeSeriesDatabase database = host.For(context);
         using PooledBytes body = await OtlpContent.ReadAsync(context, options.Write.MaxOtlpBytes);
-        OtlpReport report = await database.WriteOtlpAsync(body.Memory, DurabilityParameter.Read(context.Request, options.Write), context.RequestAborted);
+        RequestLabels labels = await WriteParameters.ReadAsync(context, database.Open);
+        OtlpReport report =
+            await database.Open.Otlp.WriteAsync(body.Memory, labels, DurabilityParameter.Read(context.Request, options.Write), context.RequestAborted);
         foreach (SeriesError collision in report.Collisions)
         {
             if (_collisionLogs.GetOrAdd(collision.Reason, static (_, clock) => new LogThrottle(clock), time).IsDue())

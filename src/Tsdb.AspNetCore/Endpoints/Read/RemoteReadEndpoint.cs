@@ -30,7 +30,8 @@ internal sealed class RemoteReadEndpoint(IDatabaseHost host, QueryGate gate, End
             "Reads samples with Prometheus remote read",
             "Returns a Snappy-compressed prometheus.ReadResponse or, if STREAMED_XOR_CHUNKS is the first accepted response type, " +
             "prometheus.ChunkedReadResponse frames with series sorted by labels. Native histograms are included. Warning headers report samples " +
-            "omitted because of corruption. Query:MaxSamples and Query:MaxBytes limit the response.")
+            "omitted because of corruption. Query:MaxSamples and Query:MaxBytes limit the response.",
+            new DocumentedParameter("db", "The only database to read. Its label is removed, and exported_db becomes db again. Default: all databases."))
         .WithBody(DocumentedBody.RemoteRead);
 
     private async Task HandleAsync(HttpContext context)
@@ -43,9 +44,10 @@ internal sealed class RemoteReadEndpoint(IDatabaseHost host, QueryGate gate, End
 
         ISeriesSource source = host.ReadableFor(context).RecordedSource;
         var external = ExternalLabels.Of(context);
+        var scope = new DatabaseScope(RequestParameters.Of(context).Find("db"), host.ReadableFor(context).Open);
         await gate.RunAsync(
             QueryDescription.Of(context),
-            running => Read(source, request, external, running),
+            running => Read(source, request, external, scope, running),
             (read, running) =>
             {
                 WarningHeader.Add(context.Response, read.Notes);
@@ -56,10 +58,14 @@ internal sealed class RemoteReadEndpoint(IDatabaseHost host, QueryGate gate, End
     }
 
     private (List<IReadOnlyList<RemoteReadSeries>> Results, ReadingNotes Notes) Read(
-        ISeriesSource source, RemoteReadRequest request, ExternalLabels external, RunningQuery running)
+        ISeriesSource source, RemoteReadRequest request, ExternalLabels external, DatabaseScope scope, RunningQuery running)
     {
-        var reader = new RemoteReader(source, request.Form, Budget(request.Form) with { Memory = running.Memory }) { Relabel = external.AddTo };
-        IEnumerable<RemoteReadQuery> queries = request.Queries.Select(query => query with { Matchers = [.. query.Matchers.Select(external.ToStored)] });
+        var reader = new RemoteReader(source, request.Form, Budget(request.Form) with { Memory = running.Memory })
+        {
+            Relabel = series => external.AddTo(scope.ToSent(series)),
+        };
+        IEnumerable<RemoteReadQuery> queries =
+            request.Queries.Select(query => query with { Matchers = [.. scope.ToStored(query.Matchers.Select(external.ToStored))] });
         return ([.. queries.Select(query => reader.Read(query, running.Stop))], reader.Notes);
     }
 

@@ -18,6 +18,7 @@ internal sealed class RemoteWriteEndpoint(IDatabaseHost host, EndpointOptions op
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapPost("/api/v1/write", HandleAsync)
         .WithMetadata(RoutePolicy.TenantWrite, RemoteWriteErrorForm.Instance, MutatingEndpoint.Instance)
+        .WithMetadata(WriteParameters.Accepted, WriteParameters.DefaultTimestamp)
         .Documented(
             "Write",
             "Writes samples with Prometheus remote write 1.0 or 2.0",
@@ -25,7 +26,7 @@ internal sealed class RemoteWriteEndpoint(IDatabaseHost host, EndpointOptions op
             "the rejected series, the reasons and the number of samples written. The body must be compressed with Snappy (block format) or zstd. " +
             "Responses to 2.0 requests have the headers X-Prometheus-Remote-Write-Samples-Written, -Histograms-Written and " +
             "-Exemplars-Written. Native histograms and the latest exemplars are stored. A counter's start timestamp is written as a sample with value 0.",
-            DocumentedParameters.Durability)
+            WriteParameters.Documented)
         .WithBody(DocumentedBody.RemoteWrite)
         .WithStatuses(
             StatusCodes.Status204NoContent, StatusCodes.Status400BadRequest, StatusCodes.Status413PayloadTooLarge, StatusCodes.Status415UnsupportedMediaType,
@@ -36,6 +37,7 @@ internal sealed class RemoteWriteEndpoint(IDatabaseHost host, EndpointOptions op
         var request = new RemoteWriteRequest(RemoteWriteHeaders.VersionOf(context.Request), DurabilityParameter.Read(context.Request, options.Write));
         TimeSeriesDatabase database = host.For(context);
         using PooledBytes message = await decoder.ReadAsync(context, options.Write.MaxRemoteWriteBytes, WriteSettings.MaxRemoteWriteBytes);
+        request = request with { Labels = await WriteParameters.ReadAsync(context, database.Open) };
         RemoteWriteReport report = await database.WriteRemoteWriteAsync(message.Memory, request, context.RequestAborted);
         RemoteWriteHeaders.SetWritten(context.Response, report);
         if (report.IsComplete)

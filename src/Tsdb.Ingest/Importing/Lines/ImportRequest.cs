@@ -1,5 +1,6 @@
 using System.Text;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Writing;
 
@@ -60,6 +61,9 @@ public sealed record ImportRequest
 
     /// <summary>The labels of that database and policy; null to keep those of the series.</summary>
     internal Destination? Destination { get; init; }
+
+    /// <summary>Takes the place of <see cref="ExtraLabels"/> and <see cref="Destination"/> if the caller has combined them.</summary>
+    internal RequestLabels? Labels { get; init; }
 
     /// <summary>Whether the label <c>db</c> of a typed value names its database, rather than being a tag.</summary>
     internal bool DatabasesAreLabels { get; init; }

@@ -1,9 +1,7 @@
-using System.Text;
 using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
-using Tsdb.Model.Schema;
 
 namespace Tsdb.Ingest.Importing.Lines;
 
@@ -17,10 +15,6 @@ namespace Tsdb.Ingest.Importing.Lines;
 internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, SeriesHandleCache cache) : ILabelReceiver
 {
     private readonly LabelChecker _labels = new(limits);
-    private (byte[] Name, byte[] Value)[] _extra = [];
-    private byte[] _extraScope = [];
-    private byte[] _database = [];
-    private byte[] _defaultPolicy = [];
     private byte _variant;
     private SeriesHandleCursor _cursor;
 
@@ -33,7 +27,8 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
             if (_variant != value)
             {
                 _variant = value;
-                cache.Scope = KeyDigest.ScopeOf(value == 0 ? _extraScope : [.. _extraScope, CanonicalLabels.Terminator, CanonicalLabels.Terminator, value]);
+                byte[] key = _labels.Request.Key;
+                cache.Scope = KeyDigest.ScopeOf(value == 0 ? key : [.. key, CanonicalLabels.Terminator, CanonicalLabels.Terminator, value]);
             }
         }
     }
@@ -42,21 +37,9 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
     public void Begin(ImportRequest request)
     {
         _cursor = default;
-        _extraScope = [];
-        _extra = [];
-        _database = Encoding.UTF8.GetBytes(request.Destination?.Database ?? "");
-        _defaultPolicy = string.IsNullOrEmpty(request.RetentionPolicy) ? Encoding.UTF8.GetBytes(request.Destination?.Policy ?? "") : [];
-        if (request.ExtraLabels.Count > 0 || request.Destination is not null)
-        {
-            IEnumerable<Label> labels = request.ExtraLabels.Union(DestinationOf(request));
-            _extra = [.. labels.Select(label => (Encoding.UTF8.GetBytes(label.Name), Encoding.UTF8.GetBytes(label.Value)))];
-
-            // A label never contains the terminator, which is invalid UTF-8.
-            _extraScope = [.. _extra.SelectMany(label => (byte[])[CanonicalLabels.Terminator, .. label.Name, CanonicalLabels.Terminator, .. label.Value])];
-            _extraScope = [.. _database, .. _defaultPolicy, .. _extraScope];
-        }
-
-        cache.Scope = KeyDigest.ScopeOf(_extraScope);
+        _labels.Request = request.Labels ?? (request is { ExtraLabels.Count: 0, Destination: null } ? RequestLabels.None : new RequestLabels(
+            request.ExtraLabels, request.Destination?.Database ?? "", request.Destination?.Policy ?? "", !string.IsNullOrEmpty(request.RetentionPolicy)));
+        cache.Scope = _labels.Request.Scope;
         _variant = 0;
     }
 
@@ -78,47 +61,11 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
     public void BeginLabels() => _labels.Begin();
 
     /// <summary>Adds a label, unless an extra label of the request overrides it.</summary>
-    public SeriesFault AddLabel(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
-    {
-        // As in line protocol: series that differ only in this label must not merge.
-        if (_database.Length > 0 && name.SequenceEqual("db"u8) && !value.SequenceEqual(_database))
-        {
-            return _labels.Add("exported_db"u8, value);
-        }
-
-        // Only a policy that the request names replaces that of a series. With a default policy, the label is reported as a duplicate.
-        if (_defaultPolicy.Length > 0 && name.SequenceEqual("__rp__"u8) && !value.SequenceEqual(_defaultPolicy))
-        {
-            return _labels.Add(name, value);
-        }
-
-        foreach ((byte[] extra, _) in _extra)
-        {
-            if (name.SequenceEqual(extra))
-            {
-                return SeriesFault.None;
-            }
-        }
-
-        return _labels.Add(name, value);
-    }
+    public SeriesFault AddLabel(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value) => _labels.Add(name, value);
 
     /// <summary>Ends the labels of a series.</summary>
     /// <param name="canonical">All of them, in canonical form, valid until the next series begins.</param>
-    public SeriesFault EndLabels(out ReadOnlySpan<byte> canonical)
-    {
-        canonical = [];
-        foreach ((byte[] name, byte[] value) in _extra)
-        {
-            SeriesFault fault = _labels.Add(name, value);
-            if (fault != SeriesFault.None)
-            {
-                return fault;
-            }
-        }
-
-        return _labels.Finish(out canonical);
-    }
+    public SeriesFault EndLabels(out ReadOnlySpan<byte> canonical) => _labels.Finish(out canonical);
 
     /// <summary>Finds or creates the series for the added labels, and caches it under its raw text.</summary>
     public SeriesFault Resolve(ReadOnlySpan<byte> name, out SeriesHandle handle)
@@ -137,17 +84,4 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
 
     /// <summary>Formats the message for a fault.</summary>
     public string Reason(SeriesFault fault) => fault == SeriesFault.InvalidUtf8 ? $"{sink.Reason(fault)}; {ImportText.EncodingRemedy}" : sink.Reason(fault);
-
-    private static IEnumerable<Label> DestinationOf(ImportRequest request)
-    {
-        if (request.Destination is { Database: { Length: > 0 } database })
-        {
-            yield return new Label(SchemaNames.DatabaseLabel, database);
-        }
-
-        if (request.Destination is { Policy: var policy } && (policy.Length > 0 || !string.IsNullOrEmpty(request.RetentionPolicy)))
-        {
-            yield return new Label(SchemaNames.PolicyLabel, policy);
-        }
-    }
 }

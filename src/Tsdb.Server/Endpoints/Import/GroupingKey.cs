@@ -16,16 +16,10 @@ internal static class GroupingKey
     /// <param name="job">The job's name.</param>
     /// <param name="isJobBase64">Whether it is in base64url.</param>
     /// <param name="pairs">The rest of the path.</param>
-    /// <param name="limits">The label limits, which apply to the group's <c>push_time_seconds</c> even if the body is empty.</param>
     /// <exception cref="RequestException">The path is not a valid push path.</exception>
-    public static IReadOnlyList<Label> Read(string job, bool isJobBase64, string? pairs, LineProtocolOptions limits)
+    public static IReadOnlyList<Label> Read(string job, bool isJobBase64, string? pairs)
     {
         var labels = new Dictionary<string, string>(StringComparer.Ordinal) { ["job"] = Decode(job, isJobBase64) };
-        if (labels["job"].Length == 0)
-        {
-            throw InvalidPath("the job name is empty");
-        }
-
         string[] segments = string.IsNullOrEmpty(pairs) ? [] : pairs.Split('/');
         for (int i = 0; i < segments.Length; i += 2)
         {
@@ -42,13 +36,24 @@ internal static class GroupingKey
             }
         }
 
-        Check(labels, limits);
         return [.. labels.Select(label => new Label(label.Key, label.Value))];
     }
 
-    private static void Check(Dictionary<string, string> labels, LineProtocolOptions limits)
+    /// <summary>Checks a key, with the labels of the parameters. The limits apply to its <c>push_time_seconds</c> even if the body is empty.</summary>
+    /// <exception cref="RequestException">The key is invalid.</exception>
+    public static void Check(IReadOnlyList<Label> labels, LineProtocolOptions limits)
     {
-        if (labels.ContainsKey(LabelNames.MetricName))
+        if (labels.CountBy(label => label.Name).FirstOrDefault(count => count.Value > 1).Key is { } repeated)
+        {
+            throw InvalidPath($"the label {repeated} occurs twice");
+        }
+
+        if (labels.Contains(new Label("job", "")))
+        {
+            throw InvalidPath("the job name is empty");
+        }
+
+        if (labels.Any(label => label.Name == LabelNames.MetricName))
         {
             throw InvalidPath($"the label {LabelNames.MetricName} cannot be part of a grouping key");
         }

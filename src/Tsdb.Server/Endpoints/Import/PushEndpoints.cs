@@ -9,6 +9,7 @@ using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
 using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
+using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
@@ -25,8 +26,6 @@ namespace Tsdb.Server.Endpoints.Import;
 internal sealed class PushEndpoints(
     PushGateway gateway, ImportReceiver receiver, DatabaseHost host, IClusterHost cluster, ServerOptions options, TimeProvider time) : IEndpoint
 {
-    private static readonly DocumentedParameter[] Parameters = [DocumentedParameters.Durability];
-
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -37,38 +36,48 @@ internal sealed class PushEndpoints(
     private void Map(IEndpointRouteBuilder routes, string path, bool isBase64)
     {
         Describe(
-            routes.MapPost(path, context => PushAsync(context, LabelsOf(context, isBase64), replacesAll: false)),
+            routes.MapPost(path, context => PushAsync(context, isBase64, replacesAll: false)),
             "Pushes metrics to a group, replacing those with the same names",
             "Accepts Prometheus text, OpenMetrics or protobuf, by Content-Type. The path labels, as /LABEL/VALUE or /LABEL@base64/VALUE, " +
             "identify the group and override those in the body. The group's series and its push_time_seconds are appended again every Push:Interval " +
             "until it is deleted. A push with an invalid line or a series of another group is rejected as a whole.").WithBody(DocumentedBody.PrometheusText);
         Describe(
-            routes.MapPut(path, context => PushAsync(context, LabelsOf(context, isBase64), replacesAll: true)),
+            routes.MapPut(path, context => PushAsync(context, isBase64, replacesAll: true)),
             "Replaces all metrics of a group",
             "Like POST, but also marks the group's other series as stale.").WithBody(DocumentedBody.PrometheusText);
         Describe(
-            routes.MapDelete(path, context => DeleteAsync(context, LabelsOf(context, isBase64))),
+            routes.MapDelete(path, context => DeleteAsync(context, isBase64)),
             "Deletes a group",
             "Marks the series pushed with exactly this grouping key as stale. Existing samples are kept. Deleting an unknown group succeeds.");
     }
 
     private static IEndpointConventionBuilder Describe(IEndpointConventionBuilder endpoint, string summary, string description) => endpoint
         .WithMetadata(RoutePolicy.TenantWrite with { Forwarding = RouteForwarding.ToHomePrimary }, ErrorForm.Plain, MutatingEndpoint.Instance)
-        .Documented("Write", summary, description, Parameters);
+        .WithMetadata(WriteParameters.Accepted)
+        .Documented("Write", summary, description, WriteParameters.Documented);
 
     private static GroupId GroupOf(HttpContext context, IReadOnlyList<Label> labels) =>
         new(context.Tenant().Name, LabelSet.Of([.. labels.Select(label => (label.Name, label.Value))]));
 
-    private IReadOnlyList<Label> LabelsOf(HttpContext context, bool isBase64) => GroupingKey.Read(
-        (string)context.Request.RouteValues["job"]!, isBase64, (string?)context.Request.RouteValues["labels"], cluster.Options.Write.Lines);
-
-    private async Task PushAsync(HttpContext context, IReadOnlyList<Label> labels, bool replacesAll)
+    // The parameters are part of the grouping key, so that the groups of two sites do not replace each other.
+    private async Task<RequestLabels> ReadKeyAsync(HttpContext context, bool isBase64)
     {
-        GroupId group = GroupOf(context, labels);
+        IReadOnlyList<Label> inPath = GroupingKey.Read((string)context.Request.RouteValues["job"]!, isBase64, (string?)context.Request.RouteValues["labels"]);
+        RequestLabels labels = await WriteParameters.ReadAsync(context, host.For(context).Open, inPath);
+        GroupingKey.Check(labels.All, cluster.Options.Write.Lines);
+        return labels;
+    }
+
+    private async Task PushAsync(HttpContext context, bool isBase64, bool replacesAll)
+    {
+        RequestLabels labels = await ReadKeyAsync(context, isBase64);
+        GroupId group = GroupOf(context, labels.All);
         Durability durability = DurabilityParameter.Read(context.Request, options.Write);
         TimeSeriesDatabase database = host.For(context);
         long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-        var request = new ImportRequest { Format = ExpositionType.FormatOf(context.Request), ExtraLabels = labels, TimestampMs = nowMs };
+        ImportRequest request = ImportParameters.Read(
+            ExpositionType.FormatOf(context.Request), name => name == ImportParameters.Precision ? RequestParameters.Of(context).Find(name) : null);
+        request = request with { Labels = labels, TimestampMs = nowMs };
         var body = new PushBody(database.Tenant, Timestamps.FromMilliseconds(nowMs), options.Push.MaxBytesOf(group.Tenant), RequestMemory.Of(context));
         WriteReport report;
         try
@@ -90,9 +99,10 @@ internal sealed class PushEndpoints(
         await ImportReceiver.RejectAsync(context, report with { WrittenSamples = 0 });
     }
 
-    private async Task DeleteAsync(HttpContext context, IReadOnlyList<Label> labels)
+    private async Task DeleteAsync(HttpContext context, bool isBase64)
     {
-        await gateway.DeleteAsync(GroupOf(context, labels), DurabilityParameter.Read(context.Request, options.Write), context.RequestAborted);
+        RequestLabels labels = await ReadKeyAsync(context, isBase64);
+        await gateway.DeleteAsync(GroupOf(context, labels.All), DurabilityParameter.Read(context.Request, options.Write), context.RequestAborted);
         context.Response.StatusCode = StatusCodes.Status202Accepted;
     }
 }

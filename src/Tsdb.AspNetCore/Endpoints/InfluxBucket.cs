@@ -2,22 +2,24 @@ using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Schema;
 using Tsdb.Storage;
 
-namespace Tsdb.AspNetCore.Endpoints.Influx;
+namespace Tsdb.AspNetCore.Endpoints;
 
 /// <summary>The database and retention policy that a bucket of the InfluxDB 2 API stands for.</summary>
 /// <param name="Database">The database.</param>
 /// <param name="Policy">The policy; null for the database's default policy.</param>
 internal readonly record struct InfluxBucket(string Database, string? Policy)
 {
-    /// <summary>The parameters of <see cref="ReadAsync"/>.</summary>
-    public static AcceptedParameters Parameters { get; } = new("db", "rp", "bucket");
-
     /// <summary>Reads the destination of a write from its URL, in the spelling of any version of InfluxDB.</summary>
     /// <exception cref="RequestException">The parameters contradict each other.</exception>
     public static async ValueTask<InfluxBucket> ReadAsync(HttpContext context, ITenantData data, bool areLabels)
     {
         var parameters = RequestParameters.Of(context);
-        (string? database, string? policy) = (parameters.Find("db"), parameters.Find("rp"));
+        (string? database, string? policy) = (parameters.Find("db") ?? parameters.Find("database"), parameters.Find("rp"));
+        if (parameters.Find("database") is { } alias && alias != database)
+        {
+            throw RequestException.InvalidParameter("database", "it contradicts db");
+        }
+
         if (parameters.Find("bucket") is not { } name)
         {
             return new InfluxBucket(database ?? "", policy);

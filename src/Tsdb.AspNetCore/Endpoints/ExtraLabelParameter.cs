@@ -1,10 +1,11 @@
+using Microsoft.Extensions.Primitives;
 using Tsdb.AspNetCore.Endpoints.Documentation;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Labels;
 
-namespace Tsdb.AspNetCore.Endpoints.Import;
+namespace Tsdb.AspNetCore.Endpoints;
 
-/// <summary>The <c>extra_label=name=value</c> parameter, which adds a label to every imported series.</summary>
+/// <summary>The <c>extra_label=name=value</c> parameter, which adds a label to every written series.</summary>
 internal static class ExtraLabelParameter
 {
     /// <summary>The OpenAPI description.</summary>
@@ -18,8 +19,14 @@ internal static class ExtraLabelParameter
     /// <exception cref="RequestException">A label has no name.</exception>
     public static IReadOnlyList<Label> Read(HttpRequest request)
     {
+        var texts = StringValues.Concat(request.Query["extra_label"], request.Query["extra_label[]"]);
+        if (texts.Count == 0)
+        {
+            return [];
+        }
+
         var labels = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (string? text in request.Query["extra_label"])
+        foreach (string? text in texts.Where(given => !string.IsNullOrEmpty(given)))
         {
             int equals = text!.IndexOf('=', StringComparison.Ordinal);
             if (equals <= 0)
