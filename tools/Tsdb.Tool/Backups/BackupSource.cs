@@ -31,7 +31,8 @@ internal sealed class BackupSource : IDisposable
     /// <summary>The directory to copy.</summary>
     public string DirectoryPath { get; }
 
-    private bool IsTemporary => DirectoryPath != RequestedPath;
+    /// <summary>True for a snapshot that the server made for this backup.</summary>
+    public bool IsTemporary => DirectoryPath != RequestedPath;
 
     /// <summary>Locks a data directory or, if it is in use, requests a snapshot from its server.</summary>
     /// <param name="files">The disk.</param>

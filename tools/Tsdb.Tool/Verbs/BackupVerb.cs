@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Spectre.Console;
 using Tsdb.Model.Objects;
 using Tsdb.ObjectStorage;
 using Tsdb.Storage.Files;
@@ -50,9 +51,16 @@ internal static class BackupVerb
         command.SetAction(async (parsed, cancellationToken) =>
         {
             string path = LocalDirectory.Parse(parsed.GetValue(directory)!);
+            stores.RejectUnused(parsed, parsed.GetValue(to));
             using IObjectStore store = stores.Open(parsed, parsed.GetValue(to)!);
             using HttpClient client = ServerConnection.Open(parsed.GetValue(server)!, SnapshotTimeout);
             using BackupSource source = await BackupSource.OpenAsync(PhysicalFileSystem.Instance, path, client, parsed.GetValue(unlocked), cancellationToken);
+            if (!source.IsTemporary && parsed.GetResult(server) is { Implicit: false })
+            {
+                // Not an error: a scheduled backup must also work while its server is stopped.
+                LoadProgress.Console.WriteLine($"No server has {path} open, so its files are backed up and --server is not contacted.");
+            }
+
             var job = new BackupJob(PhysicalFileSystem.Instance, store, TimeProvider.System, LoadProgress.Console)
             {
                 SourceName = parsed.GetValue(sourceName),

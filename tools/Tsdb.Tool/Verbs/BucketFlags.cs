@@ -43,4 +43,7 @@ internal sealed class BucketFlags
         var options = new BucketOptions(parsed.GetValue(_addressing), parsed.GetValue(_storageClass), parsed.GetValue(_sse), parsed.GetValue(_sseKmsKeyId));
         return options.FindError(_prefix) is { } error ? throw new FormatException(error) : options;
     }
+
+    /// <summary>Returns the options, which apply only to a bucket.</summary>
+    public Option[] All() => [_addressing, _storageClass, _sse, _sseKmsKeyId];
 }
