@@ -80,5 +80,5 @@ internal sealed class SampleComments(OpenDatabase database, SeriesSelection sele
     private bool HasContext(LabelSet series) => series.Where(IsContext).All(label => LineSyntax.IsContextName(label.Value));
 
     private bool FitsLine(LabelSet series) => LineSyntax.IsMeasurement(series.MetricName) && series.All(label => IsContext(label)
-        || (label.Name == SchemaNames.FieldLabel ? LineSyntax.IsKey(label.Value) : LineSyntax.IsKey(label.Name) && LineSyntax.IsTagValue(label.Value)));
+        || (label.Name == SchemaNames.FieldLabel ? LineSyntax.IsKey(label.Value) : LineSyntax.IsTagKey(label.Name) && LineSyntax.IsTagValue(label.Value)));
 }

@@ -13,15 +13,17 @@ internal sealed class CarriageReturnStream(Stream text) : SequentialStream
     public static bool IsNeededFor(ReadOnlySpan<byte> sample)
     {
         int quotes = 0;
-        while (sample.IndexOf((byte)'\r') is >= 0 and int at && at + 1 < sample.Length)
+        int from = 0;
+        while (sample[from..].IndexOf((byte)'\r') is >= 0 and int offset && from + offset + 1 < sample.Length)
         {
-            if (sample[at + 1] is not ((byte)'\n' or (byte)'\r') && (quotes + sample[..at].Count((byte)'"')) % 2 == 0 && !TrySkipTags(sample, ref at))
+            int at = from + offset;
+            if (sample[at + 1] is not ((byte)'\n' or (byte)'\r') && (quotes + sample[from..at].Count((byte)'"')) % 2 == 0 && !TrySkipTags(sample, ref at))
             {
                 return true;
             }
 
-            quotes += sample[..at].Count((byte)'"');
-            sample = sample[(at + 1)..];
+            quotes += sample[from..at].Count((byte)'"');
+            from = at + 1;
         }
 
         return false;
