@@ -171,7 +171,7 @@ public sealed class ImportWriter
             }
 
             await session.Sink.WaitAsync(request.Durability, cancellationToken).ConfigureAwait(false);
-            await (request.Points?.FlushAsync(cancellationToken) ?? default).ConfigureAwait(false);
+            await (request.Points?.FlushAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
             return request.Points?.Plus(session.Report()) ?? session.Report();
         }
         catch (Exception error)

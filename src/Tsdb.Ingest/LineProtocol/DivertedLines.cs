@@ -38,7 +38,7 @@ internal sealed class DivertedLines(
         }
     }
 
-    public async ValueTask FlushAsync(CancellationToken cancellationToken)
+    public async Task FlushAsync(CancellationToken cancellationToken)
     {
         for (int i = 0; i < _runs.Count; i++)
         {

@@ -117,7 +117,7 @@ public sealed class LineProtocolWriter
             }
 
             await _target.Appender.WaitAsync(session.Batch, request.Durability, cancellationToken).ConfigureAwait(false);
-            await (session.Context.Comments?.FlushAsync(cancellationToken) ?? default).ConfigureAwait(false);
+            await (session.Context.Comments?.FlushAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
             return ReportOf(session);
         }
         catch (Exception error) when (CountWritten(session, held) is > 0 and long written)
@@ -142,7 +142,7 @@ public sealed class LineProtocolWriter
         {
             session.Finish(text);
             held?.Release(session.Batch, _options.SamplesPerAppend);
-            session.Context.Comments?.FlushAsync(CancellationToken.None).AsTask().GetAwaiter().GetResult();
+            session.Context.Comments?.FlushAsync(CancellationToken.None).GetAwaiter().GetResult();
             return ReportOf(session);
         }
         catch (Exception error) when (CountWritten(session, held) is > 0 and long written)

@@ -3,7 +3,6 @@ using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Chunks;
-using Tsdb.Storage.Masking;
 using Tsdb.Storage.Rollups;
 
 namespace Tsdb.Storage.Retention;

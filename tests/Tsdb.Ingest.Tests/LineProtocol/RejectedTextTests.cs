@@ -1,6 +1,5 @@
 using System.Text;
 using Tsdb.Ingest.Importing;
-using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Tests.Testing;
 
 namespace Tsdb.Ingest.Tests.LineProtocol;
