@@ -117,6 +117,7 @@ internal struct LineEnd
         (State.TagKey, '=') => State.TagValue,
         (State.TagValue or State.Fields or State.ValueStart, '=') => State.ValueStart, // in a tag if its final backslash has escaped the space
         (State.ValueStart or State.AfterString or State.Tail, '"') => State.String,
+        (State.ValueStart, ' ' or '\t') => State.ValueStart,
         (State.ValueStart, _) or (State.AfterString or State.AfterEqualsQuote, ',') => State.Fields,
         (State.AfterString, _) or (State.AfterEqualsQuote, ' ' or '\r') => State.Tail,
         (State.String, '"') => _heldBytes is not null && _previous == '=' ? State.AfterEqualsQuote : State.AfterString,

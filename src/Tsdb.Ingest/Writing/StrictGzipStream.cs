@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
+using System.IO.Hashing;
 using Tsdb.Model.Files;
 
 namespace Tsdb.Ingest.Writing;
@@ -15,6 +16,7 @@ internal sealed class StrictGzipStream : SequentialStream
 
     private readonly Source _source;
     private readonly GZipStream _decoder;
+    private readonly Crc32 _checksum = new();
     private uint _decodedBytes; // modulo 2^32, as in the trailer (RFC 1952)
 
     /// <summary>Wraps a stream, which it leaves open.</summary>
@@ -41,9 +43,20 @@ internal sealed class StrictGzipStream : SequentialStream
         }
 
         _decodedBytes += (uint)count;
-        return count > 0 || buffer.IsEmpty ? count
-            : !_source.IsAtEnd ? throw new InvalidDataException("a member is followed by bytes that are not gzip")
-            : ChecksLength && !_source.EndsWith(_decodedBytes) ? throw new InvalidDataException("it is truncated, or has several members")
+        _checksum.Append(buffer.Span[..count]);
+        if (count > 0 || buffer.IsEmpty)
+        {
+            return count;
+        }
+
+        bool hasRest = !_source.IsAtEnd;
+        while (!_source.IsAtEnd)
+        {
+            _ = await _source.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+        }
+
+        return (hasRest || ChecksLength) && !_source.EndsWith(_checksum.GetCurrentHashAsUInt32() | ((ulong)_decodedBytes << 32))
+            ? throw new InvalidDataException(hasRest ? "a member is followed by bytes that are not gzip" : "it is truncated, or has several members")
             : 0;
     }
 
@@ -59,29 +72,54 @@ internal sealed class StrictGzipStream : SequentialStream
         base.Dispose(disposing);
     }
 
-    // Remembers the last 4 bytes, which in a complete member are its decoded length.
+    // Remembers the last 8 bytes before any padding, which tapes and shell commands append. In a complete member they are its checksum and length.
     private sealed class Source(Stream compressed) : SequentialStream
     {
         private const int MinMemberBytes = 18; // header and trailer
 
-        private uint _tail;
+        private ulong _tail;
+        private ulong _tailBeforePadding;
+        private long _paddingBytes;
         private long _readBytes;
 
         public bool IsAtEnd { get; private set; }
 
-        public bool EndsWith(uint length) => _readBytes == 0 || (_readBytes >= MinMemberBytes && BinaryPrimitives.ReverseEndianness(_tail) == length);
+        private static ReadOnlySpan<byte> Padding => "\0\r\n"u8;
+
+        // The end of a trailer can look like padding.
+        public bool EndsWith(ulong trailer)
+        {
+            (byte[] expected, byte[] tail) = (new byte[sizeof(ulong)], new byte[sizeof(ulong)]);
+            BinaryPrimitives.WriteUInt64LittleEndian(expected, trailer);
+            BinaryPrimitives.WriteUInt64BigEndian(tail, _tailBeforePadding);
+            ReadOnlySpan<byte> significant = expected.AsSpan().TrimEnd(Padding);
+            return _readBytes == 0 || (_readBytes >= MinMemberBytes && tail.EndsWith(significant) && significant.Length + _paddingBytes >= sizeof(ulong));
+        }
 
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
             int count = await compressed.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
             _readBytes += count;
             IsAtEnd = count == 0 && !buffer.IsEmpty;
-            foreach (byte value in buffer.Span[Math.Max(0, count - sizeof(uint))..count])
+            int end = buffer.Span[..count].LastIndexOfAnyExcept(Padding) + 1;
+            if (end > 0)
             {
-                _tail = (_tail << 8) | value;
+                (_tailBeforePadding, _paddingBytes) = (Shift(_tail, buffer.Span[..end]), 0);
             }
 
+            _paddingBytes += count - end;
+            _tail = Shift(_tail, buffer.Span[..count]);
             return count;
+        }
+
+        private static ulong Shift(ulong tail, ReadOnlySpan<byte> bytes)
+        {
+            foreach (byte value in bytes[Math.Max(0, bytes.Length - sizeof(ulong))..])
+            {
+                tail = (tail << 8) | value;
+            }
+
+            return tail;
         }
     }
 }

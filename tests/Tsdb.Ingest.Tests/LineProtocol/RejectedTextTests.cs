@@ -18,6 +18,7 @@ public sealed class RejectedTextTests
     [TestCase("m,t=\u00FF s=\"@\" 1")]
     [TestCase("m,__name__=x v=1,s=\"@\" 1")]
     [TestCase("m =\"@\" 1")]
+    [TestCase("m s = \"@\" 1")]
     [TestCase("m v,s=\"@\" 1")]
     [TestCase("m v=,s=\"@\" 1")]
     [TestCase("m v=NaN,s=\"@\",t=\"@\" 1")]

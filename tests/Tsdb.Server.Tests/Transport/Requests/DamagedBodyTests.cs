@@ -31,6 +31,19 @@ public sealed class DamagedBodyTests
         Assert.That(await CountAsync(server), Is.EqualTo($"{LineCount + 1}"));
     }
 
+    [TestCase('\n', 1)]
+    [TestCase('\0', 20_000)]
+    public async Task Post_GzipWithPadding_IsAcceptedUnlessDamaged(char padding, int count)
+    {
+        await using RunningServer server = await RunningServer.StartAsync();
+        (byte[] first, byte[] second) = (Compress("m value=1 1\n"u8.ToArray(), "gzip"), Compress("m value=1 2\n"u8.ToArray(), "gzip"));
+        byte[] rest = [.. Enumerable.Repeat((byte)padding, count)];
+
+        Assert.That((await server.WriteAsync("/write?precision=s", [.. first, .. second[1..], .. rest], "gzip")).Status, Is.EqualTo(400));
+        Assert.That((await server.WriteAsync("/write?precision=s", [.. first, .. rest], "gzip")).Status, Is.EqualTo(204));
+        Assert.That(await CountAsync(server), Is.EqualTo("1"));
+    }
+
     [TestCase("/write?precision=ms", "", "m value=1 ")]
     [TestCase("/api/v1/import/prometheus", "", "m 1.00000 ")]
     [TestCase("/api/v1/import/csv?precision=ms", Annotations, "m,1.00000,")]
