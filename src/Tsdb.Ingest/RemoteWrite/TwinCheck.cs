@@ -17,6 +17,7 @@ internal sealed class TwinCheck(ISeriesSource stored, HaOptions options)
     private const long LookbackMs = 5 * 60 * 1000; // scrape intervals are shorter, or PromQL would show gaps
 
     private readonly ThrottledWarning _ownLabel = new(options.Warn, options.Rules.Time);
+    private readonly ThrottledWarning _ambiguous = new(options.Warn, options.Rules.Time);
     private readonly ThrottledWarning _discarded = new(options.Warn, options.Rules.Time);
 
     private TimeProvider Time => options.Rules.Time;
@@ -53,13 +54,21 @@ internal sealed class TwinCheck(ISeriesSource stored, HaOptions options)
         long oldestMs = replica.Claim!.Value.OldestMs;
         long fromMs = Math.Max(Math.Min(oldestMs, election.Current.UntilMs) - LookbackMs, election.RevokedUntilMs + 1);
         LabelSet[] missing = [.. replica.Survey.Examples.Where(series => !IsStored(series, fromMs, cancellationToken))];
-        bool hasTwin = missing.Length < replica.Survey.Examples.Count() || members.Any(other => other.Survey.Overlaps(replica.Survey));
+        bool hasTwinInRequest = members.Any(other => other.Survey.Overlaps(replica.Survey));
+        bool hasTwin = missing.Length < replica.Survey.Examples.Count() || hasTwinInRequest;
         bool wasMember = last is { Standing: ReplicaStanding.Member, AloneSince: null } && last.Elected == member.Elected;
         if (wasMember && last!.Missing.FirstOrDefault(series => !IsStored(series, fromMs, cancellationToken)) is { } lost)
         {
             _discarded.Log(
                 $"HA deduplication discards series of replica {replica.Name} that have no stored twin, such as {lost}. The elected replica "
                 + $"{member.Elected} does not send them: give all replicas of cluster {replica.Cluster} the same targets");
+        }
+
+        if (hasTwinInRequest && replica.Survey.Size.Targets == 0 && !options.ReplicaLabel.StartsWith("__", StringComparison.Ordinal))
+        {
+            _ambiguous.Log(
+                $"One request has the replicas {member.Elected} and {replica.Name} of HA cluster {replica.Cluster}, without a series up. If these labels "
+                + $"are an exporter's own, series such as {replica.Survey.Examples.First()} are discarded wrongly: give the senders the label __replica__");
         }
 
         // One request of a member may have only the series of a new target.

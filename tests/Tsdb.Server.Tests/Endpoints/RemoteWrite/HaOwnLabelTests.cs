@@ -58,6 +58,14 @@ public sealed class HaOwnLabelTests(bool isV2)
     }
 
     [Test]
+    public async Task BothOwnLabels_LookLikeARelayedPair_Warns()
+    {
+        await SendAsync("up c a", "up c b", "lag d x", "lag d y");
+
+        Assert.That(_ha.Log.Where(line => line.Contains("discarded wrongly", StringComparison.Ordinal)), Has.One.Contains("x and y of HA cluster d"));
+    }
+
+    [Test]
     public async Task NewPair_StartsWithDifferentTargets_WaitsForTheTwinInItsTenant()
     {
         await _ha.Server.PostFormAsync("/api/v1/admin/tenants", ("name", "other"));
