@@ -213,7 +213,6 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
     // Returns whether databases are labels. That is decided before the first MANIFEST commit, after which the directory no longer counts as new.
     private bool Initialize(IFileSystem files, ManifestKeeper manifest)
     {
-        Lineage.TryAddRun(files, directory, manifest.State, services.Time.GetUtcNow());
         if (manifest.State.ShardCount == 0)
         {
             if (options.LabelsDatabasesWhenNew && !DatabaseFile.AreLabelsIn(files, directory.Path))
@@ -303,6 +302,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             StateFiles = stateFiles,
         };
         Shard[] shards = recovery.Recover(cancellationToken);
+        Lineage.TryAddRun(published.Files.Files, directory, Math.Max(recovery.LastWrite.Value, tombstones.Last.Value), services.Time.GetUtcNow());
         published.Samples.LossWarning = losses.SampleWarning;
         long series = shards.Sum(shard => (long)shard.Series.Count);
         TimeSpan elapsed = services.Time.GetElapsedTime(started);

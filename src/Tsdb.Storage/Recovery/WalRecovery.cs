@@ -43,7 +43,9 @@ internal sealed class WalRecovery(
 {
     private readonly IFileSystem _files = published.Files.Files;
     private readonly MemtableFlusher _flusher = new(published.Files);
-    private SequenceNumber _lastWrite; // the last in any WAL, checkpoint or block
+
+    /// <summary>The last write in any WAL, checkpoint or block, before the recovery added its own.</summary>
+    public SequenceNumber LastWrite { get; private set; }
 
     /// <summary>Receives the corruption that replay finds.</summary>
     public required LossTracker Losses { private get; init; }
@@ -85,7 +87,7 @@ internal sealed class WalRecovery(
     // A crash may have lost the markers of the last deletions from some or all WALs, and replicas need them.
     private void CompleteMarks(Shard[] shards, WalReplayResult[] logs)
     {
-        foreach (Tombstone deletion in tombstones.All.Where(deletion => deletion.Sequence > _lastWrite))
+        foreach (Tombstone deletion in tombstones.All.Where(deletion => deletion.Sequence > LastWrite))
         {
             Array.ForEach(shards, shard => shard.Exclusively(() => shard.Mark(deletion.Sequence, MarkPayload.Plain)));
         }
@@ -124,7 +126,7 @@ internal sealed class WalRecovery(
         }, cancellationToken);
         SampleCount = sampleCount;
         logs = results;
-        _lastWrite = results.Select(result => result.HighestSequence).Concat(written).Append(state.LastSequence).Max();
+        LastWrite = results.Select(result => result.HighestSequence).Concat(written).Append(state.LastSequence).Max();
         return recovered;
     }
 

@@ -152,6 +152,25 @@ public sealed class BackupKeepTests
     }
 
     [Test]
+    [Platform(Exclude = "Win", Reason = "The files of an open database cannot be copied.")]
+    public async Task Keep_ImageThatLacksUnflushedWrites_KeepsTheLaterBackup([Values] bool isOpened)
+    {
+        await using (TimeSeriesDatabase database = await OpenAsync("data"))
+        {
+            Copy("data", "image");
+            database.Write("late", 1);
+        }
+
+        Copy("data", "copy");
+        string later = await KeepOneAsync("copy");
+        Directory.Delete(_directory["copy"], recursive: true);
+        Copy("image", "copy");
+        await (isOpened ? WriteAsync("copy") : Task.CompletedTask);
+
+        AssertBackups(_first, later, await KeepOneAsync("copy"));
+    }
+
+    [Test]
     public async Task Restore_AfterEarlierRestores_ChoosesTheNewest([Values] bool isSamePath)
     {
         string data = "data";
@@ -329,7 +348,7 @@ public sealed class BackupKeepTests
 
     private void Copy(string from, string to)
     {
-        foreach (string path in Directory.GetFiles(_directory[from], "*", SearchOption.AllDirectories))
+        foreach (string path in Directory.GetFiles(_directory[from], "*", SearchOption.AllDirectories).Where(path => Path.GetFileName(path) != "LOCK"))
         {
             string copy = Path.Combine(_directory[to], Path.GetRelativePath(_directory[from], path));
             Directory.CreateDirectory(Path.GetDirectoryName(copy)!);

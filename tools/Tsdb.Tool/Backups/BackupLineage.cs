@@ -5,6 +5,7 @@ using Tsdb.Storage.Files;
 using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Retention;
 using Tsdb.Storage.StateFiles.Formats;
+using Tsdb.Tool.Verifying;
 
 namespace Tsdb.Tool.Backups;
 
@@ -44,7 +45,7 @@ internal sealed class BackupLineage
 
         Previous = earlier.LastOrDefault(backup => source is not null && backup.Origin?.Source == source)?.Origin;
         ListedBackup[] later = [.. earlier.Where(backup => string.CompareOrdinal(backup.Name, last) > 0)];
-        WhyNew = source is null ? "this directory has no earlier backup with a source here, or was copied, moved or restored to another place"
+        WhyNew = source is null ? "this directory has no earlier backup with a source here, was reverted, or was copied or restored to another place"
             : later.Any(backup => backup.Origin?.Source == source) ? $"source {source} has a later backup, so this directory was reverted or cloned"
             : later.Any(backup => backup.Error is ObjectStoreException) ? $"the catalog of a backup that may be of source {source} cannot be read"
             : quarantine.Except(Previous?.Quarantine ?? []).Any() ? $"files were quarantined, whose data may now be only in the backups of source {source}"
@@ -113,12 +114,12 @@ internal sealed class BackupLineage
     {
         try
         {
-            ulong sequence = Manifest.Read(_files, _directory.Path).LastSequence.Value;
+            ulong sequence = WalVerifier.FindLastWrite(_files, _directory).Value;
             return new LineagePoint(lineage.Runs[^1].Id, sequence, lineage.Fingerprint, IsCopy: lineage.Fingerprint != fingerprint);
         }
-        catch (CorruptionException)
+        catch (Exception failure) when (failure is TsdbException or IOException)
         {
-            return null; // the verification reports it
+            return null; // the verification reports corruption, and a running server has a receipt
         }
     }
 }

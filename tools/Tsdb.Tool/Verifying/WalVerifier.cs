@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
+using Tsdb.Model.Samples;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Head.Checkpoints;
 using Tsdb.Storage.Manifests;
@@ -35,6 +36,18 @@ internal sealed class WalVerifier(IFileSystem files, DataDirectory dataDirectory
             {
             }
         }
+    }
+
+    /// <summary>Returns the last write in the blocks and WALs of a data directory.</summary>
+    public static SequenceNumber FindLastWrite(IFileSystem files, DataDirectory directory)
+    {
+        using var metrics = new WalMetrics();
+        ManifestState state = Manifest.Read(files, directory.Path);
+        return Enumerable.Range(0, state.ShardCount).Select(LastIn).Append(state.LastSequence).Max();
+
+        SequenceNumber LastIn(int shard) => WalReplay.Run(
+            files, directory.WalOf(shard), shard, Math.Max(1, state.FirstSegmentOf(shard)), new NullWalVisitor(), NullLogger.Instance, metrics,
+            repairs: false).HighestSequence;
     }
 
     private bool TryVerify(int shard, bool isLast, CancellationToken cancellationToken)

@@ -3,7 +3,6 @@ using System.Text.Json;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
-using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Records;
 using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
@@ -11,7 +10,7 @@ namespace Tsdb.Storage.StateFiles.Formats;
 
 /// <summary>The file that lists the latest runs of a data directory, so that a copy knows which backups precede it: docs/formats.md#lineage.</summary>
 /// <param name="Fingerprint">That of the directory where the last run took place.</param>
-/// <param name="Runs">Oldest first, each with the last flushed write at its start. A restore is a run whose id is the name of the backup.</param>
+/// <param name="Runs">Oldest first, each with the last write at its start. A restore is a run whose id is the name of the backup.</param>
 internal sealed record Lineage(string Fingerprint, IReadOnlyList<(string Id, ulong Sequence)> Runs)
 {
     public const string Name = "LINEAGE";
@@ -42,16 +41,15 @@ internal sealed record Lineage(string Fingerprint, IReadOnlyList<(string Id, ulo
         }
     }
 
-    /// <summary>Records that a directory is opened.</summary>
-    public static void TryAddRun(IFileSystem files, DataDirectory directory, ManifestState state, DateTimeOffset now)
+    /// <summary>Records that a directory is opened. One without writes is new, whatever file an earlier database has left.</summary>
+    public static void TryAddRun(IFileSystem files, DataDirectory directory, ulong lastWrite, DateTimeOffset now)
     {
-        IReadOnlyList<(string Id, ulong Sequence)> earlier = (state.ShardCount == 0 ? null : TryRead(files, directory.Path))?.Runs ?? [];
-        files.CreateDirectory(directory.Blocks);
+        IReadOnlyList<(string Id, ulong Sequence)> earlier = (lastWrite == 0 ? null : TryRead(files, directory.Path))?.Runs ?? [];
         string fingerprint = FingerprintOf(files, directory);
         string id = $"{XxHash3.HashToUInt64(Text.UTF8.GetBytes($"{fingerprint} {now.UtcTicks} {earlier.Count}")):x16}";
         try
         {
-            new Lineage(fingerprint, [.. earlier.TakeLast(MaxRuns - 1), (id, state.LastSequence.Value)]).Write(files, directory.Path);
+            new Lineage(fingerprint, [.. earlier.TakeLast(MaxRuns - 1), (id, lastWrite)]).Write(files, directory.Path);
         }
         catch (IOException)
         {
@@ -62,8 +60,8 @@ internal sealed record Lineage(string Fingerprint, IReadOnlyList<(string Id, ulo
 
     /// <summary>Returns true if this directory went through a state.</summary>
     /// <param name="run">The run of that state.</param>
-    /// <param name="sequence">Its last flushed write.</param>
-    /// <param name="currentSequence">The last flushed write of this directory.</param>
+    /// <param name="sequence">Its last write.</param>
+    /// <param name="currentSequence">The last write of this directory.</param>
     public bool Includes(string run, ulong sequence, ulong currentSequence) =>
         Runs.Zip(Runs.Skip(1).Select(next => next.Sequence).Append(currentSequence)).Any(pair => pair.First.Id == run && pair.Second >= sequence);
 
