@@ -42,7 +42,7 @@ internal static class MonitoringSettings
     public static Setting<bool> ExtraMetrics { get; } = SettingTypes.Flag("Scrape:ExtraMetrics", false, "Default of `extra_scrape_metrics` in the file.");
 
     public static Setting<bool> KeepStartTimes { get; } = SettingTypes.Flag(
-        "Scrape:KeepStartTimes", false, "Write a 0 at the start time of scraped counters, histograms and summaries, instead of `_created` series.");
+        "Scrape:KeepStartTimes", false, "Write a 0 at the start time of scraped counters, histograms and summaries. It replaces `_created` series.");
 
     public static Setting<long> MaxBodyBytes { get; } = SettingTypes.Size(
         "Scrape:MaxBodyBytes", 256L << 20, 1L << 10, 1L << 30, "Maximum response of a target, decompressed.");
