@@ -42,10 +42,12 @@ internal sealed class LedgerSequence(int seed)
     private async Task SendAsync(RunningServer server, LedgerRequest request, bool isDamaged)
     {
         LedgerSample[] valid = [.. request.Samples.Where(sample => !sample.IsBad && !isDamaged)];
+
+        // A start after all stored samples is that of a new or restarted counter.
         (string, long)[] allowedZeros =
         [
             .. from sample in valid
-               where request.HasStartTimes && !_ledger.Any(old => old.Key.Series == sample.Series && old.Key.TimeMs <= sample.StartMs && old.Value != 0)
+               where request.HasStartTimes && !_ledger.Any(old => old.Key.Series == sample.Series && old.Key.TimeMs >= sample.StartMs)
                select (sample.Series, sample.StartMs),
         ];
         if (request.Protocol == "push")
