@@ -23,25 +23,24 @@ public sealed class UpgradedHistoryTests
         }
 
         var sequences = HistoryRunner.Seeds.Select(seed => (Seed: seed, History: new RandomHistory(seed, "1w"), Points: PointsOf(seed))).ToArray();
-        bool hasPolicies = release is not ("0.1.0" or "0.2.0");
         (int returned, int explained) = (0, 0);
         await HistoryRunner.RunRoundsAsync(directory.Path, async server =>
         {
             foreach ((int seed, RandomHistory history, List<Point> points) in sequences)
             {
+                bool knowsPolicies = release switch { "0.1.0" or "0.2.0" => false, "0.3.0" => Declares(seed), _ => true };
                 for (int i = 0; i < HistoryRunner.StepsPerRound; i++)
                 {
                     HistoryStep step = history.Next();
                     InfluxResponse response = await HistoryRunner.SendAsync(server.Client, history.Database, step);
                     Assert.That(response.Status, Is.LessThan(500), response.Text);
-                    bool knowsPolicies = hasPolicies && Declares(seed);
                     points.RemoveAll(point => !response.IsError
                         && (step.Deletes?.Invoke(point.Measurement, point.Host, point.Time) ?? (knowsPolicies && step.NamedPolicy == point.Policy)));
                 }
 
                 foreach (Point point in points)
                 {
-                    string label = hasPolicies && Declares(seed) && point.Policy == "q" ? "q" : "";
+                    string label = knowsPolicies && point.Policy == "q" ? "q" : "";
                     JsonElement stored = await server.QueryAsync($"{point.Measurement}_v{{host='{point.Host}',__rp__='{label}'}}[1s]", point.Time);
                     InfluxResponse read =
                         await InfluxResponse.OfAsync(server.Client, history.Database, $"SELECT v FROM {point.Policy}.{point.Measurement}", "s");

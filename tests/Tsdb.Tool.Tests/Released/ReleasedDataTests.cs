@@ -56,7 +56,11 @@ public sealed class ReleasedDataTests(ReleasedData release)
 
         Assert.That(await BackupVerb.Create().Parse([_directory["other"], _directory["backups"], "--keep", "1"]).InvokeAsync(), Is.Zero);
 
-        Assert.That(await RestoreVerb.Create().Parse([_directory["backups"], _directory["new"]]).InvokeAsync(), Is.Zero);
+        // Since 0.4.0 a backup has a source, so that of an unrelated directory needs a choice.
+        string[] catalogs = [.. Directory.GetFiles(_directory["backups/backups"]).Order(StringComparer.Ordinal)];
+        bool hasSource = File.ReadAllText(catalogs[0]).Contains("\"source\"", StringComparison.Ordinal);
+        string[] choice = hasSource ? ["--backup", Path.GetFileNameWithoutExtension(catalogs[1])] : [];
+        Assert.That(await RestoreVerb.Create().Parse([_directory["backups"], _directory["new"], .. choice]).InvokeAsync(), Is.Zero);
         Assert.That(File.ReadAllBytes(_directory["new/MANIFEST"]), Is.EqualTo(File.ReadAllBytes(_directory["other/MANIFEST"])));
         Assert.That(await RestoreVerb.Create().Parse([_directory["backups"], _directory["data"], "--backup", old]).InvokeAsync(), Is.Zero);
         Assert.That(await DescribeAsync(), Is.EqualTo(release.Content));
