@@ -55,7 +55,7 @@ internal sealed class StrictGzipStream : SequentialStream
             _ = await _source.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
         }
 
-        return (hasRest || ChecksLength) && !_source.EndsWith(_checksum.GetCurrentHashAsUInt32() | ((ulong)_decodedBytes << 32))
+        return (hasRest || ChecksLength) && !_source.EndsWith(_checksum.GetCurrentHashAsUInt32() | ((ulong)_decodedBytes << 32), isPadded: hasRest)
             ? throw new InvalidDataException(hasRest ? "a member is followed by bytes that are not gzip" : "it is truncated, or has several members")
             : 0;
     }
@@ -87,13 +87,14 @@ internal sealed class StrictGzipStream : SequentialStream
         private static ReadOnlySpan<byte> Padding => "\0\r\n"u8;
 
         // The end of a trailer can look like padding.
-        public bool EndsWith(ulong trailer)
+        public bool EndsWith(ulong trailer, bool isPadded)
         {
             (byte[] expected, byte[] tail) = (new byte[sizeof(ulong)], new byte[sizeof(ulong)]);
             BinaryPrimitives.WriteUInt64LittleEndian(expected, trailer);
             BinaryPrimitives.WriteUInt64BigEndian(tail, _tailBeforePadding);
             ReadOnlySpan<byte> significant = expected.AsSpan().TrimEnd(Padding);
-            return _readBytes == 0 || (_readBytes >= MinMemberBytes && tail.EndsWith(significant) && significant.Length + _paddingBytes >= sizeof(ulong));
+            long bytesAfter = significant.Length + _paddingBytes - sizeof(ulong);
+            return _readBytes == 0 || (_readBytes >= MinMemberBytes && tail.EndsWith(significant) && bytesAfter >= (isPadded ? 1 : 0));
         }
 
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
