@@ -6,7 +6,7 @@ using Tsdb.Storage.StateFiles;
 namespace Tsdb.Cluster.Following;
 
 /// <summary>
-/// Replaces the contents of a data directory with a received snapshot. Resumable after a crash at any point: the set of existing directories records the
+/// Replaces the database in a data directory with a received snapshot. Resumable after a crash at any point: the set of existing directories records the
 /// progress.
 /// </summary>
 /// <param name="files">The file system.</param>
@@ -36,22 +36,18 @@ internal sealed class SnapshotInstaller(IFileSystem files, DataDirectory directo
         if (files.DirectoryExists(Installing))
         {
             // The MANIFEST makes the data directory valid, so it is moved last.
-            foreach (string name in files.List(Installing).OrderBy(name => name == Manifest))
-            {
-                files.Rename(Path.Combine(Installing, name), Path.Combine(directory.Path, name));
-                files.SyncDirectory(directory.Path);
-            }
-
+            string[] names = OwnEntries.Of(files, new DataDirectory(Installing));
+            MoveAll([.. names.Where(name => name != Manifest)], Installing, directory.Path);
+            MoveAll([.. names.Where(name => name == Manifest)], Installing, directory.Path);
             files.DeleteDirectory(Installing);
         }
     }
 
-    private bool IsNodeLocal(string name) =>
-        StateFileTable.Find(name)?.IsNodeLocal ?? (name == Path.GetFileName(directory.Cluster) || name == Path.GetFileName(directory.Snapshots));
+    private static bool IsNodeLocal(string name) => StateFileTable.Find(name)?.IsNodeLocal == true;
 
     private void MoveToFormer()
     {
-        string[] names = [.. files.List(directory.Path).Where(name => !IsNodeLocal(name))];
+        string[] names = [.. OwnEntries.Of(files, directory).Where(name => !IsNodeLocal(name))];
         if (names.Contains(Manifest))
         {
             files.DeleteDirectory(Former); // left by the previous full resync
@@ -64,12 +60,23 @@ internal sealed class SnapshotInstaller(IFileSystem files, DataDirectory directo
         }
 
         InventoryFiles.Change(files, directory.Path, inventory => inventory.Only(IsNodeLocal));
-        foreach (string name in names.OrderBy(name => name != Manifest))
-        {
-            files.Rename(Path.Combine(directory.Path, name), Path.Combine(Former, name));
-        }
+        MoveAll([.. names.Where(name => name == Manifest)], directory.Path, Former);
+        MoveAll([.. names.Where(name => name != Manifest)], directory.Path, Former);
+    }
 
-        files.SyncDirectory(Former);
-        files.SyncDirectory(directory.Path);
+    private void MoveAll(string[] names, string from, string to)
+    {
+        foreach (IGrouping<string, string> parent in names.GroupBy(name => Path.GetDirectoryName(name)!))
+        {
+            files.CreateDirectory(Path.Combine(to, parent.Key));
+            files.SyncDirectory(to);
+            foreach (string name in parent)
+            {
+                files.Move(Path.Combine(from, name), Path.Combine(to, name));
+            }
+
+            files.SyncDirectory(Path.Combine(to, parent.Key));
+            files.SyncDirectory(Path.Combine(from, parent.Key));
+        }
     }
 }

@@ -48,6 +48,9 @@ internal sealed record DataDirectory(string Path)
     /// <summary>Returns the name under which a shard's WAL has its check file. It is outside the WAL directory, whose loss it must reveal.</summary>
     public string WalEndOf(int shard) => System.IO.Path.Combine(Path, string.Create(CultureInfo.InvariantCulture, $"WAL-{shard:D4}"));
 
+    /// <summary>Returns true for the name of a shard's WAL directory.</summary>
+    public static bool IsWalShard(string name) => name.Length == 4 && name.StartsWith("00", StringComparison.Ordinal) && name.All(char.IsAsciiDigit);
+
     /// <summary>Returns the WAL directory of a shard.</summary>
     public string WalOf(int shard) => System.IO.Path.Combine(Wal, shard.ToString("D4", CultureInfo.InvariantCulture));
 }

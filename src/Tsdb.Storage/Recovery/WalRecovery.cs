@@ -199,7 +199,11 @@ internal sealed class WalRecovery(
             ShardCount = shardCount,
             Shards = [.. Enumerable.Range(0, shardCount).Select(shard => new ShardEdit(shard, firstSegment, nextSlot))],
         });
-        _files.DeleteDirectory(directory.Wal);
+        foreach (string name in _files.DirectoryExists(directory.Wal) ? _files.List(directory.Wal).Where(DataDirectory.IsWalShard) : [])
+        {
+            _files.DeleteDirectory(Path.Combine(directory.Wal, name));
+        }
+
         return StartAll(shardCount, shard =>
         {
             var empty = new ShardReplayer(services.NewMemtable, (_, _) => { });

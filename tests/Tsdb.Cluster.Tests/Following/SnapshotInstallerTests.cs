@@ -30,4 +30,46 @@ public sealed class SnapshotInstallerTests
         Assert.That(InventoryFiles.TryRead(disk, directory.Path)!.Files, Does.Contain("TOKENS"));
         Assert.That(disk.DirectoryExists(directory.Snapshots));
     }
+
+    [Test]
+    [Platform("Linux", Reason = "/dev/shm is another file system.")]
+    public async Task Install_ForeignFilesAndSeparateVolumes_ReplacesOnlyTheDatabase()
+    {
+        using var root = new TemporaryDirectory();
+        var directory = new DataDirectory(root.Path);
+        DirectoryInfo volume = Directory.CreateDirectory($"/dev/shm/{Path.GetFileName(root.Path)}");
+        try
+        {
+            Directory.CreateSymbolicLink(directory.Blocks, volume.CreateSubdirectory("blocks").FullName);
+            Directory.CreateSymbolicLink(directory.Wal, volume.CreateSubdirectory("wal").FullName);
+            string[] foreign = [root["server.key"], root["disk.check"], root["space.reserve"], root["blocks/notes"], root["wal/notes"]];
+            Array.ForEach(foreign, path => File.WriteAllText(path, "kept"));
+            await WriteAsync(directory.Path, "old");
+            await WriteAsync(directory.Incoming, "new");
+
+            new SnapshotInstaller(PhysicalFileSystem.Instance, directory).Install();
+
+            Assert.That(await MetricsAsync(directory.Path), Is.EqualTo("new_block new_wal"));
+            Assert.That(await MetricsAsync(directory.Former), Is.EqualTo("old_block old_wal"));
+            Assert.That(foreign.Where(File.Exists), Is.EqualTo(foreign));
+        }
+        finally
+        {
+            volume.Delete(recursive: true);
+        }
+    }
+
+    private static async Task WriteAsync(string path, string prefix)
+    {
+        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(path);
+        database.Write($"{prefix}_block", 1);
+        await database.CompactAsync();
+        database.Write($"{prefix}_wal", 1);
+    }
+
+    private static async Task<string> MetricsAsync(string path)
+    {
+        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(path);
+        return string.Join(' ', await database.LabelValuesAsync("__name__"));
+    }
 }

@@ -82,6 +82,18 @@ public sealed class BackupTests(bool isS3)
     }
 
     [Test]
+    public async Task Restore_NewVolumes_CountAsEmpty()
+    {
+        await _harness.BackUpAsync(_store);
+        Array.ForEach(["/new/lost+found", "/new/blocks/lost+found", "/new/wal/lost+found"], _harness.Disk.CreateDirectory);
+
+        await _harness.RestoreAsync(_store, "/new");
+
+        Assert.That(await _harness.ReadAsync("/new"), Is.EqualTo(await _harness.ReadAsync()));
+        Assert.That(_harness.Disk.DirectoryExists("/new/blocks/lost+found"));
+    }
+
+    [Test]
     public async Task Restore_NonEmptyDirectory_IsRejected()
     {
         await _harness.BackUpAsync(_store);

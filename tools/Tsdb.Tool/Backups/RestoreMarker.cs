@@ -27,7 +27,7 @@ internal sealed class RestoreMarker(IFileSystem files, string directory)
             return;
         }
 
-        if (files.List(directory).Count > 0)
+        if (!IsEmpty(directory))
         {
             string content = files.FileExists(_path) ? $"contains an incomplete restore of another backup, {Read()}" : "is not empty";
             throw new DataFolderException(directory, $"{directory} {content}: restore requires an empty directory. Choose another one, or empty it.");
@@ -52,6 +52,10 @@ internal sealed class RestoreMarker(IFileSystem files, string directory)
         files.DeleteFile(_path);
         files.SyncDirectory(directory);
     }
+
+    // A new volume has lost+found, and the blocks and the WAL may have volumes of their own.
+    private bool IsEmpty(string path) => files.DirectoryExists(path)
+        && files.List(path).All(name => name == "lost+found" || (name is "blocks" or "wal" && IsEmpty(Path.Combine(path, name))));
 
     private string Read()
     {

@@ -29,7 +29,7 @@ internal sealed class WalVerifier(IFileSystem files, DataDirectory dataDirectory
     /// <param name="cancellationToken">Cancels verification.</param>
     public void Verify(ManifestState? state, CancellationToken cancellationToken)
     {
-        int shards = state?.ShardCount ?? (files.DirectoryExists(dataDirectory.Wal) ? files.List(dataDirectory.Wal).Count : 0);
+        int shards = state?.ShardCount ?? (files.DirectoryExists(dataDirectory.Wal) ? files.List(dataDirectory.Wal).Count(DataDirectory.IsWalShard) : 0);
         for (int shard = 0; shard < shards; shard++)
         {
             for (int attempt = 1; !TryVerify(shard, isLast: attempt == Attempts, cancellationToken) && attempt < Attempts; attempt++)

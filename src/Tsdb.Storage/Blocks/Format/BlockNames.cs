@@ -17,4 +17,8 @@ internal static class BlockNames
 
     /// <summary>The prefix of directories that are being written or deleted. Startup removes them.</summary>
     public const string TemporaryPrefix = "tmp-";
+
+    /// <summary>Returns true for the name of a block directory, complete or not.</summary>
+    public static bool IsBlock(string name) =>
+        BlockId.TryParse(name.AsSpan(name.StartsWith(TemporaryPrefix, StringComparison.Ordinal) ? TemporaryPrefix.Length : 0), out _);
 }
