@@ -286,7 +286,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         long started,
         CancellationToken cancellationToken)
     {
-        StorageOptions effective = options.ForExistingShards(published.Manifest.State.ShardCount);
+        StorageOptions effective = options.ForExistingShards(published.Manifest.State.ShardCount, isNode: services.Files.DirectoryExists(directory.Cluster));
         var walOptions = new WalOptions
         {
             SegmentBytes = effective.WalSegmentBytes,

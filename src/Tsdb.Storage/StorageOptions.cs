@@ -167,10 +167,12 @@ public sealed record StorageOptions
     /// The settings for an existing data directory. If the default shard count is limited by memory and within a factor of 2 of the existing count, the
     /// existing count is kept: memory limits change more often than CPU counts, and resharding flushes the whole WAL.
     /// </summary>
-    internal StorageOptions ForExistingShards(int shardCount) =>
-        _shardCount is null && ShardCount < Budget.MaxShards && shardCount <= Budget.MaxShards && shardCount >= ShardCount / 2 && shardCount <= ShardCount * 2
-            ? this with { ShardCount = shardCount }
-            : this;
+    /// <remarks>A cluster node always keeps its count unless one is set, because the other nodes refer to positions in its WAL.</remarks>
+    internal StorageOptions ForExistingShards(int shardCount, bool isNode = false)
+    {
+        bool isSimilar = ShardCount < Budget.MaxShards && shardCount <= Budget.MaxShards && shardCount >= ShardCount / 2 && shardCount <= ShardCount * 2;
+        return _shardCount is null && (isNode || isSimilar) ? this with { ShardCount = shardCount } : this;
+    }
 
     /// <summary>Checks every setting.</summary>
     /// <exception cref="ArgumentOutOfRangeException">A setting is out of its range; the message names it, its value and the range.</exception>

@@ -22,11 +22,12 @@ internal sealed class EngineHarness : IAsyncDisposable
     public ReadingNotes? Notes { get; set; }
 
     public static async Task<EngineHarness> OpenAsync(
-        IFileSystem files, int shards = 2, StorageOptions? options = null, TimeProvider? time = null, string folder = "/data",
+        IFileSystem files, int? shards = 2, StorageOptions? options = null, TimeProvider? time = null, string folder = "/data",
         ILoggerFactory? logging = null, int seed = 7)
     {
         var services = new StorageServices(files, time ?? TimeProvider.System, new Random(seed), logging ?? NullLoggerFactory.Instance);
-        StorageOptions settings = (options ?? new StorageOptions { MemtableBytes = 1 << 20, WalSegmentBytes = 1 << 20 }) with { ShardCount = shards };
+        StorageOptions settings = options ?? new StorageOptions { MemtableBytes = 1 << 20, WalSegmentBytes = 1 << 20 };
+        settings = shards is { } count ? settings with { ShardCount = count } : settings;
         return new EngineHarness(await StorageEngine.OpenAsync(folder, settings, services, CancellationToken.None));
     }
 

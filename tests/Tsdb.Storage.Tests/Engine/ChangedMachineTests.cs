@@ -1,0 +1,26 @@
+using Tsdb.Model.Labels;
+using Tsdb.Storage.Head.Shards;
+using Tsdb.Storage.Manifests;
+using Tsdb.Testing.Files;
+
+namespace Tsdb.Storage.Tests.Engine;
+
+public sealed class ChangedMachineTests
+{
+    [Test]
+    public async Task Open_MoreCpus_KeepsForeignFilesAndTheShardsOfANode([Values] bool isNode)
+    {
+        var disk = new InMemoryFileSystem();
+        string[] foreign = ["/data/wal/lost+found", "/data/wal/2024", "/data/blocks/lost+found", "/data/blocks/notes", "/data/blocks/tmp-notes"];
+        Array.ForEach(isNode ? [.. foreign, "/data/cluster"] : foreign, disk.CreateDirectory);
+        foreach (int cpus in (int[])[2, 4])
+        {
+            await using EngineHarness harness = await EngineHarness.OpenAsync(disk, shards: null, new() { Budget = new MemtableBudget(1L << 30, cpus) });
+            await harness.WriteAsync((LabelSet.OfMetric($"m{cpus}"), 1, 1));
+            Assert.That(harness.ReadAll(), Has.Count.EqualTo(cpus / 2));
+        }
+
+        Assert.That(Manifest.Read(disk, "/data").ShardCount, Is.EqualTo(isNode ? 2 : 4));
+        Assert.That(foreign.Where(disk.DirectoryExists), Is.EqualTo(foreign));
+    }
+}
