@@ -113,7 +113,8 @@ if [ "$form" = long ]; then
     mkdir "$logs/current"
     git ls-files -z | tar -c --null -T - | tar -x -C "$logs/current" || status=1
     run dotnet publish "$logs/current/src/Tsdb.Server" --runtime "$(dotnet msbuild src/Tsdb.Model -getProperty:NETCoreSdkPortableRuntimeIdentifier)" \
-        --output "$logs/server" -p:PublishAot=true
+        --output "$logs/server"
+    run test ! -e "$logs/server/Tsdb.Server.dll" # it must be native; -p:PublishAot=true would restore the compilers of all platforms
     export TSDB_LONG=1 TSDB_SERVER_DIR=$logs/server TSDB_OLD_SERVER_DIR=$logs/previous/src/Tsdb.Server/bin/Release/net10.0
     export TSDB_MOVE_FAULTS=${TSDB_MOVE_FAULTS:-20} TSDB_CLUSTER_FAULTS=${TSDB_CLUSTER_FAULTS:-40}
     run tests/previous-release.sh "$logs/previous" # also builds its server
