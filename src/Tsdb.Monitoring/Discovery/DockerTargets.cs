@@ -68,7 +68,7 @@ internal sealed record DockerTargets(int DefaultPort, string HostAddress, bool I
 
     private IEnumerable<LabelSet> TargetsOf(DockerContainer container, DockerEndpoint endpoint, DockerNetwork? network)
     {
-        string ip = endpoint.IpAddress ?? "";
+        string ip = endpoint.IpAddress is { Length: > 0 } v4 ? v4 : endpoint.GlobalIPv6Address ?? "";
         LabelSet shared = LabelMaps.WithDefaults(LabelSet.Of((Prefix + "network_ip", ip)), LabelsOf(network));
         string fallback = container.HostConfig?.NetworkMode == "host" ? HostAddress : TargetGroup.JoinAddress(ip, DefaultPort);
         return (container.Ports ?? []).Where(port => port.Type == "tcp")

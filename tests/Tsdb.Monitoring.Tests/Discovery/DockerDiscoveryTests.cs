@@ -45,6 +45,22 @@ public sealed class DockerDiscoveryTests
         }));
     }
 
+    [Test]
+    public async Task Run_ContainerWithoutIPv4_UsesItsIPv6Address()
+    {
+        const string container = """
+            [{"Id": "v", "Names": ["/v6"], "NetworkSettings": {"Networks": {"back": {"IPAddress": "", "GlobalIPv6Address": "2001:db8::7"}}}}]
+            """;
+        await using var daemon = new RawHttpServer(
+            request => request.Target.Contains("containers", StringComparison.Ordinal) ? request.RespondAsync(container) : RespondAsync(request));
+        await using var bench = new DiscoveryBench();
+
+        bench.Apply($"docker_sd_configs: [{{host: 'tcp://127.0.0.1:{daemon.Port}'}}]");
+        await bench.UntilAsync(() => bench.Targets().Length > 0, movesClock: false);
+
+        Assert.That(bench.Addresses(), Is.EqualTo("[2001:db8::7]:80"));
+    }
+
     [TestCase("tcp", null)]
     [TestCase("http", "Bearer t")]
     public async Task Run_AllKeys_AreAppliedAndAFailureKeepsTheTargets(string scheme, string? authorization)

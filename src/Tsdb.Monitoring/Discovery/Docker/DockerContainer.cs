@@ -20,7 +20,7 @@ internal sealed record DockerHostConfig(string? NetworkMode);
 internal sealed record DockerNetworkSettings(Dictionary<string, DockerEndpoint?>? Networks);
 
 /// <summary>A container's address in a network.</summary>
-internal sealed record DockerEndpoint(string? NetworkId, string? IpAddress);
+internal sealed record DockerEndpoint(string? NetworkId, string? IpAddress, string? GlobalIPv6Address);
 
 /// <summary>An item of <c>/networks</c>.</summary>
 internal sealed record DockerNetwork(string? Id, string? Name, string? Scope, bool Internal, bool Ingress, Dictionary<string, string?>? Labels);
