@@ -31,7 +31,7 @@ internal static class LogSetup
             console.UseUtcTimestamp = true;
             console.TimestampFormat = TimestampFormat + " ";
         });
-        if (options.LogsJson)
+        if (options.LogsJson || "json".Equals(builder.Configuration["Logging:Console:FormatterName"], StringComparison.OrdinalIgnoreCase))
         {
             builder.Logging.AddJsonConsole(console => (console.UseUtcTimestamp, console.TimestampFormat) = (true, TimestampFormat));
         }

@@ -99,7 +99,7 @@ internal static class ServerApplication
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync($"Cannot open the data directory {options.DataDirectory}: {error.Message}");
+            await Console.Error.WriteLineAsync(CannotOpen(options, error));
             return 1;
         }
 
@@ -121,6 +121,7 @@ internal static class ServerApplication
 
         application.Services.GetRequiredService<MeterProvider>(); // earlier measurements, such as corruption found while opening, would be lost
         IClusterHost? cluster = null;
+        bool isBinding = false;
         try
         {
             cluster = application.Services.GetRequiredService<IClusterHost>(); // reads tokens and tenants, which may be corrupt
@@ -129,6 +130,7 @@ internal static class ServerApplication
             await cluster.StartNodeAsync();
             application.Services.GetRequiredService<DatabaseHost>().BeginOpening();
             UsePipeline(application);
+            isBinding = true;
             await application.StartAsync();
             cluster.PublishClientAddress(application.Urls);
             ServerLog.Listening(application.Logger, string.Join(", ", application.Urls), ProductVersion.Text);
@@ -142,6 +144,11 @@ internal static class ServerApplication
         catch (TsdbException error)
         {
             await Console.Error.WriteLineAsync(error.Message);
+            return 1;
+        }
+        catch (UnauthorizedAccessException error) when (!isBinding)
+        {
+            await Console.Error.WriteLineAsync(CannotOpen(options, error));
             return 1;
         }
         catch (Exception error) when (error is IOException or SocketException or UnauthorizedAccessException)
@@ -171,7 +178,7 @@ internal static class ServerApplication
         await Console.Error.WriteLineAsync(failure is IOException or UnauthorizedAccessException && !Directory.Exists(options.DataDirectory)
             ? $"Cannot create the data directory {options.DataDirectory}: {failure.Message.TrimEnd('.')}. "
                 + $"Choose another with {StorageSettings.DataDirectory.Option}."
-            : $"Cannot open the data directory {options.DataDirectory}: {failure.Message}");
+            : CannotOpen(options, failure));
         return 1;
     }
 
@@ -245,6 +252,9 @@ internal static class ServerApplication
         application.MapPrometheusScrapingEndpoint("/metrics").WithMetadata(RoutePolicy.ServerStatus);
         RoutePolicy.RequireForAll(application);
     }
+
+    private static string CannotOpen(ServerOptions options, Exception error) => $"Cannot open the data directory {options.DataDirectory}: {error.Message}"
+        + (error is UnauthorizedAccessException ? " Its files must be owned by the user that runs the server, also after a restore with sudo." : "");
 
     private static void WarnIfFewConnections(ILogger logger, long wanted)
     {

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
@@ -54,6 +55,32 @@ public sealed class StartAndStopTests
         (int exitCode, string output) = await ServerProcess.RunAsync("--data-dir", _directory["data"], "--config", _directory["settings.json"]);
         Assert.That(exitCode, Is.EqualTo(1));
         Assert.That(output, Does.Contain("Logging:LogLevel:Default").And.Contain("verbose").And.Contain("Debug").And.Not.Contain("   at "));
+    }
+
+    [Test]
+    [Platform(Exclude = "Win", Reason = "Windows has no SIGHUP.")]
+    public async Task HangUp_WithoutPrometheusConfiguration_KeepsServing()
+    {
+        await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"]);
+
+        using var kill = Process.Start("kill", ["-HUP", $"{server.Id}"]);
+        await kill.WaitForExitAsync();
+
+        Assert.That(await server.WriteAsync("m value=1"), Is.EqualTo(204));
+        await server.TerminateAsync();
+        Assert.That(await server.WaitForExitAsync(), Is.Zero);
+    }
+
+    [Test]
+    public async Task Start_JsonFormatter_LogsJson()
+    {
+        await File.WriteAllTextAsync(_directory["settings.json"], """{ "Logging": { "Console": { "FormatterName": "json" } } }""");
+        await using var server = ServerProcess.Launch(_directory["data"], "--config", _directory["settings.json"]);
+
+        await Eventually.HoldsAsync(
+            () => Task.FromResult(server.Output.Contains("Ready: ", StringComparison.Ordinal)), Eventually.MaxWait, () => server.Output);
+
+        Assert.That(server.Output, Does.Contain("\"Message\":\"Ready: "));
     }
 
     [Test]
