@@ -52,6 +52,9 @@ public interface IFileSystem
     /// <summary>Returns the space that this user can still take on a directory's disk, and the size of the disk; null if they are unknown.</summary>
     internal (long FreeBytes, long TotalBytes)? SpaceOf(string directory) => null;
 
+    /// <summary>Like <see cref="TryLock"/>, for an existing file that may not be writable.</summary>
+    internal IDisposable? TryLockReadOnly(string path) => TryLock(path);
+
     /// <summary>Creates a hard link to a file.</summary>
     /// <returns>False, with no effect, if hard links between the two paths are not supported.</returns>
     /// <exception cref="FileNotFoundException">The file does not exist.</exception>

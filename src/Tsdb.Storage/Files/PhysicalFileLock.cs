@@ -31,13 +31,13 @@ internal sealed partial class PhysicalFileLock : IFileLock
 
     /// <summary>Locks a file, creating it if needed. Returns null if the lock is already held.</summary>
     /// <exception cref="IOException">The file cannot be locked.</exception>
-    public static PhysicalFileLock? TryTake(string path)
+    public static PhysicalFileLock? TryTake(string path, FileAccess access = FileAccess.ReadWrite)
     {
         bool isNew = !File.Exists(path); // an import locks the file of Prometheus, which must stay as it is
         FileStream file;
         try
         {
-            file = SystemErrors.Translated(() => new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 1));
+            file = SystemErrors.Translated(() => new FileStream(path, FileMode.OpenOrCreate, access, FileShare.None, bufferSize: 1));
         }
         catch (IOException error) when (SystemErrors.IsSharingViolation(error))
         {

@@ -139,6 +139,9 @@ public sealed class PhysicalFileSystem : IFileSystem
     public IDisposable? TryLock(string path) => PhysicalFileLock.TryTake(path);
 
     /// <inheritdoc/>
+    IDisposable? IFileSystem.TryLockReadOnly(string path) => PhysicalFileLock.TryTake(path, FileAccess.Read);
+
+    /// <inheritdoc/>
     public bool IsDiskFull(IOException error) => SystemErrors.IsDiskFull(error);
 
     private static SafeFileHandle Open(string path, FileMode mode, FileAccess access) =>

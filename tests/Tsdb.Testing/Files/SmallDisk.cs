@@ -37,6 +37,9 @@ public sealed class SmallDisk : IDisposable
         return Run("mkfs.btrfs", "--quiet", image) && Run("mount", "-o", "loop", image, directory) ? new SmallDisk(directory) : null;
     }
 
+    /// <summary>Remounts it read-only; returns false if that fails.</summary>
+    public bool TryMakeReadOnly() => Run("mount", "-o", "remount,ro", _folder);
+
     /// <summary>Uses up all free space.</summary>
     public void Fill()
     {

@@ -200,6 +200,18 @@ public sealed class BackupKeepTests
     }
 
     [Test]
+    public async Task Keep_ReadOnlyVolume_ContinuesItsSource()
+    {
+        using SmallDisk disk = SmallDisk.TryMount(_directory["volume"], mebibytes: 64) ?? throw new IgnoreException("Mounting a tmpfs is not permitted.");
+        Copy("data", "volume");
+        Assert.That(disk.TryMakeReadOnly(), Is.True);
+
+        await KeepOneAsync("volume");
+
+        AssertBackups(_first, await KeepOneAsync("volume"));
+    }
+
+    [Test]
     public async Task Keep_NamedSource_SpansDirectories()
     {
         await WriteAsync("other");

@@ -87,7 +87,7 @@ internal sealed class BackupJob(IFileSystem files, IObjectStore store, TimeProvi
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            Warn($"The backup cannot be recorded in the data directory, so the next one starts a new source unless --source names one: {failure.Message}");
+            Warn($"The backup cannot be recorded in the data directory, so the next one may start a new source unless --source names one: {failure.Message}");
         }
     }
 

@@ -14,10 +14,12 @@ namespace Tsdb.Tool.Backups;
 /// <summary>A data directory that does not change during the backup: either locked, or a temporary snapshot of one in use.</summary>
 internal sealed class BackupSource : IDisposable
 {
-    private readonly IFileSystem _files;
-    private readonly IDisposable _lock;
+    private const int ReadOnlyFileSystem = 30; // EROFS
 
-    private BackupSource(IFileSystem files, string requested, string directory, IDisposable directoryLock)
+    private readonly IFileSystem _files;
+    private readonly IDisposable? _lock;
+
+    private BackupSource(IFileSystem files, string requested, string directory, IDisposable? directoryLock)
     {
         _files = files;
         _lock = directoryLock;
@@ -50,7 +52,7 @@ internal sealed class BackupSource : IDisposable
             throw new DataFolderException(path, $"{path} is not a data directory: it has no {ManifestFile.Name}.");
         }
 
-        if (DirectoryLock.TryAcquire(files, directory, allowsUnlocked, NullLogger.Instance) is { } ownLock)
+        if (TryLock(files, directory, allowsUnlocked, out IDisposable? ownLock))
         {
             return new BackupSource(files, path, path, ownLock);
         }
@@ -80,10 +82,28 @@ internal sealed class BackupSource : IDisposable
     /// <summary>Releases the lock and deletes a temporary snapshot.</summary>
     public void Dispose()
     {
-        _lock.Dispose();
+        _lock?.Dispose();
         if (IsTemporary)
         {
             _files.DeleteDirectory(DirectoryPath);
         }
     }
+
+    private static bool TryLock(IFileSystem files, DataDirectory directory, bool allowsUnlocked, out IDisposable? held)
+    {
+        try
+        {
+            held = DirectoryLock.TryAcquire(files, directory, allowsUnlocked, NullLogger.Instance);
+            return held is not null;
+        }
+        catch (Exception failure) when (IsNotWritable(failure))
+        {
+            bool wasOpened = files.FileExists(directory.LockFile); // a snapshot has no lock file
+            held = wasOpened ? files.TryLockReadOnly(directory.LockFile) : null;
+            return held is not null || !wasOpened;
+        }
+    }
+
+    private static bool IsNotWritable(Exception failure) =>
+        failure is UnauthorizedAccessException or IOException { HResult: ReadOnlyFileSystem } || (failure.InnerException is { } cause && IsNotWritable(cause));
 }
