@@ -6,6 +6,9 @@ namespace Tsdb.Storage.Files;
 /// <param name="Path">The data directory.</param>
 internal sealed record DataDirectory(string Path)
 {
+    /// <summary>The only entry of a new ext4 volume, which counts as empty.</summary>
+    public const string LostAndFound = "lost+found";
+
     /// <summary>The file that a process locks while it has the directory open.</summary>
     public string LockFile => System.IO.Path.Combine(Path, "LOCK");
 

@@ -111,7 +111,7 @@ internal sealed class Manifest : IDisposable
         foreach (string name in (string[])["blocks", "wal"])
         {
             string data = Path.Combine(directory, name);
-            if (files.DirectoryExists(data) && files.List(data).Count > 0)
+            if (files.DirectoryExists(data) && files.List(data).Any(entry => entry != DataDirectory.LostAndFound))
             {
                 throw new DataFolderException(
                     directory,

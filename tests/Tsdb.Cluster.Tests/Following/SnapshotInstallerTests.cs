@@ -43,9 +43,9 @@ public sealed class SnapshotInstallerTests
             Directory.CreateSymbolicLink(directory.Blocks, volume.CreateSubdirectory("blocks").FullName);
             Directory.CreateSymbolicLink(directory.Wal, volume.CreateSubdirectory("wal").FullName);
             string[] foreign = [root["server.key"], root["disk.check"], root["space.reserve"], root["blocks/notes"], root["wal/notes"]];
-            Array.ForEach(foreign, path => File.WriteAllText(path, "kept"));
             await WriteAsync(directory.Path, "old");
             await WriteAsync(directory.Incoming, "new");
+            Array.ForEach(foreign, path => File.WriteAllText(path, "kept"));
 
             new SnapshotInstaller(PhysicalFileSystem.Instance, directory).Install();
 

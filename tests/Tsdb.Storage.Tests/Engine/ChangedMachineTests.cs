@@ -11,7 +11,9 @@ public sealed class ChangedMachineTests
     public async Task Open_MoreCpus_KeepsForeignFilesAndTheShardsOfANode([Values] bool isNode)
     {
         var disk = new InMemoryFileSystem();
-        string[] foreign = ["/data/wal/lost+found", "/data/wal/2024", "/data/blocks/lost+found", "/data/blocks/notes", "/data/blocks/tmp-notes"];
+        string[] foreign = ["/data/wal/lost+found", "/data/blocks/lost+found", "/data/wal/2024", "/data/blocks/notes", "/data/blocks/tmp-notes"];
+        Array.ForEach(foreign[..2], disk.CreateDirectory);
+        await (await EngineHarness.OpenAsync(disk, shards: 2)).DisposeAsync();
         Array.ForEach(isNode ? [.. foreign, "/data/cluster"] : foreign, disk.CreateDirectory);
         foreach (int cpus in (int[])[2, 4])
         {

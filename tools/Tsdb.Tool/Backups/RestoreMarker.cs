@@ -53,9 +53,9 @@ internal sealed class RestoreMarker(IFileSystem files, string directory)
         files.SyncDirectory(directory);
     }
 
-    // A new volume has lost+found, and the blocks and the WAL may have volumes of their own.
+    // The blocks and the WAL may have volumes of their own.
     private bool IsEmpty(string path) => files.DirectoryExists(path)
-        && files.List(path).All(name => name == "lost+found" || (name is "blocks" or "wal" && IsEmpty(Path.Combine(path, name))));
+        && files.List(path).All(name => name == DataDirectory.LostAndFound || (name is "blocks" or "wal" && IsEmpty(Path.Combine(path, name))));
 
     private string Read()
     {
