@@ -121,7 +121,6 @@ internal static class ServerApplication
 
         application.Services.GetRequiredService<MeterProvider>(); // earlier measurements, such as corruption found while opening, would be lost
         IClusterHost? cluster = null;
-        bool isBinding = false;
         try
         {
             cluster = application.Services.GetRequiredService<IClusterHost>(); // reads tokens and tenants, which may be corrupt
@@ -130,7 +129,6 @@ internal static class ServerApplication
             await cluster.StartNodeAsync();
             application.Services.GetRequiredService<DatabaseHost>().BeginOpening();
             UsePipeline(application);
-            isBinding = true;
             await application.StartAsync();
             cluster.PublishClientAddress(application.Urls);
             ServerLog.Listening(application.Logger, string.Join(", ", application.Urls), ProductVersion.Text);
@@ -146,7 +144,7 @@ internal static class ServerApplication
             await Console.Error.WriteLineAsync(error.Message);
             return 1;
         }
-        catch (UnauthorizedAccessException error) when (!isBinding)
+        catch (Exception error) when (IsDenied(error) && error.Message.Contains(options.DataDirectory, StringComparison.Ordinal))
         {
             await Console.Error.WriteLineAsync(CannotOpen(options, error));
             return 1;
@@ -254,7 +252,9 @@ internal static class ServerApplication
     }
 
     private static string CannotOpen(ServerOptions options, Exception error) => $"Cannot open the data directory {options.DataDirectory}: {error.Message}"
-        + (error is UnauthorizedAccessException ? " Its files must be owned by the user that runs the server, also after a restore with sudo." : "");
+        + (IsDenied(error) ? " Its files must be owned by the user that runs the server, also after a restore with sudo." : "");
+
+    private static bool IsDenied(Exception error) => error is UnauthorizedAccessException or IOException { InnerException: UnauthorizedAccessException };
 
     private static void WarnIfFewConnections(ILogger logger, long wanted)
     {
