@@ -6,7 +6,7 @@ namespace Tsdb.Ingest.LineProtocol;
 /// <summary>Lines of a request that the writer of another format stores. Errors are reported by the lines of the request. Not thread-safe.</summary>
 /// <param name="write">Writes lines to a destination.</param>
 /// <param name="maxErrors">The most errors of a report.</param>
-/// <param name="reserveMemory">Is told by how many bytes the buffer grows; null for no budget.</param>
+/// <param name="reserveMemory">Called with the number of bytes by which the buffer grows; null for no budget.</param>
 internal sealed class DivertedLines(
     Func<PipeReader, Destination?, CancellationToken, ValueTask<WriteReport>> write, int maxErrors, Action<long>? reserveMemory)
 {
