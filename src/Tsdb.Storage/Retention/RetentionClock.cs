@@ -76,8 +76,8 @@ internal sealed class RetentionClock(TimeProvider clock, IFileSystem files, stri
     {
         lock (_gate)
         {
+            long at = clock.GetTimestamp(); // first: in the other order, a pause between the two reads would count as a lasting jump
             DateTimeOffset now = clock.GetUtcNow();
-            long at = clock.GetTimestamp();
             DateTimeOffset expected = _trusted + clock.GetElapsedTime(_trustedAt, at);
             if (now - expected > Margin)
             {
