@@ -131,9 +131,9 @@ internal sealed class FlushWorker : IAsyncDisposable
     /// <summary>Stops the loop and waits for the flush in progress.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _timer.DisposeAsync().ConfigureAwait(false);
         await _stop.CancelAsync().ConfigureAwait(false);
         await _loop.ConfigureAwait(false);
+        await _timer.DisposeAsync().ConfigureAwait(false); // after the loop, which sets it
         _flusher.Dispose();
         _stop.Dispose();
     }
