@@ -145,6 +145,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         }
 
         metrics.ObserveLostFiles(() => losses.Count);
+        metrics.ObserveDisks(() => DiskSpace.Of(services.Files, directory));
         metrics.TombstonesRepaired(tombstones.Corruptions.Count);
         var checkpointer = new Checkpointer(directory, files, tombstones, stateFiles, services.Time, walMetrics, _log);
         var flusher = new ShardFlusher(published, tombstones, checkpointer, services.Time, metrics, _log);

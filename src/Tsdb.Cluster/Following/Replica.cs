@@ -126,6 +126,7 @@ internal sealed partial class Replica : IAsyncDisposable
     public void Start(TimeSeriesDatabase database)
     {
         database.Storage.Replicas = IsMember || Role.Follows is not null ? new WriteRejecter() : null;
+        _node.Local.TierFault = () => database.Storage.Tiering?.Fault;
         var check = new StartupCheck(_files, _directory, _node.Identity.Id, database.Storage.Log);
         Roles.Change(IsMember ? check.Run : check.RunInPair);
         if (!IsMember)

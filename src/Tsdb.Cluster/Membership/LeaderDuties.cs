@@ -133,6 +133,7 @@ internal sealed partial class LeaderDuties(MemberContext member, IVoter maps)
             .OrderBy(peer => peer.Reply!.Member is { Fault: not Fault.None } or { Phase: Phase.Resyncing } or { IsConsistent: false })
             .ThenBy(peer => peer.Reply!.Member is { IsFull: true })
             .ThenBy(peer => peer.Member.IsDrained)
+            .ThenBy(peer => peer.Reply!.TierFault.Length > 0)
             .Select(peer => peer.Member)
             .FirstOrDefault();
     }

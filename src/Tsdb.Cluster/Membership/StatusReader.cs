@@ -74,7 +74,7 @@ internal sealed class StatusReader(MemberContext context)
             member.Zone,
             group.Primary == member ? group.Owned.Count : 0,
             group.Owned.Count,
-            isInSync ? group.Owned.Count : 0,
+            isInSync && reply!.TierFault.Length == 0 ? group.Owned.Count : 0,
             member.IsDrained,
             reply is not null
                 ? NodeStatus.Of(reply, Now)
@@ -224,6 +224,11 @@ internal sealed class StatusReader(MemberContext context)
         else if (state is { FaultReason.Length: > 0 })
         {
             yield return $"{name} has corruption that no other node can repair: {state.FaultReason.TrimEnd('.')}.";
+        }
+
+        if (member.Node.TierError is { } error)
+        {
+            yield return $"{name} cannot read its tiered samples, so it is not a full copy. {error}";
         }
 
         if (state is { IsFull: true })

@@ -25,6 +25,9 @@ public sealed class LocalNode(NodeId id, string version, TimeProvider time)
     /// <summary>Returns the time since the last contact with each other member, by member number.</summary>
     public Func<IEnumerable<KeyValuePair<uint, TimeSpan>>> ContactAges { get; set; } = () => [];
 
+    /// <summary>Returns why it cannot read some of its tiered samples; null if it can.</summary>
+    internal Func<string?> TierFault { get; set; } = () => null;
+
     /// <summary>Returns its replication state; null for a standby and its primary.</summary>
     internal Func<MemberState?> MemberState { get; set; } = () => null;
 
@@ -56,6 +59,7 @@ public sealed class LocalNode(NodeId id, string version, TimeProvider time)
         TimeMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
         Task = Task,
         ConfigChecksum = ConfigChecksum,
+        TierFault = TierFault() ?? "",
         Member = MemberState(),
         CompleteThroughMs = CompleteThrough()?.ToUnixTimeMilliseconds() ?? 0,
         SilentMs = { ContactAges().ToDictionary(member => member.Key, member => (long)member.Value.TotalMilliseconds) },

@@ -38,6 +38,9 @@ public sealed record NodeStatus
     /// <inheritdoc cref="LocalNode.ConfigChecksum"/>
     internal ulong ConfigChecksum { get; init; }
 
+    /// <summary>Why it cannot read some of its tiered samples; null if it can.</summary>
+    internal string? TierError { get; init; }
+
     /// <summary>Converts a probe message.</summary>
     /// <param name="node">The message.</param>
     /// <param name="now">The current time on this node.</param>
@@ -49,6 +52,7 @@ public sealed record NodeStatus
         ClusterAddress = node.ClusterAddress,
         Follows = node.Follows,
         Task = node.Task,
+        TierError = node.TierFault.Length == 0 ? null : node.TierFault,
         ConfigChecksum = node.ConfigChecksum,
         CompleteThrough = node.CompleteThroughMs == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(node.CompleteThroughMs),
         Heard = now,

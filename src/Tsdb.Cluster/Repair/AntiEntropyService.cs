@@ -71,6 +71,9 @@ internal sealed class AntiEntropyService(
                 if (request.Scrub)
                 {
                     await RequireIntactAsync(storage.Repair.Detector, stop).ConfigureAwait(false);
+
+                    // The digests of tiered blocks are stored locally, and do not show that this node can read them.
+                    await (storage.Tiering?.RequireReadableAsync(stop) ?? Task.CompletedTask).ConfigureAwait(false);
                 }
 
                 digest = await DedicatedThread.RunAsync(() => storage.Repair.Digester.Digest(range, stop)).ConfigureAwait(false);

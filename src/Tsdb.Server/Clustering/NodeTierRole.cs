@@ -1,4 +1,5 @@
 using Tsdb.Cluster.Security;
+using Tsdb.Model.Placement;
 using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Server.Clustering;
@@ -13,6 +14,9 @@ internal sealed class NodeTierRole(NodeRuntime runtime) : ITierRole
 
     /// <inheritdoc/>
     public bool IsPrimary => runtime.IsPrimary;
+
+    /// <inheritdoc/>
+    public ShardSet? Shards => runtime.Router?.OwnedShards;
 
     /// <inheritdoc/>
     public bool IsRemoved(string node) => NodeId.TryParse(node, out NodeId id) && _identity.IsRemoved(id);

@@ -60,19 +60,27 @@ internal static unsafe partial class FileIdentity
         }
     }
 
-    /// <summary>Returns a directory's device and the machine's boot id, which only Linux has.</summary>
+    /// <summary>Returns a directory's device, the machine's boot id and, if it is known, the disk's sequence number. Only Linux has them.</summary>
     public static string MountOf(string directory)
     {
         try
         {
             return OperatingSystem.IsLinux() && TryIdentify(directory, out Identity identity)
-                ? $"{identity.Device} {File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim()}"
+                ? $"{identity.Device} {File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim()} {DiskSequenceOf(identity.Device)}".TrimEnd()
                 : "";
         }
         catch (Exception unknown) when (unknown is IOException or UnauthorizedAccessException or DllNotFoundException or EntryPointNotFoundException)
         {
             return "";
         }
+    }
+
+    // A clone that is attached in place of its original may get the same device number, but never the same sequence number.
+    private static string DiskSequenceOf(ulong device)
+    {
+        string path = ResolveLinks(new DirectoryInfo($"/sys/dev/block/{device >> 32}:{(uint)device}"));
+        string[] ofDiskOrParent = [$"{path}/diskseq", $"{path}/../diskseq"];
+        return ofDiskOrParent.Where(File.Exists).Select(File.ReadAllText).FirstOrDefault("");
     }
 
     private static string ResolveLinks(DirectoryInfo directory)

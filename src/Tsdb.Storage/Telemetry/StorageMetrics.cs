@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Tsdb.Storage.Files;
 
 namespace Tsdb.Storage.Telemetry;
 
@@ -78,6 +79,16 @@ internal sealed class StorageMetrics : IDisposable
     /// <summary>Registers the number of files whose loss no operator has acknowledged.</summary>
     public void ObserveLostFiles(Func<int> count) =>
         _meter.CreateObservableGauge("storage_lost_files", count, description: "State files and WAL segments whose loss tsdb repair has not acknowledged.");
+
+    /// <summary>Registers the space on the volumes of the data directory.</summary>
+    public void ObserveDisks(Func<IEnumerable<DiskSpace>> disks)
+    {
+        _meter.CreateObservableGauge("storage_disk_free_bytes", () => Measure(disk => disk.FreeBytes), description: "Available disk space, by volume.");
+        _meter.CreateObservableGauge("storage_disk_total_bytes", () => Measure(disk => disk.TotalBytes), description: "Size of the disk, by volume.");
+
+        IEnumerable<Measurement<long>> Measure(Func<DiskSpace, long> bytes) =>
+            disks().Select(disk => new Measurement<long>(bytes(disk), KeyValuePair.Create<string, object?>("volume", disk.Name)));
+    }
 
     public void Flushed(long samples, long writtenBytes, TimeSpan elapsed)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.IO.Hashing;
 using System.Text.Json;
+using Tsdb.Model.Placement;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Records;
 using Tsdb.Storage.Tiering.Store;
@@ -22,6 +23,9 @@ internal sealed record HolderFile(BlockId Writer, string Owner, string? Node, IR
 
     /// <summary>The blocks that the directory has released, each with true if what replaces it is not in the tier yet.</summary>
     public IReadOnlyDictionary<BlockId, bool> Released { get; init; } = ImmutableDictionary<BlockId, bool>.Empty;
+
+    /// <summary>The virtual shards of the node's group; null if it is not sharded, or ran release 0.4.0.</summary>
+    public ShardSet? Shards { get; init; }
 
     /// <summary>The hash of all but the writer.</summary>
     public UInt128 ContentHash => XxHash128.HashToUInt128((this with { Writer = default }).Encode());
@@ -45,6 +49,7 @@ internal sealed record HolderFile(BlockId Writer, string Owner, string? Node, IR
         return !root.TryGetProperty("graceMs"u8, out JsonElement grace) ? holder : holder with
         {
             Grace = TimeSpan.FromMilliseconds(grace.GetInt64()),
+            Shards = root.TryGetProperty("shards"u8, out JsonElement shards) ? ShardSet.TryParse(shards.GetString() ?? "") : null,
             Local = [.. root.GetProperty("local"u8).EnumerateObject().Select(block => HeldBlock.Read(block, path))],
             Released = root.GetProperty("released"u8).EnumerateObject()
                 .ToDictionary(block => BlockId.Parse(block.Name), block => block.Value.GetBoolean()),
@@ -71,6 +76,11 @@ internal sealed record HolderFile(BlockId Writer, string Owner, string? Node, IR
         }
 
         json.WriteNumber("graceMs"u8, (long)grace.TotalMilliseconds);
+        if (Shards is { Count: > 0 })
+        {
+            json.WriteString("shards"u8, Shards.ToString());
+        }
+
         json.WriteStartObject("local"u8);
         foreach (HeldBlock block in Local.OrderBy(block => block.Id))
         {

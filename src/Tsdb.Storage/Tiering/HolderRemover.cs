@@ -32,7 +32,7 @@ internal sealed class HolderRemover(StorageTier tier, BlockSet samples, TierHold
         BlockId[] blocks = [.. (gone is null ? inventory.Unaccounted.Union(inventory.Lost) : OnlyIn(gone, inventory)).Order()];
         TimeSpan grace = gone?.Grace ?? inventory.Others.Select(other => other.Grace).DefaultIfEmpty().Max();
         int shared = gone?.Content.Blocks.Keys.Except(blocks).Count(gone.Content.Keeps) ?? 0;
-        bool isLive = inventory.Now <= gone?.LiveUntil;
+        bool isLive = gone is not null && inventory.IsLive(gone);
         if (isLive || (!isConfirmed && (blocks.Length > 0 || shared > 0 || gone?.Error is not null)))
         {
             string effect = gone?.Error is null

@@ -65,20 +65,25 @@ internal sealed class RecoveryPlan(TierInventory inventory, TierFile state, IRea
             report.Notes.Add($"{released} blocks were skipped because they were replaced, expired or deleted. --released adopts them too.");
         }
 
-        foreach (StoredHolder other in inventory.Others.Except(sources))
+        foreach (StoredHolder other in inventory.Others.Except(sources).Where(other => !inventory.IsOfAnotherGroup(other)))
         {
-            Note($"The holder {other} has", other.Content.Blocks.Keys.Where(other.Content.Keeps), other.Id.ToString());
+            Note($"The holder {other} has", inventory.LackedFrom(other), AdviceOn(other));
             report.Notes.AddRange(other.Error is null ? [] : [$"The holder {other} may have further blocks: {other.Error.Message}"]);
         }
 
-        Note("No holder accounts for", inventory.Unaccounted, TierInventory.UnaccountedName);
+        Note("No holder accounts for", inventory.Unaccounted, $"If they are its history, run tsdb tier recover {TierInventory.UnaccountedName}.");
 
-        void Note(string subject, IEnumerable<BlockId> blocks, string name)
+        void Note(string subject, IEnumerable<BlockId> blocks, string advice)
         {
             if (blocks.Count(block => IsLacking(block) && !chosen.Contains(block) && !_own.Released.ContainsKey(block)) is > 0 and int count)
             {
-                report.Notes.Add($"{subject} {count} blocks that this server lacks. If they are its history, run tsdb tier recover {name}.");
+                report.Notes.Add($"{subject} {count} blocks that this server lacks. {advice}");
             }
         }
     }
+
+    private string AdviceOn(StoredHolder other) =>
+        inventory.IsLive(other) ? $"Its server was running at {other.Written:u}. If it has been lost since, repeat this command after {other.LiveUntil:u}."
+        : _own.Shards is not null && other.Content.Shards is null ? "It does not record its shard group: name it only if that host was in this group."
+        : $"If they are its history, run tsdb tier recover {other.Id}.";
 }

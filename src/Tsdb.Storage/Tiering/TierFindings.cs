@@ -10,6 +10,12 @@ namespace Tsdb.Storage.Tiering;
 /// <param name="Warnings">Each finding with its remedy.</param>
 internal sealed record TierFindings(int UnaccountedBlocks, IReadOnlyList<string> Warnings)
 {
+    /// <summary>The number of blocks that are <see cref="TierInventory.KeptByFormerHolders"/>.</summary>
+    public int FormerHolderBlocks { get; private init; }
+
+    /// <summary>True if a block of the directory lacks an object.</summary>
+    public bool LacksObjects { get; private init; }
+
     /// <summary>Compares the tier with a directory.</summary>
     /// <param name="inventory">The tier.</param>
     /// <param name="live">The tiered blocks that were live before it was listed, and still are.</param>
@@ -24,13 +30,12 @@ internal sealed record TierFindings(int UnaccountedBlocks, IReadOnlyList<string>
                 + "They are kept: tsdb tier recover unaccounted adopts them, and tsdb tier forget unaccounted releases them.");
         }
 
-        if (live.Select(inventory.FindMissingObject).OfType<string>().ToArray() is [var name, ..] missing)
+        string[] missing = [.. live.Select(inventory.FindMissingObject).OfType<string>()];
+        if (missing is [var name, ..])
         {
             warnings.Add($"{missing.Length} blocks of this server lack objects in the storage tier, such as {name}. Put them back, or run tsdb repair.");
         }
 
-        HolderFile own = inventory.Own.Content;
-        HashSet<UInt128?> digests = [.. own.Blocks.Values.Where(digest => digest > 0)]; // a restored backup has the same samples under other ids
         foreach (StoredHolder other in inventory.Others)
         {
             if (other.Error is { } error)
@@ -39,14 +44,13 @@ internal sealed record TierFindings(int UnaccountedBlocks, IReadOnlyList<string>
             }
             else if (inventory.IsFormer(other, state))
             {
-                int lacking = other.Content.Blocks.Count(block => other.Content.Keeps(block.Key) && !own.Blocks.ContainsKey(block.Key)
-                    && !own.Released.ContainsKey(block.Key) && !digests.Contains(block.Value));
+                int lacking = inventory.LackedFrom(other).Count();
                 warnings.Add($"The former holder {other} keeps its blocks in the storage tier; this server lacks {lacking} of them. "
                     + $"If that data directory no longer exists, run tsdb tier recover, and then tsdb tier forget {other.Id}.");
             }
         }
 
-        return new TierFindings(unaccounted.Length, warnings);
+        return new TierFindings(unaccounted.Length, warnings) { FormerHolderBlocks = inventory.KeptByFormerHolders.Count(), LacksObjects = missing is not [] };
     }
 
     /// <summary>Logs the warnings that an earlier result lacks.</summary>

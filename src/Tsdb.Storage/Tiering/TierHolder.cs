@@ -47,7 +47,7 @@ internal sealed class TierHolder : IDisposable
     /// The clone of a whole machine looks like a reboot, and takes over the holder until its original notices. So after a reboot, a shorter period applies
     /// only once the former one has passed.
     /// </remarks>
-    public TimeSpan Grace => State is var state && state.Location == Location && state.Mount != _identity.Value.Mount
+    public TimeSpan Grace => State is var state && state.Location == Location && !IsSameMount(state)
         && state.Grace > _tier.Options.Grace && _time.GetElapsedTime(_started) < state.Grace ? state.Grace : _tier.Options.Grace;
 
     private string Location => $"{_tier.Options.Owner} {_identity.Value.Fingerprint}";
@@ -115,6 +115,7 @@ internal sealed class TierHolder : IDisposable
             (OwnHolder local, TierFile state) = (Compose(stored: null), State);
             UInt128 hash = local.Content.ContentHash;
             if (!isForced && hash == state.Published && state.Address == _tier.Options.Address && state.Location == Location
+                && (IsSameMount(state) || Grace != _tier.Options.Grace)
                 && (now - DateTimeOffset.FromUnixTimeMilliseconds(state.RenewedMs)).Duration() < StoredHolder.RenewalIntervalOf(Grace))
             {
                 return null;
@@ -193,14 +194,21 @@ internal sealed class TierHolder : IDisposable
     private string? DoubtOf(TierFile state, StoredHolder? stored)
     {
         bool isReadable = stored is { Error: null };
-        return (state.Location is null ? stored is not null && stored.Content.Owner != _tier.Options.Owner : state.Location != Location)
-            ? "This data directory was copied or moved, or its host has another name."
+        return (state.Location is null ? stored is not null && stored.Content.Owner != _tier.Options.Owner : !IsSameDirectory(state))
+            ? "This data directory was copied or moved, or its machine was cloned, or renamed and rebooted."
             : stored?.Revisions[^1].Number > state.Revision || (isReadable && !state.Writers.Contains(stored!.Content.Writer))
             ? "This data directory was reverted, or a copy of it has written its holder."
             : stored is null && (state.Published != 0 || state.RenewedMs != 0)
             ? "The holder of this data directory was forgotten or lost."
             : null;
     }
+
+    // The same inode on the same mount is the same directory. After a reboot, only the host name tells a machine from its clone.
+    private bool IsSameDirectory(TierFile state) => state.Location == Location
+        || (state.Mount is { Length: > 0 } && IsSameMount(state) && state.Location!.EndsWith($" {_identity.Value.Fingerprint}", StringComparison.Ordinal));
+
+    // Release 0.4.0 recorded only the first words.
+    private bool IsSameMount(TierFile state) => $"{_identity.Value.Mount} ".StartsWith($"{state.Mount} ", StringComparison.Ordinal);
 
     // What the stored holder lists stays listed until it is released, whether or not the data directory still has it.
     private OwnHolder Compose(HolderFile? stored)
@@ -224,6 +232,7 @@ internal sealed class TierHolder : IDisposable
         var content = new HolderFile(_writer, _tier.Options.Owner, _tier.Options.Role?.Node, blocks)
         {
             Grace = Grace,
+            Shards = _tier.Options.Role?.Shards,
             Local = [.. known.Where(block => blocks.ContainsKey(block.TierId) && (Exists(block) || !present.Contains(block.TierId)))],
             Released = state.Released.ToDictionary(block => block.Key, block => block.Value.Successors.Count > 0),
         };

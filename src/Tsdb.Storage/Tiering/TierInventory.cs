@@ -26,6 +26,10 @@ internal sealed record TierInventory(
     public IEnumerable<BlockId> Unlisted => Unreadable is not null ? []
         : Objects.Keys.Where(block => !Own.Content.Blocks.ContainsKey(block) && !IsListedByOthers(block));
 
+    /// <summary>The blocks that stay in the tier only for holders whose servers are not running.</summary>
+    public IEnumerable<BlockId> KeptByFormerHolders => Objects.Keys.Where(block =>
+        !Own.Content.Blocks.ContainsKey(block) && IsListedByOthers(block) && !Others.Any(other => IsLive(other) && other.Content.Blocks.ContainsKey(block)));
+
     /// <summary>A holder that may need any block; null if all are readable.</summary>
     public StoredHolder? Unreadable => Others.FirstOrDefault(other => other.Error is not null);
 
@@ -73,7 +77,22 @@ internal sealed record TierInventory(
     /// <summary>Returns true if this directory has left a holder, or has taken the place of its owner.</summary>
     /// <remarks>A holder with the same host and path that was written after this directory took its own belongs to a namesake.</remarks>
     public bool IsFormer(StoredHolder other, TierFile state) =>
-        state.Former.Contains(other.Id) || (other.Content.Owner == Own.Content.Owner && other.Written <= Own.Id.Created);
+        state.Former.Contains(other.Id) || (other.Content.Owner == Own.Content.Owner && other.Written <= Own.Id.Created && !IsOfAnotherGroup(other));
+
+    /// <summary>Returns true if a holder is known to have none of this directory's virtual shards.</summary>
+    public bool IsOfAnotherGroup(StoredHolder other) => Own.Content.Shards is { } own && other.Content.Shards?.Overlaps(own) == false;
+
+    /// <summary>Returns true if the server of a holder may be running.</summary>
+    public bool IsLive(StoredHolder other) => Now is null || Now <= other.LiveUntil;
+
+    /// <summary>Returns the blocks that a holder keeps, and that this directory neither lists nor has released.</summary>
+    public IEnumerable<BlockId> LackedFrom(StoredHolder other)
+    {
+        HolderFile own = Own.Content;
+        HashSet<UInt128?> digests = [.. own.Blocks.Values.Where(digest => digest > 0)]; // a restored backup has the same samples under other ids
+        return other.Content.Blocks.Where(block => !digests.Contains(block.Value)).Select(block => block.Key)
+            .Where(block => other.Content.Keeps(block) && !own.Blocks.ContainsKey(block) && !own.Released.ContainsKey(block));
+    }
 
     /// <summary>Returns another holder.</summary>
     /// <exception cref="TierCommandException">There is none of that name.</exception>

@@ -13,7 +13,7 @@ using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Storage.Tiering;
 
-/// <summary>The background loops that tier blocks and collect garbage. Started by <see cref="Start"/>, stopped by <see cref="DisposeAsync"/>.</summary>
+/// <summary>The background loops that tier blocks, collect garbage and probe the store, from <see cref="Start"/> until disposal.</summary>
 /// <remarks>They are separate loops, so that the holder is renewed during a long upload. Safe for concurrent use.</remarks>
 internal sealed class TierWorker : IAsyncDisposable
 {
@@ -30,10 +30,12 @@ internal sealed class TierWorker : IAsyncDisposable
     private readonly DeletedSamples _deleted;
     private readonly BlockEvictor _evictor;
     private readonly TierCollector _collector;
+    private readonly TierProbe _probe;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly TierDuty _tiering;
     private readonly TierDuty _collecting;
+    private readonly TierDuty _probing;
     private readonly ConditionalWeakTable<Block, CorruptionException> _corrupt = [];
     private readonly CancellationTokenSource _stop = new(); // has no timer or wait handle, so needs no disposal
     private volatile TierFindings _findings = new(0, []);
@@ -47,8 +49,9 @@ internal sealed class TierWorker : IAsyncDisposable
         (_published, _shards, _windows, _deleted, _time, _log) = (published, shards, compaction.TierWindows!, deleted, time, log);
         (Tier, Holder) = (published.Files.Tier!, holder);
         (_evictor, _collector) = (new BlockEvictor(published, compaction, holder, log), new TierCollector(Tier, published.Samples, holder, time, log));
-        (_tiering, _collecting) = (new TierDuty(log), new TierDuty(log));
-        Tier.Metrics.Observe(() => Tier.Cache.SizeBytes, () => CountPending(), () => _findings.UnaccountedBlocks);
+        (_tiering, _collecting, _probing, _probe) = (new TierDuty(log), new TierDuty(log), new TierDuty(log), new TierProbe(Tier, published.Samples));
+        Tier.Metrics.Observe(
+            () => Tier.Cache.SizeBytes, () => CountPending(), () => _findings.UnaccountedBlocks, () => _findings.FormerHolderBlocks, () => Fault is not null);
     }
 
     public StorageTier Tier { get; }
@@ -60,11 +63,14 @@ internal sealed class TierWorker : IAsyncDisposable
 
     public required TierRecovery Recovery { get; init; }
 
+    /// <summary>Why some tiered samples cannot be read; null if the last probe succeeded.</summary>
+    public string? Fault => _probing.Error;
+
     /// <summary>Starts the loops.</summary>
     public void Start()
     {
         TimeSpan interval = TimeSpan.FromTicks(Math.Min(MaxInterval.Ticks, Tier.Options.Grace.Ticks / CollectionsPerGrace));
-        _loops = Task.WhenAll(RunAsync(_collecting, KeepAsync), RunAsync(_tiering, stop => TierAsync(false, stop)));
+        _loops = Task.WhenAll(RunAsync(_collecting, KeepAsync), RunAsync(_tiering, stop => TierAsync(false, stop)), RunAsync(_probing, _probe.StepAsync));
 
         Task RunAsync(TierDuty duty, Func<CancellationToken, Task> work) => Task.Run(() => new BackgroundLoop("tier", interval, _time)
             .RunAsync(() => duty.RunAsync(work, _stop.Token), onFailure: _ => { }, _stop.Token)); // the duty reports failures
@@ -81,11 +87,19 @@ internal sealed class TierWorker : IAsyncDisposable
             Task tiering = _tiering.RunAsync(token => TierAsync(isRequested: true, token), stop.Token);
             await tiering.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await Task.WhenAll(tiering, _collecting.RunAsync(CollectAsync, stop.Token)).ConfigureAwait(false);
+            await _probing.RunAsync(_probe.StepAsync, stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // for the status
         }
         catch (Exception failure) when (failure is IOException or CorruptionException or DataFolderException)
         {
             throw new UnavailableException(failure.Message, MaxInterval);
         }
+    }
+
+    /// <inheritdoc cref="TierProbe.CheckAllAsync"/>
+    public async Task RequireReadableAsync(CancellationToken cancellationToken)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
+        await _probing.RunAsync(_probe.CheckAllAsync, stop.Token).ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="TierRecovery.RecoverAsync"/>
@@ -111,9 +125,10 @@ internal sealed class TierWorker : IAsyncDisposable
             tiered.Length,
             CountPending(),
             Tier.Cache.SizeBytes,
-            _tiering.Error ?? _collecting.Error,
+            _tiering.Error ?? _collecting.Error ?? Fault,
             Holder.State.Released.Values.Count(release => release.Stage != ReleaseStage.HandedOver),
             _findings.UnaccountedBlocks,
+            _findings.FormerHolderBlocks,
             _findings.Warnings);
     }
 
@@ -124,6 +139,7 @@ internal sealed class TierWorker : IAsyncDisposable
         Tier.Store.Close();
         await _loops.ConfigureAwait(false);
         await _tiering.DisposeAsync().ConfigureAwait(false);
+        await _probing.DisposeAsync().ConfigureAwait(false);
         await _collecting.DisposeAsync().ConfigureAwait(false);
     }
 
@@ -174,6 +190,11 @@ internal sealed class TierWorker : IAsyncDisposable
         var findings = TierFindings.Of(inventory, tiered.Intersect(_published.Samples.All).Select(block => block.Meta), Holder.State);
         findings.LogChanges(_findings, _log);
         (_findings, _surveyed) = (findings, inventory.Own.Id);
+        if (findings.LacksObjects)
+        {
+            _probe.Suspect();
+        }
+
         inventory.Own.ThrowIfRejected();
     }
 

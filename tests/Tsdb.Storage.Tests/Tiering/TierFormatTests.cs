@@ -1,4 +1,5 @@
 using Tsdb.Model.Errors;
+using Tsdb.Model.Placement;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Tiering;
 using Tsdb.Storage.Tiering.Store;
@@ -54,10 +55,18 @@ public sealed class TierFormatTests
                 Former = [Id('7')],
             }).WithReleased([Id('2')], new BlockRelease { Successors = [Id('6')], Since = DateTimeOffset.FromUnixTimeSeconds(1_800_000_000) }).Encode(),
             bytes => TierFile.Decode(bytes, "TIER").Encode()),
+        (
+            "holder with shards",
+            new HolderFile(Id('3'), "first:/var/lib/tsdb", "a", new Dictionary<BlockId, UInt128?>())
+            {
+                Grace = TierOptions.DefaultGrace,
+                Shards = ShardSet.TryParse("0-511,600"),
+            }.Encode(),
+            bytes => HolderFile.Decode(bytes, "holder").Encode()),
     ];
 
     [Test]
-    public void Example_IsWrittenAndRead_AndIsRejectedIfAltered([Range(0, 4)] int format)
+    public void Example_IsWrittenAndRead_AndIsRejectedIfAltered([Range(0, 5)] int format)
     {
         (string name, byte[] written, Func<byte[], byte[]> readAndWrite) = Formats[format];
         byte[] example = Example($" {name}");

@@ -150,12 +150,34 @@ public sealed class TierRecoveryTests
     {
         await using TieredEngine other = await new TieredEngine(_store) { Tier = _node.Tier! with { Owner = "other:/data" } }.StartAsync();
 
+        Assert.That((await other.RecoverAsync()).Notes.Single(), Does.Contain("was running").And.Not.Contain("tsdb tier recover"));
+        _store.Advance(TimeSpan.FromMinutes(21));
         Assert.That((await other.RecoverAsync()).Notes.Single(), Does.Contain($"tsdb tier recover {_node.HolderId}"));
         RecoveryReport planned = await other.Tiering.RecoverAsync(new RecoveryRequest(_node.HolderId) { IsDryRun = true }, CancellationToken.None);
         Assert.That((planned.Adopted.Count, other.ReadAll().Length), Is.EqualTo((1, 0)));
 
         await other.RecoverAsync(_node.HolderId);
         Assert.That(other.ReadAll(), Is.EqualTo(_node.ReadAll()));
+    }
+
+    [TestCase("512-1023", "other:/data", null)]
+    [TestCase("512-1023", "", null)]
+    [TestCase("500-1023", "other:/data", "run tsdb tier recover")]
+    [TestCase(null, "other:/data", "does not record its shard group")]
+    public async Task Recover_HolderOfALostNode_IsAdvisedOnlyIfItHadShardsOfThisGroup(string? shards, string owner, string? note)
+    {
+        _node.Tier = _node.Tier! with { Role = new Role("lost") { Shards = shards is null ? null : ShardSet.TryParse(shards) } };
+        await (await _node.StartAsync()).SyncAsync();
+        await _node.DisposeAsync();
+        _store.Advance(TimeSpan.FromMinutes(21));
+        var role = new Role("restored") { Shards = ShardSet.TryParse("0-511") };
+        await using var restored = new TieredEngine(_store) { Tier = _node.Tier with { Owner = owner, Role = role } };
+        restored.Time.SetUtcNow(_store.Now);
+
+        RecoveryReport report = await (await restored.StartAsync()).RecoverAsync();
+
+        Assert.That(report.Adopted, Is.Empty);
+        Assert.That(report.Notes, note is null ? Is.Empty : Has.One.Contains(note));
     }
 
     [Test]

@@ -63,6 +63,39 @@ public sealed class TierReleaseTests
         Assert.That(_node.ReadAll(), Is.EqualTo(written));
     }
 
+    [TestCase("8 boot 1", "8 boot 1", 0, Description = "A new container")]
+    [TestCase("8 boot", "8 boot 1", 0, Description = "A new container after release 0.4.0")]
+    [TestCase("8 boot 1", "8 other 1", 2, Description = "A cloned machine")]
+    [TestCase("8 boot 1", "8 boot 12", 2, Description = "A cloned disk in place of its original")]
+    [TestCase("", "", 2, Description = "The mount is unknown")]
+    public async Task Collect_UnderAnotherHostName_DeletesOnlyOnTheSameMount(string before, string after, int kept)
+    {
+        _node.Disk.Mount = before;
+        await (await _node.StartAsync()).Tiering.Holder.PublishAsync(CancellationToken.None);
+        (_node.Disk.Mount, _node.Tier) = (after, _node.Tier! with { Owner = "renamed:/data" });
+
+        await DeleteAllAsync(await _node.StartAsync());
+
+        Assert.That((_store.Blocks.Length, _node.Status.FormerHolderBlocks), Is.EqualTo((kept, kept)));
+    }
+
+    [Test]
+    public async Task Collect_CopiedOrRevertedOnTheSameMountUnderAnotherHostName_KeepsTheBlocks([Values] bool isCopied)
+    {
+        _node.Disk.Mount = "8 boot 1";
+        await (await _node.StartAsync()).SyncAsync();
+        TierFile earlier = _node.Tiering.Holder.State;
+        await _node.SyncAsync();
+        TierLedger ledger = _node.Tiering.Holder.Ledger;
+        await _node.DisposeAsync();
+        _node.Disk.Replace("/data/TIER", (isCopied ? ledger.State with { Location = "first:/data another inode" } : earlier).Encode());
+        _node.Tier = _node.Tier! with { Owner = "renamed:/data" };
+
+        await DeleteAllAsync(await _node.StartAsync());
+
+        Assert.That(_store.Blocks, Is.EqualTo(_blocks));
+    }
+
     [Test]
     public async Task Collect_BothHaveReleased_WaitsForTheLongerGracePeriod()
     {

@@ -7,7 +7,6 @@ using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Tiering;
-using Tsdb.Storage.Tiering.Store;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Samples;
 using static Tsdb.Storage.Tests.Tiering.TieredEngine;
@@ -223,14 +222,5 @@ public sealed class TierSharingTests
         var node = new TieredEngine(store);
         node.Tier = node.Tier! with { Role = role };
         return node.StartAsync();
-    }
-
-    private sealed record Role(string Node) : ITierRole
-    {
-        public bool IsPrimary { get; init; }
-
-        public string? Removed { get; set; }
-
-        public bool IsRemoved(string node) => node == Removed;
     }
 }

@@ -39,11 +39,16 @@ public sealed class InMemoryFileSystem : IFileSystem
     /// <summary>The disk space that it reports, whatever its content. Null by default, and after a crash.</summary>
     public (long FreeBytes, long TotalBytes)? Space { get; set; }
 
+    /// <summary>The mount of every directory; empty if it is unknown.</summary>
+    public string Mount { get; set; } = "";
+
     internal Lock Gate { get; } = new();
 
     internal WindowsRules Rules { get; }
 
     (long FreeBytes, long TotalBytes)? IFileSystem.SpaceOf(string directory) => Space;
+
+    string IFileSystem.MountOf(string directory) => Mount;
 
     /// <summary>Returns the state that a crash would leave now, without file locks or hooks. This instance is not affected.</summary>
     /// <param name="survivors">Which unsynced changes survive.</param>

@@ -24,7 +24,7 @@ internal static class ClusterTable
                 Address(node, "clientAddress"),
                 Text(node, "version"),
                 node.TryGetProperty("lastHeard", out JsonElement lastSeen) ? $"{Seconds(now - lastSeen.GetDouble())} ago" : "never",
-                Text(node, "trouble"));
+                Text(node, node.TryGetProperty("trouble", out _) ? "trouble" : "tierError"));
         }
 
         return table;

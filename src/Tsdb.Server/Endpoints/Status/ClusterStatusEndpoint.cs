@@ -69,11 +69,11 @@ internal sealed class ClusterStatusEndpoint(IClusterHost cluster) : IEndpoint
     }
 
     private static ClusterNodeStatus Describe(NodeStatus node, MemberStatus? member) => new(
-        member?.Number, member?.Role, member?.Group, member is { Group: not null } ? member.IsInSync : null,
+        member?.Number, member?.Role, member?.Group, member is { Group: not null } ? member.IsInSync && node.TierError is null : null,
         NullIfEmpty(member?.Zone), member?.Leads, member?.Copies, member?.CopiesInSync,
         member is { IsDrained: true } ? true : null,
         node.ClusterAddress, NullIfEmpty(node.ClientAddress), NullIfEmpty(node.Id), NullIfEmpty(node.Version),
-        NullIfEmpty(node.Task), NullIfEmpty(node.Follows), NullIfEmpty(node.Trouble),
+        NullIfEmpty(node.Task), NullIfEmpty(node.Follows), NullIfEmpty(node.Trouble), node.TierError,
         node.Heard is { } heard ? new UnixTime(heard) : null,
         node is { Heard: not null, CompleteThrough: { } through } ? new UnixTime(through) : null,
         node.Heard is null ? null : (long)node.ClockAhead.TotalMilliseconds);
@@ -125,7 +125,7 @@ internal sealed record ShardMoveStatus(
 internal sealed record ClusterNodeStatus(
     int? Number, string? Role,
     [property: Description("The shard group of a data node.")] string? Group,
-    [property: Description("True if a data node is reachable, and holds every write that its group has acknowledged.")] bool? IsInSync,
+    [property: Description("True if a data node is reachable, and can read every write that its group has acknowledged.")] bool? IsInSync,
     string? Zone,
     [property: Description("The number of virtual shards for which it is the primary.")] int? Leads,
     [property: Description("The number of virtual shards that it stores.")] int? Copies,
@@ -133,4 +133,5 @@ internal sealed record ClusterNodeStatus(
     [property: Description("Its current activity.")] string? Task,
     [property: Description("The node that it replicates from.")] string? Follows,
     [property: Description("Why it is unreachable.")] string? Trouble,
+    [property: Description("Why it cannot read some of its tiered samples.")] string? TierError,
     UnixTime? LastHeard, UnixTime? CompleteThrough, long? ClockAheadMs);

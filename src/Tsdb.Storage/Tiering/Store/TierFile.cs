@@ -32,7 +32,7 @@ internal sealed record TierFile(TierAddress Address)
     /// <summary>The local block that is being uploaded, and its id in the tier.</summary>
     public (BlockId Block, BlockId Id)? Upload { get; init; }
 
-    /// <summary>The host, path and inode at which the holder was taken; null if release 0.3.0 did that. Elsewhere, the directory is a copy.</summary>
+    /// <summary>The host, path and inode at which the holder was last written; null if release 0.3.0 did that.</summary>
     public string? Location { get; init; }
 
     /// <summary>The grace period that was last in force.</summary>

@@ -19,12 +19,15 @@ internal sealed class TierMetrics : IDisposable
     }
 
     /// <summary>Registers the gauges, and makes the counters visible before the first request.</summary>
-    public void Observe(Func<long> cacheBytes, Func<long> pendingBlocks, Func<long> unaccountedBlocks)
+    public void Observe(Func<long> cacheBytes, Func<long> pendingBlocks, Func<long> unaccountedBlocks, Func<long> formerHolderBlocks, Func<bool> isUnreadable)
     {
         _meter.CreateObservableGauge("tier_cache_bytes", cacheBytes, description: "Bytes of tiered chunks in the cache.");
         _meter.CreateObservableGauge("tier_pending_blocks", pendingBlocks, description: "Blocks that are due for the storage tier, and still local.");
         _meter.CreateObservableGauge(
             "tier_unaccounted_blocks", unaccountedBlocks, description: "Blocks in the storage tier that no data directory has or has released.");
+        _meter.CreateObservableGauge(
+            "tier_former_holder_blocks", formerHolderBlocks, description: "Blocks in the storage tier that only holders without a running server keep.");
+        _meter.CreateObservableGauge("tier_unreadable", () => isUnreadable() ? 1 : 0, description: "1 if a tiered block was found unreadable, otherwise 0.");
         _errors.Add(0);
         Uploaded(0);
         Downloaded(0);

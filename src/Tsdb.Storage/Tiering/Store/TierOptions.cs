@@ -28,7 +28,7 @@ internal sealed record TierOptions(TierAddress Address, Func<TierAddress, IObjec
     /// <summary>Returns true if the data directory's disk can spare some more bytes.</summary>
     public Func<long, bool> HasRoomFor { get; init; } = _ => true;
 
-    /// <summary>The host and the path of the data directory. If they change, it takes a new holder.</summary>
+    /// <summary>The host and the path of the data directory.</summary>
     public string Owner { get; init; } = "";
 
     /// <summary>The node's role in its cluster; null for a single server.</summary>

@@ -24,9 +24,12 @@ internal readonly record struct TieredFile(BlockId Block, string Name, FileDiges
     public string NameOf(int part) => ObjectNames.FileOf(Block, Path.ChangeExtension(Name, part.ToString(CultureInfo.InvariantCulture)));
 
     /// <summary>Returns the name of a part that a listing of the block's directory lacks; null if it has all.</summary>
-    public string? FindMissingPart(IEnumerable<StoredObject> listed)
+    public string? FindMissingPart(IEnumerable<StoredObject> listed) => MissingParts(listed).Select(NameOf).FirstOrDefault();
+
+    /// <summary>Returns the parts that such a listing lacks.</summary>
+    public IEnumerable<int> MissingParts(IEnumerable<StoredObject> listed)
     {
         BlockId block = Block;
-        return Enumerable.Range(0, PartCount).Select(NameOf).Except(listed.Select(found => ObjectNames.FileOf(block, found.Name))).FirstOrDefault();
+        return Enumerable.Range(0, PartCount).ExceptBy(listed.Select(found => ObjectNames.FileOf(block, found.Name)), NameOf);
     }
 }
