@@ -8,15 +8,18 @@ internal static class ChunkReader
     private const byte XorEncoding = 1;
     private const byte HistogramEncoding = 2;
     private const byte FloatHistogramEncoding = 3;
+    private const byte Xor2Encoding = 4;
 
     /// <summary>Adds the samples of a chunk.</summary>
     /// <returns>An error message, or null on success. Samples before the error may have been added.</returns>
-    public static string? Read(byte encoding, ReadOnlySpan<byte> data, SampleSeries samples) => encoding switch
+    /// <exception cref="Model.Errors.DataFolderException">The encoding is not supported.</exception>
+    public static string? Read(byte encoding, ReadOnlySpan<byte> data, SampleSeries samples, string path, long offsetBytes) => encoding switch
     {
         XorEncoding => ReadFloats(data, samples) ? null : "truncated sample in the chunk",
         HistogramEncoding => new HistogramChunkReader(data, isFloat: false).Read(samples) ? null : "malformed histogram chunk",
         FloatHistogramEncoding => new HistogramChunkReader(data, isFloat: true).Read(samples) ? null : "malformed histogram chunk",
-        _ => $"unknown chunk encoding {encoding} (supported: 1 for floats, 2 and 3 for histograms)",
+        Xor2Encoding => throw NewerFormat.Error(path, offsetBytes, "an XOR2 chunk"),
+        _ => throw NewerFormat.Error(path, offsetBytes, $"a chunk of encoding {encoding}"),
     };
 
     private static bool ReadFloats(ReadOnlySpan<byte> data, SampleSeries samples)

@@ -32,7 +32,7 @@ internal static class HeadChunkFile
         int position = HeaderBytes;
         while (position < file.Length && file[position..].ContainsAnyExcept((byte)0))
         {
-            if (ReadChunk(file, ref position, head) is { } fault)
+            if (ReadChunk(path, file, ref position, head) is { } fault)
             {
                 damages.Add(path, position, fault + "; skipping the rest of the file; samples that are still in the WAL are imported");
                 return;
@@ -40,7 +40,7 @@ internal static class HeadChunkFile
         }
     }
 
-    private static string? ReadChunk(ReadOnlySpan<byte> file, ref int position, HeadSamples head)
+    private static string? ReadChunk(string path, ReadOnlySpan<byte> file, ref int position, HeadSamples head)
     {
         var reader = new FieldReader(file[position..]);
         ulong reference = reader.U64();
@@ -59,7 +59,7 @@ internal static class HeadChunkFile
         if (isOutOfOrder || lastMs >= head.EarliestMs)
         {
             SampleSeries samples = isOutOfOrder ? series.OutOfOrder : series.InOrder;
-            if (ChunkReader.Read((byte)(encoding & ~OutOfOrderFlag), data, samples) is { } fault)
+            if (ChunkReader.Read((byte)(encoding & ~OutOfOrderFlag), data, samples, path, position) is { } fault)
             {
                 return fault;
             }

@@ -72,7 +72,7 @@ internal static class HeadReader
             string path = paths[i];
             segments.Read(path, isLast: i == paths.Count - 1, (record, offset) =>
             {
-                if (records.Take(record, isOutOfOrder) is { } fault)
+                if (records.Take(record, isOutOfOrder, path, offset) is { } fault)
                 {
                     damages.Add(path, offset, fault + "; skipping the rest of the record");
                 }

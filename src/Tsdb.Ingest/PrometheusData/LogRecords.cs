@@ -32,7 +32,8 @@ internal sealed class LogRecords(HeadSamples head)
     }
 
     /// <summary>Decodes a record; returns an error message, or null on success. Data before the error is kept.</summary>
-    public string? Take(ReadOnlySpan<byte> record, bool isOutOfOrder)
+    /// <exception cref="Model.Errors.DataFolderException">The type is not supported.</exception>
+    public string? Take(ReadOnlySpan<byte> record, bool isOutOfOrder, string path, long offsetBytes)
     {
         var reader = new FieldReader(record);
         var type = (RecordType)reader.Byte();
@@ -52,7 +53,7 @@ internal sealed class LogRecords(HeadSamples head)
             case RecordType.Exemplars or RecordType.MappedChunks or RecordType.Metadata or RecordType.EarliestTime:
                 return null;
             default:
-                return $"unknown record type {(byte)type}";
+                return record.IsEmpty ? "empty record" : throw NewerFormat.Error(path, offsetBytes, $"a WAL record of type {(byte)type}");
         }
 
         return reader.IsBad ? $"malformed record of type {(byte)type}" : null;

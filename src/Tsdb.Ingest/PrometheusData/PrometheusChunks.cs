@@ -95,7 +95,7 @@ internal sealed class PrometheusChunks : IDisposable
         }
 
         int before = samples.Count;
-        string? fault = ChunkReader.Read(chunk[0], chunk[1..], samples);
+        string? fault = ChunkReader.Read(chunk[0], chunk[1..], samples, file.Path, offset);
         if (fault is not null)
         {
             samples.RemoveFrom(before, long.MaxValue, []);

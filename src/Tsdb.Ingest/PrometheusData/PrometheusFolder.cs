@@ -43,7 +43,7 @@ public sealed class PrometheusFolder : IDisposable
     /// <param name="folder">The <c>--storage.tsdb.path</c> directory, or a snapshot.</param>
     /// <param name="damages">Collects corruption.</param>
     /// <param name="cancellationToken">Cancels opening.</param>
-    /// <exception cref="DataFolderException">It is not a Prometheus data directory, or a running Prometheus has it open.</exception>
+    /// <exception cref="DataFolderException">It is not a Prometheus data directory, a running Prometheus has it open, or its format is too new.</exception>
     /// <exception cref="CorruptionException">Data is corrupt and strict mode is enabled.</exception>
     public static PrometheusFolder Open(IFileSystem files, string folder, DamageLog damages, CancellationToken cancellationToken)
     {
@@ -74,6 +74,7 @@ public sealed class PrometheusFolder : IDisposable
 
     /// <summary>Advances to the next series that has samples; returns false at the end.</summary>
     /// <exception cref="CorruptionException">Data is corrupt and strict mode is enabled.</exception>
+    /// <exception cref="DataFolderException">A chunk has an encoding that is not supported.</exception>
     public bool MoveNext()
     {
         do

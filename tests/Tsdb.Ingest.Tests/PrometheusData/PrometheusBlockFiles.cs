@@ -8,7 +8,7 @@ using Tsdb.Testing.Files;
 namespace Tsdb.Ingest.Tests.PrometheusData;
 
 /// <summary>Writes a small block as Prometheus 3 does, as far as it is read: an index of version 2, and a file of chunks for each few series.</summary>
-internal sealed class PrometheusBlockFiles
+internal sealed class PrometheusBlockFiles(byte encoding)
 {
     /// <summary>Samples of each series.</summary>
     public const int SamplesPerSeries = 3;
@@ -20,7 +20,8 @@ internal sealed class PrometheusBlockFiles
     private readonly HighBitWriter _bits = new();
 
     /// <summary>Writes a block of series <c>m{i="000"}</c>, <c>m{i="001"}</c> and so on, whose values are their number.</summary>
-    public static void Write(InMemoryFileSystem disk, string folder, int seriesCount) => new PrometheusBlockFiles().WriteAll(disk, folder, seriesCount);
+    public static void Write(InMemoryFileSystem disk, string folder, int seriesCount, byte encoding = 1) =>
+        new PrometheusBlockFiles(encoding).WriteAll(disk, folder, seriesCount);
 
     private void WriteAll(InMemoryFileSystem disk, string folder, int seriesCount)
     {
@@ -62,7 +63,7 @@ internal sealed class PrometheusBlockFiles
             {
                 places[i] = ((ulong)file << 32) | (uint)bytes.Count;
                 byte[] data = XorChunk.Encode([0, 1, 2], [i, i, i], _bits).ToArray();
-                byte[] chunk = [1, .. data];
+                byte[] chunk = [encoding, .. data];
                 bytes.AddRange([.. Uvarint((ulong)data.Length), .. chunk, .. Crc(chunk)]);
             }
 
@@ -81,7 +82,7 @@ internal sealed class PrometheusBlockFiles
 
     private static byte[] Text(string text) => [.. Uvarint((ulong)text.Length), .. System.Text.Encoding.UTF8.GetBytes(text)];
 
-    private static byte[] Crc(byte[] bytes) => U32((int)Castagnoli.Compute(bytes));
+    public static byte[] Crc(byte[] bytes) => U32((int)Castagnoli.Compute(bytes));
 
     private static byte[] Uvarint(ulong value)
     {
