@@ -6,7 +6,7 @@ namespace Tsdb.Monitoring.Configuration;
 /// <summary>Prints a configuration for readers: without the values that were read as secrets, and without those in URLs and their parameters.</summary>
 internal static class ConfigText
 {
-    public static string Of(PrometheusConfig config) => YamlWriter.Write(Redact(config.Root, key: ""));
+    public static string Of(PrometheusConfig config) => YamlWriter.Write(Redact(EffectiveConfig.Of(config), key: ""));
 
     // The key is that of the node, or of the list that contains it.
     private static YamlNode Redact(YamlNode node, string key) => node switch

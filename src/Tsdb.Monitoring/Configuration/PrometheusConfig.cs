@@ -11,14 +11,13 @@ namespace Tsdb.Monitoring.Configuration;
 /// <summary>The content of one Prometheus configuration file, without the files that it names. Immutable.</summary>
 internal sealed partial class PrometheusConfig
 {
-    private readonly ScrapeSettings _global;
     private readonly string _globalFingerprint;
 
     private PrometheusConfig(YamlMap root, ConfigSource source, ScrapeSettings defaults, bool appliesRetention)
     {
         Root = root.Self.Node;
         _globalFingerprint = root["global"].Node.Fingerprint();
-        (_global, EvaluationInterval, QueryOffset, ExternalLabels) = root["global"].Map(global =>
+        (Global, EvaluationInterval, QueryOffset, ExternalLabels) = root["global"].Map(global =>
         {
             WarnOfUnused(global, source, "query_log_file", "scrape_failure_log_file");
             return (
@@ -42,6 +41,9 @@ internal sealed partial class PrometheusConfig
 
     /// <summary>The document, whose secrets are marked.</summary>
     public YamlNode Root { get; }
+
+    /// <summary>What jobs inherit.</summary>
+    public ScrapeSettings Global { get; }
 
     public TimeSpan EvaluationInterval { get; }
 
@@ -88,7 +90,7 @@ internal sealed partial class PrometheusConfig
 
     /// <summary>Reads a list of jobs, with this file's global defaults.</summary>
     public ScrapeConfig[] ReadJobs(YamlValue list, ConfigSource source) =>
-        list.List(job => job.IsNull ? throw job.Error("the job is empty") : job.Map(map => new ScrapeConfig(map, _global, _globalFingerprint, source)));
+        list.List(job => job.IsNull ? throw job.Error("the job is empty") : job.Map(map => new ScrapeConfig(map, Global, _globalFingerprint, source)));
 
     private static (TimeSpan, long) ReadRetention(YamlMap storage, ConfigSource source)
     {

@@ -30,8 +30,7 @@ internal sealed class ScrapeConfig
         (MetricsPath, Scheme) = (map["metrics_path"].Text() ?? "/metrics", map["scheme"].Text() ?? "http");
         IsCompressed = map["enable_compression"].Flag() ?? true;
         Fallback = map["fallback_scrape_protocol"] is { Node.Text: not "", IsNull: false } fallback ? ScrapeProtocol.Read(fallback) : null;
-        bool prefersProtobuf = Settings.ScrapesNativeHistograms || Settings.KeepsStartTimes;
-        Accept = ScrapeProtocol.AcceptHeaderOf(Settings.Protocols ?? [.. ScrapeProtocol.All.Skip(prefersProtobuf ? 0 : 1)], Settings.Escaping);
+        Accept = ScrapeProtocol.AcceptHeaderOf(Settings.OfferedProtocols, Settings.Escaping);
         BucketLimit = map["native_histogram_bucket_limit"].Count() ?? 0;
         MaxHistogramSchema = map["native_histogram_min_bucket_factor"].Number() is > 1 and double factor
             ? (int)Math.Clamp(Math.Floor(-Math.Log2(Math.Log2(factor))), MinSchema, MaxSchema)

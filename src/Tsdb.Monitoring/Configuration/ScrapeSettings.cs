@@ -14,6 +14,9 @@ internal sealed record ScrapeSettings
     /// <summary>The protocols in order of preference; null for the default.</summary>
     public IReadOnlyList<ScrapeProtocol>? Protocols { get; private init; }
 
+    /// <summary>The protocols that a scrape asks for.</summary>
+    public IReadOnlyList<ScrapeProtocol> OfferedProtocols => Protocols ?? [.. ScrapeProtocol.All.Skip(ScrapesNativeHistograms || KeepsStartTimes ? 0 : 1)];
+
     public long BodySizeLimit { get; private init; }
 
     public long SampleLimit { get; private init; }
