@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.IO.Compression;
-using System.Net.Sockets;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.ResponseCompression;
 using Microsoft.Extensions.Configuration.Memory;
@@ -24,7 +23,6 @@ using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
 using Tsdb.Embedded.Configuration;
-using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Query;
 using Tsdb.Server.Access.Guarding;
@@ -45,6 +43,7 @@ using Tsdb.Server.Hosting;
 using Tsdb.Server.Monitoring;
 using Tsdb.Server.Push;
 using Tsdb.Server.Reads;
+using Tsdb.Server.Reloading;
 using Tsdb.Server.Ruler;
 using Tsdb.Server.Telemetry;
 using Tsdb.Server.Tenants;
@@ -83,24 +82,25 @@ internal static class ServerApplication
     {
         string expected = Path.GetFullPath(options.DataDirectory);
         options = options with { DataDirectory = DataDirectoryResolver.Find(options.DataDirectory, Environment.CurrentDirectory, AppContext.BaseDirectory) };
-        bool hasMemberFlags = options.Cluster.IsMember;
+        TextWriter errors = Console.Error; // opened now, while there are descriptors
         try
         {
-            PrometheusDirectory.Reject(PhysicalFileSystem.Instance, options.DataDirectory); // a cluster node writes before the database opens
-            if (StoredMembership.IsRelevant(options, PhysicalFileSystem.Instance))
-            {
-                options = options with { Cluster = StoredMembership.Apply(options, PhysicalFileSystem.Instance) };
-            }
+            return await ServeAsync(options, expected, configFile, adjust);
         }
-        catch (TsdbException error) when (error is CorruptionException or DataFolderException)
+        catch (Exception error) when (StartupFailure.IsExpected(error))
         {
-            await Console.Error.WriteLineAsync(error.Message);
+            await errors.WriteLineAsync(StartupFailure.Of(error, options));
             return 1;
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+    }
+
+    private static async Task<int?> ServeAsync(ServerOptions options, string expected, SettingFile? configFile, Action<IServiceCollection>? adjust)
+    {
+        bool hasMemberFlags = options.Cluster.IsMember;
+        PrometheusDirectory.Reject(PhysicalFileSystem.Instance, options.DataDirectory); // a cluster node writes before the database opens
+        if (StoredMembership.IsRelevant(options, PhysicalFileSystem.Instance))
         {
-            await Console.Error.WriteLineAsync(CannotOpen(options, error));
-            return 1;
+            options = options with { Cluster = StoredMembership.Apply(options, PhysicalFileSystem.Instance) };
         }
 
         await using WebApplication application = Create(options, configFile, adjust);
@@ -139,23 +139,6 @@ internal static class ServerApplication
         {
             // Stopped during startup; the cause is reported below.
         }
-        catch (TsdbException error)
-        {
-            await Console.Error.WriteLineAsync(error.Message);
-            return 1;
-        }
-        catch (Exception error) when (IsDenied(error) && error.Message.Contains(options.DataDirectory, StringComparison.Ordinal))
-        {
-            await Console.Error.WriteLineAsync(CannotOpen(options, error));
-            return 1;
-        }
-        catch (Exception error) when (error is IOException or SocketException or UnauthorizedAccessException)
-        {
-            string addresses = string.Join(", ", options.Listen.Select(address => address.Text));
-            await Console.Error.WriteLineAsync(
-                $"The server cannot listen on {addresses}: {error.Message.TrimEnd('.')}. Choose another address with {Settings.Listen.Option}.");
-            return 1;
-        }
 
         if (cluster is { MustRestart: true })
         {
@@ -167,16 +150,7 @@ internal static class ServerApplication
             return 0;
         }
 
-        if (failure is TsdbException and not DataFolderException and not CorruptionException)
-        {
-            await Console.Error.WriteLineAsync(failure.Message);
-            return 1;
-        }
-
-        await Console.Error.WriteLineAsync(failure is IOException or UnauthorizedAccessException && !Directory.Exists(options.DataDirectory)
-            ? $"Cannot create the data directory {options.DataDirectory}: {failure.Message.TrimEnd('.')}. "
-                + $"Choose another with {StorageSettings.DataDirectory.Option}."
-            : CannotOpen(options, failure));
+        await Console.Error.WriteLineAsync(StartupFailure.OfDatabase(failure, options.DataDirectory));
         return 1;
     }
 
@@ -251,11 +225,6 @@ internal static class ServerApplication
         RoutePolicy.RequireForAll(application);
     }
 
-    private static string CannotOpen(ServerOptions options, Exception error) => $"Cannot open the data directory {options.DataDirectory}: {error.Message}"
-        + (IsDenied(error) ? " Its files must be owned by the user that runs the server, also after a restore with sudo." : "");
-
-    private static bool IsDenied(Exception error) => error is UnauthorizedAccessException or IOException { InnerException: UnauthorizedAccessException };
-
     private static void WarnIfFewConnections(ILogger logger, long wanted)
     {
         if (OpenFileLimit.Read() is { } files && OpenFileLimit.ConnectionsOf(files, wanted) is var connections && connections < wanted)
@@ -276,6 +245,12 @@ internal static class ServerApplication
         services.AddSingleton<MetricReads>().AddSingleton<ReadsKeeper>();
         services.AddHostedService(provider => provider.GetRequiredService<ReadsKeeper>()); // stopped after everything that reads
         services.AddCluster(options); // registered later, so stopped earlier: other nodes read the database
+        if (options.Web is not null)
+        {
+            services.AddSingleton<WebConfigReloader>().AddHostedService(provider => provider.GetRequiredService<WebConfigReloader>());
+        }
+
+        services.AddHostedService<HangUpListener>(); // before the configuration is loaded, so that no change is missed
         services.AddMonitoring(options);
         services.AddSingleton<NodeFanOut>();
         services.AddSingleton<HomeState>().AddSingleton<GroupUpgradeService>();

@@ -68,7 +68,7 @@ public sealed class DirectoryLayeringTests
         ["Tsdb.Server"] =
         [
             "Configuration", "Transport", "Access/Registering", "Tenants", "Reads",
-            "Clustering/Forwarding", "Clustering", "Hosting", "Upgrade", "ContinuousQueries", "Push", "Ruler", "Monitoring", "Access/Guarding",
+            "Clustering/Forwarding", "Clustering", "Hosting", "Upgrade", "ContinuousQueries", "Push", "Ruler", "Monitoring", "Access/Guarding", "Reloading",
             "Endpoints/Documentation", "Endpoints/Otlp", "Endpoints/Influx", "Endpoints/Influx3/Tables", "Endpoints/Influx3",
             "Endpoints/Status", "Endpoints/Admin", "Endpoints/Operations", "Endpoints/Import", "Endpoints/Monitoring",
             "Telemetry", TypeUse.Root,

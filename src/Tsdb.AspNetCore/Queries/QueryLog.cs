@@ -35,9 +35,23 @@ internal sealed partial class QueryLog : IDisposable
         _files = files;
         _path = path;
         _logger = logger;
-        if (path.Length > 0)
+        Reopen();
+    }
+
+    /// <summary>Continues in the file that now has the log's path, as after logrotate.</summary>
+    /// <exception cref="IOException">The file cannot be opened.</exception>
+    public void Reopen()
+    {
+        if (_path.Length == 0)
         {
-            _file = files.FileExists(path) ? files.OpenForWriting(path) : files.CreateFile(path);
+            return;
+        }
+
+        lock (_gate)
+        {
+            _file?.Dispose();
+            _file = null;
+            _file = _files.FileExists(_path) ? _files.OpenForWriting(_path) : _files.CreateFile(_path);
             _lengthBytes = _file.LengthBytes;
         }
     }

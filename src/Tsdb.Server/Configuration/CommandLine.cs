@@ -79,14 +79,7 @@ internal sealed class CommandLine
                     await errors.WriteLineAsync(warning);
                 }
 
-                List<SettingLayer> layers = Layers(parsed, file, environment);
-                if (prometheus.HasFlags || Program.IsPrometheus)
-                {
-                    return await serve(prometheus.Read(layers, Program.IsDebian), file);
-                }
-
-                var options = ServerOptions.Read(layers);
-                return await serve(options.Monitoring.ConfigPath is null ? options : PrometheusFile.Apply(options), file);
+                return await serve(prometheus.Read(Layers(parsed, file, environment), Program), file);
             }
             catch (SettingException error)
             {
@@ -102,6 +95,11 @@ internal sealed class CommandLine
     private static string UnknownArgumentMessage(string argument)
     {
         string name = argument.Split('=')[0];
+        if (name.Contains('.', StringComparison.Ordinal) && name.StartsWith('-') && PrometheusFlags.Resembling(name.TrimStart('-')) is { } flag)
+        {
+            return $"Unknown option {name}. Did you mean --{flag.Name}?";
+        }
+
         return name.StartsWith('-')
             ? $"Unknown option {name}. {SettingNames.Suggestion(name, setting => setting.Option)}"
             : $"Unexpected argument \"{argument}\". See --help.";

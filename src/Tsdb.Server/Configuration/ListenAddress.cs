@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Tsdb.Server.Configuration;
@@ -28,9 +29,15 @@ internal sealed record ListenAddress(string Text, IPAddress? Address, int Port, 
         }
 
         int port = Port == 0 ? 0 : Port + 1;
-        string host = Address is null ? $"localhost:{port}" : new IPEndPoint(Address, port).ToString();
-        return this with { Text = (IsHttps ? "https://" : "http://") + host, Port = port };
+        return this with { Text = UrlAt(port, IsHttps), Port = port };
     }
+
+    /// <summary>Returns a URL with the host of this TCP address.</summary>
+    public string UrlAt(int port, bool isHttps) =>
+        (isHttps ? "https://" : "http://") + (Address is null ? $"localhost:{port}" : new IPEndPoint(Address, port).ToString());
+
+    /// <summary>Returns the address to bind. <c>[::]</c> stands for all addresses, also on a kernel without IPv6.</summary>
+    public static IPAddress Bindable(IPAddress address) => address.Equals(IPAddress.IPv6Any) && !Socket.OSSupportsIPv6 ? IPAddress.Any : address;
 
     /// <summary>Reads <c>http://host:port</c>, or https, with an IP address, <c>localhost</c> or <c>*</c> as host, or <c>http://unix:/path</c>.</summary>
     public static bool TryParse(string text, [MaybeNullWhen(false)] out ListenAddress address)
@@ -81,7 +88,7 @@ internal sealed record ListenAddress(string Text, IPAddress? Address, int Port, 
         else
         {
             // A dynamic port cannot be bound on both loopback addresses, so localhost with port 0 is IPv4 only.
-            kestrel.Listen(Address ?? IPAddress.Loopback, Port, configure);
+            kestrel.Listen(Bindable(Address ?? IPAddress.Loopback), Port, configure);
         }
     }
 }

@@ -36,6 +36,13 @@ internal static class MonitoringSettings
     public static Setting<bool> LocalReload { get; } = SettingTypes.Flag(
         "Prometheus:LocalReload", false, "Allow `POST /-/reload` from this machine without a token, as a sidecar sends it.");
 
+    public static Setting<bool> AlsoListen { get; } = SettingTypes.Flag(
+        "Prometheus:AlsoListen", false, "With the flags of Prometheus, add port 9090 if a variable or file sets `Listen` to port 9201. On in the image.");
+
+    public static Setting<bool> OpenAccess { get; } = SettingTypes.Flag(
+        "Prometheus:OpenAccess", false,
+        "Allow anonymous reads with the flags of Prometheus, and writes if one enables a receiver. Any other access setting turns this off.");
+
     public static Setting<bool> NativeHistograms { get; } = SettingTypes.Flag(
         "Scrape:NativeHistograms", false, "Default of `scrape_native_histograms` in the file.");
 
@@ -77,8 +84,8 @@ internal static class MonitoringSettings
     /// <summary>All of them, in <c>--help</c> order.</summary>
     public static IReadOnlyList<Setting> All { get; } =
     [
-        Config, Tenant, ReloadInterval, ExpandEnv, Ignore, ApplyRetention, LocalReload, NativeHistograms, ExtraMetrics, KeepStartTimes, MaxBodyBytes, Partial,
-        CatchUp, CatchUpDelay, OutageTolerance, ResendDelay, RulesApi, AlertmanagerUrl, ExternalUrl,
+        Config, Tenant, ReloadInterval, ExpandEnv, Ignore, ApplyRetention, LocalReload, AlsoListen, OpenAccess, NativeHistograms, ExtraMetrics, KeepStartTimes,
+        MaxBodyBytes, Partial, CatchUp, CatchUpDelay, OutageTolerance, ResendDelay, RulesApi, AlertmanagerUrl, ExternalUrl,
     ];
 
     private static Setting<string?> Optional(string key, string valueName, string range, string description, bool isRepeatable = false) =>

@@ -7,10 +7,15 @@ namespace Tsdb.Server.Configuration;
 /// <summary>Translates the flags of Prometheus on a command line into settings, by the table <see cref="PrometheusFlags"/>. Used by one thread.</summary>
 internal sealed class PrometheusCommandLine
 {
+    private const int Port = 9090;
+    private const string DefaultFile = "prometheus.yml";
+    private const string DefaultOrigin = "the default of Prometheus";
+
     private readonly List<(PrometheusFlag Flag, string Value)> _given = [];
     private readonly List<string> _others = [];
     private readonly Dictionary<Setting, (List<string> Values, string Source)> _settings = [];
     private readonly List<string> _notes = [];
+    private readonly List<(string Source, AccessRights Rights)> _grants = [];
     private string _source = ""; // the flag that is being applied
 
     /// <summary>Separates the flags of Prometheus from the other arguments.</summary>
@@ -22,7 +27,7 @@ internal sealed class PrometheusCommandLine
             string[] parts = argument.Split('=', 2);
             if (PrometheusFlags.All.FirstOrDefault(flag => parts[0] == $"--{flag.Name}" || (flag.IsSwitch && argument == $"--no-{flag.Name}")) is not { } known)
             {
-                _others.Add(argument);
+                TakeUnknown(argument, rest);
                 continue;
             }
 
@@ -39,25 +44,27 @@ internal sealed class PrometheusCommandLine
     /// <summary>The arguments that are not flags of Prometheus.</summary>
     public IReadOnlyList<string> Others => _others;
 
-    public bool HasFlags => _given.Count > 0;
-
     public LogLevel? LogLevel { get; set; }
 
     public bool LogsJson { get; set; }
 
     /// <summary>True if the web configuration has TLS, so that the server must not listen without it.</summary>
-    public bool RequiresTls { get; set; }
+    public bool RequiresTls => Web?.Tls is not null;
 
-    /// <summary>The position of the web configuration's users, if the server must not serve anonymous requests; otherwise null.</summary>
-    public string? RequiredUsers { get; set; }
+    /// <summary>The web configuration; null if there is none.</summary>
+    public PrometheusWebConfig? Web { get; set; }
+
+    private bool HasUsers => Web?.Users.Count > 0;
+
+    private AccessRights Granted => _grants.Aggregate(AccessRights.Read, (all, grant) => all | grant.Rights);
 
     /// <summary>Reads all settings. Prometheus' defaults have the lowest precedence, and its flags yield only to the server's own.</summary>
     /// <param name="layers">The other sources; the last is the server's own command line.</param>
-    /// <param name="isDebian">True for the default paths of Debian's build.</param>
+    /// <param name="program">How the server was called.</param>
     /// <exception cref="SettingException">A flag is rejected, or a setting is invalid.</exception>
-    public ServerOptions Read(IReadOnlyList<SettingLayer> layers, bool isDebian)
+    public ServerOptions Read(IReadOnlyList<SettingLayer> layers, ProgramName program)
     {
-        foreach (PrometheusFlag flag in PrometheusFlags.All)
+        foreach (PrometheusFlag flag in PrometheusFlags.All.Union(_given.Select(given => given.Flag)))
         {
             foreach ((_, string value) in _given.Where(given => given.Flag == flag))
             {
@@ -72,18 +79,14 @@ internal sealed class PrometheusCommandLine
             }
         }
 
-        _notes.AddRange(
-            from entry in _settings
-            where layers[^1].TryGet(entry.Key.Key, out _)
-            select $"{entry.Value.Source} is ignored: {entry.Key.Option} takes precedence");
-        IEnumerable<SettingLayer> flags = _settings.Select(entry => SettingLayer.Of([(entry.Key.Key, entry.Value.Values)], $"from {entry.Value.Source}"));
-        ServerOptions options = PrometheusFile.Apply(ServerOptions.Read([Defaults(isDebian), .. layers.SkipLast(1), .. flags, layers[^1]]));
-        RequireWebConfig(options);
-        if (options.Storage is { Retention: null, RetentionBytes: null } && !new SettingReader(options.Layers).IsSet(StorageSettings.Retention))
-        {
-            _notes.Add("No retention is set, so samples are kept forever, whereas Prometheus deletes them after 15d. Set --storage.tsdb.retention.time");
-        }
-
+        // The log flags also suit a server that has no configuration of Prometheus.
+        var own = new SettingReader(layers);
+        bool hasConfig = own.Get(MonitoringSettings.Config) is not null;
+        bool replacesPrometheus = program.IsPrometheus || _given.Any(given => !given.Flag.Name.StartsWith("log.", StringComparison.Ordinal))
+            || (_given.Count > 0 && (own.IsSet(MonitoringSettings.Config) || File.Exists(DefaultFile)));
+        ServerOptions options = replacesPrometheus ? ReadAsPrometheus(layers, own, program.IsDebian)
+            : hasConfig ? PrometheusFile.Apply(ServerOptions.Read(layers))
+            : ServerOptions.Read(layers);
         return options with { LogLevel = LogLevel, LogsJson = LogsJson, Notes = [.. _notes.Distinct()] };
     }
 
@@ -125,15 +128,69 @@ internal sealed class PrometheusCommandLine
     /// <summary>Logs a sentence whose subject is the current flag.</summary>
     public void Note(string predicate) => _notes.Add($"{_source} {predicate}");
 
-    private SettingLayer Defaults(bool isDebian) => SettingLayer.Of(
+    /// <summary>Records that the current flag opens an API of Prometheus to its clients.</summary>
+    public void Grant(AccessRights rights) => _grants.Add((_source, rights));
+
+    private void TakeUnknown(string argument, Queue<string> rest)
+    {
+        string[] parts = argument.Split('=', 2);
+        int dashes = parts[0].StartsWith("--no-", StringComparison.Ordinal) ? "--no-".Length : "--".Length;
+        if (!argument.StartsWith("--", StringComparison.Ordinal) || PrometheusFlags.Newer(parts[0][dashes..]) is not { } newer)
+        {
+            _others.Add(argument);
+            return;
+        }
+
+        // Neither program has positional arguments, so a word that follows is the flag's value.
+        _given.Add((newer, parts is [_, var attached] ? attached : rest.TryPeek(out string? next) && !next.StartsWith('-') ? rest.Dequeue() : ""));
+    }
+
+    private ServerOptions ReadAsPrometheus(IReadOnlyList<SettingLayer> layers, SettingReader own, bool isDebian)
+    {
+        bool isOpen = !HasUsers && own.Get(MonitoringSettings.OpenAccess) && !own.IsSet(AccessSettings.Anonymous) && !own.IsSet(Settings.AllowAnonymous)
+            && !own.IsSet(AccessSettings.StaticTokens) && !own.IsSet(ProviderSettings.Authority);
+        string anonymous = HasUsers ? "none" : !isOpen ? "auto" : Granted.HasFlag(AccessRights.Write) ? "write" : "read";
+        _notes.AddRange(
+            from grant in _grants
+            where !HasUsers && !(isOpen && grant.Rights == AccessRights.Write)
+            select $"{grant.Source} is ignored: the API is always served, to callers with the permission for it");
+        _notes.AddRange(
+            from entry in _settings
+            where layers[^1].TryGet(entry.Key.Key, out _)
+            select $"{entry.Value.Source} is ignored: {entry.Key.Option} takes precedence");
+        IEnumerable<SettingLayer> flags = _settings.Select(entry => SettingLayer.Of([(entry.Key.Key, entry.Value.Values)], $"from {entry.Value.Source}"));
+        ServerOptions options = PrometheusFile.Apply(
+            ServerOptions.Read([Defaults(isDebian, anonymous), .. layers.SkipLast(1), .. BothPorts(own), .. flags, layers[^1]]));
+        RequireWebConfig(options);
+        if (options.Storage is { Retention: null, RetentionBytes: null } && !new SettingReader(options.Layers).IsSet(StorageSettings.Retention))
+        {
+            _notes.Add("No retention is set, so samples are kept forever, whereas Prometheus deletes them after 15d. Set --storage.tsdb.retention.time");
+        }
+
+        return options with { Web = Web, UserRights = Granted };
+    }
+
+    private SettingLayer Defaults(bool isDebian, string anonymous) => SettingLayer.Of(
         [
-            (MonitoringSettings.Config.Key, [isDebian ? "/etc/prometheus/prometheus.yml" : "prometheus.yml"]),
+            (MonitoringSettings.Config.Key, [isDebian ? $"/etc/prometheus/{DefaultFile}" : DefaultFile]),
             (StorageSettings.DataDirectory.Key, [isDebian ? "/var/lib/prometheus/metrics2" : "data"]),
-            (Settings.Listen.Key, [PrometheusFlags.ListenUrl(this, ":9090")]),
+            (Settings.Listen.Key, [PrometheusFlags.ListenUrl(this, $":{Port}")]),
             (OtlpSettings.Listen.Key, ["none"]), // a collector on the same host may own these ports
             (MonitoringSettings.ApplyRetention.Key, ["true"]),
+            (AccessSettings.Anonymous.Key, [anonymous]),
         ],
-        "the default of Prometheus");
+        DefaultOrigin);
+
+    // The image's variables set the server's own port, on which its users rely, while a deployment of Prometheus probes 9090.
+    private IEnumerable<SettingLayer> BothPorts(SettingReader own)
+    {
+        if (own.Get(MonitoringSettings.AlsoListen) && own.IsSet(Settings.Listen) && own.GetAll(Settings.Listen) is [var address]
+            && address.Port == Settings.Listen.Default.Port)
+        {
+            bool isHttps = RequiresTls || address.IsHttps;
+            yield return SettingLayer.Of([(Settings.Listen.Key, [address.UrlAt(Port, isHttps), address.UrlAt(address.Port, isHttps)])], DefaultOrigin);
+        }
+    }
 
     // Other sources may have overridden what the web configuration asks for.
     private void RequireWebConfig(ServerOptions options)
@@ -143,11 +200,11 @@ internal sealed class PrometheusCommandLine
             throw new SettingException($"--web.config.file asks for TLS, but {Settings.Listen.Key} is {plain.Text}. Use https://.");
         }
 
-        if (RequiredUsers is not null && options.Anonymous != AccessRights.None)
+        if (HasUsers && options.Anonymous != AccessRights.None)
         {
             throw new SettingException(
-                $"{RequiredUsers} Give the clients access tokens, which they can send as passwords, and require them with " +
-                $"{AccessSettings.Anonymous.Option} none or {AccessSettings.Anonymous.Variable}=none.");
+                $"{Web!.UsersPosition}every client needs a password, but {AccessSettings.Anonymous.Key} ({AccessSettings.Anonymous.Option}) " +
+                "allows requests without one. Remove that setting.");
         }
     }
 }

@@ -6,6 +6,7 @@ using Tsdb.AspNetCore.Configuration;
 using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Time;
 using Tsdb.Monitoring.Configuration;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Configuration;
 
@@ -13,7 +14,6 @@ namespace Tsdb.Server.Configuration;
 internal static partial class PrometheusFlags
 {
     private const string AlwaysOn = "this is always on";
-    private const string ByPermission = "the API is always served, to callers with the permission for it";
     private const string OwnEngine = "the storage engine has its own settings";
     private const string OwnPages = "the server has its own web UI, and no console templates";
     private const string NoBlocks = "the storage engine writes no blocks that a Thanos sidecar could upload";
@@ -39,14 +39,15 @@ internal static partial class PrometheusFlags
         new("log.format", (line, value) =>
             line.LogsJson = value is "json" or "logfmt" ? value == "json" : throw new FormatException("expected logfmt or json")),
 
-        new("web.config.file", PrometheusWebConfig.Apply),
+        new("web.config.file", ReadWebConfig),
         new("web.listen-address", (line, value) => line.Add(Settings.Listen, ListenUrl(line, value))) { IsRepeatable = true },
         new("web.external-url", SetExternalUrl),
         Map("web.route-prefix", HttpSettings.PathPrefix, value => value.Length == 0 ? null : "/" + value.Trim('/')),
         Map("web.max-connections", HttpSettings.MaxConnections, Integer),
         new("web.cors.origin", SetOrigin),
         Switch(Map("web.enable-lifecycle", MonitoringSettings.LocalReload)),
-        .. Ignore(ByPermission, "web.enable-admin-api", "web.enable-remote-write-receiver", "web.enable-otlp-receiver").Select(Switch),
+        .. Grant(AccessRights.Admin, "web.enable-admin-api").Select(Switch),
+        .. Grant(AccessRights.Write, "web.enable-remote-write-receiver", "web.enable-otlp-receiver").Select(Switch),
         .. Ignore("both versions are accepted", "web.remote-write-receiver.accepted-protobuf-messages").Select(flag => flag with { IsRepeatable = true }),
         .. Ignore(OwnPages, "web.console.templates", "web.console.libraries", "web.user-assets", "web.local-assets", "web.page-title"),
         .. Ignore("the server has its own limits for connections", "web.read-timeout", "web.max-notifications-subscribers"),
@@ -104,18 +105,32 @@ internal static partial class PrometheusFlags
         .. Ignore(
             AlwaysOn, "exemplar-storage", "expand-external-labels", "promql-at-modifier", "promql-negative-offset", "no-default-scrape-port", "utf8-names",
             "ooo-native-histograms", "otlp-deltatocumulative"),
-        .. Ignore(ByPermission, "remote-write-receiver", "otlp-write-receiver"),
+        .. Grant(AccessRights.Write, "remote-write-receiver", "otlp-write-receiver"),
         .. Ignore(OwnEngine, "memory-snapshot-on-shutdown", "metadata-wal-records", "delayed-compaction", "use-uncached-io"),
         .. Ignore(NoGo, "auto-gomaxprocs", "auto-gomemlimit"),
         .. Reject(NoAgent, "agent"),
     ];
+
+    /// <summary>Returns a row that ignores an unknown flag of a newer release; null if the name is more likely a mistake.</summary>
+    public static PrometheusFlag? Newer(string name)
+    {
+        bool isInKnownSection = name.Split('.') is [var section, [_, ..], ..] && All.Any(flag => flag.Name.Split('.')[0] == section);
+        return isInKnownSection && Resembling(name) is null && SettingNames.Find(name) is null && !UnsafeToIgnore().IsMatch(name)
+            ? Ignore("the server does not know this flag", name).Single() with { IsRepeatable = true }
+            : null;
+    }
+
+    /// <summary>Returns the flag of which a name is a misspelled, shortened or reordered form; null if there is none.</summary>
+    public static PrometheusFlag? Resembling(string name) => All
+        .Where(flag => SettingNames.IsMistakeFor(name, flag.Name))
+        .MinBy(flag => Math.Abs(flag.Name.Length - name.Length));
 
     /// <summary>Translates a listen address of Go, where the host may be empty or a name, and 0.0.0.0 includes IPv6.</summary>
     public static string ListenUrl(PrometheusCommandLine line, string address)
     {
         int colon = address.LastIndexOf(':');
         string host = colon >= 0 && ushort.TryParse(address[(colon + 1)..], out _) ? address[..colon] : throw new FormatException("expected HOST:PORT");
-        host = host is "" or "0.0.0.0" or "[::]" ? Socket.OSSupportsIPv6 ? "*" : "0.0.0.0"
+        host = host is "" or "0.0.0.0" or "[::]" ? "*"
             : host == "localhost" || IPAddress.TryParse(host, out _) ? host
             : Resolve(host);
         return $"{(line.RequiresTls ? "https" : "http")}://{host}{address[colon..]}";
@@ -149,6 +164,9 @@ internal static partial class PrometheusFlags
     private static IEnumerable<PrometheusFlag> Reject(string reason, params string[] names) =>
         names.Select(name => new PrometheusFlag(name, (_, _) => throw new FormatException(reason)));
 
+    private static IEnumerable<PrometheusFlag> Grant(AccessRights rights, params string[] names) =>
+        names.Select(name => new PrometheusFlag(name, (line, _) => line.Grant(rights)));
+
     private static PrometheusFlag Switch(PrometheusFlag flag) => flag with { IsSwitch = true };
 
     private static TimeSpan Duration(string text) =>
@@ -158,6 +176,25 @@ internal static partial class PrometheusFlags
     private static string Integer(string text) => decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal number)
         ? decimal.Truncate(number).ToString(CultureInfo.InvariantCulture)
         : throw new FormatException("expected a number");
+
+    private static void ReadWebConfig(PrometheusCommandLine line, string path)
+    {
+        line.Web = path.Length > 0 ? PrometheusWebConfig.Read(path) : null;
+        foreach (string note in line.Web?.Notes ?? [])
+        {
+            line.Note(note);
+        }
+
+        if (line.Web?.Tls is { } tls)
+        {
+            line.Set(AccessSettings.TlsCertificate, tls.Certificate);
+            line.Set(AccessSettings.TlsKey, tls.Key);
+            if (tls.ClientAuthority.Length > 0)
+            {
+                line.Set(AccessSettings.TlsClientAuthority, tls.ClientAuthority);
+            }
+        }
+    }
 
     private static void EnableFeatures(PrometheusCommandLine line, string list)
     {
@@ -218,6 +255,10 @@ internal static partial class PrometheusFlags
             line.Note($"is not a single origin, so no cross-origin request is allowed. Name one with {HttpSettings.AllowedOrigin.Option}");
         }
     }
+
+    // Ignoring these would put the data elsewhere, or leave the server less protected than was asked.
+    [GeneratedRegex(@"^storage\.(?:agent|local)\.|^storage\.(?:tsdb\.)?(?:data|dir)|^web\..*(?:tls|auth|listen)")]
+    private static partial Regex UnsafeToIgnore();
 
     [GeneratedRegex(@"^https?://(?:[A-Za-z0-9:-]|\\?\.)+\z")]
     private static partial Regex OneOrigin();

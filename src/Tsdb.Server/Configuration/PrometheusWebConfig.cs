@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Tsdb.Embedded.Configuration;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Rules;
@@ -6,30 +7,27 @@ using Tsdb.Storage.Files;
 
 namespace Tsdb.Server.Configuration;
 
-/// <summary>Translates the file of <c>--web.config.file</c>. A key that restricts who can connect is either honored or an error.</summary>
-internal static class PrometheusWebConfig
+/// <summary>The content of <c>--web.config.file</c>. A key that restricts who can connect is either honored or an error.</summary>
+/// <param name="Path">The file.</param>
+/// <param name="Tls">The TLS files; null without TLS.</param>
+/// <param name="Users">The bcrypt hashes of the passwords, by user name.</param>
+/// <param name="UsersPosition">Where the users are, for errors.</param>
+/// <param name="Notes">What has no effect, as sentences without their subject.</param>
+internal sealed partial record PrometheusWebConfig(
+    string Path, TlsFiles? Tls, IReadOnlyDictionary<string, string> Users, string UsersPosition, IReadOnlyList<string> Notes)
 {
     /// <exception cref="SettingException">The file is invalid, or asks for protection that the server cannot give.</exception>
-    public static void Apply(PrometheusCommandLine line, string path)
+    public static PrometheusWebConfig Read(string path)
     {
-        if (path.Length == 0)
-        {
-            return;
-        }
-
         try
         {
-            var source = new ConfigSource(PhysicalFileSystem.Instance, Path.GetDirectoryName(Path.GetFullPath(path))!);
+            var source = new ConfigSource(PhysicalFileSystem.Instance, new FileInfo(path).DirectoryName!);
             var root = new YamlMap(YamlValue.Parse(WholeFiles.ReadText(source.Files, path), path));
-            ApplyTls(line, new YamlMap(root["tls_server_config"]), source);
-            if (root["basic_auth_users"] is var users && users.Entries().Length > 0)
-            {
-                line.RequiredUsers = users.Describe("password hashes are not supported.");
-                line.Note("has basic_auth_users, which are ignored: only access tokens are accepted");
-            }
-
-            NoteIgnored(line, root, "http_server_config", "rate_limit");
+            List<string> notes = [.. Ignored(root, "http_server_config", "rate_limit")];
+            TlsFiles? tls = ReadTls(new YamlMap(root["tls_server_config"]), source, notes);
+            YamlValue users = root["basic_auth_users"];
             root.RejectUnknownKeys();
+            return new PrometheusWebConfig(path, tls, users.Entries().ToDictionary(user => user.Key, user => ReadHash(user.Value)), users.Describe(""), notes);
         }
         catch (ConfigurationException error)
         {
@@ -37,11 +35,15 @@ internal static class PrometheusWebConfig
         }
     }
 
-    private static void ApplyTls(PrometheusCommandLine line, YamlMap tls, ConfigSource source)
+    private static string ReadHash(YamlValue value) => value.Text()?.Trim() is { } hash && BcryptHash().IsMatch(hash)
+        ? hash
+        : throw value.Error("expected a bcrypt hash, as htpasswd -nB prints it");
+
+    private static TlsFiles? ReadTls(YamlMap tls, ConfigSource source, List<string> notes)
     {
         if (!tls.Keys.Any())
         {
-            return;
+            return null;
         }
 
         foreach (string key in ((string[])["cert", "key", "client_ca"]).Where(key => tls[key].Text() is { Length: > 0 }))
@@ -59,17 +61,15 @@ internal static class PrometheusWebConfig
             throw tls["min_version"].Error("not supported: the server also accepts TLS 1.2.");
         }
 
-        line.RequiresTls = true;
-        line.Set(AccessSettings.TlsCertificate, Required("cert_file"));
-        line.Set(AccessSettings.TlsKey, Required("key_file"));
+        var files = new TlsFiles(Required("cert_file"), Required("key_file"), ClientAuthority: "");
         bool hasAuthority = source.PathOf(tls["client_ca_file"]) is not null;
         switch (tls["client_auth_type"].Text())
         {
             case "RequireAndVerifyClientCert":
-                line.Set(AccessSettings.TlsClientAuthority, Required("client_ca_file"));
+                files = files with { ClientAuthority = Required("client_ca_file") };
                 break;
             case "RequestClientCert" or "VerifyClientCertIfGiven":
-                line.Note("makes client certificates optional, so they are not requested");
+                notes.Add("makes client certificates optional, so they are not requested");
                 break;
             case null or "" or "NoClientCert" when !hasAuthority:
                 break;
@@ -77,17 +77,16 @@ internal static class PrometheusWebConfig
                 throw tls["client_auth_type"].Error("client certificates need RequireAndVerifyClientCert and a client_ca_file.");
         }
 
-        NoteIgnored(line, tls, "max_version", "cipher_suites", "prefer_server_cipher_suites", "curve_preferences");
+        notes.AddRange(Ignored(tls, "max_version", "cipher_suites", "prefer_server_cipher_suites", "curve_preferences"));
         tls.RejectUnknownKeys();
+        return files;
 
         string Required(string key) => source.PathOf(tls[key]) ?? throw tls[key].Error("is required");
     }
 
-    private static void NoteIgnored(PrometheusCommandLine line, YamlMap map, params string[] keys)
-    {
-        foreach (string key in keys.Where(key => !map[key].IsNull))
-        {
-            line.Note($"has {key}, which is ignored");
-        }
-    }
+    private static IEnumerable<string> Ignored(YamlMap map, params string[] keys) =>
+        keys.Where(key => !map[key].IsNull).Select(key => $"has {key}, which is ignored");
+
+    [GeneratedRegex(@"^\$2[abxy]?\$(?:0[4-9]|[12][0-9]|3[01])\$[./A-Za-z0-9]{53}\z")]
+    private static partial Regex BcryptHash();
 }

@@ -34,6 +34,12 @@ internal sealed record ServerOptions : EndpointOptions
     /// <summary>The TLS files of HTTPS listeners.</summary>
     public TlsFiles Tls { get; init; }
 
+    /// <summary>The web configuration of Prometheus as it was at startup; null for none.</summary>
+    public PrometheusWebConfig? Web { get; init; }
+
+    /// <summary>The permissions of the users of <see cref="Web"/>.</summary>
+    public AccessRights UserRights { get; init; }
+
     public required ClusterOptions Cluster { get; init; }
 
     /// <summary>The listener for line protocol over UDP; null if it is off.</summary>

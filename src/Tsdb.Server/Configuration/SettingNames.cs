@@ -35,6 +35,10 @@ internal static class SettingNames
     public static bool ResemblesSetting(string name) =>
         name.Length <= MaxNameLength && OwnWords.Any(entry => WordsOf(name).All(word => entry.Words.Any(other => IsSimilar(word, other))));
 
+    /// <summary>Returns true if a name is within two letters of another, or has only words that resemble the other's.</summary>
+    public static bool IsMistakeFor(string name, string intended) => name.Length <= MaxNameLength
+        && (Distance(LettersOf(name), LettersOf(intended)) <= 2 || WordsOf(name).All(word => WordsOf(intended).Any(other => IsSimilar(word, other))));
+
     /// <summary>The settings that share most words with a name, nearest first; none when no word is shared.</summary>
     public static IReadOnlyList<Setting> Nearest(string name)
     {

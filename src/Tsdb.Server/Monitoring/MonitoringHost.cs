@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Tsdb.Model.Labels;
 using Tsdb.Monitoring.Configuration;
 using Tsdb.Monitoring.Sources;
@@ -18,7 +17,6 @@ internal sealed partial class MonitoringHost(
     private readonly Lock _gate = new(); // guards the loader and the fields below, and orders the calls of the parts
     private readonly ConfigLoader _loader = PrometheusFile.LoaderOf(options, services.Files);
     private LoadedConfig? _config;
-    private PosixSignalRegistration? _hangUp;
     private bool _isRunning;
 
     /// <summary>False if the last reload failed, so that an older configuration runs.</summary>
@@ -27,8 +25,8 @@ internal sealed partial class MonitoringHost(
     /// <summary>The time of the last successful load.</summary>
     public DateTimeOffset LoadedAt { get; private set; }
 
-    /// <summary>The main file as YAML, without its secrets; null if it is empty.</summary>
-    public string? Text => Volatile.Read(ref _config)?.Main is { Root.Entries.Count: > 0 } main ? ConfigText.Of(main) : null;
+    /// <summary>The main file as YAML, with its defaults and without its secrets; null if there is none.</summary>
+    public string? Text => options.Monitoring.ConfigPath is not null && Volatile.Read(ref _config)?.Main is { } main ? ConfigText.Of(main) : null;
 
     /// <summary>Returns the external labels for a tenant's series. Like its targets, they belong only to the tenant of the file.</summary>
     public LabelSet ExternalLabelsOf(string tenant) =>
@@ -38,16 +36,15 @@ internal sealed partial class MonitoringHost(
     /// <exception cref="ConfigurationException">The configuration is invalid.</exception>
     public override Task StartAsync(CancellationToken cancellationToken)
     {
-        Load();
+        lock (_gate)
+        {
+            Load();
+        }
+
         services.Meter.CreateObservableGauge(
             "prometheus_config_last_reload_successful", () => IsCurrent ? 1 : 0, description: "0 if the last reload of the configuration failed.");
         services.Meter.CreateObservableGauge(
             "prometheus_config_last_reload_success_timestamp_seconds", () => LoadedAt.ToUnixTimeSeconds(), description: "Time of the last successful reload.");
-        _hangUp = OperatingSystem.IsWindows() ? null : PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
-        {
-            signal.Cancel = true;
-            Reload();
-        });
         return base.StartAsync(cancellationToken);
     }
 
@@ -84,13 +81,6 @@ internal sealed partial class MonitoringHost(
         {
             await part.DisposeAsync();
         }
-    }
-
-    /// <inheritdoc/>
-    public override void Dispose()
-    {
-        _hangUp?.Dispose();
-        base.Dispose();
     }
 
     /// <inheritdoc/>

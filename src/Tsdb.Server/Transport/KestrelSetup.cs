@@ -22,6 +22,7 @@ internal static class KestrelSetup
     public static void AddTransport(this WebApplicationBuilder builder, ServerOptions options)
     {
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>, PinnedBlockPoolFactory>();
+        builder.Services.AddSingleton<PemCertificate>();
         builder.WebHost.UseSockets(sockets =>
         {
             sockets.IOQueueCount = Math.Min(Environment.ProcessorCount, 16);
@@ -63,13 +64,9 @@ internal static class KestrelSetup
         kestrel.ConfigureEndpointDefaults(endpoint => endpoint.Use(HalfClosedConnections.Serve).Use(KeepCounted));
         IServiceProvider services = kestrel.ApplicationServices;
         TimeProvider time = services.GetRequiredService<TimeProvider>();
-        PemCertificate? certificate = null;
         foreach (ListenAddress address in options.Listen)
         {
-            address.Apply(
-                kestrel,
-                listener => (certificate ??= new PemCertificate(options.Tls, time, services.GetRequiredService<ILogger<PemCertificate>>())).Apply(listener),
-                listener => listener.Use(next => CleartextHttp2.Serve(next, time)));
+            address.Apply(kestrel, services.GetRequiredService<PemCertificate>().Apply, listener => listener.Use(next => CleartextHttp2.Serve(next, time)));
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -9,77 +10,108 @@ using Tsdb.Server.Configuration;
 namespace Tsdb.Server.Transport;
 
 /// <summary>The certificate of HTTPS listeners, from PEM files that are reloaded when they change. Safe for concurrent use.</summary>
-internal sealed partial class PemCertificate
+internal sealed partial class PemCertificate(ServerOptions options, TimeProvider time, IMeterFactory meters, ILogger<PemCertificate> logger)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(10);
 
-    private readonly TlsFiles _files;
-    private readonly TimeProvider _time;
-    private readonly ILogger _log;
-    private readonly Lock _gate = new();
-    private volatile SslServerAuthenticationOptions _current;
-    private DateTime _lastWriteUtc; // guarded by _gate, as is _lastCheck
+    private readonly Lock _gate = new(); // guards changes of the fields below
+    private TlsFiles _files = options.Tls;
+    private volatile SslServerAuthenticationOptions? _current; // null while no listener uses TLS
+    private DateTime _lastWriteUtc;
     private long _lastCheck;
 
-    /// <summary>Reads the files.</summary>
+    private string KeyPath => _files.Key.Length > 0 ? _files.Key : _files.Certificate;
+
+    /// <summary>Enables TLS on a listener.</summary>
     /// <exception cref="SettingException">The files are missing, unreadable or do not match.</exception>
-    public PemCertificate(TlsFiles files, TimeProvider time, ILogger log)
+    public void Apply(ListenOptions listener)
     {
-        if (files.Certificate.Length == 0)
+        lock (_gate)
+        {
+            if (_current is null)
+            {
+                LoadFirst();
+            }
+        }
+
+        listener.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(GetCurrent()) });
+    }
+
+    /// <summary>Reads the files now, even if their times are unchanged. After an error the previous certificate stays in use.</summary>
+    /// <param name="files">Other files to use from now on; null for the same.</param>
+    public void Reload(TlsFiles? files = null)
+    {
+        lock (_gate)
+        {
+            _files = files ?? _files;
+            _lastWriteUtc = default;
+            if (_current is not null)
+            {
+                ReloadIfChanged();
+            }
+        }
+    }
+
+    // An elliptic-curve key of another certificate is an ArgumentException.
+    private static bool IsBadFile(Exception error) => error is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException;
+
+    private void LoadFirst()
+    {
+        if (_files.Certificate.Length == 0)
         {
             throw new SettingException(
                 $"{Settings.Listen.Key} has an https address, which requires a certificate: set {AccessSettings.TlsCertificate.Option} and " +
                 $"{AccessSettings.TlsKey.Option}. For testing, create one with tsdb certificate.");
         }
 
-        _files = files;
-        _time = time;
-        _log = log;
-        _lastCheck = time.GetTimestamp();
         try
         {
-            _lastWriteUtc = files.LastWrittenUtc();
+            _lastCheck = time.GetTimestamp();
+            _lastWriteUtc = _files.LastWrittenUtc();
             _current = Read();
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException)
+        catch (Exception error) when (IsBadFile(error))
         {
-            string clients = files.ClientAuthority.Length > 0 ? $" and client CA {files.ClientAuthority}" : "";
-            throw new SettingException($"Cannot load TLS certificate {files.Certificate} with key {KeyPath}{clients}: {error.Message}");
+            string clients = _files.ClientAuthority.Length > 0 ? $" and client CA {_files.ClientAuthority}" : "";
+            throw new SettingException($"Cannot load TLS certificate {_files.Certificate} with key {KeyPath}{clients}: {error.Message}");
         }
+
+        meters.Create("Tsdb.Tls").CreateObservableGauge(
+            "tsdb_tls_certificate_expiry_timestamp_seconds",
+            () => (GetCurrent().ServerCertificateContext!.TargetCertificate.NotAfter.ToUniversalTime() - DateTime.UnixEpoch).TotalSeconds,
+            description: "Unix time at which the certificate of the HTTPS listeners expires.");
     }
-
-    private string KeyPath => _files.Key.Length > 0 ? _files.Key : _files.Certificate;
-
-    /// <summary>Enables TLS on a listener.</summary>
-    public void Apply(ListenOptions listener) => listener.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(GetCurrent()) });
 
     private SslServerAuthenticationOptions GetCurrent()
     {
-        if (_time.GetElapsedTime(Volatile.Read(ref _lastCheck)) < CheckInterval)
+        if (time.GetElapsedTime(Volatile.Read(ref _lastCheck)) >= CheckInterval)
         {
-            return _current;
-        }
-
-        lock (_gate)
-        {
-            Volatile.Write(ref _lastCheck, _time.GetTimestamp());
-            try
+            lock (_gate)
             {
-                DateTime lastWriteUtc = _files.LastWrittenUtc();
-                if (lastWriteUtc != _lastWriteUtc)
-                {
-                    _current = Read();
-                    _lastWriteUtc = lastWriteUtc;
-                    LogReloaded(_log, _files.Certificate);
-                }
-            }
-            catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException)
-            {
-                LogReloadFailed(_log, _files.Certificate, error.Message); // the other file may still be being written
+                ReloadIfChanged();
             }
         }
 
-        return _current;
+        return _current!;
+    }
+
+    private void ReloadIfChanged()
+    {
+        Volatile.Write(ref _lastCheck, time.GetTimestamp());
+        try
+        {
+            DateTime lastWriteUtc = _files.LastWrittenUtc();
+            if (lastWriteUtc != _lastWriteUtc)
+            {
+                _current = Read();
+                _lastWriteUtc = lastWriteUtc;
+                LogReloaded(logger, _files.Certificate);
+            }
+        }
+        catch (Exception error) when (IsBadFile(error))
+        {
+            LogReloadFailed(logger, _files.Certificate, error.Message); // the other file may still be being written
+        }
     }
 
     private SslServerAuthenticationOptions Read()

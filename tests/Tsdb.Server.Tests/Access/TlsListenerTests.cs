@@ -122,6 +122,19 @@ public sealed class TlsListenerTests
     }
 
     [Test]
+    public void Listen_KeyOfAnotherCertificate_ErrorNamesFile()
+    {
+        using var directory = new TemporaryDirectory();
+        using X509Certificate2 own = Write(directory["server.pem"]);
+        using X509Certificate2 other = Write(directory["other.pem"]);
+
+        Assert.That(
+            () => RunningServer.StartAsync(
+                ("Listen", "https://127.0.0.1:0"), ("Tls:Certificate", directory["server.pem"]), ("Tls:Key", directory["other.pem"])),
+            Throws.TypeOf<SettingException>().With.Message.Contains("other.pem"));
+    }
+
+    [Test]
     public void Listen_HttpsWithoutCertificate_ErrorNamesFlag() =>
         Assert.That(
             () => RunningServer.StartAsync(("Listen", "https://127.0.0.1:0")),

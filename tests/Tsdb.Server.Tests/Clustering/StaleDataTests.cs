@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting.Systemd;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Hosting;
@@ -96,27 +97,39 @@ public sealed class StaleDataTests
     }
 
     [Test]
-    public void SystemdStatus_ReasonChanges_IsSentOncePerChange()
+    public async Task SystemdStatus_ReasonChanges_IsSentOncePerChange_AlsoAfterAFailure()
     {
         var systemd = new RecordingNotifier();
         var time = new FakeTimeProvider();
-        using var status = new SystemdStatus(systemd, _node.Server.Services.GetRequiredService<IClusterHost>(), time);
+        await using var status = new SystemdStatus(systemd, _node.Server.Services.GetRequiredService<IClusterHost>(), time, NullLogger<SystemdStatus>.Instance);
         _node.Role.NotReadyReason = "No quorum.";
 
         status.Start();
-        time.Advance(TimeSpan.FromSeconds(3));
+        await AdvanceUntilAsync(1);
+        time.Advance(TimeSpan.FromSeconds(1));
         _node.Role.NotReadyReason = null;
-        time.Advance(TimeSpan.FromSeconds(3));
+        await AdvanceUntilAsync(2);
 
         Assert.That(systemd.States, Is.EqualTo(["STATUS=No quorum.", "STATUS="]));
+
+        Task AdvanceUntilAsync(int states) => Testing.Processes.Eventually.HoldsAsync(
+            () =>
+            {
+                time.Advance(TimeSpan.FromSeconds(1));
+                return Task.FromResult(systemd.States.Count >= states);
+            },
+            TimeSpan.FromMinutes(1),
+            () => string.Join(", ", systemd.States));
     }
 
     private sealed class RecordingNotifier : ISystemdNotifier
     {
+        private int _calls;
+
         public ConcurrentQueue<string> States { get; } = [];
 
         public bool IsEnabled => true;
 
-        public void Notify(ServiceState state) => States.Enqueue(state.ToString());
+        public void Notify(ServiceState state) => States.Enqueue(++_calls > 1 ? state.ToString() : throw new InvalidOperationException("The first fails."));
     }
 }

@@ -70,8 +70,8 @@ public sealed partial class EverySettingTests
         ["Storage:TierSseKmsKeyId"] = "alias/tsdb",
     };
 
-    // The first only relaxes the validation of another setting, and the second is accepted for compatibility.
-    private static readonly string[] WithoutOption = ["AllowAnonymous", "Query:WarmUp"];
+    // The first only relaxes the validation of another setting, the second is accepted for compatibility, and the rest need flags of Prometheus.
+    private static readonly string[] WithoutOption = ["AllowAnonymous", "Query:WarmUp", "Prometheus:AlsoListen", "Prometheus:OpenAccess"];
 
     // The flags that a setting requires.
     private static readonly Dictionary<string, string[]> Prerequisites = new()

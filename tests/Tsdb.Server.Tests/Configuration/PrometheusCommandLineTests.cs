@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
 using Tsdb.Server.Configuration;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Logging;
 using Tsdb.Testing.Processes;
@@ -12,6 +13,7 @@ namespace Tsdb.Server.Tests.Configuration;
 public sealed partial class PrometheusCommandLineTests
 {
     private const string Retention = "storage: {tsdb: {retention: {time: 40d, size: 2GB}, out_of_order_time_window: 1h}}";
+    private const string Users = "basic_auth_users: {a: $2y$04$aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa}";
     private const string Tls = "tls_server_config: {cert_file: a.crt, key_file: a.key";
 
     [Test]
@@ -89,7 +91,13 @@ public sealed partial class PrometheusCommandLineTests
     [TestCase("--storage.tsdb.retention.size=512", "--storage.tsdb.retention.size: expected a size")]
     [TestCase("--storage.tsdb.retention.time=15", "--storage.tsdb.retention.time: expected a duration")]
     [TestCase("--web.listen-address=9090", "expected HOST:PORT")]
-    [TestCase("--storage.tsdb.pth=x", "Unknown option --storage.tsdb.pth")]
+    [TestCase("--storage.tsdb.pth=x", "Unknown option --storage.tsdb.pth. Did you mean --storage.tsdb.path?")]
+    [TestCase("--storage.tsdb.retention-time=1d", "Did you mean --storage.tsdb.retention.time?")]
+    [TestCase("--web.config=web.yml", "Did you mean --web.config.file?")]
+    [TestCase("--strage.tsdb.future=1", "Unknown option")]
+    [TestCase("--storage.local.path=x", "Unknown option")]
+    [TestCase("--web.tls-cert=x", "Unknown option")]
+    [TestCase("--query.log-file=x", "--query-log-file")]
     [TestCase("--allow-anonymous false", "TSDB__AllowAnonymous=true")]
     [TestCase("--alertmanager-url http://user:hunter2@host/?key=hunter2", "\"http://user:xxxxx@host/?key=xxxxx\"")]
     public async Task InvalidFlag_IsRejectedByName(string flags, string message)
@@ -103,7 +111,7 @@ public sealed partial class PrometheusCommandLineTests
     [TestCase("http_server_config: {http2: false}\nbasic_auth_users: {}", "", false, false)]
     [TestCase(Tls + "}", "--web.listen-address=127.0.0.1:1 --web.listen-address=[::1]:2", true, false)]
     [TestCase(Tls + ", client_auth_type: RequireAndVerifyClientCert, client_ca_file: ca.crt}", "", true, true)]
-    [TestCase("basic_auth_users: {a: hash}", "--anonymous none", false, false)]
+    [TestCase(Users, "--anonymous none", false, false)]
     public async Task WebConfig_IsHonored(string web, string flags, bool isHttps, bool isMutual)
     {
         (ServerOptions? options, _) = await RunAsync(flags, web: web);
@@ -111,8 +119,8 @@ public sealed partial class PrometheusCommandLineTests
         Assert.That((Path.IsPathRooted(options.Tls.Key), options.Tls.ClientAuthority.Length > 0), Is.EqualTo((isHttps, isMutual)));
     }
 
-    [TestCase("basic_auth_users: {a: hash}", "", "web.yml:1: basic_auth_users")]
-    [TestCase("basic_auth_users: {a: hash}", "--anonymous read", "web.yml:1: basic_auth_users")]
+    [TestCase("basic_auth_users: {a: hash}", "", "web.yml:1: basic_auth_users.a: expected a bcrypt hash")]
+    [TestCase(Users, "--anonymous read", "web.yml:1: basic_auth_users")]
     [TestCase("basic_auth_user: {a: hash}", "", "unknown key")]
     [TestCase(Tls + "}", "--listen http://127.0.0.1:1", "asks for TLS")]
     [TestCase("tls_server_config: {key_file: a.key}", "", "cert_file: is required")]
@@ -125,6 +133,51 @@ public sealed partial class PrometheusCommandLineTests
         (ServerOptions? options, string errors) = await RunAsync(flags, web: web);
         Assert.That(options, Is.Null);
         Assert.That(errors, Does.Contain(message));
+    }
+
+    [TestCase("--web.search.max-limit=500", "--web.search.max-limit")]
+    [TestCase("--storage.tsdb.retention.percentage 80", "--storage.tsdb.retention.percentage")]
+    [TestCase("--no-scrape.future-switch", "--scrape.future-switch")]
+    public async Task FlagOfANewerRelease_IsIgnoredWithANote(string flags, string name)
+    {
+        (ServerOptions? options, _) = await RunAsync($"{flags} --storage.tsdb.retention.time=1d");
+        Assert.That(options!.Notes, Is.EqualTo([$"{name} is ignored: the server does not know this flag"]));
+    }
+
+    [Test]
+    public async Task LogFlags_WithoutAConfigurationFile_ChangeOnlyTheLog()
+    {
+        (ServerOptions? options, _) = await RunAsync(new CommandLine(new Hashtable()), ["--log.format=json", "--log.level", "warn"]);
+        Assert.That(options is { LogsJson: true, LogLevel: LogLevel.Warning, Monitoring.ConfigPath: null, Listen: [{ Port: 9201 }], Otlp.Listen: not null });
+    }
+
+    [TestCase("", "", "http://[::]:9090 http://[::]:9201")]
+    [TestCase("", Tls + "}", "https://[::]:9090 https://[::]:9201")]
+    [TestCase("--web.listen-address=127.0.0.1:9091", "", "http://127.0.0.1:9091")]
+    [TestCase("--listen http://localhost:9201", "", "http://localhost:9201")]
+    public async Task Image_WithFlagsOfPrometheus_AddsItsPortByDefault(string flags, string web, string addresses)
+    {
+        (ServerOptions? options, _) = await RunAsync($"{flags} --anonymous none", web: web, variables: VariablesOf("Containerfile"));
+        Assert.That((string.Join(' ', options!.Listen.Select(address => address.Text)), options.DataDirectory), Is.EqualTo((addresses, "/data")));
+    }
+
+    [Test]
+    public async Task Image_WithItsOwnFlags_KeepsItsPort()
+    {
+        (ServerOptions? options, _) = await RunAsync(new CommandLine(VariablesOf("Containerfile")), ["--anonymous", "none", "--log.format=json"]);
+        Assert.That(options is { Listen: [{ Port: 9201 }], DataDirectory: "/data", Otlp.Listen.Port: 4317 });
+    }
+
+    [TestCase("--web.enable-admin-api", "", "read")]
+    [TestCase("--web.enable-remote-write-receiver", "", "read,write")]
+    [TestCase("--web.enable-otlp-receiver --anonymous none", "", null)]
+    [TestCase("--web.enable-remote-write-receiver", Users, null)]
+    [TestCase("--oidc-authority https://login.example/", "", null)]
+    public async Task PrometheusImage_IsNoMoreOpenThanPrometheus(string flags, string web, string? anonymous)
+    {
+        (ServerOptions? options, _) = await RunAsync(flags, web: web, variables: VariablesOf("Containerfile.prometheus"));
+        Assert.That(options!.Anonymous is { } rights and not AccessRights.None ? AccessRightsText.Of(rights) : null, Is.EqualTo(anonymous));
+        Assert.That(options is { Listen: [{ Port: 9090 }], Otlp.Listen: null });
     }
 
     [TestCase(false, "data")]
@@ -153,13 +206,16 @@ public sealed partial class PrometheusCommandLineTests
     [GeneratedRegex(@"^ {6}--(?<no>\[no-\])?(?<name>[a-z.-]+)", RegexOptions.Multiline)]
     private static partial Regex HelpLine();
 
-    private static async Task<(ServerOptions? Options, string Errors)> RunAsync(string flags, string config = "", string web = "")
+    private static Hashtable VariablesOf(string image) => new(File.ReadAllText(Path.Combine(RepositoryPaths.Root, "tools", "packaging", image)).Split()
+        .Where(word => word.StartsWith("TSDB_", StringComparison.Ordinal)).Select(word => word.Split('=')).ToDictionary(pair => pair[0], pair => pair[1]));
+
+    private static async Task<(ServerOptions? Options, string Errors)> RunAsync(string flags, string config = "", string web = "", Hashtable? variables = null)
     {
         using var directory = new TemporaryDirectory();
         await File.WriteAllTextAsync(directory["p.yml"], config);
         await File.WriteAllTextAsync(directory["web.yml"], web);
         return await RunAsync(
-            new CommandLine(new Hashtable { ["TSDB_ALLOW_ANONYMOUS"] = "true" }),
+            new CommandLine(variables ?? new Hashtable { ["TSDB_ALLOW_ANONYMOUS"] = "true" }),
             ["--config.file", directory["p.yml"], $"--web.config.file={directory["web.yml"]}", .. flags.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
     }
 

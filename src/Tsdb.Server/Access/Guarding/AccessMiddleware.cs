@@ -32,6 +32,11 @@ internal sealed class AccessMiddleware(
 
     private async Task AuthorizeAsync(HttpContext context, RoutePolicy policy)
     {
+        if (access.HasUsers && !browsers.IsEnabled)
+        {
+            context.Request.Headers.XRequestedWith = default; // the web UI's form takes only tokens, so the browser must ask for the password
+        }
+
         KnownIdentity? caller = access.IsEnforced ? await authenticator.AuthenticateAsync(context) : null;
         if (caller is not null)
         {
@@ -42,7 +47,7 @@ internal sealed class AccessMiddleware(
         {
             firstToken.Authorize(context);
         }
-        else if (!access.Allows(context) && !(policy.AllowsLocal && LocalRequests.WhyNotLocal(context) is null))
+        else if (!access.Allows(context) && !(policy.AllowsLocal && (caller?.PasswordHash is not null || LocalRequests.WhyNotLocal(context) is null)))
         {
             await RejectAsync(context, caller, policy);
             return;
@@ -60,8 +65,9 @@ internal sealed class AccessMiddleware(
 
         if (!browsers.IsEnabled || !await browsers.TryChallengeAsync(context))
         {
-            throw new RequestException(
-                StatusCodes.Status401Unauthorized, "Authentication required: send an access token (create one with tsdb token create).");
+            throw new RequestException(StatusCodes.Status401Unauthorized, access.HasUsers
+                ? "Authentication required: send a user name and password, or an access token."
+                : "Authentication required: send an access token (create one with tsdb token create).");
         }
     }
 }

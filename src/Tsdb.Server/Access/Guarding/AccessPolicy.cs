@@ -9,16 +9,20 @@ using Tsdb.Storage.StateFiles.Formats;
 namespace Tsdb.Server.Access.Guarding;
 
 /// <summary>Authorization policy: whether authentication is required, and which permissions anonymous requests have. Safe for concurrent use.</summary>
-internal sealed class AccessPolicy(ServerOptions options, RegistryStore registry, TenantTable tenants, TimeProvider time) : IAccessPolicy
+internal sealed class AccessPolicy(ServerOptions options, RegistryStore registry, TenantTable tenants, TimeProvider time, BasicUsers? users = null)
+    : IAccessPolicy
 {
     /// <summary>
-    /// True if anonymous permissions are configured, tokens exist, or an identity provider is configured. A server that allows all anonymous access keeps doing
-    /// so until anonymous permissions are set too, because senders drop rejected data.
+    /// True if anonymous permissions are configured, tokens or users exist, or an identity provider is configured. A server that allows all anonymous access
+    /// keeps doing so until anonymous permissions are set too, because senders drop rejected data.
     /// </summary>
-    public bool IsEnforced => !IgnoreTokens && (options.Anonymous is not null || HasTokens || options.Provider is not null);
+    public bool IsEnforced => !IgnoreTokens && (options.Anonymous is not null || HasTokens || HasUsers || options.Provider is not null);
 
     /// <summary>True if the settings allow all requests even after tokens have been created.</summary>
-    public bool IgnoreTokens => options.AllowAnonymous && options.Anonymous is null;
+    public bool IgnoreTokens => options.AllowAnonymous && options.Anonymous is null && !HasUsers;
+
+    /// <summary>True if the web configuration has users. A reload can add the first, which ends anonymous access.</summary>
+    public bool HasUsers => users is { Exist: true };
 
     public bool HasTokens => !registry.Current.Tokens.IsEmpty || StaticTokens.Count > 0;
 
@@ -26,7 +30,7 @@ internal sealed class AccessPolicy(ServerOptions options, RegistryStore registry
     public IReadOnlyList<AccessToken> StaticTokens => options.StaticTokens;
 
     /// <summary>The permissions of a request without credentials.</summary>
-    public AccessRights AnonymousRights => options.Anonymous ?? AccessRights.None;
+    public AccessRights AnonymousRights => HasUsers ? AccessRights.None : options.Anonymous ?? AccessRights.None;
 
     /// <inheritdoc/>
     public AccessRights RightsOf(HttpContext context) =>
@@ -74,5 +78,6 @@ internal sealed class AccessPolicy(ServerOptions options, RegistryStore registry
         registry.Current.Tokens.GetValueOrDefault(hash) ?? StaticTokens.FirstOrDefault(token => token.Hash == hash);
 
     private bool IsStillValid(KnownIdentity known) =>
-        !(time.GetUtcNow() >= known.Expires) && (known.Token is null || FindByHash(known.Token.Hash) is not null);
+        !(time.GetUtcNow() >= known.Expires) && (known.Token is null || FindByHash(known.Token.Hash) is not null)
+        && (known.PasswordHash is null || users!.Contains(known));
 }

@@ -26,6 +26,11 @@ internal static class AccessSetup
         services.AddHostedService(provider => provider.GetRequiredService<FirstTokenGuard>());
         services.AddSingleton<RegistryChanges>();
         services.AddHostedService(provider => provider.GetRequiredService<RegistryChanges>());
+        if (options.Web is not null)
+        {
+            services.AddSingleton<PasswordVerifier>().AddSingleton<BasicUsers>();
+        }
+
         if (options.Provider is not null)
         {
             services.AddSingleton<ProviderTokens>();

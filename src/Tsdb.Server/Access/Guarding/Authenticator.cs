@@ -2,14 +2,15 @@ using Tsdb.AspNetCore.Transport.Requests;
 
 namespace Tsdb.Server.Access.Guarding;
 
-/// <summary>Identifies the caller by an access token of this server, a token of the identity provider, or a sign-in cookie. Safe for concurrent use.</summary>
+/// <summary>Identifies the caller by a token of this server or the identity provider, a password, or a sign-in cookie. Safe for concurrent use.</summary>
 /// <param name="access">Looks up this server's tokens.</param>
 /// <param name="browsers">Reads sign-in cookies.</param>
 /// <param name="throttle">Slows down guessing.</param>
 /// <param name="time">The clock.</param>
 /// <param name="provider">Null without an identity provider, whose libraries are then never loaded.</param>
+/// <param name="users">Null without a web configuration.</param>
 internal sealed class Authenticator(
-    AccessPolicy access, BrowserSignIn browsers, FailedAuthThrottle throttle, TimeProvider time, ProviderTokens? provider = null)
+    AccessPolicy access, BrowserSignIn browsers, FailedAuthThrottle throttle, TimeProvider time, ProviderTokens? provider = null, BasicUsers? users = null)
 {
     /// <summary>Returns the caller; null for a request without credentials.</summary>
     /// <exception cref="RequestException">The credentials are invalid.</exception>
@@ -27,6 +28,7 @@ internal sealed class Authenticator(
 
         (KnownIdentity? user, string? reason) = provider is not null && ProviderTokens.LooksLikeToken(secret)
             ? await provider.ValidateAsync(secret, context.RequestAborted)
+            : users is { Exist: true } ? (await users.AuthenticateAsync(context), "The user name, password or token is wrong.")
             : (null, "The token is unknown or has been revoked.");
         if (user is null)
         {

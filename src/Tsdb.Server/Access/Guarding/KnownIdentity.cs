@@ -5,7 +5,7 @@ using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Access.Guarding;
 
-/// <summary>An authenticated caller: an access token of this server, or a user from the identity provider.</summary>
+/// <summary>An authenticated caller: an access token of this server, or a user from the identity provider or the web configuration.</summary>
 internal sealed class KnownIdentity : ClaimsIdentity
 {
     private const string TokenScheme = "Token";
@@ -19,6 +19,10 @@ internal sealed class KnownIdentity : ClaimsIdentity
     public KnownIdentity(AccessToken token)
         : base([new Claim(ClaimTypes.Name, token.Name)], TokenScheme) =>
         (Token, Rights, Scope, Expires) = (token, token.Rights, token.Scope, token.Expires);
+
+    /// <summary>One of the <see cref="BasicUsers"/>.</summary>
+    public KnownIdentity(string name, string passwordHash, AccessRights rights, TenantScope scope)
+        : base([new Claim(ClaimTypes.Name, name)], "Basic") => (PasswordHash, Rights, Scope) = (passwordHash, rights, scope);
 
     /// <summary>A user, identified by the claims of a provider's token or of a sign-in.</summary>
     /// <exception cref="RequestException">The provider omitted the user's tenants from the token.</exception>
@@ -45,8 +49,11 @@ internal sealed class KnownIdentity : ClaimsIdentity
         AccessRights RightIfGranted(string value, AccessRights right) => value == "*" || granted.Contains(value) ? right : AccessRights.None;
     }
 
-    /// <summary>The token; null for a user from the identity provider.</summary>
+    /// <summary>The token; null for a user.</summary>
     public AccessToken? Token { get; }
+
+    /// <summary>The hash that the password matched; null unless it is one of the <see cref="BasicUsers"/>.</summary>
+    public string? PasswordHash { get; }
 
     public AccessRights Rights { get; }
 

@@ -16,6 +16,15 @@ internal static class RequestSecret
         return string.IsNullOrWhiteSpace(sent) ? null : sent.Trim();
     }
 
+    /// <summary>Returns the credentials of Basic authentication, exactly as they were sent; null if there are none.</summary>
+    public static (string User, string Password)? FindBasic(HttpRequest request)
+    {
+        string header = request.Headers.Authorization.ToString();
+        return header.StartsWith(Basic, StringComparison.OrdinalIgnoreCase) && Decode(header[Basic.Length..]).Split(':', 2) is [var user, var password]
+            ? (user, password)
+            : null;
+    }
+
     /// <summary>Returns the secret in an Authorization header; null for an unknown scheme.</summary>
     public static string? InHeader(string header) =>
         header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) ? header[Bearer.Length..]

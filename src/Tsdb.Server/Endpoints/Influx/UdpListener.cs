@@ -44,13 +44,14 @@ internal sealed partial class UdpListener(
     {
         try
         {
-            _socket = new Socket(udp.Listen.AddressFamily, SocketType.Dgram, ProtocolType.Udp) { ReceiveBufferSize = SocketBufferBytes };
-            if (udp.Listen.Address.Equals(IPAddress.IPv6Any))
+            IPAddress address = ListenAddress.Bindable(udp.Listen.Address);
+            _socket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp) { ReceiveBufferSize = SocketBufferBytes };
+            if (address.Equals(IPAddress.IPv6Any))
             {
                 _socket.DualMode = true;
             }
 
-            _socket.Bind(udp.Listen);
+            _socket.Bind(new IPEndPoint(address, udp.Listen.Port));
             Address = (IPEndPoint?)_socket.LocalEndPoint;
             return Task.CompletedTask;
         }
@@ -97,7 +98,7 @@ internal sealed partial class UdpListener(
         {
             try
             {
-                SocketReceiveFromResult result = await socket.ReceiveFromAsync(buffer, udp.Listen, _stopping.Token);
+                SocketReceiveFromResult result = await socket.ReceiveFromAsync(buffer, Address!, _stopping.Token);
 
                 // The clock is coarse, and two datagrams with the same time would overwrite each other.
                 long nowNs = Timestamps.FromDateTimeOffset(time.GetUtcNow());

@@ -22,7 +22,7 @@ internal sealed partial class OtlpPort(
     IEnumerable<IConnectionListenerFactory> transports,
     IHttpContextFactory contexts,
     IServiceProvider services,
-    TimeProvider time,
+    PemCertificate certificate,
     ILoggerFactory logging,
     ILogger<OtlpPort> logger)
     : IHttpApplication<HttpContext>, IDisposable
@@ -43,7 +43,7 @@ internal sealed partial class OtlpPort(
         kestrel.ConfigureEndpointDefaults(endpoint => endpoint.Protocols = address.IsHttps ? HttpProtocols.Http1AndHttp2 : cleartextVersion);
         try
         {
-            address.Apply(kestrel, listener => new PemCertificate(options.Tls, time, logging.CreateLogger<PemCertificate>()).Apply(listener));
+            address.Apply(kestrel, certificate.Apply);
             _server = new KestrelServer(Options.Create(kestrel), transports.OfType<SocketTransportFactory>().First(), logging);
             await _server.StartAsync(this, cancellationToken);
             Address = _server.Features.Get<IServerAddressesFeature>()?.Addresses.FirstOrDefault();
