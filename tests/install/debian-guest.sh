@@ -17,6 +17,9 @@ systemctl is-enabled tsdb
 [ "$(stat -c %U "/proc/$(property MainPID)") $(stat -c %U:%a /var/lib/tsdb)" = 'tsdb tsdb:700' ]
 systemd-analyze security --no-pager --threshold 20 tsdb | tail -n 1
 
+systemctl reload tsdb
+until journalctl --no-pager -u tsdb | grep 'reload after SIGHUP'; do sleep 1; done
+
 # systemd restarts the service after a kill.
 systemctl kill --signal KILL tsdb
 until [ "$(property NRestarts) $(property ActiveState)" = '1 active' ]; do sleep 5; done

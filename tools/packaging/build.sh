@@ -89,11 +89,18 @@ debian() {
 }
 
 container() {
-    local directory=$1 architecture=$2
-    rm -rf "$output/container/$architecture"
-    mkdir -p "$output/container/volume/data"
-    cp -R "$directory" "$output/container/$architecture"
-    cp "$here/Containerfile" "$output/container"
+    local directory=$1 architecture=$2 context=$output/container own=amd64 file
+    rm -rf "${context:?}/$architecture"
+    mkdir -p "$context"/{volume,prometheus/{bin,config,volume}}
+    install -d -m 700 "$context/volume/data"
+    install -d -m 770 "$context/prometheus/volume/prometheus"
+    install -m 644 "$here/prometheus.yml" "$context/prometheus/config"
+    ln -sf /usr/lib/tsdb/Tsdb.Server "$context/prometheus/bin/prometheus"
+    cp -R "$directory" "$context/$architecture"
+    case $(uname -m) in aarch64 | arm64) own=arm64 ;; esac
+    for file in Containerfile Containerfile.prometheus; do
+        sed "s/DEFAULTARCH=.*/DEFAULTARCH=$own/" "$here/$file" > "$context/$file"
+    done
 }
 
 # Wraps the programs in $work/programs.

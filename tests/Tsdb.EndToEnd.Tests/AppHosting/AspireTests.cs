@@ -33,7 +33,7 @@ public sealed partial class AspireTests
         EndpointAnnotation endpoint = server.Annotations.OfType<EndpointAnnotation>().Single();
         Assert.That((volume.Type, volume.IsReadOnly, endpoint.Port, endpoint.IsExternal), Is.EqualTo((ContainerMountType.Volume, false, (int?)1234, false)));
         Assert.That(volume.Source, Does.EndWith("-metrics-data"));
-        Assert.That(Containerfile, Does.Contain($"TSDB__DataDirectory={volume.Target} ").And.Contain($"TSDB__Listen=http://0.0.0.0:{endpoint.TargetPort} "));
+        Assert.That(Containerfile, Does.Contain($"TSDB__DataDirectory={volume.Target} ").And.Contain($"TSDB__Listen=http://[::]:{endpoint.TargetPort} "));
         Assert.That(ImageOf(server), Is.EqualTo(("tsdb:latest", ImagePullPolicy.Never)));
         TsdbResource pulled = builder.AddTsdb("pulled").WithRegistryImage("example.org/tsdb:0.3.0").Resource;
         Assert.That(ImageOf(pulled), Is.EqualTo(("example.org/tsdb:0.3.0", ImagePullPolicy.Default)));
@@ -176,7 +176,7 @@ public sealed partial class AspireTests
             .Replace($"={container["volumes"]![0]!["target"]}", $"={volume}", StringComparison.Ordinal)
             .Replace($":{container["bindings"]!["http"]!["targetPort"]}", $":{port}", StringComparison.Ordinal)
             .Replace(":4317", $":{PeerProcess.FreePortPair()}", StringComparison.Ordinal)
-            .Replace("0.0.0.0", "127.0.0.1", StringComparison.Ordinal));
+            .Replace("[::]", "127.0.0.1", StringComparison.Ordinal));
         return ServerProcess.LaunchUnder(["env", .. variables, .. own], container["args"]!.AsArray().Select(argument => (string)argument!));
     }
 

@@ -1,0 +1,9 @@
+# The default of Containerfile.prometheus: the server scrapes itself.
+global:
+  scrape_interval: 15s
+  evaluation_interval: 15s
+
+scrape_configs:
+  - job_name: prometheus
+    static_configs:
+      - targets: ["localhost:9090"]
