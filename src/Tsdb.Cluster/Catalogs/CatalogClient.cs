@@ -53,27 +53,15 @@ internal sealed class CatalogClient(GroupContext context, CatalogAuthority local
         {
             Copy known = _known;
             var attempt = new CatalogRequest(request) { Known = known.Version, MapVersion = group.Map.Version };
-            received = await (context.IsSelf(group.Primary)
-                ? ReadAsync(local.ExchangeAsync(attempt, cancellationToken), known.Catalog, group)
-                : CallAsync(attempt, known.Catalog, group, cancellationToken)).ConfigureAwait(false);
-        }
-    }
+            received = await context.CallPrimaryAsync(group, ServeAsync, CallAsync, Timeout, cancellationToken).ConfigureAwait(false);
 
-    private async Task<Copy> CallAsync(CatalogRequest request, Catalog known, GroupView group, CancellationToken cancellationToken)
-    {
-        context.Health.ThrowIfUnreachable(group);
-        Member primary = group.Primary!;
-        var options = new CallOptions(deadline: (context.Time.GetUtcNow() + Timeout).UtcDateTime, cancellationToken: cancellationToken);
-        using AsyncServerStreamingCall<CatalogReply> call = context.ClientOf(primary).ExchangeCatalog(request, options);
-        try
-        {
-            Task<Copy> reading = ReadAsync(call.ResponseStream.ReadAllAsync(cancellationToken), known, group);
-            return await context.AwaitPrimaryAsync(group, reading, cancellationToken).ConfigureAwait(false);
-        }
-        catch (RpcException failure)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            throw new GroupDownException(CallFailure.Describe(primary.Url, failure), isTransient: true);
+            Task<Copy> ServeAsync() => ReadAsync(local.ExchangeAsync(attempt, cancellationToken), known.Catalog, group);
+
+            async Task<Copy> CallAsync(Member primary, CallOptions options)
+            {
+                using AsyncServerStreamingCall<CatalogReply> call = context.ClientOf(primary).ExchangeCatalog(attempt, options);
+                return await ReadAsync(call.ResponseStream.ReadAllAsync(options.CancellationToken), known.Catalog, group).ConfigureAwait(false);
+            }
         }
     }
 

@@ -1,9 +1,11 @@
+using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Repair;
+using Tsdb.Cluster.Transport;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Placement;
@@ -64,7 +66,7 @@ internal sealed record GroupContext(ClusterNode Node, LatestMap Latest, Replica 
     public void Open(StorageEngine storage)
     {
         storage.Stored.State.Observe(StateKind.HeldShards, records => Held = records.LastOrDefault()?.Value is { } value ? HeldShards.Decode(value) : null);
-        if (Group.Members.Count() == 1)
+        if (Group is var group && IsSelf(group.Primary) && !group.Replicas.Any(group.IsInSync))
         {
             storage.Stored.Incarnations.TrustStartupRegistry();
         }
@@ -98,23 +100,37 @@ internal sealed record GroupContext(ClusterNode Node, LatestMap Latest, Replica 
         }
     }
 
-    /// <summary>Awaits a call to the primary of a group.</summary>
-    /// <exception cref="GroupDownException">The group has another primary by now, or is down. The caller abandons the call.</exception>
-    public async Task<T> AwaitPrimaryAsync<T>(GroupView group, Task<T> call, CancellationToken cancellationToken)
+    /// <summary>Calls the primary of a group.</summary>
+    /// <param name="group">The group.</param>
+    /// <param name="local">Serves the call if this node is the primary.</param>
+    /// <param name="remote">Calls another node, with a deadline and a token that is canceled if the call is abandoned.</param>
+    /// <param name="timeout">Sets the deadline; null for none.</param>
+    /// <param name="cancellationToken">Abandons a remote call.</param>
+    /// <exception cref="GroupDownException">The call failed, or the group has another primary by now, or is down.</exception>
+    public async Task<T> CallPrimaryAsync<T>(
+        GroupView group, Func<Task<T>> local, Func<Member, CallOptions, Task<T>> remote, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         Member primary = group.Primary!;
-        for (ShardMap map = group.Map; !call.IsCompleted; map = Map)
+        if (IsSelf(primary))
         {
-            if (map.ViewOf(group.Number).Primary?.Number != primary.Number)
-            {
-                throw new GroupDownException($"{primary.Address} is no longer its primary.", isTransient: true);
-            }
-
-            Health.ThrowIfUnreachable(group);
-            await Task.WhenAny(call, Latest.WhenNewerThan(map), Health.WhenAnyIsDown).WaitAsync(cancellationToken).ConfigureAwait(false);
+            return await local().ConfigureAwait(false);
         }
 
-        return await call.ConfigureAwait(false);
+        Health.ThrowIfUnreachable(group);
+        using var abandoned = new CancellationTokenSource();
+        Task<T> call = remote(primary, new CallOptions(deadline: (Time.GetUtcNow() + timeout)?.UtcDateTime, cancellationToken: abandoned.Token));
+        try
+        {
+            return await AwaitPrimaryAsync(group, call, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RpcException failure)
+        {
+            throw new GroupDownException(CallFailure.Describe(primary.Url, failure), isTransient: true);
+        }
+        finally
+        {
+            await (call.IsCompleted ? Task.CompletedTask : abandoned.CancelAsync()).ConfigureAwait(false);
+        }
     }
 
     public bool IsSelf(Member? member) => member?.Id == Node.Identity.Id.Value;
@@ -144,5 +160,22 @@ internal sealed record GroupContext(ClusterNode Node, LatestMap Latest, Replica 
         await Storage.DisposeAsync().ConfigureAwait(false);
         _sent.Dispose();
         Health.Dispose();
+    }
+
+    private async Task<T> AwaitPrimaryAsync<T>(GroupView group, Task<T> call, CancellationToken cancellationToken)
+    {
+        Member primary = group.Primary!;
+        for (ShardMap map = group.Map; !call.IsCompleted; map = Map)
+        {
+            if (map.ViewOf(group.Number).Primary?.Number != primary.Number)
+            {
+                throw new GroupDownException($"{primary.Address} is no longer its primary.", isTransient: true);
+            }
+
+            Health.ThrowIfUnreachable(group);
+            await Task.WhenAny(call, Latest.WhenNewerThan(map), Health.WhenAnyIsDown).WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        return await call.ConfigureAwait(false);
     }
 }

@@ -1,9 +1,7 @@
 using Google.Protobuf;
-using Grpc.Core;
 using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
-using Tsdb.Cluster.Transport;
 using Tsdb.Model.Elections;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
@@ -42,8 +40,12 @@ internal sealed class ElectionRouter(GroupContext context)
         async Task AttemptAsync(GroupView group, ShardSet shards)
         {
             var attempt = new ElectionRequest(request) { MapVersion = group.Map.Version };
-            reply = await (context.IsSelf(group.Primary) ? ServeAsync(attempt, cancellationToken) : CallAsync(attempt, group, cancellationToken))
-                .ConfigureAwait(false);
+            reply = await context.CallPrimaryAsync(
+                group,
+                () => ServeAsync(attempt, cancellationToken),
+                (primary, options) => context.ClientOf(primary).ElectAsync(attempt, options).ResponseAsync,
+                Timeout,
+                cancellationToken).ConfigureAwait(false);
             if (reply.Failure is { } failure)
             {
                 throw failure.ToException(context, group.Name);
@@ -108,23 +110,6 @@ internal sealed class ElectionRouter(GroupContext context)
                 tenant,
                 [.. request.Claims.Select(claim => new ReplicaClaim(claim.Cluster, claim.Replica, claim.OldestMs, claim.NewestMs, (ClaimKind)claim.Kind))],
                 new ElectionRules(request.TimeoutMs, request.MaxClusters, context.Time));
-        }
-    }
-
-    private async Task<ElectionReply> CallAsync(ElectionRequest request, GroupView group, CancellationToken cancellationToken)
-    {
-        context.Health.ThrowIfUnreachable(group);
-        Member primary = group.Primary!;
-        var options = new CallOptions(deadline: (context.Time.GetUtcNow() + Timeout).UtcDateTime, cancellationToken: cancellationToken);
-        using AsyncUnaryCall<ElectionReply> call = context.ClientOf(primary).ElectAsync(request, options);
-        try
-        {
-            return await context.AwaitPrimaryAsync(group, call.ResponseAsync, cancellationToken).ConfigureAwait(false);
-        }
-        catch (RpcException failure)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            throw new GroupDownException(CallFailure.Describe(primary.Url, failure), isTransient: true);
         }
     }
 }

@@ -5,7 +5,6 @@ using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
-using Tsdb.Cluster.Transport;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
@@ -48,7 +47,7 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
 
         async Task AttemptAsync(GroupView group, ShardSet shards)
         {
-            context.Health.ThrowIfUnreachable(group);
+            context.Health.ThrowIfUnreachable(group); // before the samples are encoded
             RoutedWrite? report = null;
             for (KnownOwner? owner = _owners.GetValueOrDefault(group.Number); report is null; owner = null)
             {
@@ -74,16 +73,8 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
     /// <param name="shards">The virtual shards.</param>
     /// <param name="build">Returns the message for some of them.</param>
     /// <param name="cancellationToken">Cancels the calls.</param>
-    public Task SendAsync(ShardSet shards, Func<ShardSet, ShardWrite> build, CancellationToken cancellationToken)
-    {
-        return new ShardFanOut(context, AttemptAsync, cancellationToken).RunAsync(shards);
-
-        Task AttemptAsync(GroupView group, ShardSet part)
-        {
-            context.Health.ThrowIfUnreachable(group);
-            return CallAsync(group, part, build(part), cancellationToken);
-        }
-    }
+    public Task SendAsync(ShardSet shards, Func<ShardSet, ShardWrite> build, CancellationToken cancellationToken) =>
+        new ShardFanOut(context, (group, part) => CallAsync(group, part, build(part), cancellationToken), cancellationToken).RunAsync(shards);
 
     private static RoutedWrite ReportOf(ShardWriteReply reply)
     {
@@ -144,30 +135,16 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
     private async Task<ShardWriteReply> CallAsync(GroupView group, ShardSet shards, ShardWrite message, CancellationToken cancellationToken)
     {
         (message.Shards, message.MapVersion) = (ByteString.CopyFrom(shards.Bitmap), group.Map.Version);
-        ShardWriteReply reply = await (context.IsSelf(group.Primary)
-            ? local.WriteAsync(message, cancellationToken)
-            : CallPrimaryAsync(group, message, cancellationToken)).ConfigureAwait(false);
+        ShardWriteReply reply = await context.CallPrimaryAsync(
+            group, () => local.WriteAsync(message, cancellationToken), CombineAsync, timeout: null, cancellationToken).ConfigureAwait(false);
         return reply.Failure is { } failure ? throw failure.ToException(context, group.Name) : reply;
-    }
 
-    private async Task<ShardWriteReply> CallPrimaryAsync(GroupView group, ShardWrite message, CancellationToken cancellationToken)
-    {
-        Member primary = group.Primary!;
-        int bytes = message.CalculateSize();
-        context.CountSent("write", bytes);
-        using var abandoned = new CancellationTokenSource();
-        Task<ShardWriteReply> reply = _combiners.GetOrAdd(primary.Url, _ => CombinerFor(primary)).SendAsync(message, bytes, abandoned.Token);
-        try
+        // The combined call has its own deadline.
+        Task<ShardWriteReply> CombineAsync(Member primary, CallOptions options)
         {
-            return await context.AwaitPrimaryAsync(group, reply, cancellationToken).ConfigureAwait(false);
-        }
-        catch (RpcException failure)
-        {
-            throw new GroupDownException(CallFailure.Describe(primary.Url, failure), isTransient: true);
-        }
-        finally
-        {
-            await (reply.IsCompleted ? Task.CompletedTask : abandoned.CancelAsync()).ConfigureAwait(false);
+            int bytes = message.CalculateSize();
+            context.CountSent("write", bytes);
+            return _combiners.GetOrAdd(primary.Url, _ => CombinerFor(primary)).SendAsync(message, bytes, options.CancellationToken);
         }
     }
 
