@@ -76,6 +76,11 @@ internal sealed partial class GroupHealth : IDisposable
         return own.Owned.Union(ShardSet.Of(orphans.Shards.Where(shard => running.Length > 0 && running[shard.Value % running.Length].Number == own.Number)));
     }
 
+    /// <summary>Like <see cref="WithOrphans"/>, but only once the owner is down, for work whose state is costly to hand over.</summary>
+    public ShardSet WithShardsOfDownGroups(GroupView own) => own.Map.Views
+        .Where(group => group.Number != own.Number && FindOutage(group) is null)
+        .Aggregate(WithOrphans(own), (rest, group) => rest.Except(group.Owned));
+
     /// <inheritdoc/>
     public void Dispose()
     {

@@ -83,6 +83,9 @@ internal sealed partial class ShardRouter : IAsyncDisposable
     /// <summary>The virtual shards whose targets this node scrapes if it is a primary.</summary>
     public ShardSet ScrapedShards => Health.WithOrphans(_context.Group);
 
+    /// <summary>The virtual shards whose rule groups this node evaluates if it is a primary.</summary>
+    public ShardSet EvaluatedShards => Health.WithShardsOfDownGroups(_context.Group);
+
     public GroupHealth Health => _context.Health;
 
     /// <summary>True if the home group is down, so that a request for its primary waits for no failover.</summary>

@@ -29,6 +29,9 @@ internal sealed class EvaluationRun(RuleEnvironment environment, RuleGroup group
     /// <summary>True for catch-up.</summary>
     public bool IsBackground { get; init; }
 
+    /// <summary>Runs the queries.</summary>
+    public IRuleHost Reader { get => field ?? environment.Host; init; }
+
     /// <summary>False if the values of this time are stored already, so that only staleness markers are written.</summary>
     public bool WritesValues { get; init; } = true;
 
@@ -57,7 +60,7 @@ internal sealed class EvaluationRun(RuleEnvironment environment, RuleGroup group
 
     /// <inheritdoc cref="IRuleHost.RunAsync"/>
     public Task<T> RunAsync<T>(string query, long atMs, Func<QuerySlot, T> work, CancellationToken cancellationToken) =>
-        environment.Host.RunAsync(query, atMs, IsBackground, work, cancellationToken);
+        Reader.RunAsync(query, atMs, IsBackground, work, cancellationToken);
 
     /// <summary>Appends the batch, and returns once queries see it.</summary>
     /// <returns>The reason if a series was rejected; otherwise null.</returns>

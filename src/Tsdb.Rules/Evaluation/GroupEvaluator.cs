@@ -55,6 +55,9 @@ internal sealed class GroupEvaluator
     /// <summary>Prepares an evaluation at a time, from which the group's query offset is then subtracted.</summary>
     public EvaluationRun At(long timeMs) => new(_environment, Group, ExternalLabels, timeMs);
 
+    /// <summary>Like <see cref="At"/>, for reading the stored state. Its results may be partial, so it must not create or resolve alerts.</summary>
+    public EvaluationRun RestoringAt(long timeMs) => new(_environment, Group, ExternalLabels, timeMs) { Reader = _environment.Host.ForRestoring(Group) };
+
     /// <summary>Evaluates the rules in order, sends their alerts and writes their samples. A rule that fails does not affect the others.</summary>
     public Task<GroupOutcome> EvaluateAsync(long timeMs, CancellationToken cancellationToken) => EvaluateAsync(At(timeMs), cancellationToken);
 

@@ -15,6 +15,9 @@ internal interface IRuleHost
     /// <summary>Returns true if this process evaluates the group. Polled before each evaluation and every second.</summary>
     bool IsAssigned(RuleGroup group);
 
+    /// <summary>Returns the host that reads the stored state of a group. One that stands in for an unavailable node reads what is left of it.</summary>
+    IRuleHost ForRestoring(RuleGroup group) => this;
+
     /// <summary>Admits work as one query, and runs it.</summary>
     /// <param name="query">The text that describes it in logs.</param>
     /// <param name="timestampMs">The time that describes it in logs.</param>

@@ -97,7 +97,7 @@ internal sealed class AlertRestorer(GroupEvaluator evaluator, Rule rule, Alertin
         for (long step = 0; step == 0 || (step <= steps && wanted.Values.Any(alert => alert.FiredAtMs is not null)); step++)
         {
             long timeMs = lastMs - (step * _grid.IntervalMs);
-            foreach (AlertInstance instance in await state.FindCandidatesAsync(rule, evaluator.At(timeMs), cancellationToken).ConfigureAwait(false))
+            foreach (AlertInstance instance in await state.FindCandidatesAsync(rule, evaluator.RestoringAt(timeMs), cancellationToken).ConfigureAwait(false))
             {
                 if (wanted.TryGetValue(instance.Labels, out TrackedAlert? alert) && (step == 0 || alert.FiredAtMs is not null))
                 {

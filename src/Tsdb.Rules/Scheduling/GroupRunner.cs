@@ -149,7 +149,7 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
 
     private async Task<bool> TryStartAsync(GroupEvaluator evaluator, CancellationToken cancellationToken)
     {
-        EvaluationRun now = evaluator.At(environment.NowMs);
+        EvaluationRun now = evaluator.RestoringAt(environment.NowMs);
         try
         {
             _lastSampleMs = await EvaluationLog.ReadLastAsync(now, cancellationToken).ConfigureAwait(false);
@@ -178,7 +178,7 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
         int count = 0;
         foreach ((Rule rule, AlertingState state) in evaluator.Unrestored)
         {
-            EvaluationRun now = evaluator.At(environment.NowMs);
+            EvaluationRun now = evaluator.RestoringAt(environment.NowMs);
             try
             {
                 count += await new AlertRestorer(evaluator, rule, state, now).RestoreAsync(_lastSampleMs, cancellationToken).ConfigureAwait(false);

@@ -54,6 +54,9 @@ internal interface IClusterHost : IClusterView, IHostedService
     /// <summary>Those, and this node's share of the virtual shards whose primary is not running. It scrapes the targets that hash to them.</summary>
     ShardSet? ScrapedShards => WritableShards;
 
+    /// <summary>Likewise for rule groups, which are taken over only from a shard group that is down.</summary>
+    ShardSet? EvaluatedShards => WritableShards;
+
     /// <summary>The shard groups that this node finds down beyond a failover.</summary>
     IReadOnlyList<(string Group, string Reason)> Outages => [];
 

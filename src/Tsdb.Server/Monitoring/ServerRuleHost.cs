@@ -19,13 +19,19 @@ internal sealed class ServerRuleHost(string tenant, TenantDatabases databases, W
     /// <inheritdoc/>
     public bool MayResolveRestored => scraping.HasScrapedTwice;
 
+    private bool AllowsPartial { get; init; }
+
     /// <inheritdoc/>
-    public bool IsAssigned(RuleGroup group) => assignment.HasRuleGroup(XxHash64.HashToUInt64(System.Text.Encoding.UTF8.GetBytes($"{tenant};{group.Key}")));
+    public bool IsAssigned(RuleGroup group) => assignment.HasRuleGroup(HashOf(group));
+
+    /// <inheritdoc/>
+    public IRuleHost ForRestoring(RuleGroup group) =>
+        assignment.IsStandIn(HashOf(group)) ? new ServerRuleHost(tenant, databases, assignment, scraping, gate) { AllowsPartial = true } : this;
 
     /// <inheritdoc/>
     public async Task<T> RunAsync<T>(string query, long timestampMs, bool isBackground, Func<QuerySlot, T> work, CancellationToken cancellationToken)
     {
-        TimeSeriesDatabase database = databases.Of(tenant);
+        TimeSeriesDatabase database = databases.Of(tenant, AllowsPartial);
         var description = new QueryDescription(query)
         {
             Tenant = databases.Find(tenant),
@@ -47,4 +53,6 @@ internal sealed class ServerRuleHost(string tenant, TenantDatabases databases, W
             cancellationToken);
         return result!;
     }
+
+    private ulong HashOf(RuleGroup group) => XxHash64.HashToUInt64(System.Text.Encoding.UTF8.GetBytes($"{tenant};{group.Key}"));
 }

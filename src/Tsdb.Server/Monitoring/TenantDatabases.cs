@@ -15,11 +15,11 @@ internal sealed class TenantDatabases(TenantTable tenants, IClusterHost cluster)
     public Tenant Find(string name) =>
         tenants.FindUsable(name) ?? throw new UnavailableException($"Tenant {name} does not exist. Create it with tsdb tenant create.", RetryAfter);
 
-    /// <summary>Returns the database, which covers all shard groups and never omits one.</summary>
+    /// <summary>Returns the database, which covers all shard groups and omits an unavailable one only if that is allowed.</summary>
     /// <exception cref="UnavailableException">It is not open, or the tenant does not exist.</exception>
-    public TimeSeriesDatabase Of(string name)
+    public TimeSeriesDatabase Of(string name, bool allowsPartial = false)
     {
         TimeSeriesDatabase local = Find(name).Database ?? throw new UnavailableException("The database is not open.", RetryAfter);
-        return cluster.IsSharded ? cluster.Route(local.Tenant, allowsPartial: false) : local;
+        return cluster.IsSharded ? cluster.Route(local.Tenant, allowsPartial) : local;
     }
 }
