@@ -28,7 +28,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
         Identity = identity;
         Listener = new ClusterListener(identity, logging) { Network = options.Network };
         Channels = new ClusterChannels(identity, time, options.Network);
-        Local = new LocalNode(identity.Id, options.Version, time) { Follows = options.Follow };
+        Local = new LocalNode(identity.Id, options.Version, time) { Follows = options.Follow, Advertise = options.Advertise };
         Known = new KnownNodes(Local, time);
         Listener.AddAnonymous(new JoiningService(identity, tokens, SecretOf(options), time, logging.CreateLogger<JoiningService>()));
         Peers = new PeerMonitor(Channels, Local, Known, time);
@@ -79,8 +79,9 @@ public sealed partial class ClusterNode : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(options);
         var folder = new ClusterDirectory(files, options.DataDirectory);
         ILogger log = logging.CreateLogger<NodeIdentity>();
+        var pending = new PendingJoin(files, options.DataDirectory);
         (ClusterAuthority Authority, X509Certificate2 Certificate)? joined = !NodeIdentity.ExistsIn(folder) && (options.Join ?? options.Follow) is { } node
-            ? await JoinAsync(node, options.Token, SecretOf(options), time, cancellationToken).ConfigureAwait(false)
+            ? await pending.RunAsync(node, nonce => JoinAsync(node, options.Token, SecretOf(options), nonce, time, cancellationToken)).ConfigureAwait(false)
             : null;
 
         // Without the lock, two servers started concurrently on a new directory would each found a cluster. It is taken after joining so that a rejected node
@@ -93,6 +94,11 @@ public sealed partial class ClusterNode : IAsyncDisposable
                 : joined is { } issued ? NodeIdentity.Store(folder, issued.Authority, issued.Certificate, time, log)
                 : NodeIdentity.Found(folder, time, log);
             new ClusterInventory(files, options.DataDirectory).Open(log);
+            if (options is { Follow: not null, Join: null })
+            {
+                pending.End(); // a standby does not register
+            }
+
             return new ClusterNode(options, directoryLock, identity, new IssuedTokens(folder, time), time, logging);
         }
         catch
@@ -107,9 +113,9 @@ public sealed partial class ClusterNode : IAsyncDisposable
     public async Task StartAsync(CancellationToken cancellationToken = default)
     {
         await Listener.StartAsync(_options.Listen, cancellationToken).ConfigureAwait(false);
-        Local.ClusterAddress = LocalNode.Reachable(Listener.Address);
+        Local.AdvertiseClusterPort(Listener.Address);
         LogStarted(_log, Identity.Id, Listener.Address.Authority);
-        Peers.Start();
+        Peers.Start(_log);
     }
 
     /// <summary>Creates a join token, which admits one node and is valid for 1 h.</summary>
@@ -139,12 +145,12 @@ public sealed partial class ClusterNode : IAsyncDisposable
     }
 
     private static Task<(ClusterAuthority Authority, X509Certificate2 Certificate)> JoinAsync(
-        Uri node, string? tokenText, JoinSecret? secret, TimeProvider time, CancellationToken cancellationToken)
+        Uri node, string? tokenText, JoinSecret? secret, string nonce, TimeProvider time, CancellationToken cancellationToken)
     {
         if (tokenText is null)
         {
             return secret is not null
-                ? new Joiner(node, token: null, secret, time).JoinAsync(cancellationToken)
+                ? new Joiner(node, token: null, secret, time) { Nonce = nonce }.JoinAsync(cancellationToken)
                 : throw new ClusterException($"A join token (--cluster-token) is required to join {node.Authority}. {JoinToken.Remedy}");
         }
 
@@ -154,7 +160,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
                 $"--cluster-token is not a valid join token: expected {4 * JoinToken.PartBytes} hexadecimal digits. {JoinToken.Remedy}");
         }
 
-        return new Joiner(node, token, secret: null, time).JoinAsync(cancellationToken);
+        return new Joiner(node, token, secret: null, time) { Nonce = nonce }.JoinAsync(cancellationToken);
     }
 
     [LoggerMessage(1, LogLevel.Information, "Cluster node {Id} is listening on {Address}")]

@@ -14,6 +14,9 @@ public sealed record ClusterOptions
     /// <summary>The endpoint of the cluster port; port 0 selects a free one.</summary>
     public required IPEndPoint Listen { get; init; }
 
+    /// <summary>The address at which other nodes reach the cluster port, with port 0 for that of <see cref="Listen"/>; null to derive it.</summary>
+    public DnsEndPoint? Advertise { get; init; }
+
     /// <summary>The primary of this standby, as <c>https://HOST:PORT</c>; null if this node is not a standby.</summary>
     public Uri? Follow { get; init; }
 

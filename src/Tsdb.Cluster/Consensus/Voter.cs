@@ -1,10 +1,12 @@
 using System.Diagnostics;
 using System.Net;
+using System.Net.Sockets;
 using DotNext.IO.Log;
 using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using DotNext.Net.Security;
+using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Placement;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
@@ -27,6 +29,7 @@ internal sealed class Voter : IVoter
     private readonly MapStateMachine _state;
     private readonly SyncedLog _log;
     private readonly RaftCluster _cluster;
+    private readonly IPv6Relay? _relay;
     private readonly SemaphoreSlim _proposing = new(1); // serializes proposals, since each map derives from the previous one
     private readonly SemaphoreSlim _changing = new(1); // DotNext rejects a change of voters during another
 
@@ -50,7 +53,8 @@ internal sealed class Voter : IVoter
         {
             ConfigurationStorage = _voters,
         };
-        _cluster = new RaftCluster(new RaftCluster.TcpConfiguration(options.Listen)
+        _relay = options.Listen.Address.Equals(IPAddress.IPv6Any) && Socket.OSSupportsIPv4 ? new IPv6Relay() : null;
+        _cluster = new RaftCluster(new RaftCluster.TcpConfiguration(_relay is null ? options.Listen : new IPEndPoint(IPAddress.Any, options.Listen.Port))
         {
             PublicEndPoint = VoterAddress.Of(options.MemberAddress),
             ColdStart = options.IsFounder,
@@ -100,6 +104,7 @@ internal sealed class Voter : IVoter
 
             await new OwnAddress(options.DirectoryPath, files).ChangeAsync(options.MemberAddress, voter._voters, cancellationToken).ConfigureAwait(false);
             await voter._cluster.StartAsync(cancellationToken).ConfigureAwait(false);
+            voter._relay?.Start(options.Listen.Port, options.LoggerFactory.CreateLogger<IPv6Relay>());
             return voter;
         }
         catch (Exception error)
@@ -235,6 +240,7 @@ internal sealed class Voter : IVoter
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        await (_relay?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
         await _cluster.StopAsync(CancellationToken.None).ConfigureAwait(false);
         await _cluster.DisposeAsync().ConfigureAwait(false);
         await _log.DisposeAsync().ConfigureAwait(false);

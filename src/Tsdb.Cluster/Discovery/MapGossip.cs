@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
+using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Placement;
+using Tsdb.Storage.Threads;
 
 namespace Tsdb.Cluster.Discovery;
 
@@ -30,10 +32,11 @@ internal sealed class MapGossip : IDisposable
     /// <param name="link">Sends messages. Pass incoming ones to <see cref="Receive"/>.</param>
     /// <param name="time">The clock.</param>
     /// <param name="random">Selects the recipients.</param>
-    public MapGossip(MemberNumber self, LatestMap latest, IMemberLink link, TimeProvider time, Random random)
+    /// <param name="log">The server log.</param>
+    public MapGossip(MemberNumber self, LatestMap latest, IMemberLink link, TimeProvider time, Random random, ILogger log)
     {
         (_self, _latest, _link, _random) = (self, latest, link, random);
-        _timer = time.CreateTimer(_ => Announce(), null, BurstInterval * random.NextDouble(), Timeout.InfiniteTimeSpan);
+        _timer = time.CreateTimer(BackgroundLoop.OnTick("map_gossip", Announce, log), null, BurstInterval * random.NextDouble(), IdleInterval);
         latest.Changed += OnMapChanged;
     }
 
@@ -82,7 +85,7 @@ internal sealed class MapGossip : IDisposable
             if (_repetitions == 0)
             {
                 _repetitions = Repetitions;
-                _timer.Change(BurstInterval, Timeout.InfiniteTimeSpan);
+                _timer.Change(BurstInterval, IdleInterval);
             }
         }
     }
@@ -109,13 +112,13 @@ internal sealed class MapGossip : IDisposable
                 _repetitions--;
                 _random.Shuffle(others);
                 count = Fanout;
-                _timer.Change(BurstInterval, Timeout.InfiniteTimeSpan);
+                _timer.Change(BurstInterval, IdleInterval);
             }
             else
             {
                 // The ring is ordered by member number.
                 others = [.. others.OrderBy(other => other.Value < _self.Value).ThenBy(other => other.Value)];
-                _timer.Change(IdleInterval, Timeout.InfiniteTimeSpan);
+                _timer.Change(IdleInterval, IdleInterval);
             }
         }
 

@@ -20,6 +20,9 @@ internal sealed class Joiner(Uri node, JoinToken? token, JoinSecret? secret, Tim
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(60); // long, because a token that was sent cannot be sent again
 
+    /// <summary>Identifies the attempts of one node; empty if it makes only one.</summary>
+    public string Nonce { get; init; } = "";
+
     /// <summary>Requests a certificate.</summary>
     /// <returns>The cluster's CA, and the node certificate with its private key.</returns>
     /// <exception cref="ClusterException">The request failed; the message gives the reason.</exception>
@@ -33,6 +36,7 @@ internal sealed class Joiner(Uri node, JoinToken? token, JoinSecret? secret, Tim
             {
                 Secret = UnsafeByteOperations.UnsafeWrap(token?.Secret ?? secret!.ProveNode(authority)),
                 SigningRequest = Certificates.Request(NodeId.Create().ToString(), key).CreateSigningRequestPem(),
+                Nonce = Nonce,
             };
             JoinReply reply = await CallAsync(
                 peer => Certificates.IsSigned(peer, authority, time.GetUtcNow()),

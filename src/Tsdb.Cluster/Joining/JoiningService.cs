@@ -24,7 +24,7 @@ internal sealed partial class JoiningService(NodeIdentity identity, IssuedTokens
     {
         CertificateRequest signingRequest = Read(request.SigningRequest, out string id);
         bool knowsSecret = secret is not null && CryptographicOperations.FixedTimeEquals(request.Secret.Span, secret.ProveNode(identity.Authority.Certificate));
-        if (!knowsSecret && tokens.Redeem(request.Secret.ToByteArray()) is { } refusal)
+        if (!knowsSecret && tokens.Redeem(request.Secret.ToByteArray(), request.Nonce) is { } refusal)
         {
             LogRejected(log, context.Peer, refusal);
             throw new RpcException(new Status(StatusCode.PermissionDenied, refusal));

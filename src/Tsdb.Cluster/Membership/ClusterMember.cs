@@ -52,7 +52,7 @@ public sealed partial class ClusterMember : IClusterRole
         var latest = new LatestMap(ShardMap.Empty);
         var maps = new StoredMaps(folder, files);
         (_files, _reserve) = (files, new DiskReserve(folder, files, time));
-        Uri[] peers = [.. maps.Last.Members.Select(peer => peer.Url)];
+        Uri[] peers = [.. maps.Last.Members.Select(peer => peer.Url), .. new PendingJoin(files, options.DataDirectory).Seeds];
         var leader = new RaftLeaderClient(latest, () => [.. peers, options.Join ?? node.Local.ClusterAddress!], node.Channels, time);
         _member = new MemberContext(node, options, latest, leader, time, logging.CreateLogger<ClusterMember>());
         Commands = new ClusterCommands(node, latest, leader, folder);
@@ -77,6 +77,8 @@ public sealed partial class ClusterMember : IClusterRole
         _metrics = new ClusterMetrics(node.Local, latest, () => Voter is { LeadershipToken.IsCancellationRequested: false }, time);
         _metrics.ObserveRisks(() => SinglePoint.In(Map, _member.MinInSync), () => _data.IsFull);
         node.Identity.IsRemoved = id => Map.Removed.Contains(id.Value);
+        string? registered = _member.SelfIn(maps.Last)?.Address ?? folder.TryRead("votes/address");
+        node.Local.RegisteredHost = Uri.TryCreate($"https://{registered}", UriKind.Absolute, out Uri? url) ? url.Host : null;
         node.Local.ContactAges = _status.ListContactAges;
         node.Local.MemberState = Describe;
         node.Peers.Primary = () => Group.Primary?.Url;
@@ -150,7 +152,7 @@ public sealed partial class ClusterMember : IClusterRole
         Settings = map.Settings;
         Member self = _member.SelfIn(map)!;
         var link = new MemberLink(_member.Latest, () => self.Number, _member.Node.Channels);
-        _gossip = new MapGossip(self.Number, _member.Latest, link, _member.Time, _member.Options.Random);
+        _gossip = new MapGossip(self.Number, _member.Latest, link, _member.Time, _member.Options.Random, _member.Log);
         _member.Latest.Changed += Wake;
         _member.Latest.Changed += _member.Peers.ProbePrimary; // a lease needs a reply in the new epoch
         _member.Peers.ProbePrimary();
@@ -268,14 +270,14 @@ public sealed partial class ClusterMember : IClusterRole
 
     private Uri? FindResyncSource() => _registration.IsRegistered && Group is var group && !_member.IsPrimaryIn(group) ? group.Primary?.Url : null;
 
-    // Only the founder of a group keeps its existing data. A member that has lost its role file cannot tell its WAL position, and needs a full resync.
+    // Only a new primary keeps its existing data. A member that has lost its role file cannot tell its WAL position, and needs a full resync.
     private NodeRole InitialRole()
     {
         bool hasData = _files.FileExists(Path.Combine(_member.Options.DataDirectory, "MANIFEST"));
         GroupView group = Group;
         return !_member.IsPrimaryIn(group) ? new NodeRole { Term = 0, Follows = group.Primary!.Url.ToString(), KeepsFormer = hasData }
             : group.Replicas.Any(group.IsInSync) ? new NodeRole { Term = 0, DataLoss = "its file cluster/role.json is missing", KeepsFormer = hasData }
-            : new NodeRole { Term = 0 };
+            : new NodeRole { Term = hasData && group.Map.IsSharded ? DataRole.FirstTermOf(group.Epoch) : 0 }; // outranks empty nodes that came first
     }
 
     private void Wake() => Interlocked.Exchange(ref _woken, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
@@ -314,6 +316,7 @@ public sealed partial class ClusterMember : IClusterRole
         if (_registration.RejectionReason is not null)
         {
             await (_hasStarted ? _data.SuspendAsync() : Task.CompletedTask).ConfigureAwait(false);
+            await _registration.YieldIfContestedAsync().ConfigureAwait(false);
             return;
         }
 
@@ -323,7 +326,8 @@ public sealed partial class ClusterMember : IClusterRole
             _member.Node.Settings.StartRefresh(stopping);
         }
 
-        await Task.WhenAll(_registration.FollowMapAsync(stopping), _hasStarted ? _data.StepAsync(_member.GroupIn(map)) : Task.CompletedTask)
+        bool mayServe = _hasStarted && !_member.IsForming;
+        await Task.WhenAll(_registration.FollowMapAsync(stopping), mayServe ? _data.StepAsync(_member.GroupIn(map)) : Task.CompletedTask)
             .ConfigureAwait(false);
     }
 

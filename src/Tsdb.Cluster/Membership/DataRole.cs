@@ -56,6 +56,9 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
     /// <summary>Completes when no save of the role file is in flight.</summary>
     public Task Saving => _saving;
 
+    /// <summary>Returns the first term of an epoch, which exceeds every term of the earlier ones.</summary>
+    public static ulong FirstTermOf(uint epoch) => (ulong)epoch << TermsPerEpochBits;
+
     /// <summary>Attaches the open database.</summary>
     public void Begin(TimeSeriesDatabase database)
     {
@@ -235,7 +238,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
 
     private NodeRole AsPrimary(NodeRole role, uint epoch) => new()
     {
-        Term = Math.Max((ulong)epoch << TermsPerEpochBits, role.Term + 1), // a primary that is reelected after a restart may see the same epoch
+        Term = Math.Max(FirstTermOf(epoch), role.Term + 1), // a primary that is reelected after a restart may see the same epoch
         Log = NodeId.Create().ToString(),
         Trail = role.Trail,
         DirectoryId = role.DirectoryId,

@@ -10,10 +10,10 @@ namespace Tsdb.Cluster.Membership;
 /// <summary>Starts and stops this member's Raft voter, and keeps its log and its stored map in one generation. Safe for concurrent use.</summary>
 /// <param name="member">This member.</param>
 /// <param name="maps">The stored maps.</param>
-/// <param name="onDialed">Called when a Raft peer connects.</param>
+/// <param name="fence">Is told when a Raft peer connects.</param>
 /// <param name="files">The file system.</param>
 /// <param name="logging">The logger factory.</param>
-internal sealed class LocalVoter(MemberContext member, StoredMaps maps, Action onDialed, IFileSystem files, ILoggerFactory logging) : IAsyncDisposable
+internal sealed class LocalVoter(MemberContext member, StoredMaps maps, FounderFence fence, IFileSystem files, ILoggerFactory logging) : IAsyncDisposable
 {
     private readonly string _directory = new ClusterDirectory(files, member.Options.DataDirectory).PathOf("votes");
     private readonly ClusterInventory _inventory = new(files, member.Options.DataDirectory);
@@ -121,13 +121,14 @@ internal sealed class LocalVoter(MemberContext member, StoredMaps maps, Action o
         Publish(await CreateAsync(isFounder, minTerm: 0, cancellationToken).ConfigureAwait(false));
 
     private Task<IVoter> CreateAsync(bool isFounder, long minTerm, CancellationToken cancellationToken) => member.Options.StartVoter(
-        RaftSetup.CreateOptions(member.Node, _directory, isFounder, onDialed, logging) with { MinTerm = minTerm }, member.Latest, files, cancellationToken);
+        RaftSetup.CreateOptions(member.Node, _directory, isFounder, fence, logging) with { MinTerm = minTerm }, member.Latest, files, cancellationToken);
 
     private void Publish(IVoter voter)
     {
         (_voter, _stopDuties) = (voter, new CancellationTokenSource());
         CancellationToken stop = _stopDuties.Token;
-        _duties = Task.Run(() => new LeaderDuties(member, voter).RunAsync(stop), CancellationToken.None);
+        _duties = Task.Run(
+            () => Task.WhenAll(new LeaderDuties(member, voter).RunAsync(stop), new NonVoterDialer(member, voter).RunAsync(stop)), CancellationToken.None);
     }
 
     private async Task StopAsync()

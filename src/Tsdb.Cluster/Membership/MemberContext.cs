@@ -20,6 +20,9 @@ internal sealed record MemberContext(ClusterNode Node, MemberOptions Options, La
     /// <summary>The newest shard map.</summary>
     public ShardMap Map => Latest.Value;
 
+    /// <summary>True until <see cref="MemberOptions.InitialNodes"/> have joined. Removals do not undo that.</summary>
+    public bool IsForming => Map.LastNumber.Value < Options.InitialNodes;
+
     /// <summary>Probes other nodes.</summary>
     public PeerMonitor Peers => Node.Peers;
 

@@ -30,6 +30,9 @@ public sealed record MemberOptions
     /// <summary>How many nodes must hold a write before it is acknowledged; null for the default: 2 with three data nodes, otherwise 1.</summary>
     public int? MinCopies { get; init; }
 
+    /// <summary>How many nodes must have joined a new cluster before this one serves.</summary>
+    public int InitialNodes { get; init; } = 1;
+
     /// <summary>This node's values of the cluster-wide settings. Each takes effect only if the cluster has no value yet.</summary>
     public IReadOnlyList<ClusterSetting> Settings { get; init; } = [];
 

@@ -188,6 +188,12 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
             Version = request.Version,
         };
         member.Recovery.NoteCaller(newcomer);
+        if (member.Map.Members.IsEmpty && newcomer.Id != memberContext.Node.Identity.Id.Value)
+        {
+            // The first member becomes the primary, so a joiner must not overtake the founder, which may have data.
+            throw new RpcException(new Status(StatusCode.Unavailable, "It is not a member yet."));
+        }
+
         if (member.Map.Find(newcomer.Id) is { } known && known.Address != newcomer.Address
             && (await memberContext.Peers.ProbeAsync(known.Url, PeerMonitor.Timeout).ConfigureAwait(false)).Reply is { } original
             && original.Id == request.Id && original.ClusterAddress != newcomer.Url.ToString())

@@ -15,12 +15,10 @@ internal static class RaftSetup
     /// <param name="node">This node, which has started.</param>
     /// <param name="folder">The directory of the Raft log.</param>
     /// <param name="isFounder">True for the founding member.</param>
-    /// <param name="onDialed">Called when a Raft peer of any cluster connects, before either side is authenticated.</param>
+    /// <param name="fence">Is told when a Raft peer of any cluster connects, before either side is authenticated.</param>
     /// <param name="logging">The logger factory.</param>
-    public static VoterOptions CreateOptions(ClusterNode node, string folder, bool isFounder, Action onDialed, ILoggerFactory logging)
+    public static VoterOptions CreateOptions(ClusterNode node, string folder, bool isFounder, FounderFence fence, ILoggerFactory logging)
     {
-        RemoteCertificateValidationCallback isMember = (_, certificate, _, _) =>
-            certificate is X509Certificate2 peer && node.Identity.Authenticate(peer) is not null;
         return new VoterOptions
         {
             DirectoryPath = folder,
@@ -34,22 +32,32 @@ internal static class RaftSetup
                 {
                     if (name == FoundingGuard.RaftServerName)
                     {
-                        onDialed();
+                        fence.NoteDialed();
                     }
 
                     return node.Identity.Certificate;
                 },
                 ClientCertificateRequired = true,
-                RemoteCertificateValidationCallback = isMember,
+                RemoteCertificateValidationCallback = (_, certificate, _, _) =>
+                {
+                    fence.NoteCaller(certificate);
+                    return IsMember(node, certificate);
+                },
             },
-            ClientTls = new SslClientAuthenticationOptions
-            {
-                TargetHost = FoundingGuard.RaftServerName,
-                EnabledSslProtocols = ClusterTls.Versions,
-                LocalCertificateSelectionCallback = (_, _, _, _, _) => node.Identity.Certificate,
-                RemoteCertificateValidationCallback = isMember,
-            },
+            ClientTls = CreateClientTls(node),
             LoggerFactory = logging,
         };
     }
+
+    /// <summary>Creates the TLS options for dialing a Raft port.</summary>
+    public static SslClientAuthenticationOptions CreateClientTls(ClusterNode node) => new()
+    {
+        TargetHost = FoundingGuard.RaftServerName,
+        EnabledSslProtocols = ClusterTls.Versions,
+        LocalCertificateSelectionCallback = (_, _, _, _, _) => node.Identity.Certificate,
+        RemoteCertificateValidationCallback = (_, certificate, _, _) => IsMember(node, certificate),
+    };
+
+    private static bool IsMember(ClusterNode node, X509Certificate? certificate) =>
+        certificate is X509Certificate2 peer && node.Identity.Authenticate(peer) is not null;
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Consensus;
@@ -24,25 +23,21 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     : IAsyncDisposable
 {
     private const string NumberFile = "member";
-    private const string ForeignCluster = "This node has created a new cluster (--cluster-init), but another cluster treats it as a member. "
-        + "To replace that member, remove it there, and join this server with an empty data directory, --cluster-join and --cluster-token.";
 
-    private static readonly TimeSpan ForeignPeerTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan QuorumWait = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 
     private readonly ClusterDirectory _folder = new(files, member.Options.DataDirectory);
+    private readonly FounderFence _fence = new(member, files);
     private Task _registering = Task.CompletedTask;
     private Task _following = Task.CompletedTask;
     private IVoter? _confirmed; // the voter that the Raft leader has in its configuration
     private volatile string? _rejectionReason;
     private volatile bool _isRegistered;
-    private volatile StrongBox<long>? _dialedAt;
     private string? _address;
-    private bool _isFounder;
 
     /// <summary>Runs the Raft voter.</summary>
-    public LocalVoter Voter => LazyInitializer.EnsureInitialized(ref field, () => new LocalVoter(member, maps, NoteDialed, files, logging));
+    public LocalVoter Voter => LazyInitializer.EnsureInitialized(ref field, () => new LocalVoter(member, maps, _fence, files, logging));
 
     /// <summary>True once the Raft leader has accepted this process. Until then the node neither accepts nor acknowledges writes.</summary>
     public bool IsRegistered => _isRegistered;
@@ -54,8 +49,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
         var map when map.Removed.Contains(member.Node.Identity.Id.Value) => MemberChanges.RemovedMessage,
         var map when _isRegistered && member.SelfIn(map) is { } self && self.Address != _address =>
             $"A copy of this data directory was started at {self.Address} while this node was unreachable, and has replaced it.",
-        { LastNumber.Value: 1 } when _dialedAt is { } dialed && member.Time.GetElapsedTime(dialed.Value) < ForeignPeerTimeout => ForeignCluster,
-        _ => null,
+        _ => _fence.Reason,
     };
 
     /// <summary>Registers. A member that finds no quorum continues with its last map, so that it serves reads, and registers in the background.</summary>
@@ -66,10 +60,11 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     public async Task<ShardMap> StartAsync(CancellationToken stopping, CancellationToken cancellationToken)
     {
         string? stored = _folder.TryRead(NumberFile);
-        _isFounder = stored is null && member.Options.Join is null;
+        bool isFounder = stored is null && member.Options.Join is null;
+        _fence.Open(isFounder);
         await member.Peers.ThrowIfAnyIsTooOldAsync(stored is null && member.Options.Join is { } seed ? [seed] : []).ConfigureAwait(false);
         member.Latest.TryUpdate(maps.Last);
-        await Voter.OpenAsync(_isFounder, cancellationToken).ConfigureAwait(false);
+        await Voter.OpenAsync(isFounder, cancellationToken).ConfigureAwait(false);
         Task<ShardMap> registering = RegisterAsync(uint.TryParse(stored, out uint number) ? number : 0, stopping);
         _registering = registering;
         for (TimeSpan wait = QuorumWait; ; wait = LogInterval)
@@ -94,6 +89,9 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     /// <returns>A completed task, with the failure of the previous attempt if there was one.</returns>
     public Task FollowMapAsync(CancellationToken stopping) =>
         _following.IsCompleted ? Interlocked.Exchange(ref _following, Task.Run(() => VoteAsync(stopping), CancellationToken.None)) : Task.CompletedTask;
+
+    /// <summary>Stops voting if another cluster claims this node, so that its own admits no node and elects no other primary.</summary>
+    public ValueTask YieldIfContestedAsync() => _fence.IsContested ? Voter.DisposeAsync() : ValueTask.CompletedTask;
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -123,11 +121,17 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
                 (leader, options) => grouped is null ? leader.JoinAsync(joining, options) : leader.JoinGroupAsync(grouped, options), stopping)
                 .ConfigureAwait(false);
             Member self = member.SelfIn(map)!;
+            if (number == 0)
+            {
+                maps.Save(map); // first, because a node that has its number starts without --cluster-join
+            }
+
             if (self.Number.Value != number)
             {
                 _folder.Write(NumberFile, $"{self.Number.Value}\n");
             }
 
+            new PendingJoin(files, member.Options.DataDirectory).End();
             await VoteAsync(stopping).ConfigureAwait(false);
             _isRegistered = true;
             return map;
@@ -172,23 +176,6 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
             _confirmed = voter;
         }
     }
-
-    // The old cluster may have been down while FoundingGuard listened. The caller is not authenticated, so this check ends at the first join or restart.
-    private void NoteDialed()
-    {
-        if (_isFounder && member.Map.LastNumber.Value == 1)
-        {
-            if (RejectionReason is null)
-            {
-                LogForeignCluster(member.Log, ForeignCluster);
-            }
-
-            _dialedAt = new StrongBox<long>(member.Time.GetTimestamp());
-        }
-    }
-
-    [LoggerMessage(22, LogLevel.Error, "Writes are rejected. {Reason}")]
-    private static partial void LogForeignCluster(ILogger logger, string reason);
 
     [LoggerMessage(21, LogLevel.Warning, "This node cannot join its cluster yet, and keeps trying. {Reason}")]
     private static partial void LogWaiting(ILogger logger, string reason);

@@ -31,7 +31,7 @@ public sealed class LocalNode(NodeId id, string version, TimeProvider time)
     /// <summary>Returns its replication state; null for a standby and its primary.</summary>
     internal Func<MemberState?> MemberState { get; set; } = () => null;
 
-    /// <summary>Its URL for clients; null until it listens. See <see cref="Reachable"/>.</summary>
+    /// <summary>Its URL for clients; null until it listens.</summary>
     public Uri? ClientAddress { get; set; }
 
     /// <summary>The checksum of its Prometheus configuration and rule files; 0 if it has none.</summary>
@@ -40,13 +40,24 @@ public sealed class LocalNode(NodeId id, string version, TimeProvider time)
     /// <summary>Its URL for other nodes; null until it listens.</summary>
     public Uri? ClusterAddress { get; set; }
 
+    /// <summary>The configured host, and the port unless it is 0, at which other nodes reach it; null for none.</summary>
+    internal DnsEndPoint? Advertise { get; init; }
+
+    /// <summary>The host under which its cluster knew it at the last run; null for a new member, and in a standby pair.</summary>
+    internal string? RegisteredHost { get; set; }
+
+    private string Host => field ??= Advertise?.Host ?? OwnHostName.Choose(RegisteredHost);
+
     /// <summary>Returns the advertised URL of a listener: a wildcard address is replaced by the machine name.</summary>
-    public static Uri Reachable(Uri listening)
-    {
-        ArgumentNullException.ThrowIfNull(listening);
-        bool isWildcard = IPAddress.TryParse(listening.Host, out IPAddress? ip) && (ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any));
-        return isWildcard ? new UriBuilder(listening) { Host = Environment.MachineName }.Uri : listening;
-    }
+    public static Uri Reachable(Uri listening) => WithoutWildcard(listening, () => Environment.MachineName);
+
+    /// <summary>Sets <see cref="ClientAddress"/> from the URL of its listener.</summary>
+    internal void AdvertiseClientPort(Uri listening) => ClientAddress = WithoutWildcard(listening, () => Host);
+
+    /// <summary>Sets <see cref="ClusterAddress"/> from the URL of its listener.</summary>
+    internal void AdvertiseClusterPort(Uri listening) => ClusterAddress = Advertise is null
+        ? WithoutWildcard(listening, () => Host)
+        : new UriBuilder(listening) { Host = Host, Port = Advertise.Port > 0 ? Advertise.Port : listening.Port }.Uri;
 
     /// <summary>Returns the current status as a probe message.</summary>
     internal Node Describe() => new()
@@ -64,4 +75,11 @@ public sealed class LocalNode(NodeId id, string version, TimeProvider time)
         CompleteThroughMs = CompleteThrough()?.ToUnixTimeMilliseconds() ?? 0,
         SilentMs = { ContactAges().ToDictionary(member => member.Key, member => (long)member.Value.TotalMilliseconds) },
     };
+
+    private static Uri WithoutWildcard(Uri listening, Func<string> host)
+    {
+        ArgumentNullException.ThrowIfNull(listening);
+        bool isWildcard = IPAddress.TryParse(listening.Host, out IPAddress? ip) && (ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any));
+        return isWildcard ? new UriBuilder(listening) { Host = host() }.Uri : listening;
+    }
 }

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 using Grpc.Core;
+using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Transport;
+using Tsdb.Storage.Threads;
 
 namespace Tsdb.Cluster.Nodes;
 
@@ -46,7 +48,7 @@ internal sealed class PeerMonitor(ClusterChannels channels, LocalNode local, Kno
     public long NewestMapVersion => _peers.Max(peer => peer.Value.Last?.Member?.MapVersion) ?? 0;
 
     /// <summary>Starts probing the primary. Probes overlap, so that an unreachable node does not delay those of its successor.</summary>
-    public void Start() => _timer = time.CreateTimer(_ => ProbeAll(), null, TimeSpan.Zero, Interval);
+    public void Start(ILogger log) => _timer = time.CreateTimer(BackgroundLoop.OnTick("peer_probes", ProbeAll, log), null, TimeSpan.Zero, Interval);
 
     /// <summary>Returns the state of a node; null if there has been no probe in either direction.</summary>
     public PeerState? Find(Uri node) => _peers.GetValueOrDefault(node);

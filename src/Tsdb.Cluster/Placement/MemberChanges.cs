@@ -10,7 +10,7 @@ internal static class MemberChanges
 
     /// <summary>
     /// Adds a member and assigns its number, or registers the restart of an existing one. A data node creates its group as the primary, or joins it as an
-    /// out-of-sync replica.
+    /// out-of-sync replica. A restored node also becomes the primary of a group that empty nodes have created before it.
     /// </summary>
     /// <param name="map">The map.</param>
     /// <param name="newcomer">The member; its number is ignored.</param>
@@ -94,10 +94,7 @@ internal static class MemberChanges
     {
         if (map.FindGroup(request.Name) is { } existing)
         {
-            return existing.ReplicaSet.Count < ShardGroup.MaxMembers
-                ? map.Replace(existing.ReplicaSet.Primary, copies => copies.With(member))
-                : throw new PlacementException(
-                    $"Shard group {request.Name} already has {ShardGroup.MaxMembers} members. Name another group with --cluster-group, or remove a member.");
+            return map.AddToExisting(member, existing, request.Restored ?? ShardSet.Empty);
         }
 
         var group = new ShardGroup(new((ushort)(map.LastGroup.Value + 1)), request.Name) { Epoch = 1, ReplicaSet = ReplicaSet.Of(member) };
@@ -121,6 +118,23 @@ internal static class MemberChanges
             Owners = map.Owners.With(claimed, group.Number),
         };
         return request.HasData ? added.CleanUp(group.Number) : added;
+    }
+
+    private static ShardMap AddToExisting(this ShardMap map, MemberNumber member, ShardGroup group, ShardSet restored)
+    {
+        if (group.ReplicaSet.Count >= ShardGroup.MaxMembers)
+        {
+            throw new PlacementException(
+                $"Shard group {group.Name} already has {ShardGroup.MaxMembers} members. Name another group with --cluster-group, or remove a member.");
+        }
+
+        ShardMap added = map.Replace(group.ReplicaSet.Primary, copies => copies.With(member));
+        ShardSet claimed = restored.Intersect(map.Owners.ShardsOf(default));
+
+        // A group that owns nothing has no writes to lose, so its members can resync from the restored node.
+        return claimed.Count > 0 && map.Owners.ShardsOf(group.Number).Count == 0
+            ? (added with { Owners = map.Owners.With(claimed, group.Number) }).ForcePrimary(member)
+            : added;
     }
 
     private static ShardMap RemoveGroup(GroupView group, bool acceptsLoss)

@@ -10,6 +10,7 @@ internal sealed class ClusterAuthority : IDisposable
     public static readonly TimeSpan NodeValidity = TimeSpan.FromDays(90);
 
     private const int ValidityYears = 100; // the CA is never renewed, so it must outlive the cluster
+    private const string NamePrefix = "tsdb cluster ";
     private const int SerialNumberBytes = 16;
 
     private static readonly OidCollection ServerAndClient = [new Oid("1.3.6.1.5.5.7.3.1"), new Oid("1.3.6.1.5.5.7.3.2")];
@@ -19,11 +20,14 @@ internal sealed class ClusterAuthority : IDisposable
     /// <summary>The CA certificate, with its private key.</summary>
     public X509Certificate2 Certificate { get; }
 
+    /// <summary>When the cluster was founded.</summary>
+    public DateTimeOffset Created => Certificate.NotAfter.ToUniversalTime().AddYears(-ValidityYears);
+
     /// <summary>Creates the CA of a new cluster.</summary>
     public static ClusterAuthority Create(DateTimeOffset now)
     {
         using ECDsa key = Certificates.CreateKey();
-        CertificateRequest request = Certificates.Request($"tsdb cluster {RandomNumberGenerator.GetHexString(8, lowercase: true)}", key);
+        CertificateRequest request = Certificates.Request($"{NamePrefix}{RandomNumberGenerator.GetHexString(8, lowercase: true)}", key);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, true, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
@@ -33,6 +37,10 @@ internal sealed class ClusterAuthority : IDisposable
     /// <summary>Reads what <see cref="ToPem"/> writes.</summary>
     /// <exception cref="CryptographicException">The PEM is corrupt.</exception>
     public static ClusterAuthority FromPem(string pem) => new(Certificates.FromPem(pem));
+
+    /// <summary>Returns true if a certificate names the CA of another cluster as its issuer, which cannot be verified.</summary>
+    public bool IsOfAnotherCluster(X509Certificate certificate) =>
+        certificate.Issuer != Certificate.Subject && certificate.Issuer.StartsWith($"CN={NamePrefix}", StringComparison.Ordinal);
 
     /// <summary>Exports the certificate and its private key as PEM.</summary>
     public string ToPem() => Certificates.ToPem(Certificate);

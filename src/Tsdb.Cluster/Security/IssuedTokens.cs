@@ -31,10 +31,13 @@ internal sealed class IssuedTokens(ClusterDirectory folder, TimeProvider time)
     }
 
     /// <summary>Validates a token's secret, and marks it as used.</summary>
+    /// <param name="secret">The secret.</param>
+    /// <param name="nonce">Lets the same node use the token again, in case it crashes before it has stored its certificate; empty for none.</param>
     /// <returns>Null on success; otherwise the reason for the rejection, in a sentence.</returns>
-    public string? Redeem(byte[] secret)
+    public string? Redeem(byte[] secret, string nonce = "")
     {
         string hash = HashOf(secret);
+        string used = nonce.Length == 0 ? Used : $"{Used}:{HashOf(System.Text.Encoding.UTF8.GetBytes(nonce))}";
         lock (_gate)
         {
             Entry[] entries = Read();
@@ -43,7 +46,7 @@ internal sealed class IssuedTokens(ClusterDirectory folder, TimeProvider time)
                 return "The token is unknown: this node did not issue it, or it expired over 7 days ago.";
             }
 
-            if (found.State != Open)
+            if (found.State != Open && (nonce.Length == 0 || found.State != used))
             {
                 return "The token was already used; each admits one node.";
             }
@@ -53,7 +56,7 @@ internal sealed class IssuedTokens(ClusterDirectory folder, TimeProvider time)
                 return $"The token expired at {found.Expires:yyyy-MM-dd HH:mm:ss} UTC; each is valid for 1 h.";
             }
 
-            Write([.. entries.Where(entry => entry != found), found with { State = Used }]);
+            Write([.. entries.Where(entry => entry != found), found with { State = used }]);
             return null;
         }
     }

@@ -1,6 +1,7 @@
 using Tsdb.Model.Labels;
 using Tsdb.Rules.Evaluation;
 using Tsdb.Rules.Files;
+using Tsdb.Storage.Threads;
 
 namespace Tsdb.Rules.Scheduling;
 
@@ -23,7 +24,7 @@ internal sealed class RuleScheduler : IAsyncDisposable
     {
         _environment = environment;
         using AsyncFlowControl flow = ExecutionContext.SuppressFlow();
-        _poll = environment.Time.CreateTimer(_ => Poll(), null, PollInterval, PollInterval);
+        _poll = environment.Time.CreateTimer(BackgroundLoop.OnTick("rule_assignment", Poll, environment.Logger), null, PollInterval, PollInterval);
     }
 
     /// <summary>Replaces all groups. An alert continues with whichever rule produces it.</summary>

@@ -1,5 +1,4 @@
 using Tsdb.Cluster.Membership;
-using Tsdb.Cluster.Nodes;
 using Tsdb.Embedded;
 using Tsdb.Model.Placement;
 using Tsdb.Server.Configuration;
@@ -58,6 +57,9 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
     public ShardSet? ScrapedShards => runtime.IsPrimary ? runtime.Router?.ScrapedShards ?? ShardSet.All : null;
 
     /// <inheritdoc/>
+    public ShardSet? EvaluatedShards => runtime.IsPrimary ? runtime.Router?.EvaluatedShards ?? ShardSet.All : null;
+
+    /// <inheritdoc/>
     public IReadOnlyList<(string Group, string Reason)> Outages => runtime.Router?.Health.ListOutages() ?? [];
 
     /// <inheritdoc/>
@@ -83,7 +85,7 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
     {
         if (urls.FirstOrDefault(url => Uri.TryCreate(url, UriKind.Absolute, out _)) is { } reachable) // skips Unix sockets
         {
-            runtime.Node.Local.ClientAddress = LocalNode.Reachable(new Uri(reachable));
+            runtime.Node.Local.AdvertiseClientPort(new Uri(reachable));
         }
     }
 

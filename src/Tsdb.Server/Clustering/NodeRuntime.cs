@@ -143,6 +143,7 @@ internal sealed partial class NodeRuntime(
                 {
                     DataDirectory = options.DataDirectory,
                     Listen = options.Cluster.Listen!,
+                    Advertise = options.Cluster.Advertise,
                     Follow = options.Cluster.Follow,
                     Join = options.Cluster.Join,
                     Token = options.Cluster.Token,
@@ -170,7 +171,7 @@ internal sealed partial class NodeRuntime(
         try
         {
             Configuration.ClusterOptions cluster = options.Cluster;
-            new StartupFile(cluster.Listen!, cluster.Zone, cluster.IsWitness, cluster.MinCopies).Write(files, options.DataDirectory);
+            new StartupFile(cluster.Listen!, cluster.Zone, cluster.IsWitness, cluster.MinCopies, cluster.Advertise).Write(files, options.DataDirectory);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -195,6 +196,7 @@ internal sealed partial class NodeRuntime(
                 RunRead = runQueryPart,
                 Zone = options.Cluster.Zone,
                 MinCopies = options.Cluster.MinCopies,
+                InitialNodes = options.Cluster.InitialNodes,
                 Settings = SettingPairs.ToSettings(SharedSettings.Of(options).Concat(registry.Current.ToSettings().Where(own => own.Values.Count > 0))),
                 Version = ProductVersion.Text,
             },

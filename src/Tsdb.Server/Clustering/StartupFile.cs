@@ -1,7 +1,9 @@
 using System.Net;
+using System.Text.Json;
 using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
+using Tsdb.Server.Configuration;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Records;
 using Tsdb.Storage.StateFiles;
@@ -15,7 +17,8 @@ namespace Tsdb.Server.Clustering;
 /// <param name="Zone">Its zone; empty for none.</param>
 /// <param name="IsWitness">True for a witness.</param>
 /// <param name="MinCopies">The minimum number of in-sync replicas; null for the default.</param>
-internal sealed record StartupFile(IPEndPoint Listen, string Zone, bool IsWitness, int? MinCopies)
+/// <param name="Advertise">Its advertise address; null for none.</param>
+internal sealed record StartupFile(IPEndPoint Listen, string Zone, bool IsWitness, int? MinCopies, DnsEndPoint? Advertise = null)
 {
     private const int Version = 1;
 
@@ -35,7 +38,10 @@ internal sealed record StartupFile(IPEndPoint Listen, string Zone, bool IsWitnes
                     IPEndPoint.Parse(root.GetProperty("listen").GetString() ?? ""),
                     root.GetProperty("zone").GetString() ?? "",
                     root.GetProperty("isWitness").GetBoolean(),
-                    root.GetProperty("minCopies").GetInt32() is > 0 and int minCopies ? minCopies : null));
+                    root.GetProperty("minCopies").GetInt32() is > 0 and int minCopies ? minCopies : null,
+                    root.TryGetProperty("advertise", out JsonElement text) && ClusterOptions.TryParseAdvertise($"{text}", out DnsEndPoint? address)
+                        ? address
+                        : null));
     }
 
     /// <summary>Writes the file atomically, unless it is up to date.</summary>
@@ -48,6 +54,10 @@ internal sealed record StartupFile(IPEndPoint Listen, string Zone, bool IsWitnes
             json.WriteString("zone", Zone);
             json.WriteBoolean("isWitness", IsWitness);
             json.WriteNumber("minCopies", MinCopies ?? 0);
+            if (Advertise is not null)
+            {
+                json.WriteString("advertise", Advertise.Port == 0 ? Advertise.Host : $"{Advertise.Host}:{Advertise.Port}");
+            }
         });
         string path = PathIn(dataDirectory);
         if (!files.FileExists(path) || !files.ReadWhole(path).AsSpan().SequenceEqual(text))

@@ -1,4 +1,6 @@
+using System.Net;
 using Tsdb.Cluster.Following;
+using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Security;
 using Tsdb.Embedded.Configuration;
@@ -33,6 +35,7 @@ internal static class StoredMembership
                 return new ClusterOptions(Listen: null, Follow: null, Token: null);
             }
 
+            ThrowIfJoinIsAbandoned(options, files);
             return flags.IsMember ? StartMember(options, files)
                 : isMember ? ResumeMember(options, files)
                 : flags.Follow is null ? ResumePair(options, files)
@@ -46,10 +49,24 @@ internal static class StoredMembership
 
     private static string MemberPath(ServerOptions options) => Path.Combine(options.DataDirectory, "cluster", "member");
 
+    // The node would found a second cluster, or serve an empty database. A server with data may go on alone after its join was rejected.
+    private static void ThrowIfJoinIsAbandoned(ServerOptions options, IFileSystem files)
+    {
+        string directory = options.DataDirectory;
+        if (options.Cluster is { Join: null, Follow: null } && new PendingJoin(files, directory).Exists && !files.FileExists(MemberPath(options))
+            && (options.Cluster.IsFirst || !files.FileExists(Path.Combine(directory, "MANIFEST"))))
+        {
+            throw new SettingException(
+                $"{directory} has not finished joining a cluster: start it with {Settings.ClusterJoin.Option} or {Settings.Follow.Option} as before. " +
+                $"To abandon the join, delete the directory {new DataDirectory(directory).Cluster}.");
+        }
+    }
+
     private static ClusterOptions StartMember(ServerOptions options, IFileSystem files)
     {
         ClusterOptions merged = files.FileExists(MemberPath(options)) ? Merge(options, files) : options.Cluster;
-        return merged with { Listen = merged.Listen ?? ClusterOptions.DefaultListen };
+        IPEndPoint any = ClusterOptions.DefaultListen;
+        return merged with { Listen = merged.Listen ?? (merged.Advertise?.Host is ['[', ..] ? new IPEndPoint(IPAddress.IPv6Any, any.Port) : any) };
     }
 
     private static ClusterOptions ResumeMember(ServerOptions options, IFileSystem files) => options.Cluster.Follow is null
@@ -77,6 +94,7 @@ internal static class StoredMembership
         return StartupFile.TryRead(files, options.DataDirectory) is not { } stored ? flags : flags with
         {
             Listen = flags.Listen ?? stored.Listen,
+            Advertise = flags.Advertise ?? (flags.Listen is null || flags.Listen.Equals(stored.Listen) ? stored.Advertise : null),
             Zone = flags.Zone.Length > 0 ? flags.Zone : stored.Zone,
             IsWitness = flags.IsMember ? flags.IsWitness : stored.IsWitness,
             MinCopies = flags.MinCopies ?? stored.MinCopies,

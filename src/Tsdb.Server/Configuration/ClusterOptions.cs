@@ -15,6 +15,12 @@ internal sealed record ClusterOptions(IPEndPoint? Listen, Uri? Follow, string? T
     /// <summary>The address of a member that has none in its flags or its data directory.</summary>
     public static IPEndPoint DefaultListen => new(IPAddress.Any, 9202);
 
+    /// <summary>The address at which other nodes reach this one, with port 0 for that of <see cref="Listen"/>; null to derive it.</summary>
+    public DnsEndPoint? Advertise { get; init; }
+
+    /// <summary>How many nodes must have joined a new cluster before it serves.</summary>
+    public int InitialNodes { get; private init; } = 1;
+
     /// <summary>True to bootstrap a new cluster with automatic failover.</summary>
     public bool IsFirst { get; private init; }
 
@@ -53,6 +59,8 @@ internal sealed record ClusterOptions(IPEndPoint? Listen, Uri? Follow, string? T
         {
             IsMember = isFirst || join is not null,
             IsFirst = isFirst,
+            InitialNodes = (int)reader.Get(Settings.ClusterInitialNodes),
+            Advertise = reader.Get(Settings.ClusterAdvertise),
             Join = join,
             JoinSecret = reader.Get(AccessSettings.JoinSecret),
             IsWitness = reader.Get(Settings.ClusterWitness),
@@ -98,6 +106,22 @@ internal sealed record ClusterOptions(IPEndPoint? Listen, Uri? Follow, string? T
 
         endpoint = new IPEndPoint(address.Address ?? IPAddress.Loopback, address.Port);
         return true;
+    }
+
+    /// <summary>Reads <c>HOST</c> or <c>HOST:PORT</c>; null for <c>none</c>. An IPv6 address needs brackets only before a port.</summary>
+    public static bool TryParseAdvertise(string text, out DnsEndPoint? address)
+    {
+        const int httpsPort = 443; // a URL omits it, but a member's address needs a port
+        address = null;
+        string authority = !text.StartsWith('[') && Uri.CheckHostName(text) == UriHostNameType.IPv6 ? $"[{text}]" : text;
+        bool hasPort = authority.LastIndexOf(':') > authority.LastIndexOf(']');
+        if (text != None && TryParseNode(hasPort ? authority : $"{authority}:{DefaultListen.Port}", out Uri? node)
+            && node is { Port: not (httpsPort or IPEndPoint.MaxPort), Host: not ("0.0.0.0" or "[::]") })
+        {
+            address = new DnsEndPoint(node.Host, hasPort ? node.Port : 0);
+        }
+
+        return address is not null || text == None;
     }
 
     /// <summary>Reads a node's address, <c>HOST:PORT</c>; null for <c>none</c>.</summary>

@@ -31,6 +31,18 @@ internal static class Settings
         Parse = ClusterOptions.TryParseListen,
     };
 
+    public static Setting<DnsEndPoint?> ClusterAdvertise { get; } = new(
+        "Cluster:Advertise", "HOST[:PORT]", "a host name or IP address, with an optional port other than 443, such as first.example.org:9202, or none", "none",
+        "Address at which other nodes reach this one. Raft uses the next port. The default is `Cluster:Listen`, with the host name in place of a wildcard.")
+    {
+        Default = null,
+        Parse = ClusterOptions.TryParseAdvertise,
+    };
+
+    public static Setting<long> ClusterInitialNodes { get; } = SettingTypes.Count(
+        "Cluster:InitialNodes", "nodes", 1, 1, 1000,
+        "Nodes that must have joined a new cluster before it serves. With 2 or more, a first node that has lost its disk accepts no writes alone.");
+
     public static Setting<bool> ClusterInit { get; } = SettingTypes.Flag(
         "Cluster:Init", false, "Create a cluster with replication and automatic failover.");
 
@@ -90,7 +102,9 @@ internal static class Settings
             AllowAnonymous, AccessSettings.Anonymous, AccessSettings.StaticTokens,
             AccessSettings.TlsCertificate, AccessSettings.TlsKey, AccessSettings.TlsClientAuthority,
             .. ProviderSettings.All]),
-        ("Cluster", [Follow, ClusterInit, ClusterJoin, ClusterListen, ClusterToken, AccessSettings.JoinSecret, ClusterWitness, ClusterZone, ClusterMinCopies]),
+        ("Cluster", [
+            Follow, ClusterInit, ClusterInitialNodes, ClusterJoin, ClusterListen, ClusterAdvertise, ClusterToken, AccessSettings.JoinSecret,
+            ClusterWitness, ClusterZone, ClusterMinCopies]),
         ("Sharding", [ShardingSettings.Group, ShardingSettings.MoveRate, ShardingSettings.PartialResults]),
         ("Writes", [
             WriteSettings.Durability, WriteSettings.AllowWeakerDurability, WriteSettings.MaxLineProtocolBytes, WriteSettings.MaxRemoteWriteBytes,

@@ -123,6 +123,8 @@ internal static class StateFileTable
         Startup,
         JoinTokens,
         Left,
+        new("cluster/joining", LossPolicy.Ignore),
+        new("cluster/contested", LossPolicy.Ignore),
         new("cluster/deletions", LossPolicy.Ignore, (bytes, path) => ClusterFormats.UnwrapSha256(bytes, path)),
         new("cluster/peers", LossPolicy.Ignore, CheckTrailingCrc),
         new("cluster/recovery", LossPolicy.Ignore, CheckTrailingCrc),

@@ -51,6 +51,25 @@ internal sealed partial class BackgroundLoop(string name, Func<int, TimeSpan> pa
         return Task.CompletedTask;
     };
 
+    /// <summary>Makes each tick of a timer one round, for work that needs a fixed rate or reschedules itself.</summary>
+    public static TimerCallback OnTick(string name, Action work, ILogger log)
+    {
+        KeyValuePair<string, object?> tag = new("loop", name);
+        Failures.Add(0, tag);
+        return state =>
+        {
+            try
+            {
+                work();
+            }
+            catch (Exception failure)
+            {
+                Failures.Add(1, tag);
+                _ = TryAsync(Round(() => LogFailed(log, name, failure)));
+            }
+        };
+    }
+
     private static async Task<Exception?> TryAsync(Func<Task> action)
     {
         try

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Cluster.Discovery;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Tests.Placement;
@@ -70,6 +71,25 @@ public sealed class MapGossipTests
         Assert.That(network.RunUntil(members.KnowTheNewest, Second * 3), Is.LessThan(Second * 3));
     }
 
+    [Test]
+    public void Announcement_Fails_IsRepeated()
+    {
+        var network = new SimulatedNetwork(seed: 1);
+        var link = new FailingLink();
+        using var gossip = new MapGossip(A.Number(1), new LatestMap(A.Map(members: 3)), link, network.Time, new Random(1), NullLogger.Instance);
+
+        network.Run(Second);
+
+        Assert.That(link.Calls, Is.GreaterThan(1));
+    }
+
+    private sealed class FailingLink : IMemberLink
+    {
+        public int Calls { get; private set; }
+
+        public void Send(MemberNumber to, MessageKind kind, ReadOnlyMemory<byte> body) => throw new InvalidOperationException($"Call {++Calls} fails.");
+    }
+
     /// <summary>Gossiping members that start with the same map.</summary>
     private sealed class Members : IDisposable
     {
@@ -109,7 +129,7 @@ public sealed class MapGossipTests
         {
             _maps[member] = new LatestMap(_first);
             Links[member] = _network.Connect(A.Number(member + 1), (from, kind, body) => _gossips[member].Receive(from, kind, body.Span));
-            _gossips[member] = new MapGossip(A.Number(member + 1), _maps[member], Links[member], _network.Time, new Random(_random.Next()));
+            _gossips[member] = new MapGossip(A.Number(member + 1), _maps[member], Links[member], _network.Time, new Random(_random.Next()), NullLogger.Instance);
         }
     }
 }

@@ -1,8 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Security;
+using Tsdb.Testing.Files;
 
 namespace Tsdb.Cluster.Tests.Joining;
 
@@ -29,6 +31,26 @@ public sealed class JoiningTests
 
         Assert.That(_first.Identity.Authenticate(second.Identity.Certificate), Is.EqualTo(second.Identity.Id));
         Assert.That(await RejectionAsync(_first.Listener.Address, token), Does.Contain("rejected the join token: The token was already used"));
+    }
+
+    [Test]
+    public async Task Token_NodeCrashesBeforeItStoresItsCertificate_AdmitsOnlyThatNodeAgain([Values("node.pem", "authority.pem")] string file)
+    {
+        var options = new ClusterOptions
+        {
+            DataDirectory = "/data",
+            Listen = new IPEndPoint(IPAddress.Loopback, 0),
+            Join = _first.Listener.Address,
+            Token = _first.CreateToken(),
+            Version = "1.2.3",
+        };
+        var disk = new InMemoryFileSystem { BeforeCall = (call, path) => _ = path.Contains(file, StringComparison.Ordinal) ? throw new IOException() : 0 };
+        await Assert.ThrowsAsync<IOException>(() => ClusterNode.OpenAsync(options, disk, TimeProvider.System, NullLoggerFactory.Instance));
+
+        await using ClusterNode again = await ClusterNode.OpenAsync(options, disk.Crash(), TimeProvider.System, NullLoggerFactory.Instance);
+
+        Assert.That(_first.Identity.Authenticate(again.Identity.Certificate), Is.EqualTo(again.Identity.Id));
+        Assert.That(await RejectionAsync(_first.Listener.Address, options.Token), Does.Contain("already used"));
     }
 
     [Test]

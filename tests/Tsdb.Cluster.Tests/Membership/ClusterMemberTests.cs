@@ -1,10 +1,14 @@
 using System.Net;
+using System.Net.NetworkInformation;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
+using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Placement;
+using Tsdb.Cluster.Tests.Placement;
 using Tsdb.Model.Errors;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Logging;
@@ -151,6 +155,67 @@ public sealed class ClusterMemberTests
 
         Assert.That(founder.Member.NotReadyReason, Does.Contain("another cluster treats it as a member"));
         Assert.That(founder.AcceptsWrites, Is.False);
+    }
+
+    [Test]
+    public async Task Founder_DialedByAnotherClusterAfterARestartAndAJoin_StaysFencedUntilTheOperatorDecides()
+    {
+        await using var other = new ClusterFixture();
+        ClusterNode stranger = await other.StartAsync("other");
+        await StartAsync("a", FreePort(), join: null);
+        TestMember founder = await StartAsync("a", await StopAsync("a"), join: null);
+        TestMember second = await StartAsync("b", FreePort(), founder.Node.Listener.Address, founder.Node.CreateToken());
+        await PrimaryAsync();
+
+        await Eventually.HoldsAsync(
+            async () =>
+            {
+                await NonVoterDialer.DialAsync(stranger, founder.Node.Listener.Address.Authority, TimeProvider.System);
+                return founder.Member.Voter is null;
+            },
+            TimeSpan.FromSeconds(30),
+            Describe);
+
+        Assert.That(founder.AcceptsWrites || second.AcceptsWrites, Is.False);
+        int port = await StopAsync("a");
+        Assert.That(() => StartAsync("a", port, join: null), Throws.TypeOf<ClusterException>().With.Message.Contains("contested"));
+        File.Delete(Path.Combine(_directory["a"], "cluster", "contested"));
+        await StartAsync("a", port, join: null);
+        await PrimaryAsync();
+    }
+
+    [Test]
+    public async Task NonVoter_HasLostItsDisk_FoundsNoSecondCluster()
+    {
+        TestMember leader = await StartAsync("a", FreePort(), join: null);
+        var address = new IPEndPoint(IPAddress.Loopback, FreePort());
+        Member lost = A.Member("lost") with { Address = $"{address}", IsNonVoter = true };
+        await leader.Member.Voter!.ProposeAsync(map => map.Join(lost, new GroupRequest("2")), CancellationToken.None);
+
+        Task founding = FoundingGuard.CheckAsync(new InMemoryFileSystem(), "/data", address, new FakeTimeProvider());
+
+        Assert.That(() => founding.WaitAsync(TimeSpan.FromSeconds(30)), Throws.TypeOf<ClusterException>());
+    }
+
+    [Test]
+    public async Task Members_ChangeTheirAdvertiseAddressesInTurn_KeepTheirNumbersAndData()
+    {
+        Assume.That(NetworkInterface.GetAllNetworkInterfaces().SelectMany(one => one.GetIPProperties().UnicastAddresses)
+            .Any(one => one.Address.Equals(IPAddress.IPv6Loopback)), "This machine has no IPv6.");
+        await StartThreeAsync();
+        await WriteAsync(await PrimaryAsync(), at: 1);
+
+        foreach ((string name, string host) in new[] { ("c", "[::1]"), ("b", "localhost"), ("a", "127.0.0.1") })
+        {
+            int port = await StopAsync(name);
+            TestMember moved = await TestMember.StartAsync(_directory[name], port, _log, listen: IPAddress.IPv6Any, advertise: host);
+            _members.Add(name, (moved, port));
+            await Eventually.HoldsAsync(() => Task.FromResult(moved.Member.NotReadyReason is null), TimeSpan.FromSeconds(60), Describe);
+
+            Assert.That(moved.Member.Map.Members[name[0] - 'a'].Address, Is.EqualTo($"{host}:{port}"));
+            Assert.That(moved.Member.WhenRestartNeeded.IsCompleted, Is.False);
+            Assert.That(await moved.ReadAsync("cpu"), Is.EqualTo([1.0]));
+        }
     }
 
     [Test]

@@ -43,12 +43,13 @@ internal sealed class TestMember : IAsyncDisposable
 
     public static async Task<TestMember> StartAsync(
         string directory, int port, ILoggerFactory logging, Uri? join = null, string? token = null, bool isWitness = false, int? minCopies = null,
-        string version = "1.2.3")
+        string version = "1.2.3", IPAddress? listen = null, string? advertise = null)
     {
         var options = new ClusterOptions
         {
             DataDirectory = directory,
-            Listen = new IPEndPoint(IPAddress.Loopback, port),
+            Listen = new IPEndPoint(listen ?? IPAddress.Loopback, port),
+            Advertise = advertise is null ? null : new DnsEndPoint(advertise, 0),
             Join = join,
             Token = token,
             Version = version,

@@ -49,7 +49,7 @@ public sealed class IssuedTokensTests
         var tokens = new IssuedTokens(_directory, _time);
         byte[][] secrets = [tokens.Issue(), tokens.Issue()];
 
-        Assert.That(secrets.Select(tokens.Redeem), Is.All.Null);
+        Assert.That(secrets.Select(secret => tokens.Redeem(secret)), Is.All.Null);
     }
 
     [Test]

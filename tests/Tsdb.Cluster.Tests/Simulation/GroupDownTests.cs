@@ -18,6 +18,8 @@ public sealed class GroupDownTests
 
     private IEnumerable<string> Down => Asked.Member.Router.Health.ListOutages().Select(outage => outage.Group);
 
+    private int Evaluated => _cluster.Servers[0].Running!.Member.Router.EvaluatedShards.Count;
+
     [SetUp]
     public void Start()
     {
@@ -54,16 +56,19 @@ public sealed class GroupDownTests
         _cluster.Run(TimeSpan.FromSeconds(8));
         Assert.That(Down, Is.Empty);
         Assert.That(_cluster.Servers[0].Running!.Member.Router.ScrapedShards.Count, Is.EqualTo(1024));
+        Assert.That(Evaluated, Is.EqualTo(896));
 
         Assert.That(Send(WriteAsync, TimeSpan.FromSeconds(2)), Is.False, "A call in flight is abandoned.");
         Assert.That(Down, Is.EqualTo(["2"]));
         Assert.That(Send(WriteAsync, Fast), Is.False);
         Assert.That(Send(QueryAsync, Fast), Is.False);
+        _cluster.RunUntil(() => Evaluated == 1024, "no node stands in for the rules");
 
         _cluster.Network.Heal();
         _cluster.Run(TimeSpan.FromSeconds(3));
         Assert.That(Down, Is.Empty);
         Assert.That(Send(WriteAsync, TimeSpan.FromSeconds(9)));
+        _cluster.RunUntil(() => Evaluated == 896, "the rules are not handed back");
     }
 
     private void Isolate(SimulatedServer isolated)

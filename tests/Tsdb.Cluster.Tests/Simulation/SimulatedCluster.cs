@@ -21,9 +21,10 @@ internal sealed class SimulatedCluster : IDisposable
     /// <param name="storage">The storage settings, apart from the sizes.</param>
     /// <param name="hasSkewedClocks">True to set each server's clock wrong by up to 2 h.</param>
     /// <param name="beforeJoin">Called before the first start of each server.</param>
+    /// <param name="starts">False to leave the servers stopped.</param>
     public SimulatedCluster(
         int count, int seed, bool isSharded = false, StorageOptions? storage = null, bool hasSkewedClocks = false,
-        Action<SimulatedCluster, int>? beforeJoin = null)
+        Action<SimulatedCluster, int>? beforeJoin = null, bool starts = true)
     {
         (Seed, IsSharded, Storage, HasSkewedClocks) = (seed, isSharded, storage ?? new StorageOptions(), hasSkewedClocks);
         Log = new SimulationLog(_clock);
@@ -31,6 +32,11 @@ internal sealed class SimulatedCluster : IDisposable
         Raft = new SimulatedRaft(Network, seed);
         using var authority = ClusterAuthority.Create(Time.GetUtcNow());
         Servers = [.. Enumerable.Range(1, count).Select(number => new SimulatedServer(this, number, authority))];
+        if (!starts)
+        {
+            return;
+        }
+
         foreach ((int index, SimulatedServer server) in Servers.Index())
         {
             beforeJoin?.Invoke(this, index);

@@ -68,6 +68,14 @@ internal sealed class SimulatedServer
     /// <summary>The shard group that it joins; null for the first.</summary>
     public string? Group { get; set; }
 
+    /// <summary>True to start without a seed once it has a member number, as in the Helm chart.</summary>
+    public bool DropsJoinFlag { get; set; }
+
+    public int InitialNodes { get; set; } = 1;
+
+    /// <summary>True unless it is starting or running.</summary>
+    public bool IsOff => _isOff;
+
     /// <summary>The disk, which may be replaced while the server is down.</summary>
     public InMemoryFileSystem Disk { get; set; } = new();
 
@@ -142,7 +150,7 @@ internal sealed class SimulatedServer
 
     private async Task ServeAsync(Port port, InMemoryFileSystem disk)
     {
-        Uri? join = _number == 1 ? null : new Uri($"https://{_cluster.Servers[0].Address}");
+        Uri? join = _number == 1 || (DropsJoinFlag && disk.FileExists($"{DataPath}/cluster/member")) ? null : new Uri($"https://{_cluster.Servers[0].Address}");
         var endpoint = new IPEndPoint(IPAddress.Loopback, 0);
         var options = new ClusterOptions { DataDirectory = DataPath, Listen = endpoint, Follow = join, Version = "1.2.3", Network = port };
         ClusterNode node = await ClusterNode.OpenAsync(options, disk, Time, Log);
@@ -154,6 +162,7 @@ internal sealed class SimulatedServer
                 Join = join,
                 Group = Group,
                 Zone = Zone,
+                InitialNodes = InitialNodes,
                 Settings = [new("Simulated", ["true"])],
                 Version = "1.2.3",
                 Random = new Random(_cluster.Seed + _number),

@@ -1,4 +1,5 @@
 using System.Net;
+using Tsdb.Cluster.Joining;
 using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Errors;
 using Tsdb.Server.Clustering;
@@ -61,6 +62,35 @@ public sealed class StoredMembershipTests : IDisposable
         Store(("member", "2\n"), ("role.json", StandbyRole), ("startup.json", Golden));
 
         Assert.That(Start(), Is.EqualTo(new ClusterOptions(Stored, Follow: null, Token: null) { IsMember = true, Zone = "rack-1", MinCopies = 3 }));
+    }
+
+    [TestCase("First.example.org", "first.example.org", 0)]
+    [TestCase("10.0.0.7:7000", "10.0.0.7", 7000)]
+    [TestCase("fd00::7", "[fd00::7]", 0)]
+    [TestCase("[fd00::7]:7000", "[fd00::7]", 7000)]
+    public void AdvertiseAddress_IsKeptUntilTheListenAddressChanges(string text, string host, int port)
+    {
+        DnsEndPoint? address = Start(("Cluster:Init", "true"), ("Cluster:Advertise", text)).Advertise;
+        Store(("member", "2\n"));
+        new StartupFile(Stored, "", IsWitness: false, MinCopies: null, address).Write(PhysicalFileSystem.Instance, _data.Path);
+
+        Assert.That(Start().Advertise, Is.EqualTo(new DnsEndPoint(host, port)));
+        Assert.That(Start(("Cluster:Listen", "10.0.0.2:9202")).Advertise, Is.Null);
+    }
+
+    [Test]
+    public void AdvertiseAddress_Unusable_IsRejected([Values("", "0.0.0.0", "::", "a:", "a:0", "a:443", "a:65535", "https://a", "a b")] string text) =>
+        Assert.That(ClusterOptions.TryParseAdvertise(text, out _), Is.False);
+
+    [Test]
+    public void InterruptedJoin_StartsOnlyAsAJoin()
+    {
+        Store(("joining", "1 000102030405060708090a0b0c0d0e0f https://first:9202/\n"));
+
+        Assert.That(new PendingJoin(PhysicalFileSystem.Instance, _data.Path).Seeds, Is.EqualTo([new Uri("https://first:9202")]));
+        Assert.That(() => Start(), Throws.Exception.With.Message.Contains("has not finished joining"));
+        Assert.That(() => Start(("Cluster:Init", "true")), Throws.Exception.With.Message.Contains("has not finished joining"));
+        Assert.That(Start(("Cluster:Join", "first:9202")).IsMember);
     }
 
     [Test]

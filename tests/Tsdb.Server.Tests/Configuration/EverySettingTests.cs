@@ -36,6 +36,7 @@ public sealed partial class EverySettingTests
         ["Listen"] = "http://127.0.0.1:1",
         ["Follow"] = "first:9202",
         ["Cluster:Listen"] = "127.0.0.1:9202",
+        ["Cluster:Advertise"] = "first.example.org",
         ["Cluster:Token"] = "0123456789abcdef",
         ["Cluster:JoinSecret"] = new string('s', 32),
         ["StaticTokens"] = $"boss:read,admin:{new string('a', 64)}",
