@@ -129,7 +129,8 @@ public sealed class MapGossipTests
         {
             _maps[member] = new LatestMap(_first);
             Links[member] = _network.Connect(A.Number(member + 1), (from, kind, body) => _gossips[member].Receive(from, kind, body.Span));
-            _gossips[member] = new MapGossip(A.Number(member + 1), _maps[member], Links[member], _network.Time, new Random(_random.Next()), NullLogger.Instance);
+            _gossips[member] = new MapGossip(
+                A.Number(member + 1), _maps[member], Links[member], _network.Time, new Random(_random.Next()), NullLogger.Instance);
         }
     }
 }

@@ -24,6 +24,7 @@ public sealed class RuleStandInTests
         await using var cluster = new ClusterHarness();
         await cluster.StartAsync(1, flags);
         await cluster.StartAsync(2, [.. flags, "--cluster-group", "2"]);
+        await cluster.StartAsync(3, "--cluster-witness"); // a node without a quorum sends no alerts of rules
         await cluster.MoveAsync(1, "rebalance");
         await cluster.Servers[2].SendAsync("POST /write", ShardedCluster.Lines(50, i => $"m,i={i} v=1"));
         await cluster.Servers[2].Client.UntilAsync("count(m_v offset 5s) == 50 unless on () ALERTS{alertname='Partial'}"); // a rule may race with the write
