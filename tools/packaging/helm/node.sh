@@ -2,14 +2,20 @@
 # Runs a server in a container of the Helm chart or the Compose file.
 #   node.sh start ARGUMENT...   starts the server, which creates or joins its cluster at the first start
 #   node.sh drain SERVICE       returns when the cluster can do without this node, or when the DNS name SERVICE is gone
+#   node.sh probe PATH          succeeds if the server responds to PATH with 200
+#   node.sh backup URL FLAG...  backs up this node, if it has all samples of its shard group
+#   node.sh restore URL FLAG... restores the first pod of a shard group, if it has no data
 #   node.sh tsdb ARGUMENT...    runs the command-line tool as an administrator of this node
 # A cluster sets TSDB__Cluster__JoinSecret and these variables:
 #   GROUP     this node's shard group
 #   NODES     the host names of all nodes
 #   FOUNDER   the node that creates the cluster if it finds none; may be empty
+#   ADVERTISE this node's full host name; optional
+#   POD_IP    its IP address; optional
 set -euo pipefail
 token_file=/tmp/tsdb-local-token
 
+fail() { echo "$1" >&2; exit 1; }
 admin() { TSDB_TOKEN=$(< "$token_file") tsdb "$@"; }
 
 # Only a node that has a certificate of the cluster listens on the cluster port.
@@ -34,13 +40,22 @@ rebalance_when_complete() {
 start() {
     local token member cluster=$TSDB__DataDirectory/cluster
     if [ -z "${TSDB__Cluster__Zone-unused}" ]; then
-        echo "This pod has no label topology.kubernetes.io/zone: cluster.spread=zone needs Kubernetes 1.35 or later." >&2
-        exit 1
+        fail "This pod has no label topology.kubernetes.io/zone: cluster.spread=zone needs Kubernetes 1.35 or later."
     fi
 
     token=$(head -c 33 /dev/urandom | base64)
     (umask 077 && printf %s "$token" > "$token_file")
     set -- "$@" --static-tokens "local:read,admin:$(sha256sum < "$token_file" | cut -d ' ' -f 1)"
+
+    # The image may be older than this script.
+    if [[ -n ${GROUP:-} && $(Tsdb.Server --help) == *--cluster-advertise* ]]; then
+        set -- "$@" --cluster-initial-nodes 2
+        # A member keeps its stored addresses, because the quorum would not survive a change on all nodes at once.
+        if [[ -n ${ADVERTISE:-} && ! -e $cluster/member ]]; then
+            set -- "$@" --cluster-advertise "$ADVERTISE"
+            [[ ${POD_IP:-} != *:* ]] || set -- "$@" --cluster-listen '[::]:9202'
+        fi
+    fi
 
     # A member needs no cluster flags, and must not wait for another: all nodes may be starting at the same time.
     if [ -z "${GROUP:-}" ] || [ -e "$cluster/member" ]; then
@@ -49,8 +64,8 @@ start() {
 
     trap exit TERM # process 1 has no default handler
     # A Raft log without a member number is left by a founder that was interrupted.
-    until [ ! -d "$cluster/votes" ] && member=$(find_member); do
-        if [ "$HOSTNAME" = "$FOUNDER" ]; then
+    until [[ -e $cluster/joining || ! -d $cluster/votes ]] && member=$(find_member); do
+        if [[ $HOSTNAME == "$FOUNDER" && ! -e $cluster/joining ]]; then
             [ "$(wc -w <<< "$NODES")" -le 3 ] || { rebalance_when_complete & }
             exec Tsdb.Server "$@" --cluster-init --cluster-group "$GROUP"
         fi
@@ -72,8 +87,37 @@ drain() {
     sleep 5 # until load balancers have stopped sending requests
 }
 
+probe() {
+    local status
+    exec 3<> /dev/tcp/127.0.0.1/9201
+    printf 'GET %s HTTP/1.0\r\nHost: localhost\r\n\r\n' "$1" >&3
+    read -r _ status _ <&3
+    [ "$status" = 200 ]
+}
+
+# A restore takes the newest backup of each group, so one that lacks samples would hide the complete ones.
+backup() {
+    local status
+    probe /-/ready || fail "No backup was made: this node is not ready."
+    if [ -n "${GROUP:-}" ]; then
+        status=$(admin cluster status --json) || true # the first node in it is this one
+        [[ $status =~ \"copies\":([0-9]+) && ${BASH_REMATCH[1]} != 0 ]] || fail "No backup was made: shard group $GROUP owns no virtual shards."
+        [[ $status == *'"moves":[]'* ]] || fail "No backup was made: virtual shards are moving."
+    fi
+    admin backup "$TSDB__DataDirectory" "$@"
+}
+
+# The other pods of the group copy the first. The file RESTORE marks an interrupted restore.
+restore() {
+    local data=$TSDB__DataDirectory
+    if [[ $HOSTNAME == *-0 && ( -e $data/RESTORE || ! ( -e $data/MANIFEST || -e $data/cluster ) ) ]]; then
+        exec tsdb restore "$1" "$data" "${@:2}"
+    fi
+    echo "Nothing was restored: this pod has data, or is not the first of its group."
+}
+
 case ${1:-} in
-    start | drain) "$@" ;;
+    start | drain | probe | backup | restore) "$@" ;;
     tsdb) admin "${@:2}" ;;
-    *) echo "Usage: $0 start|drain|tsdb ARGUMENT..." >&2; exit 2 ;;
+    *) echo "Usage: $0 start|drain|probe|backup|restore|tsdb ARGUMENT..." >&2; exit 2 ;;
 esac

@@ -21,6 +21,7 @@ existingSecret: ""
 tls:
   # A Secret with tls.crt and tls.key. The client ports then accept only TLS.
   secretName: ""
+  listenAddress: "" # of those ports; default: "[::]", which is IPv4 and IPv6
 
 tier:
   url: "" # such as s3://bucket/prefix
@@ -30,10 +31,25 @@ tier:
   # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
   secretName: ""
 
+backup:
+  url: "" # such as s3://bucket/prefix, or a path in extraVolumeMounts that all pods share. Group N is stored at URL/N
+  schedule: "" # in cron syntax; default: "0 2 * * *"
+  keep: 0 # how many backups of each group to keep; 0 is all
+  extraArgs: [] # of tsdb backup, such as [--endpoint=https://s3.example.org]
+  # Like tier.secretName. A pod has one set of credentials, so the two must not differ.
+  secretName: ""
+  kubectlImage: "" # default: registry.k8s.io/kubectl in the version of the cluster
+
+# Fills empty volumes from a backup, with the credentials of backup.secretName. Unset the URL afterwards.
+restore:
+  url: "" # a former backup.url
+  backups: {} # by group, such as {"1": 20261124T133540.071Z-5a1f0c8e}; default: the newest
+  extraArgs: [] # of tsdb restore
+
 # The server's settings file (docs/configuration.md), such as {Storage: {Retention: 90d}}.
 settings: {}
 
-# Kubernetes cannot change these in an existing StatefulSet.
+# Kubernetes cannot change these in an existing StatefulSet: see "Enlarging the volumes".
 storage:
   size: 100Gi
   className: ""
@@ -56,6 +72,7 @@ serviceMonitor:
 serviceAccount:
   annotations: {}
   mountToken: false # Kubernetes service discovery needs it
+  discovery: namespace # where that token may discover targets: namespace, cluster or none
 
 podSecurityContext:
   runAsNonRoot: true
@@ -64,8 +81,11 @@ podSecurityContext:
   seccompProfile: { type: RuntimeDefault }
 
 podAnnotations: {}
+podLabels: {}
+priorityClassName: ""
 nodeSelector: {}
 tolerations: []
+initContainers: [] # run before a restore
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []

@@ -6,9 +6,15 @@
 {{- $group := add1 $index }}
 {{- $selector := printf "%s, tsdb/group: '%d'" (include "tsdb.selector" $) $group }}
 {{- with $ }}
-{{- $domain := printf "%s-nodes.%s.svc.%s" .Release.Name .Release.Namespace $cluster.dnsDomain }}
+{{- $domain := include "tsdb.domain" . }}
 {{- $tls := .Values.tls.secretName }}
-{{- $probe := printf "port: api, scheme: %s" (empty $tls | ternary "HTTP" "HTTPS") }}
+{{- $restore := .Values.restore | default dict }}
+{{- /* With TLS, the server may require a client certificate, which the kubelet lacks. */}}
+{{- $probe := empty $tls | ternary "httpGet: { path: /-/%s, port: api, scheme: HTTP }" "exec: { command: [/etc/tsdb/node.sh, probe, /-/%s] }" }}
+{{- $existing := lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-%d" .Release.Name $group) }}
+{{- if ne .Values.storage.size (dig "metadata" "annotations" "tsdb/storage-size" .Values.storage.size $existing) }}
+{{- fail "Kubernetes cannot change storage.size in an existing StatefulSet. Follow \"Enlarging the volumes\" in docs/kubernetes.md, which stops no pod." }}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -16,6 +22,7 @@ metadata:
   name: {{ .Release.Name }}-{{ $group }}
   namespace: {{ quote .Release.Namespace }}
   labels: { {{ include "tsdb.labels" . }} }
+  annotations: { tsdb/storage-size: {{ quote .Values.storage.size }} }
 spec:
   replicas: {{ empty $cluster.groups | ternary 1 3 }}
   serviceName: {{ .Release.Name }}-nodes
@@ -31,16 +38,19 @@ spec:
         {{- end }}
   template:
     metadata:
-      labels: { {{ $selector }} }
+      labels: {{ merge (printf "{%s}" $selector | fromYaml) (.Values.podLabels | default dict) | toJson }}
       annotations: {{ merge (dict "checksum/settings" (toJson .Values.settings | sha256sum)) .Values.podAnnotations | toJson }}
     spec:
       serviceAccountName: {{ quote .Release.Name }}
       automountServiceAccountToken: {{ .Values.serviceAccount.mountToken }}
       enableServiceLinks: false # variables such as TSDB_PORT would look like settings
-      dnsConfig: { searches: [{{ $domain }}] } # a node advertises its host name without a domain
+      dnsConfig: { searches: [{{ $domain }}] } # members of release 0.4.0 have names without a domain
       terminationGracePeriodSeconds: {{ empty $cluster.groups | ternary 60 (int $cluster.drainTimeoutSeconds) }}
       securityContext: {{ toJson .Values.podSecurityContext }}
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ quote . }}
+      {{- end }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
       {{- if and $cluster.groups (ne $cluster.spread "none") }}
@@ -62,9 +72,35 @@ spec:
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}
         {{- end }}
+      {{- if or .Values.initContainers $restore.url }}
+      initContainers:
+        {{- range .Values.initContainers }}
+        - {{ toJson . }}
+        {{- end }}
+        {{- if $restore.url }}
+        - name: restore
+          command: [/etc/tsdb/node.sh, restore]
+          args:
+            - {{ printf "%s/%d" (trimSuffix "/" $restore.url) $group | quote }}
+            {{- with get ($restore.backups | default dict) (toString $group) }}
+            - {{ print "--backup=" . | quote }}
+            {{- end }}
+            {{- range $name, $value := omit .Values.tier "secretName" }}
+            {{- if and $.Values.tier.url $value (ne $.Values.tier.after "forever") }}
+            - {{ printf "--%s=%s" (print "tier-" $name | trimSuffix "-url") $value | quote }}
+            {{- end }}
+            {{- end }}
+            {{- range $restore.extraArgs }}
+            - {{ quote . }}
+            {{- end }}
+          {{- include "tsdb.container" . | nindent 10 }}
+            {{- range .Values.extraEnv }}
+            - {{ toJson . }}
+            {{- end }}
+        {{- end }}
+      {{- end }}
       containers:
         - name: tsdb
-          image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
           command: [/etc/tsdb/node.sh, start]
           args:
             - --config=/etc/tsdb/tsdb.json
@@ -73,9 +109,10 @@ spec:
             - --static-tokens=metrics:read:$(METRICS_SHA256)
             {{- end }}
             {{- if $tls }}
-            - --listen=https://0.0.0.0:9443
+            {{- $address := .Values.tls.listenAddress | default "[::]" }}
+            - --listen=https://{{ $address }}:9443
             - --listen=http://127.0.0.1:9201 # for node.sh
-            - --otlp-listen=https://0.0.0.0:4317
+            - --otlp-listen=https://{{ $address }}:4317
             - --tls-certificate=/etc/tsdb-tls/tls.crt
             - --tls-key=/etc/tsdb-tls/tls.key
             {{- end }}
@@ -84,12 +121,7 @@ spec:
             - {{ printf "--storage-tier-%s=%s" $name $value | quote }}
             {{- end }}
             {{- end }}
-          {{- with .Values.tier.secretName }}
-          envFrom: [{ secretRef: { name: {{ quote . }} } }]
-          {{- end }}
-          env:
-            # A subdirectory, because the root of a volume belongs to root and may hold lost+found.
-            - { name: TSDB__DataDirectory, value: /data/tsdb }
+          {{- include "tsdb.container" . | nindent 10 }}
             - { name: ADMIN_SHA256, valueFrom: { secretKeyRef: { name: {{ include "tsdb.secret" . }}, key: admin-sha256 } } }
             {{- if .Values.serviceMonitor.enabled }}
             - { name: METRICS_SHA256, valueFrom: { secretKeyRef: { name: {{ include "tsdb.secret" . }}, key: metrics-sha256 } } }
@@ -97,6 +129,9 @@ spec:
             {{- if $cluster.groups }}
             - { name: TSDB__Cluster__JoinSecret, valueFrom: { secretKeyRef: { name: {{ include "tsdb.secret" . }}, key: join } } }
             - { name: GROUP, value: "{{ $group }}" }
+            - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+            - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
+            - { name: ADVERTISE, value: "$(POD).{{ $domain }}" }
             - { name: NODES, valueFrom: { configMapKeyRef: { name: {{ quote .Release.Name }}, key: nodes } } }
             - { name: FOUNDER, valueFrom: { configMapKeyRef: { name: {{ quote .Release.Name }}, key: founder } } }
             {{- with get (dict "zone" "metadata.labels['topology.kubernetes.io/zone']" "host" "spec.nodeName") $cluster.spread }}
@@ -108,27 +143,12 @@ spec:
             {{- end }}
           ports:
             - { name: api, containerPort: {{ empty $tls | ternary 9201 9443 }} }
-          startupProbe: { httpGet: { path: /-/healthy, {{ $probe }} }, periodSeconds: 2, failureThreshold: 150, terminationGracePeriodSeconds: 60 }
-          livenessProbe: { httpGet: { path: /-/healthy, {{ $probe }} }, timeoutSeconds: 5, failureThreshold: 6, terminationGracePeriodSeconds: 60 }
-          readinessProbe: { httpGet: { path: /-/ready, {{ $probe }} }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 2 }
+          startupProbe: { {{ printf $probe "healthy" }}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 150, terminationGracePeriodSeconds: 60 }
+          livenessProbe: { {{ printf $probe "healthy" }}, timeoutSeconds: 5, failureThreshold: 6, terminationGracePeriodSeconds: 60 }
+          readinessProbe: { {{ printf $probe "ready" }}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 2 }
           {{- if $cluster.groups }}
           # StatefulSets roll concurrently and ignore the disruption budget, so the Raft leader decides when a pod may stop.
           lifecycle: { preStop: { exec: { command: [/etc/tsdb/node.sh, drain, {{ $domain }}] } } }
           {{- end }}
-          resources: {{ toJson .Values.resources }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
-          volumeMounts:
-            - { name: data, mountPath: /data }
-            - { name: config, mountPath: /etc/tsdb }
-            - { name: tmp, mountPath: /tmp }
-            {{- if $tls }}
-            - { name: tls, mountPath: /etc/tsdb-tls }
-            {{- end }}
-            {{- range .Values.extraVolumeMounts }}
-            - {{ toJson . }}
-            {{- end }}
 {{- end }}
 {{- end }}
