@@ -139,3 +139,46 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} virtual shards have yet to move, and none has moved for 6 h. tsdb cluster status shows the moves and their errors."
+
+      - alert: TsdbDiskSpaceLow
+        expr: storage_disk_free_bytes{job="tsdb"} / storage_disk_total_bytes{job="tsdb"} < 0.15
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has less than 15% free on its {{ $labels.volume }} volume. Enlarge it, or shorten the retention."
+
+      - alert: TsdbTierUnreadable
+        expr: tier_unreadable{job="tsdb"} > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} cannot read some of its tiered samples. tsdb tier status on that node gives the reason."
+
+      - alert: TsdbTierRequestsFail
+        expr: increase(tier_errors_total{job="tsdb"}[5m]) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} keeps failing requests to its storage tier. tsdb tier status on that node gives the reason."
+
+      # A block may wait a day for a flush, or for the upload of its primary.
+      - alert: TsdbTierUploadsStalled
+        expr: tier_pending_blocks{job="tsdb"} > 0
+        for: 2d
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has had blocks that are due for its storage tier for 2 days. Run tsdb tier sync on that node."
+
+      - alert: TsdbTierBlocksUnused
+        expr: max(tier_unaccounted_blocks{job="tsdb"} + tier_former_holder_blocks{job="tsdb"}) > 0
+        for: 1d
+        labels: { severity: warning }
+        annotations:
+          summary: "The storage tier keeps {{ $value }} blocks that no running server uses. See tsdb tier status, and recover or forget them."
+
+      - alert: TsdbCertificateExpiring
+        expr: tsdb_tls_certificate_expiry_timestamp_seconds{job="tsdb"} - time() < 14 * 86400
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The TLS certificate of {{ $labels.instance }} expires within 14 days, or has expired. Replace its files; no restart is needed."

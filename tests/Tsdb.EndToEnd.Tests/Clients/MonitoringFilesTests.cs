@@ -32,6 +32,7 @@ public sealed partial class MonitoringFilesTests
 
         // Import the same scrape twice, so that rates exist and do not depend on machine load.
         string metrics = await _server.Client.GetStringAsync("/metrics") + "\nup 1\n";
+        metrics = FreeSpace().Replace(metrics, "$1 1e18"); // this machine's disk may really be low
         foreach (long seconds in (long[])[ScrapedSeconds - 60, ScrapedSeconds])
         {
             await PostAsync($"/api/v1/import/prometheus?extra_label=job=tsdb&extra_label=instance=one&timestamp={seconds}000", metrics);
@@ -75,7 +76,8 @@ public sealed partial class MonitoringFilesTests
 
         // Failure counters appear in /metrics only after the first failure, and some gauges only in a larger cluster, so also look for them in the source.
         string instruments = Read("src/Tsdb.Storage/Telemetry/StorageMetrics.cs") + Read("src/Tsdb.Storage/Telemetry/WalMetrics.cs")
-            + Read("src/Tsdb.Cluster/Groups/GroupHealth.cs") + Read("src/Tsdb.Cluster/Membership/ClusterMetrics.cs");
+            + Read("src/Tsdb.Cluster/Groups/GroupHealth.cs") + Read("src/Tsdb.Cluster/Membership/ClusterMetrics.cs")
+            + Read("src/Tsdb.Storage/Tiering/Store/TierMetrics.cs") + Read("src/Tsdb.Server/Transport/PemCertificate.cs");
         instruments = string.Concat(instruments.Where(character => !char.IsWhiteSpace(character)));
         foreach (string metric in Captures(MetricName(), rules))
         {
@@ -111,6 +113,9 @@ public sealed partial class MonitoringFilesTests
         },
         Eventually.MaxWait,
         () => _server.Output);
+
+    [GeneratedRegex(@"(storage_disk_free_bytes\{.*\}) \S+")]
+    private static partial Regex FreeSpace();
 
     [GeneratedRegex(@"\{\{(\w+)\}\}")]
     private static partial Regex LegendLabel();
