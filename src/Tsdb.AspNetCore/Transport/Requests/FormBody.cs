@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Text;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
 
 namespace Tsdb.AspNetCore.Transport.Requests;
@@ -10,6 +11,9 @@ internal static class FormBody
     // Bodies that clients send when they have no parameters.
     private static readonly string[] EmptyBodies = ["", "{}", "null"];
     private const int MaxEmptyBodyBytes = 16; // including surrounding whitespace
+
+    // Uploaded files become strings anyway, and the temporary directory may be read-only.
+    private static readonly FormOptions InMemory = new() { MemoryBufferThreshold = int.MaxValue };
 
     /// <summary>Reads the form; null if the body is effectively empty.</summary>
     /// <exception cref="RequestException">The body is not a form.</exception>
@@ -32,7 +36,9 @@ internal static class FormBody
         RequestBody.ReserveForParsing(context, factor: 3); // the bytes, and their text in UTF-16
         try
         {
-            IFormCollection form = await request.ReadFormAsync(context.RequestAborted);
+            IFormCollection form = await (request.ContentType?.StartsWith("multipart/", StringComparison.OrdinalIgnoreCase) == true
+                ? request.ReadFormAsync(InMemory, context.RequestAborted)
+                : request.ReadFormAsync(context.RequestAborted));
             return form.Files.Count == 0 ? form : request.Form = await WithFilesAsFieldsAsync(form, context.RequestAborted);
         }
         catch (InvalidDataException error)
