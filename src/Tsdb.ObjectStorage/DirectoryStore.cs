@@ -96,6 +96,7 @@ internal sealed class DirectoryStore(IFileSystem files, string rootPath) : IObje
 
     private IEnumerable<StoredObject> ObjectsIn(string directory, string prefix) =>
         from name in files.DirectoryExists(directory) ? files.List(directory) : []
+        where name != "lost+found" // of a volume that is mounted here; only root can read it
         let path = Path.Combine(directory, name)
         from found in files.DirectoryExists(path) ? ObjectsIn(path, $"{prefix}{name}/") : [new StoredObject(prefix + name, files.LastWriteTimeOf(path))]
         select found;

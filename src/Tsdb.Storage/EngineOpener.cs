@@ -174,7 +174,10 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         };
         var compaction = new CompactionWorker(
             published, shards, removable, deleted, tombstones, obsolete, retention, grace, decider, options.RetentionBytes, sequence,
-            services.Time, metrics, _log);
+            services.Time, metrics, _log)
+        {
+            CleanUp = snapshots.Transfers.DeleteReleased,
+        };
         var digester = new ContentDigester(
             series, published.Samples, shards, masks, retention, tenantRetention, policies, () => decider.HasSizeLimit);
         var deleter = new SampleDeleter(shards, stored, deletedSeries, tombstones, sequence, _changes);

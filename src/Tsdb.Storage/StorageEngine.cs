@@ -136,6 +136,9 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <summary>The statistics that are not public.</summary>
     internal StatisticsReader Inspection => _statistics;
 
+    /// <inheritdoc cref="SnapshotWriter.Transfers"/>
+    internal TransferSnapshots Transfers => _snapshots.Transfers;
+
     /// <summary>The current statistics. Cheap enough to poll every second.</summary>
     public StorageStatistics Statistics => _statistics.Read();
 
@@ -308,10 +311,15 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <param name="cancellationToken">Cancels the snapshot and removes its files.</param>
     /// <returns>The snapshot's directory, which the caller must delete.</returns>
     /// <exception cref="UnavailableException">The disk is full or failed; the partial snapshot is removed.</exception>
-    public Task<string> SnapshotAsync(bool withMemory, CancellationToken cancellationToken)
+    public Task<string> SnapshotAsync(bool withMemory, CancellationToken cancellationToken) =>
+        SnapshotAsync(withMemory, isForTransfer: false, cancellationToken);
+
+    /// <inheritdoc cref="SnapshotWriter.CreateAsync"/>
+    internal Task<string> SnapshotAsync(bool withMemory, bool isForTransfer, CancellationToken cancellationToken)
     {
         ObjectDisposedException.ThrowIf(_lifetime.IsDisposed, this);
-        return Task.Run(async () => (await _snapshots.CreateAsync(withMemory, cancellationToken).ConfigureAwait(false)).DirectoryPath, cancellationToken);
+        return Task.Run(
+            async () => (await _snapshots.CreateAsync(withMemory, isForTransfer, cancellationToken).ConfigureAwait(false)).DirectoryPath, cancellationToken);
     }
 
     /// <summary>

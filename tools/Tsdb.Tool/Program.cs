@@ -14,6 +14,7 @@ if (args.Select(OpenSsl.WhyNot).FirstOrDefault(reason => reason is not null) is 
     return 1;
 }
 
+OwnerInheritance.Enable();
 try
 {
     ParseResult parsed = CommandTree.Create().Parse(args);

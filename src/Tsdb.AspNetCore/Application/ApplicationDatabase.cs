@@ -57,5 +57,6 @@ internal sealed class ApplicationDatabase(TimeSeriesDatabase database, EndpointO
     public Task ServeAtPrimaryAsync(HttpContext context, RequestDelegate local) => local(context);
 
     /// <inheritdoc/>
-    public Task<string> SnapshotNodeAsync(bool withHead, CancellationToken cancellationToken) => Database.SnapshotAsync(withHead, cancellationToken);
+    public Task<string> SnapshotNodeAsync(bool withHead, bool isForTransfer, CancellationToken cancellationToken) =>
+        Database.Storage.SnapshotAsync(withHead, isForTransfer, cancellationToken);
 }

@@ -29,5 +29,5 @@ internal interface IClusterView
     Task ServeAtPrimaryAsync(HttpContext context, RequestDelegate local);
 
     /// <summary>Creates a snapshot of this node of a sharded cluster, and returns its directory.</summary>
-    Task<string> SnapshotNodeAsync(bool withHead, CancellationToken cancellationToken);
+    Task<string> SnapshotNodeAsync(bool withHead, bool isForTransfer, CancellationToken cancellationToken);
 }

@@ -38,6 +38,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
             DataLoss = replica.IsMember ? "" : role.DataLoss ?? "",
             HasDroppedTerms = WalMapping.IsFull(role.Trail),
             LogsState = true,
+            StoredBytes = request.WantsSize && replica.Wal is not null ? replica.Source.Database.Storage.Inspection.LocalBlockBytes : 0,
         });
     }
 

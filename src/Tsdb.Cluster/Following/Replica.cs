@@ -7,6 +7,7 @@ using Tsdb.Model.Placement;
 using Tsdb.Storage;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Replication;
+using Tsdb.Storage.Threads;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Cluster.Following;
@@ -29,7 +30,8 @@ internal sealed partial class Replica : IAsyncDisposable
     private readonly ILoggerFactory _logging;
     private readonly ILogger _log;
     private readonly TaskCompletionSource _outdated = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly ITimer _cleanupTimer;
+    private readonly CancellationTokenSource _disposing = new(); // has no timer or wait handle, so needs no disposal
+    private readonly Task _cleaning;
     private CancellationTokenSource? _stopping; // stops the replication loop
     private Task _following = Task.CompletedTask;
     private volatile ReplicationLoop? _loop;
@@ -47,11 +49,12 @@ internal sealed partial class Replica : IAsyncDisposable
         Roles.Changed += role => node.Local.Follows = role.Follows is { } primary ? new Uri(primary) : null;
         Roles.Changed += _ => PublishRole();
         node.Local.CompleteThrough = () => CompleteThrough;
-        _bootstrap = new ReplicaBootstrap(Roles, new SnapshotInstaller(files, _directory), node.Channels, files, time, _log);
+        _bootstrap = new ReplicaBootstrap(Roles, _directory, node.Channels, files, time, _log);
+        _bootstrap.ObstacleChanged += PublishRole;
         Deletions = new DeletionJournal(new ClusterDirectory(files, dataDirectory), files, time);
         var tails = new TailReceiver(Deletions, time, logging.CreateLogger<TailReceiver>());
         node.Listener.Add(new FollowingService(this, tails, node.Identity, files, time));
-        _cleanupTimer = time.CreateTimer(_ => CleanUp(), null, CleanupInterval, CleanupInterval);
+        _cleaning = new BackgroundLoop("replica_cleanup", CleanupInterval, time).RunAsync(BackgroundLoop.Round(CleanUp), _log, _disposing.Token);
     }
 
     /// <summary>True in a cluster that elects its primary; false for a standby and its primary.</summary>
@@ -85,8 +88,14 @@ internal sealed partial class Replica : IAsyncDisposable
     /// <inheritdoc cref="RoleStore.Value"/>
     public NodeRole Role => Roles.Value;
 
+    /// <summary>True while the replication loop runs.</summary>
+    public bool IsReplicating => _stopping is not null;
+
     /// <summary>True during a full resync.</summary>
     public bool IsResyncing => _bootstrap.IsResyncing;
+
+    /// <inheritdoc cref="ReplicaBootstrap.Obstacle"/>
+    public string? ResyncObstacle => _bootstrap.Obstacle;
 
     /// <summary>This node's WAL; null while the database is not open.</summary>
     public WalSource? Wal => _source?.Wal;
@@ -99,7 +108,7 @@ internal sealed partial class Replica : IAsyncDisposable
     public InSyncReplicas? InSync => _source?.InSync;
 
     /// <summary>True if this node is serving as the primary.</summary>
-    public bool IsPrimary => IsMember ? InSync is not null : Role is { Follows: null, DataLoss: null } && !IsReplaced();
+    public bool IsPrimary => IsMember ? InSync is not null : Roles.Current is { Follows: null, DataLoss: null } && !IsReplaced();
 
     /// <summary>True if this process has been the primary or has caught up with one. Until then its data may have been reverted undetectably.</summary>
     public bool IsVerified => _hasCaughtUp && Roles.Current is { IsCatchingUp: false, DataLoss: null, IsTruncating: false };
@@ -272,7 +281,8 @@ internal sealed partial class Replica : IAsyncDisposable
     /// <summary>Stops replicating in both directions. The database may be closed afterwards.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _cleanupTimer.DisposeAsync().ConfigureAwait(false);
+        await _disposing.CancelAsync().ConfigureAwait(false);
+        await _cleaning.ConfigureAwait(false);
         if (_source is { } source)
         {
             StepDown();
@@ -303,7 +313,8 @@ internal sealed partial class Replica : IAsyncDisposable
         }
     }
 
-    private void PublishRole() => _node.Local.Task = _node.Local.Follows is { } primary ? $"follows {primary.Authority}"
+    private void PublishRole() => _node.Local.Task = !IsMember && ResyncObstacle is { } obstacle ? $"has a full resync that does not fit: {obstacle}"
+        : _node.Local.Follows is { } primary ? $"follows {primary.Authority}"
         : IsPrimary ? "takes writes"
         : "takes no writes";
 

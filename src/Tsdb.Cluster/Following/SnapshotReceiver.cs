@@ -2,16 +2,22 @@ using Grpc.Core;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
+using Tsdb.Storage.Files;
 
 namespace Tsdb.Cluster.Following;
 
 /// <summary>Receives the snapshot files of a full resync. Single use.</summary>
 /// <param name="files">The file system.</param>
-/// <param name="root">The target directory, for exclusive use.</param>
-internal sealed class SnapshotReceiver(IFileSystem files, string root) : IDisposable
+/// <param name="target">The data directory, which has no other incoming snapshot.</param>
+internal sealed class SnapshotReceiver(IFileSystem files, DataDirectory target) : IDisposable
 {
-    private readonly HashSet<string> _directories = [root];
+    private const string BlocksPrefix = "blocks/";
+
+    private readonly HashSet<string> _directories = [Path.TrimEndingDirectorySeparator(Path.GetFullPath(target.Path))];
     private IWritableFile? _file;
+
+    /// <summary>The bytes written so far.</summary>
+    public long WrittenBytes { get; private set; }
 
     /// <summary>Receives all files and makes them durable.</summary>
     /// <param name="parts">The stream of file parts.</param>
@@ -19,8 +25,7 @@ internal sealed class SnapshotReceiver(IFileSystem files, string root) : IDispos
     /// <returns>The last message, which describes the snapshot.</returns>
     public async Task<CopyPart> RunAsync(IAsyncStreamReader<CopyPart> parts, CancellationToken cancellationToken)
     {
-        files.DeleteDirectory(root); // left by an earlier attempt
-        files.CreatePrivateDirectory(root);
+        files.CreateDirectoryLike(target.Incoming, target.Path); // its files keep their permissions, and a backup may run as another user
         while (await parts.MoveNext(cancellationToken).ConfigureAwait(false))
         {
             CopyPart part = parts.Current;
@@ -46,7 +51,10 @@ internal sealed class SnapshotReceiver(IFileSystem files, string root) : IDispos
 
     private void Write(CopyPart part)
     {
-        string path = Path.GetFullPath(Path.Combine(root, part.Path));
+        (string root, string name) = part.Path.StartsWith(BlocksPrefix, StringComparison.Ordinal)
+            ? (target.IncomingBlocks, part.Path[BlocksPrefix.Length..])
+            : (target.Incoming, part.Path);
+        string path = Path.GetFullPath(Path.Combine(root, name));
         if (!path.StartsWith(Path.GetFullPath(root) + Path.DirectorySeparatorChar, StringComparison.Ordinal))
         {
             throw new DataFolderException(root, $"The snapshot contains the path {part.Path}, which is outside {root}.");
@@ -66,6 +74,7 @@ internal sealed class SnapshotReceiver(IFileSystem files, string root) : IDispos
         }
 
         _file.Write(_file.LengthBytes, part.Content.Span);
+        WrittenBytes += part.Content.Length;
     }
 
     private void CloseFile()

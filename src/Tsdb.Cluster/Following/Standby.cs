@@ -23,6 +23,7 @@ public sealed partial class Standby : IClusterRole
     private readonly string _dataDirectory;
     private readonly Uri? _follow;
     private readonly Replica _replica;
+    private readonly DiskReserve _reserve;
     private readonly RoleClient _roleClient;
     private readonly IFileSystem _files;
     private readonly TimeProvider _time;
@@ -49,6 +50,10 @@ public sealed partial class Standby : IClusterRole
         _log = logging.CreateLogger<Standby>();
         _roleClient = new RoleClient(node.Channels, time);
         _replica = new Replica(node, dataDirectory, files, time, logging) { IsReplaced = () => Successor is not null };
+        _reserve = new DiskReserve(dataDirectory, isMember: false, files, time, logging);
+
+        // Replication saves the role every second, and must leave room for restarts and a promotion.
+        _replica.Roles.TryMakeRoom = () => !(_replica.IsReplicating && _reserve.IsHalfSpent) && _reserve.TryRelease();
         node.Settings.Pull = ended => node.Local.Follows is { } primary ? PullSettingsAsync(primary, ended) : Task.CompletedTask;
         node.Settings.AreIntact = () => _replica is { Wal: not null, Role.DataLoss: null };
     }
@@ -173,6 +178,7 @@ public sealed partial class Standby : IClusterRole
         await _stopping.CancelAsync().ConfigureAwait(false);
         await _watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _replica.DisposeAsync().ConfigureAwait(false);
+        await _reserve.DisposeAsync().ConfigureAwait(false);
     }
 
     private static string DescribeLoss(string loss) =>

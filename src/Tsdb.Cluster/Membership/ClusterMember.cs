@@ -51,7 +51,7 @@ public sealed partial class ClusterMember : IClusterRole
         var folder = new ClusterDirectory(files, options.DataDirectory);
         var latest = new LatestMap(ShardMap.Empty);
         var maps = new StoredMaps(folder, files);
-        (_files, _reserve) = (files, new DiskReserve(folder, files, time));
+        (_files, _reserve) = (files, new DiskReserve(options.DataDirectory, isMember: true, files, time, logging));
         Uri[] peers = [.. maps.Last.Members.Select(peer => peer.Url), .. new PendingJoin(files, options.DataDirectory).Seeds];
         var leader = new RaftLeaderClient(latest, () => [.. peers, options.Join ?? node.Local.ClusterAddress!], node.Channels, time);
         _member = new MemberContext(node, options, latest, leader, time, logging.CreateLogger<ClusterMember>());

@@ -51,7 +51,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
         ?? (_stepStarted is { } started && member.Time.GetElapsedTime(started.Value) > StorageWatch.StallTimeout ? "The disk has stalled." : null);
 
     /// <summary>True if the disk has no room for samples. Without an <see cref="Outage"/>, it has room for deletions.</summary>
-    public bool IsFull => reserve.Last.IsFull || _storage is { IsOutOfSpace: true };
+    public bool IsFull => reserve.IsFull || _storage is { IsOutOfSpace: true };
 
     /// <summary>Completes when no save of the role file is in flight.</summary>
     public Task Saving => _saving;
@@ -80,6 +80,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
             Epoch = member.Group.Epoch,
             MapVersion = member.Map.Version,
             Phase = replica.IsResyncing ? Phase.Resyncing : replica.Wal is null ? Phase.Opening : replica.IsPrimary ? Phase.Primary : Phase.Replica,
+            ResyncObstacle = replica.ResyncObstacle ?? "",
             Fault = corruption is not null ? Fault.Corruption : outage is not null ? Fault.Outage : Fault.None,
             FaultReason = corruption ?? outage ?? repair.UnrepairableCorruption ?? "",
             Position = role is null ? null : FindPosition(role),
@@ -89,7 +90,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
             SupportsGroups = true,
             IsFull = IsFull,
         };
-        if (reserve.Last.SpareBytes is { } spareBytes)
+        if (reserve.SpareBytes is { } spareBytes)
         {
             state.SpareBytes = spareBytes;
         }
@@ -122,7 +123,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
         () =>
         {
             replica.ShedsHistory = IsFull && !replica.HasOutOfSyncPeer();
-            bool isSettled = replica.IsVerified || (reserve.Last.IsHalfSpent && _storage is not null); // a truncation may need the WAL
+            bool isSettled = replica.IsVerified || (reserve.IsHalfSpent && _storage is not null); // a truncation may need the WAL
             return IsFull && isSettled ? replica.ShedWalAsync(stopping) : Task.CompletedTask;
         },
         onFailure: _ => { }, // the storage logs it
@@ -175,7 +176,7 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
         {
             await LeadAsync(group).ConfigureAwait(false);
         }
-        else if (reserve.Last.IsHalfSpent && !group.IsInSync(member.SelfIn(group.Map)!) && member.Peers.StateOf(group.Primary!.Url) is { IsFull: false })
+        else if (reserve.IsHalfSpent && !group.IsInSync(member.SelfIn(group.Map)!) && member.Peers.StateOf(group.Primary!.Url) is { IsFull: false })
         {
             await replica.SuspendAsync().ConfigureAwait(false); // the samples that the others accept would take the rest, which a restart needs
         }

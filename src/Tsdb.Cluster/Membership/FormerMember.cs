@@ -1,6 +1,7 @@
 using Tsdb.Cluster.Security;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.StateFiles;
 
 namespace Tsdb.Cluster.Membership;
 
@@ -8,7 +9,6 @@ namespace Tsdb.Cluster.Membership;
 public static class FormerMember
 {
     private const string FileName = "left";
-    private const string KeptData = "former"; // data that was set aside before a full resync
 
     /// <summary>Returns true if the data directory's node has left its cluster, and if so deletes its certificates and Raft state.</summary>
     public static bool Is(IFileSystem files, string dataDirectory)
@@ -20,16 +20,9 @@ public static class FormerMember
             return false;
         }
 
-        foreach (string path in files.List(folder.Path).Where(name => name is not (FileName or KeptData)).Select(folder.PathOf))
+        foreach (string name in OwnEntries.OfNode(files, new DataDirectory(dataDirectory)).Where(name => Path.GetFileName(name) != FileName))
         {
-            if (files.DirectoryExists(path))
-            {
-                files.DeleteDirectory(path);
-            }
-            else
-            {
-                files.DeleteFile(path);
-            }
+            files.DeleteEntry(Path.Combine(dataDirectory, name));
         }
 
         if (new DataDirectory(dataDirectory).DirectoryIdFile is var id && files.FileExists(id))

@@ -231,6 +231,11 @@ internal sealed class StatusReader(MemberContext context)
             yield return $"{name} cannot read its tiered samples, so it is not a full copy. {error}";
         }
 
+        if (state is { ResyncObstacle.Length: > 0 })
+        {
+            yield return $"{name} has a full resync that does not fit: {state.ResyncObstacle}";
+        }
+
         if (state is { IsFull: true })
         {
             yield return $"{name} has a full disk. Enlarge it, delete series, or shorten the retention and run tsdb retention apply.";

@@ -35,7 +35,7 @@ internal sealed class ShardSnapshots(GroupContext context)
 
     /// <summary>Snapshots this node. In a sharded cluster the snapshot names the virtual shards that the node owned throughout.</summary>
     /// <exception cref="UnavailableException">The snapshot failed, or some of the shards were moved meanwhile.</exception>
-    public async Task<SnapshotReply> CreateLocalAsync(bool withMemory, CancellationToken cancellationToken)
+    public async Task<SnapshotReply> CreateLocalAsync(bool withMemory, bool isForTransfer, CancellationToken cancellationToken)
     {
         var reply = new SnapshotReply();
         await context.Storage.RunAsync(
@@ -44,7 +44,7 @@ internal sealed class ShardSnapshots(GroupContext context)
                 ShardPurge lastPurge = storage.LastPurge;
                 GroupView group = context.Group;
                 ShardsFile? file = group.Map.IsSharded ? Describe(group) : null;
-                reply.Path = Path.GetFullPath(await storage.SnapshotAsync(withMemory, stop).ConfigureAwait(false));
+                reply.Path = Path.GetFullPath(await storage.SnapshotAsync(withMemory, isForTransfer, stop).ConfigureAwait(false));
                 reply.Shards = ByteString.CopyFrom(group.Owned.Bitmap);
                 try
                 {
@@ -69,7 +69,7 @@ internal sealed class ShardSnapshots(GroupContext context)
     public Task<SnapshotReply> CreateCurrentAsync(CancellationToken cancellationToken) =>
         (context.StaleReason() ?? context.FindLack(context.Group, ShardSet.All)) is { } reason
             ? throw new UnavailableException(reason, RetryAfter)
-            : CreateLocalAsync(withMemory: true, cancellationToken);
+            : CreateLocalAsync(withMemory: true, isForTransfer: false, cancellationToken);
 
     /// <summary>Snapshots one in-sync member of each group that owns virtual shards. Together they hold every write that was acknowledged before.</summary>
     /// <exception cref="ClusterException">Shards are being moved or have no owner, or a group is unavailable. The message lists leftover snapshots.</exception>

@@ -52,6 +52,9 @@ public interface IFileSystem
     /// <summary>Returns the space that this user can still take on a directory's disk, and the size of the disk; null if they are unknown.</summary>
     internal (long FreeBytes, long TotalBytes)? SpaceOf(string directory) => null;
 
+    /// <summary>Creates a directory with the permissions of another one, whatever those of its parent are.</summary>
+    internal void CreateDirectoryLike(string path, string model) => CreateDirectory(path);
+
     /// <summary>Like <see cref="TryLock"/>, for an existing file that may not be writable.</summary>
     internal IDisposable? TryLockReadOnly(string path) => TryLock(path);
 

@@ -54,8 +54,8 @@ internal sealed class ClusterAdmin(NodeRuntime runtime)
     public Task<MovePlan> PlanAsync(Func<ClusterCommands, Task<MovePlan>> command) => RunAsync(() => command(runtime.Member.Commands));
 
     /// <summary>Snapshots this node together with the list of its virtual shards, and returns the directory.</summary>
-    public async Task<string> SnapshotNodeAsync(bool withHead, CancellationToken cancellationToken) =>
-        (await runtime.Member.Router.Snapshots.CreateLocalAsync(withHead, cancellationToken)).Path;
+    public async Task<string> SnapshotNodeAsync(bool withHead, bool isForTransfer, CancellationToken cancellationToken) =>
+        (await runtime.Member.Router.Snapshots.CreateLocalAsync(withHead, isForTransfer, cancellationToken)).Path;
 
     /// <summary>Snapshots one member of each shard group.</summary>
     public Task<GroupSnapshot[]> SnapshotClusterAsync(CancellationToken cancellationToken) =>

@@ -74,7 +74,8 @@ internal interface IClusterHost : IClusterView, IHostedService
     ClusterAdmin Admin { get; }
 
     /// <inheritdoc/>
-    Task<string> IClusterView.SnapshotNodeAsync(bool withHead, CancellationToken cancellationToken) => Admin.SnapshotNodeAsync(withHead, cancellationToken);
+    Task<string> IClusterView.SnapshotNodeAsync(bool withHead, bool isForTransfer, CancellationToken cancellationToken) =>
+        Admin.SnapshotNodeAsync(withHead, isForTransfer, cancellationToken);
 
     /// <summary>Joins or creates the cluster at the first start, and starts listening for other nodes.</summary>
     /// <exception cref="TsdbException">The node cannot start.</exception>

@@ -108,6 +108,9 @@ internal sealed class CompactionWorker : IAsyncDisposable
     /// <summary>Decides what retention removes.</summary>
     public RetentionDecider Decider { get; }
 
+    /// <summary>Runs before each background round, to free the space of files that are no longer used.</summary>
+    public Action CleanUp { private get; init; } = () => { };
+
     /// <summary>Starts the loop.</summary>
     public void Start() => _loop = Task.Run(RunAsync);
 
@@ -241,6 +244,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
         try
         {
             _idleDecoders.Release();
+            CleanUp();
             await Decider.DecideAsync(isOrdered: false, _stop.Token).ConfigureAwait(false);
             await DedicatedThread.RunAsync(() => Compact(_planner.Next, _planner.NextToReclaim, _stop.Token)).ConfigureAwait(false);
         }
@@ -257,7 +261,16 @@ internal sealed class CompactionWorker : IAsyncDisposable
     private void Compact(Func<PlannedCompaction?> next, Func<PlannedCompaction?> reclaim, CancellationToken cancellationToken)
     {
         Drop(cancellationToken);
-        CompactAll(next, cancellationToken);
+        try
+        {
+            CompactAll(next, cancellationToken);
+        }
+        catch (IOException failure) when (_pending is null && Grace.IsDiskFull(failure))
+        {
+            Reclaim(reclaim, cancellationToken); // may need less space, and frees some
+            throw;
+        }
+
         Reclaim(reclaim, cancellationToken);
     }
 
@@ -299,6 +312,10 @@ internal sealed class CompactionWorker : IAsyncDisposable
             catch (CorruptionException corruption)
             {
                 _planner.Exclude(compaction, corruption);
+            }
+            catch (IOException failure) when (Grace.IsDiskFull(failure))
+            {
+                throw new IOException(_hidden.DescribeSpaceToRewrite(compaction.Inputs), failure);
             }
             catch (UnavailableException) when (compaction.Inputs.Any(input => input.IsTiered))
             {

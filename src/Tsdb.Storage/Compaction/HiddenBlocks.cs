@@ -29,11 +29,19 @@ internal sealed class HiddenBlocks(PublishedBlocks published, SampleMasks masks,
     /// <summary>Returns the blocks whose samples are all masked.</summary>
     public IReadOnlyList<Block> FullyHidden() => [.. published.Samples.All.Where(block => Find(block)?.HiddenCount == block.Meta.SampleCount)];
 
-    /// <summary>Returns a block with enough masked samples to be worth rewriting, or null.</summary>
+    /// <summary>Returns a block with enough masked samples to be worth rewriting, or null. That which needs the least space comes first.</summary>
     /// <param name="isSkipped">Returns true for blocks to skip.</param>
-    public Block? NextWorthwhile(Predicate<Block> isSkipped) => All.FirstOrDefault(block => block.Meta.Level > 0 && !isSkipped(block)
+    public Block? NextWorthwhile(Predicate<Block> isSkipped) => All.Where(block => block.Meta.Level > 0 && !isSkipped(block)
         && Find(block) is { } found && found.HiddenCount > found.MovedCount
-        && found.HiddenCount - found.MovedCount >= WorthwhileShare * (block.Meta.SampleCount - found.MovedCount));
+        && found.HiddenCount - found.MovedCount >= WorthwhileShare * (block.Meta.SampleCount - found.MovedCount)).MinBy(KeptBytes);
+
+    /// <summary>Explains a compaction that did not fit on the disk.</summary>
+    public string DescribeSpaceToRewrite(IReadOnlyCollection<Block> blocks)
+    {
+        DateTimeOffset end = DateTimeOffset.UnixEpoch.AddTicks(blocks.Max(block => block.Meta.Range.MaxTimeNs) / TimeSpan.NanosecondsPerTick).AddSeconds(1);
+        return $"The disk is full: rewriting {(blocks.Sum(block => block.Meta.SizeBytes) >> 20) + 1} MiB of blocks needs about "
+            + $"{(blocks.Sum(KeptBytes) >> 20) + 1} MiB of free space. Free that much, or delete all series up to {end:s}Z, which needs none.";
+    }
 
     /// <summary>Returns true if a block contains deleted samples.</summary>
     public bool HasDeleted(Block block) => deleted.MaskOf(block) is not null;
@@ -46,6 +54,8 @@ internal sealed class HiddenBlocks(PublishedBlocks published, SampleMasks masks,
         (block.Meta.DeletionsThrough < last || block.Meta.Deletions.Count > 0) && !isSkipped(block) && HasDeleted(block));
 
     private IEnumerable<Block> All => published.Sets.SelectMany(set => set.All);
+
+    private long KeptBytes(Block block) => (long)(block.Meta.SizeBytes * (1 - ((double)(Find(block)?.HiddenCount ?? 0) / Math.Max(1, block.Meta.SampleCount))));
 
     private Finding? Find(Block block)
     {

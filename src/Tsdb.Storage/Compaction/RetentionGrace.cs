@@ -146,5 +146,6 @@ internal sealed class RetentionGrace(
 
     private static (object Limits, int Former) StateOf(RemovalPolicy policy) => (policy.Limits, policy.Former.Length);
 
-    private bool IsDiskFull(Exception? failure) => failure?.GetBaseException() is IOException error && files.IsDiskFull(error);
+    /// <summary>Returns true if a full disk caused a failure.</summary>
+    public bool IsDiskFull(Exception? failure) => failure?.GetBaseException() is IOException error && files.IsDiskFull(error);
 }

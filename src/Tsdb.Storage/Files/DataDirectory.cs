@@ -6,8 +6,8 @@ namespace Tsdb.Storage.Files;
 /// <param name="Path">The data directory.</param>
 internal sealed record DataDirectory(string Path)
 {
-    /// <summary>The only entry of a new ext4 volume, which counts as empty.</summary>
-    public const string LostAndFound = "lost+found";
+    /// <summary>The name of the file that holds space for a node on each of its volumes.</summary>
+    public const string ReserveName = "disk.reserve";
 
     /// <summary>The file that a process locks while it has the directory open.</summary>
     public string LockFile => System.IO.Path.Combine(Path, "LOCK");
@@ -29,6 +29,9 @@ internal sealed record DataDirectory(string Path)
 
     /// <summary>The snapshot that a full resync is receiving.</summary>
     public string Incoming => System.IO.Path.Combine(Cluster, "incoming");
+
+    /// <summary>The blocks of that snapshot, on the volume where they will stay.</summary>
+    public string IncomingBlocks => System.IO.Path.Combine(Blocks, "tmp-incoming");
 
     /// <summary>The files of that snapshot that have yet to be moved into place.</summary>
     public string Installing => System.IO.Path.Combine(Cluster, "installing");

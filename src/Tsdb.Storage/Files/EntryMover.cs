@@ -6,6 +6,8 @@ namespace Tsdb.Storage.Files;
 internal static class EntryMover
 {
     private const int BufferBytes = 64 << 10;
+    private const int OtherDevice = 18; // EXDEV
+    private const int WindowsOtherDevice = unchecked((int)0x80070011);
 
     /// <summary>Renames an entry, or else copies a directory. That is not atomic, but loses nothing, and resumes when it is repeated.</summary>
     public static void Move(this IFileSystem files, string from, string to)
@@ -14,11 +16,25 @@ internal static class EntryMover
         {
             files.Rename(from, to);
         }
-        catch (IOException) when (files.DirectoryExists(from))
+        catch (IOException failure) when (files.DirectoryExists(from) && (failure.HResult is OtherDevice or WindowsOtherDevice || files.DirectoryExists(to)))
         {
-            CopyTree(files, from, to);
+            CopyOrDiscard(files, from, to);
             files.SyncDirectory(Path.GetDirectoryName(to)!);
             files.DeleteDirectory(from);
+        }
+    }
+
+    private static void CopyOrDiscard(IFileSystem files, string from, string to)
+    {
+        bool isResumed = files.DirectoryExists(to); // then it may have the only copy of a file
+        try
+        {
+            CopyTree(files, from, to);
+        }
+        catch (IOException) when (!isResumed)
+        {
+            files.DeleteDirectory(to); // it may have filled the disk
+            throw;
         }
     }
 
@@ -46,7 +62,7 @@ internal static class EntryMover
         using IWritableFile copy = files.CreateFile(to);
         byte[] buffer = new byte[BufferBytes];
         long offset = 0;
-        while (source.Read(offset, buffer) is > 0 and int count)
+        while (source.ReadAround(offset, buffer) is > 0 and int count)
         {
             copy.Write(offset, buffer.AsSpan(0, count));
             offset += count;

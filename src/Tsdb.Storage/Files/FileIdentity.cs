@@ -75,6 +75,21 @@ internal static unsafe partial class FileIdentity
         }
     }
 
+    /// <summary>Returns the owner of a path relative to an open directory; null if it is unknown. Linux only.</summary>
+    public static (uint User, uint Group, UnixFileMode Mode)? OwnerOf(int directory, string path)
+    {
+        try
+        {
+            LinuxStatus status = default;
+            bool isKnown = GetStatus(directory, path, LinuxStatus.EmptyPath, LinuxStatus.OwnerWanted, &status) == 0;
+            return isKnown ? (status.User, status.Group, (UnixFileMode)status.Mode) : null;
+        }
+        catch (EntryPointNotFoundException)
+        {
+            return null;
+        }
+    }
+
     // A clone that is attached in place of its original may get the same device number, but never the same sequence number.
     private static string DiskSequenceOf(ulong device)
     {
@@ -166,6 +181,16 @@ internal static unsafe partial class FileIdentity
         public const int EmptyPath = 0x1000; // AT_EMPTY_PATH: of the descriptor itself
         public const uint InodeWanted = 0x100; // STATX_INO
         public const uint BirthWanted = 0x800; // STATX_BTIME
+        public const uint OwnerWanted = 0x1a; // STATX_MODE | STATX_UID | STATX_GID
+
+        [FieldOffset(20)]
+        public uint User;
+
+        [FieldOffset(24)]
+        public uint Group;
+
+        [FieldOffset(28)]
+        public ushort Mode;
 
         [FieldOffset(32)]
         public ulong Inode;

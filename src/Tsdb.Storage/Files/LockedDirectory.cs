@@ -49,6 +49,13 @@ internal sealed class LockedDirectory(IFileSystem files, string directoryPath, I
     }
 
     /// <inheritdoc/>
+    void IFileSystem.CreateDirectoryLike(string path, string model)
+    {
+        ThrowIfGone();
+        files.CreateDirectoryLike(path, model);
+    }
+
+    /// <inheritdoc/>
     public bool DirectoryExists(string path) => files.DirectoryExists(path);
 
     /// <inheritdoc/>

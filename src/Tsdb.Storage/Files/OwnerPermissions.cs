@@ -14,50 +14,44 @@ internal static class OwnerPermissions
         | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
 
     /// <summary>Creates a directory and its parents; each is private if its parent is.</summary>
-    public static void CreateDirectory(string path)
+    public static void CreateDirectory(string path) => Create(path, mode: null);
+
+    /// <summary>Creates a private directory and its parents; does nothing when it exists.</summary>
+    public static void CreatePrivateDirectory(string path) => Create(path, OfDirectories);
+
+    /// <summary>Creates a directory with the permissions of another one.</summary>
+    public static void CreateDirectoryLike(string path, string model) =>
+        Create(path, OperatingSystem.IsWindows() ? null : OfDirectories | (File.GetUnixFileMode(model) & OfOthers));
+
+    /// <summary>Makes a new file owner-only if its directory is private, and applies <see cref="OwnerInheritance"/>.</summary>
+    public static void Inherit(SafeFileHandle file, string path)
     {
-        if (OperatingSystem.IsWindows() || Directory.Exists(path))
+        if (OperatingSystem.IsWindows() || Path.GetDirectoryName(Path.GetFullPath(path)) is not { } parent)
         {
-            Directory.CreateDirectory(path); // throws if the path is a file
             return;
         }
 
-        if (ParentOf(path) is { } parent)
-        {
-            CreateDirectory(parent);
-            if (IsPrivate(parent))
-            {
-                Directory.CreateDirectory(path, OfDirectories);
-                return;
-            }
-        }
-
-        Directory.CreateDirectory(path);
-    }
-
-    /// <summary>Creates a private directory and its parents; does nothing when it exists.</summary>
-    public static void CreatePrivateDirectory(string path)
-    {
-        if (OperatingSystem.IsWindows())
-        {
-            Directory.CreateDirectory(path);
-        }
-        else
-        {
-            Directory.CreateDirectory(path, OfDirectories);
-        }
-    }
-
-    /// <summary>Makes a new file owner-only if its directory is private.</summary>
-    public static void Inherit(SafeFileHandle file, string path)
-    {
-        if (!OperatingSystem.IsWindows() && ParentOf(path) is { } parent && IsPrivate(parent))
+        if (IsPrivate(parent))
         {
             File.SetUnixFileMode(file, OfFiles);
         }
+
+        OwnerInheritance.Apply(parent, Path.GetFileName(path));
     }
 
-    private static string? ParentOf(string path) => Path.GetDirectoryName(Path.GetFullPath(path));
+    private static void Create(string path, UnixFileMode? mode)
+    {
+        path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        if (OperatingSystem.IsWindows() || Directory.Exists(path) || Path.GetDirectoryName(path) is not { } parent)
+        {
+            Directory.CreateDirectory(path);
+            return;
+        }
+
+        CreateDirectory(parent);
+        Directory.CreateDirectory(path, mode ?? (IsPrivate(parent) ? OfDirectories : OfDirectories | OfOthers)); // the umask applies
+        OwnerInheritance.Apply(parent, Path.GetFileName(path));
+    }
 
     [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
     private static bool IsPrivate(string directory) => (File.GetUnixFileMode(directory) & OfOthers) == 0;

@@ -24,6 +24,9 @@ public sealed class PhysicalFileSystem : IFileSystem
     public void CreatePrivateDirectory(string path) => SystemErrors.Translated(() => OwnerPermissions.CreatePrivateDirectory(path));
 
     /// <inheritdoc/>
+    void IFileSystem.CreateDirectoryLike(string path, string model) => SystemErrors.Translated(() => OwnerPermissions.CreateDirectoryLike(path, model));
+
+    /// <inheritdoc/>
     public bool DirectoryExists(string path) => Directory.Exists(path);
 
     /// <inheritdoc/>

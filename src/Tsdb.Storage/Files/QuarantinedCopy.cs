@@ -6,6 +6,9 @@ namespace Tsdb.Storage.Files;
 /// <summary>Keeps a corrupt file for inspection before it is rewritten.</summary>
 internal static class QuarantinedCopy
 {
+    /// <summary>The name under which a repair lists the losses that it accepted.</summary>
+    public const string Losses = "LOSSES";
+
     /// <summary>Writes the bytes to the quarantine directory, under the file's name and the first free number, and returns that path.</summary>
     public static string Save(IFileSystem files, DataDirectory directory, string name, byte[] bytes)
     {

@@ -1,5 +1,6 @@
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
+using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Records;
 
@@ -100,6 +101,10 @@ internal sealed class Manifest : IDisposable
     /// <summary>Closes the file. All edits are already durable.</summary>
     public void Dispose() => _log.Dispose();
 
+    // Other databases number their WAL segments too.
+    private static bool LooksLikeData(string name) =>
+        BlockNames.IsBlock(name) || DataDirectory.IsWalShard(name) || (name.Length >= 8 && name.StartsWith('0') && name.All(char.IsAsciiDigit));
+
     private static void RejectForeignData(IFileSystem files, string directory)
     {
         if (files.FileExists(new DataDirectory(directory).RestoreMarker))
@@ -111,7 +116,7 @@ internal sealed class Manifest : IDisposable
         foreach (string name in (string[])["blocks", "wal"])
         {
             string data = Path.Combine(directory, name);
-            if (files.DirectoryExists(data) && files.List(data).Any(entry => entry != DataDirectory.LostAndFound))
+            if (files.DirectoryExists(data) && files.List(data).Any(LooksLikeData))
             {
                 throw new DataFolderException(
                     directory,

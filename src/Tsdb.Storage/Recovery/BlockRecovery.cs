@@ -106,7 +106,8 @@ internal static class BlockRecovery
     {
         string quarantine = Path.Combine(directory.Quarantine, Path.GetFileName(path));
         files.CreateDirectory(directory.Quarantine);
-        files.Rename(path, quarantine);
+        files.SyncDirectory(directory.Path);
+        files.Move(path, quarantine);
         StorageLog.OrphanQuarantined(log, path, quarantine);
     }
 

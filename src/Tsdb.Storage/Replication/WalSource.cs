@@ -78,7 +78,7 @@ internal sealed class WalSource(
 
         // The shards are sealed before the call first yields. A deletion between two seals would be replayed after writes that followed it.
         Task<Snapshot>? creating = null;
-        deleter.Exclusively(() => creating = snapshots.CreateAsync(withMemory: true, cancellationToken));
+        deleter.Exclusively(() => creating = snapshots.CreateAsync(withMemory: true, isForTransfer: true, cancellationToken));
         Snapshot snapshot = await creating!.ConfigureAwait(false);
         return (snapshot.DirectoryPath, [.. snapshot.EndSegments.Select((next, shard) => EndOf(shard, next - 1))]);
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Blocks.Format;
@@ -8,13 +9,19 @@ using Tsdb.Storage.Telemetry;
 namespace Tsdb.Storage.Snapshots;
 
 /// <summary>Snapshot names in the <c>snapshots</c> directory: the creation time and 16 random hex digits, as in Prometheus.</summary>
-internal static class SnapshotNames
+internal static partial class SnapshotNames
 {
+    /// <summary>Matches the result of <see cref="Of"/>.</summary>
+    public const string Pattern = "[0-9]{8}T[0-9]{6}Z-[0-9a-f]+";
+
     private const string TemporaryPrefix = "tmp-";
 
     /// <summary>Builds a name from a time and the random bits of a block id.</summary>
     public static string Of(BlockId id, DateTimeOffset time) =>
         string.Create(CultureInfo.InvariantCulture, $"{time.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}-{(ulong)id.Value:x16}");
+
+    /// <summary>Returns true if a path ends in a result of <see cref="Of"/>.</summary>
+    public static bool IsGenerated(string path) => Generated().IsMatch(path);
 
     /// <summary>The name of an incomplete snapshot.</summary>
     public static string TemporaryOf(string name) => TemporaryPrefix + name;
@@ -27,7 +34,7 @@ internal static class SnapshotNames
             return;
         }
 
-        foreach (string name in files.List(directory.Snapshots).Where(name => name.StartsWith(TemporaryPrefix, StringComparison.Ordinal)))
+        foreach (string name in files.List(directory.Snapshots).Where(name => Unfinished().IsMatch(name)))
         {
             string path = Path.Combine(directory.Snapshots, name);
             try
@@ -40,4 +47,10 @@ internal static class SnapshotNames
             }
         }
     }
+
+    [GeneratedRegex($"{Pattern}$")]
+    private static partial Regex Generated();
+
+    [GeneratedRegex($"^{TemporaryPrefix}{Pattern}$")]
+    private static partial Regex Unfinished();
 }

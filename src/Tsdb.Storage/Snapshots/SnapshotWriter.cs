@@ -42,23 +42,36 @@ internal sealed class SnapshotWriter(
 
     private readonly IFileSystem _files = published.Files.Files;
 
+    /// <summary>The snapshots for backups and full resyncs.</summary>
+    public TransferSnapshots Transfers { get; } = new(published.Files.Files, dataDirectory, time, log);
+
     /// <summary>Creates a snapshot with everything appended before the call, and possibly some concurrent appends.</summary>
     /// <param name="withMemory">False omits the head data.</param>
+    /// <param name="isForTransfer">True for one of the <see cref="Transfers"/>.</param>
     /// <param name="cancellationToken">Cancels the snapshot and removes its files.</param>
     /// <exception cref="UnavailableException">The disk is full or failed; the partial snapshot is removed.</exception>
-    public async Task<Snapshot> CreateAsync(bool withMemory, CancellationToken cancellationToken)
+    public async Task<Snapshot> CreateAsync(bool withMemory, bool isForTransfer, CancellationToken cancellationToken)
     {
         long started = time.GetTimestamp();
         long[] endSegments = await Task.WhenAll(shards.Select(shard => shard.SealWalAsync(cancellationToken))).ConfigureAwait(false);
         string name = SnapshotNames.Of(published.Files.NewId(), time.GetUtcNow());
-        var unfinished = new DataDirectory(Path.Combine(dataDirectory.Snapshots, SnapshotNames.TemporaryOf(name)));
-        string finished = Path.Combine(dataDirectory.Snapshots, name);
+        string finished = isForTransfer ? Transfers.PathOf(name) : Path.Combine(dataDirectory.Snapshots, name);
+        var unfinished = new DataDirectory(isForTransfer ? finished : Path.Combine(dataDirectory.Snapshots, SnapshotNames.TemporaryOf(name)));
         try
         {
             await DedicatedThread.RunAsync(() => stateFiles.Write()).ConfigureAwait(false); // after sealing, so that it describes every sample
+            if (isForTransfer)
+            {
+                _files.CreateDirectoryLike(finished, dataDirectory.Path); // it has the tokens, and the volume of the blocks may be open to all
+            }
+
             int blocks = Write(unfinished, endSegments, withMemory, cancellationToken);
-            _files.Rename(unfinished.Path, finished);
-            _files.SyncDirectory(dataDirectory.Snapshots);
+            if (!isForTransfer)
+            {
+                _files.Rename(unfinished.Path, finished);
+                _files.SyncDirectory(dataDirectory.Snapshots);
+            }
+
             StorageLog.SnapshotCreated(log, finished, blocks, time.GetElapsedTime(started).TotalMilliseconds);
             return new Snapshot(finished, endSegments);
         }

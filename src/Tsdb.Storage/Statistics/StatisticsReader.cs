@@ -19,9 +19,11 @@ namespace Tsdb.Storage.Statistics;
 /// <param name="shares">Apportions block bytes among tenants.</param>
 internal sealed class StatisticsReader(Shard[] shards, PublishedBlocks published, TombstoneStore tombstones, DeletedSeries deleted, BlockShares shares)
 {
+    /// <summary>The size of the blocks, without what is in the storage tier.</summary>
+    public long LocalBlockBytes => published.Sets.SelectMany(set => set.All).Sum(block => block.Meta.LocalBytes);
+
     /// <inheritdoc cref="StorageEngine.LocalBytes"/>
-    public long LocalBytes => published.Sets.SelectMany(set => set.All).Sum(block => block.Meta.LocalBytes)
-        + shards.SelectMany(shard => shard.Memtables.OldestFirst).Sum(memtable => (long)memtable.ArenaBytes);
+    public long LocalBytes => LocalBlockBytes + shards.SelectMany(shard => shard.Memtables.OldestFirst).Sum(memtable => (long)memtable.ArenaBytes);
 
     /// <inheritdoc cref="Shard.Appended"/>
     public (long Floats, long Others) Appended => (shards.Sum(shard => shard.Appended.Floats), shards.Sum(shard => shard.Appended.Others));

@@ -1,6 +1,7 @@
 using Tsdb.Model.Files;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Snapshots;
 
 namespace Tsdb.Storage.Tiering;
 
@@ -21,7 +22,7 @@ internal sealed class NeededBlocks(IFileSystem files, DataDirectory directory)
         // The snapshots come last, because a block stays in the data directory until a new snapshot has it.
         foreach (DataDirectory owner in Directories())
         {
-            foreach (BlockId id in Names(owner.Blocks).Where(name => BlockId.TryParse(name, out _)).Select(BlockId.Parse))
+            foreach (BlockId id in files.ListOrEmpty(owner.Blocks).Where(name => BlockId.TryParse(name, out _)).Select(BlockId.Parse))
             {
                 string block = Path.Combine(owner.Blocks, id.ToString());
                 found.Directories.Add(id);
@@ -54,13 +55,12 @@ internal sealed class NeededBlocks(IFileSystem files, DataDirectory directory)
     {
         yield return directory;
         yield return new DataDirectory(directory.Former);
-        foreach (string name in Names(directory.Snapshots))
+        IEnumerable<string> snapshots = files.ListOrEmpty(directory.Snapshots).Select(name => Path.Combine(directory.Snapshots, name));
+        foreach (string path in snapshots.Union(TransferSnapshots.List(files, directory)))
         {
-            yield return new DataDirectory(Path.Combine(directory.Snapshots, name));
+            yield return new DataDirectory(path);
         }
     }
-
-    private IReadOnlyList<string> Names(string path) => files.DirectoryExists(path) ? files.List(path) : [];
 }
 
 /// <summary>The block directories of a data directory and its snapshots.</summary>

@@ -1,4 +1,5 @@
 using Tsdb.Cluster.Following;
+using Tsdb.Cluster.Membership;
 using Tsdb.Embedded;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Records;
@@ -57,6 +58,27 @@ public sealed class SnapshotInstallerTests
         {
             volume.Delete(recursive: true);
         }
+    }
+
+    [Test]
+    public async Task Install_ThenLeaving_KeepsForeignFiles([Values] bool keepsFormer)
+    {
+        using var root = new TemporaryDirectory();
+        var directory = new DataDirectory(root.Path);
+        await WriteAsync(directory.Path, "old");
+        await WriteAsync(directory.Former, "older");
+        await WriteAsync(directory.Incoming, "new");
+        Directory.CreateDirectory(directory.Quarantine);
+        string[] foreign = [root["cluster/former/server.key"], root["cluster/former/wal/notes"], root["cluster/notes.tmp"], root["quarantine/ticket-1"]];
+        string[] own = [root["quarantine/SCHEMA-1"], root["cluster/peers"], root["cluster/peers.tmp"]];
+        Array.ForEach([.. foreign, .. own, root["cluster/left"]], path => File.WriteAllText(path, "text"));
+
+        new SnapshotInstaller(PhysicalFileSystem.Instance, directory).Install(keepsFormer);
+
+        Assert.That(FormerMember.Is(PhysicalFileSystem.Instance, root.Path));
+        Assert.That(foreign.Concat(own).Where(File.Exists), Is.EqualTo(foreign));
+        Assert.That(await MetricsAsync(directory.Path), Is.EqualTo("new_block new_wal"));
+        Assert.That(await MetricsAsync(directory.Former), Is.EqualTo(keepsFormer ? "old_block old_wal" : ""));
     }
 
     private static async Task WriteAsync(string path, string prefix)

@@ -12,7 +12,7 @@ public sealed class ChangedMachineTests
     {
         var disk = new InMemoryFileSystem();
         string[] foreign = ["/data/wal/lost+found", "/data/blocks/lost+found", "/data/wal/2024", "/data/blocks/notes", "/data/blocks/tmp-notes"];
-        Array.ForEach(foreign[..2], disk.CreateDirectory);
+        Array.ForEach(foreign, disk.CreateDirectory);
         await (await EngineHarness.OpenAsync(disk, shards: 2)).DisposeAsync();
         Array.ForEach(isNode ? [.. foreign, "/data/cluster"] : foreign, disk.CreateDirectory);
         foreach (int cpus in (int[])[2, 4])

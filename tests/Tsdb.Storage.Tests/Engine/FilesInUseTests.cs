@@ -114,7 +114,7 @@ public sealed class FilesInUseTests : IDisposable
     [Test]
     public async Task Open_UnfinishedSnapshotInUse_Starts()
     {
-        const string Leftover = "/data/snapshots/tmp-1";
+        const string Leftover = "/data/snapshots/tmp-20260101T000000Z-5a1f0c8e77b3d942";
         _disk.CreateDirectory(Leftover);
         using IDisposable? held = _disk.TryLock(Leftover + "/LOCK");
 

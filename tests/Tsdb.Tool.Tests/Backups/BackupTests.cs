@@ -94,17 +94,17 @@ public sealed class BackupTests(bool isS3)
     }
 
     [Test]
-    public async Task Restore_NonEmptyDirectory_IsRejected()
+    public async Task Restore_DirectoryWithDatabaseFiles_IsRejected()
     {
         await _harness.BackUpAsync(_store);
         _harness.Disk.CreateDirectory("/other");
-        _harness.Disk.WriteAllBytes("/other/letter", "Dear"u8);
+        _harness.Disk.WriteAllBytes("/other/TOKENS", "Dear"u8);
         string[] before = await _harness.ReadAsync();
 
         Assert.That(
             async () => await _harness.RestoreAsync(_store, "/other"), Throws.TypeOf<DataFolderException>().With.Message.Contains("/other is not empty"));
         Assert.That(async () => await _harness.RestoreAsync(_store, BackupHarness.DataPath), Throws.TypeOf<DataFolderException>());
-        Assert.That(_harness.Disk.List("/other"), Is.EqualTo(new[] { "letter" }));
+        Assert.That(_harness.Disk.List("/other"), Is.EqualTo(new[] { "TOKENS" }));
         Assert.That(await _harness.ReadAsync(), Is.EqualTo(before));
     }
 
@@ -162,7 +162,7 @@ public sealed class BackupTests(bool isS3)
         await _harness.BackUpAsync(_store);
         await _harness.RunAsync();
         await _harness.BackUpAsync(_store);
-        await _store.WriteAsync(BackupCatalog.PathOfPart("unreferenced"), "any"u8.ToArray(), CancellationToken.None);
+        await _store.WriteAsync(BackupCatalog.PathOfPart(new string('a', 64)), "any"u8.ToArray(), CancellationToken.None);
         AdvanceDays(2);
 
         (BackupCatalog last, _) = await _harness.BackUpAsync(_store, keepCount: 1);
@@ -205,16 +205,16 @@ public sealed class BackupTests(bool isS3)
     [Test]
     public async Task Prune_InterruptedBackup_KeepsItsPartsUntilMarkerExpires()
     {
-        await new BackupMarkers(_store, _harness.Clock).BeginBackupAsync("interrupted", CancellationToken.None);
-        await _store.WriteAsync(BackupCatalog.PathOfPart("sent"), "any"u8.ToArray(), CancellationToken.None);
+        await new BackupMarkers(_store, _harness.Clock).BeginBackupAsync("20260101T000000.000Z-00000001", CancellationToken.None);
+        await _store.WriteAsync(BackupCatalog.PathOfPart(new string('b', 64)), "any"u8.ToArray(), CancellationToken.None);
 
         await _harness.BackUpAsync(_store, keepCount: 1);
-        Assert.That(await PartsAsync(), Does.Contain("sent"));
+        Assert.That(await PartsAsync(), Does.Contain(new string('b', 64)));
 
         AdvanceDays(2);
         await _harness.BackUpAsync(_store, keepCount: 1);
         await _harness.BackUpAsync(_store, keepCount: 1);
-        Assert.That(await PartsAsync(), Does.Not.Contain("sent"), "the interrupted backup was never resumed");
+        Assert.That(await PartsAsync(), Does.Not.Contain(new string('b', 64)), "the interrupted backup was never resumed");
     }
 
     [Test]

@@ -87,12 +87,13 @@ public sealed class InterruptedTransferTests
     public async Task Prune_RecentParts_KeepsThemRegardlessOfLocalClock()
     {
         await _harness.RunAsync();
-        await _store.WriteAsync(BackupCatalog.PathOfPart("young"), "any"u8.ToArray(), CancellationToken.None); // uploaded by a release that writes no markers
+        string young = new('a', 64);
+        await _store.WriteAsync(BackupCatalog.PathOfPart(young), "any"u8.ToArray(), CancellationToken.None); // uploaded by a release that writes no markers
         _harness.Clock.AdjustTime(_harness.Clock.GetUtcNow() + TimeSpan.FromDays(400));
 
         (BackupCatalog catalog, _) = await _harness.BackUpAsync(_store, keepCount: 1);
 
-        Assert.That(_server.Objects.Keys, Does.Contain("db/parts/young").And.Contain($"db/{BackupCatalog.PathOf(catalog.Name)}"));
+        Assert.That(_server.Objects.Keys, Does.Contain($"db/parts/{young}").And.Contain($"db/{BackupCatalog.PathOf(catalog.Name)}"));
     }
 
     [Test]

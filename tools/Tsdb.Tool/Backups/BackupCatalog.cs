@@ -45,6 +45,12 @@ internal sealed record BackupCatalog(string Name, IReadOnlyList<BackupFile> File
     public static DateTimeOffset TimeOf(string name) => DateTimeOffset.TryParseExact(
         name.Split('-')[0], TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time) ? time : default;
 
+    /// <summary>Returns true for the name of a part, which is its hash. Other objects in a store are never deleted.</summary>
+    public static bool IsPart(string name) => name.Length == 64 && name.All(char.IsAsciiHexDigit);
+
+    /// <summary>Returns true for a name that starts like one from <see cref="NewName"/>.</summary>
+    public static bool IsGenerated(string name) => TimeOf(name) != default;
+
     /// <summary>The names of the backups in a store, oldest first.</summary>
     public static async Task<IReadOnlyList<string>> ListAsync(IObjectStore store, CancellationToken cancellationToken) =>
     [

@@ -73,6 +73,11 @@ internal static partial class BackupCatalogFile
             json.WriteBoolean("copy"u8, point.IsCopy);
         }
 
+        if (origin.LacksReceipt)
+        {
+            json.WriteBoolean("lacksReceipt"u8, true);
+        }
+
         if (origin.Predecessor is { } predecessor)
         {
             json.WriteString("predecessor"u8, predecessor);
@@ -90,6 +95,7 @@ internal static partial class BackupCatalogFile
         Point = member.TryGetProperty("run"u8, out JsonElement run)
             ? new(run.ToString(), member.GetProperty("sequence"u8).GetUInt64(), Text(member, "fingerprint"), member.GetProperty("copy"u8).GetBoolean())
             : null,
+        LacksReceipt = member.TryGetProperty("lacksReceipt"u8, out JsonElement lacks) && lacks.GetBoolean(),
         Predecessor = member.TryGetProperty("predecessor"u8, out JsonElement predecessor) ? predecessor.ToString() : null,
     };
 

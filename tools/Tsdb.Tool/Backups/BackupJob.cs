@@ -52,7 +52,7 @@ internal sealed class BackupJob(IFileSystem files, IObjectStore store, TimeProvi
             BackupCatalog catalog = await writer.UploadAsync(name, cancellationToken);
             if (SourceName is null)
             {
-                TryRecord(lineage, name);
+                origin = origin with { LacksReceipt = !TryRecord(lineage, name) };
             }
 
             await writer.CommitAsync(catalog with { Origin = origin, HasCorruption = !report.IsIntact }, cancellationToken);
@@ -79,15 +79,21 @@ internal sealed class BackupJob(IFileSystem files, IObjectStore store, TimeProvi
         return 0;
     }
 
-    private void TryRecord(BackupLineage lineage, string name)
+    private bool TryRecord(BackupLineage lineage, string name)
     {
         try
         {
             lineage.Record(name);
+            return true;
+        }
+        catch (Exception failure) when (BackupSource.IsNotWritable(failure) && lineage.Origin.Point is not null)
+        {
+            return false; // the next backup finds this one by the lineage
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             Warn($"The backup cannot be recorded in the data directory, so the next one may start a new source unless --source names one: {failure.Message}");
+            return false;
         }
     }
 

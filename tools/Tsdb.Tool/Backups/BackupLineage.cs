@@ -4,6 +4,7 @@ using Tsdb.Model.Objects;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Retention;
+using Tsdb.Storage.StateFiles;
 using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Tool.Verifying;
 
@@ -30,7 +31,7 @@ internal sealed class BackupLineage
         _prefix = $"{ReceiptPrefix}{fingerprint}-";
         var lineage = Lineage.TryRead(files, path);
         LineagePoint? point = lineage is null ? null : PointOf(lineage, fingerprint);
-        IReadOnlyList<string> quarantine = files.DirectoryExists(_directory.Quarantine) ? files.List(_directory.Quarantine) : [];
+        IReadOnlyList<string> quarantine = [.. files.ListOrEmpty(_directory.Quarantine).Where(OwnEntries.IsQuarantined)];
         Origin = new BackupOrigin($"{Random.Shared.NextInt64(1L << 48):x12}", $"{Environment.MachineName}:{path}", asOf, quarantine) { Point = point };
 
         // Each destination has a source of its own, and so a receipt.
@@ -38,7 +39,8 @@ internal sealed class BackupLineage
             .Where(receipt => earlier.Any(backup => backup.Name == receipt.Backup || backup.Origin?.Source == receipt.Source))
             .OrderBy(receipt => receipt.Backup, StringComparer.Ordinal).LastOrDefault();
         ListedBackup[] ancestors = [.. earlier.Where(backup => point is not null && Precedes(backup, lineage!, point))];
-        if (source is null && ancestors.LastOrDefault(backup => TakesPlaceOf(backup.Origin!)) is { } replaced)
+        if (ancestors.LastOrDefault(backup => TakesPlaceOf(backup.Origin!)) is { } replaced
+            && (source is null || (replaced.Origin!.LacksReceipt && string.CompareOrdinal(replaced.Name, last) > 0)))
         {
             (source, last) = (replaced.Origin!.Source, replaced.Name);
         }

@@ -78,7 +78,7 @@ internal sealed class BackupMarkers(IObjectStore store, TimeProvider time)
     {
         (DateTimeOffset now, StoredObject[] others) = await WriteMarkerAsync(name + DeletionExtension, cancellationToken);
         bool isExclusive = true;
-        foreach (StoredObject other in others)
+        foreach (StoredObject other in others.Where(other => BackupCatalog.IsGenerated(other.Name)))
         {
             bool isNotRunning = IsDeletion(other.Name) || backups.Contains(other.Name);
             isExclusive &= isNotRunning;

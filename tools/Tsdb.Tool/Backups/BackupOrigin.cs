@@ -12,4 +12,7 @@ internal sealed record BackupOrigin(string Source, string Location, DateTimeOffs
 
     /// <summary>The last backup of another source that this source descends from; null if there is none.</summary>
     public string? Predecessor { get; init; }
+
+    /// <summary>True if its receipt could not be written, so that an older one is no sign of a reverted disk.</summary>
+    public bool LacksReceipt { get; init; }
 }

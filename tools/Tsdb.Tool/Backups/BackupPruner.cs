@@ -93,7 +93,7 @@ internal sealed class BackupPruner(IObjectStore store, TimeProvider time, Action
     private async Task<ListedBackup?> DeletePartsAsync(DateTimeOffset now, CancellationToken cancellationToken)
     {
         long start = time.GetTimestamp();
-        IReadOnlyList<StoredObject> parts = await store.ListAsync(BackupCatalog.PartsDirectory, cancellationToken);
+        StoredObject[] parts = [.. (await store.ListAsync(BackupCatalog.PartsDirectory, cancellationToken)).Where(part => BackupCatalog.IsPart(part.Name))];
         var needed = new HashSet<string>(StringComparer.Ordinal);
         IReadOnlyList<ListedBackup> backups = await ListedBackup.ReadAllAsync(store, (_, catalog) => needed.UnionWith(catalog.Parts), cancellationToken);
         if (backups.FirstOrDefault(backup => backup.Error is not null) is { } unreadable)

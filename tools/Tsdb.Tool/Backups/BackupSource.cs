@@ -85,7 +85,7 @@ internal sealed class BackupSource : IDisposable
         _lock?.Dispose();
         if (IsTemporary)
         {
-            _files.DeleteDirectory(DirectoryPath);
+            ServerSnapshots.TryDelete(_files, DirectoryPath);
         }
     }
 
@@ -104,6 +104,7 @@ internal sealed class BackupSource : IDisposable
         }
     }
 
-    private static bool IsNotWritable(Exception failure) =>
+    /// <summary>Returns true if an operation failed for lack of write access.</summary>
+    public static bool IsNotWritable(Exception failure) =>
         failure is UnauthorizedAccessException or IOException { HResult: ReadOnlyFileSystem } || (failure.InnerException is { } cause && IsNotWritable(cause));
 }

@@ -50,7 +50,8 @@ internal sealed class LockedDirectoryStore(IFileSystem files, string rootPath) :
         _objects.Dispose();
     }
 
-    private static bool IsTemporary(string name) => name.EndsWith(DirectoryStore.TempExtension, StringComparison.Ordinal);
+    private static bool IsTemporary(string name) => name.EndsWith(DirectoryStore.TempExtension, StringComparison.Ordinal)
+        && (BackupCatalog.IsPart(Path.GetFileNameWithoutExtension(name)) || BackupCatalog.IsGenerated(name));
 
     private DirectoryStore Prepared()
     {

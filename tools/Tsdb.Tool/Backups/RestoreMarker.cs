@@ -2,6 +2,8 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Manifests;
+using Tsdb.Storage.Recovery;
+using Tsdb.Storage.StateFiles;
 
 namespace Tsdb.Tool.Backups;
 
@@ -15,8 +17,8 @@ internal sealed class RestoreMarker(IFileSystem files, string directory)
     private readonly string _path = new DataDirectory(directory).RestoreMarker;
     private readonly string _tempPath = new DataDirectory(directory).RestoreMarker + ".tmp";
 
-    /// <summary>Marks an empty directory, creating it if needed, or accepts one with an interrupted restore of the same backup.</summary>
-    /// <exception cref="DataFolderException">The directory has other content.</exception>
+    /// <summary>Marks a directory, creating it if needed, or accepts one with an interrupted restore of the same backup.</summary>
+    /// <exception cref="DataFolderException">The directory has files of a database.</exception>
     public void Begin(string backup)
     {
         files.CreatePrivateDirectory(directory);
@@ -27,10 +29,13 @@ internal sealed class RestoreMarker(IFileSystem files, string directory)
             return;
         }
 
-        if (!IsEmpty(directory))
+        PrometheusDirectory.Reject(files, directory);
+        var target = new DataDirectory(directory);
+        if (OwnEntries.Of(files, target).Concat(OwnEntries.OfNode(files, target)).FirstOrDefault() is { } entry)
         {
-            string content = files.FileExists(_path) ? $"contains an incomplete restore of another backup, {Read()}" : "is not empty";
-            throw new DataFolderException(directory, $"{directory} {content}: restore requires an empty directory. Choose another one, or empty it.");
+            string content = files.FileExists(_path) ? $"contains an incomplete restore of another backup, {Read()}" : $"is not empty (it has {entry})";
+            throw new DataFolderException(
+                directory, $"{directory} {content}: restore requires a directory without a database. Choose another one, or empty it.");
         }
 
         using (IWritableFile file = files.CreateFile(_tempPath))
@@ -52,10 +57,6 @@ internal sealed class RestoreMarker(IFileSystem files, string directory)
         files.DeleteFile(_path);
         files.SyncDirectory(directory);
     }
-
-    // The blocks and the WAL may have volumes of their own.
-    private bool IsEmpty(string path) => files.DirectoryExists(path)
-        && files.List(path).All(name => name == DataDirectory.LostAndFound || (name is "blocks" or "wal" && IsEmpty(Path.Combine(path, name))));
 
     private string Read()
     {

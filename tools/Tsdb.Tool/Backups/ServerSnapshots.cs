@@ -2,6 +2,7 @@ using System.Text.Json;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Snapshots;
 using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Tool.Http;
 
@@ -23,11 +24,51 @@ internal sealed class ServerSnapshots(IFileSystem files, DataDirectory directory
     public async Task<(string DirectoryPath, IDisposable Lock)> CreateAsync(CancellationToken cancellationToken)
     {
         string name = await RequestAsync(cancellationToken);
-        var snapshot = new DataDirectory(Path.Combine(directory.Snapshots, name));
-        if (!Names().Contains(name) || files.TryLock(snapshot.LockFile) is not { } snapshotLock)
+        if (Paths().FirstOrDefault(path => Path.GetFileName(path) == name) is not { } snapshot || TryClaim(new DataDirectory(snapshot)) is not { } snapshotLock)
         {
             throw new DataFolderException(
                 directory.Path, $"The server at {server.BaseAddress} does not use the data directory {directory.Path}: specify the right one with --server.");
+        }
+
+        return (snapshot, snapshotLock);
+    }
+
+    /// <summary>Deletes the snapshots of backups that were killed before they could do it.</summary>
+    public void DeleteLeftovers()
+    {
+        foreach (string snapshot in Paths().Where(path => SnapshotNames.IsGenerated(path) && files.FileExists(Path.Combine(path, MarkerName))))
+        {
+            TryDelete(files, snapshot);
+        }
+    }
+
+    /// <summary>Deletes a snapshot unless it is locked.</summary>
+    public static void TryDelete(IFileSystem files, string snapshot)
+    {
+        try
+        {
+            if (files.TryLock(new DataDirectory(snapshot).LockFile) is { } snapshotLock)
+            {
+                snapshotLock.Dispose();
+                files.DeleteDirectory(snapshot);
+            }
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // The server deletes it.
+        }
+    }
+
+    private IDisposable? TryClaim(DataDirectory snapshot)
+    {
+        IDisposable? snapshotLock;
+        try
+        {
+            snapshotLock = files.TryLock(snapshot.LockFile);
+        }
+        catch (Exception failure) when (BackupSource.IsNotWritable(failure) && files.FileExists(snapshot.LockFile))
+        {
+            return files.TryLockReadOnly(snapshot.LockFile);
         }
 
         files.CreateFile(Path.Combine(snapshot.Path, MarkerName)).Dispose();
@@ -39,30 +80,19 @@ internal sealed class ServerSnapshots(IFileSystem files, DataDirectory directory
             files.WriteSynced(Path.Combine(snapshot.Path, TokenFile.Name), tokens);
         }
 
-        return (snapshot.Path, snapshotLock);
+        return snapshotLock;
     }
 
-    /// <summary>Deletes the snapshots of backups that were killed before they could do it.</summary>
-    public void DeleteLeftovers()
-    {
-        foreach (string name in Names())
-        {
-            var snapshot = new DataDirectory(Path.Combine(directory.Snapshots, name));
-            if (files.FileExists(Path.Combine(snapshot.Path, MarkerName)) && files.TryLock(snapshot.LockFile) is { } snapshotLock)
-            {
-                snapshotLock.Dispose();
-                files.DeleteDirectory(snapshot.Path);
-            }
-        }
-    }
-
-    private IReadOnlyList<string> Names() => files.DirectoryExists(directory.Snapshots) ? files.List(directory.Snapshots) : [];
+    // Servers up to release 0.4.0 create an ordinary snapshot.
+    private IEnumerable<string> Paths() =>
+        files.ListOrEmpty(directory.Snapshots).Select(name => Path.Combine(directory.Snapshots, name)).Union(TransferSnapshots.List(files, directory));
 
     private async Task<string> RequestAsync(CancellationToken cancellationToken)
     {
         try
         {
-            using HttpResponseMessage response = await server.PostAsync(new Uri("api/v1/admin/tsdb/snapshot", UriKind.Relative), null, cancellationToken);
+            var route = new Uri("api/v1/admin/tsdb/snapshot?transfer=true", UriKind.Relative);
+            using HttpResponseMessage response = await server.PostAsync(route, null, cancellationToken);
             return (await ServerConnection.ReadAsync(response, cancellationToken)).GetProperty("name").GetString() ?? "";
         }
         catch (HttpRequestException rejection) when (rejection.StatusCode is not null)

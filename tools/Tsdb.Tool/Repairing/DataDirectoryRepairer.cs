@@ -258,7 +258,8 @@ internal sealed class DataDirectoryRepairer(
         _files.CreateDirectory(directory.Quarantine);
         try
         {
-            _files.Rename(path, quarantinePath);
+            _files.SyncDirectory(directory.Path);
+            _files.Move(path, quarantinePath);
         }
         catch (IOException error)
         {

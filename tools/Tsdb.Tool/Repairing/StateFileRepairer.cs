@@ -124,7 +124,7 @@ internal sealed class StateFileRepairer(IFileSystem files, DataDirectory directo
     private void Record(List<string> losses)
     {
         losses.ForEach(report);
-        QuarantinedCopy.Save(files, directory, "LOSSES", System.Text.Encoding.UTF8.GetBytes(string.Join('\n', losses) + '\n'));
+        QuarantinedCopy.Save(files, directory, QuarantinedCopy.Losses, System.Text.Encoding.UTF8.GetBytes(string.Join('\n', losses) + '\n'));
     }
 
     private void Repair(StateFile file)

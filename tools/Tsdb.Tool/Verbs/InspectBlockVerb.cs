@@ -44,7 +44,7 @@ internal static class InspectBlockVerb
         string blocks = new DataDirectory(directory).Blocks;
         return files.DirectoryExists(blocks)
             ? files.List(blocks)
-                .Where(name => !name.StartsWith(BlockNames.TemporaryPrefix, StringComparison.Ordinal))
+                .Where(name => BlockId.TryParse(name, out _))
                 .Select(name => Path.Combine(blocks, name))
             : [directory];
     }

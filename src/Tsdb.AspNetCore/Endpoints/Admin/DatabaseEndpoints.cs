@@ -22,7 +22,8 @@ internal sealed class DatabaseEndpoints(IDatabaseHost host, IClusterView cluster
             "Administration",
             "Creates a snapshot",
             "The snapshot contains every write acknowledged before the request, can be opened as a data directory, and shares its files with the original.",
-            new DocumentedParameter("skip_head", "true to omit the samples that are not in a block yet."));
+            new DocumentedParameter("skip_head", "true to omit the samples that are not in a block yet."),
+            new DocumentedParameter("transfer", "true, as tsdb backup sends it, to have the snapshot deleted after 30 s, once its file LOCK is not locked."));
         routes.MapCommand("/api/v1/admin/tsdb/delete_series", DeleteAsync, PostAndPut, RoutePolicy.TenantDeletion).Documented(
             "Administration",
             "Deletes samples",
@@ -39,9 +40,15 @@ internal sealed class DatabaseEndpoints(IDatabaseHost host, IClusterView cluster
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
         (TimeSeriesDatabase database, bool withHead) = (host.Database, !parameters.Flag("skip_head"));
+        bool isForTransfer = parameters.Flag("transfer");
         string directory = await (cluster.IsSharded
-            ? cluster.SnapshotNodeAsync(withHead, context.RequestAborted)
-            : database.SnapshotAsync(withHead, context.RequestAborted));
+            ? cluster.SnapshotNodeAsync(withHead, isForTransfer, context.RequestAborted)
+            : database.Storage.SnapshotAsync(withHead, isForTransfer, context.RequestAborted));
+        if (isForTransfer)
+        {
+            database.Storage.Transfers.HandOver(directory);
+        }
+
         await Envelope.WriteAsync(context, new Snapshot(Path.GetFileName(directory)), SnapshotJson.Default.Snapshot);
     }
 

@@ -19,7 +19,7 @@ internal sealed record DataDirectorySurvey(IReadOnlyList<BlockMeta> Blocks, int 
     /// <summary>Scans a data directory.</summary>
     public static DataDirectorySurvey Of(IFileSystem files, DataDirectory directory)
     {
-        string[] names = files.DirectoryExists(directory.Blocks) ? [.. files.List(directory.Blocks)] : [];
+        string[] names = [.. files.ListOrEmpty(directory.Blocks).Where(BlockNames.IsBlock)];
         string[] ids = [.. names.Where(name => BlockId.TryParse(name, out _)).OrderDescending(StringComparer.Ordinal)];
         BlockMeta[] found = [.. ids.Take(MaxBlocks).Select(id => TryRead(files, Path.Combine(directory.Blocks, id, BlockNames.Meta))).OfType<BlockMeta>()];
 

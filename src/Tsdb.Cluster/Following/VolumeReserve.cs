@@ -1,42 +1,29 @@
-using Tsdb.Cluster.Security;
 using Tsdb.Model.Files;
+using Tsdb.Storage.Files;
 
-namespace Tsdb.Cluster.Membership;
+namespace Tsdb.Cluster.Following;
 
-/// <summary>Keeps room on a member's disk for what frees space: elections, restarts, deletions and their replication. Safe for concurrent use.</summary>
+/// <summary>The part of a <see cref="DiskReserve"/> on one volume. Safe for concurrent use.</summary>
 /// <remarks>
 /// The disk counts as full while some space is still free. Other programs can take that too, so a preallocated file holds more, and shrinks by one slice
 /// whenever nothing is left.
 /// </remarks>
-internal sealed class DiskReserve : IAsyncDisposable
+/// <param name="files">The file system.</param>
+/// <param name="directory">The directory of the file.</param>
+internal sealed class VolumeReserve(IFileSystem files, string directory)
 {
     private const long MaxHeadroomBytes = 64 << 20;
     private const long MaxFileBytes = 16 << 20;
     private const int Slices = 16;
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
-    private readonly IFileSystem _files;
-    private readonly string _directory;
-    private readonly string _path;
-    private readonly ITimer _timer;
+    private readonly string _path = Path.Combine(directory, DataDirectory.ReserveName);
     private readonly Lock _gate = new(); // held while the file changes
     private long _fileBytes; // its full size
     private bool _isWhole;
     private volatile Reading _last = new(IsFull: false, IsHalfSpent: false, SpareBytes: null);
 
-    /// <summary>Makes room for the start, and keeps watching.</summary>
-    public DiskReserve(ClusterDirectory folder, IFileSystem files, TimeProvider time)
-    {
-        (_files, _directory, _path) = (files, folder.Path, folder.PathOf("disk.reserve"));
-        Poll();
-        _timer = time.CreateTimer(_ => Poll(), null, Interval, Interval);
-    }
-
     /// <summary>The result of the last check.</summary>
     public Reading Last => _last;
-
-    /// <summary>Returns true while the WAL waits for space. The free space does not show an exhausted quota.</summary>
-    public Func<bool> IsWalBlocked { private get; set; } = () => false;
 
     /// <summary>Frees a slice. Returns false if none is left.</summary>
     /// <exception cref="IOException">The disk has failed.</exception>
@@ -44,7 +31,7 @@ internal sealed class DiskReserve : IAsyncDisposable
     {
         lock (_gate)
         {
-            using IWritableFile? file = _fileBytes > 0 && _files.FileExists(_path) ? _files.OpenForWriting(_path) : null;
+            using IWritableFile? file = _fileBytes > 0 && files.FileExists(_path) ? files.OpenForWriting(_path) : null;
             if (file is not { LengthBytes: > 0 })
             {
                 return false;
@@ -57,26 +44,22 @@ internal sealed class DiskReserve : IAsyncDisposable
         }
     }
 
-    /// <inheritdoc/>
-    public ValueTask DisposeAsync() => _timer.DisposeAsync();
-
-    private void Poll()
+    /// <summary>Checks the free space, and adjusts the file.</summary>
+    /// <param name="releases">False to free slices only on request.</param>
+    /// <param name="isBlocked">True if a write waits for space.</param>
+    public void Poll(bool releases, bool isBlocked)
     {
-        if (!_gate.TryEnter()) // a stalled disk must not collect threads
-        {
-            return;
-        }
-
+        _gate.Enter();
         try
         {
-            if (_files.SpaceOf(_directory) is (long freeBytes, > 0 and long totalBytes))
+            if (files.SpaceOf(directory) is (long freeBytes, > 0 and long totalBytes))
             {
-                Adjust(freeBytes, totalBytes);
+                Adjust(freeBytes, totalBytes, releases, isBlocked);
             }
         }
         catch (IOException failure)
         {
-            _last = _last with { IsFull = _last.IsFull || _files.IsDiskFull(failure) }; // the storage reports other failures
+            _last = _last with { IsFull = _last.IsFull || files.IsDiskFull(failure) }; // the storage reports other failures
         }
         finally
         {
@@ -84,13 +67,13 @@ internal sealed class DiskReserve : IAsyncDisposable
         }
     }
 
-    private void Adjust(long freeBytes, long totalBytes)
+    private void Adjust(long freeBytes, long totalBytes, bool releases, bool isBlocked)
     {
         long headroomBytes = Math.Min(MaxHeadroomBytes, totalBytes / 32);
         _fileBytes = Math.Min(MaxFileBytes, totalBytes / 16);
         long resumeBytes = (2 * headroomBytes) + (_isWhole ? 0 : _fileBytes); // more than what stops samples, so that the state does not flap
         _last = _last with { SpareBytes = freeBytes - resumeBytes, IsFull = _last.IsFull || freeBytes < headroomBytes };
-        if (freeBytes < _fileBytes / Slices / 2 || IsWalBlocked())
+        if (releases && (freeBytes < _fileBytes / Slices / 2 || isBlocked))
         {
             TryRelease();
         }
@@ -108,7 +91,7 @@ internal sealed class DiskReserve : IAsyncDisposable
             return;
         }
 
-        using IWritableFile file = _files.FileExists(_path) ? _files.OpenForWriting(_path) : _files.CreateFile(_path);
+        using IWritableFile file = files.FileExists(_path) ? files.OpenForWriting(_path) : files.CreateFile(_path);
         long lengthBytes = file.LengthBytes;
         try
         {
