@@ -132,11 +132,13 @@ public sealed class InterruptedTransferTests
     [Test]
     public async Task BackUp_DuringPartDeletion_WaitsForDeletion()
     {
+        const string Other = "20260101T000000.000Z-00000001";
         var deletion = new BackupMarkers(_store, _harness.Clock);
         Assert.That(await deletion.TryBeginDeletionAsync("one", [], CancellationToken.None), Is.EqualTo(_server.Now));
 
-        Task begin = new BackupMarkers(_store, _harness.Clock).BeginBackupAsync("other", CancellationToken.None);
-        await Eventually.HoldsAsync(() => Task.FromResult(_server.Requests.Contains(("PUT", "db/running/other"))), TimeSpan.FromMinutes(1), () => "no marker");
+        Task begin = new BackupMarkers(_store, _harness.Clock).BeginBackupAsync(Other, CancellationToken.None);
+        await Eventually.HoldsAsync(
+            () => Task.FromResult(_server.Requests.Contains(("PUT", $"db/running/{Other}"))), TimeSpan.FromMinutes(1), () => "no marker");
         Assert.That(begin.IsCompleted, Is.False);
         await deletion.EndDeletionAsync("one", CancellationToken.None);
         while (!begin.IsCompleted)
