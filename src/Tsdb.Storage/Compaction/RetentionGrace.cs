@@ -133,9 +133,10 @@ internal sealed class RetentionGrace(
         }
     }
 
-    /// <summary>Saves the periods for the next startup, and warns of a change that was too recent for a background round.</summary>
+    /// <summary>Saves the periods and the clock for the next startup, and warns of a change that was too recent for a background round.</summary>
     public void Close()
     {
+        history.Clock.Save(); // or the time since the last background round would count as downtime, and a day of it as a jump
         history.Advance(isClosing: true);
         Save();
         if (IsUnsurveyed)

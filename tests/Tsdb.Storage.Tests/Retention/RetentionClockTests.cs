@@ -118,6 +118,19 @@ public sealed class RetentionClockTests
         }
     }
 
+    [Test]
+    public async Task Restart_DaysAfterTheLastBackgroundRound_DoesNotShowExpiredSamplesAgain()
+    {
+        await using (EngineHarness harness = await OpenAsync())
+        {
+            await harness.Engine.CompactAsync(CancellationToken.None);
+            _time.Skip(hours: 15 * 24);
+        }
+
+        await using EngineHarness restarted = await OpenAsync();
+        Assert.That(restarted.ReadAll()[Cpu].Select(sample => sample.TimestampNs / DayNs), Is.EqualTo(new[] { 99 }));
+    }
+
     // Reads a copy without retention, which shows the samples that are still on disk.
     private async Task<int[]> DaysAfterCompactionAsync(EngineHarness harness)
     {
