@@ -1,12 +1,12 @@
-using System.Globalization;
 using System.Text.Json;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Browser.Tests;
 
 /// <summary>Checks transfer size and rendering, and prints timings. Set TSDB_PAGE_ROUNDS to repeat each test for a benchmark (see tests/README.md).</summary>
 public sealed class SpeedTests : WebPageTest
 {
-    private static readonly int Rounds = int.Parse(Environment.GetEnvironmentVariable("TSDB_PAGE_ROUNDS") ?? "1", CultureInfo.InvariantCulture);
+    private static readonly int Rounds = TestSize.Of(quick: 1, full: 7, "TSDB_PAGE_ROUNDS");
 
     private readonly List<(string Name, double Value)> _measurements = [];
 

@@ -12,7 +12,7 @@ public sealed class ComplianceQueriesTests
 
     private DatabasePair? _databases;
 
-    public static IEnumerable<TestCaseData> Queries() => RepositoryPaths.Conformance is not { } directory
+    public static IEnumerable<TestCaseData> Queries() => RepositoryPaths.ConformanceWith("promql/compliance-queries.txt") is not { } directory
         ? [new TestCaseData("").Ignore(RepositoryPaths.NoConformanceData)]
         : ((string[])["compliance-queries.txt", "compliance-should-fail.txt"])
             .SelectMany(file => File.ReadLines(Path.Combine(directory, "promql", file)))

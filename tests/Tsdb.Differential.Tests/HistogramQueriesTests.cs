@@ -1,23 +1,24 @@
 using Tsdb.Differential.Tests.Data;
 using Tsdb.Differential.Tests.Generating;
 using Tsdb.Differential.Tests.Querying;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Differential.Tests;
 
 /// <summary>Compares random queries over mixed native histograms and floats with Prometheus.</summary>
-/// <remarks>TSDB_DIFFERENTIAL_QUERIES sets the query count (default 1000) and TSDB_DIFFERENTIAL_SEED the seed (default 1).</remarks>
+/// <remarks>TSDB_DIFFERENTIAL_QUERIES sets the query count (default 1000) and TSDB_SEED the seed (default 1).</remarks>
 public sealed class HistogramQueriesTests
 {
     private const double MinNonEmptyFraction = 0.5;
     private const int QueriesPerAllowedMismatch = 1000;
 
-    private static readonly int Count = RunSettings.QueriesOr(1000);
+    private static readonly int Count = TestSize.Of(quick: 1000, full: 2000, "TSDB_DIFFERENTIAL_QUERIES");
 
     [Test]
     public async Task RandomHistogramQueries_MatchPrometheus()
     {
-        await using DatabasePair databases = await DatabasePair.StartAsync(new HistogramMetrics(new Random(RunSettings.Seed)).Messages());
-        var grammar = new HistogramGrammar(new Random(RunSettings.Seed));
+        await using DatabasePair databases = await DatabasePair.StartAsync(new HistogramMetrics(new Random(TestSize.Seed)).Messages());
+        var grammar = new HistogramGrammar(new Random(TestSize.Seed));
         var failures = new List<string>();
         int withSamples = 0;
         for (int i = 0; i < Count; i++)
@@ -32,7 +33,7 @@ public sealed class HistogramQueriesTests
         }
 
         TestContext.Out.WriteLine(
-            $"Seed {RunSettings.Seed}: {failures.Count} of {Count} results differ, {(double)withSamples / Count:P1} with samples.\n"
+            $"Seed {TestSize.Seed}: {failures.Count} of {Count} results differ, {(double)withSamples / Count:P1} with samples.\n"
             + string.Join("\n\n", failures));
         Assert.That(failures, Has.Count.AtMost(Count / QueriesPerAllowedMismatch));
         Assert.That((double)withSamples / Count, Is.AtLeast(MinNonEmptyFraction));

@@ -1,11 +1,12 @@
 using Tsdb.Differential.Tests.Data;
 using Tsdb.Differential.Tests.Generating;
 using Tsdb.Differential.Tests.Querying;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Differential.Tests;
 
 /// <summary>Compares random queries over random data with Prometheus. A failure prints the seed, the query and both responses.</summary>
-/// <remarks>TSDB_DIFFERENTIAL_QUERIES sets the query count (default 300) and TSDB_DIFFERENTIAL_SEED the seed (default 1).</remarks>
+/// <remarks>TSDB_DIFFERENTIAL_QUERIES sets the query count (default 300) and TSDB_SEED the seed (default 1).</remarks>
 public sealed class RandomQueriesTests
 {
     private const int MinUsesInLongRun = 20;
@@ -13,13 +14,13 @@ public sealed class RandomQueriesTests
     private const double MinNonEmptyFraction = 0.7;
     private const int QueriesPerAllowedMismatch = 1000; // some queries amplify rounding errors (docs/promql.md)
 
-    private static readonly int Count = RunSettings.QueriesOr(300);
+    private static readonly int Count = TestSize.Of(quick: 300, full: 2000, "TSDB_DIFFERENTIAL_QUERIES");
 
     [Test]
     public async Task RandomFloatQueries_MatchPrometheus()
     {
-        await using DatabasePair databases = await DatabasePair.StartAsync(new VariedMetrics(new Random(RunSettings.Seed)).Series());
-        var grammar = new QueryGrammar(new Random(RunSettings.Seed));
+        await using DatabasePair databases = await DatabasePair.StartAsync(new VariedMetrics(new Random(TestSize.Seed)).Series());
+        var grammar = new QueryGrammar(new Random(TestSize.Seed));
         var failures = new List<string>();
         int withSamples = 0;
         for (int i = 0; i < Count; i++)
@@ -36,11 +37,11 @@ public sealed class RandomQueriesTests
         int minUses = Count >= LongRun ? MinUsesInLongRun : 1;
         IEnumerable<string> rare = grammar.Usage.Counts.Where(pair => pair.Value < minUses).Select(pair => $"{pair.Key}: {pair.Value}");
         TestContext.Out.WriteLine(
-            $"Seed {RunSettings.Seed}: {Count} queries, {failures.Count} results differ, {(double)withSamples / Count:P1} with samples.\n"
+            $"Seed {TestSize.Seed}: {Count} queries, {failures.Count} results differ, {(double)withSamples / Count:P1} with samples.\n"
             + string.Join("\n\n", failures));
         Assert.Multiple(() =>
         {
-            Assert.That(failures, Has.Count.AtMost(Count / QueriesPerAllowedMismatch), $"seed {RunSettings.Seed}");
+            Assert.That(failures, Has.Count.AtMost(Count / QueriesPerAllowedMismatch), $"seed {TestSize.Seed}");
             Assert.That((double)withSamples / Count, Is.AtLeast(MinNonEmptyFraction));
             Assert.That(rare, Is.Empty, $"each part of the language occurs at least {minUses} times");
         });

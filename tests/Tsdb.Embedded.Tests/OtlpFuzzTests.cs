@@ -1,14 +1,14 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using Tsdb.Ingest.Otlp;
 using Tsdb.Ingest.RemoteWrite;
+using Tsdb.Testing.Samples;
 using static Tsdb.Embedded.Tests.OtlpHarness;
 
 namespace Tsdb.Embedded.Tests;
 
 /// <summary>
 /// Mutated OTLP requests against the real engine: each is written or rejected as malformed, with bounded allocation, and what was stored stays readable.
-/// TSDB_FUZZ_ROUNDS and TSDB_FUZZ_SEED choose a longer or another run.
+/// TSDB_FUZZ_ROUNDS and TSDB_SEED choose a longer or another run.
 /// </summary>
 public sealed partial class OtlpFuzzTests
 {
@@ -27,7 +27,7 @@ public sealed partial class OtlpFuzzTests
     [Test]
     public async Task Write_MutatedRequests_AreWrittenOrRejected([Values] bool mutatesJson, [Values] bool hasOptions)
     {
-        int rounds = Setting("TSDB_FUZZ_ROUNDS", RoundsPerDatabase), seed = Setting("TSDB_FUZZ_SEED", 1), written = 0;
+        int rounds = TestSize.Of(RoundsPerDatabase, full: 100_000, "TSDB_FUZZ_ROUNDS"), seed = TestSize.Seed, written = 0;
         var random = new Random(seed);
         OtlpOptions options = hasOptions
             ? new() { PromoteAllResourceAttributes = true, PromoteScopeMetadata = true, ConvertHistogramsToNhcb = true, KeepStartTimes = true }
@@ -129,9 +129,6 @@ public sealed partial class OtlpFuzzTests
 
         return body;
     }
-
-    private static int Setting(string name, int otherwise) =>
-        Environment.GetEnvironmentVariable(name) is { } text ? int.Parse(text, CultureInfo.InvariantCulture) : otherwise;
 
     [GeneratedRegex("""(?<=[:\[,])(-?[0-9.]+|"[^"]*")(?=[,\]}])""")]
     private static partial Regex JsonValue();

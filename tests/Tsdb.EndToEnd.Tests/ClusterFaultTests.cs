@@ -1,5 +1,6 @@
 using System.Globalization;
 using Tsdb.Testing.Processes;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.EndToEnd.Tests;
 
@@ -7,7 +8,7 @@ namespace Tsdb.EndToEnd.Tests;
 /// Injects faults into some or all nodes of a 3-node cluster under load, and compares the cluster with an external ledger of acknowledged writes.
 /// </summary>
 /// <remarks>
-/// By default, each fault of the short form hits the primary once. TSDB_CLUSTER_FAULTS sets a number of faults, cycling through all kinds, and needs an
+/// By default, each fault of the short form hits the primary once. The long form cycles through all kinds, for TSDB_CLUSTER_FAULTS faults, and needs an
 /// otherwise idle machine: the test then also checks client wait times, and that no unaffected server failed a request. TSDB_CLUSTER_FAULT_KINDS selects kinds.
 /// </remarks>
 [Platform("Linux")]
@@ -15,7 +16,6 @@ namespace Tsdb.EndToEnd.Tests;
 public sealed class ClusterFaultTests
 {
     private static readonly int[] All = [1, 2, 3];
-    private static readonly string? RequestedCount = Environment.GetEnvironmentVariable("TSDB_CLUSTER_FAULTS");
 
     // In the short form, all servers are killed for the WAL fault.
     private static readonly ClusterFault[] ShortForm =
@@ -25,7 +25,7 @@ public sealed class ClusterFaultTests
 
     private readonly List<ClusterIncident> _incidents = [];
     private readonly ClusterLedger _ledger = new();
-    private readonly Random _random = new();
+    private readonly Random _random = new(TestSize.Seed);
     private ClusterHarness _cluster = null!;
     private ClusterClients _clients = null!;
     private ClusterReaders _readers = null!;
@@ -44,12 +44,12 @@ public sealed class ClusterFaultTests
         await cluster.WaitUntilInSyncAsync();
         _clients = new ClusterClients(cluster, _ledger);
         _readers = new ClusterReaders(cluster, _ledger);
-        var injector = new ClusterFaultInjector(cluster, network, _clients, cold, _random) { HasBriefFaults = RequestedCount is not null };
+        var injector = new ClusterFaultInjector(cluster, network, _clients, cold, _random) { HasBriefFaults = TestSize.IsLong };
         using var stop = new CancellationTokenSource();
         Task load = Task.WhenAll(_clients.RunAsync(stop.Token), _readers.RunAsync(stop.Token));
         try
         {
-            int count = RequestedCount is null || kinds.Length == 0 ? kinds.Length : int.Parse(RequestedCount, CultureInfo.InvariantCulture);
+            int count = kinds.Length == 0 ? 0 : TestSize.Of(quick: kinds.Length, full: 40, "TSDB_CLUSTER_FAULTS");
             for (int i = 0; i < count; i++)
             {
                 await RunAsync(injector, Plan(kinds[i % kinds.Length], await cluster.FindPrimaryAsync()));
@@ -66,7 +66,7 @@ public sealed class ClusterFaultTests
         await Task.WhenAll(All.Select(cold.ReadUntilCompleteAsync));
         Assert.That(await cluster.AdminAsync(1, "cluster/verify"), Does.Contain("\"isConsistent\":true"), cluster.Describe);
         Assert.That(_readers.Violations, Is.Empty, cluster.Describe);
-        if (RequestedCount is not null)
+        if (TestSize.IsLong)
         {
             CheckLongForm();
         }
@@ -79,7 +79,7 @@ public sealed class ClusterFaultTests
 
     private static ClusterFault[] SelectKinds() => Environment.GetEnvironmentVariable("TSDB_CLUSTER_FAULT_KINDS") switch
     {
-        null or "" => RequestedCount is null ? ShortForm : Enum.GetValues<ClusterFault>(),
+        null or "" => TestSize.IsLong ? Enum.GetValues<ClusterFault>() : ShortForm,
         "storage" => [ClusterFault.FullDisk, ClusterFault.MovedDirectory, ClusterFault.Clone, .. OfflineFaults],
         string names => [.. names.Split(',').Select(name => Enum.Parse<ClusterFault>(name, ignoreCase: true))],
     };
@@ -101,7 +101,7 @@ public sealed class ClusterFaultTests
             return new(fault, All, primary, KillsAll: true);
         }
 
-        if (RequestedCount is null)
+        if (!TestSize.IsLong)
         {
             return new(fault, [primary], primary, KillsAll: fault == ClusterFault.WalFlip);
         }

@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using System.Globalization;
 using System.Text.Json;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.EndToEnd.Tests;
 
@@ -14,10 +14,7 @@ public sealed class CrashTests
 
     private TemporaryDirectory _directory = null!;
 
-    // By default, one round per CrashPoint. See tests/README.md for longer runs.
-    private static int Rounds => Environment.GetEnvironmentVariable("TSDB_CRASH_ROUNDS") is { Length: > 0 } text
-        ? int.Parse(text, CultureInfo.InvariantCulture)
-        : Enum.GetValues<CrashPoint>().Length;
+    private static int Rounds => TestSize.Of(quick: Enum.GetValues<CrashPoint>().Length, full: 50, "TSDB_CRASH_ROUNDS");
 
     [SetUp]
     public void CreateDirectory() => _directory = new TemporaryDirectory();
@@ -29,7 +26,7 @@ public sealed class CrashTests
     public async Task Kill_AtAnyMoment_KeepsAcknowledgedWritesAndDeletions()
     {
         var clock = Stopwatch.StartNew();
-        var random = new Random(TestContext.CurrentContext.Random.Next());
+        var random = new Random(TestSize.Seed);
         var loads = new List<CrashLoad>();
         int unfinished = 0;
         for (int round = 0; round < Rounds; round++)

@@ -15,7 +15,7 @@ public sealed class ComplianceTests
     [Test]
     public void Queries_OfTheSuite_AreAllEvaluated()
     {
-        string directory = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
+        string directory = RepositoryPaths.ConformanceWith("promql/compliance-queries.txt") ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
         var failures = new List<string>();
         foreach (string query in File.ReadLines(Path.Combine(directory, "promql", "compliance-queries.txt")).Where(static line => line.Length > 0))
         {

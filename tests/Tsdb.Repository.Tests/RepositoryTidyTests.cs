@@ -87,7 +87,7 @@ public sealed partial class RepositoryTidyTests
     [Test]
     public void LongForm_SetsEveryVariableThatGatesATest()
     {
-        string script = File.ReadAllText(Path.Combine(Repository.Root, "tests", "run.sh"));
+        string script = File.ReadAllText(Path.Combine(Repository.Root, "tests", "long.sh"));
         string[] gates = [.. Repository.SourceFiles.SelectMany(file => SkipVariable().Matches(File.ReadAllText(file))).Select(match => match.Groups[1].Value)];
 
         Assert.That(gates, Does.Contain("TSDB_LONG"));

@@ -3,6 +3,7 @@ using System.Globalization;
 using Tsdb.Cluster.Placement;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Cluster.Tests.Consensus;
 
@@ -14,7 +15,7 @@ public sealed class VoterFaultTests
     private TemporaryDirectory _directory = null!;
     private PowerCutDisk _disk = null!;
 
-    private static int ChangeCount => int.Parse(Environment.GetEnvironmentVariable("TSDB_MAP_CHANGES") ?? "300", CultureInfo.InvariantCulture);
+    private static int ChangeCount => TestSize.Of(quick: 300, full: 10_000, "TSDB_MAP_CHANGES");
 
     [SetUp]
     public void CreateDisk()
@@ -36,7 +37,7 @@ public sealed class VoterFaultTests
         bool canCutPower = _disk.TryCreate();
         string? disk = canCutPower ? _directory["mounted"] : null;
         var ledger = new MapLedger();
-        var random = new Random(ChangeCount);
+        var random = new Random(TestSize.Seed);
         var pauses = new List<TimeSpan>();
         await using (VoterGroup group = await VoterGroup.StartAsync(ledger, disk, disk, disk))
         {

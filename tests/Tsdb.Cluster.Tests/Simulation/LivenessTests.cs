@@ -3,6 +3,7 @@ using Tsdb.Cluster.Placement;
 using Tsdb.Model.Placement;
 using Tsdb.Storage.Postings;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Cluster.Tests.Simulation;
 
@@ -16,7 +17,7 @@ public sealed class LivenessTests
     [Test]
     public void AnyOutage_EndsByItselfOrByTheNamedCommand()
     {
-        foreach (int seed in Enumerable.Range(SimulationTests.Setting("TSDB_SIMULATION_SEED", 1), SimulationTests.Setting("TSDB_LIVENESS_SEEDS", 3)))
+        foreach (int seed in Enumerable.Range(TestSize.Seed, TestSize.Of(quick: 3, full: 1000, "TSDB_LIVENESS_SEEDS")))
         {
             var random = new Random(seed);
             string[] members = Layouts[seed % Layouts.Length].Split(' ');

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Repair;
 using Tsdb.Cluster.Tests.Simulation.Network;
@@ -9,6 +8,7 @@ using Tsdb.Storage;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.State;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Cluster.Tests.Simulation;
 
@@ -23,9 +23,7 @@ public sealed class SimulationTests
     // So that the primaries log retention decisions, none of which may remove a sample.
     private static readonly StorageOptions Storage = new() { Retention = TimeSpan.FromDays(100 * 365), RetentionGrace = TimeSpan.Zero };
 
-    private static int FaultsPerRun => Setting("TSDB_FAULTS_PER_SEED", 20);
-
-    private static int FirstSeed => Setting("TSDB_SIMULATION_SEED", 1);
+    private static int FaultsPerRun => TestSize.Of(quick: 20, full: 20, "TSDB_FAULTS_PER_SEED");
 
     [TestCase(3, 8)]
     [TestCase(5, 3)]
@@ -33,22 +31,24 @@ public sealed class SimulationTests
     public void AnyFaults_AcknowledgedWritesAndDeletionsSurvive(int servers, int quickFaultCount) => RunSeeds(servers, quickFaultCount, isSharded: false);
 
     [TestCase(7, 5)]
-    [TestCase(16, 1, Explicit = true)]
-    [TestCase(32, 1, Explicit = true)]
+    [TestCase(16, 0)]
+    [TestCase(32, 0)]
     public void FaultsDuringMoves_NothingIsLostResurrectedOrReadTwice(int servers, int quickFaultCount) => RunSeeds(servers, quickFaultCount, isSharded: true);
 
     private static void RunSeeds(int servers, int quickFaultCount, bool isSharded)
     {
-        int faultCount = Setting("TSDB_SIMULATED_FAULTS", quickFaultCount);
-        int seed = FirstSeed;
+        int faultCount = TestSize.Of(quickFaultCount, full: 340, "TSDB_SIMULATED_FAULTS");
+        if (faultCount == 0)
+        {
+            throw new IgnoreException("Runs only with TSDB_LONG=1.");
+        }
+
+        int seed = TestSize.Seed;
         for (int faults = 0; faults < faultCount; faults += FaultsPerRun)
         {
             Run(servers, seed++, Math.Min(FaultsPerRun, faultCount - faults), isSharded);
         }
     }
-
-    internal static int Setting(string name, int defaultValue) =>
-        int.Parse(Environment.GetEnvironmentVariable(name) ?? $"{defaultValue}", CultureInfo.InvariantCulture);
 
     private static void Run(int servers, int seed, int faultCount, bool isSharded)
     {

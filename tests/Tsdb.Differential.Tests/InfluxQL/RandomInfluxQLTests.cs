@@ -13,7 +13,7 @@ public sealed class RandomInfluxQLTests
     private const int QueriesPerAllowedMismatch = 200; // some statements amplify rounding errors (docs/influxql.md)
     private const double MinFractionWithRows = 0.8;
 
-    private static readonly int Count = RunSettings.QueriesOr(TestSize.Of(quick: 200, full: LongRun));
+    private static readonly int Count = TestSize.Of(quick: 200, full: LongRun, "TSDB_DIFFERENTIAL_QUERIES");
 
     [Test]
     public async Task RandomStatements_MatchInfluxDB()
@@ -22,10 +22,10 @@ public sealed class RandomInfluxQLTests
         using var directory = new TemporaryDirectory();
         await using PeerProcess influx = await InfluxProcess.StartAsync(path, directory["influx"]);
         await using ServerProcess server = await ServerProcess.StartAsync(directory["server"]);
-        string lines = new RandomPoints(new Random(RunSettings.Seed)).Lines();
+        string lines = new RandomPoints(new Random(TestSize.Seed)).Lines();
         await Task.WhenAll(InfluxProcess.LoadAsync(influx.Client, Database, lines), InfluxProcess.LoadAsync(server.Client, Database, lines));
 
-        var generator = new InfluxGenerator(new Random(RunSettings.Seed));
+        var generator = new InfluxGenerator(new Random(TestSize.Seed));
         var failures = new List<string>();
         int withRows = 0;
         for (int i = 0; i < Count; i++)
@@ -41,11 +41,11 @@ public sealed class RandomInfluxQLTests
         }
 
         TestContext.Out.WriteLine(
-            $"Seed {RunSettings.Seed}: {Count} statements, {failures.Count} responses differ, {(double)withRows / Count:P1} with rows.\n\n"
+            $"Seed {TestSize.Seed}: {Count} statements, {failures.Count} responses differ, {(double)withRows / Count:P1} with rows.\n\n"
             + string.Join("\n\n", failures));
         Assert.Multiple(() =>
         {
-            Assert.That(failures, Has.Count.AtMost(Count / QueriesPerAllowedMismatch), $"seed {RunSettings.Seed}");
+            Assert.That(failures, Has.Count.AtMost(Count / QueriesPerAllowedMismatch), $"seed {TestSize.Seed}");
             Assert.That((double)withRows / Count, Is.AtLeast(MinFractionWithRows));
         });
     }
@@ -53,7 +53,7 @@ public sealed class RandomInfluxQLTests
     [Test]
     public void Generator_LongRun_UsesEveryProduction()
     {
-        var generator = new InfluxGenerator(new Random(RunSettings.Seed));
+        var generator = new InfluxGenerator(new Random(TestSize.Seed));
         for (int i = 0; i < LongRun; i++)
         {
             generator.Next();

@@ -9,11 +9,12 @@ using Tsdb.Differential.Tests.Generating;
 using Tsdb.Differential.Tests.Querying;
 using Tsdb.Testing.Processes;
 using Tsdb.Testing.RemoteRead;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Differential.Tests.Sharding;
 
 /// <summary>Compares every kind of read over three shard groups with a single server that has the same data.</summary>
-/// <remarks>TSDB_DIFFERENTIAL_QUERIES sets the count of random queries (default 200) and TSDB_DIFFERENTIAL_SEED the seed (default 1).</remarks>
+/// <remarks>TSDB_DIFFERENTIAL_QUERIES sets the count of random queries (default 200) and TSDB_SEED the seed (default 1).</remarks>
 [NonParallelizable]
 public sealed partial class ShardedReadsTests
 {
@@ -27,7 +28,7 @@ public sealed partial class ShardedReadsTests
     public async Task StartServers()
     {
         await _servers.StartAsync();
-        await _servers.WriteAsync(ShardedData.Messages(RunSettings.Seed, TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()));
+        await _servers.WriteAsync(ShardedData.Messages(TestSize.Seed, TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()));
     }
 
     [SetUp]
@@ -39,9 +40,9 @@ public sealed partial class ShardedReadsTests
     [Test]
     public async Task RandomShardedQueries_MatchOneServer()
     {
-        int count = RunSettings.QueriesOr(200);
-        var floats = new QueryGrammar(new Random(RunSettings.Seed));
-        var histograms = new HistogramGrammar(new Random(RunSettings.Seed));
+        int count = TestSize.Of(quick: 200, full: 4000, "TSDB_DIFFERENTIAL_QUERIES");
+        var floats = new QueryGrammar(new Random(TestSize.Seed));
+        var histograms = new HistogramGrammar(new Random(TestSize.Seed));
         QueryRequest[] requests = [.. Enumerable.Range(0, count).Select(i => i % 2 == 0 ? floats.Next() : ShardedData.Renamed(histograms.Next()))];
         var results = new (QueryResponse Expected, string? Difference)[count];
 
@@ -53,7 +54,7 @@ public sealed partial class ShardedReadsTests
         int annotated = results.Count(result => result.Expected.Annotations.Count > 0);
         int failed = results.Count(result => result.Expected.ErrorType is not null);
         TestContext.Out.WriteLine(
-            $"Seed {RunSettings.Seed}: {failures.Length} of {count} results differ; {withSamples} with samples, {annotated} annotated, {failed} errors.\n"
+            $"Seed {TestSize.Seed}: {failures.Length} of {count} results differ; {withSamples} with samples, {annotated} annotated, {failed} errors.\n"
             + string.Join("\n\n", failures));
         Assert.That(failures, Is.Empty);
         Assert.That(withSamples, Is.AtLeast(count / 2));

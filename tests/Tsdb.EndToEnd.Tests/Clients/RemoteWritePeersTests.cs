@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
 
@@ -65,10 +66,7 @@ public sealed class RemoteWritePeersTests
         }
     }
 
-    private static int ScrapesPerPhase() => double.TryParse(
-        Environment.GetEnvironmentVariable("TSDB_PEERS_MINUTES"), NumberStyles.Float, CultureInfo.InvariantCulture, out double minutes)
-        ? Math.Max(ShortScrapes, (int)(minutes * 60 / 3))
-        : ShortScrapes;
+    private static int ScrapesPerPhase() => Math.Max(ShortScrapes, TestSize.Of(quick: 0, full: 10, "TSDB_PEERS_MINUTES") * 60 / 3);
 
     private static double Now() => TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0;
 

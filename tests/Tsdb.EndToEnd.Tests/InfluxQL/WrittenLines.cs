@@ -29,7 +29,7 @@ internal sealed partial class WrittenLines
         ClientProgram.Require("influxd");
         var lines = new WrittenLines();
         lines.AddEveryType();
-        lines.AddRealWorld(RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData));
+        lines.AddRealWorld(RepositoryPaths.ConformanceWith("lineprotocol") ?? throw new IgnoreException(RepositoryPaths.NoConformanceData));
 
         using var directory = new TemporaryDirectory();
         await using PeerProcess influx = await InfluxProcess.StartAsync(ClientProgram.PathOf("influxd"), directory.Path);

@@ -1,9 +1,9 @@
 using System.Diagnostics;
-using System.Globalization;
 using System.IO.Compression;
 using System.Net.Http.Headers;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.EndToEnd.Tests.Memory;
 
@@ -16,9 +16,9 @@ public sealed class ReaderFuzzTests
 
     private static readonly TimeSpan HangTimeout = TimeSpan.FromMinutes(2);
 
-    private static int Requests => Setting("TSDB_FUZZ_REQUESTS", 180);
+    private static int Requests => TestSize.Of(quick: 180, full: 10_000, "TSDB_FUZZ_REQUESTS");
 
-    private static int Seed => Setting("TSDB_FUZZ_SEED", 1);
+    private static int Seed => TestSize.Seed;
 
     [Test]
     public async Task Write_MutatedBodies_CauseNoInternalErrorOutOfMemoryOrHang()
@@ -51,9 +51,6 @@ public sealed class ReaderFuzzTests
         Assert.That(await server.WriteAsync("afterwards value=1"), Is.EqualTo(204));
         Assert.That(server.Output, Does.Not.Contain(nameof(OutOfMemoryException)).And.Not.Contain(" fail: "));
     }
-
-    private static int Setting(string name, int defaultValue) =>
-        Environment.GetEnvironmentVariable(name) is { } text ? int.Parse(text, CultureInfo.InvariantCulture) : defaultValue;
 
     private static byte[] Mutate(ValidRequest valid, Random random)
     {

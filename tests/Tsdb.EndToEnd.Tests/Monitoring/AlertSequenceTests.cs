@@ -1,8 +1,8 @@
-using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.EndToEnd.Tests.Monitoring;
 
@@ -15,12 +15,12 @@ public sealed class AlertSequenceTests
     [Test]
     public async Task Sequences_ResolveOnlyWhatPrometheusResolves_AndNeitherMissNorResetAnAlert()
     {
-        int count = int.Parse(Environment.GetEnvironmentVariable("TSDB_ALERT_SEQUENCES") ?? "1", CultureInfo.InvariantCulture);
+        int count = TestSize.Of(quick: 1, full: 100, "TSDB_ALERT_SEQUENCES");
         string program = PeerProcess.TryFind("prometheus", out string? found)
             ? found
             : throw new IgnoreException("Prometheus was not found: run tests/get-clients.sh.");
         int resolutions = 0;
-        await Parallel.ForAsync(1, count + 1, new ParallelOptions { MaxDegreeOfParallelism = Concurrency }, async (seed, _) =>
+        await Parallel.ForAsync(TestSize.Seed, TestSize.Seed + count, new ParallelOptions { MaxDegreeOfParallelism = Concurrency }, async (seed, _) =>
         {
             await using AlertmanagerProcess alertmanager = await AlertmanagerProcess.TryStartAsync() ?? throw new IgnoreException(AlertmanagerProcess.Missing);
             await using var sequence = new Sequence(seed, program, alertmanager);

@@ -1,11 +1,11 @@
 using System.Diagnostics;
-using System.Globalization;
 using Tsdb.Testing.Processes;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.EndToEnd.Tests.Sharding;
 
 /// <summary>Kills, suspends and restarts the nodes of two groups of three while shards move under load, and compares the cluster with a ledger.</summary>
-/// <remarks>TSDB_MOVE_FAULTS sets the number of faults. Without it the test is skipped.</remarks>
+/// <remarks>TSDB_MOVE_FAULTS sets the number of faults.</remarks>
 [Platform("Linux")]
 [NonParallelizable] // Raft and the failure detector time out when a dozen servers start on two cores
 public sealed class MoveFaultTests
@@ -17,6 +17,7 @@ public sealed class MoveFaultTests
 
     private readonly ClusterLedger _ledger = new(seriesCount: 64);
     private readonly List<string> _hitPhases = [];
+    private readonly Random _random = new(TestSize.Seed);
     private ClusterHarness _cluster = null!;
     private ClusterClients _clients = null!;
 
@@ -31,9 +32,8 @@ public sealed class MoveFaultTests
     [Test]
     public async Task AnyFault_DuringMoves_LosesResurrectsAndDoublesNothing()
     {
-        int count = Environment.GetEnvironmentVariable("TSDB_MOVE_FAULTS") is { Length: > 0 } text
-            ? int.Parse(text, CultureInfo.InvariantCulture)
-            : throw new IgnoreException("TSDB_MOVE_FAULTS does not give a number of faults.");
+        LongForm.Require();
+        int count = TestSize.Of(quick: 0, full: 20, "TSDB_MOVE_FAULTS");
         await using ClusterHarness cluster = _cluster = new ClusterHarness();
         await cluster.StartAsync([1, 2, 3]);
         await cluster.StartAsync([4, 5, 6], "--cluster-group", "b");
@@ -77,16 +77,16 @@ public sealed class MoveFaultTests
         int first = index * ShardsPerFault % 1024;
         string target = index * ShardsPerFault / 1024 % 2 == 0 ? "b" : "1";
         int[] primaries = await FindPrimariesAsync();
-        var fault = (Fault)Random.Shared.Next(4);
+        var fault = (Fault)_random.Next(4);
         int[] victims = fault == Fault.KillBothPrimaries ? primaries
-            : Random.Shared.Next(4) > 0 ? [primaries[Random.Shared.Next(2)]]
-            : [Random.Shared.Next(_cluster.Servers.Count) + 1];
+            : _random.Next(4) > 0 ? [primaries[_random.Next(2)]]
+            : [_random.Next(_cluster.Servers.Count) + 1];
         ServerProcess observer = _cluster.Servers[primaries[0]];
         await Eventually.HoldsAsync(
             async () => (await observer.TrySendAsync($"POST /api/v1/admin/cluster/move?shards={first}-{first + ShardsPerFault - 1}&to={target}")).Status == 200,
             Eventually.MaxWait,
             _cluster.Describe);
-        _hitPhases.Add(await WaitForPhaseAsync(observer, Random.Shared.Next(Phases.Length)));
+        _hitPhases.Add(await WaitForPhaseAsync(observer, _random.Next(Phases.Length)));
         TestContext.Progress.WriteLine($"{index + 1}: {fault} of {string.Join(" and ", victims)} while {_hitPhases[^1]}");
         await InjectAsync(fault, victims);
         await _clients.WaitForWritesAsync();
@@ -115,7 +115,7 @@ public sealed class MoveFaultTests
         if (fault == Fault.Suspend)
         {
             await _cluster.SignalAsync("STOP", victims[0]);
-            await Task.Delay(Random.Shared.Next(4000)); // before, during or after the failover
+            await Task.Delay(_random.Next(4000)); // before, during or after the failover
             await _cluster.SignalAsync("CONT", victims[0]);
             return;
         }

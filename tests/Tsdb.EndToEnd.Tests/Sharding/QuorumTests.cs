@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using System.Globalization;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.EndToEnd.Tests.Sharding;
 
@@ -15,7 +15,7 @@ public sealed class QuorumTests
         Task[] loops = [.. Enumerable.Range(0, 4).Select(_ => Task.Factory.StartNew(Spin, default, TaskCreationOptions.LongRunning, TaskScheduler.Default))];
         try
         {
-            int count = int.Parse(Environment.GetEnvironmentVariable("TSDB_FORMATIONS") ?? "50", CultureInfo.InvariantCulture);
+            int count = TestSize.Of(quick: 0, full: 50, "TSDB_FORMATIONS");
             await Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = 3 }, async (round, _) =>
             {
                 int[] numbers = [.. Enumerable.Range(1, 2 + (round % 2))];

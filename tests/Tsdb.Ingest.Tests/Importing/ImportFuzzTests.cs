@@ -1,8 +1,8 @@
-using System.Globalization;
 using System.Text;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Ingest.Tests.Testing;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Ingest.Tests.Importing;
 
@@ -13,7 +13,7 @@ public sealed class ImportFuzzTests
         "# HELP a T\\n.\n# TYPE a counter\n# UNIT a_s s\na_total{l=\"x\\\"\"} 9 1700000000.5 # {id=\"x\"} 2 3.5\na_created{l=\"x\"} 990\n"
         + "# TYPE h histogram\nh_bucket{le=\"1e3\"} +Inf 1700000001\n{\"u.v\",\"w\"=\"ü\"} NaN\n";
 
-    private static readonly int Rounds = int.Parse(Environment.GetEnvironmentVariable("TSDB_FUZZ_ROUNDS") ?? "1500", CultureInfo.InvariantCulture);
+    private static readonly int Rounds = TestSize.Of(quick: 1500, full: 100_000, "TSDB_FUZZ_ROUNDS");
 
     private static readonly byte[][] Tokens =
     [

@@ -1,7 +1,7 @@
-using System.Globalization;
 using System.Text;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.Tests.Testing;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Ingest.Tests.Importing;
 
@@ -10,7 +10,7 @@ public sealed class JsonLinesFuzzTests
 {
     private const string Metric = """{"metric":{"__name__":"m"},""";
 
-    private static readonly int Rounds = int.Parse(Environment.GetEnvironmentVariable("TSDB_FUZZ_ROUNDS") ?? "3000", CultureInfo.InvariantCulture);
+    private static readonly int Rounds = TestSize.Of(quick: 3000, full: 100_000, "TSDB_FUZZ_ROUNDS");
     private static readonly ImportRequest Request = new() { Format = ImportFormat.JsonLines };
 
     private static readonly string[] Seeds =

@@ -13,7 +13,7 @@ public sealed class CorpusTests
     [TestCase("real-world.jsonl")]
     public void Read_ConformanceCase_GivesThePointsOrRejects(string file)
     {
-        string folder = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
+        string folder = RepositoryPaths.ConformanceWith("lineprotocol") ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
         var failures = new List<string>();
         int count = 0;
         foreach (string json in File.ReadLines(Path.Combine(folder, "lineprotocol", file)))

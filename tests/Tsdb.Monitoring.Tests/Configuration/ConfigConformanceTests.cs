@@ -13,7 +13,8 @@ namespace Tsdb.Monitoring.Tests.Configuration;
 public sealed class ConfigConformanceTests
 {
     /// <summary>The directory of the recorded cases; skips the test if it is absent.</summary>
-    internal static string Cases => Path.Combine(RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData), "scrape");
+    internal static string Cases =>
+        Path.Combine(RepositoryPaths.ConformanceWith("scrape/prometheus") ?? throw new IgnoreException(RepositoryPaths.NoConformanceData), "scrape");
 
     [Test]
     public void Load_RecordedFiles_AcceptsWhatPromtoolAccepts()

@@ -51,7 +51,8 @@ public sealed class DiscoveryManagerTests
     {
         using var bench = new ClientBench();
         string[] paths = Directory.GetFiles(
-            Path.Combine(RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData), "scrape", "file-sd"));
+            Path.Combine(RepositoryPaths.ConformanceWith("scrape/file-sd")
+                ?? throw new IgnoreException(RepositoryPaths.NoConformanceData), "scrape", "file-sd"));
         Assert.That(paths, Is.Not.Empty);
         foreach (string name in paths.Select(path => Path.GetFileName(path)))
         {

@@ -13,7 +13,7 @@ internal static class ConformanceTable
     /// <summary>The lines of all files that match a pattern; skips the current test if the directory is absent.</summary>
     public static IReadOnlyList<string> Lines(string pattern)
     {
-        string directory = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
+        string directory = RepositoryPaths.ConformanceWith($"promql/{pattern}") ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
         return [.. Directory.GetFiles(Path.Combine(directory, "promql"), pattern).Order(StringComparer.Ordinal).SelectMany(File.ReadAllLines)];
     }
 

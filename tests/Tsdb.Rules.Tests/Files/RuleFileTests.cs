@@ -10,7 +10,8 @@ namespace Tsdb.Rules.Tests.Files;
 
 public sealed class RuleFileTests
 {
-    private static string Cases => Path.Combine(RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData), "rules");
+    private static string Cases =>
+        Path.Combine(RepositoryPaths.ConformanceWith("rules") ?? throw new IgnoreException(RepositoryPaths.NoConformanceData), "rules");
 
     [Test]
     public void Parse_SeveralErrors_ReportsEachWithItsLine()

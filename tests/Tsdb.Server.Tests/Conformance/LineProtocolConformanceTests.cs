@@ -16,7 +16,7 @@ public sealed class LineProtocolConformanceTests
     [Test]
     public async Task Write_EveryCase_HasExpectedResultAndReadsBack()
     {
-        string directory = RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
+        string directory = RepositoryPaths.ConformanceWith("lineprotocol") ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
         LineProtocolCase[] corpus = [.. LineProtocolCase.Read(directory, "corpus.jsonl", 0)];
         LineProtocolCase[] cases =
             [.. corpus.Where(written => !written.IsDeliberatelyAccepted), .. LineProtocolCase.Read(directory, "real-world.jsonl", corpus.Length)];

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Samples;
@@ -12,12 +11,12 @@ namespace Tsdb.Storage.Tests.Blocks;
 /// <summary>Flips single bits in the files of a compacted block that uses every codec. Reads must never crash or return wrong values.</summary>
 public sealed class SealedBlockFlipTests
 {
-    private static readonly int Flips = int.Parse(Environment.GetEnvironmentVariable("TSDB_BIT_FLIPS") ?? "500", CultureInfo.InvariantCulture);
+    private static readonly int Flips = TestSize.Of(quick: 500, full: 20_000, "TSDB_BIT_FLIPS");
 
     [Test]
     public void Read_AnyBitFlipped_IsReportedOrHarmless()
     {
-        var random = new Random(11);
+        var random = new Random(TestSize.Seed);
         InMemoryFileSystem files = TestBlock.NewDisk();
         TestBlock.WriteSealed(files, Series(random), samplesPerChunk: 1500);
         string intact = DescribeOrNull(files)!;

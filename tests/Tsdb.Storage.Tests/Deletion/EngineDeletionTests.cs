@@ -1,4 +1,3 @@
-using System.Globalization;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
@@ -7,6 +6,7 @@ using Tsdb.Model.Time;
 using Tsdb.Storage.Tests.Engine;
 using Tsdb.Storage.Tombstones;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Samples;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Tests.Deletion;
@@ -27,7 +27,7 @@ public sealed class EngineDeletionTests
     }
 
     private static IEnumerable<int> Seeds =>
-        Enumerable.Range(0, int.Parse(Environment.GetEnvironmentVariable("TSDB_DELETION_HISTORIES") ?? "3", CultureInfo.InvariantCulture));
+        Enumerable.Range(0, TestSize.Of(quick: 3, full: 200, "TSDB_DELETION_HISTORIES"));
 
     [TestCaseSource(nameof(Seeds))]
     public async Task Delete_AnyHistory_AgreesWithADictionary(int seed)

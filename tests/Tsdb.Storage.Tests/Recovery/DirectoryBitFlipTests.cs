@@ -1,10 +1,10 @@
-using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
 using Tsdb.Storage.Tests.Engine;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Logging;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Recovery;
 
@@ -15,12 +15,12 @@ public sealed class DirectoryBitFlipTests
 {
     private const long SecondNs = 1_000_000_000;
     private static readonly string Flipped = Environment.GetEnvironmentVariable("TSDB_FLIPPED_FILES") ?? ""; // part of their names
-    private static readonly int Flips = int.Parse(Environment.GetEnvironmentVariable("TSDB_BIT_FLIPS") ?? "60", CultureInfo.InvariantCulture);
+    private static readonly int Flips = TestSize.Of(quick: 60, full: 20_000, "TSDB_BIT_FLIPS");
 
     [Test]
     public async Task Open_AnyBitFlipped_LosesOnlyThatFilesDataAndReportsIt()
     {
-        var random = new Random(5);
+        var random = new Random(TestSize.Seed);
         InMemoryFileSystem written = await PopulatedDirectory.WriteAsync(WriteAsync);
         string[] paths = [.. PopulatedDirectory.FilesIn(written, "/data").Where(path => path.Contains(Flipped, StringComparison.Ordinal))];
         (Dictionary<(LabelSet, long), double> expected, _) = await PopulatedDirectory.ReadAsync(written.Crash(CrashSurvivors.Everything), new ReadingNotes());

@@ -23,6 +23,13 @@ public static class RepositoryPaths
         }
     }
 
+    /// <summary>Returns <see cref="Conformance"/>, or null if nothing there matches a relative path, whose last part may have wildcards.</summary>
+    public static string? ConformanceWith(string pattern) =>
+        Conformance is { } root && Directory.Exists(Path.Combine(root, Path.GetDirectoryName(pattern)!))
+        && Directory.GetFileSystemEntries(root, pattern) is not []
+            ? root
+            : null;
+
     /// <summary>
     /// Returns the path of a program built in the same configuration as the tests, such as src/Tsdb.Server/bin/Debug/net10.0 for tests/NAME/bin/Debug/net10.0.
     /// </summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
@@ -8,6 +7,7 @@ using Tsdb.Storage;
 using Tsdb.Storage.Files;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Logging;
+using Tsdb.Testing.Samples;
 using Tsdb.Tool.Backups;
 using Tsdb.Tool.Tests.Inspecting;
 using Tsdb.Tool.Verbs;
@@ -24,7 +24,7 @@ public sealed class BadSectorTests
     private const int Requests = 60;
     private const int MaxRequestsPerPage = 5; // upper bound for one WAL page, since each request takes more than 1 KB
 
-    private static readonly int Disks = int.Parse(Environment.GetEnvironmentVariable("TSDB_BAD_SECTORS") ?? "4", CultureInfo.InvariantCulture);
+    private static readonly int Disks = TestSize.Of(quick: 4, full: 100, "TSDB_BAD_SECTORS");
 
     private readonly TextConsole _console = new();
     private TemporaryDirectory _directory = null!;
@@ -50,7 +50,7 @@ public sealed class BadSectorTests
             await WriteAsync();
         }
 
-        var random = new Random(11);
+        var random = new Random(TestSize.Seed);
         var lost = new SortedDictionary<string, (int Disks, int Samples)>(StringComparer.Ordinal);
         (string Path, byte[] Page)[] pages = ReadPages();
         for (int i = 0; i < Disks; i++)

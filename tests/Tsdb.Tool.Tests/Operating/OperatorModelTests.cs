@@ -1,4 +1,3 @@
-using System.Globalization;
 using Tsdb.Testing.Samples;
 
 namespace Tsdb.Tool.Tests.Operating;
@@ -22,8 +21,5 @@ public sealed class OperatorModelTests
         }
     }
 
-    private static IEnumerable<int> Seeds() => Enumerable.Range(
-        1, int.TryParse(Environment.GetEnvironmentVariable("TSDB_OPERATOR_SEQUENCES"), CultureInfo.InvariantCulture, out int count)
-            ? count
-            : TestSize.Of(quick: 8, full: 1000));
+    private static IEnumerable<int> Seeds() => Enumerable.Range(TestSize.Seed, TestSize.Of(quick: 8, full: 1000, "TSDB_OPERATOR_SEQUENCES"));
 }

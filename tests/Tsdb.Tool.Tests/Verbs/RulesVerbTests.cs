@@ -21,7 +21,9 @@ public sealed class RulesVerbTests
     [TestCase("rulefmt", "check")]
     public async Task Run_ConformanceFiles_GivePromtoolsVerdicts(string kind, string verb, params string[] moreVerdicts)
     {
-        string root = kind == "unit" ? RepositoryPaths.Recorded : RepositoryPaths.Conformance ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
+        string root = kind == "unit"
+            ? RepositoryPaths.Recorded
+            : RepositoryPaths.ConformanceWith("rules") ?? throw new IgnoreException(RepositoryPaths.NoConformanceData);
         string directory = Path.Combine(root, "rules", kind);
         using IDisposable scope = Assert.EnterMultipleScope();
         foreach (string[] verdict in File.ReadLines(Path.Combine(directory, "verdicts.tsv")).Concat(moreVerdicts).Select(line => line.Split('\t')))
