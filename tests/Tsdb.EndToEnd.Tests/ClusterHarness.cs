@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Text.Json;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.EndToEnd.Tests;
 
@@ -60,6 +61,10 @@ internal sealed class ClusterHarness(PrivateNetwork? network = null) : IAsyncDis
                 ? ["--cluster-init"]
                 : ["--cluster-join", _commands.Values.First()[1], "--cluster-token", await TokenAsync()];
             _commands.Add(number, command = ["--cluster-listen", NewAddress(number), .. joining, .. arguments]);
+        }
+        else
+        {
+            await Task.Delay(new Random(TestSize.Seed + (number * 1000) + _exited.Count).Next(300)); // servers that restart together do so in any order
         }
 
         // Use a Unix socket: port 0 would resolve to a different port whenever a full resync restarts the listeners.
@@ -144,7 +149,7 @@ internal sealed class ClusterHarness(PrivateNetwork? network = null) : IAsyncDis
     {
         string[] reasons = [];
         return Eventually.HoldsAsync(
-            async () => (reasons = [.. (await Task.WhenAll(_servers.Keys.Select(FindOutOfSyncAsync))).OfType<string>()]).Length == 0,
+            async () => (reasons = [.. (await Task.WhenAll(_servers.Select(one => FindOutOfSyncAsync(one.Value, one.Key)))).OfType<string>()]) is [],
             TimeSpan.FromMinutes(2),
             () => $"Not all servers are ready and in sync.\n{string.Join('\n', reasons)}\n{Describe()}");
     }
@@ -200,18 +205,18 @@ internal sealed class ClusterHarness(PrivateNetwork? network = null) : IAsyncDis
 
     private string NewAddress(int number) => network is null ? $"127.0.0.1:{PeerProcess.FreePortPair()}" : $"{PrivateNetwork.AddressOf(number)}:9202";
 
-    // Returns null if the server is ready and reports all members as in sync.
-    private async Task<string?> FindOutOfSyncAsync(int number)
+    /// <summary>Returns null if the server is ready and reports all members as in sync, and otherwise the reason.</summary>
+    public static async Task<string?> FindOutOfSyncAsync(ServerProcess server, int number)
     {
         try
         {
-            using HttpResponseMessage ready = await _servers[number].Client.GetAsync("/-/ready");
+            using HttpResponseMessage ready = await server.Client.GetAsync("/-/ready");
             if (!ready.IsSuccessStatusCode)
             {
                 return $"Server {number}: {await ready.Content.ReadAsStringAsync()}";
             }
 
-            string status = await _servers[number].Client.GetStringAsync("/api/v1/status/cluster");
+            string status = await server.Client.GetStringAsync("/api/v1/status/cluster");
             return JsonElement.Parse(status).GetProperty("data").GetProperty("nodes").EnumerateArray().All(IsInSync) ? null : $"Server {number}: {status}";
         }
         catch (HttpRequestException failure)

@@ -6,6 +6,7 @@ namespace Tsdb.EndToEnd.Tests;
 
 /// <summary>The data directory is moved away while the server has it open.</summary>
 [Platform(Exclude = "Win", Reason = "Windows cannot move a directory that contains an open file")]
+[Category(DrawnMachines.Off)]
 public sealed class MovedDataDirectoryTests
 {
     [TestCase("always")]

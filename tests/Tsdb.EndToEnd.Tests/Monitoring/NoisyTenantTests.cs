@@ -8,6 +8,7 @@ namespace Tsdb.EndToEnd.Tests.Monitoring;
 
 /// <summary>One tenant with 100,000 alerts, a failing receiver, runaway templates and many listings, on a server with a heap of 512 MB.</summary>
 [NonParallelizable] // it measures latency
+[Category(DrawnMachines.Off)]
 public sealed class NoisyTenantTests
 {
     private const int Seconds = 90;

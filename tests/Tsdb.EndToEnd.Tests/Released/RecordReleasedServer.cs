@@ -11,6 +11,7 @@ namespace Tsdb.EndToEnd.Tests.Released;
 /// Records the data directory of the server in <c>TSDB_SERVER_DIR</c> as release <c>TSDB_RELEASE</c>. A release step, not part of a test run.
 /// </summary>
 [Explicit]
+[Category(DrawnMachines.Off)]
 public sealed partial class RecordReleasedServer
 {
     private const long Start = 1_748_822_400;

@@ -45,6 +45,7 @@ public sealed class StoppedUpgradeTests
     /// <summary>Records the servers of <c>TSDB_SERVER_DIR</c> as release <c>TSDB_RELEASE</c>.</summary>
     [TestCaseSource(typeof(ReleasedNodes), nameof(ReleasedNodes.Layouts))]
     [Explicit]
+    [Category(DrawnMachines.Off)]
     public async Task RecordServers(string layout)
     {
         string version = Environment.GetEnvironmentVariable("TSDB_RELEASE") ?? throw new InvalidOperationException("Set TSDB_RELEASE to the version.");

@@ -10,6 +10,7 @@ namespace Tsdb.EndToEnd.Tests.Tiering;
 
 /// <summary>Measures the figures of docs/performance.md#storage-tier, beside a server that has the same blocks on its disk.</summary>
 [NonParallelizable]
+[Category(DrawnMachines.Off)]
 public sealed class TierFigureTests
 {
     private const long Start = History.StartSeconds;

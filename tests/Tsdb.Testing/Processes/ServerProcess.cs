@@ -15,12 +15,19 @@ public sealed partial class ServerProcess : IAsyncDisposable
     private readonly TaskCompletionSource _errorsEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<Uri> _listening = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private IDisposable? _machine; // until the process has exited
 
-    private ServerProcess(IEnumerable<string> arguments, ServerEnvironment? environment = null)
+    private ServerProcess(IEnumerable<string> arguments, ServerEnvironment? environment = null, string? dataDirectory = null)
     {
+        string[] machine = [];
+        if (dataDirectory is not null && environment?.ProgramDirectory is null) // earlier releases do not run on every machine
+        {
+            (machine, _machine) = PrepareMachine(dataDirectory);
+        }
+
         string directory = environment?.ProgramDirectory ?? ServerDirectory;
         string[] program = IsNativeIn(directory) ? [Path.Combine(directory, "Tsdb.Server")] : ["dotnet", Path.Combine(directory, "Tsdb.Server.dll")];
-        string[] command = [.. environment?.Command ?? [], .. program, .. arguments];
+        string[] command = [.. environment?.Command ?? [], .. machine, .. program, .. arguments];
         var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment.TryAdd("TSDB__Otlp__Listen", "none"); // the default OTLP ports cannot be shared by concurrent test servers
         start.Environment.TryAdd("DOTNET_TC_QuickJit", "1"); // halves the CPU time of a start, unless the server is native
@@ -32,6 +39,9 @@ public sealed partial class ServerProcess : IAsyncDisposable
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
     }
+
+    /// <summary>Called with the data directory before each start. Returns a command prefix, and what to dispose when the server has exited.</summary>
+    public static Func<string, (string[] Command, IDisposable? Machine)> PrepareMachine { get; set; } = _ => ([], null);
 
     /// <summary>An HTTP client for the server; set once the server is ready.</summary>
     public HttpClient Client { get; private set; } = null!;
@@ -54,8 +64,8 @@ public sealed partial class ServerProcess : IAsyncDisposable
     /// <summary>True if the tests run against the native executable.</summary>
     public static bool IsNative => IsNativeIn(ServerDirectory);
 
-    // The server built with the tests, unless TSDB_SERVER_DIR names a published one.
-    private static string ServerDirectory => Environment.GetEnvironmentVariable("TSDB_SERVER_DIR") is { Length: > 0 } published
+    /// <summary>The server built with the tests, unless TSDB_SERVER_DIR names a published one.</summary>
+    public static string ServerDirectory => Environment.GetEnvironmentVariable("TSDB_SERVER_DIR") is { Length: > 0 } published
         ? published
         : Path.GetDirectoryName(RepositoryPaths.ProgramOf("src/Tsdb.Server", "Tsdb.Server.dll"))!;
 
@@ -66,7 +76,7 @@ public sealed partial class ServerProcess : IAsyncDisposable
     public static async Task<ServerProcess> StartAsync(ServerEnvironment? environment, string dataDirectory, params string[] arguments)
     {
         string[] socketArguments = environment is null ? [] : ["--listen", $"http://unix:{environment.SocketPath}"];
-        var server = new ServerProcess([.. ArgumentsOf(dataDirectory), .. socketArguments, .. arguments], environment);
+        var server = new ServerProcess([.. ArgumentsOf(dataDirectory), .. socketArguments, .. arguments], environment, dataDirectory);
         try
         {
             await server._ready.Task.WaitAsync(Eventually.MaxWait);
@@ -86,7 +96,7 @@ public sealed partial class ServerProcess : IAsyncDisposable
 
     /// <summary>Starts a server without waiting for it.</summary>
     public static ServerProcess Launch(string dataDirectory, params string[] arguments) =>
-        new([.. ArgumentsOf(dataDirectory), .. arguments]);
+        new([.. ArgumentsOf(dataDirectory), .. arguments], dataDirectory: dataDirectory);
 
     /// <summary>Starts a server with exactly these arguments, under a command such as <c>ip netns exec</c>, without waiting for it.</summary>
     public static ServerProcess LaunchUnder(IReadOnlyList<string> command, IEnumerable<string> arguments) => new(arguments, new ServerEnvironment(command, ""));
@@ -173,6 +183,7 @@ public sealed partial class ServerProcess : IAsyncDisposable
     {
         await _process.WaitForExitAsync().WaitAsync(Eventually.MaxWait);
         await Task.WhenAll(_outputEnded.Task, _errorsEnded.Task).WaitAsync(Eventually.MaxWait);
+        Interlocked.Exchange(ref _machine, null)?.Dispose();
         return _process.ExitCode;
     }
 
