@@ -5,12 +5,15 @@
 set -euo pipefail
 target=$HOME/.cache/tsdb-peers
 
-for entry in weed:seaweedfs duckdb:duckdb-cli actionlint:actionlint helm:kubernetes-helm; do
+entries=(weed:seaweedfs duckdb:duckdb-cli actionlint:actionlint helm:kubernetes-helm)
+[ "${TSDB_LONG:-}" != 1 ] || entries+=(etcd:etcd kube-apiserver:kubernetes-server)
+status=0
+for entry in "${entries[@]}"; do
     program=${entry%:*} package=${entry#*:}
     if ! command -v "$program" > /dev/null && [ ! -x "$target/usr/bin/$program" ] && command -v micromamba > /dev/null; then
         mkdir -p "$target/usr/bin"
         micromamba create --yes --quiet --prefix "$target/$package" --channel conda-forge "$package" \
-            && ln -s "$target/$package/bin/$program" "$target/usr/bin/$program" || echo "$package could not be installed."
+            && ln -s "$target/$package/bin/$program" "$target/usr/bin/$program" || { echo "$package could not be installed."; status=1; }
     fi
 done
 
@@ -18,7 +21,7 @@ done
 if ! command -v pyarrow-python > /dev/null && [ ! -x "$target/usr/bin/pyarrow-python" ] && command -v micromamba > /dev/null; then
     mkdir -p "$target/usr/bin"
     micromamba create --yes --quiet --no-pyc --prefix "$target/pyarrow" --channel conda-forge pyarrow-core libarrow-flight pandas python-duckdb \
-        && ln -s "$target/pyarrow/bin/python" "$target/usr/bin/pyarrow-python" || echo "pyarrow could not be installed."
+        && ln -s "$target/pyarrow/bin/python" "$target/usr/bin/pyarrow-python" || { echo "pyarrow could not be installed."; status=1; }
 fi
 
 packages=()
@@ -26,12 +29,14 @@ for program in prometheus:prometheus promtool:promtool vmctl:victoria-metrics in
     prometheus-alertmanager:prometheus-alertmanager prometheus-node-exporter:prometheus-node-exporter; do
     command -v "${program%:*}" > /dev/null || [ -x "$target/usr/bin/${program%:*}" ] || packages+=("${program#*:}")
 done
-[ ${#packages[@]} -gt 0 ] || exit 0
+[ ${#packages[@]} -gt 0 ] || exit $status
 
+keyring=/usr/share/keyrings/debian-archive-keyring.gpg
+[ -e $keyring ] || { echo "$keyring is missing: install the package debian-archive-keyring." >&2; exit 1; }
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir -p "$work/lists/partial" "$work/cache/archives/partial" "$target"
-echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian sid main" > "$work/sources.list"
+echo "deb [signed-by=$keyring] http://deb.debian.org/debian sid main" > "$work/sources.list"
 apt=(apt-get -qq -o "APT::Sandbox::User=$(id -un)" -o "Dir::Etc::SourceList=$work/sources.list" -o Dir::Etc::SourceParts=/dev/null
     -o Acquire::Retries=0 -o Acquire::http::Timeout=15 # fail fast when offline
     -o "Dir::State::Lists=$work/lists" -o "Dir::Cache=$work/cache")
@@ -40,3 +45,4 @@ cd "$work"
 "${apt[@]}" download "${packages[@]}"
 for package in *.deb; do dpkg -x "$package" "$target"; done
 echo "Unpacked into $target: ${packages[*]}"
+exit $status

@@ -12,17 +12,15 @@ jobs:
   linux:
     runs-on: ubuntu-latest
     timeout-minutes: 60
+    container:
+      image: debian:12 # the tests take third-party programs from Debian
+      options: --privileged --init --volume /dev:/dev # they mount disks and create namespaces
     steps:
+      - run: apt-get -qq update && apt-get -qq install git
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # tests read the history
-      - uses: actions/setup-dotnet@v5
-        with:
-          global-json-file: global.json
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 22
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: ./.github/actions/debian
       - run: .ci/run
         shell: bash
 
