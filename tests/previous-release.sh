@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the previous release's manual examples and public API tests, as that release compiled them, against this checkout's Release build.
-#   tests/previous-release.sh [DIRECTORY [PROJECT...]]
+#   tests/previous-release.sh [DIRECTORY [PROJECT... | --build]]
 # DIRECTORY is a built checkout of that release. If it does not exist, it is built from the git history. A PROJECT is a name such as Embedded.
 # Only the tests in previous-release-exceptions.tsv may fail, and they must.
 set -euo pipefail
@@ -21,17 +21,20 @@ trap 'rm -rf "$work"' EXIT
 old=${1:-$work/old}
 [[ $old == /* ]] || old=$PWD/$old
 projects=("${@:2}")
-[ $# -gt 1 ] || projects=("${suites[@]%% *}")
+[ $# -gt 1 ] && [ "$2" != --build ] || projects=("${suites[@]%% *}")
 cd "$(dirname "$0")/.."
 export TSDB_CONFORMANCE_DIR=${TSDB_CONFORMANCE_DIR:-$PWD/../shared/conformance}
 
-if [ ! -e "$old" ]; then
+if [ ! -e "$old" ] || [ -e "$old/unfinished" ]; then
     mkdir -p "$old"
+    touch "$old/unfinished"
     git archive "$previous_release" | tar -x -C "$old"
     for project in "${projects[@]}"; do
         dotnet build "$old/tests/Tsdb.$project.Tests" --configuration Release --verbosity quiet -p:WebPage=plain -p:RunAnalyzers=false -p:NuGetAudit=false
     done
+    rm "$old/unfinished"
 fi
+[ "${2:-}" != --build ] || exit 0
 
 # Tests find programs and pages relative to the solution, so this tree has today's programs, and the old manual, samples and test data.
 tree=$work/tree

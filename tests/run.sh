@@ -2,7 +2,7 @@
 # Builds with assertions, runs tests and prints a one-line summary. Requires only the .NET SDK.
 #   tests/run.sh          the linters and all tests in their short form, which includes quick
 #   tests/run.sh quick    the unit tests of the libraries (quick.slnf)
-#   tests/run.sh long     also the gated tests, the native executable, the previous release's tests, and a rolling upgrade; takes hours
+#   tests/run.sh long     every test in its long form, on the native executable; takes hours, and resumes (long.sh)
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 1
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
@@ -10,12 +10,12 @@ export DOTNET_TieredPGO=0 # tests are too short to benefit from PGO; disabling i
 export DOTNET_EnableWriteXorExecute=0 # speeds up JIT compilation, which dominates the hundreds of short-lived processes
 export DOTNET_TC_CallCountThreshold=0x800 # by default, methods are optimized after 30 calls, which for most of them costs more than it saves
 
-form=${1:-default} solution=TsdbServer.sln analyze=true parallel=4 hang_timeout=8min
+form=${1:-default} solution=TsdbServer.sln analyze=true
 case $form in
     default) ;;
     quick) solution=tests/quick.slnf analyze=false ;;
-    long) parallel=1 hang_timeout=3h ;; # some tests measure time
-    *) echo "Usage: $0 [quick|long]" >&2; exit 2 ;;
+    long) exec tests/long.sh "${@:2}" ;;
+    *) echo "Usage: $0 [quick | long [PART...]]" >&2; exit 2 ;;
 esac
 
 logs=$(mktemp -d)
@@ -108,18 +108,6 @@ run env DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 dot
     -p:Assertions=true -p:Analyze="$analyze"
 finish_background
 
-if [ "$form" = long ]; then
-    # From a copy, so that the tested build keeps its assertions.
-    mkdir "$logs/current"
-    git ls-files -z | tar -c --null -T - | tar -x -C "$logs/current" || status=1
-    run dotnet publish "$logs/current/src/Tsdb.Server" --runtime "$(dotnet msbuild src/Tsdb.Model -getProperty:NETCoreSdkPortableRuntimeIdentifier)" \
-        --output "$logs/server"
-    run test ! -e "$logs/server/Tsdb.Server.dll" # it must be native; -p:PublishAot=true would restore the compilers of all platforms
-    export TSDB_LONG=1 TSDB_SERVER_DIR=$logs/server TSDB_OLD_SERVER_DIR=$logs/previous/src/Tsdb.Server/bin/Release/net10.0
-    export TSDB_MOVE_FAULTS=${TSDB_MOVE_FAULTS:-20} TSDB_CLUSTER_FAULTS=${TSDB_CLUSTER_FAULTS:-40}
-    run tests/previous-release.sh "$logs/previous" # also builds its server
-fi
-
 # Tests one project and prints its output without interleaving. With a filter, runs the matching tests with SIMD disabled.
 test_project() {
     local name=$1 filter=${2:-} output failed=0
@@ -128,7 +116,7 @@ test_project() {
 
     # Naming the assembly saves an MSBuild process. The hang detector is another process, so only tests that use sockets get it.
     [[ $name != Tsdb.@(EndToEnd|Cluster|Browser|Server|Tool|Differential|Monitoring).Tests ]] \
-        || options+=(--blame-hang-timeout "$hang_timeout" --blame-hang-dump-type none)
+        || options+=(--blame-hang-timeout 8min --blame-hang-dump-type none)
     output=$(dotnet test "tests/$name/bin/Release/net10.0/$name.dll" --results-directory "$logs" ${options[@]+"${options[@]}"} 2>&1) || failed=1
     printf '== %s\n%s\n' "$title" "$output" | tee "$logs/$title.log"
     return "$failed"
@@ -156,8 +144,8 @@ test_runs() {
 }
 
 export -f test_project
-export logs hang_timeout
-test_runs | xargs -L 1 -P "$parallel" bash -c 'test_project "$@"' bash || status=1
+export logs
+test_runs | xargs -L 1 -P 4 bash -c 'test_project "$@"' bash || status=1
 cat "$logs"/*.log >> "$log"
 
 grep '^  Skipped ' "$log" | sed 's/ \[[^][]*\]$//' | sort -u | cut -c 1-200

@@ -94,6 +94,16 @@ public sealed partial class RepositoryTidyTests
         Assert.That(gates.Except(["TSDB_PEERS_DIR", "TSDB_CHROMIUM"]).Where(name => !script.Contains($" {name}=", StringComparison.Ordinal)), Is.Empty);
     }
 
+    [Test]
+    public void LongForm_HasAPartForTheRestOfEachProject()
+    {
+        string tests = Path.Combine(Repository.Root, "tests");
+        IEnumerable<string> covered = File.ReadLines(Path.Combine(tests, "long-parts.txt"))
+            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)).Where(part => part[2] == ".").Select(part => $"Tsdb.{part[1]}.Tests");
+
+        Assert.That(covered, Is.EquivalentTo(Directory.GetDirectories(tests, "Tsdb.*.Tests").Select(Path.GetFileName)));
+    }
+
     [GeneratedRegex(@"new IgnoreException\(.*?(TSDB_\w+)")]
     private static partial Regex SkipVariable();
 
