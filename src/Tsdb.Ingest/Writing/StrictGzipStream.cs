@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.IO.Compression;
 using System.IO.Hashing;
 using Tsdb.Model.Files;
@@ -49,15 +48,20 @@ internal sealed class StrictGzipStream : SequentialStream
             return count;
         }
 
-        bool hasRest = !_source.IsAtEnd;
-        while (!_source.IsAtEnd)
+        if (_source.IsAtEnd)
+        {
+            return !ChecksLength || _source.EndsWith(_checksum.GetCurrentHashAsUInt32() | ((ulong)_decodedBytes << 32))
+                ? 0
+                : throw new InvalidDataException("it is truncated, or has several members");
+        }
+
+        // The decoder has stopped after a complete member, somewhere in its last read.
+        while (_source.WasPadding && !_source.IsAtEnd)
         {
             _ = await _source.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
         }
 
-        return (hasRest || ChecksLength) && !_source.EndsWith(_checksum.GetCurrentHashAsUInt32() | ((ulong)_decodedBytes << 32), isPadded: hasRest)
-            ? throw new InvalidDataException(hasRest ? "a member is followed by bytes that are not gzip" : "it is truncated, or has several members")
-            : 0;
+        return _source.WasPadding ? 0 : throw new InvalidDataException("a member is followed by bytes that are not gzip");
     }
 
     /// <inheritdoc/>
@@ -72,55 +76,51 @@ internal sealed class StrictGzipStream : SequentialStream
         base.Dispose(disposing);
     }
 
-    // Remembers the last 8 bytes before any padding, which tapes and shell commands append. In a complete member they are its checksum and length.
+    // Returns what may be padding, which tapes and shell commands append, in reads of its own.
     private sealed class Source(Stream compressed) : SequentialStream
     {
         private const int MinMemberBytes = 18; // header and trailer
 
-        private ulong _tail;
-        private ulong _tailBeforePadding;
-        private long _paddingBytes;
+        private ReadOnlyMemory<byte> _heldBack;
+        private ulong _tail; // the last 8 bytes; in a complete member, its checksum and length
         private long _readBytes;
 
         public bool IsAtEnd { get; private set; }
 
+        public bool WasPadding { get; private set; }
+
         private static ReadOnlySpan<byte> Padding => "\0\r\n"u8;
 
-        // The end of a trailer can look like padding.
-        public bool EndsWith(ulong trailer, bool isPadded)
-        {
-            (byte[] expected, byte[] tail) = (new byte[sizeof(ulong)], new byte[sizeof(ulong)]);
-            BinaryPrimitives.WriteUInt64LittleEndian(expected, trailer);
-            BinaryPrimitives.WriteUInt64BigEndian(tail, _tailBeforePadding);
-            ReadOnlySpan<byte> significant = expected.AsSpan().TrimEnd(Padding);
-            long bytesAfter = significant.Length + _paddingBytes - sizeof(ulong);
-            return _readBytes == 0 || (_readBytes >= MinMemberBytes && tail.EndsWith(significant) && bytesAfter >= (isPadded ? 1 : 0));
-        }
+        public bool EndsWith(ulong trailer) => _readBytes == 0 || (_readBytes >= MinMemberBytes && _tail == trailer);
 
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
+            if (!_heldBack.IsEmpty)
+            {
+                int length = Math.Min(_heldBack.Length, buffer.Length);
+                _heldBack[..length].CopyTo(buffer);
+                _heldBack = _heldBack[length..];
+                WasPadding = true;
+                return length;
+            }
+
             int count = await compressed.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
             _readBytes += count;
             IsAtEnd = count == 0 && !buffer.IsEmpty;
+            foreach (byte value in buffer.Span[Math.Max(0, count - sizeof(ulong))..count])
+            {
+                _tail = (_tail >> 8) | ((ulong)value << 56);
+            }
+
             int end = buffer.Span[..count].LastIndexOfAnyExcept(Padding) + 1;
-            if (end > 0)
+            WasPadding = end == 0;
+            if (WasPadding)
             {
-                (_tailBeforePadding, _paddingBytes) = (Shift(_tail, buffer.Span[..end]), 0);
+                return count;
             }
 
-            _paddingBytes += count - end;
-            _tail = Shift(_tail, buffer.Span[..count]);
-            return count;
-        }
-
-        private static ulong Shift(ulong tail, ReadOnlySpan<byte> bytes)
-        {
-            foreach (byte value in bytes[Math.Max(0, bytes.Length - sizeof(ulong))..])
-            {
-                tail = (tail << 8) | value;
-            }
-
-            return tail;
+            _heldBack = buffer[end..count].ToArray();
+            return end;
         }
     }
 }

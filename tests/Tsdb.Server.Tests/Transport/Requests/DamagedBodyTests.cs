@@ -42,6 +42,8 @@ public sealed class DamagedBodyTests
         Assert.That((await server.WriteAsync("/write?precision=s", [.. first, .. second[1..], .. rest], "gzip")).Status, Is.EqualTo(400));
         Assert.That((await server.WriteAsync("/write?precision=s", [.. first, .. rest], "gzip")).Status, Is.EqualTo(204));
         Assert.That(await CountAsync(server), Is.EqualTo("1"));
+        Assert.That((await server.WriteAsync("/write?precision=s", [.. first, .. second, .. rest], "gzip")).Status, Is.EqualTo(204));
+        Assert.That(await CountAsync(server), Is.EqualTo("2"));
     }
 
     [TestCase("/write?precision=ms", "", "m value=1 ")]
