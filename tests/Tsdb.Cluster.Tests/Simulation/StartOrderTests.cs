@@ -37,7 +37,7 @@ public sealed class StartOrderTests
         (InMemoryFileSystem, string) Snapshot(SimulatedServer server)
         {
             ShardSnapshots snapshots = server.Running!.Member.Router.Snapshots;
-            string path = cluster.RunUntil(snapshots.CreateLocalAsync(withMemory: true, CancellationToken.None), "a snapshot hangs").Path;
+            string path = cluster.RunUntil(snapshots.CreateLocalAsync(withMemory: true, isForTransfer: false, CancellationToken.None), "a snapshot hangs").Path;
             return (server.Disk.Crash(CrashSurvivors.Everything), path);
         }
     }
