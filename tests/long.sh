@@ -45,7 +45,7 @@ publish() (
 selection() {
     awk -v part="$1" -v q="'" '
         $1 == part { print "test =~ " q $3 q " and method =~ " q "." q taken[$2]; exit }
-        { taken[$2] = taken[$2] " and not test =~ " q $3 q }' <<< "$table"
+        { taken[$2] = taken[$2] " and test !~ " q $3 q }' <<< "$table"
 }
 
 # Prints the reasons for skipped tests from NUnit's report, and fails on an unexpected one.
