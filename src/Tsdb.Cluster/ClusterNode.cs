@@ -81,7 +81,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
         ILogger log = logging.CreateLogger<NodeIdentity>();
         var pending = new PendingJoin(files, options.DataDirectory);
         (ClusterAuthority Authority, X509Certificate2 Certificate)? joined = !NodeIdentity.ExistsIn(folder) && (options.Join ?? options.Follow) is { } node
-            ? await pending.RunAsync(node, nonce => JoinAsync(node, options.Token, SecretOf(options), nonce, time, cancellationToken)).ConfigureAwait(false)
+            ? await pending.RunAsync(node, nonce => JoinAsync(node, options.Token, SecretOf(options), nonce, time, log, cancellationToken)).ConfigureAwait(false)
             : null;
 
         // Without the lock, two servers started concurrently on a new directory would each found a cluster. It is taken after joining so that a rejected node
@@ -145,12 +145,12 @@ public sealed partial class ClusterNode : IAsyncDisposable
     }
 
     private static Task<(ClusterAuthority Authority, X509Certificate2 Certificate)> JoinAsync(
-        Uri node, string? tokenText, JoinSecret? secret, string nonce, TimeProvider time, CancellationToken cancellationToken)
+        Uri node, string? tokenText, JoinSecret? secret, string nonce, TimeProvider time, ILogger log, CancellationToken cancellationToken)
     {
         if (tokenText is null)
         {
             return secret is not null
-                ? new Joiner(node, token: null, secret, time) { Nonce = nonce }.JoinAsync(cancellationToken)
+                ? new Joiner(node, token: null, secret, time) { Nonce = nonce, OnWaiting = reason => LogWaiting(log, reason) }.JoinAsync(cancellationToken)
                 : throw new ClusterException($"A join token (--cluster-token) is required to join {node.Authority}. {JoinToken.Remedy}");
         }
 
@@ -165,4 +165,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
 
     [LoggerMessage(1, LogLevel.Information, "Cluster node {Id} is listening on {Address}")]
     private static partial void LogStarted(ILogger logger, NodeId id, string address);
+
+    [LoggerMessage(20, LogLevel.Warning, "{Reason} Waiting up to 2 minutes for that node to start.")]
+    private static partial void LogWaiting(ILogger logger, string reason);
 }

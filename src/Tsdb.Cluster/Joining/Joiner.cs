@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
@@ -19,9 +20,14 @@ internal sealed class Joiner(Uri node, JoinToken? token, JoinSecret? secret, Tim
     private const int MaxConnectAttempts = 4;
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(60); // long, because a token that was sent cannot be sent again
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Identifies the attempts of one node; empty if it makes only one.</summary>
     public string Nonce { get; init; } = "";
+
+    /// <summary>Called once with the reason, if it has to wait for the node to start.</summary>
+    public Action<string> OnWaiting { get; init; } = _ => { };
 
     /// <summary>Requests a certificate.</summary>
     /// <returns>The cluster's CA, and the node certificate with its private key.</returns>
@@ -62,8 +68,7 @@ internal sealed class Joiner(Uri node, JoinToken? token, JoinSecret? secret, Tim
     // The credential is sent only after the peer has presented the CA that it vouches for, and a certificate signed by it.
     private async Task<X509Certificate2> FindAuthorityAsync(CancellationToken cancellationToken)
     {
-        ShowAuthorityReply reply = await CallAsync(
-            _ => true, (client, options) => client.ShowAuthorityAsync(new ShowAuthorityRequest(), options), cancellationToken).ConfigureAwait(false);
+        ShowAuthorityReply reply = await ReachAsync(cancellationToken).ConfigureAwait(false);
         var authority = X509Certificate2.CreateFromPem(reply.Certificate);
         if (token is null)
         {
@@ -73,6 +78,30 @@ internal sealed class Joiner(Uri node, JoinToken? token, JoinSecret? secret, Tim
 
         return token.IsFor(authority) ? authority : throw new ClusterException(
             $"The join token is for a different cluster than that of {node.Authority}. {JoinToken.Remedy}");
+    }
+
+    // Nodes that share a secret may start together. A token shows that its node has run already, so there a failure is more likely a wrong address.
+    private async Task<ShowAuthorityReply> ReachAsync(CancellationToken cancellationToken)
+    {
+        long started = time.GetTimestamp();
+        for (bool isFirst = true; ; isFirst = false)
+        {
+            try
+            {
+                return await CallAsync(_ => true, (client, options) => client.ShowAuthorityAsync(new ShowAuthorityRequest(), options), cancellationToken)
+                    .ConfigureAwait(false);
+            }
+            catch (RpcException failure) when (token is null && time.GetElapsedTime(started) < StartTimeout
+                && failure.Status.DebugException?.GetBaseException() is SocketException or TimeoutException)
+            {
+                if (isFirst)
+                {
+                    OnWaiting(CallFailure.Describe(node, failure));
+                }
+
+                await Task.Delay(RetryDelay, time, cancellationToken).ConfigureAwait(false);
+            }
+        }
     }
 
     private async Task<TReply> CallAsync<TReply>(

@@ -154,7 +154,8 @@ internal sealed partial class NodeRuntime(
                 },
                 files,
                 time,
-                logging);
+                logging,
+                lifetime.ApplicationStopping);
         }
         catch (IOException error)
         {

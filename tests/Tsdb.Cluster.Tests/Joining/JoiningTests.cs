@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Security;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
 
 namespace Tsdb.Cluster.Tests.Joining;
 
@@ -63,6 +64,20 @@ public sealed class JoiningTests
         Assert.That(_first.Identity.Authenticate(fourth.Identity.Certificate), Is.EqualTo(fourth.Identity.Id));
         Assert.That(await RejectionAsync(second.Listener.Address, token: null, "other"), Does.Contain("has a different join secret"));
         Assert.That(await RejectionAsync(_first.Listener.Address, token: null, "shared"), Does.Contain("has no join secret"));
+    }
+
+    [Test]
+    public async Task Secret_JoinerStartsFirst_WaitsForTheNode()
+    {
+        var address = new Uri($"https://127.0.0.1:{PeerProcess.FreePort()}");
+        var waiting = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var joiner = new Joiner(address, token: null, new JoinSecret("shared"), TimeProvider.System) { OnWaiting = waiting.SetResult };
+        Task<(ClusterAuthority Authority, X509Certificate2 Certificate)> joining = joiner.JoinAsync(CancellationToken.None);
+        Assert.That(await waiting.Task.WaitAsync(Eventually.MaxWait), Does.Contain(address.Authority));
+
+        ClusterNode late = await _fixture.StartAsync("late", port: address.Port, secret: "shared");
+
+        Assert.That(late.Identity.Authenticate((await joining).Certificate), Is.Not.Null);
     }
 
     [Test]
