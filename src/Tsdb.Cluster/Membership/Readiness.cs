@@ -71,7 +71,8 @@ internal sealed partial class Readiness(MemberContext member, Registration regis
 
         return _lacksQuorum ? NoQuorum
             : !registration.IsRegistered || member.SelfIn(map) is null ? $"This node is joining its cluster. {member.Leader.LastFailure}".TrimEnd()
-            : member.IsForming ? $"The new cluster waits until {member.Options.InitialNodes} nodes have joined (--cluster-initial-nodes)."
+            : member.IsForming ? $"The new cluster waits until {member.Options.InitialNodes} nodes have joined (--cluster-initial-nodes). "
+                + "To join another cluster instead, start this node with an empty data directory."
             : member.SelfIn(map)!.Role != MemberRole.Data && !map.IsSharded && !HasLease() ? "This node cannot reach the primary."
             : null;
     }

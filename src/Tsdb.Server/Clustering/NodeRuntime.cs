@@ -172,7 +172,8 @@ internal sealed partial class NodeRuntime(
         try
         {
             Configuration.ClusterOptions cluster = options.Cluster;
-            new StartupFile(cluster.Listen!, cluster.Zone, cluster.IsWitness, cluster.MinCopies, cluster.Advertise).Write(files, options.DataDirectory);
+            new StartupFile(cluster.Listen!, cluster.Zone, cluster.IsWitness, cluster.MinCopies, cluster.Advertise, cluster.InitialNodes)
+                .Write(files, options.DataDirectory);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -18,7 +18,8 @@ namespace Tsdb.Server.Clustering;
 /// <param name="IsWitness">True for a witness.</param>
 /// <param name="MinCopies">The minimum number of in-sync replicas; null for the default.</param>
 /// <param name="Advertise">Its advertise address; null for none.</param>
-internal sealed record StartupFile(IPEndPoint Listen, string Zone, bool IsWitness, int? MinCopies, DnsEndPoint? Advertise = null)
+/// <param name="InitialNodes">How many nodes must have joined its cluster before it serves.</param>
+internal sealed record StartupFile(IPEndPoint Listen, string Zone, bool IsWitness, int? MinCopies, DnsEndPoint? Advertise = null, int InitialNodes = 1)
 {
     private const int Version = 1;
 
@@ -41,7 +42,8 @@ internal sealed record StartupFile(IPEndPoint Listen, string Zone, bool IsWitnes
                     root.GetProperty("minCopies").GetInt32() is > 0 and int minCopies ? minCopies : null,
                     root.TryGetProperty("advertise", out JsonElement text) && ClusterOptions.TryParseAdvertise($"{text}", out DnsEndPoint? address)
                         ? address
-                        : null));
+                        : null,
+                    root.TryGetProperty("initialNodes", out JsonElement nodes) ? nodes.GetInt32() : 1));
     }
 
     /// <summary>Writes the file atomically, unless it is up to date.</summary>
@@ -57,6 +59,11 @@ internal sealed record StartupFile(IPEndPoint Listen, string Zone, bool IsWitnes
             if (Advertise is not null)
             {
                 json.WriteString("advertise", Advertise.Port == 0 ? Advertise.Host : $"{Advertise.Host}:{Advertise.Port}");
+            }
+
+            if (InitialNodes > 1)
+            {
+                json.WriteNumber("initialNodes", InitialNodes);
             }
         });
         string path = PathIn(dataDirectory);

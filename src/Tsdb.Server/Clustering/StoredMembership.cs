@@ -98,6 +98,7 @@ internal static class StoredMembership
             Zone = flags.Zone.Length > 0 ? flags.Zone : stored.Zone,
             IsWitness = flags.IsMember ? flags.IsWitness : stored.IsWitness,
             MinCopies = flags.MinCopies ?? stored.MinCopies,
+            InitialNodes = flags.IsFirst ? flags.InitialNodes : Math.Max(flags.InitialNodes, stored.InitialNodes),
         };
     }
 

@@ -19,7 +19,7 @@ internal sealed record ClusterOptions(IPEndPoint? Listen, Uri? Follow, string? T
     public DnsEndPoint? Advertise { get; init; }
 
     /// <summary>How many nodes must have joined a new cluster before it serves.</summary>
-    public int InitialNodes { get; private init; } = 1;
+    public int InitialNodes { get; init; } = 1;
 
     /// <summary>True to bootstrap a new cluster with automatic failover.</summary>
     public bool IsFirst { get; private init; }

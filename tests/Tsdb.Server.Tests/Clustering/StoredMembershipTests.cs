@@ -179,6 +179,17 @@ public sealed class StoredMembershipTests : IDisposable
         Assert.That(Start().Listen, Is.Null);
     }
 
+    [Test]
+    public void WaitingFounder_RestartedWithOtherFlags_KeepsWaitingUnlessFoundedAgain()
+    {
+        Store(("member", "1\n"));
+        new StartupFile(Stored, "", IsWitness: false, MinCopies: null, InitialNodes: 2).Write(PhysicalFileSystem.Instance, _data.Path);
+
+        Assert.That(Start().InitialNodes, Is.EqualTo(2));
+        Assert.That(Start(("Cluster:Join", "second:9202")).InitialNodes, Is.EqualTo(2));
+        Assert.That(Start(("Cluster:Init", "true")).InitialNodes, Is.EqualTo(1));
+    }
+
     private void Store(params (string Name, string Text)[] files) =>
         Array.ForEach(files, file => File.WriteAllText(Path.Combine(_data["cluster"], file.Name), file.Text));
 
