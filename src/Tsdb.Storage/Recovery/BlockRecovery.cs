@@ -80,7 +80,7 @@ internal static class BlockRecovery
     // its samples are still in the WAL or in its compaction inputs, but unexplained data is never deleted automatically.
     private static void CleanUp(DataDirectory directory, IReadOnlyCollection<BlockId> listed, BlockFiles blockFiles, ILogger log)
     {
-        string[] present = [.. blockFiles.Files.List(directory.Blocks).Where(BlockNames.IsBlock)];
+        string[] present = [.. blockFiles.Files.List(directory.Blocks).Where(name => BlockNames.IsBlockIn(blockFiles.Files, directory.Blocks, name))];
         HashSet<string> kept = [.. listed.Select(id => id.ToString())];
         foreach (string name in present.Where(name => name.StartsWith(BlockNames.TemporaryPrefix, StringComparison.Ordinal)))
         {

@@ -12,7 +12,7 @@ internal static class OwnEntries
     public static string[] Of(IFileSystem files, DataDirectory directory) =>
     [
         .. files.ListOrEmpty(directory.Path).Where(IsStateFile),
-        .. Within(files, directory.Blocks, BlockNames.IsBlock),
+        .. Within(files, directory.Blocks, name => BlockNames.IsBlockIn(files, directory.Blocks, name)),
         .. Within(files, directory.Wal, DataDirectory.IsWalShard),
         .. Within(files, directory.Quarantine, IsQuarantined),
     ];

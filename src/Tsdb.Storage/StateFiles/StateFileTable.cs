@@ -106,9 +106,9 @@ internal static class StateFileTable
         new("TIER_CACHE", LossPolicy.Ignore) { IsNodeLocal = true },
         new(BootstrapSecret.FileName, LossPolicy.Ignore),
         new("RESTORE", LossPolicy.Ignore),
-        new("BACKED_UP-*", LossPolicy.Ignore),
+        new("BACKED_UP-*T*Z-*", LossPolicy.Ignore),
         new(Lineage.Name, LossPolicy.Ignore),
-        new("CLOCK-*", LossPolicy.Ignore),
+        new("CLOCK-*T*Z", LossPolicy.Ignore),
         new("*.reserve", LossPolicy.Ignore),
         new("*.tmp", LossPolicy.Ignore) { IsNodeLocal = true }, // the server may be writing one during a resync
         new("*" + CheckFile.Extension, LossPolicy.Ignore),

@@ -1,6 +1,8 @@
 using Tsdb.Model.Labels;
+using Tsdb.Storage.Files;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Manifests;
+using Tsdb.Storage.StateFiles;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Engine;
@@ -24,5 +26,21 @@ public sealed class ChangedMachineTests
 
         Assert.That(Manifest.Read(disk, "/data").ShardCount, Is.EqualTo(isNode ? 2 : 4));
         Assert.That(foreign.Where(disk.DirectoryExists), Is.EqualTo(foreign));
+    }
+
+    [TestCase("CLOCK-skew", "a")]
+    [TestCase("BACKED_UP-notes", "a")]
+    [TestCase("blocks/01JD8Z7C00ABCDEFGHJKMNPQR3", "chunks")]
+    public async Task ForeignEntry_WithASimilarName_IsNotTheDatabases(string name, string child)
+    {
+        var disk = new InMemoryFileSystem();
+        await (await EngineHarness.OpenAsync(disk)).DisposeAsync();
+        disk.CreateDirectory($"/data/{name}/{child}");
+
+        await (await EngineHarness.OpenAsync(disk)).DisposeAsync();
+        OwnEntries.Delete(disk, new DataDirectory("/data"));
+
+        Assert.That(disk.DirectoryExists($"/data/{name}/{child}"), Is.True);
+        Assert.That(disk.List("/data"), Has.Count.EqualTo(1));
     }
 }

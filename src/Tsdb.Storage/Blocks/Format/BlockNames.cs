@@ -1,3 +1,5 @@
+using Tsdb.Model.Files;
+
 namespace Tsdb.Storage.Blocks.Format;
 
 /// <summary>The names of a block's files and directory. Part of the file formats.</summary>
@@ -21,4 +23,8 @@ internal static class BlockNames
     /// <summary>Returns true for the name of a block directory, complete or not.</summary>
     public static bool IsBlock(string name) =>
         BlockId.TryParse(name.AsSpan(name.StartsWith(TemporaryPrefix, StringComparison.Ordinal) ? TemporaryPrefix.Length : 0), out _);
+
+    /// <summary>Likewise for an entry of a directory. A block of Prometheus has such a name too, but keeps its chunks in a subdirectory.</summary>
+    public static bool IsBlockIn(IFileSystem files, string directory, string name) =>
+        IsBlock(name) && !files.DirectoryExists(Path.Combine(directory, name, "chunks"));
 }
