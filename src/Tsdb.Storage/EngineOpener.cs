@@ -88,6 +88,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         LossTracker losses = Own(new LossTracker(files, directory, services.Time, _log));
         TombstoneStore tombstones = Own(OpenTombstones(files));
         ManifestKeeper manifest = Own(new ManifestKeeper(ManifestRecovery.Open(files, directory, _log, out ManifestRebuild? rebuild), tombstones));
+        SeparateVolumes.Require(files, directory, hasBlocks: manifest.State.Blocks.Count > 0);
         bool areLabels = Initialize(files, manifest);
         losses.Open();
         var deleted = new DeletedSamples(tombstones);

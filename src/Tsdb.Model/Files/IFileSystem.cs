@@ -49,6 +49,9 @@ public interface IFileSystem
     /// <summary>Returns a text that differs even for a clone of a directory's disk or machine, but also after a reboot; empty if it is unknown.</summary>
     internal string MountOf(string directory) => "";
 
+    /// <summary>Returns true if something is known to be mounted on a directory, also from the same device.</summary>
+    internal bool IsMountPoint(string directory) => false;
+
     /// <summary>Returns the space that this user can still take on a directory's disk, and the size of the disk; null if they are unknown.</summary>
     internal (long FreeBytes, long TotalBytes)? SpaceOf(string directory) => null;
 

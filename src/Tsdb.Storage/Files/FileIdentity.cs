@@ -75,6 +75,21 @@ internal static unsafe partial class FileIdentity
         }
     }
 
+    /// <summary>Returns true if a directory is the root of a mount. Only Linux tells, since 5.8.</summary>
+    public static bool IsMountPoint(string directory)
+    {
+        try
+        {
+            LinuxStatus status = default;
+            return OperatingSystem.IsLinux() && GetStatus(LinuxStatus.CurrentDirectory, directory, 0, 0, &status) == 0
+                && (status.Attributes & LinuxStatus.MountRoot) != 0;
+        }
+        catch (Exception missing) when (missing is DllNotFoundException or EntryPointNotFoundException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Returns the owner of a path relative to an open directory; null if it is unknown. Linux only.</summary>
     public static (uint User, uint Group, UnixFileMode Mode)? OwnerOf(int directory, string path)
     {
@@ -182,6 +197,10 @@ internal static unsafe partial class FileIdentity
         public const uint InodeWanted = 0x100; // STATX_INO
         public const uint BirthWanted = 0x800; // STATX_BTIME
         public const uint OwnerWanted = 0x1a; // STATX_MODE | STATX_UID | STATX_GID
+        public const ulong MountRoot = 0x2000; // STATX_ATTR_MOUNT_ROOT
+
+        [FieldOffset(8)]
+        public ulong Attributes;
 
         [FieldOffset(20)]
         public uint User;

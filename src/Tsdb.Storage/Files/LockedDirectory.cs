@@ -88,6 +88,9 @@ internal sealed class LockedDirectory(IFileSystem files, string directoryPath, I
     string IFileSystem.MountOf(string directory) => files.MountOf(directory);
 
     /// <inheritdoc/>
+    bool IFileSystem.IsMountPoint(string directory) => files.IsMountPoint(directory);
+
+    /// <inheritdoc/>
     public bool TryLink(string path, string newPath)
     {
         ThrowIfGone();

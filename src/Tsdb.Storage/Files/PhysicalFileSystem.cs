@@ -80,6 +80,9 @@ public sealed class PhysicalFileSystem : IFileSystem
     string IFileSystem.MountOf(string directory) => FileIdentity.MountOf(directory);
 
     /// <inheritdoc/>
+    bool IFileSystem.IsMountPoint(string directory) => FileIdentity.IsMountPoint(directory);
+
+    /// <inheritdoc/>
     (long FreeBytes, long TotalBytes)? IFileSystem.SpaceOf(string directory)
     {
         try

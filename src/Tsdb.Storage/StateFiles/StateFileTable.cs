@@ -103,6 +103,8 @@ internal static class StateFileTable
         new(ActiveQueryFile.Name, LossPolicy.Ignore, (bytes, path) => ActiveQueryFile.Check(bytes, path)),
         new(ReadsFile.Name, LossPolicy.Ignore, (bytes, path) => ReadsFile.Decode(bytes, path)) { IsNodeLocal = true },
         new("LOCK", LossPolicy.Ignore) { IsNodeLocal = true },
+        new("MOUNTED-wal", LossPolicy.Ignore) { IsNodeLocal = true },
+        new("MOUNTED-blocks", LossPolicy.Ignore) { IsNodeLocal = true },
         new("TIER_CACHE", LossPolicy.Ignore) { IsNodeLocal = true },
         new(BootstrapSecret.FileName, LossPolicy.Ignore),
         new("RESTORE", LossPolicy.Ignore),

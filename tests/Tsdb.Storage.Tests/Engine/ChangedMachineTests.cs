@@ -1,3 +1,4 @@
+using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Head.Shards;
@@ -26,6 +27,31 @@ public sealed class ChangedMachineTests
 
         Assert.That(Manifest.Read(disk, "/data").ShardCount, Is.EqualTo(isNode ? 2 : 4));
         Assert.That(foreign.Where(disk.DirectoryExists), Is.EqualTo(foreign));
+    }
+
+    [Test]
+    public async Task Open_VolumeIsNotMounted_FailsUntilItsDataIsBack([Values("wal", "blocks")] string name)
+    {
+        using var directory = new TemporaryDirectory();
+        string volume = directory[$"data/{name}"];
+        using (SmallDisk.TryMount(volume, mebibytes: 32) ?? throw new IgnoreException("Needs permission to mount a tmpfs."))
+        {
+            await using (EngineHarness harness = await OpenAsync())
+            {
+                await harness.WriteAsync((LabelSet.OfMetric("in_block"), 1, 1));
+                await harness.Engine.CompactAsync(CancellationToken.None);
+                await harness.WriteAsync((LabelSet.OfMetric("in_wal"), 1, 1));
+            }
+
+            TemporaryDirectory.Copy(volume, directory["copy"]);
+        }
+
+        Assert.That((await Assert.ThrowsAsync<DataFolderException>(OpenAsync))!.Message, Does.Contain("not mounted"));
+        TemporaryDirectory.Copy(directory["copy"], volume);
+        await using EngineHarness moved = await OpenAsync();
+        Assert.That(moved.ReadAll(), Has.Count.EqualTo(2));
+
+        Task<EngineHarness> OpenAsync() => EngineHarness.OpenAsync(PhysicalFileSystem.Instance, folder: directory["data"]);
     }
 
     [TestCase("CLOCK-skew", "a")]
