@@ -15,3 +15,4 @@ Counter<long> orders = meter.CreateCounter<long>("shop.orders");
 Histogram<double> wait = meter.CreateHistogram<double>("shop.wait", "s");
 orders.Add(3, new KeyValuePair<string, object?>("drink", "tea"));
 wait.Record(0.7);
+provider.Shutdown(); // disposal alone gives up on the last export after 5 s
