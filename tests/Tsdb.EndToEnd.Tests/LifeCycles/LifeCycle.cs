@@ -69,14 +69,15 @@ internal sealed class LifeCycle(PrivateNetwork network, Random random, int hostC
     {
         if (hostCount == 3)
         {
-            await RunToolAsync("backup", AnyHost.Data, _backups["a"]);
+            await RunToolAsync("backup", AnyHost.Data, _backups["a"], "--source", "a");
             return;
         }
 
         string snapshots = await AnyHost.Server.SendAsync("POST /api/v1/admin/cluster/snapshot");
         foreach (JsonElement group in ShardedCluster.DataOf(snapshots).GetProperty("groups").EnumerateArray())
         {
-            await RunToolAsync("backup", group.GetProperty("path").GetString()!, _backups[group.GetProperty("group").GetString()!]);
+            string name = group.GetProperty("group").GetString()!;
+            await RunToolAsync("backup", group.GetProperty("path").GetString()!, _backups[name], "--source", name);
         }
     }
 
