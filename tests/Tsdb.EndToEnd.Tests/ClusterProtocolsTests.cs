@@ -49,7 +49,7 @@ public sealed class ClusterProtocolsTests
         await AssertOnAllAsync("count(m_pushed)", 1);
         await WaitOnAllAsync("/api/v1/export?match[]=m_lines", "\"values\":[1]");
         await WaitOnAllAsync("/api/v1/query_exemplars?query=m_text_total&start=1699999999&end=1700000001", "\"trace_id\":\"ab\"");
-        await WaitOnAllAsync("/query?db=b&q=SHOW%20MEASUREMENTS", "\"m_v2\"");
+        await WaitOnAllAsync("/query?db=b&q=SHOW%20FIELD%20KEYS%20FROM%20m", "\"v2\"");
 
         await SendAsync(2, HttpMethod.Delete, "/metrics/job/push", "", "text/plain");
         await SendAsync(

@@ -81,6 +81,7 @@ public sealed class FullDiskTests
     }
 
     [Test]
+    [Category(DrawnMachines.Off)] // it replaces blocks/, which must not be a mount point
     public async Task Write_FlushesFail_Returns503WhenMemoryIsFullAndThenRecovers()
     {
         string data = _directory["data"];

@@ -29,11 +29,11 @@ internal sealed class TestMachine : IDisposable
 
     /// <summary>Draws a machine, and prepares its data directory.</summary>
     /// <param name="dataDirectory">The data directory.</param>
-    /// <param name="home">A directory that contains it, and that the service's user gets to own.</param>
+    /// <param name="homes">The directories that the service's user gets to own. One contains the data directory.</param>
     /// <param name="random">Draws the machine.</param>
     /// <param name="isUnprivileged">True to run the service as the user nobody, if that is possible.</param>
     /// <param name="moreFiles">Further files of the operator, relative to the data directory.</param>
-    public TestMachine(string dataDirectory, string home, Random random, bool isUnprivileged, params string[] moreFiles)
+    public TestMachine(string dataDirectory, string[] homes, Random random, bool isUnprivileged, params string[] moreFiles)
     {
         _data = Directory.CreateDirectory(dataDirectory).FullName;
         _firstCpus = random.Next(MaxCpus);
@@ -50,8 +50,8 @@ internal sealed class TestMachine : IDisposable
         Array.ForEach(_foreign, Plant);
         if (_isUnprivileged)
         {
-            // Also fails if another server in that directory deletes a file meanwhile.
-            _ = TryRun("find", home, "-name", "lost+found", "-prune", "-o", "-user", "0", "-exec", "chown", "-h", $"{Nobody}:{Nobody}", "{}", "+");
+            // Also fails if another server there deletes a file meanwhile.
+            _ = TryRun(["find", .. homes, "-name", "lost+found", "-prune", "-o", "-user", "0", "-exec", "chown", "-h", $"{Nobody}:{Nobody}", "{}", "+"]);
         }
 
         foreach (string file in _foreign.Where(file => _isUnprivileged && file.Contains("lost+found", StringComparison.Ordinal)))

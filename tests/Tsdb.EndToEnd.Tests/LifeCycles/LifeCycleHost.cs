@@ -20,7 +20,7 @@ internal sealed class LifeCycleHost : IAsyncDisposable
     {
         (Number, Group) = (number, group);
         _volume = random.GetItems<string?>([null, "", "wal", "blocks"], 1)[0] is { } name ? SmallDisk.TryMount(Path.Combine(Data, name), 4096) : null;
-        _machine = new TestMachine(Data, _home.Path, random, isUnprivileged: random.Next(4) > 0, ForeignFiles) { HostName = NameOf(number) };
+        _machine = new TestMachine(Data, [_home.Path], random, isUnprivileged: random.Next(4) > 0, ForeignFiles) { HostName = NameOf(number) };
         File.WriteAllLines(
             _home["hosts"], ["127.0.0.1 localhost", .. Enumerable.Range(1, hostCount).Select(i => $"{PrivateNetwork.AddressOf(i)} {NameOf(i)}")]);
         _enter = [.. network.CommandOf(number), "unshare", "--mount", "sh", "-c", """mount --bind "$0" /etc/hosts && exec "$@" """, _home["hosts"]];

@@ -22,7 +22,7 @@ public sealed partial class ServerProcess : IAsyncDisposable
         string[] machine = [];
         if (dataDirectory is not null && environment?.ProgramDirectory is null) // earlier releases do not run on every machine
         {
-            (machine, _machine) = PrepareMachine(dataDirectory);
+            (machine, _machine) = PrepareMachine(dataDirectory, [.. environment?.Command ?? [], .. arguments]);
         }
 
         string directory = environment?.ProgramDirectory ?? ServerDirectory;
@@ -42,8 +42,8 @@ public sealed partial class ServerProcess : IAsyncDisposable
         _process.BeginErrorReadLine();
     }
 
-    /// <summary>Called with the data directory before each start. Returns a command prefix, and what to dispose when the server has exited.</summary>
-    public static Func<string, (string[] Command, IDisposable? Machine)> PrepareMachine { get; set; } = _ => ([], null);
+    /// <summary>Called with the data directory and all arguments. Returns a command prefix, and what to dispose when the server has exited.</summary>
+    public static Func<string, string[], (string[] Command, IDisposable? Machine)> PrepareMachine { get; set; } = (_, _) => ([], null);
 
     /// <summary>An HTTP client for the server; set once the server is ready.</summary>
     public HttpClient Client { get; private set; } = null!;
