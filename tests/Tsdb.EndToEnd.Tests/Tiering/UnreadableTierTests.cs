@@ -36,7 +36,7 @@ public sealed class UnreadableTierTests
             JsonElement node = status.GetProperty("nodes")[0];
             Assert.That((node.GetProperty("isInSync").GetBoolean(), node.GetProperty("copiesInSync").GetInt32() > 0), Is.EqualTo((isReadable, isReadable)));
             Assert.That($"{status.GetProperty("missing")}", isReadable ? Does.Not.Contain("tiered") : Does.Contain("chunks.0"));
-            Assert.That(await server.MetricAsync("tier_unreadable"), Is.EqualTo(isReadable ? 0 : 1));
+            Assert.That(await ShardedCluster.MetricAsync(server, "tier_unreadable"), Is.EqualTo(isReadable ? 0 : 1));
         }
     }
 }
