@@ -69,7 +69,8 @@ internal sealed class LifeCycle(PrivateNetwork network, Random random, int hostC
     {
         if (hostCount == 3)
         {
-            await RunToolAsync("backup", AnyHost.Data, _backups["a"], "--source", "a");
+            LifeCycleHost host = AnyHost;
+            await host.RunToolAsync("backup", host.Data, _backups["a"], "--source", "a");
             return;
         }
 
@@ -77,7 +78,7 @@ internal sealed class LifeCycle(PrivateNetwork network, Random random, int hostC
         foreach (JsonElement group in ShardedCluster.DataOf(snapshots).GetProperty("groups").EnumerateArray())
         {
             string name = group.GetProperty("group").GetString()!;
-            await RunToolAsync("backup", group.GetProperty("path").GetString()!, _backups[name], "--source", name);
+            await _hosts[0].RunToolAsync("backup", group.GetProperty("path").GetString()!, _backups[name], "--source", name);
         }
     }
 
@@ -106,7 +107,7 @@ internal sealed class LifeCycle(PrivateNetwork network, Random random, int hostC
         AddHosts();
         foreach (LifeCycleHost host in _hosts.DistinctBy(host => host.Group))
         {
-            await RunToolAsync("restore", _backups[host.Group], host.Data);
+            await host.RunToolAsync("restore", _backups[host.Group], host.Data);
         }
 
         await StartInAnyOrderAsync();
@@ -167,7 +168,4 @@ internal sealed class LifeCycle(PrivateNetwork network, Random random, int hostC
         }));
         await CheckAsync();
     }
-
-    private Task<string> RunToolAsync(params string[] arguments) =>
-        DotnetCommand.RunAsync(_backups.Path, [RepositoryPaths.ProgramOf("tools/Tsdb.Tool", "tsdb.dll"), .. arguments]);
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 
@@ -46,7 +47,18 @@ internal sealed class LifeCycleHost : IAsyncDisposable
     {
         File.Delete(_home["socket"]); // a killed server leaves it behind
         string[] command = [.. _enter, .. _machine.CommandOf(_starts++), "env", "TSDB__Cluster__JoinSecret=a-secret-that-all-hosts-of-a-life-cycle-share"];
-        _server = await ServerProcess.StartAsync(new ServerEnvironment(command, _home["socket"]), Data, [.. Flags, "--cluster-group", Group]);
+        _server = await ServerProcess.StartAsync(
+            new ServerEnvironment(command, _home["socket"]), Data, [.. Flags, "--listen", "http://127.0.0.1:9201", "--cluster-group", Group]);
+    }
+
+    /// <summary>Runs <c>tsdb</c> as root, which must succeed.</summary>
+    public async Task RunToolAsync(params string[] arguments)
+    {
+        string[] command = [.. _enter[1..], "dotnet", RepositoryPaths.ProgramOf("tools/Tsdb.Tool", "tsdb.dll"), .. arguments];
+        using Process tool = Process.Start(new ProcessStartInfo(_enter[0], command) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+        string[] output = await Task.WhenAll(tool.StandardOutput.ReadToEndAsync(), tool.StandardError.ReadToEndAsync());
+        await tool.WaitForExitAsync();
+        Assert.That(tool.ExitCode, Is.Zero, $"tsdb {string.Join(' ', arguments)}: {string.Concat(output)}");
     }
 
     /// <summary>Stops the server, if it runs, with SIGKILL or SIGTERM.</summary>
