@@ -240,7 +240,11 @@ internal sealed class Voter : IVoter
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        await (_relay?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
+        if (_relay is not null)
+        {
+            await _relay.DisposeAsync().ConfigureAwait(false);
+        }
+
         await _cluster.StopAsync(CancellationToken.None).ConfigureAwait(false);
         await _cluster.DisposeAsync().ConfigureAwait(false);
         await _log.DisposeAsync().ConfigureAwait(false);

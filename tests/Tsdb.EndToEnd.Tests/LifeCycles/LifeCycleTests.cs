@@ -10,7 +10,6 @@ public sealed class LifeCycleTests
     private static IEnumerable<int> Seeds => Enumerable.Range(TestSize.Seed, TestSize.Of(quick: 1, full: 30, "TSDB_LIFE_CYCLES"));
 
     [TestCaseSource(nameof(Seeds))]
-    [Parallelizable]
     public async Task FormResizeReplaceAndRestore_LoseNoSampleAndNoForeignFile(int seed)
     {
         LongForm.Require();
