@@ -81,7 +81,8 @@ public sealed partial class ClusterNode : IAsyncDisposable
         ILogger log = logging.CreateLogger<NodeIdentity>();
         var pending = new PendingJoin(files, options.DataDirectory);
         (ClusterAuthority Authority, X509Certificate2 Certificate)? joined = !NodeIdentity.ExistsIn(folder) && (options.Join ?? options.Follow) is { } node
-            ? await pending.RunAsync(node, nonce => JoinAsync(node, options.Token, SecretOf(options), nonce, time, log, cancellationToken)).ConfigureAwait(false)
+            ? await pending.RunAsync(node, nonce => JoinAsync(node, options.Token, SecretOf(options), nonce, time, log, cancellationToken))
+                .ConfigureAwait(false)
             : null;
 
         // Without the lock, two servers started concurrently on a new directory would each found a cluster. It is taken after joining so that a rejected node
