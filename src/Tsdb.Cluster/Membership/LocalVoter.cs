@@ -10,7 +10,7 @@ namespace Tsdb.Cluster.Membership;
 /// <summary>Starts and stops this member's Raft voter, and keeps its log and its stored map in one generation. Safe for concurrent use.</summary>
 /// <param name="member">This member.</param>
 /// <param name="maps">The stored maps.</param>
-/// <param name="fence">Is told when a Raft peer connects.</param>
+/// <param name="fence">Notified when a Raft peer connects.</param>
 /// <param name="files">The file system.</param>
 /// <param name="logging">The logger factory.</param>
 internal sealed class LocalVoter(MemberContext member, StoredMaps maps, FounderFence fence, IFileSystem files, ILoggerFactory logging) : IAsyncDisposable

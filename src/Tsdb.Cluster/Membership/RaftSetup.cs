@@ -15,7 +15,7 @@ internal static class RaftSetup
     /// <param name="node">This node, which has started.</param>
     /// <param name="folder">The directory of the Raft log.</param>
     /// <param name="isFounder">True for the founding member.</param>
-    /// <param name="fence">Is told when a Raft peer of any cluster connects, before either side is authenticated.</param>
+    /// <param name="fence">Notified when a Raft peer of any cluster connects, before either side is authenticated.</param>
     /// <param name="logging">The logger factory.</param>
     public static VoterOptions CreateOptions(ClusterNode node, string folder, bool isFounder, FounderFence fence, ILoggerFactory logging)
     {

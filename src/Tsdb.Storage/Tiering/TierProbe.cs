@@ -25,7 +25,7 @@ internal sealed class TierProbe(StorageTier tier, BlockSet samples)
     /// <summary>Makes the next step check all blocks.</summary>
     public void Suspect() => Volatile.Write(ref _isSuspect, true);
 
-    /// <summary>Reads from one object: the one that failed last, or else the next. A single server, which nobody counts as a copy, skips the latter.</summary>
+    /// <summary>Reads from one object: the one that failed last, or else the next. A single server, which is not a replica, skips the latter.</summary>
     /// <inheritdoc cref="CheckAllAsync" path="/exception"/>
     public async Task StepAsync(CancellationToken cancellationToken)
     {
