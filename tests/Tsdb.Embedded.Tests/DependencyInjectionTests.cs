@@ -9,6 +9,7 @@ using Tsdb.Model.Files;
 using Tsdb.Model.Labels;
 using Tsdb.Query.Results;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
 
 namespace Tsdb.Embedded.Tests;
 
@@ -101,10 +102,11 @@ public sealed class DependencyInjectionTests
         using IHost host = Builder(disk).Build();
         var health = host.Services.GetRequiredService<HealthCheckService>();
         await host.StartAsync();
-        host.Services.GetRequiredService<TimeSeriesDatabase>().Write(LabelSet.OfMetric("m"), 1, 1);
         disk.Fail(FileCall.Sync);
-        HealthReport report = await health.CheckHealthAsync();
-        Assert.That(report.Status, Is.EqualTo(HealthStatus.Unhealthy));
+        host.Services.GetRequiredService<TimeSeriesDatabase>().Write(LabelSet.OfMetric("m"), 1, 1);
+        HealthReport report = null!;
+        await Eventually.HoldsAsync( // a check whose sync takes over 0.5 s returns the previous result
+            async () => (report = await health.CheckHealthAsync()).Status == HealthStatus.Unhealthy, Eventually.MaxWait, () => $"{report.Status}");
         Assert.That(report.Entries["tsdb"].Description, Does.Contain("restart"));
         await host.StopAsync();
     }
