@@ -4,7 +4,7 @@ namespace Tsdb.Differential.Tests.InfluxQL;
 /// <param name="Text">The line, with its time in seconds, or the statement.</param>
 /// <param name="WritePolicy">The parameter <c>rp</c> of a write; null for a statement.</param>
 /// <param name="Deletes">Returns true for the measurement, host and time of the points that a deletion names.</param>
-/// <param name="NamedPolicy">The policy that the statement drops, or whose duration it changes.</param>
+/// <param name="NamedPolicy">The policy that the statement drops, or gives a finite duration. CREATE does so for one that only writes have named.</param>
 internal sealed record HistoryStep(string Text, string? WritePolicy = null, Func<string, string, long, bool>? Deletes = null, string? NamedPolicy = null);
 
 /// <summary>Generates the changes and queries of one database: writes with changing types, policy statements, copies and deletions.</summary>
@@ -72,11 +72,18 @@ internal sealed class RandomHistory(int seed, string duration)
     {
         (string policy, string length) = (Pick("p", "q", "p", "q", "autogen"), Pick("INF", duration));
         _policies.Add(policy);
+        string? limited = length == duration ? policy : null;
+        HistoryStep[] databases =
+        [
+            new($"CREATE DATABASE {Database}"),
+            new($"CREATE DATABASE {Database} WITH DURATION {duration}", NamedPolicy: "autogen"),
+            new($"CREATE DATABASE {Database} WITH DURATION {duration} NAME {policy}", NamedPolicy: policy),
+        ];
         return _random.Next(10) switch
         {
-            < 5 => new($"CREATE RETENTION POLICY {policy} ON {Database} DURATION {length} REPLICATION 1{Pick("", " DEFAULT")}"),
-            5 => new($"CREATE DATABASE {Database}{Pick("", $" WITH DURATION {duration}", $" WITH DURATION {duration} NAME {policy}")}"),
-            6 => new($"ALTER RETENTION POLICY {policy} ON {Database} DURATION {length}", NamedPolicy: policy),
+            < 5 => new($"CREATE RETENTION POLICY {policy} ON {Database} DURATION {length} REPLICATION 1{Pick("", " DEFAULT")}", NamedPolicy: limited),
+            5 => databases[_random.Next(databases.Length)],
+            6 => new($"ALTER RETENTION POLICY {policy} ON {Database} DURATION {length}", NamedPolicy: limited),
             < 9 => new($"ALTER RETENTION POLICY {policy} ON {Database} DEFAULT"),
             _ => new($"DROP RETENTION POLICY {policy} ON {Database}", NamedPolicy: policy),
         };
