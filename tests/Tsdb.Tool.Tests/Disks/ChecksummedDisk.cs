@@ -34,10 +34,12 @@ internal sealed class ChecksummedDisk(string image, string mountPoint) : IDispos
         return _isMounted;
     }
 
-    public void Unmount() => _isMounted = !Run("umount", mountPoint);
+    // A mount namespace that another test has created meanwhile keeps the file system mounted, so umount alone may write nothing.
+    public void Unmount() => _isMounted = !(Run("sync", "--file-system", mountPoint) && Run("umount", mountPoint));
 
     /// <summary>Copies the image of another disk, which must not be mounted.</summary>
-    public bool TryCopy(string other) => Run("cp", "--sparse=always", other, image);
+    /// <remarks>The copy is a new file with its own UUID. Otherwise it could be taken for a file system that is still mounted elsewhere.</remarks>
+    public bool TryCopy(string other) => Run("cp", "--sparse=always", "--remove-destination", other, image) && Run("btrfstune", "-m", image);
 
     /// <summary>Makes the page with the given content unreadable. The disk must not be mounted.</summary>
     public void CorruptPage(ReadOnlySpan<byte> page)
