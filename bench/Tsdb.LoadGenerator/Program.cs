@@ -13,6 +13,7 @@ var root = new RootCommand("Prepare request bodies, send them to any server with
     AskVerb.Create(),
     FirstVerb.Create(),
     DashboardVerb.Create(),
+    CrowdVerb.Create(),
     CompareVerb.Create(),
     RepeatVerb.Create(),
     WatchVerb.Create(),

@@ -7,7 +7,7 @@ make_irregular() {
     mkdir -p "$work/run" "$work/data"
     [[ ! -f $body_file ]] || return 0
     log "generating $body_file"
-    loadgen irregular --workload "$1" --scale "$scale" --out "$body_file.part" >&2 && mv "$body_file.part" "$body_file"
+    loadgen irregular --workload "$1" --scale "$scale" --out "$body_file.part" "${@:2}" >&2 && mv "$body_file.part" "$body_file"
 }
 
 measure_irregular() {

@@ -8,13 +8,13 @@ work=${TSDB_BENCH_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tsdb-bench}
 server_dir=${TSDB_BENCH_SERVER:-$work/server} loadgen_dir=${TSDB_BENCH_LOADGEN:-$work/loadgen} tool_dir=${TSDB_BENCH_TOOL:-$work/tool}
 
 scenarios="load strings small series remote-write otlp otlp-histograms json-lines json-short json-gauges json-gauges-short late churn queries first windows histograms long death"
-scenarios+=" influxql last ticks home events rows fleet fleet-large fleet-churn fleet-live fleet-ha fleet-pair refresh shards shards-series shards-fleet scrape scrape-large rules"
+scenarios+=" influxql last ticks home events rows month trickle fleet fleet-large fleet-churn fleet-live fleet-ha fleet-pair refresh shards shards-series shards-fleet scrape scrape-large rules"
 servers="ours vm prometheus influxdb"
 runs=3 fetch=0 port=9460 out=$work/results
 lines=10000 connections=4 hosts=1000 points=1080 seconds=20 settle_seconds=10
 series_hosts=100000 remote_points=120 otlp_points=360 json_points=50000 churn_hosts=10000 churn_turns=50 churn_points=5 churn_seconds=7 rounds=11 long_days=30 long_rounds=3
 fleet_hosts=200 fleet_scrapes=120 large_hosts=2000 large_scrapes=12 pod_scrapes=20 refresh_hosts=10 refresh_days=7 groups=4 shard_points=5000
-node_connections=16 scrape_targets=200 watch_seconds=60 rule_count=1000 warm_up_seconds=0 scale=1
+node_connections=16 scrape_targets=200 watch_seconds=60 rule_count=1000 warm_up_seconds=0 scale=1 idle_seconds=300
 
 usage() {
     cat <<TEXT
@@ -23,7 +23,7 @@ run.sh [--scenario A,B] [--servers ours,vm,prometheus,influxdb] [--runs N] [--ou
        [--json-points N] [--churn-hosts N] [--churn-turns N] [--churn-points N] [--churn-seconds N] [--rounds N] [--warm-up-seconds N]
        [--long-days N] [--long-rounds N] [--fleet-hosts N] [--fleet-scrapes N] [--large-hosts N] [--large-scrapes N] [--pod-scrapes N]
        [--refresh-hosts N] [--refresh-days N] [--groups N] [--shard-points N] [--node-connections N]
-       [--scrape-targets N] [--watch-seconds N] [--rule-count N] [--scale X]
+       [--scrape-targets N] [--watch-seconds N] [--rule-count N] [--scale X] [--idle-seconds N]
 Scenarios: $scenarios
 TEXT
 }
@@ -35,7 +35,7 @@ while (($#)); do
         --fetch) fetch=1 ;;
         --runs | --out | --port | --hosts | --points | --lines | --connections | --seconds | --settle-seconds | --series-hosts | --remote-points | --otlp-points | --json-points | --churn-hosts | --churn-turns | --churn-points | --churn-seconds | --rounds | --long-days | --long-rounds | \
             --fleet-hosts | --fleet-scrapes | --large-hosts | --large-scrapes | --pod-scrapes | --refresh-hosts | --refresh-days | --groups | --shard-points | --node-connections | \
-            --scrape-targets | --watch-seconds | --rule-count | --warm-up-seconds | --scale)
+            --scrape-targets | --watch-seconds | --rule-count | --warm-up-seconds | --scale | --idle-seconds)
             name=${1#--}
             printf -v "${name//-/_}" %s "$2"
             shift ;;
@@ -45,7 +45,7 @@ while (($#)); do
     shift
 done
 
-for file in lib.sh data.sh queries.sh first.sh long.sh last.sh irregular.sh rows.sh death.sh churn.sh json-lines.sh fleet.sh shards.sh scrape.sh servers/tsdbserver.sh servers/victoriametrics.sh servers/prometheus.sh servers/influxdb.sh; do
+for file in lib.sh data.sh queries.sh first.sh long.sh last.sh irregular.sh rows.sh everyday.sh death.sh churn.sh json-lines.sh fleet.sh shards.sh scrape.sh servers/tsdbserver.sh servers/victoriametrics.sh servers/prometheus.sh servers/influxdb.sh; do
     # shellcheck source=/dev/null
     source "$here/$file"
 done
@@ -176,7 +176,9 @@ main() {
                     fleet-ha:ours | fleet-pair:ours) measure_ha; continue ;;
                     ticks:ours | ticks:influxdb | home:ours | home:influxdb | events:ours | events:influxdb) measure_irregular; continue ;;
                     rows:ours | rows:influxdb) measure_rows; continue ;;
-                    scrape* | rules:* | fleet-ha:* | fleet-pair:* | ticks:* | home:* | events:* | rows:*) continue ;;
+                    month:ours | month:vm) measure_month; continue ;;
+                    trickle:ours | trickle:vm | trickle:influxdb) measure_trickle; continue ;;
+                    month:* | trickle:* | scrape* | rules:* | fleet-ha:* | fleet-pair:* | ticks:* | home:* | events:* | rows:*) continue ;;
                 esac
                 if [[ $scenario =~ ^(fleet|refresh) ]]; then
                     [[ ! $server =~ ^(ours|vm)$ ]] || measure_fleet

@@ -81,6 +81,18 @@ internal sealed class IrregularWorkloads(LineBatches lines, double scale, int se
         }
     }
 
+    /// <summary>The <see cref="PodHistory"/>: 10.8 M lines a month.</summary>
+    public void WriteMonth() => new PodHistory(seed).Write(lines, scale);
+
+    /// <summary>A minute of 20 devices that report every second, and leave the timestamp to the server.</summary>
+    public void WriteTrickle()
+    {
+        for (int i = 0; i < 20 * 60; i++)
+        {
+            lines.Add($"air,sensor=s{i % 20},floor=f{i % 4} celsius={_random.Next(190, 230) / 10.0},co2={_random.Next(600, 640)}i");
+        }
+    }
+
     // A Poisson process over the history, with distinct times.
     private IEnumerable<long> Arrivals(long periodNs, int perPeriod, long unitNs)
     {

@@ -4,7 +4,7 @@ using Tsdb.LoadGenerator.Irregular;
 
 namespace Tsdb.LoadGenerator.Verbs;
 
-/// <summary><c>loadgen irregular</c>: generates the line protocol bodies of trades, home sensors or request events.</summary>
+/// <summary><c>loadgen irregular</c>: generates the line protocol bodies of trades, sensors, request events or pods.</summary>
 internal static class IrregularVerb
 {
     private const double MaxScale = 50; // 250 years of home sensors
@@ -14,6 +14,8 @@ internal static class IrregularVerb
         ["ticks"] = workloads => workloads.WriteTicks(),
         ["home"] = workloads => workloads.WriteHome(),
         ["events"] = workloads => workloads.WriteEvents(),
+        ["month"] = workloads => workloads.WriteMonth(),
+        ["trickle"] = workloads => workloads.WriteTrickle(),
     };
 
     public static Command Create()
@@ -21,7 +23,7 @@ internal static class IrregularVerb
         var workload = new Option<string>("--workload") { Description = "The kind of data", Required = true };
         workload.AcceptOnlyFromAmong([.. Workloads.Keys]);
         var output = new Option<string>("--out") { Description = "File to write", Required = true };
-        var scale = new Option<string>("--scale") { Description = "Length of the history; 1 gives 2 to 3 M lines", DefaultValueFactory = _ => "1" };
+        var scale = new Option<string>("--scale") { Description = "Length of the history; 1 gives 2 to 11 M lines", DefaultValueFactory = _ => "1" };
         var seed = new Option<int>("--seed") { Description = "Seed of the data", DefaultValueFactory = _ => 1 };
         var perRequest = new Option<int>("--lines-per-request") { Description = "Lines per body", DefaultValueFactory = _ => 5000 };
         var command = new Command("irregular", "Generate data with irregular timestamps, as line protocol bodies.")
