@@ -24,7 +24,8 @@ internal sealed class RuleScheduler : IAsyncDisposable
     {
         _environment = environment;
         using AsyncFlowControl flow = ExecutionContext.SuppressFlow();
-        _poll = environment.Time.CreateTimer(BackgroundLoop.OnTick("rule_assignment", Poll, environment.Logger), null, PollInterval, PollInterval);
+        _poll = environment.Time.CreateTimer(
+            BackgroundLoop.OnTick("rule_assignment", Poll, environment.Logger), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Replaces all groups. An alert continues with whichever rule produces it.</summary>
@@ -50,6 +51,11 @@ internal sealed class RuleScheduler : IAsyncDisposable
                 }
 
                 runners.Add(runner);
+            }
+
+            if (_runners.Length == 0 || runners.Count == 0)
+            {
+                _poll.Change(runners.Count == 0 ? Timeout.InfiniteTimeSpan : PollInterval, PollInterval);
             }
 
             _runners = [.. runners];

@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
@@ -24,9 +25,14 @@ internal sealed partial class TenantAccounting(
 
     private readonly string _path = Path.Combine(options.DataDirectory, UsageFile.Name);
     private readonly Lazy<TenantMetrics> _metrics = new(() => new TenantMetrics(tenants)); // lazy, because their series take several megabytes
+    private readonly Channel<bool> _changes = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+    private readonly TaskCompletionSource _used = new(TaskCreationOptions.RunContinuationsAsynchronously); // once there are tenants, or data of one
     private byte[]? _saved; // null while there is no file
     private long _measured; // the time of the last measurement
     private TimeSpan _idleTime;
+
+    // Other servers poll, because their role changes without notice.
+    private bool IsStandalone => cluster is SingleNodeHost;
 
     /// <inheritdoc/>
     public override Task StartAsync(CancellationToken cancellationToken)
@@ -59,9 +65,18 @@ internal sealed partial class TenantAccounting(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         await host.WhenReady.WaitAsync(stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
-        await Task.WhenAll(
-            RepeatAsync(AccountAsync, Interval, stoppingToken), RepeatAsync(ReclaimAsync, Interval, stoppingToken),
-            RepeatAsync(ReconcileAsync, ReconcileInterval, stoppingToken));
+        if (IsStandalone && host.IsReady)
+        {
+            host.Database.Storage.Stored.Incarnations.Changed += () => _changes.Writer.TryWrite(true);
+        }
+
+        Task reconciling = RepeatAsync(ReconcileAsync, ReconcileInterval, stoppingToken);
+        if (IsStandalone)
+        {
+            await _used.Task.WaitAsync(stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await Task.WhenAll(RepeatAsync(AccountAsync, Interval, stoppingToken), RepeatAsync(ReclaimAsync, Interval, stoppingToken), reconciling);
     }
 
     private Task RepeatAsync(Func<CancellationToken, Task> work, TimeSpan interval, CancellationToken stop) =>
@@ -73,8 +88,19 @@ internal sealed partial class TenantAccounting(
         if (cluster.DecidesOnTenants)
         {
             host.Database.Storage.Stored.Incarnations.Record(adoptsNewer: !options.Cluster.IsMember);
-            await tenants.PurgeDeletedAsync(host.Database.Storage, tenant => LogPurging(log, tenant), stop);
+            await tenants.PurgeDeletedAsync(host.Database.Storage, OnPurge, stop);
         }
+
+        if (IsStandalone)
+        {
+            await _changes.Reader.ReadAsync(stop);
+        }
+    }
+
+    private void OnPurge(string tenant)
+    {
+        LogPurging(log, tenant);
+        _used.TrySetResult();
     }
 
     private Task ReclaimAsync(CancellationToken stop) => tenants.TakeDeleted() ? host.Database.ReclaimAsync(stop) : Task.CompletedTask;
@@ -94,7 +120,14 @@ internal sealed partial class TenantAccounting(
         }
     });
 
-    private void EnableMetrics(Registry changed) => _ = changed.Tenants.IsEmpty ? null : _metrics.Value;
+    private void EnableMetrics(Registry changed)
+    {
+        if (!changed.Tenants.IsEmpty)
+        {
+            _ = _metrics.Value;
+            _used.TrySetResult();
+        }
+    }
 
     private void Load()
     {

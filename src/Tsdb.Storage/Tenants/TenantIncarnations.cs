@@ -27,6 +27,9 @@ internal sealed class TenantIncarnations
         state.Observe(StateKind.Incarnation, _ => Compare());
     }
 
+    /// <summary>Raised, under the state's lock, when there may be something to <see cref="Record"/> or to purge.</summary>
+    public event Action? Changed;
+
     /// <summary>The tenants whose data here is that of a deleted one. The primary purges it.</summary>
     public IReadOnlyList<TenantId> Deleted => _deleted;
 
@@ -108,5 +111,6 @@ internal sealed class TenantIncarnations
         _deleted = [.. from held in others where held.Value < (_registered.GetValueOrDefault(held.Key)?.Incarnation ?? _deletions) select held.Key];
         _foreign = [.. others.Select(held => held.Key).Where(_registered.ContainsKey)];
         _isRecorded = false;
+        Changed?.Invoke();
     }
 }
