@@ -34,8 +34,8 @@ internal sealed record QueryDescription(string Text)
     /// <summary>True for a batch of queries, whose evaluation times out each one separately.</summary>
     public bool HasOwnTimeouts { get; init; }
 
-    /// <summary>True to throttle the query from its start.</summary>
-    public bool IsBackground { get; init; }
+    /// <summary>Its priority once it is long.</summary>
+    public QueryPriority Priority { get; init; } = QueryPriority.Normal;
 
     /// <summary>Describes a request that evaluates an expression.</summary>
     public static QueryDescription Of(HttpContext context, string expression, long startMs, long endMs, long stepMs) =>

@@ -17,7 +17,7 @@ namespace Tsdb.AspNetCore.Queries;
 /// query runs on a dedicated thread, or inline if it was fast last time. Safe for concurrent use.
 /// </summary>
 internal sealed class QueryGate(
-    QueryOptions options, ActiveQueries active, QueryRecorder recorder, TimeProvider time, ThreadClock? clock = null, IClusterView? cluster = null)
+    QueryOptions options, ActiveQueries active, QueryRecorder recorder, TimeProvider time, CpuClock clock, IClusterView? cluster = null)
     : IDisposable
 {
     private const string CanceledByAdmin = "The query was canceled by an administrator.";
@@ -29,8 +29,9 @@ internal sealed class QueryGate(
         $"(settings {QuerySettings.MaxConcurrency.Key} and {QuerySettings.QueueLength.Key}).");
 
     private readonly QuerySlots _partSlots = new(options.MaxConcurrency, queueLength: 0, rejection: "");
-    private readonly QueryThreads _threads = new(time, clock);
-    private readonly QuickQueries _quick = new();
+    private readonly QueryThreads _threads = new(clock);
+    private readonly QuickQueries _quick = new(QuickQueries.MaxDuration);
+    private readonly QuickQueries _short = new(CpuAccount.LongAfter);
 
     /// <summary>Waits for a concurrency slot, evaluates a query and sends its response.</summary>
     /// <param name="description">Describes the query in logs.</param>
@@ -85,16 +86,11 @@ internal sealed class QueryGate(
     {
         QueryLimiter? tenantSlots = query.Description.Tenant?.QueryLimiter;
         using IDisposable? tenantSlot = tenantSlots is null ? null : await tenantSlots.AcquireAsync(isNeverRejected: true, query.Stop);
-        using QuerySlots.Slot slot = await _slots.AcquireAsync(TenantOf(query), isNeverRejected: true, query.Stop);
-        (long started, bool isThrottled) = (time.GetTimestamp(), query.EvaluationTime > QueryThreads.ThrottleAfter);
-        if (isThrottled)
-        {
-            slot.MarkLong();
-        }
-
+        using QuerySlots.Slot slot = await AcquireAsync(_slots, query, isNeverRejected: true);
+        long started = time.GetTimestamp();
         try
         {
-            T result = await _threads.RunAsync(() => active.RunJournaled(query, evaluate), slot.MarkLong, isThrottled);
+            T result = await RunOnThreadAsync(query, evaluate);
             query.State = QueryState.Responding;
             return result;
         }
@@ -115,11 +111,9 @@ internal sealed class QueryGate(
         part.Stop = part.AdminCancellation.Token;
         try
         {
-            using QuerySlots.Slot slot = await _partSlots.AcquireAsync(TenantOf(part), isNeverRejected: true, part.Stop);
+            using QuerySlots.Slot slot = await AcquireAsync(_partSlots, part, isNeverRejected: true);
             Func<RunningQuery, T> timed = Timed(evaluate);
-            return _quick.Contains(description) && TryInline(part, timed, out T? result)
-                ? result
-                : await _threads.RunAsync(() => active.RunJournaled(part, timed), slot.MarkLong);
+            return _quick.Contains(description) && TryInline(part, timed, out T? result) ? result : await RunOnThreadAsync(part, timed);
         }
         catch (OperationCanceledException) when (part.Stop.IsCancellationRequested && !callEnded.IsCancellationRequested)
         {
@@ -135,8 +129,6 @@ internal sealed class QueryGate(
     public void Dispose() => _threads.Dispose();
 
     private static void Cancel(object? stop) => ((CancellationTokenSource)stop!).Cancel();
-
-    private static TenantId TenantOf(RunningQuery query) => query.Description.Tenant?.Id ?? TenantId.Default;
 
     private static TimeoutException TimedOut(QueryState state, TimeSpan allowed)
     {
@@ -160,34 +152,25 @@ internal sealed class QueryGate(
 
     private async Task<T> EvaluateAsync<T>(RunningQuery query, Func<RunningQuery, T> evaluate, long start)
     {
-        // A tenant's excess queries wait in its own queue, and get only the CPU time that other tenants leave unused.
+        // A tenant's excess queries wait in its own queue, and come last for CPU time.
         QueryLimiter? tenantSlots = query.Description.Tenant?.QueryLimiter;
         using IDisposable? tenantSlot = tenantSlots is null ? null : await tenantSlots.AcquireAsync(query.Description.IsNeverRejected, query.Stop);
-        bool isThrottled = query.Description.IsBackground || tenantSlots is { IsOverrun: true };
-        using QuerySlots.Slot slot = await _slots.AcquireAsync(TenantOf(query), query.Description.IsNeverRejected, query.Stop);
+        query.Cpu.Priority = tenantSlots is { IsOverrun: true } ? QueryPriority.Background : query.Description.Priority;
+        using QuerySlots.Slot slot = await AcquireAsync(_slots, query, query.Description.IsNeverRejected);
         try
         {
             query.QueueTime = time.GetElapsedTime(start);
             recorder.Metrics.Started(query.QueueTime);
             long started = time.GetTimestamp();
-            if (isThrottled)
-            {
-                slot.MarkLong();
-            }
-
             query.IsLong = () =>
-                isThrottled || (query.State == QueryState.Responding && time.GetElapsedTime(started) - query.EvaluationTime > QueryThreads.ThrottleAfter);
-            query.CallHelper = work => _threads.RunHelper(work, isThrottled: query.IsLong());
+                query.Cpu.IsLong || (query.State == QueryState.Responding && time.GetElapsedTime(started) - query.EvaluationTime > CpuAccount.LongAfter);
+            query.CallHelper = work => _threads.RunHelper(work, query.Cpu);
             Func<RunningQuery, T> timed = Timed(evaluate);
 
             // In a sharded cluster a query blocks for responses, and the inline time limit cannot interrupt that.
-            if (isThrottled || cluster is { IsSharded: true } || !_quick.Contains(query.Description) || !TryInline(query, timed, out T? result))
+            if (query.Cpu.IsLong || cluster is { IsSharded: true } || !_quick.Contains(query.Description) || !TryInline(query, timed, out T? result))
             {
-                result = await _threads.RunAsync(() => active.RunJournaled(query, timed), () =>
-                {
-                    isThrottled = true;
-                    slot.MarkLong();
-                }, isThrottled);
+                result = await RunOnThreadAsync(query, timed);
             }
 
             query.EvaluationTime = time.GetElapsedTime(started);
@@ -201,12 +184,27 @@ internal sealed class QueryGate(
         }
     }
 
+    private async ValueTask<QuerySlots.Slot> AcquireAsync(QuerySlots slots, RunningQuery query, bool isNeverRejected)
+    {
+        bool isUrgent = !query.Cpu.IsLong && (query.Cpu.Priority == QueryPriority.Rule || _short.Contains(query.Description));
+        return query.Cpu.Slot = await slots.AcquireAsync(query.Description.Tenant?.Id ?? TenantId.Default, isNeverRejected, isUrgent, query.Stop);
+    }
+
+    private Task<T> RunOnThreadAsync<T>(RunningQuery query, Func<RunningQuery, T> evaluate) => _threads.RunAsync(
+        () =>
+        {
+            QueryThread.GiveWay(query.Stop);
+            return active.RunJournaled(query, evaluate);
+        },
+        query.Cpu);
+
     // Without the handoff to a thread, which would keep a quick query from ever running inline.
     private Func<RunningQuery, T> Timed<T>(Func<RunningQuery, T> evaluate) => running =>
     {
         long begun = time.GetTimestamp();
         T value = evaluate(running);
         _quick.Record(running.Description, time.GetElapsedTime(begun));
+        _short.Record(running.Description, running.Cpu.Used);
         return value;
     };
 

@@ -6,7 +6,8 @@ namespace Tsdb.AspNetCore.Queries;
 /// <summary>The concurrency slots that tenants share. A free slot goes to the waiting tenant that runs the fewest queries. Safe for concurrent use.</summary>
 /// <remarks>
 /// A running query cannot be preempted. So that the long queries of some tenants do not block another for minutes, a tenant that runs none may start one
-/// beyond the limit, up to twice the limit. An only tenant never does.
+/// beyond the limit, up to twice the limit. An only tenant never does. Such a query and an urgent one do not count the ordinary slots that long queries
+/// keep while all their own are taken.
 /// </remarks>
 /// <param name="count">The concurrency limit. As many long queries may run in addition.</param>
 /// <param name="queueLength">The maximum number of queued queries of each tenant.</param>
@@ -20,21 +21,33 @@ internal sealed class QuerySlots(int count, int queueLength, string rejection)
     private readonly HashSet<Claimant> _waiting = [];
     private int _short;
     private int _long;
+    private int _overdue; // long queries among _short
     private long _arrivals;
+
+    private enum SlotKind
+    {
+        Short,
+        Overdue,
+        Long,
+        Released,
+    }
+
+    private bool HasLongSlot => _long < count;
 
     /// <summary>Waits for a slot. Disposing the slot releases it.</summary>
     /// <param name="tenant">The tenant of the query.</param>
     /// <param name="isNeverRejected">True to wait in order without counting towards the queue length.</param>
+    /// <param name="isUrgent">True for a rule, or a query that was short last time.</param>
     /// <param name="stop">Ends the wait.</param>
     /// <exception cref="UnavailableException">The tenant's queue is full.</exception>
-    public ValueTask<Slot> AcquireAsync(TenantId tenant, bool isNeverRejected, CancellationToken stop)
+    public ValueTask<Slot> AcquireAsync(TenantId tenant, bool isNeverRejected, bool isUrgent, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
         LinkedListNode<Waiter> queued;
         lock (_gate)
         {
             Claimant claimant = _claimants.GetValueOrDefault(tenant) ?? (_claimants[tenant] = new Claimant());
-            if (MayStart(claimant)) // an eligible query is never queued, so this keeps FIFO order within its tenant
+            if (MayStart(claimant, isUrgent)) // an eligible query is never queued, so this passes only those that may not start
             {
                 return new(Start(claimant));
             }
@@ -45,7 +58,7 @@ internal sealed class QuerySlots(int count, int queueLength, string rejection)
             }
 
             claimant.Rejectable += isNeverRejected ? 0 : 1;
-            queued = claimant.Queue.AddLast(new Waiter(claimant, ++_arrivals, isNeverRejected));
+            queued = claimant.Queue.AddLast(new Waiter(claimant, ++_arrivals, isNeverRejected, isUrgent));
             _waiting.Add(claimant);
         }
 
@@ -67,7 +80,23 @@ internal sealed class QuerySlots(int count, int queueLength, string rejection)
         return await queued.Value.Granted.Task;
     }
 
-    private bool MayStart(Claimant claimant) => _short < (claimant.Running == 0 ? 2 * count : count);
+    private bool MayStart(Claimant claimant, bool isUrgent)
+    {
+        bool runsNone = claimant.Running == 0;
+        int taken = _short - (runsNone || isUrgent ? Math.Min(_overdue, count) : 0);
+        return taken < (runsNone ? 2 * count : count);
+    }
+
+    private LinkedListNode<Waiter>? FirstEligible(Claimant claimant)
+    {
+        LinkedListNode<Waiter>? queued = MayStart(claimant, isUrgent: true) ? claimant.Queue.First : null;
+        while (queued is not null && !MayStart(claimant, queued.Value.IsUrgent))
+        {
+            queued = queued.Next;
+        }
+
+        return queued;
+    }
 
     private Slot Start(Claimant claimant)
     {
@@ -91,38 +120,33 @@ internal sealed class QuerySlots(int count, int queueLength, string rejection)
 
     private void StartWaiting()
     {
-        while (_waiting.Count > 0 && _waiting.MinBy(claimant => (claimant.Running, claimant.Queue.First!.Value.Arrival)) is { } next && MayStart(next))
+        while (_waiting.Count > 0 && _waiting.Select(FirstEligible).OfType<LinkedListNode<Waiter>>()
+            .MinBy(queued => (queued.Value.Claimant.Running, queued.Value.Arrival)) is { } next)
         {
-            Dequeue(next.Queue.First!).SetResult(Start(next));
+            Dequeue(next).SetResult(Start(next.Value.Claimant));
         }
     }
 
-    private bool TryTrade()
+    private void Count(SlotKind kind, int change)
     {
-        if (_long == count)
-        {
-            return false;
-        }
-
-        (_short, _long) = (_short - 1, _long + 1);
-        return true;
+        _short += kind is SlotKind.Short or SlotKind.Overdue ? change : 0;
+        _overdue += kind == SlotKind.Overdue ? change : 0;
+        _long += kind == SlotKind.Long ? change : 0;
     }
 
     /// <summary>The slot of a running query.</summary>
     internal sealed class Slot(QuerySlots slots, Claimant claimant) : IDisposable
     {
-        private bool _isLong;
-        private bool _isReleased;
+        private SlotKind _kind = SlotKind.Short;
 
         /// <summary>Trades the slot for one of the long queries, if one is free, so that the query does not block dashboards.</summary>
         public void MarkLong()
         {
             lock (slots._gate)
             {
-                if (!_isLong && !_isReleased && slots.TryTrade())
+                if (_kind is SlotKind.Short or SlotKind.Overdue)
                 {
-                    _isLong = true;
-                    slots.StartWaiting();
+                    Become(slots.HasLongSlot ? SlotKind.Long : SlotKind.Overdue);
                 }
             }
         }
@@ -132,13 +156,22 @@ internal sealed class QuerySlots(int count, int queueLength, string rejection)
         {
             lock (slots._gate)
             {
-                if (!_isReleased)
+                if (_kind != SlotKind.Released)
                 {
-                    _isReleased = true;
                     claimant.Running--;
-                    (_isLong ? ref slots._long : ref slots._short)--;
-                    slots.StartWaiting();
+                    Become(SlotKind.Released);
                 }
+            }
+        }
+
+        private void Become(SlotKind kind)
+        {
+            if (kind != _kind)
+            {
+                slots.Count(_kind, -1);
+                slots.Count(kind, 1);
+                _kind = kind;
+                slots.StartWaiting();
             }
         }
     }
@@ -155,7 +188,7 @@ internal sealed class QuerySlots(int count, int queueLength, string rejection)
     }
 
     /// <summary>A queued query.</summary>
-    internal sealed record Waiter(Claimant Claimant, long Arrival, bool IsNeverRejected)
+    internal sealed record Waiter(Claimant Claimant, long Arrival, bool IsNeverRejected, bool IsUrgent)
     {
         public TaskCompletionSource<Slot> Granted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }

@@ -1,65 +1,49 @@
 namespace Tsdb.AspNetCore.Queries;
 
-/// <summary>A thread that evaluates queries one at a time. Once a long query has caused it to be throttled, it serves only throttled work.</summary>
+/// <summary>A thread that works for one query at a time, and charges it the CPU time.</summary>
 internal sealed class QueryThread : IDisposable
 {
     [ThreadStatic]
     private static QueryThread? _current;
 
-    private readonly TimeProvider _time;
-    private readonly ThreadClock? _clock;
-    private readonly long _created;
-    private readonly Lock _gate = new();
+    private readonly CpuClock _clock;
+    private readonly QueryScheduler _scheduler;
     private readonly ManualResetEventSlim _wake = new(initialState: false, spinCount: 0); // spinning would compete with sending the result
     private readonly Func<QueryThread, bool> _tryKeep;
-    private readonly ITimer _throttleTimer;
     private readonly Thread _thread;
-    private readonly LongQueryThrottle _throttle;
     private Action? _work; // published by _wake; null stops the thread
-    private Action? _onLongRunning; // published by _wake
-    private volatile int _threadId; // set once, before any work
-    private bool _isWorking; // guarded by _gate
-    private TimeSpan _started; // guarded by _gate; its work time when the current work started
-    private volatile bool _isThrottled; // written under _gate
+    private CpuAccount? _account; // published by _wake
+    private long _sliceTick;
+    private TimeSpan _charged;
 
     /// <summary>Starts a thread that waits for work.</summary>
-    /// <param name="time">The clock for detecting long work.</param>
-    /// <param name="isThrottled">True to throttle it from the start.</param>
-    /// <param name="throttle">Schedules its pauses once it is throttled.</param>
+    /// <param name="clock">Measures its work.</param>
+    /// <param name="scheduler">Paces its work for long queries.</param>
     /// <param name="tryKeep">Called after each work item; returns true to keep the thread.</param>
-    /// <param name="clock">Measures the thread's work time; null to use wall-clock time.</param>
-    public QueryThread(TimeProvider time, bool isThrottled, LongQueryThrottle throttle, Func<QueryThread, bool> tryKeep, ThreadClock? clock = null)
+    public QueryThread(CpuClock clock, QueryScheduler scheduler, Func<QueryThread, bool> tryKeep)
     {
-        _time = time;
         _clock = clock;
-        _created = time.GetTimestamp();
-        _throttle = throttle;
+        _scheduler = scheduler;
         _tryKeep = tryKeep;
-        _isThrottled = isThrottled;
-        _throttleTimer = time.CreateTimer(static thread => ((QueryThread)thread!).ThrottleIfDue(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _sliceTick = clock.Tick;
         _thread = new Thread(Loop) { IsBackground = true, Name = "query" };
         _thread.Start();
     }
 
-    /// <summary>True once the thread is throttled, which is permanent.</summary>
-    public bool IsThrottled => _isThrottled;
-
-    /// <summary>Pauses the calling thread if it is a throttled query thread and a pause is due.</summary>
-    /// <param name="stop">Cancels the pause.</param>
-    public static void Throttle(CancellationToken stop)
+    /// <summary>On a query thread whose slice has ended, waits for its next turn. Long work calls it at least every few milliseconds.</summary>
+    /// <param name="stop">Ends the wait.</param>
+    public static void GiveWay(CancellationToken stop)
     {
-        if (_current is { _isThrottled: true } thread)
+        if (_current is { } thread && thread._sliceTick != thread._clock.Tick)
         {
-            thread._throttle.Throttle(stop);
+            thread.WaitForTurn(stop);
         }
     }
 
     /// <summary>Runs work that must not throw. The thread must be idle.</summary>
-    /// <param name="work">The work.</param>
-    /// <param name="onLongRunning">Called, on any thread, when the work has run long enough to be throttled.</param>
-    public void Start(Action work, Action? onLongRunning = null)
+    public void Start(Action work, CpuAccount account)
     {
-        _onLongRunning = onLongRunning;
+        _account = account;
         _work = work;
         _wake.Set();
     }
@@ -75,70 +59,43 @@ internal sealed class QueryThread : IDisposable
 
     private void Loop()
     {
-        _threadId = ThreadNiceness.CurrentThreadId();
         _current = this;
-        if (_isThrottled)
-        {
-            ThreadNiceness.Lower(_thread, _threadId);
-        }
-
         do
         {
             _wake.Wait();
             _wake.Reset();
-            if (_work is not { } work)
-            {
-                break;
-            }
-
-            _work = null;
-            lock (_gate)
-            {
-                _isWorking = true;
-                _started = WorkTime();
-            }
-
-            _throttleTimer.Change(_isThrottled ? Timeout.InfiniteTimeSpan : QueryThreads.ThrottleAfter, Timeout.InfiniteTimeSpan);
-            work();
-            _throttleTimer.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-            EndWork();
         }
-        while (_tryKeep(this));
-
-        _throttleTimer.Dispose();
+        while (TryWork() && _tryKeep(this));
     }
 
-    private TimeSpan WorkTime() => _clock?.GetWorkTime(_threadId) ?? _time.GetElapsedTime(_created);
-
-    private void EndWork()
+    private bool TryWork()
     {
-        lock (_gate)
+        if (_work is not { } work)
         {
-            _isWorking = false;
+            return false;
         }
+
+        _work = null;
+        _sliceTick = _account!.IsLong ? -1 : _clock.Tick; // or a long query could evade its turns in many small pieces
+        work();
+        Charge();
+        return true;
     }
 
-    private void ThrottleIfDue()
+    private void WaitForTurn(CancellationToken stop)
     {
-        lock (_gate)
+        if (Charge() is { TotalMilliseconds: >= 1 } wait)
         {
-            if (!_isWorking || _isThrottled)
-            {
-                return;
-            }
-
-            // A late timer may find the thread on its next work item, and a punctual one may find work that was mostly waiting.
-            TimeSpan left = QueryThreads.ThrottleAfter - (WorkTime() - _started);
-            if (left > TimeSpan.Zero)
-            {
-                _throttleTimer.Change(left + TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan); // the timer truncates to whole milliseconds
-            }
-            else
-            {
-                _isThrottled = true;
-                ThreadNiceness.Lower(_thread, _threadId);
-                _onLongRunning?.Invoke();
-            }
+            _clock.Sleep(wait, stop);
         }
+
+        _sliceTick = _clock.Tick;
+    }
+
+    private TimeSpan Charge()
+    {
+        TimeSpan before = _charged;
+        _charged = _clock.ThreadTime;
+        return _account!.Charge(_charged > before ? _charged - before : TimeSpan.Zero, _scheduler);
     }
 }

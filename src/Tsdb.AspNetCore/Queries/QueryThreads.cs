@@ -3,51 +3,41 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.AspNetCore.Queries;
 
-/// <summary>
-/// The pool of query threads, separate from the threads that serve requests and writes. A thread on a long query is throttled, so that ingestion keeps its CPU
-/// share. Safe for concurrent use; dispose it after the last query.
-/// </summary>
-/// <param name="time">The clock for detecting long queries.</param>
-/// <param name="clock">Measures a thread's work time; null to use wall-clock time.</param>
-internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null) : IDisposable
+/// <summary>The pool of query threads, separate from those that serve requests and writes. Safe for concurrent use; dispose it after the last query.</summary>
+internal sealed class QueryThreads(CpuClock clock) : IDisposable
 {
-    /// <summary>How long a query runs before it is throttled. Dashboard queries take less.</summary>
-    public static readonly TimeSpan ThrottleAfter = TimeSpan.FromMilliseconds(100);
-
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
-    private readonly LongQueryThrottle _throttle = new(time, static () => Environment.CpuUsage.TotalTime, Environment.ProcessorCount);
+    private readonly QueryScheduler _scheduler = new(clock, Environment.ProcessorCount);
     private readonly Lock _gate = new();
-    private readonly Stack<QueryThread> _idle = new();     // guarded by _gate
-    private readonly Stack<QueryThread> _idleThrottled = new(); // guarded by _gate; these run only throttled work
+    private readonly Stack<QueryThread> _idle = new(); // guarded by _gate
     private bool _isDisposed; // guarded by _gate
 
     /// <summary>Runs work on a dedicated thread.</summary>
     /// <param name="work">The work.</param>
-    /// <param name="onLongRunning">Called, on any thread, when the work has taken longer than <see cref="ThrottleAfter"/>.</param>
-    /// <param name="isThrottled">True to throttle the work from the start.</param>
+    /// <param name="account">The account of its query.</param>
     /// <returns>A task with the work's result or exception.</returns>
     /// <exception cref="UnavailableException">No thread can be started.</exception>
-    public Task<T> RunAsync<T>(Func<T> work, Action onLongRunning, bool isThrottled = false)
+    public Task<T> RunAsync<T>(Func<T> work, CpuAccount account)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        QueryThread thread = TryRent(isThrottled, out Exception? failure) ?? throw new UnavailableException(
+        QueryThread thread = TryRent(out Exception? failure) ?? throw new UnavailableException(
             "Cannot start a query thread: the thread limit of the process, user or container is reached, or the system is out of memory.",
             RetryAfter,
             failure);
         Activity? trace = Activity.Current;
-        thread.Start(() => Complete(work, done, trace), onLongRunning);
+        thread.Start(() => Complete(work, done, trace), account);
         return done.Task;
     }
 
     /// <summary>Starts part of a query's work on another query thread, or on the thread pool if none is available.</summary>
     /// <param name="work">The work; it must not throw.</param>
-    /// <param name="isThrottled">True if the query is throttled.</param>
-    public void RunHelper(IThreadPoolWorkItem work, bool isThrottled)
+    /// <param name="account">The account of its query.</param>
+    public void RunHelper(IThreadPoolWorkItem work, CpuAccount account)
     {
-        if (TryRent(isThrottled, out _) is { } thread)
+        if (TryRent(out _) is { } thread)
         {
-            thread.Start(work.Execute);
+            thread.Start(work.Execute, account);
         }
         else
         {
@@ -62,9 +52,8 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
         lock (_gate)
         {
             _isDisposed = true;
-            idle = [.. _idle, .. _idleThrottled];
+            idle = [.. _idle];
             _idle.Clear();
-            _idleThrottled.Clear();
         }
 
         foreach (QueryThread thread in idle)
@@ -91,13 +80,13 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
     }
 
     // The most recently used thread has the warmest caches.
-    private QueryThread? TryRent(bool isThrottled, out Exception? failure)
+    private QueryThread? TryRent(out Exception? failure)
     {
         failure = null;
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
-            if ((isThrottled ? _idleThrottled : _idle).TryPop(out QueryThread? idle))
+            if (_idle.TryPop(out QueryThread? idle))
             {
                 return idle;
             }
@@ -105,7 +94,7 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
 
         try
         {
-            return new QueryThread(time, isThrottled, _throttle, TryKeep, clock);
+            return new QueryThread(clock, _scheduler, TryKeep);
         }
         catch (Exception error) when (error is OutOfMemoryException or ThreadStartException) // which one is thrown depends on the OS
         {
@@ -118,13 +107,12 @@ internal sealed class QueryThreads(TimeProvider time, ThreadClock? clock = null)
     {
         lock (_gate)
         {
-            Stack<QueryThread> idle = thread.IsThrottled ? _idleThrottled : _idle;
-            if (_isDisposed || idle.Count >= 2 * Environment.ProcessorCount)
+            if (_isDisposed || _idle.Count >= 4 * Environment.ProcessorCount)
             {
                 return false;
             }
 
-            idle.Push(thread);
+            _idle.Push(thread);
             return true;
         }
     }

@@ -50,7 +50,10 @@ internal sealed class RunningQuery : IDisposable
     /// <summary>Canceled when an administrator cancels the query.</summary>
     public CancellationTokenSource AdminCancellation { get; } = new(); // has no timer or wait handle, so it is never disposed and can be canceled at any time
 
-    /// <summary>Returns true once the query is throttled; set when it starts running.</summary>
+    /// <summary>The CPU time that it has used on query threads.</summary>
+    public CpuAccount Cpu { get; } = new();
+
+    /// <summary>Returns true once the query or its response is too long for the thread pool; set when it starts running.</summary>
     public Func<bool> IsLong { get; set; } = static () => false;
 
     /// <summary>Runs work on a helper thread; set when the query starts running.</summary>
@@ -77,7 +80,7 @@ internal sealed class RunningQuery : IDisposable
         Progress = Progress,
         Memory = Description.Tenant?.QueryMemory,
         CallHelper = CallHelper,
-        GiveWay = StartInlineTimer() ?? QueryThread.Throttle,
+        GiveWay = CreateGiveWay(),
     };
 
     /// <summary>Adds this query's progress and memory to evaluation parameters.</summary>
@@ -85,11 +88,11 @@ internal sealed class RunningQuery : IDisposable
     {
         Progress = Progress,
         Memory = Description.Tenant?.QueryMemory,
-        GiveWay = StartInlineTimer() ?? QueryThread.Throttle,
+        GiveWay = CreateGiveWay(),
     };
 
-    /// <summary>Returns a callback that throws once <see cref="InlineTimeout"/> has passed; null if there is no such limit.</summary>
-    public Action<CancellationToken>? StartInlineTimer() => InlineTimeout is { } timeout ? ThrowAfter(timeout) : null;
+    /// <summary>Returns the callback for long loops. It waits for the query's turn, or throws once <see cref="InlineTimeout"/> has passed.</summary>
+    public Action<CancellationToken> CreateGiveWay() => InlineTimeout is { } timeout ? ThrowAfter(timeout) : QueryThread.GiveWay;
 
     /// <summary>Releases what was charged to <see cref="Memory"/>, before the evaluation starts again.</summary>
     public void ResetMemory() => Interlocked.Exchange(ref _memory, null)?.Dispose();

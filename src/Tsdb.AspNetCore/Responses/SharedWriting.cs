@@ -8,7 +8,7 @@ namespace Tsdb.AspNetCore.Responses;
 
 /// <summary>
 /// Serializes a large result in parallel. Helper threads write pieces to memory; the request thread sends the pieces in order and writes any not yet claimed,
-/// so it never needs a free thread. For a long query, the throttled query threads write all remaining pieces and the request thread only sends.
+/// so it never needs a free thread. For a long query, the query threads write all remaining pieces and the request thread only sends.
 /// </summary>
 internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
 {
@@ -71,7 +71,7 @@ internal sealed class SharedWriting : IThreadPoolWorkItem, IAsyncDisposable
 
         while (TryClaim(isHelper: true, out SharedPiece? piece))
         {
-            QueryThread.Throttle(_query.Stop);
+            QueryThread.GiveWay(_query.Stop);
             Write(piece);
             _changed.Release();
         }

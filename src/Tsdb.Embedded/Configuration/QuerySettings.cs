@@ -14,7 +14,7 @@ internal static class QuerySettings
 
     public static Setting<long> MaxConcurrency { get; } = SettingTypes.Count(
         "Query:MaxConcurrency", "queries", 2L * Environment.ProcessorCount, 1, 10_000,
-        "Maximum concurrent queries. As many long-running queries may run in addition.") with
+        "Maximum concurrent queries. As many long-running queries may run in addition. If those take all slots, so may rules and short queries.") with
     {
         DefaultRule = "2 × CPUs",
     };

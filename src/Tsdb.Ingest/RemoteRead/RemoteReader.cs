@@ -33,6 +33,9 @@ public sealed class RemoteReader
     /// <summary>Turns stored labels into those of the response, before they are sorted and counted.</summary>
     internal Func<LabelSet, LabelSet> Relabel { get; init; } = static labels => labels;
 
+    /// <summary>Called between series. It may block to let other work run.</summary>
+    internal Action<CancellationToken>? GiveWay { get; init; }
+
     /// <summary>Reads what a query selects.</summary>
     /// <param name="query">The query.</param>
     /// <param name="cancellationToken">Cancels reading.</param>
@@ -46,6 +49,7 @@ public sealed class RemoteReader
         using ISeriesCursor cursor = _source.Select(selection, cancellationToken);
         while (cursor.MoveNext())
         {
+            GiveWay?.Invoke(cancellationToken);
             cancellationToken.ThrowIfCancellationRequested();
             if (!_samples.Read(cursor, _budget.MaxSamples - _samplesRead))
             {

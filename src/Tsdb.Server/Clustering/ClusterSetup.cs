@@ -31,7 +31,7 @@ internal static class ClusterSetup
         services.AddSingleton<IServer>(provider => provider.GetRequiredService<RequestDispatcher>());
         services.AddSingleton<RunQueryPart>(provider => (tenant, text, shape, work, stop) => provider.GetRequiredService<QueryGate>().RunPartAsync(
             new QueryDescription(text) { Tenant = provider.GetRequiredService<TenantTable>().Find(tenant), Client = "coordinator", Shape = shape },
-            part => work(part.StartInlineTimer(), part.Stop),
+            part => work(part.CreateGiveWay(), part.Stop),
             stop));
         services.AddSingleton<NodeRuntime>();
         services.AddSingleton<ClusterWideSettings>();

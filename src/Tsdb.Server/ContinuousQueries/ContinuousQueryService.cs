@@ -148,7 +148,14 @@ internal sealed partial class ContinuousQueryService : BackgroundService, IConti
         InfluxEngine engine = _host.For(tenant).Open.InfluxQL;
         IReadOnlyList<ContinuousQueryRun> runs = [];
         await _gate.RunAsync(
-            new QueryDescription("continuous queries") { Tenant = tenant, Client = "continuous query", IsNeverRejected = true, HasOwnTimeouts = true },
+            new QueryDescription("continuous queries")
+            {
+                Tenant = tenant,
+                Client = "continuous query",
+                Priority = QueryPriority.Rule,
+                IsNeverRejected = true,
+                HasOwnTimeouts = true,
+            },
             running => runs = engine.RunContinuousQueries(ScheduleOf(tenant), running.Adapt(new InfluxQueryParameters()), running.Stop),
             (_, running) =>
             {

@@ -38,7 +38,7 @@ internal sealed class ServerRuleHost(string tenant, TenantDatabases databases, W
             Client = isBackground ? "rule catch-up" : "rule",
             Range = (timestampMs, timestampMs, 0),
             IsNeverRejected = true,
-            IsBackground = isBackground,
+            Priority = isBackground ? QueryPriority.Background : QueryPriority.Rule,
         };
         T? result = default;
         await gate.RunAsync(

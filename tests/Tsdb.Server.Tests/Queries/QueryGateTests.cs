@@ -3,6 +3,7 @@ using Tsdb.AspNetCore.Queries;
 using Tsdb.Model.Errors;
 using Tsdb.Query;
 using Tsdb.Query.Errors;
+using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Queries;
 
@@ -68,15 +69,15 @@ public sealed class QueryGateTests
         List<bool> wasInline = [];
         foreach (bool isSlow in (bool[])[false, false, true])
         {
-            await gate.RunPartAsync(new QueryDescription("part") { Shape = 1 }, part => Evaluate(part.StartInlineTimer(), isSlow), CancellationToken.None);
+            await gate.RunPartAsync(new QueryDescription("part") { Shape = 1 }, part => Evaluate(part.CreateGiveWay(), isSlow), CancellationToken.None);
         }
 
         Assert.That(wasInline, Is.EqualTo([false, true, true, false]));
 
-        int Evaluate(Action<CancellationToken>? giveWay, bool isSlow)
+        int Evaluate(Action<CancellationToken> giveWay, bool isSlow)
         {
             wasInline.Add(Thread.CurrentThread.Name != "query");
-            while (isSlow && giveWay is not null)
+            while (isSlow && wasInline[^1])
             {
                 giveWay(CancellationToken.None);
             }
@@ -122,6 +123,25 @@ public sealed class QueryGateTests
         Assert.That(longRunning.IsCompleted, Is.False);
         release.Set();
         Assert.That(await longRunning, Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Run_LongQueriesHoldAllSlots_RulesAndKnownShortQueriesPassTheQueue()
+    {
+        using QueryGate gate = Gate(1, 4);
+        using var release = new ManualResetEventSlim();
+        var panel = new QueryDescription("panel") { Range = (0, 60_000, 1000) };
+        var rule = new QueryDescription("rule") { Priority = QueryPriority.Rule };
+        await RunShortAsync(panel);
+        Task[] heavy = [await StartLongAsync(gate, release), await StartLongAsync(gate, release), RunAsync(gate, _ => 1, null, default)];
+
+        await Task.WhenAll(RunShortAsync(rule), RunShortAsync(panel), RunShortAsync(rule)).WaitAsync(Eventually.MaxWait);
+
+        Assert.That(_harness.Active.List().Select(query => query.State), Is.EqualTo([QueryState.Running, QueryState.Running, QueryState.Waiting]));
+        release.Set();
+        await Task.WhenAll(heavy);
+
+        Task RunShortAsync(QueryDescription query) => gate.RunAsync(query, _ => 1, (_, _) => Task.CompletedTask, null, default);
     }
 
     [Test]
@@ -173,7 +193,7 @@ public sealed class QueryGateTests
             Throws.TypeOf<QueryTimeoutException>().With.Property(nameof(QueryTimeoutException.Timeout)).EqualTo(TimeSpan.Zero));
     }
 
-    // Starts a query, and advances the clock until it is classified as long-running.
+    // Starts a query, which works until it is long.
     private async Task<Task<int>> StartLongAsync(QueryGate gate, ManualResetEventSlim release)
     {
         using var started = new SemaphoreSlim(0);
@@ -181,13 +201,13 @@ public sealed class QueryGateTests
             gate,
             stop =>
             {
+                _harness.Clock.Work(CpuAccount.LongAfter);
                 started.Release();
                 return Wait(release, stop);
             },
             null,
             CancellationToken.None);
         await started.WaitAsync();
-        _time.Advance(QueryThreads.ThrottleAfter);
         return query;
     }
 

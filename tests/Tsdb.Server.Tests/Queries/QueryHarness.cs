@@ -15,6 +15,8 @@ internal sealed class QueryHarness(TimeProvider time) : IDisposable
 
     public const string DirectoryPath = "/data";
 
+    public ManualCpuClock Clock { get; } = new();
+
     public InMemoryFileSystem Files { get; } = new();
 
     public QueryMemory Memory { get; } = new(1 << 30);
@@ -38,7 +40,7 @@ internal sealed class QueryHarness(TimeProvider time) : IDisposable
         Active = new ActiveQueries(options, Memory, Files, time, NullLogger<ActiveQueries>.Instance);
         _metrics = new QueryMetrics(Memory);
         _log = new QueryLog(Files, LogFile, NullLogger<QueryLog>.Instance);
-        return new QueryGate(options, Active, new QueryRecorder(options, _metrics, _log, Warnings), time);
+        return new QueryGate(options, Active, new QueryRecorder(options, _metrics, _log, Warnings), time, Clock);
     }
 
     /// <summary>Runs a query through the gate, and returns its result after the response callback has run.</summary>

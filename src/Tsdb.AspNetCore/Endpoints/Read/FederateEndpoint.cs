@@ -93,6 +93,7 @@ internal sealed class FederateEndpoint(IDatabaseHost host, QueryGate gate, Endpo
             using ISeriesCursor cursor = source.Select(selection with { Memory = running.Memory }, running.Stop);
             while (cursor.MoveNext())
             {
+                QueryThread.GiveWay(running.Stop);
                 running.Stop.ThrowIfCancellationRequested();
                 FederatedSample? last = FederatedSample.LatestOf(cursor, ref times, ref values);
                 if (last is { IsStalenessMarker: false } sample)

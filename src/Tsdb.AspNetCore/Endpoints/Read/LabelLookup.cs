@@ -57,7 +57,7 @@ internal sealed class LabelLookup
     {
         // One more than the limit shows that the response is truncated.
         int limit = Limit == int.MaxValue ? Limit : Limit + 1;
-        Action<CancellationToken>? giveWay = running.StartInlineTimer();
+        Action<CancellationToken> giveWay = running.CreateGiveWay();
         TenantId? tenant = running.Description.Tenant?.Id;
         IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors =
             requiresSelector ? SelectorParameter.ReadRequired(_parameters, tenant: tenant) : SelectorParameter.Read(_parameters, tenant: tenant);

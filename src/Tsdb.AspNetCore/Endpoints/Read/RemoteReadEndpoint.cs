@@ -63,6 +63,7 @@ internal sealed class RemoteReadEndpoint(IDatabaseHost host, QueryGate gate, End
         var reader = new RemoteReader(source, request.Form, Budget(request.Form) with { Memory = running.Memory })
         {
             Relabel = series => external.AddTo(scope.ToSent(series)),
+            GiveWay = running.CreateGiveWay(),
         };
         IEnumerable<RemoteReadQuery> queries =
             request.Queries.Select(query => query with { Matchers = [.. scope.ToStored(query.Matchers.Select(external.ToStored))] });

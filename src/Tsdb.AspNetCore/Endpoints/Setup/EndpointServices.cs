@@ -42,7 +42,7 @@ internal static class EndpointServices
         services.AddSingleton<QueryMetrics>();
         services.AddSingleton(provider => OpenQueryLog(options.Query.LogFile, provider));
         services.AddSingleton<QueryRecorder>();
-        services.AddSingleton<ThreadClock>();
+        services.AddSingleton<CpuClock>();
         services.AddSingleton<QueryGate>();
         services.AddSingleton<LiveQueries>();
         services.AddSingleton<StreamPump>();

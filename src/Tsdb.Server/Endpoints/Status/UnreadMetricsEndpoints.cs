@@ -49,7 +49,7 @@ internal sealed class UnreadMetricsEndpoints(MetricReads reads, DatabaseHost hos
         TimeSeriesDatabase database, LastReads[] nodes, long startMs, int limit, RunningQuery running)
     {
         IReadOnlyList<NamedCount> metrics = database.ReadCardinality(MaxExamined, running.Stop).SeriesByMetricName;
-        var all = new SeriesSelection([], TimeRange.All) { Memory = running.Memory };
+        var all = new SeriesSelection([], TimeRange.All) { Memory = running.Memory, GiveWay = running.CreateGiveWay() };
         Dictionary<string, long> times = ReadResolver.Resolve(metrics.Select(metric => metric.Name), nodes, database.SeriesSource, all, running.Stop);
         long sinceMs = nodes.Max(node => node.SinceMs);
         UnreadMetric[] unread =
