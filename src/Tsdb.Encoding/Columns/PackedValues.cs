@@ -86,7 +86,7 @@ public sealed class PackedValues
     {
         for (int decimals = 0; decimals <= MaxDecimals; decimals++)
         {
-            if (DecimalScale.CountMissing(values[..Math.Min(ProbeCount, values.Length)], decimals) == 0
+            if (DecimalScale.ToIntegers(values[..Math.Min(ProbeCount, values.Length)], decimals, integers) == 0
                 && DecimalScale.ToIntegers(values, decimals, integers) == 0)
             {
                 return TryPack(integers, Math.Pow(10, decimals));

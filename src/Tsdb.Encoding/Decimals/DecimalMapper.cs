@@ -47,7 +47,7 @@ internal sealed class DecimalMapper
     private int FindExponent(ReadOnlySpan<double> values, Span<long> integers, out int missing)
     {
         int allowed = values.Length / ExceptionsDenominator;
-        int best = GuessExponent(values);
+        int best = GuessExponent(values, integers);
         missing = best == DecimalScale.Bits ? values.Length : DecimalScale.ToIntegers(values, best, integers);
         double cost = CostBits(missing, best, values.Length);
         int last = best;
@@ -80,19 +80,19 @@ internal sealed class DecimalMapper
     }
 
     /// <summary>Estimates the exponent from evenly spaced sample values.</summary>
-    private int GuessExponent(ReadOnlySpan<double> values)
+    private int GuessExponent(ReadOnlySpan<double> values, Span<long> scratch)
     {
         int count = Math.Min(values.Length, MaxSampled);
         for (int i = 0; i < count; i++)
         {
-            _sampled[i] = values[(int)((long)values.Length * i / count)];
+            _sampled[i] = values[count < MaxSampled ? i : (int)((long)values.Length * i / MaxSampled)];
         }
 
         int best = DecimalScale.Bits;
         double cost = double.PositiveInfinity;
         for (int exponent = 0; exponent <= DecimalScale.MaxExponent; exponent++)
         {
-            int missing = DecimalScale.CountMissing(_sampled.AsSpan(0, count), exponent);
+            int missing = DecimalScale.ToIntegers(_sampled.AsSpan(0, count), exponent, scratch);
             if (missing <= count / 4 && CostBits(missing, exponent, count) < cost)
             {
                 best = exponent;

@@ -1,7 +1,6 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
-using System.Runtime.Intrinsics.X86;
 
 namespace Tsdb.Encoding.Decimals;
 
@@ -24,6 +23,7 @@ internal static class DecimalScale
     public const long NoInteger = long.MinValue;
 
     private const double Limit = 1L << 53;
+    private const double BiasedLimit = 1L << 51;
     private const ulong HighestBit = 1ul << 63;
 
     private static readonly double[] Powers = [1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14];
@@ -35,15 +35,23 @@ internal static class DecimalScale
         double power = Powers[exponent];
         int missing = 0;
         int i = 0;
-        if (Avx512DQ.VL.IsSupported)
+        if (Vector256.IsHardwareAccelerated)
         {
+            // Adding the bias rounds to an integer in the low bits. AVX2, the target of the native build, has no instruction for that conversion.
+            var bias = Vector256.Create(3 * BiasedLimit);
             for (; i <= values.Length - Vector256<double>.Count; i += Vector256<double>.Count)
             {
                 Vector256<double> value = Vector256.LoadUnsafe(ref MemoryMarshal.GetReference(values[i..]));
-                Vector256<double> rounded = Vector256.Round(value * power);
-                Vector256<long> integer = Vector256.ConvertToInt64Native(rounded);
-                Vector256<long> fits = Vector256.Equals((Vector256.ConvertToDouble(integer) / power).AsInt64(), value.AsInt64())
-                    & Vector256.LessThan(Vector256.Abs(rounded), Vector256.Create(Limit)).AsInt64();
+                Vector256<double> scaled = value * power;
+                if (Vector256.GreaterThanOrEqualAny(Vector256.Abs(scaled), Vector256.Create(BiasedLimit)))
+                {
+                    break;
+                }
+
+                Vector256<double> biased = scaled + bias;
+                Vector256<long> integer = biased.AsInt64() - bias.AsInt64();
+                Vector256<double> restored = exponent == 0 ? biased - bias : (biased - bias) / power;
+                Vector256<long> fits = Vector256.Equals(restored.AsInt64(), value.AsInt64()) & ~Vector256.IsNaN(value).AsInt64();
                 Vector256.ConditionalSelect(fits, integer, Vector256.Create(NoInteger)).StoreUnsafe(ref MemoryMarshal.GetReference(integers[i..]));
                 missing += Vector256<long>.Count - BitOperations.PopCount(fits.ExtractMostSignificantBits());
             }
@@ -53,19 +61,6 @@ internal static class DecimalScale
         {
             integers[i] = ToInteger(values[i], power);
             missing += integers[i] == NoInteger ? 1 : 0;
-        }
-
-        return missing;
-    }
-
-    /// <summary>Returns the number of values with no integer form at the exponent.</summary>
-    public static int CountMissing(ReadOnlySpan<double> values, int exponent)
-    {
-        double power = Powers[exponent];
-        int missing = 0;
-        foreach (double value in values)
-        {
-            missing += ToInteger(value, power) == NoInteger ? 1 : 0;
         }
 
         return missing;

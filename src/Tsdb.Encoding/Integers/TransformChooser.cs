@@ -70,9 +70,9 @@ internal sealed class TransformChooser
     private long MedianStep()
     {
         int count = 0;
-        for (int i = 1; i < _sampledCount; i++)
+        for (int start = 0; start < _sampledCount; start += _windowLength)
         {
-            if (i % _windowLength != 0)
+            for (int i = start + 1; i < start + _windowLength; i++)
             {
                 _sorted[count++] = _sampled[i] - _sampled[i - 1];
             }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Tsdb.Encoding.Bits;
+using Tsdb.Encoding.Decimals;
 
 namespace Tsdb.Storage.Wal.Format;
 
@@ -23,21 +24,21 @@ internal static class WalValueColumn
     private const byte BytePlanes = 255;
     private const int MaxExponent = 6;
     private const long MaxMantissa = 1L << 53; // beyond it, adjacent integers map to the same double
-    private const double IntegerBias = 3L << 51; // adding it puts an integer of up to 51 bits in the low bits, faster than a saturating cast
+    private const int PieceLength = 64;
 
     private static readonly double[] PowersOfTen = [1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6];
 
     /// <summary>Writes the column and returns its length.</summary>
     public static int Write(ReadOnlySpan<double> values, Span<byte> destination)
     {
-        int length = WriteIntegers(values, destination);
-        if (length > 0)
+        int length = 0;
+
+        // A value that is m / 10^k is also 10 m / 10^(k+1), so the lowest exponent that fits is the best. One that does not usually fails at once.
+        for (int exponent = 0; exponent <= MaxExponent && length == 0; exponent++)
         {
-            return length;
+            length = WriteDecimals(values, exponent, destination);
         }
 
-        int exponent = CommonExponent(values);
-        length = exponent < 0 ? 0 : WriteDecimals(values, exponent, destination);
         return length > 0 ? length : WriteBytePlanes(values, destination);
     }
 
@@ -58,67 +59,23 @@ internal static class WalValueColumn
         };
     }
 
-    // The common case, and half as costly without the division that fractions need. Returns 0 unless all values are integers of up to 51 bits.
-    private static int WriteIntegers(ReadOnlySpan<double> values, Span<byte> destination)
-    {
-        destination[0] = 0;
-        int length = 1;
-        foreach (double value in values)
-        {
-            long mantissa = unchecked(BitConverter.DoubleToInt64Bits(value + IntegerBias) - BitConverter.DoubleToInt64Bits(IntegerBias));
-            if (BitConverter.DoubleToInt64Bits(mantissa) != BitConverter.DoubleToInt64Bits(value) || mantissa is < -MaxMantissa or > MaxMantissa)
-            {
-                return 0;
-            }
-
-            length = Write(destination, length, mantissa);
-        }
-
-        return length;
-    }
-
-    // A value that is m / 10^k is also 10 m / 10^(k+1), correctly rounded both times, so the exponent only ever has to grow along the column.
-    private static int CommonExponent(ReadOnlySpan<double> values)
-    {
-        int exponent = 0;
-        double power = 1;
-        foreach (double value in values)
-        {
-            while (!TryScale(value, power, out _))
-            {
-                if (++exponent > MaxExponent)
-                {
-                    return -1;
-                }
-
-                power = PowersOfTen[exponent];
-            }
-        }
-
-        return exponent;
-    }
-
-    private static bool TryScale(double value, double power, out long mantissa)
-    {
-        mantissa = (long)Math.Round(value * power);
-        return mantissa is >= -MaxMantissa and <= MaxMantissa
-            && BitConverter.DoubleToInt64Bits(mantissa / power) == BitConverter.DoubleToInt64Bits(value);
-    }
-
     private static int WriteDecimals(ReadOnlySpan<double> values, int exponent, Span<byte> destination)
     {
-        double power = PowersOfTen[exponent];
+        Span<long> mantissas = stackalloc long[PieceLength];
         destination[0] = (byte)exponent;
         int length = 1;
-        foreach (double value in values)
+        for (int first = 0; first < values.Length; first += PieceLength)
         {
-            // An early value may have fitted a lower exponent only: its mantissa grew with the exponent.
-            if (!TryScale(value, power, out long mantissa))
+            int count = Math.Min(PieceLength, values.Length - first);
+            if (DecimalScale.ToIntegers(values.Slice(first, count), exponent, mantissas) > 0)
             {
                 return 0;
             }
 
-            length = Write(destination, length, mantissa);
+            foreach (long mantissa in mantissas[..count])
+            {
+                length = Write(destination, length, mantissa);
+            }
         }
 
         return length;
