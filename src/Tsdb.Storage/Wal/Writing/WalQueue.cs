@@ -9,7 +9,7 @@ namespace Tsdb.Storage.Wal.Writing;
 /// One lock guards everything. It is held only to encode into memory or swap buffers, never during I/O. Lock order: shard lock, then this lock. Positions count
 /// the bytes appended since the WAL was opened, so 0 means none.
 /// </remarks>
-internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendingBytes)
+internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendingBytes, WalTicks ticks)
 {
     private const int WriteAheadBytes = 1 << 20; // written even without waiters, to keep group commits small
 
@@ -39,6 +39,8 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
     /// <summary>The reason why writes are rejected; null while they are accepted.</summary>
     public WalOutage? Outage => _outage;
 
+    private bool NeedsTick => _pending.LengthBytes > 0 || _intervalSyncWanted > _synced;
+
     /// <summary>Encodes a record with <paramref name="encode"/>'s payload, which takes at most <paramref name="maxPayloadBytes"/>.</summary>
     public void Append<TPayload>(WalRecordType type, uint tenant, ulong sequence, int maxPayloadBytes, scoped in TPayload encode)
         where TPayload : struct, IWalPayload, allows ref struct
@@ -58,6 +60,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
             plan.Assign(_pending, header.TotalBytes, sequence);
             _pending.EndRecord(header);
             Volatile.Write(ref _position, _position + header.TotalBytes);
+            ticks.Schedule();
             if (_pending.LengthBytes >= maxPendingBytes)
             {
                 _isOverfull = true;
@@ -100,6 +103,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
             if (durability == Durability.Interval)
             {
                 _intervalSyncWanted = Math.Max(_intervalSyncWanted, position);
+                ticks.Require();
             }
 
             if (position <= (isAlways ? _synced : _written))
@@ -126,6 +130,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         {
             _intervalSyncWanted = _position;
             _writeWanted = _position;
+            ticks.Require();
             Monitor.PulseAll(_gate);
         }
     }
@@ -196,8 +201,12 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
     {
         lock (_gate)
         {
-            _isTickDue = true;
-            Monitor.PulseAll(_gate);
+            ticks.OnTick(wasNeeded: NeedsTick && _writeWanted < _position);
+            if (NeedsTick || _outage is not null)
+            {
+                _isTickDue = true;
+                Monitor.PulseAll(_gate);
+            }
         }
     }
 
@@ -319,6 +328,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         lock (_gate)
         {
             _isTickDue = false;
+            ticks.Require();
             while (!_isTickDue && !_isClosing)
             {
                 Monitor.Wait(_gate);
@@ -343,7 +353,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         _writeWanted > _written
         || _isOverfull
         || _pending.LengthBytes >= WriteAheadBytes
-        || (_isTickDue && (_pending.LengthBytes > 0 || _intervalSyncWanted > _synced))
+        || (_isTickDue && NeedsTick)
         || _syncWaiters.HasAnyUpTo(_written)
         || _firstSegmentKept > firstSegmentReleased
         || _trim is not null

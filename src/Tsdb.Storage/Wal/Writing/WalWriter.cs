@@ -30,9 +30,10 @@ internal sealed class WalWriter : IAsyncDisposable
     {
         Readers = readers;
         var plan = new SegmentPlan(replayed.LastSegment + 1, replayed.HighestSequence.Value, options.SegmentBytes);
-        _queue = new WalQueue(files.Directory, plan, options.MaxPendingBytes);
+        var ticks = new WalTicks(options.SyncInterval, delay => _timer!.Change(delay, Timeout.InfiniteTimeSpan));
+        _queue = new WalQueue(files.Directory, plan, options.MaxPendingBytes, ticks);
         _flusher = new WalFlusher(files, _queue, replayed.LastSegmentLengthBytes);
-        _timer = timeProvider.CreateTimer(static queue => ((WalQueue)queue!).Tick(), _queue, options.SyncInterval, options.SyncInterval);
+        _timer = timeProvider.CreateTimer(static queue => ((WalQueue)queue!).Tick(), _queue, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>The position after the last append; 0 before the first. Positions increase monotonically and are valid only for this writer.</summary>
@@ -184,9 +185,9 @@ internal sealed class WalWriter : IAsyncDisposable
     /// </summary>
     public async ValueTask DisposeAsync()
     {
-        await _timer.DisposeAsync().ConfigureAwait(false);
         _queue.Close();
         await _flusher.StopAsync().ConfigureAwait(false);
+        await _timer.DisposeAsync().ConfigureAwait(false);
         _isClosed = true;
     }
 
