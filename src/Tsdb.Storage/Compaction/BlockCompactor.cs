@@ -160,7 +160,7 @@ internal sealed class BlockCompactor : IDisposable
 
     private void BeginWindow()
     {
-        _rows = new RowMerge(_inputs);
+        _rows = new RowMerge(_inputs, _rollups is null ? Window : TimeRange.All);
         _plan = new TrainingPlan((double)_job.SampleCount / _job.Windows.Count);
         _training = new TrainingSink();
     }
@@ -180,7 +180,7 @@ internal sealed class BlockCompactor : IDisposable
     private void BeginWriting(CodebookSet codebooks)
     {
         _training = null;
-        _rows = new RowMerge(_inputs);
+        _rows = new RowMerge(_inputs, _rollups is null ? Window : TimeRange.All);
         SequenceNumber min = _job.Inputs.Min(input => input.MinSequence);
         SequenceNumber max = _job.Inputs.Max(input => input.MaxSequence);
         _writer = _files.Create(TenantId.Default, _job.Level, min, max, codebooks);

@@ -30,6 +30,16 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
     /// <summary>Returns true for the blocks that the <see cref="TierPicker"/> compacts.</summary>
     public Func<BlockMeta, bool> IsLeftOut { private get; set; } = _ => false;
 
+    /// <summary>The first write after the last burst. Earlier blocks do not wait for further flushes. Set from any thread.</summary>
+    public ulong SealsBefore
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>Returns true if flushes have outrun compaction, which must then not be throttled.</summary>
+    public static bool IsBacklog(CompactionJob job) => job.Inputs.Count(input => input.Level == 0) >= MaxFanIn / 2;
+
     /// <summary>Adapts later compactions to another retention.</summary>
     public void Adapt(TimeSpan? period, long? totalBytes) => (LongestTier, MaxBytes) = (LongestTierFor(period), MaxBytesFor(totalBytes));
 
@@ -72,10 +82,24 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
 
     private static bool IsUnsettled(List<BlockMeta> group) => group.Count > 1 || (group.Count == 1 && group[0].Level == 0);
 
-    private static CompactionJob? SealFlushed(IReadOnlyList<BlockMeta> blocks, long keptFromNs)
+    private CompactionJob? SealFlushed(IReadOnlyList<BlockMeta> blocks, long keptFromNs)
     {
         List<BlockMeta> flushed = [.. blocks.Where(block => block.Level == 0).OrderBy(block => block.MaxSequence).Take(MaxFanIn)];
-        return flushed.Count < FanIn ? null : JobOf(flushed, blocks, keptFromNs, CompactionTiers.Day, level: 1);
+        if (flushed.Count < FanIn && !flushed.Exists(block => block.MaxSequence.Value < SealsBefore))
+        {
+            return null;
+        }
+
+        int tier = IsBackfill(flushed) ? LongestTier : CompactionTiers.Day;
+        return JobOf(flushed, blocks, keptFromNs, tier, level: tier + 1);
+    }
+
+    // If each flush holds days of dense data, blocks of a day would only be read again at once.
+    private static bool IsBackfill(List<BlockMeta> flushed)
+    {
+        long dayNs = CompactionTiers.LengthNsOf(CompactionTiers.Day);
+        long inLong = flushed.Where(block => (double)block.Range.MaxTimeNs - block.Range.MinTimeNs > 2 * dayNs).Sum(block => block.SampleCount);
+        return inLong >= CompactionTiers.DenseSamples && inLong > flushed.Sum(block => block.SampleCount) / 4 * 3;
     }
 
     private CompactionJob? CompactWindow(IReadOnlyList<BlockMeta> blocks, long keptFromNs)

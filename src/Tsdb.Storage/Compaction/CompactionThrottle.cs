@@ -16,6 +16,9 @@ internal sealed class CompactionThrottle(SequenceCounter sequence, TimeProvider 
     private SequenceNumber _last = sequence.Last;
     private int _waiters; // callers waiting for the work; updated atomically
 
+    /// <summary>True to work without pauses, because blocks are flushed faster than they are compacted.</summary>
+    public bool IsBehind { private get; set; }
+
     /// <summary>Suspends throttling until the matching call to <see cref="EndUnthrottled"/>. Calls nest. Safe for concurrent use.</summary>
     public void BeginUnthrottled() => Interlocked.Increment(ref _waiters);
 
@@ -27,7 +30,7 @@ internal sealed class CompactionThrottle(SequenceCounter sequence, TimeProvider 
     public TimeSpan? PauseDue()
     {
         TimeSpan worked = time.GetElapsedTime(_resumed);
-        if (Volatile.Read(ref _waiters) > 0 || worked < Slice)
+        if (IsBehind || Volatile.Read(ref _waiters) > 0 || worked < Slice)
         {
             return null;
         }

@@ -331,6 +331,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
         long started = _time.GetTimestamp();
         SequenceNumber deletionsThrough = _tombstones.Last; // read before the masks, which may include later deletions
         using var compactor = new BlockCompactor(compaction.Job, compaction.Inputs, compaction.Masks, deletionsThrough, _published.Files);
+        _throttle.IsBehind = CompactionPicker.IsBacklog(compaction.Job);
         _throttle.Resume();
         while (compactor.Advance(cancellationToken))
         {

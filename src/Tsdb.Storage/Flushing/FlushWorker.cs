@@ -42,9 +42,12 @@ internal sealed class FlushWorker : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly SemaphoreSlim _signal;
     private readonly FlushRounds _rounds;
+    private readonly BurstDetector _bursts;
+    private readonly HeapWatch _heap;
     private readonly ITimer _timer;
     private Task _loop = Task.CompletedTask;
     private volatile Exception? _failure; // in the last round
+    private bool _isAfterBurst; // until a round has flushed everything
     private int _seriesSinceCollection; // series flushed or evicted since the last forced collection
     private long _seriesAtCollection; // series in memory at that collection, or at startup
 
@@ -80,11 +83,16 @@ internal sealed class FlushWorker : IAsyncDisposable
         _time = time;
         _metrics = metrics;
         _log = log;
-        _timer = time.CreateTimer(_ => signal.Release(), null, Tick, Tick);
+        _bursts = new BurstDetector(time);
+        _heap = new HeapWatch(time);
+        _timer = time.CreateTimer(_ => Wake(), null, Tick, Tick);
     }
 
     /// <summary>Reports memory pressure from series; null if there is no limit.</summary>
     public SeriesAdmission? Admission { get; init; }
+
+    /// <summary>Called when the writes of a burst are all in blocks. Set before <see cref="Start"/>.</summary>
+    public Action OnBurstFlushed { private get; set; } = () => { };
 
     /// <summary>True if the last round of flushes failed.</summary>
     public bool IsFailing => _failure is not null;
@@ -141,6 +149,14 @@ internal sealed class FlushWorker : IAsyncDisposable
     /// <summary>Checkpoints a shard for the next startup. Call only after the loop has ended.</summary>
     public Task SaveAsync(Shard shard) => Task.Run(() => _checkpointer.WriteAsync(shard, CancellationToken.None));
 
+    private void Wake()
+    {
+        if (_signal.CurrentCount == 0)
+        {
+            _signal.Release();
+        }
+    }
+
     private async Task RunAsync()
     {
         await new BackgroundLoop("flush", TimeSpan.Zero, _time, new Backoff(RetryAfterFailure))
@@ -150,9 +166,17 @@ internal sealed class FlushWorker : IAsyncDisposable
 
     private async Task RunRoundAsync()
     {
+        _isAfterBurst |= _bursts.HasEnded(_shards.Sum(shard => shard.Appended.Floats + shard.Appended.Others), SeriesCount);
         Exception? failure = await TryFlushAsync().ConfigureAwait(false);
         _failure = failure;
         _rounds.Finish(failure);
+        if (_isAfterBurst && failure is null)
+        {
+            _isAfterBurst = false;
+            OnBurstFlushed();
+            await Task.WhenAll(_shards.Select(shard => shard.TrimWalAsync(_stop.Token))).ConfigureAwait(false);
+        }
+
         foreach (Shard shard in _shards.Where(shard => shard.IsCheckpointDue))
         {
             await _checkpointer.WriteAsync(shard, _stop.Token).ConfigureAwait(false);
@@ -187,6 +211,12 @@ internal sealed class FlushWorker : IAsyncDisposable
     private Exception? FlushAll()
     {
         Exception? failure = null;
+        if (_isAfterBurst)
+        {
+            // All before any flush, so that the writes meanwhile do not keep a block from being compacted.
+            Array.ForEach(_shards, shard => shard.TryRotate(TimeSpan.Zero));
+        }
+
         CollectBeforeFlush();
         foreach (Shard shard in _shards)
         {
@@ -272,11 +302,13 @@ internal sealed class FlushWorker : IAsyncDisposable
         // Growing hash tables leave garbage too. Requiring twice the series bounds the number of these collections.
         long series = SeriesCount;
         bool isDue = _seriesSinceCollection >= MinSeriesToCollect || series >= (2 * _seriesAtCollection) + MinSeriesToCollect;
-        if (_collectsGarbage && isDue && !Array.Exists(_shards, shard => shard.HasPendingEviction))
+        if (_collectsGarbage && !Array.Exists(_shards, shard => shard.HasPendingEviction)
+            && (isDue || _heap.IsCollectionDue(GC.GetGCMemoryInfo().TotalCommittedBytes, GC.GetTotalAllocatedBytes())))
         {
             (_seriesSinceCollection, _seriesAtCollection) = (0, series);
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
             NativeHeap.Trim();
+            _heap.OnCollected(GC.GetGCMemoryInfo().TotalCommittedBytes);
         }
     }
 }

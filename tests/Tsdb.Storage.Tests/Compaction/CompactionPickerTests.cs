@@ -21,6 +21,19 @@ public sealed class CompactionPickerTests
         Assert.That(job?.Windows, Has.Count.EqualTo(1));
     }
 
+    [TestCase(null, ExpectedResult = 4)]
+    [TestCase(40, ExpectedResult = 32)]
+    public int? Next_FlushedBlocksOfSeveralDaysEach_ProducesTheLongestBlocksAtOnce(int? retentionDays)
+    {
+        BlockMeta[] blocks = [.. Enumerable.Range(0, CompactionPicker.FanIn).Select(i => AnyBlock.Of(4 * i, (4 * i) + 3.9, (ulong)i + 1, 0, 1 << 24))];
+
+        return new CompactionPicker(retentionDays * TimeSpan.FromDays(1)).Next(blocks, long.MinValue)?.Windows.Count;
+    }
+
+    [TestCase(CompactionPicker.FanIn, ExpectedResult = false)]
+    [TestCase(5 * CompactionPicker.FanIn, ExpectedResult = true)]
+    public bool IsBacklog_FlushedBlocks_OnlyIfFarMoreThanTheFanIn(int count) => CompactionPicker.IsBacklog(Picker.Next(Flushed(count), long.MinValue)!);
+
     [Test]
     public void Next_FlushedBlocksAcrossMidnight_ProducesOneBlockPerDay()
     {

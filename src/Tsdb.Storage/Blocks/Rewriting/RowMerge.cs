@@ -1,4 +1,5 @@
 using System.Buffers;
+using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Blocks.Writing.Lookup;
 
@@ -12,9 +13,10 @@ internal sealed class RowMerge
 
     /// <summary>Creates an iterator positioned before the first series.</summary>
     /// <param name="blocks">The blocks, held by the caller.</param>
-    public RowMerge(IReadOnlyList<Block> blocks)
+    /// <param name="range">The series of blocks outside this range are left out.</param>
+    public RowMerge(IReadOnlyList<Block> blocks, TimeRange range)
     {
-        _sources = [.. blocks.Select(block => new Source(block))];
+        _sources = [.. blocks.Select(block => new Source(block, block.Meta.Range.Overlaps(range) ? block.SeriesCount : 0))];
         _merge = new KeyMerge<Source>(_sources);
     }
 
@@ -30,7 +32,7 @@ internal sealed class RowMerge
     /// <summary>Advances to the next series; returns false at the end.</summary>
     public bool MoveNext() => _merge.MoveNext();
 
-    private sealed class Source(Block block) : IKeySequence
+    private sealed class Source(Block block, int count) : IKeySequence
     {
         private readonly ArrayBufferWriter<byte> _labels = new(512);
         private int _next;
@@ -41,7 +43,7 @@ internal sealed class RowMerge
 
         public bool MoveNext()
         {
-            if (_next == block.SeriesCount)
+            if (_next == count)
             {
                 return false;
             }

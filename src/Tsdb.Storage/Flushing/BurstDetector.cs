@@ -1,0 +1,43 @@
+namespace Tsdb.Storage.Flushing;
+
+/// <summary>Detects the end of a burst of writes, such as an import, whose WAL and memtables would otherwise stay for hours. Not thread-safe.</summary>
+/// <param name="time">The clock.</param>
+internal sealed class BurstDetector(TimeProvider time)
+{
+    private const long MinSamples = 1 << 20;
+    private const int MinSamplesPerSeries = 100; // so that a slow scrape of many series is no burst
+    private const int CalmFraction = 20; // of the peak rate
+
+    private static readonly TimeSpan Window = TimeSpan.FromSeconds(50);
+
+    private long _windowStart = time.GetTimestamp();
+    private long _appendedBeforeWindow;
+    private long _appendedBeforeBurst;
+    private double _peakRate;
+
+    /// <summary>Returns true once per burst, after a window with few writes. Call periodically.</summary>
+    /// <param name="appended">The number of samples written so far.</param>
+    /// <param name="seriesCount">The number of series in memory.</param>
+    public bool HasEnded(long appended, long seriesCount)
+    {
+        TimeSpan elapsed = time.GetElapsedTime(_windowStart);
+        if (elapsed < Window)
+        {
+            return false;
+        }
+
+        double rate = (appended - _appendedBeforeWindow) / elapsed.TotalSeconds;
+        _windowStart = time.GetTimestamp();
+        _appendedBeforeWindow = appended;
+        _peakRate = Math.Max(_peakRate, rate);
+        if (rate * CalmFraction > _peakRate)
+        {
+            return false;
+        }
+
+        long samples = appended - _appendedBeforeBurst;
+        _appendedBeforeBurst = appended;
+        _peakRate = 0;
+        return samples >= Math.Max(MinSamples, MinSamplesPerSeries * seriesCount);
+    }
+}
