@@ -70,7 +70,7 @@ public sealed class QueryEngineTests
     {
         var engine = Engine(new QueryEngineOptions { MaxBytesPerQuery = 1 << 20 });
 
-        Assert.That(() => engine.Range("cpu", 0, 10_000_000, 1000), Throws.TypeOf<LimitExceededException>()
+        Assert.That(() => engine.Range("cpu", 0, 100_000, 10), Throws.TypeOf<LimitExceededException>()
             .With.Message.Contains("setting MaxBytesPerQuery"));
     }
 

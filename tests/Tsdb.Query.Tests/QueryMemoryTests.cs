@@ -119,7 +119,7 @@ public sealed class QueryMemoryTests
     {
         using QueryResult result = Engine(new QueryEngineOptions()).Range(query, 0, 590_000, 10_000);
 
-        Assert.That(result.Budget.HeldSamples, Is.EqualTo(result.Series.Count * 60));
+        Assert.That(result.Budget.HeldSamples, Is.EqualTo(result.Series.Sum(series => series.Column.Extent.Count)));
     }
 
     [Test]

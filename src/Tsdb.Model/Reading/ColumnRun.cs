@@ -21,6 +21,9 @@ public readonly record struct ColumnRun(
     /// <summary>The statistics, if they are known without decoding.</summary>
     internal RunStatistics? Statistics { get; init; }
 
+    /// <summary>Set if the run is a whole local chunk with statistics. Its bounds are then the times of its first and last sample.</summary>
+    internal ChunkSummary? Summary { get; init; }
+
     /// <summary>True if it has only <see cref="Statistics"/>, and cannot be read. See <see cref="SeriesSelection.SummaryStepNs"/>.</summary>
     internal bool IsSummary { get; init; }
 }

@@ -92,4 +92,7 @@ public sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatcher
 
     /// <summary>True to also list the label values of series that a shortened retention hides during its grace period, so that a deletion finds them.</summary>
     internal bool IncludesRetained { get; init; }
+
+    /// <summary>A hint that the reader can use <see cref="ColumnRun.Summary"/>.</summary>
+    internal bool WantsSummaries { get; init; }
 }

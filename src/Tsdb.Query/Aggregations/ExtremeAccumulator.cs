@@ -20,6 +20,11 @@ internal sealed class ExtremeAccumulator : MergeableAccumulator
         ReadOnlySpan<double> values = series.Values;
         for (int word = 0; word < added.Length; word++)
         {
+            if (added[word] == 0)
+            {
+                continue;
+            }
+
             int first = word * 64;
             int count = Math.Min(64, extremes.Length - first);
             ulong all = ulong.MaxValue >> (64 - count);

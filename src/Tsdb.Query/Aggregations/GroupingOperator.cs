@@ -15,7 +15,7 @@ namespace Tsdb.Query.Aggregations;
 internal sealed class GroupingOperator : VectorOperator, IMergeableAggregate
 {
     private const int BytesPerGroup = 160; // the group and its accumulator, without columns
-    private const int MaxKeptValues = 1 << 20; // caps the memory wasted when groups do get more series
+    private const int MaxKeptValues = 1 << 20; // caps the memory wasted when groups do get more series; short-lived ones waste little
     private const int DropsNameFlag = 1;
     private const int LoneFlag = 2; // the state is the only series of the group, which is smaller and needs no accumulator on either side
 
@@ -27,7 +27,7 @@ internal sealed class GroupingOperator : VectorOperator, IMergeableAggregate
     private readonly LabelTable<Group> _groups;
     private readonly LabelBuffer _key = new();
     private readonly KeptColumns _firsts;
-    private int _keptValues;
+    private long _keptValues;
     private int _next = -1;
 
     /// <summary>Creates the operator; it owns its input and its parameter, which is checked once, even if there are no series.</summary>
@@ -164,7 +164,7 @@ internal sealed class GroupingOperator : VectorOperator, IMergeableAggregate
         {
             _groups.ValueAt(i).Accumulator?.Return();
             _groups.ValueAt(i).Histograms?.Return();
-            keptSamples += _groups.ValueAt(i).First?.Steps ?? 0;
+            keptSamples += _groups.ValueAt(i).First?.Extent.Count ?? 0;
         }
 
         Context.Budget.Give(keptSamples, 0);
@@ -213,10 +213,11 @@ internal sealed class GroupingOperator : VectorOperator, IMergeableAggregate
     {
         if (group.Accumulator is null)
         {
-            if (group.First is null && Lone != LoneSeries.Changed && Grid.Count <= MaxKeptValues - _keptValues)
+            int length = series.Presence.Extent.Count;
+            if (group.First is null && Lone != LoneSeries.Changed && (length <= MaxKeptValues - _keptValues || length <= Grid.Count / 4))
             {
-                Context.Budget.Take(Grid.Count, 0);
-                _keptValues += Grid.Count;
+                Context.Budget.Take(length, 0);
+                _keptValues += length;
                 group.First = _firsts.Add(series);
                 return;
             }
@@ -235,7 +236,7 @@ internal sealed class GroupingOperator : VectorOperator, IMergeableAggregate
             return;
         }
 
-        Context.Budget.Give(Grid.Count, 0);
+        Context.Budget.Give(first.Extent.Count, 0);
         group.First = null;
         group.Accumulator = _newGroup();
         SeriesColumn column = Context.Columns.Rent(Grid.Count);
@@ -256,7 +257,7 @@ internal sealed class GroupingOperator : VectorOperator, IMergeableAggregate
         only.CopyTo(result);
         if (Lone == LoneSeries.AddedToZero)
         {
-            AddZero(result.Values);
+            AddZero(result.LiveValues);
         }
     }
 

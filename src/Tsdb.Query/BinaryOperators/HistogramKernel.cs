@@ -27,7 +27,11 @@ internal sealed class HistogramKernel(BinaryKernel floats, BinaryOperator op, bo
         result.Histograms = null;
         if (!left.MayHaveHistograms && !right.MayHaveHistograms)
         {
-            floats.Apply(left.Floats, right.Floats, result.Values, result.Presence);
+            StepRange steps = result.Presence.Extent;
+            int firstWord = steps.First / 64;
+            steps = steps with { First = firstWord * 64 };
+            var live = new PresenceBitmap(result.Presence.Words[firstWord..], steps.Count);
+            floats.Apply(steps.Of(left.Floats), steps.Of(right.Floats), steps.Of(result.Values), live);
             return;
         }
 

@@ -26,13 +26,14 @@ internal sealed class CachedResult
         _beforeMs = Math.Max(reach.BeforeMs, grid.Step.Ms - reach.AfterMs); // samples between two windows can still cause an annotation
         Annotations = AnnotationsOf(result);
         Series = new (LabelSet, KeptColumn)[result.Series.Count];
-        int length = SeriesColumn.LengthFor(grid.Count);
-        double[] memory = GC.AllocateUninitializedArray<double>(length * Series.Length);
+        double[] memory = GC.AllocateUninitializedArray<double>(result.Series.Sum(static series => series.Column.Length));
+        int start = 0;
         for (int i = 0; i < Series.Length; i++)
         {
             KeptColumn column = result.Series[i].Column;
-            column.Memory.AsSpan(column.Start, length).CopyTo(memory.AsSpan(i * length));
-            Series[i] = (result.Series[i].Labels, column with { Memory = memory, Start = i * length });
+            column.Memory.AsSpan(column.Start, column.Length).CopyTo(memory.AsSpan(start));
+            Series[i] = (result.Series[i].Labels, column with { Memory = memory, Start = start });
+            start += column.Length;
         }
     }
 
@@ -55,10 +56,9 @@ internal sealed class CachedResult
     public static long BytesOf(QueryResult result, string query)
     {
         long bytes = BytesPerEntry + (sizeof(char) * (query.Length + AnnotationsOf(result).Sum(static text => (long)text.Length)));
-        long columnBytes = SeriesColumn.LengthFor(result.StepCount) * (long)sizeof(double);
         foreach (ResultSeries series in result.Series)
         {
-            bytes += BytesPerSeries + series.Labels.Canonical.Length + columnBytes + SeriesColumn.BytesOf(series.Histograms);
+            bytes += BytesPerSeries + series.Labels.Canonical.Length + ((long)series.Column.Length * sizeof(double)) + SeriesColumn.BytesOf(series.Histograms);
         }
 
         return bytes;

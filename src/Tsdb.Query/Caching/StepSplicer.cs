@@ -29,7 +29,7 @@ internal sealed class StepSplicer(QueryContext query)
         {
             if (!column.Presence.IsEmpty)
             {
-                query.Budget.Take(column.Steps, ResultCollector.BytesPerResult + labels.Canonical.Length + column.HistogramBytes);
+                query.Budget.Take(column.Presence.Extent.Count, ResultCollector.BytesPerResult + labels.Canonical.Length + column.HistogramBytes);
                 joined.Add(new ResultSeries(labels, Columns.Add(column), Columns, query.QueryGrid));
             }
         }
@@ -51,7 +51,14 @@ internal sealed class StepSplicer(QueryContext query)
 
     private static void Copy(Part part, KeptColumn source, SeriesColumn destination)
     {
-        source.Values.Slice(part.From, part.Count).CopyTo(destination.Values[part.To..]);
+        int first = Math.Max(part.From, source.Extent.First);
+        int count = Math.Min(part.From + part.Count, source.Extent.End) - first;
+        if (count <= 0)
+        {
+            return;
+        }
+
+        source.Values.Slice(first - source.Extent.First, count).CopyTo(destination.Values[(part.To + first - part.From)..]);
         AddBits(source.Presence.Words, part.From, destination.Presence.Words, part.To, part.Count);
         for (int i = 0; source.Histograms is not null && i < part.Count; i++)
         {

@@ -3,11 +3,12 @@ using Tsdb.Query.Histograms;
 
 namespace Tsdb.Query.Evaluation;
 
-/// <summary>The values of one series, laid out as in a <see cref="SeriesColumn"/> but in an array that it shares with others.</summary>
+/// <summary>The values of one series, in an array that it shares with others: all presence words, and then the values of some steps.</summary>
 /// <param name="Memory">The array.</param>
-/// <param name="Start">The offset of the presence words in the array; the values follow them.</param>
+/// <param name="Start">The offset of the presence words in the array.</param>
 /// <param name="Steps">The number of steps.</param>
-internal readonly record struct KeptColumn(double[] Memory, int Start, int Steps)
+/// <param name="Extent">The steps whose values are stored. No other step has a value.</param>
+internal readonly record struct KeptColumn(double[] Memory, int Start, int Steps, StepRange Extent)
 {
     /// <summary>The histograms among the values, as in <see cref="SeriesColumn.Histograms"/>.</summary>
     public Histogram?[]? Histograms { get; init; }
@@ -15,17 +16,40 @@ internal readonly record struct KeptColumn(double[] Memory, int Start, int Steps
     /// <summary>The offset of the values in the array.</summary>
     public int ValuesStart => Start + PresenceBitmap.WordCount(Steps);
 
-    /// <summary>One value per step.</summary>
-    public Span<double> Values => Memory.AsSpan(ValuesStart, Steps);
+    /// <summary>The number of array elements that it takes.</summary>
+    public int Length => PresenceBitmap.WordCount(Steps) + Extent.Count;
+
+    /// <summary>One value per step of the extent.</summary>
+    public Span<double> Values => Memory.AsSpan(ValuesStart, Extent.Count);
 
     /// <summary>The steps that have a value.</summary>
     /// <remarks>Not public, because the generated <c>ToString</c> would box it, which is invalid code.</remarks>
     internal PresenceBitmap Presence => new(MemoryMarshal.Cast<double, ulong>(Memory.AsSpan(Start, PresenceBitmap.WordCount(Steps))), Steps);
 
+    // The elements that are laid out as in a SeriesColumn, and so take a single copy.
+    private int CommonLength => Extent.First == 0 ? Length : PresenceBitmap.WordCount(Steps);
+
+    /// <summary>Copies a column, which has no value outside the extent, to an offset in an array.</summary>
+    public static KeptColumn Write(SeriesColumn column, StepRange extent, double[] memory, int start)
+    {
+        var kept = new KeptColumn(memory, start, column.Steps, extent) { Histograms = column.Histograms };
+        column.Memory.AsSpan(0, kept.CommonLength).CopyTo(memory.AsSpan(start));
+        if (extent.First > 0)
+        {
+            extent.Of(column.Values).CopyTo(kept.Values);
+        }
+
+        return kept;
+    }
+
     /// <summary>Overwrites a column that has the same step count.</summary>
     public void CopyTo(SeriesColumn column)
     {
         column.Histograms = Histograms;
-        Memory.AsSpan(Start, SeriesColumn.LengthFor(Steps)).CopyTo(column.Memory);
+        Memory.AsSpan(Start, CommonLength).CopyTo(column.Memory);
+        if (Extent.First > 0)
+        {
+            Values.CopyTo(Extent.Of(column.Values));
+        }
     }
 }

@@ -17,19 +17,28 @@ internal sealed class KeptColumns(QueryBudget budget) : IDisposable
     private volatile bool _isDisposed;
 
     /// <summary>Copies a column.</summary>
-    public KeptColumn Add(SeriesColumn column)
+    public KeptColumn Add(SeriesColumn column) => Add(column, column.Presence.Extent);
+
+    /// <summary>Replaces a kept column by one that has more values. It gets room for all steps, so that it moves at most once.</summary>
+    public KeptColumn Replace(KeptColumn kept, SeriesColumn column) => kept.Extent.Count == kept.Steps
+        ? KeptColumn.Write(column, kept.Extent, kept.Memory, kept.Start)
+        : Add(column, new StepRange(0, column.Steps));
+
+    private KeptColumn Add(SeriesColumn column, StepRange extent)
     {
-        int length = SeriesColumn.LengthFor(column.Steps);
+        int length = PresenceBitmap.WordCount(column.Steps) + extent.Count;
         if (_arrays.Count == 0 || _arrays[^1].Length - _used < length)
         {
             Grow(length);
         }
 
-        var copy = new KeptColumn(_arrays[^1], _used, column.Steps) { Histograms = column.Histograms };
-        column.Memory.AsSpan(0, length).CopyTo(copy.Memory.AsSpan(_used));
+        var copy = KeptColumn.Write(column, extent, _arrays[^1], _used);
         _used += length;
         return copy;
     }
+
+    /// <summary>What it has charged to the budget.</summary>
+    public long HeldBytes { get; private set; }
 
     /// <summary>True once the arrays may hold the values of another query.</summary>
     public bool IsDisposed => _isDisposed;
@@ -47,6 +56,7 @@ internal sealed class KeptColumns(QueryBudget budget) : IDisposable
         int standard = _arrays.Count == 0 ? FirstLength : Math.Min(2 * _arrays[^1].Length, StandardLength);
         int length = Math.Max(standard, atLeast);
         budget.Take(0, (long)length * sizeof(double));
+        HeldBytes += (long)length * sizeof(double);
         _arrays.Add(LargeArrays.Rent<double>(length));
         _used = 0;
     }

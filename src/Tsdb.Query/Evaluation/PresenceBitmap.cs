@@ -22,6 +22,27 @@ internal readonly ref struct PresenceBitmap
     /// <summary>True when no step has a value.</summary>
     public bool IsEmpty => !Words.ContainsAnyExcept(0UL);
 
+    /// <summary>The steps from the first that has a value to the last.</summary>
+    public StepRange Extent
+    {
+        get
+        {
+            int first = NextSet(0);
+            if (first < 0)
+            {
+                return default;
+            }
+
+            int last = Words.Length - 1;
+            while (Words[last] == 0)
+            {
+                last--;
+            }
+
+            return new StepRange(first, ((last + 1) * BitsPerWord) - BitOperations.LeadingZeroCount(Words[last]));
+        }
+    }
+
     /// <summary>The number of words needed for <paramref name="steps"/> steps.</summary>
     public static int WordCount(int steps) => (steps + BitsPerWord - 1) / BitsPerWord;
 

@@ -23,6 +23,9 @@ internal sealed class SeriesColumn
     /// <summary>One value per step.</summary>
     public Span<double> Values => Memory.AsSpan(_presenceWords, Steps);
 
+    /// <summary>The values from the first step that has one to the last.</summary>
+    public Span<double> LiveValues => Presence.Extent.Of(Values);
+
     /// <summary>The steps that have a value.</summary>
     public PresenceBitmap Presence
     {
@@ -119,39 +122,20 @@ internal sealed class SeriesColumn
     /// <summary>Copies the values of <paramref name="other"/> at the steps where it has one.</summary>
     public void Overlay(SeriesColumn other)
     {
-        Histograms = other.WriteOver(Histograms);
-        other.WriteOver(Values, Presence);
-    }
-
-    /// <summary>Returns the histogram array that results from overlaying this column on another.</summary>
-    public Histogram?[]? WriteOver(Histogram?[]? others)
-    {
-        if (others is null && Histograms is null)
+        if (Histograms is not null || other.Histograms is not null)
         {
-            return null;
+            Histograms = Histograms is null ? new Histogram?[Steps] : [.. Histograms];
         }
 
-        Histogram?[] all = others is null ? new Histogram?[Steps] : [.. others];
-        PresenceBitmap presence = Presence;
-        for (int step = presence.NextSet(0); step >= 0; step = presence.NextSet(step + 1))
+        Span<double> values = Values;
+        PresenceBitmap added = other.Presence;
+        for (int step = added.NextSet(0); step >= 0; step = added.NextSet(step + 1))
         {
-            all[step] = Histograms?[step];
+            values[step] = other.Values[step];
+            Histograms?[step] = other.Histograms?[step];
         }
 
-        return all;
-    }
-
-    /// <summary>Overlays this column's present values on another column.</summary>
-    public void WriteOver(Span<double> others, PresenceBitmap othersPresence)
-    {
-        ReadOnlySpan<double> values = Values;
-        PresenceBitmap presence = Presence;
-        for (int step = presence.NextSet(0); step >= 0; step = presence.NextSet(step + 1))
-        {
-            others[step] = values[step];
-        }
-
-        othersPresence.UnionWith(presence);
+        Presence.UnionWith(added);
     }
 
     private void Remove(Histogram?[] histograms)

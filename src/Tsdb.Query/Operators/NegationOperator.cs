@@ -15,7 +15,7 @@ internal sealed class NegationOperator(QueryContext context, VectorOperator inpu
         }
 
         series.DropsName = true;
-        foreach (ref double value in series.Column.Values)
+        foreach (ref double value in series.Column.LiveValues)
         {
             value = -value;
         }

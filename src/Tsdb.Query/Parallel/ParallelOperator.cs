@@ -11,6 +11,7 @@ internal sealed class ParallelOperator : VectorOperator
 {
     private const int MaxSeriesPerBatch = 256;
     private const int MinBatches = 8; // so that a helper that starts late still finds work
+    private const int MaxBatches = 256; // in a long range, most series have far fewer samples than its length suggests
     private const long TypicalSampleIntervalNs = 15_000_000_000;
     private const int PointsToFindSeries = 1600; // fixed cost of a series, mostly cache misses on its labels and chunks
     private const int PointsPerHistogram = 16; // relative CPU and memory cost of a histogram
@@ -89,9 +90,10 @@ internal sealed class ParallelOperator : VectorOperator
         double rangeNs = Math.Max(0, (double)_selection.Range.MaxTimeNs - _selection.Range.MinTimeNs); // the range may be empty
         double samplesPerSeries = rangeNs / TypicalSampleIntervalNs;
         double points = Grid.Count + samplesPerSeries;
-        points *= points * count * PointsPerHistogram >= minPoints && StartsWithHistograms(cursor) ? PointsPerHistogram : 1;
-        int pointsPerSeries = (int)Math.Min(pointsPerBatch, points);
-        int batchSize = Math.Clamp(Math.Min(pointsPerBatch / pointsPerSeries, count / MinBatches), 1, MaxSeriesPerBatch);
+        int weight = points * count * PointsPerHistogram >= minPoints && StartsWithHistograms(cursor) ? PointsPerHistogram : 1;
+        int pointsPerSeries = (int)Math.Min(pointsPerBatch, points * weight);
+        int seriesPerBatch = Math.Max(pointsPerBatch / pointsPerSeries, Math.Min(count / MaxBatches, pointsPerBatch / weight / Math.Max(1, Grid.Count)));
+        int batchSize = Math.Clamp(Math.Min(seriesPerBatch, count / MinBatches), 1, MaxSeriesPerBatch);
         long helpers = (long)count * (pointsPerSeries + PointsToFindSeries) / Math.Max(1, minPoints);
         int threads = (int)Math.Min(1 + helpers, Math.Min(Context.Parallelism, count / batchSize));
         while (threads > 1 && !CanBuffer((long)threads * BatchExchange.RingPerThread * batchSize))

@@ -1,7 +1,6 @@
 using System.Runtime.ExceptionServices;
 using Tsdb.Query.Evaluation;
 using Tsdb.Query.Evaluation.Memory;
-using Tsdb.Query.Histograms;
 using Tsdb.Query.Results;
 
 namespace Tsdb.Query.Parallel;
@@ -17,10 +16,11 @@ internal sealed class SeriesBatch(QueryBudget budget, int steps, int capacity)
 
     private readonly int _columnLength = SeriesColumn.LengthFor(steps);
     private readonly LabelBuffer _labels = new(initialBytes: 0);
-    private (int LabelsEnd, bool DropsName, Histogram?[]? Histograms)[] _series = []; // allocated for the first series, as is _columns
+    private (int LabelsEnd, bool DropsName, KeptColumn Column)[] _series = []; // allocated for the first series, as is _columns
     private double[] _columns = [];
     private long _histogramBytes; // counted against the budget
     private long _longLabelBytes; // likewise: the most by which labels have exceeded BytesPerSeries
+    private int _columnsUsed;
     private int _count;
     private int _next;
 
@@ -54,6 +54,7 @@ internal sealed class SeriesBatch(QueryBudget budget, int steps, int capacity)
     {
         _labels.Clear();
         _series.AsSpan(0, _count).Clear();
+        _columnsUsed = 0;
         _count = 0;
         _next = 0;
         Failure = null;
@@ -66,15 +67,14 @@ internal sealed class SeriesBatch(QueryBudget budget, int steps, int capacity)
         if (_series.Length == 0)
         {
             budget.Take((long)capacity * steps, HeldBytes);
-            (_series, _columns) = (new (int, bool, Histogram?[]?)[capacity], LargeArrays.Rent<double>(capacity * _columnLength));
+            (_series, _columns) = (new (int, bool, KeptColumn)[capacity], LargeArrays.Rent<double>(capacity * _columnLength));
         }
 
-        if (series.Column.Histograms is { } histograms)
+        if (series.Column.Histograms is not null)
         {
             long bytes = series.Column.HistogramBytes;
             budget.Take(0, bytes);
             _histogramBytes += bytes;
-            _series[_count].Histograms = histograms;
         }
 
         long excess = _labels.Span.Length + series.Labels.Span.Length - ((long)capacity * BytesPerSeries) - _longLabelBytes;
@@ -85,9 +85,9 @@ internal sealed class SeriesBatch(QueryBudget budget, int steps, int capacity)
         }
 
         _labels.Append(series.Labels.Span);
-        series.Column.Memory.AsSpan(0, _columnLength).CopyTo(ColumnAt(_count));
-        (_series[_count].LabelsEnd, _series[_count].DropsName) = (_labels.Span.Length, series.DropsName);
-        _count++;
+        var column = KeptColumn.Write(series.Column, series.Column.Presence.Extent, _columns, _columnsUsed);
+        _series[_count++] = (_labels.Span.Length, series.DropsName, column);
+        _columnsUsed += column.Length;
     }
 
     /// <summary>Copies out the next series; false when there are no more.</summary>
@@ -98,9 +98,10 @@ internal sealed class SeriesBatch(QueryBudget budget, int steps, int capacity)
             return false;
         }
 
-        (int labelsEnd, series.DropsName, series.Column.Histograms) = _series[_next];
+        (int labelsEnd, series.DropsName, KeptColumn column) = _series[_next];
         series.Labels.Set(_labels.Span[(_next == 0 ? 0 : _series[_next - 1].LabelsEnd)..labelsEnd]);
-        ColumnAt(_next++).CopyTo(series.Column.Memory);
+        column.CopyTo(series.Column);
+        _next++;
         return true;
     }
 
@@ -116,8 +117,6 @@ internal sealed class SeriesBatch(QueryBudget budget, int steps, int capacity)
 
         ReleaseHistograms();
     }
-
-    private Span<double> ColumnAt(int index) => _columns.AsSpan(index * _columnLength, _columnLength);
 
     private void ReleaseHistograms()
     {

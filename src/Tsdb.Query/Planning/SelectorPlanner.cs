@@ -47,8 +47,11 @@ internal sealed class SelectorPlanner
         SelectionOf(selector, Windows(grid, selector.At, selector.Offset, _context.LookbackMs));
 
     /// <summary>The selection of a range selector.</summary>
-    public SeriesSelection SelectionOf(MatrixSelector matrix, StepGrid grid) =>
-        SelectionOf(matrix.Selector, WindowsOf(matrix, grid)) with { ReachNs = 0, LatestOnly = false };
+    public SeriesSelection SelectionOf(MatrixSelector matrix, StepGrid grid)
+    {
+        WindowGrid windows = WindowsOf(matrix, grid);
+        return SelectionOf(matrix.Selector, windows) with { ReachNs = 0, LatestOnly = false, WantsSummaries = windows.IsOneLongWindow };
+    }
 
     /// <summary>Plans a subquery. Its own steps are multiples of its step in absolute time, from just after the first window's left edge.</summary>
     public SubqueryOperator Subquery(Subquery subquery, StepGrid grid)

@@ -106,15 +106,12 @@ internal sealed class ResultCollector
             if (!_known.TryAdd(labels, _series.Count))
             {
                 int index = _known[labels];
-                KeptColumn existing = _series[index].Column;
-                SeriesConflict.ThrowIfOverlapping(existing.Presence, series.Column.Presence);
-                _series[index] = (labels, existing with { Histograms = series.Column.WriteOver(existing.Histograms) });
-                series.Column.WriteOver(existing.Values, existing.Presence);
+                _series[index] = (labels, Merge(_series[index].Column, series.Column));
                 return;
             }
         }
 
-        _unchargedSamples += series.Column.Steps;
+        _unchargedSamples += series.Column.Presence.Extent.Count;
         _unchargedBytes += BytesPerResult + canonical.Length + series.Column.HistogramBytes;
         if (_unchargedSamples >= MaxUncharged || series.Column.Histograms is not null)
         {
@@ -122,6 +119,18 @@ internal sealed class ResultCollector
         }
 
         _series.Add((labels, Columns.Add(series.Column)));
+    }
+
+    private KeptColumn Merge(KeptColumn existing, SeriesColumn added)
+    {
+        SeriesConflict.ThrowIfOverlapping(existing.Presence, added.Presence);
+        _unchargedSamples += existing.Steps - existing.Extent.Count;
+        SeriesColumn both = _context.Columns.Rent(added.Steps);
+        existing.CopyTo(both);
+        both.Overlay(added);
+        KeptColumn merged = Columns.Replace(existing, both);
+        _context.Columns.Return(both);
+        return merged;
     }
 
     private void Count()

@@ -113,7 +113,7 @@ public sealed class ResultSeries : IEnumerable<ResultPoint>
             get => _histograms?[_position] is { } histogram
                 ? Of(histogram)
                 : _valuesStart > 0
-                ? new ResultPoint(_position, _series._grid.TimeNs(_position), ReadPooled(_valuesStart + _position))
+                ? new ResultPoint(_position, _series._grid.TimeNs(_position), ReadPooled(_valuesStart + _position - _series._column.Extent.First))
                 : new ResultPoint(-1, _series._timestampsNs[_position], _values[_position]);
         }
 

@@ -29,6 +29,12 @@ internal sealed class SampleBuffer : IDisposable
     /// <summary>The number of samples.</summary>
     public int Count { get; private set; }
 
+    /// <summary>What the only window needs. A run with a summary is then represented by two samples.</summary>
+    public WindowNeeds Needs { get; set; }
+
+    /// <summary>The number of samples that were left out because of <see cref="Needs"/>.</summary>
+    public int Omitted { get; private set; }
+
     /// <summary>The samples' timestamps, strictly ascending.</summary>
     public ReadOnlySpan<long> TimestampsNs => _timestampsNs.AsSpan(0, Count);
 
@@ -50,8 +56,10 @@ internal sealed class SampleBuffer : IDisposable
     /// <summary>Decodes every sample of a series.</summary>
     /// <param name="reader">The series' columns.</param>
     /// <param name="keepsStalenessMarkers">False to omit staleness markers, which range windows exclude.</param>
-    public void Load(IColumnReader reader, bool keepsStalenessMarkers)
+    /// <param name="mayOmit">False if histograms may replace some of the samples.</param>
+    public void Load(IColumnReader reader, bool keepsStalenessMarkers, bool mayOmit = false)
     {
+        Omitted = 0;
         Count = 0;
         _starts.Clear();
         _areSmallIntegers = true;
@@ -67,6 +75,14 @@ internal sealed class SampleBuffer : IDisposable
             if (run.Kind != SampleKind.Float)
             {
                 throw new UnsupportedQueryException("The source returned non-float samples from its float reader.");
+            }
+
+            if (mayOmit && run.Summary is { } summary && Suffices(run, summary))
+            {
+                AddSummary(run, summary);
+                Key.Truncate(columns++);
+                Key.Add(0, 2); // no stored column has these timestamps
+                continue;
             }
 
             // Series written together share timestamps, which are still in the buffer unless it was reallocated.
@@ -85,7 +101,7 @@ internal sealed class SampleBuffer : IDisposable
         }
 
         Key.Truncate(columns);
-        _context.Statistics.SamplesRead += Count;
+        _context.Statistics.SamplesRead += Count + Omitted;
         if (!keepsStalenessMarkers && !AreKnownIntegers)
         {
             RemoveStalenessMarkers();
@@ -146,6 +162,21 @@ internal sealed class SampleBuffer : IDisposable
         Release();
         _timestampsNs = [];
         _values = [];
+    }
+
+    private bool Suffices(in ColumnRun run, ChunkSummary summary) =>
+        Needs != WindowNeeds.All && !(Needs == WindowNeeds.EndsAndResets && summary.HasDecrease)
+        && run.Count > 2 && Omitted < int.MaxValue / 2 && !_context.Features.StartTimestamps;
+
+    private void AddSummary(in ColumnRun run, ChunkSummary summary)
+    {
+        EnsureCapacity(Count + 2);
+        (_timestampsNs[Count], _timestampsNs[Count + 1]) = (run.MinTimeNs, run.MaxTimeNs);
+        (_values[Count], _values[Count + 1]) =
+            Needs == WindowNeeds.Extremes ? (summary.Statistics.Min, summary.Statistics.Max) : (summary.First, summary.Last);
+        _areSmallIntegers = null;
+        Count += 2;
+        Omitted += run.Count - 2;
     }
 
     private void RemoveStalenessMarkers()

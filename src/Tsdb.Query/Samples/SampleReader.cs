@@ -62,7 +62,7 @@ internal sealed class SampleReader : IDisposable
         }
 
         _context.Statistics.SeriesRead++;
-        samples.Load(_cursor.Columns, keepsStalenessMarkers);
+        samples.Load(_cursor.Columns, keepsStalenessMarkers, mayOmit: !_cursor.MayHaveHistograms);
         if (_cursor.MayHaveHistograms)
         {
             histograms.Load(_cursor.Histograms, samples, keepsStalenessMarkers);

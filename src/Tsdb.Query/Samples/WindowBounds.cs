@@ -46,6 +46,9 @@ internal sealed class WindowBounds
     /// <summary>The steps whose windows have samples, as words of a <see cref="PresenceBitmap"/>.</summary>
     public ReadOnlySpan<ulong> Presence => _presence;
 
+    /// <summary>The steps outside which all windows are empty.</summary>
+    public StepRange Steps { get; private set; }
+
     /// <summary>The exclusive start of each step's window.</summary>
     public ReadOnlySpan<long> StartsNs => _startsNs;
 
@@ -72,8 +75,14 @@ internal sealed class WindowBounds
         }
 
         Version++;
-        CountUpTo(_startsNs, timestampsNs, _first);
-        CountUpTo(_endsNs, timestampsNs, _end);
+        StepRange steps = Steps = StepsOver(timestampsNs);
+        CountUpTo(steps.Of<long>(_startsNs), timestampsNs, steps.Of(_first.AsSpan()));
+        CountUpTo(steps.Of<long>(_endsNs), timestampsNs, steps.Of(_end.AsSpan()));
+        if (steps.Count < _first.Length)
+        {
+            EmptyOtherWindows(timestampsNs.Length);
+        }
+
         if (_windows.Edges != RangeEdges.Plain)
         {
             WidenToEdges(timestampsNs);
@@ -81,7 +90,7 @@ internal sealed class WindowBounds
 
         long sampleCount = 0;
         ulong bits = 0;
-        for (int step = 0; step < _first.Length; step++)
+        for (int step = Steps.First; step < Steps.End; step++)
         {
             int count = _end[step] - _first[step];
             sampleCount += count;
@@ -90,6 +99,34 @@ internal sealed class WindowBounds
         }
 
         SampleCount = sampleCount;
+    }
+
+    private static int CountBefore(ReadOnlySpan<long> boundsNs, long timestampNs)
+    {
+        (int low, int high) = boundsNs[0] >= timestampNs ? (0, 0) : (boundsNs[^1] < timestampNs ? boundsNs.Length : 1, boundsNs.Length);
+        while (low < high)
+        {
+            int middle = (low + high) >>> 1;
+            (low, high) = boundsNs[middle] < timestampNs ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+
+    // A window with samples on only one side is empty, also if its edges are widened.
+    private StepRange StepsOver(ReadOnlySpan<long> timestampsNs) => timestampsNs.IsEmpty || _endsNs.Length == 0
+        ? default
+        : new StepRange(CountBefore(_endsNs, timestampsNs[0]), CountBefore(_startsNs, timestampsNs[^1]));
+
+    // The indexes keep ascending, as sliding evaluation requires.
+    private void EmptyOtherWindows(int sampleCount)
+    {
+        _presence.AsSpan().Clear();
+        foreach (int[] indexes in (ReadOnlySpan<int[]>)[_first, _end])
+        {
+            indexes.AsSpan(0, Steps.First).Clear();
+            indexes.AsSpan(Steps.End).Fill(sampleCount);
+        }
     }
 
     // Counts the timestamps at or before each bound. Samples are usually evenly spaced, so the search starts by advancing the previous stride.
@@ -120,7 +157,7 @@ internal sealed class WindowBounds
     private void WidenToEdges(ReadOnlySpan<long> timestampsNs)
     {
         bool isSmoothed = _windows.Edges == RangeEdges.Smoothed;
-        for (int step = 0; step < _first.Length; step++)
+        for (int step = Steps.First; step < Steps.End; step++)
         {
             int first = _first[step];
             int end = _end[step];

@@ -20,6 +20,9 @@ internal readonly record struct WindowGrid(StepGrid Grid, QueryTime? Fixed, long
     /// <summary>The number of steps.</summary>
     public int Count => Grid.Count;
 
+    /// <summary>True if all selected samples are in one window, which is long enough to contain whole chunks.</summary>
+    public bool IsOneLongWindow => Count == 1 && Edges == RangeEdges.Plain && LengthNs >= 6 * 3600 * Timestamps.NsPerSecond;
+
     /// <summary>The inclusive end of a step's window.</summary>
     public long EndNs(int step)
     {

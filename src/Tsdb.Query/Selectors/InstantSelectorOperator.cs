@@ -96,8 +96,8 @@ internal sealed class InstantSelectorOperator : VectorOperator
     private void PickLatest(SeriesColumn column)
     {
         ReadOnlySpan<double> values = _samples.Count > 0 ? _samples.Values : [0];
-        Span<double> picked = column.Values;
-        ReadOnlySpan<int> end = _bounds.End[..picked.Length];
+        Span<double> picked = _bounds.Steps.Of(column.Values);
+        ReadOnlySpan<int> end = _bounds.End.Slice(_bounds.Steps.First, picked.Length);
         for (int step = 0; step < picked.Length; step++)
         {
             picked[step] = values[Math.Max(end[step], 1) - 1];
@@ -110,7 +110,7 @@ internal sealed class InstantSelectorOperator : VectorOperator
         {
             if (StalenessMarker.Is(picked[step]))
             {
-                presence.Unset(step);
+                presence.Unset(_bounds.Steps.First + step);
             }
         }
 

@@ -12,7 +12,8 @@ internal sealed class RangeSelectorOperator : RangeOperator
 
     /// <summary>Creates a selector over the windows of a grid.</summary>
     public RangeSelectorOperator(QueryContext context, IReadOnlyList<LabelMatcher> matchers, WindowGrid windows)
-        : base(windows) => _reader = new SampleReader(context, matchers, windows.SampleRange);
+        : base(windows) =>
+        _reader = new SampleReader(context, context.SelectionOf(matchers, windows.SampleRange) with { WantsSummaries = windows.IsOneLongWindow });
 
     /// <inheritdoc/>
     public override void NarrowLabels(LabelProjection wanted) => _reader.Projection = wanted;

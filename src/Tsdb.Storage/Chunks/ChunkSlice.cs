@@ -1,6 +1,7 @@
 using Tsdb.Encoding;
 using Tsdb.Encoding.Chunks;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 
@@ -61,6 +62,9 @@ internal readonly unsafe struct ChunkSlice
 
     /// <summary>Describes all values, including masked ones; null unless a reader asked a block for it.</summary>
     public ChunkSummary? Summary { get; init; }
+
+    /// <summary>True if this read must not add the decoded values to a cache.</summary>
+    public bool IsScanned { get; init; }
 
     /// <summary>The encoded bytes.</summary>
     public ReadOnlySpan<byte> Bytes => new(Data, LengthBytes);

@@ -206,8 +206,9 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
                 kept = new RollupSamples(rollups, retention, snapshot, selection);
             }
 
-            // PromQL decodes every chunk and selects many series in few blocks, so it would gain from neither.
-            snapshot.ReadsSummaries = selection.AsWritten && readsSamples;
+            snapshot.ReadsSummaries = (selection.AsWritten || selection.WantsSummaries) && readsSamples;
+
+            // PromQL selects too many series to keep their labels.
             SeriesNumbers? numbers = selection.AsWritten ? _numbers : null;
             PartJoiner series = PartJoiner.Join(snapshot, selection, readsSamples, numbers, cancellationToken);
             if (numbers is { IsFull: true })

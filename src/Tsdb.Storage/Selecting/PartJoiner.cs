@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using Tsdb.Model.Reading;
+using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Rollups;
 
@@ -16,7 +17,7 @@ internal sealed class PartJoiner
     private readonly SourceSnapshot _snapshot;
     private readonly List<SeriesPart> _parts = [];
     private readonly List<int> _heads = [];
-    private readonly Dictionary<ulong, int> _headByHash = [];
+    private readonly Dictionary<uint, int> _headByHash = [];
     private ArrayBufferWriter<byte>? _labels; // both buffers are allocated lazily
     private ArrayBufferWriter<byte>? _otherLabels;
 
@@ -36,6 +37,11 @@ internal sealed class PartJoiner
         SourceSnapshot snapshot, SeriesSelection selection, bool readsSamples, SeriesNumbers? numbers, CancellationToken cancellationToken)
     {
         using SeriesPresence? presence = readsSamples ? null : new SeriesPresence(snapshot, selection, cancellationToken);
+        Action poll = () =>
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            selection.GiveWay?.Invoke(cancellationToken);
+        };
         var matches = new PostingBuffer[snapshot.SourceCount];
         int shards = snapshot.Series.Length;
         int blocksWithMatches = 0;
@@ -53,6 +59,11 @@ internal sealed class PartJoiner
             ILabelIndex index = snapshot.IndexOf(source);
             SeriesSelector.Select(
                 index, index is RollupIndex ? [.. selection.Matchers, RollupLabel.First] : selection.Matchers, matches[source], cancellationToken);
+            if (snapshot.Rollups.Count == 0) // readers of rollups look beyond the range
+            {
+                LifetimeFilter.Apply(snapshot, source, selection.Range, matches[source], poll);
+            }
+
             ShardFilter.Apply(index, selection.Shards, matches[source], cancellationToken);
             if (source < snapshot.FirstRollup)
             {
@@ -75,7 +86,7 @@ internal sealed class PartJoiner
         joiner._heads.Capacity = distinct ? (int)parts : 0;
         for (int source = 0; source < matches.Length; source++)
         {
-            joiner.Add(source, matches[source].Items, distinct, numbers, cancellationToken);
+            joiner.Add(source, matches[source].Items, distinct, numbers, poll);
         }
 
         return joiner;
@@ -100,21 +111,22 @@ internal sealed class PartJoiner
     /// <param name="series">Its matching series.</param>
     /// <param name="alone">True when no other source has matching series, so that nothing needs to be joined.</param>
     /// <param name="numbers">Identifies the series; null to compare their labels.</param>
-    /// <param name="cancellationToken">Cancels the operation.</param>
-    private void Add(int source, ReadOnlySpan<uint> series, bool alone, SeriesNumbers? numbers, CancellationToken cancellationToken)
+    /// <param name="poll">Cancels or pauses the operation.</param>
+    private void Add(int source, ReadOnlySpan<uint> series, bool alone, SeriesNumbers? numbers, Action poll)
     {
         ILabelIndex labels = _snapshot.IndexOf(source);
         int[] known = alone || numbers is null || series.IsEmpty ? [] : numbers.KnownIn(labels);
+        RowCache? hashes = labels is Block block && LifetimeFilter.IsLong(block.Meta.Range) ? block.LabelHashes : null;
         foreach (uint number in series)
         {
             int index = _parts.Count;
             if (index % PartsBetweenChecks == 0)
             {
-                cancellationToken.ThrowIfCancellationRequested();
+                poll();
             }
 
             _parts.Add(new SeriesPart(source, number, -1));
-            if (alone || !(numbers is null ? TryJoin(index) : TryJoin(index, numbers.Of(labels, known, number, _labels ??= new(512)))))
+            if (alone || !(numbers is null ? TryJoin(index, hashes) : TryJoin(index, numbers.Of(labels, known, number, _labels ??= new(512)))))
             {
                 _heads.Add(index);
             }
@@ -140,13 +152,23 @@ internal sealed class PartJoiner
         into.Sort(static (left, right) => left.Block.Meta.MaxSequence.CompareTo(right.Block.Meta.MaxSequence));
     }
 
-    private bool TryJoin(int index)
+    // With a remembered hash, the labels of a series that no other source has are not read.
+    private bool TryJoin(int index, RowCache? hashes)
     {
-        ReadOnlySpan<byte> labels = LabelsOf(_parts[index], _labels ??= new(512));
-        ulong hash = XxHash3.HashToUInt64(labels);
+        SeriesPart part = _parts[index];
+        ReadOnlySpan<byte> labels = default;
+        uint hash = hashes?[part.Series] ?? 0;
+        if (hash == 0)
+        {
+            labels = LabelsOf(part, _labels ??= new(512));
+            hash = (uint)XxHash3.HashToUInt64(labels);
+            hashes?[part.Series] = hash;
+        }
+
         while (!_headByHash.TryAdd(hash, index))
         {
             int head = _headByHash[hash];
+            labels = labels.IsEmpty ? LabelsOf(part, _labels ??= new(512)) : labels;
             if (LabelsOf(_parts[head], _otherLabels ??= new(512)).SequenceEqual(labels))
             {
                 Link(index, head);
@@ -161,7 +183,7 @@ internal sealed class PartJoiner
 
     private bool TryJoin(int index, int seriesNumber)
     {
-        ref int head = ref CollectionsMarshal.GetValueRefOrAddDefault(_headByHash, (ulong)seriesNumber, out bool exists);
+        ref int head = ref CollectionsMarshal.GetValueRefOrAddDefault(_headByHash, (uint)seriesNumber, out bool exists);
         if (exists)
         {
             Link(index, head);

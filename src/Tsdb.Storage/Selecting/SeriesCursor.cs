@@ -15,6 +15,10 @@ internal sealed class SeriesCursor : ISeriesCursor
     // Metrics have so few chunks in a shorter range that reading all their index entries is faster than a search.
     private const long ShortRangeNs = TimeWindow.LengthNs;
 
+    // Days of this many series would fill the caches of decoded values, which are for dashboards.
+    private const int MinScannedSeries = 4096;
+    private const long MinScannedRangeNs = 24 * TimeWindow.LengthNs;
+
     private readonly SourceSnapshot _snapshot;
     private readonly SeriesSelection _selection;
     private readonly PartJoiner _series;
@@ -25,6 +29,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     private readonly CancellationToken _cancellationToken;
     private readonly RollupSamples? _rollupSamples; // null if no samples have expired
     private readonly bool _readsSamples;
+    private readonly bool _isScan;
     private readonly bool _needsSample; // a chunk that overlaps the range is not enough
     private readonly MergedColumnReader _columns = new();
     private readonly LatestSampleReader? _latest; // null if all samples are read
@@ -65,6 +70,7 @@ internal sealed class SeriesCursor : ISeriesCursor
         _series = series;
         _selection = selection;
         _range = selection.Range;
+        _isScan = series.Heads.Length >= MinScannedSeries && Timestamps.AddSaturating(_range.MinTimeNs, MinScannedRangeNs) < _range.MaxTimeNs;
         _opaque = new MergedOpaqueReader { Filter = selection.IsTyped ? selection.ValueFilter : null };
         _memory = selection.Memory;
         _notes = selection.Notes;
@@ -121,7 +127,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     }
 
     // A few samples are not worth caching the decoded series.
-    private bool ToDecode => _latest is null && _endRanges is null;
+    private bool ToDecode => _latest is null && _endRanges is null && !_isScan;
 
     /// <inheritdoc/>
     public ReadOnlySpan<byte> LabelsWith(byte[][] names)
@@ -265,6 +271,10 @@ internal sealed class SeriesCursor : ISeriesCursor
         }
 
         MayHaveHistograms = mayHaveOpaque;
+        for (int i = 0; _isScan && i < _chunks.Count; i++)
+        {
+            _chunks[i] = _chunks[i] with { IsScanned = true };
+        }
 
         _rollupSamples?.Collect(Labels, _series, _position, _chunks);
         ReportMissing(_chunks);

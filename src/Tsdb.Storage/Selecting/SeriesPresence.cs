@@ -37,6 +37,9 @@ internal sealed class SeriesPresence(SourceSnapshot snapshot, SeriesSelection se
         }
     }
 
+    /// <summary>Applies the <see cref="LifetimeFilter"/> to the matches of a source.</summary>
+    public void KeepAlive(int source, PostingBuffer matches) => LifetimeFilter.Apply(snapshot, source, selection.Range, matches, Poll);
+
     /// <summary>Returns true if a source of samples has data of a series.</summary>
     public bool Has(int source, uint series)
     {

@@ -25,11 +25,12 @@ internal sealed class SourceLabels
     private readonly IPairReader _reader;
     private readonly SeriesSearch _search;
     private readonly bool _isWithin; // all series have data in the range
+    private readonly bool _mayHaveEnded; // many series may have none
     private readonly PostingBuffer _common = new();
     private ArrayBufferWriter<byte>? _labels;
     private PostingBuffer? _selected; // the matching series, from the second method on
     private uint[]? _rented; // their storage
-    private PostingBitmap? _bitmap; // the same series, in the head, where the lists of metrics interleave
+    private PostingBitmap? _bitmap; // the same series, if they are scattered: in the head, or among ended ones
     private long _budget; // what the current method may still cost
 
     /// <summary>Plans the selection against a source of samples.</summary>
@@ -40,6 +41,7 @@ internal sealed class SourceLabels
         _shards = selection.Shards;
         _presence = presence;
         _isWithin = snapshot.IsWithin(source, selection.Range);
+        _mayHaveEnded = LifetimeFilter.Applies(snapshot, source, selection.Range);
         _reader = _index.ReadPairs();
         _search = new SeriesSearch(_index, _reader, selection.Matchers, cancellationToken);
         _budget = _search.MaxCount;
@@ -129,7 +131,7 @@ internal sealed class SourceLabels
     // Skips the methods that cannot pay off with this many pairs to visit.
     private void Expect(int pairCount)
     {
-        if (pairCount > 0 && !_search.MatchesAll && _budget < (long)pairCount * StepCost)
+        if (pairCount > 0 && (!_search.MatchesAll || _mayHaveEnded) && _budget < (long)pairCount * StepCost)
         {
             Select();
             _budget = _budget <= (long)pairCount * StepCost ? -1 : _budget;
@@ -148,7 +150,8 @@ internal sealed class SourceLabels
         _rented = ArrayPool<uint>.Shared.Rent(_search.MaxCount);
         _selected = new PostingBuffer(_rented);
         _search.Select(_selected);
-        _bitmap = _reader.IsSealed ? null : PostingBitmap.Of(_selected.Items);
+        _presence.KeepAlive(_source, _selected);
+        _bitmap = _reader.IsSealed && !_mayHaveEnded ? null : PostingBitmap.Of(_selected.Items);
         _budget = _reader.CostOfReading(_selected.Items);
     }
 

@@ -43,7 +43,7 @@ internal sealed class MatchFill : IDisposable
     }
 
     /// <summary>Combines the current series of the "many" side with the constant, at the steps where it has no partner.</summary>
-    public bool TryFillOne(EvaluatedSeries many, List<EvaluatedSeries> partners, ReadOnlySpan<byte> key, EvaluatedSeries result)
+    public bool TryFillOne(EvaluatedSeries many, List<KeptSeries> partners, ReadOnlySpan<byte> key, EvaluatedSeries result)
     {
         if (_oneValue is null || !_hasUnfilled)
         {
@@ -53,7 +53,7 @@ internal sealed class MatchFill : IDisposable
         _hasUnfilled = false;
         PresenceBitmap presence = result.Column.Presence;
         many.Column.Presence.Words.CopyTo(presence.Words);
-        foreach (EvaluatedSeries partner in partners)
+        foreach (KeptSeries partner in partners)
         {
             presence.ExceptWith(partner.Column.Presence);
         }
@@ -77,13 +77,14 @@ internal sealed class MatchFill : IDisposable
 
         while (_nextOfOne < one.Series.Count)
         {
-            EvaluatedSeries series = one.Series[_nextOfOne++];
-            result.CopyFrom(series);
+            KeptSeries series = one.Series[_nextOfOne++];
+            series.CopyTo(result);
             _manySteps.Subtract(result);
             if (!result.Column.Presence.IsEmpty)
             {
-                _rule.WriteKey(series.Labels.Span, _key);
-                _combiner.Combine(new MatchedSeries(_key.Span, new OperandValues(_manyValue)), new MatchedSeries(series), result);
+                _rule.WriteKey(series.Labels, _key);
+                var filled = new MatchedSeries(_key.Span, new OperandValues(_manyValue));
+                _combiner.Combine(filled, new MatchedSeries(series.Labels, new OperandValues(result.Column)), result);
                 return true;
             }
         }

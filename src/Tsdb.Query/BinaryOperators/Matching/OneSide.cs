@@ -10,12 +10,14 @@ namespace Tsdb.Query.BinaryOperators.Matching;
 internal sealed class OneSide : IDisposable
 {
     private const int BytesPerList = 128; // includes capacity for 4 partners, here and in _series
+    private const int BytesPerSeries = 88; // without its labels and values
     private readonly QueryContext _context;
     private readonly VectorOperator _input;
     private readonly MatchRule _rule;
-    private readonly LabelTable<List<EvaluatedSeries>> _partners;
-    private readonly List<EvaluatedSeries> _series = [];
+    private readonly LabelTable<List<KeptSeries>> _partners;
+    private readonly List<KeptSeries> _series = [];
     private readonly SeriesColumn _conflicts; // steps at which two series share a key: an error as soon as the other side has a value there
+    private readonly KeptColumns _columns;
     private string _conflict = "";
     private bool _isLoaded;
 
@@ -25,12 +27,13 @@ internal sealed class OneSide : IDisposable
         _context = context;
         _input = input;
         _rule = rule;
-        _partners = new LabelTable<List<EvaluatedSeries>>(context.Budget, BytesPerList);
+        _partners = new LabelTable<List<KeptSeries>>(context.Budget, BytesPerList);
+        _columns = new KeptColumns(context.Budget);
         _conflicts = context.Columns.Rent(input.Grid.Count);
     }
 
     /// <summary>All series of this side, once loaded.</summary>
-    public IReadOnlyList<EvaluatedSeries> Series => _series;
+    public IReadOnlyList<KeptSeries> Series => _series;
 
     /// <summary>Reads the input on the first call.</summary>
     public void Load()
@@ -51,14 +54,15 @@ internal sealed class OneSide : IDisposable
             }
 
             _rule.WriteKey(scratch.Labels.Span, key);
-            if (!_partners.TryGet(key.Span, out List<EvaluatedSeries>? partners))
+            if (!_partners.TryGet(key.Span, out List<KeptSeries>? partners))
             {
                 partners = [];
                 _partners.Add(key.Span, partners);
             }
 
             NoteConflicts(partners, scratch, key.Span);
-            EvaluatedSeries series = scratch.Clone(_context.Columns);
+            _context.Budget.Take(scratch.Column.Presence.Extent.Count, BytesPerSeries + scratch.Labels.Span.Length + scratch.Column.HistogramBytes);
+            var series = new KeptSeries(scratch.Labels.Span.ToArray(), scratch.DropsName, _columns.Add(scratch.Column));
             partners.Add(series);
             _series.Add(series);
         }
@@ -70,27 +74,30 @@ internal sealed class OneSide : IDisposable
     /// <param name="key">The labels both sides share.</param>
     /// <param name="manySteps">The steps at which the "many" side's series has a value.</param>
     /// <exception cref="QueryExecutionException">Two series of this side share some key at one of the steps.</exception>
-    public List<EvaluatedSeries> PartnersOf(ReadOnlySpan<byte> key, PresenceBitmap manySteps)
+    public List<KeptSeries> PartnersOf(ReadOnlySpan<byte> key, PresenceBitmap manySteps)
     {
         if (_conflict.Length > 0 && _conflicts.Presence.Overlaps(manySteps))
         {
             throw new QueryExecutionException(_conflict);
         }
 
-        return _partners.TryGet(key, out List<EvaluatedSeries>? partners) ? partners : [];
+        return _partners.TryGet(key, out List<KeptSeries>? partners) ? partners : [];
     }
 
     /// <inheritdoc/>
     public void Dispose()
     {
         _input.Dispose();
-        _series.ForEach(series => series.Return(_context.Columns));
+        _context.Budget.Give(
+            _series.Sum(static series => (long)series.Column.Extent.Count),
+            _columns.HeldBytes + _series.Sum(static series => BytesPerSeries + series.Labels.Length + SeriesColumn.BytesOf(series.Column.Histograms)));
+        _columns.Dispose();
         _context.Columns.Return(_conflicts);
     }
 
-    private void NoteConflicts(List<EvaluatedSeries> partners, EvaluatedSeries added, ReadOnlySpan<byte> key)
+    private void NoteConflicts(List<KeptSeries> partners, EvaluatedSeries added, ReadOnlySpan<byte> key)
     {
-        foreach (EvaluatedSeries partner in partners)
+        foreach (KeptSeries partner in partners)
         {
             if (!partner.Column.Presence.Overlaps(added.Column.Presence))
             {
@@ -110,8 +117,8 @@ internal sealed class OneSide : IDisposable
         }
     }
 
-    private string DescribeConflict(ReadOnlySpan<byte> key, EvaluatedSeries added, EvaluatedSeries partner) =>
+    private string DescribeConflict(ReadOnlySpan<byte> key, EvaluatedSeries added, KeptSeries partner) =>
         $"found duplicate series for the match group {LabelText.Of(key)} on the {(_rule.IsOneLeft ? "left" : "right")} " +
-        $"hand-side of the operation: [{LabelText.OfBoth(added.Labels.Span, partner.Labels.Span)}]" +
+        $"hand-side of the operation: [{LabelText.OfBoth(added.Labels.Span, partner.Labels)}]" +
         ";many-to-many matching not allowed: matching labels must be unique on one side";
 }

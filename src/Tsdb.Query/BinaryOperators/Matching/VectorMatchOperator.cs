@@ -16,8 +16,9 @@ internal sealed class VectorMatchOperator : VectorOperator
     private readonly MatchCombiner _combiner;
     private readonly MatchFill? _fill;
     private readonly EvaluatedSeries _current;
+    private readonly SeriesColumn _partner;
     private readonly LabelBuffer _key = new();
-    private List<EvaluatedSeries> _partners = [];
+    private List<KeptSeries> _partners = [];
     private int _nextPartner;
     private bool _isManyDone;
 
@@ -38,6 +39,7 @@ internal sealed class VectorMatchOperator : VectorOperator
         _combiner = combiner;
         _fill = fill;
         _current = EvaluatedSeries.Rent(context.Columns, Grid.Count);
+        _partner = context.Columns.Rent(Grid.Count);
     }
 
     /// <inheritdoc/>
@@ -82,19 +84,20 @@ internal sealed class VectorMatchOperator : VectorOperator
         _one.Dispose();
         _fill?.Dispose();
         _current.Return(Context.Columns);
+        Context.Columns.Return(_partner);
     }
 
-    private bool TryCombine(EvaluatedSeries partner, EvaluatedSeries result)
+    private bool TryCombine(KeptSeries partner, EvaluatedSeries result)
     {
-        PresenceBitmap presence = result.Column.Presence;
-        _current.Column.Presence.Words.CopyTo(presence.Words);
-        presence.IntersectWith(partner.Column.Presence);
-        if (presence.IsEmpty)
+        if (!partner.Column.Presence.Overlaps(_current.Column.Presence))
         {
             return false;
         }
 
-        _combiner.Combine(new MatchedSeries(_current), new MatchedSeries(partner), result);
+        partner.Column.CopyTo(_partner);
+        _partner.Presence.Words.CopyTo(result.Column.Presence.Words);
+        result.Column.Presence.IntersectWith(_current.Column.Presence);
+        _combiner.Combine(new MatchedSeries(_current), new MatchedSeries(partner.Labels, new OperandValues(_partner)), result);
         return true;
     }
 }

@@ -1,6 +1,7 @@
 using Tsdb.Query.Functions.OverTime;
 using Tsdb.Query.Functions.Windows;
 using Tsdb.Query.Operators;
+using Tsdb.Query.Samples;
 using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions.Absence;
@@ -13,7 +14,7 @@ internal static class AbsenceFunctions
         Of("absent", ValueKind.Vector, static call => call.Vector(0)),
         Of("absent_over_time", ValueKind.Matrix, static call =>
             new RangeFunctionOperator(
-                call.Context, call.Range(0), new WindowFunction<PresentOverTimeKernel>(), first: null, second: null,
+                call.Context, call.Range(0), new WindowFunction<PresentOverTimeKernel>(WindowNeeds.Ends), first: null, second: null,
                 new RangeFunctionTraits(KeepsName: false, CounterPosition: null, new CountedHistograms(isPresence: true)))),
     ];
 

@@ -17,7 +17,7 @@ internal sealed class MathOperator<TFunction>(QueryContext context, VectorOperat
 
         series.DropsName = true;
         series.Column.RemoveHistograms();
-        foreach (ref double value in series.Column.Values)
+        foreach (ref double value in series.Column.LiveValues)
         {
             value = TFunction.Apply(value);
         }

@@ -17,12 +17,16 @@ internal sealed class ExtremeFunction<TOrder> : RangeFunction
     private readonly SlidingFunction<ExtremeOverTimeKernel<TOrder>, ExtremeSummary<TOrder>> _sliding = new();
 
     /// <inheritdoc/>
+    public override WindowNeeds Needs => WindowNeeds.Extremes;
+
+    /// <inheritdoc/>
     public override void Evaluate(RangeSeries series, WindowGrid windows, in ScalarArguments parameters, SeriesColumn output)
     {
         ReadOnlySpan<double> values = series.Samples.Values;
-        ReadOnlySpan<int> first = series.Bounds.First;
-        ReadOnlySpan<int> end = series.Bounds.End;
-        Span<double> results = output.Values;
+        StepRange steps = series.Bounds.Steps;
+        ReadOnlySpan<int> first = steps.Of(series.Bounds.First);
+        ReadOnlySpan<int> end = steps.Of(series.Bounds.End);
+        Span<double> results = steps.Of(output.Values);
         if (series.Overlaps(MinOverlaps) && (series.Samples.AreKnownIntegers || Extremes.AreOrdered(values)))
         {
             series.Bounds.Presence.CopyTo(output.Presence.Words);

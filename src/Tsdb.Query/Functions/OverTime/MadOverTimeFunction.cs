@@ -22,7 +22,7 @@ internal sealed class MadOverTimeFunction : RangeFunction
 
         ReadOnlySpan<double> values = series.Samples.Values;
         _ordered.Restart();
-        for (int step = 0; step < output.Steps; step++)
+        for (int step = series.Bounds.Steps.First; step < series.Bounds.Steps.End; step++)
         {
             int first = series.Bounds.First[step];
             int end = series.Bounds.End[step];

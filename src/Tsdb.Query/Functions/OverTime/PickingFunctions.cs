@@ -1,4 +1,5 @@
 using Tsdb.Query.Functions.Windows;
+using Tsdb.Query.Samples;
 using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions.OverTime;
@@ -42,7 +43,7 @@ internal static class PickingFunctions
             Modifiers = [],
             ExpectsCounters = false,
             Rollup = RollupFunctions.First,
-            Kernel = static _ => new WindowFunction<FirstOverTimeKernel>(),
+            Kernel = static _ => new WindowFunction<FirstOverTimeKernel>(WindowNeeds.Ends),
             Histograms = static _ => new PickedHistograms(isLast: false, returnsTime: false),
         },
         new SeriesFunction
@@ -55,7 +56,7 @@ internal static class PickingFunctions
             Modifiers = [],
             ExpectsCounters = false,
             Rollup = RollupFunctions.Last,
-            Kernel = static _ => new WindowFunction<LastOverTimeKernel>(),
+            Kernel = static _ => new WindowFunction<LastOverTimeKernel>(WindowNeeds.Ends),
             Histograms = static _ => new PickedHistograms(isLast: true, returnsTime: false),
         },
         new SeriesFunction
@@ -69,7 +70,7 @@ internal static class PickingFunctions
             Modifiers = [],
             ExpectsCounters = false,
             Rollup = RollupFunctions.Last,
-            Kernel = static _ => new WindowFunction<LastOverTimeKernel>(),
+            Kernel = static _ => new WindowFunction<LastOverTimeKernel>(WindowNeeds.Ends),
             Histograms = static _ => new PickedHistograms(isLast: true, returnsTime: false),
         },
         new SeriesFunction

@@ -38,7 +38,7 @@ internal sealed class QuantileOverTimeFunction : RangeFunction
     {
         ReadOnlySpan<double> values = series.Samples.Values;
         double[] scratch = ArrayPool<double>.Shared.Rent(values.Length);
-        for (int step = 0; step < output.Steps; step++)
+        for (int step = series.Bounds.Steps.First; step < series.Bounds.Steps.End; step++)
         {
             ReadOnlySpan<double> window = values[series.Bounds.First[step]..series.Bounds.End[step]];
             if (!window.IsEmpty)
@@ -57,7 +57,7 @@ internal sealed class QuantileOverTimeFunction : RangeFunction
         ReadOnlySpan<int> first = series.Bounds.First;
         ReadOnlySpan<int> end = series.Bounds.End;
         _ordered.Restart();
-        for (int step = 0; step < first.Length; step++)
+        for (int step = series.Bounds.Steps.First; step < series.Bounds.Steps.End; step++)
         {
             if (first[step] < end[step])
             {

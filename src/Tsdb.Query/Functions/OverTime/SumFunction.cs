@@ -42,9 +42,10 @@ internal sealed class SumFunction<TKernel> : RangeFunction
     private void EvaluateExactly(RangeSeries series, SeriesColumn output)
     {
         ReadOnlySpan<double> values = series.Samples.Values;
-        Span<double> results = output.Values;
-        ReadOnlySpan<int> first = series.Bounds.First[..results.Length];
-        ReadOnlySpan<int> end = series.Bounds.End[..results.Length];
+        StepRange steps = series.Bounds.Steps;
+        Span<double> results = steps.Of(output.Values);
+        ReadOnlySpan<int> first = series.Bounds.First.Slice(steps.First, results.Length);
+        ReadOnlySpan<int> end = series.Bounds.End.Slice(steps.First, results.Length);
         if (series.Overlaps(MinOverlaps))
         {
             Span<double> sums = _sums.Of(values.Length + 1, series.Budget);

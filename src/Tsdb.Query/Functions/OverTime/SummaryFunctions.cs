@@ -1,4 +1,5 @@
 using Tsdb.Query.Functions.Windows;
+using Tsdb.Query.Samples;
 using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Functions.OverTime;
@@ -18,7 +19,7 @@ internal static class SummaryFunctions
             Modifiers = [],
             ExpectsCounters = false,
             Rollup = RollupFunctions.Count,
-            Kernel = static _ => new WindowFunction<CountOverTimeKernel>(),
+            Kernel = static _ => new CountFunction(),
             Histograms = static _ => new CountedHistograms(isPresence: false),
         },
         new SeriesFunction
@@ -31,7 +32,7 @@ internal static class SummaryFunctions
             Modifiers = [],
             ExpectsCounters = false,
             Rollup = RollupFunctions.Present,
-            Kernel = static _ => new WindowFunction<PresentOverTimeKernel>(),
+            Kernel = static _ => new WindowFunction<PresentOverTimeKernel>(WindowNeeds.Ends),
             Histograms = static _ => new CountedHistograms(isPresence: true),
         },
         new SeriesFunction

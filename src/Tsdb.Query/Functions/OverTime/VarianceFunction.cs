@@ -54,7 +54,7 @@ internal sealed class VarianceFunction : RangeFunction
         ReadOnlySpan<int> first = series.Bounds.First;
         ReadOnlySpan<int> end = series.Bounds.End;
         PresenceBitmap presence = output.Presence;
-        for (int step = 0; step < output.Steps;)
+        for (int step = series.Bounds.Steps.First; step < series.Bounds.Steps.End;)
         {
             int count = end[step] - first[step];
             int taken = Vector256.IsHardwareAccelerated && HaveLength(count, first[step..], end[step..]) ? WindowsAtOnce : 1;

@@ -53,14 +53,14 @@ internal sealed class CounterResets
         }
 
         _hasBlocks = samples.StartTimestampsNs.IsEmpty && series.HasOverlaps
-            && values.Length > (long)series.Bounds.First.Length * FarApart && _blocks.Load(values, budget) > values.Length / SamplesPerReset;
+            && values.Length > (long)series.Bounds.Steps.Count * FarApart && _blocks.Load(values, budget) > values.Length / SamplesPerReset;
         if (_hasBlocks)
         {
             return;
         }
 
         _hasLost = samples.StartTimestampsNs.IsEmpty
-            && series.Bounds.SampleCount < (long)series.Bounds.First.Length * ShortWindow
+            && series.Bounds.SampleCount < (long)series.Bounds.Steps.Count * ShortWindow
             && FindLost(values, _lost.Of(values.Length, budget)) > values.Length / SamplesPerReset;
         if (_hasLost)
         {

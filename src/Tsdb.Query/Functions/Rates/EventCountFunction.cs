@@ -16,7 +16,7 @@ internal sealed class EventCountFunction<TEvent> : RangeFunction
         _counts.Load(SampleWindow.Over(series.Samples), series.Budget);
         ReadOnlySpan<int> first = series.Bounds.First;
         ReadOnlySpan<int> end = series.Bounds.End;
-        for (int step = 0; step < first.Length; step++)
+        for (int step = series.Bounds.Steps.First; step < series.Bounds.Steps.End; step++)
         {
             if (first[step] < end[step])
             {

@@ -31,6 +31,9 @@ internal sealed class RateFunction : RangeFunction
     }
 
     /// <inheritdoc/>
+    public override WindowNeeds Needs => _isCounter ? WindowNeeds.EndsAndResets : WindowNeeds.Ends;
+
+    /// <inheritdoc/>
     public override void Evaluate(RangeSeries series, WindowGrid windows, in ScalarArguments parameters, SeriesColumn output)
     {
         ReadOnlySpan<double> values = series.Samples.Values;
@@ -47,10 +50,10 @@ internal sealed class RateFunction : RangeFunction
             _resets.Find(SampleWindow.Over(series.Samples), series);
         }
 
-        Span<double> results = output.Values;
-        if (_changes.Length < results.Length)
+        Span<double> results = series.Bounds.Steps.Of(output.Values);
+        if (_changes.Length < output.Steps)
         {
-            _changes = new double[RateGeometry.LengthFor(results.Length)];
+            _changes = new double[RateGeometry.LengthFor(output.Steps)];
             _firstValues = new double[_changes.Length];
         }
 
@@ -62,7 +65,7 @@ internal sealed class RateFunction : RangeFunction
             _resets.AddLost(_changes.AsSpan(0, results.Length), values, first, last);
         }
 
-        _geometry.Extrapolate(_changes, _firstValues, _isCounter);
+        _geometry.Extrapolate(_changes.AsSpan(0, RateGeometry.LengthFor(results.Length)), _firstValues, _isCounter);
         _changes.AsSpan(0, results.Length).CopyTo(results);
         _geometry.Presence.CopyTo(output.Presence.Words);
     }

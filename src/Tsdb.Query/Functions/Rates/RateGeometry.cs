@@ -7,6 +7,7 @@ using Tsdb.Query.Samples;
 namespace Tsdb.Query.Functions.Rates;
 
 /// <summary>The timestamp-dependent terms of <c>rate</c> for each step's window (<see cref="RateWindow"/>), stored as one column per term.</summary>
+/// <remarks>The columns start at the first of the <see cref="WindowBounds.Steps"/>.</remarks>
 /// <param name="divisor">The divisor of the results.</param>
 internal sealed class RateGeometry(double divisor)
 {
@@ -22,6 +23,7 @@ internal sealed class RateGeometry(double divisor)
     private ulong[] _presence = [];
     private WindowBounds? _bounds;
     private int _version;
+    private int _omitted;
 
     /// <summary>Index of each window's first sample. A window of fewer than two samples has no rate, and both its indexes are 0.</summary>
     public ReadOnlySpan<int> First => _first;
@@ -39,18 +41,20 @@ internal sealed class RateGeometry(double divisor)
     public void Update(RangeSeries series)
     {
         WindowBounds bounds = series.Bounds;
-        if (_bounds == bounds && _version == bounds.Version)
+        if (_bounds == bounds && _version == bounds.Version && _omitted == series.Samples.Omitted)
         {
             return;
         }
 
         _bounds = bounds;
         _version = bounds.Version;
+        _omitted = series.Samples.Omitted;
         ReadOnlySpan<long> timestampsNs = series.Samples.TimestampsNs;
-        ReadOnlySpan<int> first = bounds.First;
-        ReadOnlySpan<int> end = bounds.End;
-        Clear(first.Length);
-        var presence = new PresenceBitmap(_presence, first.Length);
+        StepRange steps = bounds.Steps;
+        ReadOnlySpan<int> first = steps.Of(bounds.First);
+        ReadOnlySpan<int> end = steps.Of(bounds.End);
+        Clear(bounds.First.Length, steps.Count);
+        var presence = new PresenceBitmap(_presence, bounds.First.Length);
         (int, long, long, long) shape = default;
         (RateWindow window, double factor, double clearance) = (default, 0, 0);
         for (int step = 0; step < first.Length; step++)
@@ -60,19 +64,19 @@ internal sealed class RateGeometry(double divisor)
             if (to > from)
             {
                 // If the step is a multiple of a steady scrape interval, all windows have the same shape, and its divisions are done once.
-                (long startNs, long endNs) = (bounds.StartsNs[step], bounds.EndsNs[step]);
+                (long startNs, long endNs) = (bounds.StartsNs[steps.First + step], bounds.EndsNs[steps.First + step]);
                 (int, long, long, long) next = (to - from, timestampsNs[from] - startNs, timestampsNs[to] - startNs, endNs - startNs);
                 if (next != shape)
                 {
                     shape = next;
-                    window = RateWindow.Of(from, to, timestampsNs[from], timestampsNs[to], startNs, endNs);
+                    window = RateWindow.Of(from, to + _omitted, timestampsNs[from], timestampsNs[to], startNs, endNs);
                     (factor, clearance) = (window.Factor(0, 0, isCounter: false, divisor), window.ToStart / window.Sampled * Margin);
                 }
 
                 (_first[step], _last[step]) = (from, to);
                 (_sampled[step], _toStart[step], _toEnd[step]) = (window.Sampled, window.ToStart, window.ToEnd);
                 (_factors[step], _clearances[step]) = (factor, clearance);
-                presence.Set(step);
+                presence.Set(steps.First + step);
             }
         }
     }
@@ -106,7 +110,7 @@ internal sealed class RateGeometry(double divisor)
         return (sampled + Vector.ConditionalSelect(endsAtZero, toZero, toStart) + new Vector<double>(_toEnd, step)) / sampled / divisor;
     }
 
-    private void Clear(int steps)
+    private void Clear(int steps, int used)
     {
         if (_first.Length != steps)
         {
@@ -122,8 +126,8 @@ internal sealed class RateGeometry(double divisor)
             return;
         }
 
-        _first.AsSpan().Clear();
-        _last.AsSpan().Clear();
+        _first.AsSpan(0, used).Clear();
+        _last.AsSpan(0, used).Clear();
         _presence.AsSpan().Clear();
     }
 

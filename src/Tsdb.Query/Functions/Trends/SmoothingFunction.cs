@@ -37,7 +37,7 @@ internal sealed class SmoothingFunction : RangeFunction
         ReadOnlySpan<int> end = series.Bounds.End;
         ReadOnlySpan<(double, double)> weights = WeightsOf(series, smoothing, trendFactor);
         var running = new RunningAverage(smoothing, trendFactor, samples.Values, _averages.Of(samples.Values.Length, series.Budget));
-        for (int step = 0; step < first.Length; step++)
+        for (int step = series.Bounds.Steps.First; step < series.Bounds.Steps.End; step++)
         {
             int last = end[step] - 1;
             if (first[step] >= last)

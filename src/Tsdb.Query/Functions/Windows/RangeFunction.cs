@@ -6,6 +6,9 @@ namespace Tsdb.Query.Functions.Windows;
 /// <summary>A function of a range vector, evaluated over all steps of one series at once. Used by one thread.</summary>
 internal abstract class RangeFunction
 {
+    /// <summary>What it reads of a window. The other samples may be <see cref="SampleBuffer.Omitted"/>.</summary>
+    public virtual WindowNeeds Needs => WindowNeeds.All;
+
     /// <summary>Computes the function at every step.</summary>
     /// <param name="series">The samples and each step's window.</param>
     /// <param name="windows">The window grid.</param>

@@ -31,6 +31,7 @@ internal sealed class RangeFunctionOperator : VectorOperator
         _counterNames = traits.CounterPosition is { } position ? new CounterNames(context.Annotations, position) : null;
         _ofHistograms = traits.Histograms;
         _range = new RangeSeries(context, input.Windows);
+        _range.Samples.Needs = input.Windows.IsOneLongWindow ? function.Needs : WindowNeeds.All;
         _range.Histograms.AreTransient = _ofHistograms.KeepsNoSamples;
     }
 

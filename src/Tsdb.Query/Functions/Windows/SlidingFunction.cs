@@ -39,7 +39,7 @@ internal sealed class SlidingFunction<TKernel, TSummary> : RangeFunction
         SampleWindow samples = SampleWindow.Over(series.Samples);
         ReadOnlySpan<int> first = series.Bounds.First;
         ReadOnlySpan<int> end = series.Bounds.End;
-        for (int step = 0; step < output.Steps;)
+        for (int step = series.Bounds.Steps.First; step < series.Bounds.Steps.End;)
         {
             if (first[step] == end[step])
             {

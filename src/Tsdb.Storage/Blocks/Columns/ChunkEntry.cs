@@ -77,6 +77,8 @@ internal readonly record struct ChunkEntry
         TimestampColumn = ColumnNumber,
         Ordinal = Ordinal,
         Sealed = IsSealed ? columns : null,
-        Summary = Statistics is { } known ? new ChunkSummary(known.First, known.Last, new RunStatistics(known.Min, known.Max, known.Sum)) : null,
+        Summary = Statistics is { } known
+            ? new ChunkSummary(known.First, known.Last, known.ResetCount > 0, new RunStatistics(known.Min, known.Max, known.Sum))
+            : null,
     };
 }

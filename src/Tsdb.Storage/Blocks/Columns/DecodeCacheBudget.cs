@@ -6,6 +6,9 @@ internal sealed class DecodeCacheBudget(long limitBytes)
 {
     private long _usedBytes;
 
+    /// <summary>Returns true if a reservation would succeed now.</summary>
+    public bool HasRoomFor(long bytes) => Volatile.Read(ref _usedBytes) + bytes <= limitBytes;
+
     /// <summary>Reserves memory; returns false if that would exceed the budget.</summary>
     public bool TryReserve(long bytes)
     {

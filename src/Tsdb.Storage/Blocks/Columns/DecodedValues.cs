@@ -49,7 +49,7 @@ internal sealed class DecodedValues(int chunkCount, DecodeCacheBudget budget)
         }
 
         ref byte portions = ref table.Portions[chunk];
-        bool isWorthIt = portions * Portion >= length;
+        bool isWorthIt = portions * Portion >= length && budget.HasRoomFor(BytesPerChunk + length);
         portions = isWorthIt ? (byte)0 : (byte)Math.Min(byte.MaxValue, portions + ((count + Portion - 1) / Portion));
         return isWorthIt;
     }

@@ -82,7 +82,7 @@ internal sealed unsafe class SealedColumns : ISharedColumns
         }
 
         // Constants and steady counters decode as fast as they are copied, and would fill the cache.
-        bool isKept = chunk.Codec != ChunkCodec.Arithmetic && _decoded.CountDecoded(chunk.Ordinal, to - from, chunk.Count);
+        bool isKept = !chunk.IsScanned && chunk.Codec != ChunkCodec.Arithmetic && _decoded.CountDecoded(chunk.Ordinal, to - from, chunk.Count);
         if (!ValueColumnDecoder.TryDecode(chunk.Codec, chunk.Bytes, _codebooks, isKept ? 0 : from, isKept ? chunk.Count : to, values))
         {
             return false;

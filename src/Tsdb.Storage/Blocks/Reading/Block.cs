@@ -46,6 +46,8 @@ internal sealed class Block : ILabelIndex
         _chunksFile = chunksFile;
         Meta = meta;
         _labels = new BlockLabelIndex(indexFile);
+        Lifetimes = new RowCache(_labels.SeriesCount);
+        LabelHashes = new RowCache(_labels.SeriesCount);
         Corruption = corruption;
         _chunks = new StoredChunks(indexFile, chunksFile, Corruption, budget);
         if (_labels.SeriesCount != meta.SeriesCount || _chunks.SeriesCount != meta.SeriesCount || _chunks.ChunkCount != meta.ChunkCount)
@@ -57,7 +59,13 @@ internal sealed class Block : ILabelIndex
     public BlockMeta Meta { get; }
 
     /// <summary>Memory usage excluding mapped files: chunk and label metadata, and column decoding tables.</summary>
-    public long MemoryBytes => _labels.MemoryBytes + _chunks.MemoryBytes;
+    public long MemoryBytes => _labels.MemoryBytes + _chunks.MemoryBytes + Lifetimes.MemoryBytes + LabelHashes.MemoryBytes;
+
+    /// <summary>The approximate time range of each series, as selections encode it.</summary>
+    public RowCache Lifetimes { get; }
+
+    /// <summary>A hash of each series' labels, by which selections join blocks.</summary>
+    public RowCache LabelHashes { get; }
 
     public BlockFile IndexFile => _indexFile;
 
@@ -101,6 +109,8 @@ internal sealed class Block : ILabelIndex
     {
         _chunks.ReleaseIdleDecoders();
         _labels.ReleaseReaders();
+        Lifetimes.ReleaseIdle();
+        LabelHashes.ReleaseIdle();
     }
 
     /// <summary>The chunks found to be corrupt so far.</summary>

@@ -227,6 +227,7 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
         {
             AreSmallIntegers = cached.Packed is { AreSmallIntegers: true },
             Statistics = chunk.Summary?.Statistics,
+            Summary = chunk.Summary,
         };
         return true;
     }

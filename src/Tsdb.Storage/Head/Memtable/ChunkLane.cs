@@ -103,6 +103,14 @@ internal sealed unsafe class ChunkLane
     /// <summary>The deleted time ranges of a series' chunks; null if none. Call after collecting the chunks.</summary>
     public HiddenTimes? DeletedOf(uint slot) => Volatile.Read(ref _deleted)?.Of(slot);
 
+    /// <summary>Returns false if a series has no sample at or after a time.</summary>
+    public bool MayReach(uint slot, long timeNs)
+    {
+        SeriesHot* hot = Find(slot);
+        return hot is not null && Volatile.Read(ref hot->Published) != 0
+            && Volatile.Read(ref hot->WindowEndNs) is var endNs && (endNs >= timeNs || endNs == long.MinValue); // unknown after a deletion
+    }
+
     /// <summary>Deletes the existing samples of a series in a range. Writer only.</summary>
     /// <remarks>The range is clamped to the newest sample, so it never hides samples appended later.</remarks>
     public void Delete(uint slot, TimeRange range)

@@ -196,7 +196,7 @@ internal sealed unsafe class ShardMemtable
     {
         if (chunk.Codec != ChunkCodec.Gorilla || chunk.Rank >= LaneCount)
         {
-            return TryAppendAll(slot, chunk);
+            return this.TryAppendAll(slot, chunk); // a leaf's samples fit no lane, so they end up in a leaf again
         }
 
         int lane = (int)chunk.Rank;
@@ -220,6 +220,11 @@ internal sealed unsafe class ShardMemtable
 
     /// <summary>Returns true if a series has samples of either kind in this memtable.</summary>
     public bool ContainsAny(uint slot) => Contains(slot) || Volatile.Read(ref _opaque)?.Contains(slot) == true;
+
+    /// <summary>Returns false if a series has no sample at or after a time. Those in leaves are older than one in the last lane.</summary>
+    public bool MayReach(uint slot, long timeNs) =>
+        _inOrder.MayReach(slot, timeNs) || _lanes[1]?.MayReach(slot, timeNs) == true || _lanes[2]?.MayReach(slot, timeNs) == true
+        || Volatile.Read(ref _opaque)?.Contains(slot) == true;
 
     /// <summary>Prefetches the chunks of series that are about to be collected.</summary>
     public void PrefetchChunks(ReadOnlySpan<uint> slots)
@@ -292,24 +297,6 @@ internal sealed unsafe class ShardMemtable
         {
             _arena.Free();
         }
-    }
-
-    // A leaf's samples fit no lane, so they end up in a leaf again.
-    private bool TryAppendAll(uint slot, in ChunkSlice chunk)
-    {
-        long[] timestampsNs = new long[chunk.Count];
-        double[] values = new double[chunk.Count];
-        if (!ChunkDecoder.TryDecode(chunk.Codec, chunk.Bytes, chunk.Unit, chunk.Count, timestampsNs, values))
-        {
-            return false;
-        }
-
-        for (int i = 0; i < chunk.Count; i++)
-        {
-            Append(slot, timestampsNs[i], values[i]);
-        }
-
-        return true;
     }
 
     private AppendStatus Append(SeriesHot* hot, uint slot, long timestampNs, double value)
