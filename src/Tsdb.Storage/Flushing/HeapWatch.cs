@@ -1,6 +1,6 @@
 namespace Tsdb.Storage.Flushing;
 
-/// <summary>Decides when to return the heap of past work, such as a heavy query, to the OS. A calm process never collects it by itself. Not thread-safe.</summary>
+/// <summary>Decides when to return the heap of past work, such as a heavy query, to the OS. A calm process never collects by itself. Not thread-safe.</summary>
 /// <param name="time">The clock.</param>
 internal sealed class HeapWatch(TimeProvider time)
 {

@@ -28,20 +28,20 @@ public sealed class QueryThreadsTests
         var account = new CpuAccount();
         using var timeout = new CancellationTokenSource(Eventually.MaxWait);
 
-        Assert.That(await threads.RunAsync(SleepThenWork, account), Is.EqualTo((false, Niceness())));
+        Assert.That(await threads.RunAsync(WaitThenWork, account), Is.EqualTo((false, Niceness())));
 
-        (bool, string) SleepThenWork()
+        (bool, string) WaitThenWork()
         {
-            Thread.Sleep(2 * CpuAccount.LongAfter);
+            timeout.Token.WaitHandle.WaitOne(2 * CpuAccount.LongAfter);
             QueryThread.GiveWay(timeout.Token);
-            bool isLongAfterSleeping = account.IsLong;
+            bool isLongAfterWaiting = account.IsLong;
             while (!account.IsLong)
             {
                 timeout.Token.ThrowIfCancellationRequested();
                 QueryThread.GiveWay(timeout.Token);
             }
 
-            return (isLongAfterSleeping, Niceness());
+            return (isLongAfterWaiting, Niceness());
         }
 
         static string Niceness() => File.ReadAllText("/proc/thread-self/stat").Split(')')[^1].Split(' ')[17];

@@ -1,5 +1,4 @@
 using Tsdb.Encoding;
-using Tsdb.Encoding.Chunks;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Chunks;
