@@ -38,7 +38,7 @@ public sealed class ShardedLimitsTests
 
         using QueryResult result = new QueryEngine(source, options, TimeProvider.System).Instant(Query, 0, parameters);
 
-        Assert.That(result.Series.Single().Column.Values[0], Is.EqualTo(21));
+        Assert.That(result.Series.Single().Column.ValueAt(0), Is.EqualTo(21));
         Assert.That(calls, Is.EqualTo([$"max(up) min(up) {Large}", Large]));
     }
 }

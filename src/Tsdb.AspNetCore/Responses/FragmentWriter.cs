@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Hashing;
+using System.Numerics;
 using System.Runtime.InteropServices;
 using Tsdb.AspNetCore.Json;
 using Tsdb.Model.Placement;
@@ -39,11 +40,11 @@ internal sealed class FragmentWriter(QueryResult result, StepTimes times, Fragme
         Span<byte> time = stackalloc byte[JsonText.MaxTimestampLength];
         SeriesWriter.WriteLabels(output, series, index);
         output.Raw(",\"values\":["u8);
-        output.Point(time[..JsonText.FormatTimestamp(result.StepTimeMs(step), time)], column.Values[step++]);
+        output.Point(time[..JsonText.FormatTimestamp(result.StepTimeMs(step), time)], column.ValueAt(step++));
 
         // Runs start at the same times in every refresh.
         int aligned = step + (int)(-((result.StepTimeMs(0) / _stepMs) + step) & (StepsPerRun - 1));
-        for (int first = aligned; first + StepsPerRun <= column.Steps; first = step)
+        for (int first = aligned; first < column.Extent.End && first + StepsPerRun <= column.Steps; first = step)
         {
             WritePoints(output, column, step, first);
             if (PresenceOf(column, first) is not 0 and uint presence)
@@ -54,7 +55,7 @@ internal sealed class FragmentWriter(QueryResult result, StepTimes times, Fragme
             step = first + StepsPerRun;
         }
 
-        WritePoints(output, column, step, column.Steps);
+        WritePoints(output, column, step, column.Extent.End);
         output.Raw("]}"u8);
     }
 
@@ -66,7 +67,8 @@ internal sealed class FragmentWriter(QueryResult result, StepTimes times, Fragme
 
     private GzipFragment FragmentOf(KeptColumn column, int first, uint presence)
     {
-        UInt128 values = XxHash128.HashToUInt128(MemoryMarshal.AsBytes(column.Values.Slice(first, StepsPerRun)), HashSeed);
+        var present = new StepRange(first + BitOperations.TrailingZeroCount(presence), first + StepsPerRun - BitOperations.LeadingZeroCount(presence));
+        UInt128 values = XxHash128.HashToUInt128(MemoryMarshal.AsBytes(column.ValuesOf(present)), HashSeed);
         var key = new FragmentCache.Key(tenant, result.StepTimeMs(first), _stepMs, presence, values);
         if (cache.Find(key) is { } known)
         {
@@ -84,14 +86,13 @@ internal sealed class FragmentWriter(QueryResult result, StepTimes times, Fragme
     private void WritePoints(JsonText output, KeptColumn column, int first, int end)
     {
         PresenceBitmap presence = column.Presence;
-        ReadOnlySpan<double> values = column.Values;
         for (int step = first; step < end; step++)
         {
             if (presence[step])
             {
                 Span<byte> text = output.GetSpan(SeriesWriter.MaxPointBytes);
                 int length = times.WritePrefix(step, text);
-                output.Advance(length + SeriesWriter.WriteValue(values[step], text[length..]));
+                output.Advance(length + SeriesWriter.WriteValue(column.ValueAt(step), text[length..]));
             }
         }
     }

@@ -58,7 +58,7 @@ internal sealed class StepSplicer(QueryContext query)
             return;
         }
 
-        source.Values.Slice(first - source.Extent.First, count).CopyTo(destination.Values[(part.To + first - part.From)..]);
+        source.ValuesOf(new StepRange(first, first + count)).CopyTo(destination.Values[(part.To + first - part.From)..]);
         AddBits(source.Presence.Words, part.From, destination.Presence.Words, part.To, part.Count);
         for (int i = 0; source.Histograms is not null && i < part.Count; i++)
         {

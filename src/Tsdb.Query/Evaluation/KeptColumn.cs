@@ -19,12 +19,11 @@ internal readonly record struct KeptColumn(double[] Memory, int Start, int Steps
     /// <summary>The number of array elements that it takes.</summary>
     public int Length => PresenceBitmap.WordCount(Steps) + Extent.Count;
 
-    /// <summary>One value per step of the extent.</summary>
-    public Span<double> Values => Memory.AsSpan(ValuesStart, Extent.Count);
-
     /// <summary>The steps that have a value.</summary>
     /// <remarks>Not public, because the generated <c>ToString</c> would box it, which is invalid code.</remarks>
     internal PresenceBitmap Presence => new(MemoryMarshal.Cast<double, ulong>(Memory.AsSpan(Start, PresenceBitmap.WordCount(Steps))), Steps);
+
+    private Span<double> Values => Memory.AsSpan(ValuesStart, Extent.Count);
 
     // The elements that are laid out as in a SeriesColumn, and so take a single copy.
     private int CommonLength => Extent.First == 0 ? Length : PresenceBitmap.WordCount(Steps);
@@ -41,6 +40,12 @@ internal readonly record struct KeptColumn(double[] Memory, int Start, int Steps
 
         return kept;
     }
+
+    /// <summary>Returns the value of a step within the extent.</summary>
+    public double ValueAt(int step) => Values[step - Extent.First];
+
+    /// <summary>Returns the values of steps within the extent.</summary>
+    public ReadOnlySpan<double> ValuesOf(StepRange steps) => Values.Slice(steps.First - Extent.First, steps.Count);
 
     /// <summary>Overwrites a column that has the same step count.</summary>
     public void CopyTo(SeriesColumn column)

@@ -161,7 +161,12 @@ public sealed class ResultCacheTests
     {
         var queries = new CachedQueries(_harness.Engine, maxSamples: 12_000);
         SamplesRead(queries, "m", shift: 0);
-        await _harness.WriteAsync([.. Enumerable.Range(0, 20).Select(host => (LabelSet.OfMetric("m", ("new", $"{host}")), Steps * StepNs, 1.0))]);
+        await _harness.WriteAsync(
+        [
+            .. from host in Enumerable.Range(0, 90) // the evaluated steps alone are within the limit
+               from step in Enumerable.Range(Steps - 98, 100)
+               select (LabelSet.OfMetric("m", ("new", $"{host}")), step * StepNs, 1.0),
+        ]);
 
         Assert.That(() => SamplesRead(queries, "m", shift: 1), Throws.TypeOf<LimitExceededException>());
     }
