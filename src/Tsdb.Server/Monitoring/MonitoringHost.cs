@@ -17,7 +17,7 @@ internal sealed partial class MonitoringHost(
     private readonly Lock _gate = new(); // guards the loader and the fields below, and orders the calls of the parts
     private readonly ConfigLoader _loader = PrometheusFile.LoaderOf(options, services.Files);
     private LoadedConfig? _config;
-    private bool _isRunning;
+    private bool _isStopped;
 
     /// <summary>False if the last reload failed, so that an older configuration runs.</summary>
     public bool IsCurrent { get; private set; } = true;
@@ -27,6 +27,9 @@ internal sealed partial class MonitoringHost(
 
     /// <summary>The main file as YAML, with its defaults and without its secrets; null if there is none.</summary>
     public string? Text => options.Monitoring.ConfigPath is not null && Volatile.Read(ref _config)?.Main is { } main ? ConfigText.Of(main) : null;
+
+    // Not a flag that the background task sets: a reload right after the server became ready must take effect before it returns.
+    private bool IsRunning => !_isStopped && (host.IsReady || host.WhenReady.IsCompletedSuccessfully);
 
     /// <summary>Returns the external labels for a tenant's series. Like its targets, they belong only to the tenant of the file.</summary>
     public LabelSet ExternalLabelsOf(string tenant) =>
@@ -74,7 +77,7 @@ internal sealed partial class MonitoringHost(
         await base.StopAsync(cancellationToken);
         lock (_gate)
         {
-            _isRunning = false;
+            _isStopped = true;
         }
 
         foreach (IMonitoringPart part in parts.Reverse())
@@ -96,7 +99,7 @@ internal sealed partial class MonitoringHost(
 
         lock (_gate)
         {
-            _isRunning = !stoppingToken.IsCancellationRequested;
+            _isStopped |= stoppingToken.IsCancellationRequested;
             Apply(_config!);
         }
 
@@ -146,7 +149,7 @@ internal sealed partial class MonitoringHost(
     {
         using (ExecutionContext.SuppressFlow()) // the caller may be a request
         {
-            foreach (IMonitoringPart part in _isRunning ? parts : [])
+            foreach (IMonitoringPart part in IsRunning ? parts : [])
             {
                 part.Apply(config);
             }
