@@ -179,6 +179,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         {
             CleanUp = snapshots.Transfers.DeleteReleased,
         };
+        compaction.Picker.IsInBurst = () => flushing.IsInBurst;
         flushing.OnBurstFlushed = () => compaction.Picker.SealsBefore = sequence.Last.Value + 1;
         var digester = new ContentDigester(
             series, published.Samples, shards, masks, retention, tenantRetention, policies, () => decider.HasSizeLimit);

@@ -18,6 +18,9 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
     /// <summary>The maximum number of level 0 inputs, which bounds the duration of a compaction.</summary>
     private const int MaxFanIn = 64;
 
+    /// <summary>The number of level 0 blocks that must not wait any longer.</summary>
+    private const int Backlog = MaxFanIn / 2;
+
     /// <summary>Blocks of this size are not compacted further: the savings would not justify rewriting them.</summary>
     private const long LargeBytes = 4L << 30;
 
@@ -30,6 +33,9 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
     /// <summary>Returns true for the blocks that the <see cref="TierPicker"/> compacts.</summary>
     public Func<BlockMeta, bool> IsLeftOut { private get; set; } = _ => false;
 
+    /// <summary>Returns true during a burst of writes. A backfill then waits, or the windows that it is still filling would be written twice.</summary>
+    public Func<bool> IsInBurst { private get; set; } = () => false;
+
     /// <summary>The first write after the last burst. Earlier blocks do not wait for further flushes. Set from any thread.</summary>
     public ulong SealsBefore
     {
@@ -38,7 +44,7 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
     }
 
     /// <summary>Returns true if flushes have outrun compaction, which must then not be throttled.</summary>
-    public static bool IsBacklog(CompactionJob job) => job.Inputs.Count(input => input.Level == 0) >= MaxFanIn / 2;
+    public static bool IsBacklog(CompactionJob job) => job.Inputs.Count(input => input.Level == 0) >= Backlog;
 
     /// <summary>Adapts later compactions to another retention.</summary>
     public void Adapt(TimeSpan? period, long? totalBytes) => (LongestTier, MaxBytes) = (LongestTierFor(period), MaxBytesFor(totalBytes));
@@ -85,12 +91,13 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
     private CompactionJob? SealFlushed(IReadOnlyList<BlockMeta> blocks, long keptFromNs)
     {
         List<BlockMeta> flushed = [.. blocks.Where(block => block.Level == 0).OrderBy(block => block.MaxSequence).Take(MaxFanIn)];
-        if (flushed.Count < FanIn && !flushed.Exists(block => block.MaxSequence.Value < SealsBefore))
+        bool isBackfill = IsBackfill(flushed);
+        if (flushed.Count < (isBackfill && IsInBurst() ? Backlog : FanIn) && !flushed.Exists(block => block.MaxSequence.Value < SealsBefore))
         {
             return null;
         }
 
-        int tier = IsBackfill(flushed) ? LongestTier : CompactionTiers.Day;
+        int tier = isBackfill ? LongestTier : CompactionTiers.Day;
         return JobOf(flushed, blocks, keptFromNs, tier, level: tier + 1);
     }
 

@@ -15,11 +15,15 @@ internal sealed class BurstDetector(TimeProvider time)
     private long _appendedBeforeBurst;
     private double _peakRate;
 
+    /// <summary>True if the writes since the last calm window are enough for a burst, as of the last <see cref="HasEnded"/>.</summary>
+    public bool IsOngoing { get; private set; }
+
     /// <summary>Returns true once per burst, after a window with few writes. Call periodically.</summary>
     /// <param name="appended">The number of samples written so far.</param>
     /// <param name="seriesCount">The number of series in memory.</param>
     public bool HasEnded(long appended, long seriesCount)
     {
+        IsOngoing = appended - _appendedBeforeBurst >= Math.Max(MinSamples, MinSamplesPerSeries * seriesCount);
         TimeSpan elapsed = time.GetElapsedTime(_windowStart);
         if (elapsed < Window)
         {
@@ -35,9 +39,8 @@ internal sealed class BurstDetector(TimeProvider time)
             return false;
         }
 
-        long samples = appended - _appendedBeforeBurst;
         _appendedBeforeBurst = appended;
         _peakRate = 0;
-        return samples >= Math.Max(MinSamples, MinSamplesPerSeries * seriesCount);
+        return IsOngoing;
     }
 }

@@ -47,6 +47,7 @@ internal sealed class FlushWorker : IAsyncDisposable
     private readonly ITimer _timer;
     private Task _loop = Task.CompletedTask;
     private volatile Exception? _failure; // in the last round
+    private volatile bool _isInBurst;
     private bool _isAfterBurst; // until a round has flushed everything
     private int _seriesSinceCollection; // series flushed or evicted since the last forced collection
     private long _seriesAtCollection; // series in memory at that collection, or at startup
@@ -93,6 +94,9 @@ internal sealed class FlushWorker : IAsyncDisposable
 
     /// <summary>Called when the writes of a burst are all in blocks. Set before <see cref="Start"/>.</summary>
     public Action OnBurstFlushed { private get; set; } = () => { };
+
+    /// <summary>True from the first round of a burst until its writes are all in blocks.</summary>
+    public bool IsInBurst => _isInBurst;
 
     /// <summary>True if the last round of flushes failed.</summary>
     public bool IsFailing => _failure is not null;
@@ -167,6 +171,7 @@ internal sealed class FlushWorker : IAsyncDisposable
     private async Task RunRoundAsync()
     {
         _isAfterBurst |= _bursts.HasEnded(_shards.Sum(shard => shard.Appended.Floats + shard.Appended.Others), SeriesCount);
+        _isInBurst = _bursts.IsOngoing;
         Exception? failure = await TryFlushAsync().ConfigureAwait(false);
         _failure = failure;
         _rounds.Finish(failure);
@@ -174,6 +179,7 @@ internal sealed class FlushWorker : IAsyncDisposable
         {
             _isAfterBurst = false;
             OnBurstFlushed();
+            _isInBurst = false;
             await Task.WhenAll(_shards.Select(shard => shard.TrimWalAsync(_stop.Token))).ConfigureAwait(false);
         }
 

@@ -30,6 +30,16 @@ public sealed class CompactionPickerTests
         return new CompactionPicker(retentionDays * TimeSpan.FromDays(1)).Next(blocks, long.MinValue)?.Windows.Count;
     }
 
+    [TestCase(CompactionPicker.FanIn, 3.9, ExpectedResult = false)]
+    [TestCase(4 * CompactionPicker.FanIn, 3.9, ExpectedResult = true)]
+    [TestCase(CompactionPicker.FanIn, 0.1, ExpectedResult = true)]
+    public bool Next_InABurst_PostponesOnlyABackfillWithoutABacklog(int count, double daysPerBlock)
+    {
+        BlockMeta[] blocks = [.. Enumerable.Range(0, count).Select(i => AnyBlock.Of(4 * i, (4 * i) + daysPerBlock, (ulong)i + 1, 0, 1 << 24))];
+
+        return new CompactionPicker(null) { IsInBurst = () => true }.Next(blocks, long.MinValue) is not null;
+    }
+
     [TestCase(CompactionPicker.FanIn, ExpectedResult = false)]
     [TestCase(5 * CompactionPicker.FanIn, ExpectedResult = true)]
     public bool IsBacklog_FlushedBlocks_OnlyIfFarMoreThanTheFanIn(int count) => CompactionPicker.IsBacklog(Picker.Next(Flushed(count), long.MinValue)!);
